@@ -10,6 +10,9 @@ const { version, repository } = JSON.parse(fs.readFileSync('package.json', 'utf8
 /** The fallback for Node builds that lack a usable SQLite. This script loads the `.wasm` file in its own folder. */
 const SQLITE = 'node_modules/node-sqlite3-wasm/dist/node-sqlite3-wasm.js';
 
+/** The runtime for semantic search. Its package has larger builds for browsers too, which aren't shipped. */
+const ONNX_RUNTIME = 'node_modules/onnxruntime-web/dist/ort-wasm-simd-threaded.wasm';
+
 /** Entry points of the minified bundles, by output name. The hub is built separately, because it embeds the web UI. */
 const products = {
   'page-index': 'hub/web-data/worker-main.ts',
@@ -119,12 +122,20 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
       // Like commands.js, hub.js may run as a vm.Script.
       supported: { 'dynamic-import': false },
     }),
+    esbuild.build({
+      ...minified,
+      entryPoints: { model: 'hub/semantic/model-main.ts' },
+      // The runtime is an ES module, and creates its `require` from its own URL.
+      define: { ...options.define, 'import.meta.url': 'moduleUrl' },
+      banner: { js: 'const moduleUrl = require("node:url").pathToFileURL(__filename).href;' },
+    }),
     // The CLI isn't minified, so that stack traces in bug reports have function names and useful line numbers. Dynamic
     // imports are disabled because the code cache runs commands.js as a vm.Script, which can't use import().
     esbuild.build({ ...options, entryPoints: commandLine, supported: { 'dynamic-import': false } }),
   ]);
   const wasm = SQLITE.replace(/js$/, 'wasm');
   fs.copyFileSync(wasm, path.join(outdir, path.basename(wasm)));
+  fs.copyFileSync(ONNX_RUNTIME, path.join(outdir, 'onnxruntime.wasm'));
   return [page, ...builds.map(({ metafile }) => metafile)].flatMap(({ inputs }) => Object.keys(inputs));
 }
 

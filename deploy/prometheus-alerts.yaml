@@ -129,6 +129,15 @@ groups:
           remedy: 'Restart it with its current options and --host 0.0.0.0.'
           runbook: docs/running-a-hub.md#restart-a-background-hub
 
+      - alert: CtxHubSemanticSearchDown
+        expr: ctx_hub_trouble{name="semantic_search"} == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot run its model, so search matches keywords only.'
+          remedy: 'Run "ctx hub status" to see why.'
+          runbook: docs/running-a-hub.md#semantic-search
+
       - alert: CtxHubFileNotWritable
         expr: ctx_hub_trouble{name=~"hub_log|search_index"} == 1
         for: 10m

@@ -52,6 +52,7 @@ const STAGES = [
     jobs: [
       tests('clusters', 'fault-injection/real-clusters'),
       tests('postgres', 'integration/postgres'),
+      tests('semantic', 'integration/semantic'),
       { name: 'real-forge', run: () => testRealForge('real-forge', ['*'], env) },
       { name: 'real-services', run: () => testRealServices('real-services', ['*'], env) },
       tests('packaging', 'packaging'),

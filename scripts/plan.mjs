@@ -31,6 +31,8 @@ const CAMPAIGN_ONLY = [
     (name) => `integration/cluster/${name}.test`,
   ),
   'integration/postgres/failover.test',
+  // Loads the model five times. `.ci/run` tests it on one hub.
+  'integration/semantic/engines.test',
   // Tests that `.ci/run` already runs on another kind of hub or in another browser.
   ...['permissions', 'restore-access'].map((name) => `integration/cluster/${name}.test`),
   ...['failure-modes', 'permissions', 'restore-access'].map((name) => `integration/postgres/${name}.test`),
@@ -127,6 +129,7 @@ export const CHECKS = [npmScript('lint', 'lint'), npmScript('types', 'types'), n
 export const CI = stages(
   [
     ...folder('packaging/install', 4),
+    ...folder('integration/semantic'),
     ...folder('integration/cluster', 5),
     ...folder('integration/postgres', 4),
     ...folder('fault-injection/team'),

@@ -1,4 +1,4 @@
-/** `ctx search`: searches local and received entries. The query never leaves this machine. */
+/** `ctx search`: searches local and received entries. Only semantic search sends the query to the hub. */
 import type { Command } from 'commander';
 import { requireReadableProject } from '../../core/client/query/reader-project';
 import { checkProjectFilter, searchEntries } from '../../core/client/query/entry-search';
@@ -26,6 +26,7 @@ import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read
 import { addCommand, formatJsonOutput, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { resolveProjectName } from './entry-lookup';
+import { syncAndFindSimilar } from './search-by-meaning';
 import { SUMMARIES } from './summaries';
 
 interface SearchOptions extends BrowseOptions, FilterOptions {
@@ -36,8 +37,10 @@ interface SearchOptions extends BrowseOptions, FilterOptions {
 /** The default number of results. Refining the query works better than reading a longer list. */
 const DEFAULT_LIMIT = 20;
 
-const formatMatch = (line: string, style: TerminalStyle): string =>
-  line === '' ? '' : formatRow([[`    ${toSingleLine(line)}`, 'dim']], style);
+function formatMatch({ line, via }: Hit<ProjectEntry>, style: TerminalStyle): string {
+  const text = `${via === 'meaning' ? '(related) ' : ''}${toSingleLine(line)}`.trimEnd();
+  return text === '' ? '' : formatRow([[`    ${text}`, 'dim']], style);
+}
 
 /** Keeps `entries` to the keyword matches and their scores, which is what released versions put there. */
 function toSearchJson(hits: readonly Hit<ProjectEntry>[]) {
@@ -70,13 +73,28 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   const includesLocal = options.hub !== true && (projectFilter === undefined || projectFilter === project);
   // Reading the rule files would slow down every search, so only a search for rules includes unshared ones.
   const rules = kind === 'rule' && options.hub !== true ? await loadRuleEntries(paths.root, project) : undefined;
+  const filter = {
+    project: projectFilter,
+    kind: toKindFilter(kind, options),
+    since: since && formatLocalDay(since),
+    includesSuperseded: options.all,
+    // Fetch one extra result to find out whether there are more.
+    limit: limit + 1,
+  };
+  const sync = async () => (includesReceived ? syncBeforeRead(paths, io) : paths);
+  const [reader, { similar, notice, hint }] =
+    includesReceived && options.allWords !== true
+      ? await syncAndFindSimilar(paths, { text, filter: { ...filter, types }, flags: options }, io, sync)
+      : [await sync(), {}];
+  if (notice !== undefined) io.stderr(`ctx: warning: ${notice}\n`);
   const scope = {
     project,
     types,
     includesArchived: true,
     needsLineNumbers: options.json === true,
     includesReceived,
-    reader: includesReceived ? await syncBeforeRead(paths, io) : paths,
+    reader,
+    meaning: similar && { text, similar },
     includesLocal,
     includesUnfiled: includesLocal && includesReceived,
     env: io.env,
@@ -92,14 +110,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     paths,
     (options.allWords === true ? parseAllWordsQuery : parseQuery)(text),
     scope,
-    {
-      project: projectFilter,
-      kind: toKindFilter(kind, options),
-      since: since && formatLocalDay(since),
-      includesSuperseded: options.all,
-      // Fetch one extra result to find out whether there are more.
-      limit: limit + 1,
-    },
+    filter,
   );
   const hits = allHits.slice(0, limit);
   if (includesReceived && projectFilter !== project && (hits.length === 0 || !scope.includesLocal))
@@ -118,12 +129,13 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   const style = getTerminalStyle(io);
   const correctionNote = describeCorrections(hits);
   if (correctionNote !== '') io.stderr(`${sanitizeLine(correctionNote)}\n`);
-  io.stdout(hits.map(({ line }, index) => `${lines[index] ?? ''}${formatMatch(line, style)}`).join(''));
+  io.stdout(hits.map((hit, index) => `${lines[index] ?? ''}${formatMatch(hit, style)}`).join(''));
   const projectSuffix = projectFilter === undefined ? '' : ` in the project "${sanitizeLine(projectFilter)}"`;
   const advice = projectWarning === undefined ? ' Try synonyms or technology names.' : '';
   if (hits.length === 0) io.stderr(`Nothing found${projectSuffix}.${advice}\n`);
   else if (allHits.length > limit)
     io.stderr(`Showing the top ${pluralize(limit, 'result')}. Raise --limit to see more.\n`);
+  if (hits.length === 0 && hint !== undefined) io.stderr(`${hint}\n`);
 }
 
 const HELP = `
@@ -133,6 +145,9 @@ nothing is completed or respelled.
 
 Results are sorted by relevance and show the best matching line. Text in
 "double quotes" must match exactly.
+
+If the hub offers semantic search, results include related entries that use
+other words. See "ctx connection semantic-search --help".
 
 Examples:
   $ ctx search how do we store dates and time zones

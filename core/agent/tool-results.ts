@@ -21,6 +21,8 @@ import type { PacketEntry } from './context-packet';
 import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE, type RuleProvenance } from './precedence';
 
 interface ResultEntry extends PacketEntry {
+  /** Set if the entry has none of the query's words, but a similar meaning. */
+  readonly isRelated?: boolean;
   readonly replaced_for?: readonly { readonly project: string; readonly date: string }[] | undefined;
 }
 
@@ -95,6 +97,7 @@ function formatSummary(entry: ResultEntry, matchingLine: string): string {
     name,
     ...(entry.rule === undefined ? [type, origin, date?.slice(0, 10) ?? 'no date'] : describeRule(entry.rule)),
     ...(isOtherProjectConvention(entry) ? [formatPractice(origin)] : []),
+    ...(entry.isRelated === true ? ['related by meaning'] : []),
     ...(newerId === undefined ? [] : [`newer: ${newerId}`]),
     ...(status === 'holds' || newerId !== undefined ? [] : [status]),
     ...(staleNote === undefined ? [] : [`not confirmed: ${toSingleLine(staleNote)}`]),

@@ -102,6 +102,8 @@ const helloSchema = () =>
     access: reportedAccessSchema.optional(),
     /** All users who publish entries under the client's project name. */
     sharing: z.array(z.string()).optional(),
+    /** Present if the hub offers semantic search. `machine` is a hash of its host name. */
+    semantic_search: z.object({ machine: z.string().max(64) }).optional(),
     /** A value that changes whenever any of the fields above changes. Older hubs don't send this field. */
     etag: z
       .string()
@@ -251,12 +253,17 @@ const statusInfoSchema = () =>
     sessions: z.int(),
     listeners: z.int(),
     clients: z.int(),
+    /** Absent if semantic search is off. The state is `downloading`, `loading`, `indexing`, `ready` or `failed`. */
+    semantic_search: z
+      .object({ state: z.string(), percent: z.int().optional(), pending: z.int().optional() })
+      .optional(),
     /** Problems that need an operator's attention. Empty if the hub is healthy. */
     problems: z.array(z.string()),
     /** The same problems as structured alerts. Older hubs don't send this field. */
     troubles: z.array(z.object({ name: z.string(), what: z.string(), next: z.string(), since: z.string() })).optional(),
   });
 export type StatusInfo = InferLazy<typeof statusInfoSchema>;
+export type SemanticStatus = NonNullable<StatusInfo['semantic_search']>;
 
 const responseSchemas = {
   published: () => z.object({ ...envelopeFields('published'), results: z.array(publishResultSchema()) }),

@@ -44,6 +44,8 @@ export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly passage: HighlightedText;
   /** The completed or respelled words of the query that the entry matches. */
   readonly corrections?: readonly Correction[];
+  /** Set if the entry has none of the query's words, but a similar meaning. */
+  readonly via?: 'meaning' | undefined;
   readonly warnings: readonly WarningRow[];
 }
 
@@ -149,6 +151,8 @@ export interface EntryList {
   readonly first?: EntryDetail | undefined;
   /** True while the hub is still reading its log, which means that a search may miss entries. */
   readonly incomplete: boolean;
+  /** Why related entries may be missing, on a hub with semantic search. */
+  readonly notice?: string | undefined;
   /** An alias of `incomplete` for older versions of the web UI. */
   readonly partial: boolean;
 }

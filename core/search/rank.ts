@@ -53,7 +53,7 @@ export interface Hit<E> {
   /** The part of `score` that comes from the words as they were typed. Absent if that is the whole score. */
   readonly keywordScore?: number | undefined;
   /** How the entry was found, if it contains none of the words as they were typed. */
-  readonly via?: 'prefix' | 'spelling' | undefined;
+  readonly via?: 'prefix' | 'spelling' | 'meaning' | undefined;
   /** The completed or respelled words that the entry matches. */
   readonly corrections?: readonly Alternative[] | undefined;
   /** The line that best matches the query. */

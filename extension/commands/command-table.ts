@@ -27,6 +27,7 @@ import { resolveEntry } from './resolve-entry';
 import { updateImports } from './stale-imports';
 import { showMenu } from './status-menu';
 import { showSearch } from './search';
+import { toggleSemanticSearch } from './semantic-search';
 import { shareEdited, shareUnshared, shareUnsharedRow } from './share-checklist';
 import * as share from './share-commands';
 import { shareRule } from './share-rule';
@@ -92,6 +93,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.searchEntries': () => showSearch(app),
     'ctxHub.searchSelection': () => showSearch(app, true),
     'ctxHub.showFileEntries': () => app.fileEntries.show(),
+    'ctxHub.toggleSemanticSearch': inConnectedProject(toggleSemanticSearch),
     'ctxHub.startSharing': inNamedProject(connectToLocalHub),
     // When the user opens an invite link, this command receives the invite code as its argument.
     'ctxHub.connect': (invitation, projectId) =>

@@ -1,4 +1,5 @@
 /** Searches all projects in the window as the user types, using the same ranking as `ctx search`. */
+import { setTimeout as delay } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { entryKey } from '../../core/entry/entry';
@@ -6,7 +7,8 @@ import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/ent
 import { getEntryStatus } from '../../core/entry/status';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { type Corrected, describeCorrections } from '../../core/entry/search-corrections';
-import type { Hit, Query } from '../../core/search/search';
+import type { Meaning } from '../../core/search/meaning';
+import { type Hit, parseQuery, type Query } from '../../core/search/search';
 import { entryUri, showEntry, showLocalEntry, findTab } from '../feed/entry-document-provider';
 import type { Project } from '../project/project';
 import { CONNECT_ACTIONS } from '../share/sharing';
@@ -14,9 +16,13 @@ import { showInfo } from '../common/vscode-helpers';
 import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
 import type { App } from './app';
 import { MAX_SEARCH_HITS, searchAsTyped, toSearchText } from './search-batches';
+import { findProjectToOffer, findSimilar, toggleSemanticSearch } from './semantic-search';
 
 /** Debounces the preview, so that typing or holding down an arrow key doesn't open every result. */
 const PREVIEW_DELAY_MS = 300;
+
+/** A query goes to the hub only once the user pauses. */
+const SEMANTIC_DELAY_MS = 150;
 
 /** A search hit and the workspace project it was found in. */
 interface ProjectHit {
@@ -25,15 +31,19 @@ interface ProjectHit {
 }
 
 interface HitItem extends vscode.QuickPickItem, Corrected {
-  /** The URI to open: either the entry's read-only document or the file that contains the entry. */
-  readonly uri: vscode.Uri;
+  /** The URI to open: the entry's read-only document, or the file that contains it. Absent for an action. */
+  readonly uri?: vscode.Uri;
   readonly show: (preserveFocus: boolean) => Promise<void>;
 }
 
-function toHitItem({ project, hit: { entry, line, corrections } }: ProjectHit): HitItem {
+const describeResults = (items: readonly HitItem[]): string | undefined =>
+  items.length === 0 ? 'No results. Try different keywords.' : describeCorrections(items) || undefined;
+
+function toHitItem({ project, hit: { entry, line, via, corrections } }: ProjectHit): HitItem {
   const { kind, title, origin, date, file } = entry;
   const [status, warnings] = [getEntryStatus(entry), getWarnings(entry)];
   const labels = [...(status === 'holds' ? [] : [getStatusLabel(status)]), ...warnings.map(({ label }) => label)];
+  if (via === 'meaning') labels.unshift('related');
   const excerpt =
     warnings.length === 0 ? toExcerpt(line, title) : withoutIcons(warnings.map(formatWarning).join(' · '));
   const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
@@ -61,12 +71,19 @@ async function searchProjects(
   projects: readonly Project[],
   query: Query,
   knownHits: readonly ProjectHit[],
+  getMeaning?: (project: Project) => Meaning | undefined,
 ): Promise<readonly ProjectHit[]> {
   const getHitKey = ({ project, hit: { entry } }: ProjectHit): string =>
     entryKey({ id: entry.id, origin: entry.origin ?? project.origin });
   const hitsByProject = await Promise.all(
     projects.map(async (project) => {
-      const hits = await project.knowledge.search(query, { limit: MAX_SEARCH_HITS });
+      const hits = await project.knowledge.search(
+        query,
+        { limit: MAX_SEARCH_HITS },
+        undefined,
+        undefined,
+        getMeaning?.(project),
+      );
       return hits.map((hit): ProjectHit => ({ project, hit }));
     }),
   );
@@ -85,6 +102,7 @@ class Preview {
 
   schedule({ uri, show }: HitItem): void {
     clearTimeout(this.timer);
+    if (uri === undefined) return;
     this.timer = setTimeout(() => {
       // If the entry was already open before the preview, leave it open afterward.
       if (findTab(uri) === undefined) this.openedUri = uri;
@@ -96,7 +114,7 @@ class Preview {
     clearTimeout(this.timer);
     await this.pendingPreview;
     const tab =
-      this.openedUri?.toString() === chosen?.uri.toString() ? undefined : this.openedUri && findTab(this.openedUri);
+      this.openedUri?.toString() === chosen?.uri?.toString() ? undefined : this.openedUri && findTab(this.openedUri);
     if (tab?.isPreview === true) await vscode.window.tabGroups.close(tab);
     if (chosen !== undefined) await chosen.show(false);
     else if (this.pendingPreview !== undefined) await this.restoreEditor();
@@ -136,11 +154,51 @@ async function updateResults(
       if (activeItems.length > 0) pick.activeItems = activeItems;
       onHits();
     }
-    const note =
-      isEmpty || pick.items.length > 0 ? describeCorrections(pick.items) : 'No results. Try different keywords.';
-    pick.title = note === '' ? undefined : note;
+    pick.title = isEmpty ? undefined : describeResults(pick.items);
   }
   pick.busy = false;
+}
+
+const getItemKey = ({ uri, label }: HitItem): string => `${uri?.toString() ?? ''} ${label}`;
+
+/** Ranks the keyword results on the screen again with the hub's model, or offers to turn that on. */
+async function addRelatedResults(
+  app: App,
+  projects: readonly Project[],
+  pick: vscode.QuickPick<HitItem>,
+  signal: AbortSignal,
+): Promise<void> {
+  const text = pick.value;
+  const hasPaused = await delay(SEMANTIC_DELAY_MS, true, { signal }).catch(() => false);
+  if (!hasPaused || text.trim() === '') return;
+  const responses = await findSimilar(projects, text, signal);
+  const getMeaning = (project: Project): Meaning | undefined => {
+    const similar = responses.get(project)?.similar;
+    return similar && { text, similar };
+  };
+  const hits = projects.some(getMeaning) ? await searchProjects(projects, parseQuery(text), [], getMeaning) : [];
+  const offeredProject = await findProjectToOffer(app, projects, pick.items.length + hits.length > 0);
+  if (signal.aborted) return;
+  const shownItems = new Map(pick.items.map((item) => [getItemKey(item), item]));
+  const rankedItems = hits.map(toHitItem).map((item) => shownItems.get(getItemKey(item)) ?? item);
+  const items = [...new Set([...rankedItems, ...pick.items])].slice(0, MAX_SEARCH_HITS);
+  const notice = [...responses.values()].find((response) => response.notice !== undefined)?.notice;
+  pick.title = notice ?? describeResults(items);
+  if (offeredProject !== undefined) {
+    const detail = 'Also find entries that say the same in other words';
+    const show = (): Promise<void> => toggleSemanticSearch(app, offeredProject);
+    items.push({
+      label: 'Turn On Semantic Search…',
+      detail,
+      iconPath: new vscode.ThemeIcon('sparkle'),
+      alwaysShow: true,
+      show,
+    });
+  } else if (hits.length === 0) return;
+  // Keep the highlight only if the user has moved it.
+  const activeItems = pick.activeItems.filter((item) => item !== pick.items[0]);
+  pick.items = items;
+  if (activeItems.length > 0) pick.activeItems = activeItems;
 }
 
 /** Returns the selected text or, if there is none and `fallsBackToWord` is set, the word at the cursor. */
@@ -164,6 +222,7 @@ export async function showSearch(app: App, fallsBackToWord = false): Promise<voi
   quickPick.ignoreFocusOut = true;
   quickPick.value = readSelection(fallsBackToWord);
   const preview = new Preview();
+  let semanticSearch = new AbortController();
   try {
     const chosenItem = await new Promise<HitItem | undefined>((resolve, reject) => {
       /** The query that produced the current results. This value lags behind the input box while the user is typing. */
@@ -179,9 +238,16 @@ export async function showSearch(app: App, fallsBackToWord = false): Promise<voi
         resultsQuery = quickPick.value;
         if (isAcceptPending) accept();
       };
+      const search = (): void => {
+        updateResults(projects, quickPick, onHits)
+          .then(() => addRelatedResults(app, projects, quickPick, semanticSearch.signal))
+          .catch(reject);
+      };
       quickPick.onDidChangeValue(() => {
+        semanticSearch.abort();
+        semanticSearch = new AbortController();
         isAcceptPending = false;
-        if (!quickPick.busy) updateResults(projects, quickPick, onHits).catch(reject);
+        if (!quickPick.busy) search();
       });
       quickPick.onDidChangeActive(([item]) => {
         if (item !== undefined) preview.schedule(item);
@@ -189,10 +255,14 @@ export async function showSearch(app: App, fallsBackToWord = false): Promise<voi
       quickPick.onDidAccept(accept);
       quickPick.onDidHide(() => resolve(undefined));
       quickPick.show();
-      if (quickPick.value !== '') updateResults(projects, quickPick, onHits).catch(reject);
+      if (quickPick.value !== '') search();
     });
+    semanticSearch.abort();
+    // An action asks its own questions.
+    if (chosenItem?.uri === undefined) quickPick.hide();
     await preview.close(chosenItem);
   } finally {
+    semanticSearch.abort();
     quickPick.dispose();
   }
 }

@@ -29,6 +29,7 @@ import {
   type LocalHubInfo,
   stopLocalHub,
   openLocalHub,
+  restartWithSemanticSearch,
 } from './local-hub';
 import { findStandaloneNode, isWindowsEditor, MIN_NODE_VERSION } from './standalone-node';
 import {
@@ -129,6 +130,18 @@ export class HubService {
     const progress = { location: vscode.ProgressLocation.Window, title: 'Opening the hub' };
     await vscode.window.withProgress(progress, () => openLocalHub(plan, this.getOptions()));
     showSuccess(`The local hub is open to your network, on port ${plan.port}`);
+  }
+
+  async setSemanticSearch(isOn: boolean): Promise<void> {
+    const title = isOn ? 'Downloading and loading the model for semantic search' : 'Restarting the local hub';
+    const progress = { location: vscode.ProgressLocation.Notification, title };
+    // Otherwise, a project that loses its connection would start the hub again with the previous options.
+    await this.setAutoStart(false);
+    try {
+      await vscode.window.withProgress(progress, () => restartWithSemanticSearch(isOn, this.getOptions()));
+    } finally {
+      await this.setAutoStart(true);
+    }
   }
 
   private async warnAboutLockout(hub: LocalHubInfo): Promise<void> {

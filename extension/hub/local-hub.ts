@@ -14,8 +14,14 @@ import { type HubFile, readHubFile } from '../../core/machine/local-hub/hub-file
 import { findLocalHub, localAddress } from '../../core/machine/local-hub/control-client';
 import { copyBundles, recordStartedHub } from './bundle-copy';
 import { findStandaloneNode } from './standalone-node';
-import { isPrivateHub, isTeamHub, mayInheritHost, type OpeningPlan } from '../../core/machine/local-hub/private-hub';
-import { readSavedStart, type SavedStart } from '../../core/machine/local-hub/saved-start';
+import {
+  isPrivateHub,
+  isTeamHub,
+  mayInheritHost,
+  type OpeningPlan,
+  readLocalStatus,
+} from '../../core/machine/local-hub/private-hub';
+import { findMissingFlags, readSavedStart, type SavedStart } from '../../core/machine/local-hub/saved-start';
 import { findLastStart } from '../../core/machine/local-hub/hub-history';
 import { parseHubAddress } from '../../core/protocol/hub-address';
 import { shellCommand } from '../../core/base/shell-quote';
@@ -147,6 +153,25 @@ export async function openLocalHub(plan: OpeningPlan, options: LocalHubOptions):
     await startOnce(privateArguments, port, options);
     throw error;
   }
+}
+
+/** Restarts the hub with semantic search turned on or off, and with its other options unchanged. */
+export async function restartWithSemanticSearch(isOn: boolean, options: LocalHubOptions): Promise<void> {
+  const { dataDir } = options;
+  const [hub, saved] = [await ensureLocalHub(options), await readSavedStart(dataDir)];
+  const flag = isOn ? '--semantic-search' : '--no-semantic-search';
+  if (saved === undefined || findMissingFlags(saved, process.env).length > 0) {
+    const advice = `Restart it where it was started, with its options and ${flag}.`;
+    throw new HubError('config', "The editor can't restart the hub, because it doesn't know all of its options.", {
+      advice,
+    });
+  }
+  const env = (await mayInheritHost(dataDir)) ? {} : { CTX_HUB_HOST: undefined };
+  await stopLocalHub(options);
+  const args = ['hub', 'start', '--daemon', '--port', String(hub.port), '--data-dir', dataDir, flag];
+  const restartedHub = (await startOnce(args, hub.port, options, env)) ?? (await ensureLocalHub(options));
+  const alert = (await readLocalStatus(dataDir, restartedHub)).troubles?.find(({ name }) => name === 'semantic_search');
+  if (alert !== undefined) throw new HubError('unreachable', alert.what, { advice: alert.next });
 }
 
 /** @returns false if no hub was running */

@@ -11,6 +11,9 @@ import type { MarkRequest } from '../../core/protocol/requests';
 import type { MarkReport } from '../../core/protocol/responses';
 import { ANY_PROJECT, markEntries, OPERATOR } from '../engine/mark-entries';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
+import { resolveDataDir } from '../config/config';
+import { dataFiles } from '../data-dir/data-directory';
+import { removeVectors } from '../semantic/semantic-service';
 import { addHubCommand, type HubCommandContext, CommandRun } from './command-helpers';
 
 type MarkFlags = HubFlags<'in' | 'reason' | 'project' | 'person' | 'since'>;
@@ -67,6 +70,9 @@ const createMarkAction =
         : await new CommandRun(run, { dataDir: flags.in }).withStoppedHub(clusterAdvice, (engine) =>
             markEntries(engine, new Set(), request, OPERATOR),
           );
+    // A stopped hub has no model process that could erase single vectors.
+    if (flags.in !== undefined && mark === 'redacted')
+      removeVectors(dataFiles(resolveDataDir(flags.in, run.io)).vectors);
     const notices = mark === 'redacted' ? describeQuotingEntries(copies ?? []) + REMAINING_COPIES_NOTICE : '';
     // A mistyped number still selects an entry, so show which one it was.
     const [firstEntry] = entryRef?.includes('/') === false ? entries : [];

@@ -21,13 +21,14 @@ import {
   checkForOldCopy,
 } from './command-helpers';
 import { shellCommand, shellQuote } from '../../core/base/shell-quote';
+import { waitForModel } from './model-progress';
 import { planBackgroundStart } from '../config/background-start';
 
 type Flags = StartFlags & ServeFlags;
 
 const EXAMPLES = `
-With --daemon, and no options other than --port, --data-dir and --json, the hub
-reuses the options of its last background start.
+With --daemon, and no options other than --port, --data-dir, --json and those
+for semantic search, the hub reuses the options of its last background start.
 
 Examples:
   # Run in the background. A new hub accepts only local connections
@@ -35,6 +36,9 @@ Examples:
 
   # Accept connections from other machines
   $ ctx hub start --host 0.0.0.0 --data-dir /srv/hub
+
+  # Also find entries that say the same in other words
+  $ ctx hub start --daemon --semantic-search
 
   # Pick a free port, for scripts
   $ ctx hub start --port 0 --json
@@ -81,6 +85,10 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
     .option('--sso-scope <scope>', 'Additional scope to request (repeatable)', collect)
     .option('--sso-redirect-uri <url>', 'Registered redirect address (default: http://127.0.0.1/callback)')
     .option('--sso-desktop-secret <text>', "A desktop client's secret, which the hub gives to anyone")
+    .optionsGroup('Semantic search:')
+    .option('--semantic-search', 'Also search by meaning, in English (23 MB download, 400 MB of memory)')
+    .option('--no-semantic-search', 'Turn semantic search off, and delete its index')
+    .option('--semantic-model <dir>', "Folder with the model's files, instead of downloading them")
     .optionsGroup('Limits:')
     .option('--max-sessions <n>', 'Maximum number of open sessions')
     .option('--max-sessions-per-token <n>', 'Maximum number of open sessions per token')
@@ -121,7 +129,12 @@ async function runStart(command: Command, context: HubCommandContext): Promise<n
   const flags = command.opts<Flags>();
   const config = parseHubConfig(flags, io);
   printConfigWarnings(config, flags, io);
-  return isParent ? startDaemon(dataDir, context) : serveHub(config, flags, context, background);
+  if (!isParent) return serveHub(config, flags, context, background);
+  const exitCode = await startDaemon(dataDir, context);
+  // A start that only reuses the option doesn't wait, so that the hub is back as quickly as without it.
+  if (exitCode === 0 && config.model !== undefined && command.getOptionValueSource('semanticSearch') === 'cli')
+    await waitForModel(dataDir, io);
+  return exitCode;
 }
 
 /**

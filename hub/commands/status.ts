@@ -26,6 +26,7 @@ import { parseStatus, type StatusInfo } from '../../core/protocol/responses';
 import type { PeerRow } from '../cluster/member-status';
 import { findAddressedDepartedHub, type HubFlags, openRemoteSession, readToken, addRemoteFlags } from './hub-request';
 import { addHubCommand, type HubCommandContext, type CommandRun } from './command-helpers';
+import { describeSemanticStatus } from './model-progress';
 import { requestPeers, formatPeerTable } from './peer';
 import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
 
@@ -145,6 +146,7 @@ function formatReport({ status, waitReason, location, state, peers }: Report): s
     ['Sequence', String(status.head.sequence)],
     ['Sessions', `${status.sessions} (${status.listeners} listening)`],
     ['Clients', `${status.clients} registered`],
+    ['Search', status.semantic_search && describeSemanticStatus(status.semantic_search)],
     ['Data', data_dir],
     ['Process', `${status.pid}, since ${status.started_at}`],
     ...(troubles?.map(({ what, next, since }) => `${what} ${next} (since ${since})`) ?? problems).map(

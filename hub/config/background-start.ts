@@ -17,6 +17,13 @@ import {
 
 /** These flags say how to run the command, not how the hub behaves. */
 const COMMAND_FLAGS: ReadonlySet<string> = new Set(['--daemon', '--daemon-child', '--data-dir', '--json']);
+/** These flags change one thing about the last start, and keep its other options. */
+const ADJUSTING_FLAGS: ReadonlySet<string> = new Set([
+  '--port',
+  '--semantic-search',
+  '--no-semantic-search',
+  '--semantic-model',
+]);
 const SECRET_FLAG = '--sso-desktop-secret';
 /** The database URL has a variable but no flag. */
 const DATABASE_URL = '--engine-url';
@@ -36,7 +43,8 @@ function collectOptions(command: Command, source: 'cli' | 'env', cwd: string): S
     const name = option.attributeName();
     if (command.getOptionValueSource(name) !== source || COMMAND_FLAGS.has(getFlag(option))) return [];
     const value = command.getOptionValue(name) as boolean | string | readonly string[];
-    if (typeof value === 'boolean') return [[getFlag(option), true]];
+    // A flag and its negation share a value.
+    if (typeof value === 'boolean') return value === option.negate ? [] : [[getFlag(option), true]];
     // An empty variable is usually an unused line of a template, and must not replace a saved protection.
     if (source === 'env' && String(value).trim() === '') return [];
     const isPath = /<(?:file|dir)>/.test(option.flags);
@@ -83,9 +91,11 @@ export async function planBackgroundStart(
   const previous = await readSavedStart(dataDir, (reason) =>
     note(`warning: ignoring the options saved in ${savedStartPath(dataDir)}, because ${reason}.`),
   );
-  const isReusing = previous !== undefined && Object.keys(given).every((flag) => flag === '--port');
+  const isReusing = previous !== undefined && Object.keys(given).every((flag) => ADJUSTING_FLAGS.has(flag));
+  const isTurnedOff = (flag: string): boolean =>
+    flag.includes('-semantic-') && command.getOptionValue('semanticSearch') === false;
   const isAbsent = (flag: string): boolean => !(flag in given || flag in fromEnv);
-  const reused = isReusing ? filterOptions(previous.options, isAbsent) : {};
+  const reused = isReusing ? filterOptions(previous.options, (flag) => isAbsent(flag) && !isTurnedOff(flag)) : {};
   if (isReusing) {
     requireUnsavedFlags(previous, env);
     applyOptions(command, reused, dataDir);
@@ -98,7 +108,9 @@ export async function planBackgroundStart(
       note(`warning: the last start also had ${unsetFlags.map(flagToEnvName).join(', ')}, which this one doesn't.`);
   } else if (previous !== undefined) {
     const previousFlags = new Set([...Object.keys(previous.options), ...previous.not_saved]);
-    const droppedFlags = [...previousFlags].filter((flag) => isProtection(flag) && isAbsent(flag));
+    const droppedFlags = [...previousFlags].filter(
+      (flag) => (isProtection(flag) || flag === '--semantic-search') && isAbsent(flag) && !isTurnedOff(flag),
+    );
     if (droppedFlags.length > 0)
       note(
         `warning: these options replace those of the last start, so the hub now runs without ${droppedFlags.join(', ')}.`,
@@ -107,7 +119,10 @@ export async function planBackgroundStart(
   const isUnsavable = (flag: string): boolean => flag === SECRET_FLAG || ONE_TIME_FLAGS.includes(flag);
   const { engine, engineUrlFile } = command.opts<Partial<Record<'engine' | 'engineUrlFile', string>>>();
   const saved = {
-    options: { ...(isReusing && previous.options), ...filterOptions(given, (flag) => !isUnsavable(flag)) },
+    options: filterOptions(
+      { ...(isReusing && previous.options), ...given },
+      (flag) => !isUnsavable(flag) && !isTurnedOff(flag),
+    ),
     not_saved: [
       ...Object.keys(given).filter(isUnsavable),
       ...Object.keys(fromEnv),

@@ -16,7 +16,7 @@ import { parseHubAddress } from '../../core/protocol/hub-address';
 import { flagToEnvName } from '../../core/machine/local-hub/saved-start';
 
 type NumberFlag = 'port' | 'maxSessions' | 'maxSessionsPerToken' | 'publishBurst' | 'publishRate' | 'publishPerDay';
-type FileFlag = 'tlsCert' | 'tlsKey' | 'dataDir' | 'secrets' | 'metricsTokenFile' | 'engineUrlFile';
+type FileFlag = 'semanticModel' | 'tlsCert' | 'tlsKey' | 'dataDir' | 'secrets' | 'metricsTokenFile' | 'engineUrlFile';
 
 /** The flags as parsed by commander. Omitted flags are absent. */
 export type StartFlags = ClusterFlags &
@@ -26,7 +26,7 @@ export type StartFlags = ClusterFlags &
       Record<NumberFlag | FileFlag | 'host' | 'audit' | 'engine' | 'publicAddress', string> &
         Record<'behindProxy' | 'allowOrigin', readonly string[]> &
         // Commander sets `rateLimit` to false for `--no-rate-limit`.
-        Record<'rateLimit' | 'approveRegistrations' | 'daemon' | 'newKey', boolean>
+        Record<'rateLimit' | 'approveRegistrations' | 'daemon' | 'newKey' | 'semanticSearch', boolean>
     >
   >;
 
@@ -124,6 +124,22 @@ function parseDatabaseConfig(
   throw new HubError('usage', message);
 }
 
+/** Returns where the model comes from, or undefined if semantic search is off. */
+function parseModelSource(
+  { semanticSearch, semanticModel }: StartFlags,
+  dataDir: string,
+  { env, cwd }: ProcessContext,
+) {
+  if (semanticSearch === undefined && semanticModel !== undefined)
+    throw new HubError('usage', '--semantic-model requires --semantic-search.');
+  if (semanticSearch !== true) return undefined;
+  if (semanticModel === '') throw new HubError('usage', '--semantic-model must not be empty.');
+  if (semanticModel !== undefined) return { folder: path.resolve(cwd, semanticModel), endpoint: undefined };
+  const { HF_ENDPOINT: mirror = '' } = env;
+  const endpoint = mirror === '' ? 'https://huggingface.co' : mirror.replace(/\/$/, '');
+  return { folder: path.join(dataDir, 'model'), endpoint };
+}
+
 export type HubConfig = Readonly<ReturnType<typeof parseHubConfig>>;
 
 export function parseHubConfig(flags: StartFlags, io: ProcessContext) {
@@ -170,6 +186,7 @@ export function parseHubConfig(flags: StartFlags, io: ProcessContext) {
     advertise: advertise === undefined ? undefined : parseNodeAddress(advertise),
     /** The addresses to give to clients, if they differ from the advertised ones, as behind a load balancer. */
     publicAddresses: flags.publicAddress?.split(',').map((address) => parseHubAddress(address).text),
+    model: parseModelSource(flags, dataDir, io),
     sso: parseSsoConfig(flags),
     cluster: database === undefined ? parseClusterConfig(flags, io.cwd) : undefined,
     database,

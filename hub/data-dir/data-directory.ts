@@ -26,6 +26,7 @@ export const dataFiles = (folder: string) => ({
   quarantine: path.join(folder, 'entries.jsonl.quarantine'),
   redactionJournal: path.join(folder, 'entries.redacting'),
   searchIndex: path.join(folder, 'entries.db'),
+  vectors: path.join(folder, 'entries.vectors'),
   adminToken: path.join(folder, 'admin.token'),
   hubKey: path.join(folder, 'hub.key'),
 });

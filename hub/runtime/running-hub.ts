@@ -46,6 +46,8 @@ import { PeopleAdmin } from '../server/people-admin';
 import { WebUiRoutes } from '../server/web-ui-routes';
 import { WebUiSignIn } from '../server/web-ui-sign-in';
 import { RateLimiter } from '../server/rate-limiter';
+import { removeVectors, SemanticService } from '../semantic/semantic-service';
+import { hashHostName } from '../../core/machine/host-name-hash';
 import { Metrics } from './metrics';
 import { ProviderKeys } from '../sign-in/provider-keys';
 import { handleSignIn } from '../server/sign-in-routes';
@@ -104,6 +106,7 @@ export class RunningHub {
   private readonly feed: Feed;
   private readonly sessions: SessionTable;
   private readonly server: HubServer;
+  private readonly semantic: SemanticService | undefined;
   private readonly trustCheckTimer = setInterval(() => {
     if (this.deps.openedEngine.engine.getTokenTrustError() !== undefined) this.sessions.recheck();
     else this.sessions.closeExpired();
@@ -149,6 +152,8 @@ export class RunningHub {
       warn: (err) => log.error({ err }, 'the search index worker failed; it will restart on the next query'),
       report: (cause) => alerts.report('search index', cause),
     });
+    const semantic = (this.semantic = this.startSemanticSearch());
+    const webUi = new WebUiRoutes(context, searchIndex, semantic, () => this.getOverview(context, stats));
     this.server = new HubServer({
       sessions,
       limits: config.limits,
@@ -157,12 +162,28 @@ export class RunningHub {
       context,
       hubCertificate: key,
       peerServer: openedEngine.cluster?.peerServer,
-      routes: this.createRoutes(context, new WebUiRoutes(context, searchIndex, () => this.getOverview(context, stats))),
+      routes: this.createRoutes(context, webUi),
     });
     const { gate, lastSeen, quota } = context;
-    this.components = [gate, lastSeen, quota, searchIndex, stats, this.feed];
+    this.components = [gate, lastSeen, quota, searchIndex, semantic, stats, this.feed];
     this.registerMetrics(gate);
     alerts.addSource(() => this.getSessionAlerts());
+  }
+
+  private startSemanticSearch(): SemanticService | undefined {
+    const { config, log, alerts, openedEngine } = this.deps;
+    const vectorFile = dataFiles(config.dataDir).vectors;
+    if (config.model === undefined) {
+      removeVectors(vectorFile);
+      return undefined;
+    }
+    return new SemanticService({
+      options: { ...config.model, vectorFile },
+      log: openedEngine.engine,
+      hiddenSequences: openedEngine.hiddenEntries.sequences,
+      logger: log,
+      report: (cause) => alerts.report('semantic search', cause),
+    });
   }
 
   /** Creates the context shared by sessions, the web UI and local control. */
@@ -315,6 +336,7 @@ export class RunningHub {
       sessions: this.sessions.size,
       listeners: this.feed.counts().listeners,
       clients: this.countActiveClients(),
+      semantic_search: this.semantic?.status(),
       problems: alerts.map(formatAlert),
       troubles: alerts,
     };
@@ -384,6 +406,7 @@ export class RunningHub {
       web_address: this.getWebAddress(),
       ...(isLeaderless === true && { leaderless: true }),
       ...(gaps.length > 0 && { gaps }),
+      ...(this.semantic && { semantic_search: { machine: hashHostName() } }),
       identity: toPublicIdentity(identity),
       access: this.auth.access(identity),
       ...(identity.kind === 'client' ? { sharing: engine.clients.listProjectUsers(identity.project) } : {}),

@@ -25,11 +25,16 @@ import {
   readJsonBody,
   readJsonValue,
   rejectRequest,
+  type RejectionStatus,
   type Reply,
   sendReply,
   sendText,
 } from './http-responses';
 import { isFromBrowser } from './guard-page';
+import { RateLimiter } from './rate-limiter';
+import type { SemanticService } from '../semantic/semantic-service';
+import { SIMILAR_PATH, type SimilarFinder, similarRequestSchema } from '../../core/protocol/semantic-search';
+import { parseWithSchema } from '../../core/protocol/schemas';
 import { PerUserQueue } from './per-user-queue';
 import { ADMIN_REQUESTS, handleAdminRequest, isAdminRequest } from './admin-requests';
 import { getRequestCost, hasPermission, requirePermission } from './permissions';
@@ -65,6 +70,12 @@ const MAX_QUERY_LENGTH = 400;
 const MAX_BODY_BYTES = 16 * 1024;
 /** The maximum number of queued queries per user. A browser sends only a few at a time. */
 const MAX_QUEUED_QUERIES = 32;
+
+/** Per user. An editor sends a query whenever its user pauses while typing. */
+const SEMANTIC_QUERY_BURST = 120;
+const SEMANTIC_QUERIES_PER_SECOND = 10;
+
+const SIMILAR_REQUEST = similarRequestSchema();
 
 const SECURITY_HEADERS = {
   'content-security-policy':
@@ -120,11 +131,13 @@ function parseQuery(params: URLSearchParams): EntryQuery | undefined {
 
 export class WebUiRoutes {
   private readonly userQueue = new PerUserQueue(MAX_QUEUED_QUERIES);
+  private readonly queryLimiter = new RateLimiter(SEMANTIC_QUERY_BURST, SEMANTIC_QUERIES_PER_SECOND);
   private readonly adoptionIndex: AdoptionIndex;
 
   constructor(
     private readonly context: SessionContext,
     private readonly searchIndex: IndexService,
+    private readonly semantic: SemanticService | undefined,
     private readonly getOverview: () => Promise<HubOverview>,
   ) {
     this.adoptionIndex = new AdoptionIndex(context.engine, context.hiddenEntries.sequences);
@@ -135,6 +148,7 @@ export class WebUiRoutes {
     const [path = '', queryString = ''] = (request.url ?? '').split('?', 2);
     const send = (replyPromise: Promise<Reply>): void => sendReply(replyPromise, request, response, this.context.crash);
     if (path === '/mcp') send(this.handleMcp(request, response));
+    else if (path === SIMILAR_PATH) send(this.handleSimilar(request, response));
     else if (DATA_PATH.test(path)) send(this.handleData(path, new URLSearchParams(queryString), request, response));
     else if (SHELL_PATH.test(path)) this.serveShell(request, response);
     else if (path.startsWith('/page/')) serveFile(path, request, response);
@@ -176,19 +190,57 @@ export class WebUiRoutes {
       return !isOperator ? 404 : isAdminPost ? this.administer(identity, request) : this.getOverview();
     if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
     // Look up read access when the query runs, because it can change while the query is queued.
-    const runQuery = (): Promise<Reply> => this.runQuery(path, query, { ...auth.getReadFilter(identity), isOperator });
+    const runQuery = (): Promise<Reply> =>
+      this.runQuery(path, query, { ...auth.getReadFilter(identity), isOperator }, this.createSimilarFinder(identity));
     return this.userQueue.run(identity.person ?? identity.id, runQuery);
   }
 
-  private async handleMcp(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
-    const { gate, auth, engine, lastSeen } = this.context;
+  /** Checks a POST request from a program that reads with a token. @returns its identity, or the status to reject it with */
+  private async identifyReader(
+    action: 'mcp' | 'similar',
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<SessionIdentity | RejectionStatus> {
+    const { gate, auth, engine } = this.context;
     if (request.method !== 'POST') return allowOnly(response, 'POST');
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
     if (identity === undefined || identity.kind === 'control') return gate.rejectUnauthenticated(request);
-    requirePermission(identity, 'mcp');
+    requirePermission(identity, action);
     if (auth.access(identity)?.pending === true) throw new HubError('forbidden', formatPendingApproval(identity.id));
-    if (engine.getTokenTrustError() !== undefined) return 503;
+    return engine.getTokenTrustError() === undefined ? identity : 503;
+  }
+
+  /** @returns undefined if semantic search is off */
+  private createSimilarFinder(identity: SessionIdentity): SimilarFinder | undefined {
+    const { semantic, queryLimiter, context } = this;
+    return (
+      semantic &&
+      (async (text, filters) => {
+        queryLimiter.spend(identity, 1, performance.now());
+        return semantic.findSimilar(text, context.auth.getReadFilter(identity), filters);
+      })
+    );
+  }
+
+  private async handleSimilar(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
+    const identity = await this.identifyReader('similar', request, response);
+    if (typeof identity === 'number') return identity;
+    const findSimilar = this.createSimilarFinder(identity);
+    if (findSimilar === undefined) {
+      rejectRequest(response, 404, 'Semantic search is off on this hub.');
+      return undefined;
+    }
+    const body = await readJsonBody(request, MAX_BODY_BYTES);
+    if (body === undefined) return 413;
+    const { query, ...filter } = parseWithSchema(SIMILAR_REQUEST, body, 'invalid', 'Invalid request');
+    return findSimilar(query, [filter]);
+  }
+
+  private async handleMcp(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
+    const { auth, lastSeen } = this.context;
+    const identity = await this.identifyReader('mcp', request, response);
+    if (typeof identity === 'number') return identity;
     // The body may be an array, because MCP revision 2025-03-26 allows batches.
     const message = await readJsonValue(request, MAX_BODY_BYTES);
     if (message === undefined) return 413;
@@ -197,7 +249,7 @@ export class WebUiRoutes {
     const { handleMcpRequest } = await import('../mcp/mcp-route');
     const runQuery: AgentQuery = (query) =>
       this.userQueue.run(identity.person ?? identity.id, () =>
-        this.searchIndex.queryForAgent(query, auth.getReadFilter(identity)),
+        this.searchIndex.queryForAgent(query, auth.getReadFilter(identity), this.createSimilarFinder(identity)),
       );
     return handleMcpRequest(runQuery, request, message, response);
   }
@@ -219,7 +271,12 @@ export class WebUiRoutes {
     return handleAdminRequest(this.context, adminRequest, identity, getRemoteAddress(gate.guard, request));
   }
 
-  private async runQuery(path: string, query: URLSearchParams, reader: WebReader): Promise<Reply> {
+  private async runQuery(
+    path: string,
+    query: URLSearchParams,
+    reader: WebReader,
+    findSimilar?: SimilarFinder,
+  ): Promise<Reply> {
     if (path === '/v1/projects') return this.listProjects(reader);
     if (path === '/v1/rules') {
       const [source, rule, project] = ['source', 'rule', 'project'].map((name) => query.get(name) ?? undefined);
@@ -228,7 +285,7 @@ export class WebUiRoutes {
     if (path === '/v1/overview') return this.searchIndex.overview(reader);
     if (path !== '/v1/entries') return (await this.searchIndex.entry(Number(path.slice(12)), reader)) ?? 404;
     const entryQuery = parseQuery(query);
-    return entryQuery === undefined ? 400 : this.searchIndex.list(entryQuery, reader);
+    return entryQuery === undefined ? 400 : this.searchIndex.list(entryQuery, reader, findSimilar);
   }
 
   private async listProjects(reader: WebReader): Promise<readonly ProjectRow[]> {

@@ -40,7 +40,16 @@ import {
 import { listCorrections } from '../../core/entry/search-corrections';
 import { createTermFinder } from '../../core/search/query';
 import { putReplacementsFirst } from '../../core/search/replacements-first';
-import { type Hit, highlightTerms, parseQuery, type Query, searchInMemory } from '../../core/search/search';
+import {
+  type Hit,
+  highlightTerms,
+  parseQuery,
+  type Query,
+  type SearchFilter,
+  searchInMemory,
+} from '../../core/search/search';
+import { type Meaning, searchWithMeaning } from '../../core/search/meaning';
+import { addSimilarCandidates } from '../../core/machine/cache-db/similar-candidates';
 import { describeUnknownProject } from '../../core/search/unknown-project';
 import { getEntryStatus } from '../../core/entry/status';
 import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
@@ -104,10 +113,12 @@ interface ReaderView {
   readonly sql: Sqlite;
   readonly reader: ReadFilter;
   readonly getReports: ReportLookup;
+  readonly meaning: Meaning | undefined;
 }
 
-const createReaderView = (sql: Sqlite, reader: ReadFilter): ReaderView => ({
+const createReaderView = (sql: Sqlite, reader: ReadFilter, meaning?: Meaning): ReaderView => ({
   sql,
+  meaning,
   reader,
   getReports: createReportLookup(sql, reader),
 });
@@ -126,7 +137,7 @@ function getVisibleNewestId(
 
 /** Searches the index and returns the most relevant entries first. */
 function search(
-  { sql, reader, getReports }: ReaderView,
+  { sql, reader, getReports, meaning }: ReaderView,
   searchQuery: Query,
   entryFilter: EntryFilter,
   limit = entryFilter.after + MAX_SEARCH_RESULTS,
@@ -139,24 +150,26 @@ function search(
   );
   if (types.length === 0 || reader.origins?.size === 0) return [];
   const filter = { types, kind, project, origins: reader.origins, since, until, limit };
-  const { candidates, corpusStats } = selectSearchCandidates(sql, searchQuery, filter, {
-    localSequences: [],
-    types,
-  });
-  const entries = candidates.flatMap(({ entry, newestId: newestVersionId, status }) => {
-    const timestamp = getUtcTimestamp(entry);
-    if (!isWithinDays(timestamp.slice(0, 10), entryFilter)) return [];
-    return [
-      {
-        ...entry,
-        ...getReports(entry),
-        standing: status,
-        date: timestamp,
-        superseded_by: getVisibleNewestId(sql, entry, newestVersionId, reader),
-      },
-    ];
-  });
-  const hits = searchInMemory(searchQuery, entries, filter, corpusStats);
+  const cacheView = { localSequences: [], types };
+  const { candidates, corpusStats } = selectSearchCandidates(sql, searchQuery, filter, cacheView);
+  const entries = addSimilarCandidates(sql, candidates, meaning?.similar, cacheView).flatMap(
+    ({ entry, newestId: newestVersionId, status }) => {
+      const timestamp = getUtcTimestamp(entry);
+      if (!isWithinDays(timestamp.slice(0, 10), entryFilter)) return [];
+      return [
+        {
+          ...entry,
+          ...getReports(entry),
+          standing: status,
+          date: timestamp,
+          superseded_by: getVisibleNewestId(sql, entry, newestVersionId, reader),
+        },
+      ];
+    },
+  );
+  const searchKeywords = (keywordFilter: SearchFilter) =>
+    searchInMemory(searchQuery, entries, keywordFilter, corpusStats);
+  const hits = searchWithMeaning(searchKeywords, entries, filter, meaning);
   return putReplacementsFirst(hits.filter(({ entry }) => canRead(reader, entry)));
 }
 
@@ -193,9 +206,12 @@ function createRowBuilder(
     const { origin } = entry;
     const link = toEntryLink(entry);
     const content = getPreviewText(link.kind, entry.content);
-    const passage = findTerms === undefined ? extractSummary(content) : extractPassage(content, findTerms, highlight);
+    const hit = hits.find((candidate) => candidate.entry === entry);
+    const isRelated = hit?.via === 'meaning';
+    const passage =
+      findTerms === undefined || isRelated ? extractSummary(content) : extractPassage(content, findTerms, highlight);
     const [status, warnings] = [getEntryStatus(entry), toWarningRows(sql, getReports(entry), reader)];
-    const corrections = listCorrections(hits.filter((hit) => hit.entry === entry));
+    const corrections = listCorrections(hit === undefined ? [] : [hit]);
     return {
       ...link,
       origin,
@@ -204,6 +220,7 @@ function createRowBuilder(
       title: highlight(link.title),
       passage: highlight(passage),
       ...(corrections.length === 0 ? {} : { corrections }),
+      ...(isRelated ? { via: 'meaning' } : {}),
     };
   };
 }
@@ -255,12 +272,12 @@ export class EntryIndex {
     return this.cache.backfill(skipWithheldVersions(parseLogLines(lines).receivedEntries, withheld));
   }
 
-  list(query: EntryQuery, reader: ReadFilter): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
+  list(query: EntryQuery, reader: ReadFilter, meaning?: Meaning): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
     const { q, type, kind, project, after } = query;
     const searchQuery = parseQuery(q);
     const isSearch = searchQuery.terms.length > 0 || searchQuery.phrases.length > 0;
     return this.read((sql) => {
-      const view = createReaderView(sql, reader);
+      const view = createReaderView(sql, reader, meaning);
       const allCounts = this.getEntryCounts(sql, reader);
       const findHits = (entryFilter: EntryFilter): readonly StoredEntry[] =>
         search(view, searchQuery, entryFilter).map(({ entry }) => entry);
@@ -301,11 +318,18 @@ export class EntryIndex {
   }
 
   /** Runs an agent's search and returns the same text as `ctx mcp`. */
-  searchForAgent({ query, since: from, limit, ...entryFilter }: AgentSearch, reader: ReadFilter): Promise<AgentResult> {
+  searchForAgent(
+    { query, since: from, limit, ...entryFilter }: AgentSearch,
+    reader: ReadFilter,
+    meaning?: Meaning,
+  ): Promise<AgentResult> {
     return this.read((sql) => {
-      const view = createReaderView(sql, reader);
+      const view = createReaderView(sql, reader, meaning);
       const searchHits = search(view, parseQuery(query), { ...entryFilter, from, after: 0 }, limit);
-      const hits = searchHits.map((hit) => ({ ...hit, entry: toAgentEntry(view, hit.entry) }));
+      const hits = searchHits.map((hit) => ({
+        ...hit,
+        entry: { ...toAgentEntry(view, hit.entry), isRelated: hit.via === 'meaning' },
+      }));
       const { project } = entryFilter;
       const projectWarning =
         hits.length === 0 && project !== undefined

@@ -17,6 +17,8 @@ import { readFreeBytes } from '../data-dir/disk';
 import { findWithheldParents } from '../engine/withheld-parents';
 import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
 import type { AgentSearch } from './entry-index';
+import { findMeaningForAgent, findMeaningForList } from './query-meaning';
+import type { SimilarFinder } from '../../core/protocol/semantic-search';
 import { IndexWorker } from './worker-client';
 
 /** The number of log bytes indexed per step. An incoming query waits for at most one step. */
@@ -85,13 +87,14 @@ export class IndexService {
     if (fs.existsSync(file)) void this.update();
   }
 
-  async list(query: EntryQuery, reader: ReadFilter): Promise<EntryList> {
-    const entryList = await this.runQuery(() => this.worker.call('list', query, reader));
+  async list(query: EntryQuery, reader: ReadFilter, findSimilar?: SimilarFinder): Promise<EntryList> {
+    const { meaning, notice } = await findMeaningForList(query, findSimilar);
+    const entryList = await this.runQuery(() => this.worker.call('list', query, reader, meaning));
     const { log, hiddenSequences } = this.deps;
     const isIncomplete = this.firstSequence > 1 || (this.cursor?.sequence ?? 0) < log.head().sequence;
     const rows = entryList.rows.filter(({ sequence }) => !hiddenSequences.has(sequence));
     const firstEntry = rows[0]?.sequence === entryList.first?.sequence ? entryList.first : undefined;
-    return { ...entryList, rows, first: firstEntry, incomplete: isIncomplete, partial: isIncomplete };
+    return { ...entryList, rows, notice, first: firstEntry, incomplete: isIncomplete, partial: isIncomplete };
   }
 
   /** Returns an entry's details, or `undefined` if it doesn't exist or the reader can't read it. */
@@ -115,16 +118,22 @@ export class IndexService {
   }
 
   /** Searches or fetches entries for an agent. @throws HubError see {@link EntryIndex.readForAgent} */
-  async queryForAgent(query: AgentSearch | readonly string[], reader: ReadFilter): Promise<string> {
+  async queryForAgent(
+    query: AgentSearch | readonly string[],
+    reader: ReadFilter,
+    findSimilar?: SimilarFinder,
+  ): Promise<string> {
+    const { meaning, notice } = 'query' in query ? await findMeaningForAgent(query, findSimilar) : {};
     const { text, sequences } = await this.runQuery(() =>
       'query' in query
-        ? this.worker.call('searchForAgent', query, reader)
+        ? this.worker.call('searchForAgent', query, reader, meaning)
         : this.worker.call('readForAgent', query, reader),
     );
     // An entry may have been hidden while the query was running.
     if (sequences.some((sequence) => this.deps.hiddenSequences.has(sequence)))
       throw new HubError('going_away', STILL_INDEXING_MESSAGE);
-    return this.firstSequence > 1 ? `${text}\n\n${STILL_INDEXING_MESSAGE}` : text;
+    const note = this.firstSequence > 1 ? STILL_INDEXING_MESSAGE : notice;
+    return note === undefined ? text : `${text}\n\n${note}`;
   }
 
   async close(): Promise<void> {

@@ -78,6 +78,7 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
         <time dateTime={written_at}>{dateLabel}</time>
         <span class="passage">
           <b>{origin}</b> {standing === 'holds' ? null : <i>{standing === 'past' ? 'obsolete' : standing}</i>}{' '}
+          {row.via === 'meaning' ? <i>related</i> : null}{' '}
           {updated ? <i>updated {formatShortDate(received_at)}</i> : null} <Highlighted text={passage} />
         </span>
         {warnings.map(({ text }) => (
@@ -103,6 +104,7 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
   ) : (
     <div class="nothing">
       <p>{q === '' ? 'No entries match the filter.' : 'No results. Try other keywords, such as a technology name.'}</p>
+      {state.entryList.value?.notice === undefined ? null : <p>{state.entryList.value.notice}</p>}
       {isFiltered ? <Link href={`/?${new URLSearchParams({ q }).toString()}`}>Clear filters</Link> : null}
     </div>
   );
@@ -123,7 +125,7 @@ function Results(): JSX.Element {
     <>
       <span role="status">
         {total < MAX_SEARCH_RESULTS ? `${formatEntryCount(total)}, most relevant first` : 'Most relevant'}
-        {incomplete ? '. The hub is still indexing…' : ''}
+        {incomplete ? '. The hub is still indexing…' : list.notice === undefined ? '' : `. ${list.notice}`}
       </span>
       <Link href={state.listHref({ q: '' })}>Clear</Link>
     </>

@@ -20,6 +20,7 @@ import { recallGroup } from './groups/recall';
 import { recoveryGroup } from './groups/recovery';
 import { replayGroup } from './groups/replay';
 import { searchGroup } from './groups/search';
+import { semanticGroup } from './groups/semantic';
 import { shareToSeenGroup } from './groups/share-to-seen';
 import { startupGroup } from './groups/startup';
 import { describeMachine } from './machine';
@@ -38,6 +39,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   editor: editorGroup,
   search: searchGroup,
   recall: recallGroup,
+  semantic: semanticGroup,
   prompts: promptsGroup,
   idle: idleGroup,
   page: pageGroup,

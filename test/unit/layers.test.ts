@@ -38,6 +38,7 @@ const RULES: readonly Rule[] = [
   { folder: 'hub/state', packages: /^zod$/, forbidden: IMPURE },
   { folder: 'hub/engine/postgres', packages: /^(node:|pg$)/ },
   { folder: 'hub/sign-in', packages: /^(node:|jose$)/ },
+  { folder: 'hub/semantic', packages: /^(node:|pino$|onnxruntime-web\/wasm$|@huggingface\/tokenizers$)/ },
   { folder: 'hub/mcp', packages: /^(node:|@modelcontextprotocol\/server$)/ },
   { folder: 'hub', packages: /^(node:|ws$|zod$|pino$|uuid$|commander$|selfsigned$|prom-client$)/ },
   { folder: 'cli/doctor', packages: /^(node:|commander$|zod$|openid-client$)/ },

@@ -12,6 +12,8 @@ import { searchWithNewerVersions } from '../../search/newer-versions';
 import { putReplacementsFirst } from '../../search/replacements-first';
 import { describeUnknownProject } from '../../search/unknown-project';
 import { selectProjectNames, selectSearchCandidates } from '../../machine/cache-db/queries';
+import { addSimilarCandidates } from '../../machine/cache-db/similar-candidates';
+import { type Meaning, searchWithMeaning } from '../../search/meaning';
 import { ENTRY_TYPES } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
 import { queryEntries, type ProjectEntry, type EntryScope } from './load-entries';
@@ -32,6 +34,7 @@ async function requireUsableCache(readerProject: ProjectPaths, env: EntryScope['
 export interface SearchScope extends EntryScope {
   readonly includesLocal: boolean;
   readonly includesReceived: boolean;
+  readonly meaning?: Meaning | undefined;
   /** Adds or removes candidates before they are ranked. */
   readonly adjustCandidates?:
     | ((entries: readonly ProjectEntry[], isLocalOnly: boolean) => readonly ProjectEntry[])
@@ -50,7 +53,7 @@ export async function searchEntries(
     if (!scope.includesReceived) return [];
     const selection = selectSearchCandidates(sql, query, filter, view);
     ({ corpusStats } = selection);
-    return selection.candidates;
+    return addSimilarCandidates(sql, selection.candidates, scope.meaning?.similar, view);
   });
   const entries = scope.adjustCandidates?.([...localEntries, ...receivedEntries], !scope.includesReceived) ?? [
     ...localEntries,
@@ -58,7 +61,12 @@ export async function searchEntries(
   ];
   // Local entries have no origin, and the cache has already applied the filter to the others.
   const entryFilter = filter.project === scope.project ? { ...filter, project: undefined } : filter;
-  const hits = putReplacementsFirst(searchWithNewerVersions(query, entries, entryFilter, corpusStats), scope.project);
+  const searchKeywords = (keywordFilter: SearchFilter) =>
+    searchWithNewerVersions(query, entries, keywordFilter, corpusStats);
+  const hits = putReplacementsFirst(
+    searchWithMeaning(searchKeywords, entries, entryFilter, scope.meaning),
+    scope.project,
+  );
   const wasCacheSearched = corpusStats !== EMPTY_CORPUS_STATS;
   if (hits.length === 0 && scope.includesReceived && !wasCacheSearched)
     await requireUsableCache(scope.reader ?? paths, scope.env);

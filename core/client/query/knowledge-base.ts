@@ -63,6 +63,7 @@ export class KnowledgeBase {
     filter: SearchFilter,
     directory?: string,
     adjustCandidates?: SearchScope['adjustCandidates'],
+    meaning?: SearchScope['meaning'],
   ): Promise<readonly Hit<ProjectEntry>[]> {
     const { paths, scope } = await this.syncAndResolveScope(directory);
     const isLocalOnly = filter.project === scope.project;
@@ -70,7 +71,7 @@ export class KnowledgeBase {
     return searchEntries(
       paths,
       query,
-      { includesLocal: true, includesReceived: !isLocalOnly, adjustCandidates, ...scope },
+      { includesLocal: true, includesReceived: !isLocalOnly, adjustCandidates, meaning, ...scope },
       effectiveFilter,
     );
   }

@@ -205,6 +205,7 @@ async function saveRegistration(
     peers: [...new Set([...peers, ...hello.cluster])].filter((peer) => peer !== address),
     trust,
     admin_token_file: issuedToken.adminTokenFile,
+    semantic_machine: hello.semantic_search?.machine,
     ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),
   };
   await new Outbox(ensureHubFolder(paths, env)).recordRetracted(retractedRecords);

@@ -49,6 +49,8 @@ export interface Connection extends Subscription {
   readonly sharing?: readonly string[] | undefined;
   /** The client's read limits, as last reported by the hub. Absent if the client has no limits. */
   readonly access?: ClientAccess | undefined;
+  /** Set if the hub last reported that it offers semantic search: a hash of its host name. */
+  readonly semantic_machine?: string | undefined;
   /** Set if a linked worktree uses its main checkout's connection: the two projects' paths. Never stored. */
   readonly borrowed?: { readonly by: string; readonly from: string } | undefined;
 }

@@ -191,6 +191,15 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
       },
     },
   ],
+  semantic_search: [
+    {
+      make: async (meet) => {
+        const hub = await startHub({ args: ['--semantic-search', '--semantic-model', tempDir('ctx-no-model')] });
+        await meet(hub);
+        return { hub };
+      },
+    },
+  ],
   write_failed: [
     {
       make: async (meet) => {

@@ -43,8 +43,10 @@ const ALLOWED = [
   'dist/hub.js',
   'dist/language-server.js',
   'dist/mcp.js',
+  'dist/model.js',
   'dist/names.js',
   'dist/node-sqlite3-wasm.wasm',
+  'dist/onnxruntime.wasm',
   'dist/page-index.js',
   'dist/sqlite.js',
   'dist/uninstall.js',
@@ -173,14 +175,14 @@ describe('a release', function () {
     assert.deepEqual([npm?.['identifier'], npm?.['version']], [manifest['name'], manifest['version']]);
   });
 
-  it('the extension contains only allowlisted files and is under 5 MiB', () => {
+  it('the extension contains only allowlisted files and is under 10 MiB', () => {
     const folder = 'extension/';
     const packed = namesIn(vsix).filter((name) => name.startsWith(folder));
     const files = packed.map((name) => name.slice(folder.length));
     assert.deepEqual(files.sort(), ALLOWED.map((name) => PACKED_AS[name] ?? name).sort());
     assert.deepEqual(brokenLinks('README.md', ALLOWED), []);
     const { size } = fs.statSync(vsix);
-    assert.ok(size > 100_000 && size <= 5 * 1024 * 1024, `${size} bytes`);
+    assert.ok(size > 100_000 && size <= 10 * 1024 * 1024, `${size} bytes`);
   });
 
   findsFirstEntry(out, VERSION);

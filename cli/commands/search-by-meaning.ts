@@ -1,0 +1,65 @@
+/** The part of `ctx search` that involves the hub's model: asks for consent, and limits how long the search waits. */
+import { readSemanticAccess, getSemanticAccess, type SemanticAccess } from '../../core/client/query/semantic-access';
+import type { SimilarResponse } from '../../core/client/query/similar-request';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { resolveReaderProject } from '../../core/client/query/reader-project';
+import { explainConsent, saveConsent } from '../../core/client/state/semantic-consent';
+import type { ProgramIo } from '../../core/base/program-io';
+import { escapeLine } from '../../core/entry/untrusted-text';
+import type { InputFlags } from '../../core/machine/terminal/prompts';
+import { isSemanticQuery } from '../../core/search/meaning';
+import type { SearchFilter } from '../../core/search/search';
+
+/** How much longer than a keyword search the user waits. */
+const MAX_WAIT_MS = 200;
+const CONSENT_COMMAND = 'ctx connection semantic-search';
+
+export interface MeaningResult extends SimilarResponse {
+  /** How to get more results, for a search that finds nothing. */
+  readonly hint?: string;
+}
+
+async function askForConsent(access: SemanticAccess, flags: InputFlags, io: ProgramIo): Promise<SemanticAccess> {
+  const prompter = (await import('../../core/machine/terminal/prompts')).createPrompter(flags, io);
+  if (prompter === undefined) return access;
+  io.stderr(`${escapeLine(explainConsent(access.connection))}\n`);
+  const isAllowed = await prompter.confirm('Send your search queries to this hub?');
+  await saveConsent(io.env, access.connection, isAllowed);
+  io.stderr(`To change this later: ${CONSENT_COMMAND} ${isAllowed ? 'off' : 'on'}\n`);
+  return getSemanticAccess(access.connection, io.env);
+}
+
+/**
+ * Asks the hub for similar entries while `sync` runs, so that the two round trips overlap.
+ * @returns the project to read entries from, and the hub's response
+ */
+export async function syncAndFindSimilar(
+  paths: ProjectPaths,
+  { text, filter, flags }: { readonly text: string; readonly filter: SearchFilter; readonly flags: InputFlags },
+  io: ProgramIo,
+  sync: () => Promise<ProjectPaths>,
+): Promise<[ProjectPaths, MeaningResult]> {
+  if (!isSemanticQuery(text)) return [await sync(), {}];
+  const deadline = new AbortController();
+  const send = async (access: SemanticAccess): Promise<() => Promise<SimilarResponse>> => {
+    const { requestSimilar } = await import('../../core/client/query/similar-request');
+    const response = requestSimilar(access, text, filter, deadline.signal);
+    return () => {
+      const timer = setTimeout(() => deadline.abort(), MAX_WAIT_MS);
+      return response.finally(() => clearTimeout(timer));
+    };
+  };
+  const knownAccess = await readSemanticAccess(await resolveReaderProject(paths, io.env), io.env);
+  const waitForResponse = knownAccess?.state === 'on' ? await send(knownAccess) : undefined;
+  const reader = await sync();
+  if (waitForResponse !== undefined) return [reader, await waitForResponse()];
+  // The sync may have learned that the hub now offers semantic search.
+  let access = await readSemanticAccess(reader, io.env);
+  if (access?.state === 'unanswered') access = await askForConsent(access, flags, io);
+  if (access?.state === 'on') return [reader, await (await send(access))()];
+  if (access?.state !== 'unanswered') return [reader, {}];
+  return [
+    reader,
+    { hint: `Your hub can also search by meaning, if you let it see your queries: ${CONSENT_COMMAND} on` },
+  ];
+}

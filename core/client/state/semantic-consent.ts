@@ -1,0 +1,36 @@
+/** Stores whether this user lets a hub see their queries, which semantic search needs. The CLI and the editor share it. */
+import fsp from 'node:fs/promises';
+import path from 'node:path';
+import { tryParseJson } from '../../base/try-parse-json';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { createPrivateDir, ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
+import { readRegularFile } from '../../machine/files/regular-file';
+import { sha256Hex } from '../../machine/files/sha256';
+import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
+import type { Connection } from './connection-file';
+
+/** The hub's ID isn't enough, because anyone can copy it. */
+function getConsentPath(env: Env, { hub_id, trust, hub_addr }: Connection): string {
+  const hash = sha256Hex(`${hub_id} ${trust === CERTIFICATE_AUTHORITY ? hub_addr : trust}`);
+  return ctxHome(env, 'semantic-search', `${hash.slice(0, 16)}.json`);
+}
+
+/** @returns undefined if the user hasn't decided. A file that can't be understood means no. */
+export async function readConsent(env: Env, connection: Connection): Promise<boolean | undefined> {
+  const file = await readRegularFile(getConsentPath(env, connection)).catch(() => ({ bytes: '' }));
+  return file && (tryParseJson(String(file.bytes)) as { allowed?: unknown } | null | undefined)?.allowed === true;
+}
+
+export async function saveConsent(env: Env, connection: Connection, allowed: boolean): Promise<void> {
+  const file = getConsentPath(env, connection);
+  await createPrivateDir(path.dirname(file));
+  await writeFileAtomic(file, `${JSON.stringify({ format: 1, allowed })}\n`, { mode: PRIVATE_FILE_MODE });
+}
+
+/** Use this for a hub on this machine, so that the user is asked if the hub ever moves to another. */
+export const forgetConsent = (env: Env, connection: Connection): Promise<void> =>
+  fsp.rm(getConsentPath(env, connection), { force: true });
+
+export const explainConsent = ({ hub_addr }: Connection): string =>
+  `The hub at ${hub_addr} can also find entries that say the same in other words. ` +
+  "To do that, it must receive what you search for. It doesn't store or log queries.";

@@ -1,0 +1,55 @@
+/** The request for entries whose meaning is similar to a query (PROTOCOL.md, section "Semantic search"). */
+import * as z from 'zod';
+import { ENTRY_TYPES } from '../entry/entry';
+import { ENTRY_KINDS } from '../entry/entry-kind';
+import type { DeepReadonly } from './responses';
+
+export const SIMILAR_PATH = '/v1/similar';
+/** The model reads only the start of a longer query. */
+export const MAX_SEMANTIC_QUERY_LENGTH = 400;
+
+/** The filters apply before the most similar entries are chosen. Dates are inclusive. */
+export const similarRequestSchema = () =>
+  z.object({
+    query: z.string().min(1).max(MAX_SEMANTIC_QUERY_LENGTH),
+    types: z.array(z.enum(ENTRY_TYPES)).optional(),
+    kind: z.enum(ENTRY_KINDS).optional(),
+    origins: z.array(z.string()).optional(),
+    since: z.iso.date().optional(),
+    until: z.iso.date().optional(),
+  });
+export type SimilarRequest = DeepReadonly<z.infer<ReturnType<typeof similarRequestSchema>>>;
+export type SimilarFilter = Omit<SimilarRequest, 'query'>;
+
+export interface SimilarEntry {
+  readonly sequence: number;
+  readonly id: string;
+  /** The cosine similarity to the query, at most 1. */
+  readonly similarity: number;
+}
+
+export interface SimilarEntries {
+  /** Most similar first. */
+  readonly entries: readonly SimilarEntry[];
+  /** Whether some of the entries in question have no vector yet. */
+  readonly indexing: boolean;
+}
+
+/** Finds the entries that are among the most similar for any of the filters. @throws HubError */
+export type SimilarFinder = (text: string, filters: readonly SimilarFilter[]) => Promise<SimilarEntries>;
+
+/** Doesn't use a schema, because building one would add to the time of every search. */
+export function isSimilarEntries(value: unknown): value is SimilarEntries {
+  const { entries, indexing } = (value ?? {}) as Partial<Record<keyof SimilarEntries, unknown>>;
+  const isValid = (entry: Partial<Record<keyof SimilarEntry, unknown>> | null): boolean =>
+    Number.isSafeInteger(entry?.sequence) &&
+    typeof entry?.id === 'string' &&
+    typeof entry.similarity === 'number' &&
+    Math.abs(entry.similarity) <= 1;
+  return typeof indexing === 'boolean' && Array.isArray(entries) && entries.every(isValid);
+}
+
+/** The notices that come with keyword results, if the user expected more. */
+export const STILL_INDEXING_NOTICE =
+  'The hub is still indexing for semantic search, so related entries may be missing.';
+export const formatKeywordsOnly = (reason: string): string => `Showing keyword matches only. ${reason}`;

@@ -1,0 +1,89 @@
+/** Semantic search in the editor: asking the hubs, asking the user for consent, and turning it on for the local hub. */
+import * as vscode from 'vscode';
+import { HubError } from '../../core/base/errors';
+import { allowQueries, readSemanticAccess, type SemanticAccess } from '../../core/client/query/semantic-access';
+import { requestSimilar, type SimilarResponse } from '../../core/client/query/similar-request';
+import { explainConsent, forgetConsent } from '../../core/client/state/semantic-consent';
+import { isSemanticQuery } from '../../core/search/meaning';
+import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
+import type { Project } from '../project/project';
+import type { App } from './app';
+
+/** Keyword results are already on the screen, so this can be longer than in the CLI. */
+const TIMEOUT_MS = 2_000;
+
+/** The extension doesn't contact a hub in Restricted Mode. */
+const readAccess = async ({ paths }: Project): Promise<SemanticAccess | undefined> =>
+  vscode.workspace.isTrusted ? readSemanticAccess(paths, process.env) : undefined;
+
+/** Returns the responses for the projects whose hub may see the query. */
+export async function findSimilar(
+  projects: readonly Project[],
+  text: string,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<Project, SimilarResponse>> {
+  const responses = new Map<Project, SimilarResponse>();
+  const ask = async (project: Project): Promise<void> => {
+    const access = await readAccess(project);
+    if (access?.state !== 'on') return;
+    const requestSignal = AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]);
+    responses.set(project, await requestSimilar(access, text, {}, requestSignal));
+  };
+  if (isSemanticQuery(text)) await Promise.all(projects.map(ask));
+  return responses;
+}
+
+const isLocalHub = async (app: App, { connection }: SemanticAccess): Promise<boolean> =>
+  connection.hub_id === (await app.hub.localId()) && (await app.hub.find()) !== undefined;
+
+/** Returns a project for which the search should offer semantic search. */
+export async function findProjectToOffer(
+  app: App,
+  projects: readonly Project[],
+  hasResults: boolean,
+): Promise<Project | undefined> {
+  for (const project of projects) {
+    const access = await readAccess(project);
+    if (access?.state === 'unanswered') return project;
+    if (access?.state === 'not_offered' && !hasResults && (await isLocalHub(app, access))) return project;
+  }
+  return undefined;
+}
+
+const LOCAL_HUB_DETAIL =
+  'Search will also find English entries that say the same in other words. Your local hub restarts, downloads a ' +
+  '23 MB model from huggingface.co, and uses about 400 MB more memory. The model runs on this machine.';
+
+async function toggleLocalHub(app: App, { connection, state }: SemanticAccess): Promise<boolean> {
+  const isOn = state === 'on';
+  const isConfirmed = isOn
+    ? await showConfirmation('Turn off semantic search?', 'Your local hub restarts without the model.', 'Turn Off')
+    : await showConfirmation('Turn on semantic search?', LOCAL_HUB_DETAIL, 'Turn On');
+  if (!isConfirmed) return false;
+  await forgetConsent(process.env, connection);
+  await app.hub.setSemanticSearch(!isOn);
+  return true;
+}
+
+async function toggleConsent({ connection, state }: SemanticAccess): Promise<boolean> {
+  const isConfirmed =
+    state === 'on'
+      ? await showConfirmation('Turn off semantic search?', 'Your queries will no longer go to the hub.', 'Turn Off')
+      : await showConfirmation('Send your search queries to this hub?', explainConsent(connection), 'Turn On');
+  // Canceling the first question counts as no, so that it isn't asked again.
+  await allowQueries(process.env, connection, isConfirmed ? state !== 'on' : state === 'on');
+  return isConfirmed;
+}
+
+export async function toggleSemanticSearch(app: App, project: Project): Promise<void> {
+  const access = await readAccess(project);
+  if (access === undefined) throw new HubError('config', `${project.name} is not connected to a hub.`);
+  const { state } = access;
+  const restartsHub = (state === 'on' || state === 'not_offered') && (await isLocalHub(app, access));
+  if (state === 'not_offered' && !restartsHub)
+    return void showInfo(
+      "Your hub doesn't offer semantic search. Its operator can add --semantic-search to ctx hub start.",
+    );
+  const isChanged = restartsHub ? await toggleLocalHub(app, access) : await toggleConsent(access);
+  if (isChanged) showSuccess(`Semantic search is ${state === 'on' ? 'off' : 'on'}`);
+}

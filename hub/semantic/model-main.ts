@@ -1,0 +1,114 @@
+/**
+ * The entry point of the model process, which is bundled as `model.js`. The process does one thing at a time: it answers
+ * the hub's requests, and indexes entries whenever there are none.
+ */
+import { EventEmitter, once } from 'node:events';
+import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
+import { HubError } from '../../core/base/errors';
+import type { StoredEntry } from '../../core/entry/entry';
+import type { SimilarEntries } from '../../core/protocol/semantic-search';
+import { createEmbedder, type Embed } from './embedder';
+import { loadModelFiles } from './model-files';
+import type { ModelMessage, ModelOptions, ModelRequest, ModelState } from './model-messages';
+import { VectorFile } from './vector-file';
+import { VectorIndex } from './vector-index';
+import { quantize, type StoredVector } from './vectors';
+
+const FIRST_RETRY_MS = 5_000;
+const MAX_RETRY_MS = 30 * 60_000;
+const VECTORS_PER_SAVE = 100;
+
+const options = JSON.parse(process.argv[2] ?? '') as ModelOptions;
+const events = new EventEmitter();
+const requests: ModelRequest[] = [];
+let embed: Embed | undefined;
+let lastState = '';
+
+const send = (message: ModelMessage): void => void process.send?.(message);
+
+function report(state: ModelState): void {
+  if (JSON.stringify(state) !== lastState) send({ kind: 'state', state });
+  lastState = JSON.stringify(state);
+}
+
+/** The process keeps running without a model, because it still has to erase the vectors of redacted entries. */
+async function loadModel(): Promise<void> {
+  for (let retryMs = FIRST_RETRY_MS; embed === undefined; retryMs = Math.min(2 * retryMs, MAX_RETRY_MS)) {
+    try {
+      const files = await loadModelFiles(options, (fraction) => {
+        // A retry that gets nowhere must not clear the alert.
+        if (fraction > 0 || lastState === '') report({ state: 'downloading', percent: Math.floor(100 * fraction) });
+      });
+      report({ state: 'loading' });
+      embed = await createEmbedder(files);
+    } catch (error) {
+      if (!(error instanceof HubError)) throw error;
+      report({ state: 'failed', problem: error.problem, advice: error.advice });
+      await delay(retryMs);
+    }
+  }
+  events.emit('work');
+}
+
+const parseLines = (lines: Uint8Array): readonly StoredEntry[] =>
+  Buffer.from(lines)
+    .toString('utf8')
+    .split('\n')
+    .flatMap((line) => (line === '' ? [] : [JSON.parse(line) as StoredEntry]));
+
+async function serve(): Promise<never> {
+  const file = new VectorFile(options.vectorFile, (text) => send({ kind: 'warning', text }));
+  const index = new VectorIndex(await file.load());
+  const unsaved = new Map<string, StoredVector>();
+  // An entry may have been redacted while this process wasn't running.
+  let needsPruning = true;
+  let isLoading = false;
+
+  const handle = async (request: ModelRequest): Promise<SimilarEntries | undefined> => {
+    if (request.kind === 'query')
+      return embed && index.findSimilar(await embed(request.text), request.reader, request.filters);
+    if (index.addLines(parseLines(request.lines))) needsPruning = true;
+    if (!request.isLast || !needsPruning) return undefined;
+    needsPruning = false;
+    const unusedHashes = index.prune();
+    for (const hash of unusedHashes) unsaved.delete(hash);
+    await file.erase(unusedHashes);
+    if (!isLoading) void loadModel();
+    isLoading = true;
+    return undefined;
+  };
+
+  const indexNext = async (): Promise<boolean> => {
+    if (embed === undefined) return false;
+    const pending = index.takePending();
+    if (pending !== undefined) {
+      const vector = quantize(await embed(pending.text));
+      index.setVector(pending.hash, vector);
+      unsaved.set(pending.hash, vector);
+    }
+    if (unsaved.size >= VECTORS_PER_SAVE || index.pendingCount === 0) {
+      await file.save(unsaved);
+      unsaved.clear();
+    }
+    report({ state: 'ready', pending: index.pendingCount });
+    return index.pendingCount > 0;
+  };
+
+  for (;;) {
+    const request = requests.shift();
+    const hadModel = embed !== undefined;
+    if (request !== undefined) send({ kind: 'result', callId: request.callId, result: await handle(request) });
+    else if (await indexNext()) await nextTurn();
+    else if (requests.length === 0 && hadModel === (embed !== undefined)) await once(events, 'work');
+  }
+}
+
+process.on('message', (request: ModelRequest) => {
+  requests.push(request);
+  events.emit('work');
+});
+// The hub may have been killed.
+process.on('disconnect', () => process.exit());
+// Ctrl-C reaches the whole process group. The hub ends this process when it has stopped.
+process.on('SIGINT', () => undefined);
+void serve();

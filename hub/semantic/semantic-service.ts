@@ -1,0 +1,146 @@
+/** Semantic search on the hub: keeps the model process running, sends it the log, and passes queries to it. */
+import fs from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Logger } from 'pino';
+import { HubError } from '../../core/base/errors';
+import { raceAbort, withTimeout } from '../../core/machine/deadline';
+import type { ReadFilter } from '../../core/protocol/read-access';
+import type { SemanticStatus } from '../../core/protocol/responses';
+import {
+  MAX_SEMANTIC_QUERY_LENGTH,
+  type SimilarEntries,
+  type SimilarFilter,
+} from '../../core/protocol/semantic-search';
+import type { AlertCause } from '../monitoring/alerts';
+import { concatLines, type LogReader } from '../store/log-reader';
+import type { ModelOptions, ModelState } from './model-messages';
+import { ModelProcess } from './model-process';
+
+const PAGE_BYTES = 256 * 1024;
+/** New lines are collected for this long, because a message per entry would slow down publishing. */
+const BATCH_MS = 100;
+const QUERY_TIMEOUT_MS = 1_000;
+const MAX_PENDING_QUERIES = 16;
+const FIRST_RESTART_MS = 1_000;
+/** Also how long the process must run before its next exit counts as the first. */
+const MAX_RESTART_MS = 5 * 60_000;
+
+interface SemanticServiceDeps {
+  readonly options: ModelOptions;
+  readonly log: LogReader;
+  readonly hiddenSequences: ReadonlySet<number>;
+  readonly logger: Logger;
+  readonly report: (cause: AlertCause | undefined) => void;
+}
+
+/** Deletes the vectors when no model process can erase those of redacted entries. */
+export function removeVectors(file: string): void {
+  for (const name of [file, `${file}-journal`]) fs.rmSync(name, { force: true });
+}
+
+export class SemanticService {
+  private model: ModelProcess | undefined;
+  private state: ModelState = { state: 'loading' };
+  /** The processes that have received the whole log once, and so have erased outdated vectors. */
+  private readonly caughtUpModels = new WeakSet<ModelProcess>();
+  private wakeUp = (): void => undefined;
+  private readonly closing = new AbortController();
+  private readonly unsubscribe: () => void;
+  private readonly supervision: Promise<void>;
+
+  constructor(private readonly deps: SemanticServiceDeps) {
+    this.unsubscribe = deps.log.onCommit(() => this.wakeUp());
+    this.supervision = this.supervise();
+  }
+
+  status(): SemanticStatus {
+    const { state } = this;
+    if (state.state === 'failed') return { state: 'failed' };
+    return state.state === 'ready' && state.pending > 0 ? { state: 'indexing', pending: state.pending } : state;
+  }
+
+  /** @throws HubError with the reason, which any reader may see */
+  async findSimilar(text: string, reader: ReadFilter, filters: readonly SimilarFilter[]): Promise<SimilarEntries> {
+    const { model, state } = this;
+    if (state.state === 'failed')
+      throw new HubError('going_away', "The hub's model isn't working. An operator can see why: ctx hub status");
+    if (model === undefined || state.state !== 'ready')
+      throw new HubError(
+        'going_away',
+        `The hub is still ${state.state === 'downloading' ? 'downloading' : 'loading'} its model.`,
+      );
+    const createBusyError = (): HubError => new HubError('timeout', "The hub's model is too busy to answer in time.");
+    if (model.pendingCount >= MAX_PENDING_QUERIES) throw createBusyError();
+    const call = model.call({ kind: 'query', text: text.slice(0, MAX_SEMANTIC_QUERY_LENGTH), reader, filters });
+    const result = await withTimeout(QUERY_TIMEOUT_MS, createBusyError, undefined, (signal) => raceAbort(signal, call));
+    const { entries = [], indexing = true } = result ?? {};
+    // The process may not have received the latest marks.
+    return { entries: entries.filter(({ sequence }) => !this.deps.hiddenSequences.has(sequence)), indexing };
+  }
+
+  async close(): Promise<void> {
+    this.closing.abort();
+    this.unsubscribe();
+    this.wakeUp();
+    await this.supervision;
+  }
+
+  private isClosing(): boolean {
+    return this.closing.signal.aborted;
+  }
+
+  private setState(state: ModelState): void {
+    const { logger, report } = this.deps;
+    if (state.state !== this.state.state && state.state !== 'failed') logger.info(`semantic search: ${state.state}`);
+    this.state = state;
+    if (state.state === 'ready') report(undefined);
+    if (state.state === 'failed')
+      report({ name: 'semantic_search', what: `Search matches keywords only. ${state.problem}`, next: state.advice });
+  }
+
+  private async supervise(): Promise<void> {
+    const { options, logger } = this.deps;
+    const { signal } = this.closing;
+    for (let restartMs = FIRST_RESTART_MS; !this.isClosing(); restartMs = Math.min(2 * restartMs, MAX_RESTART_MS)) {
+      const startedAtMs = performance.now();
+      const model = (this.model = new ModelProcess(options, {
+        onState: (state) => this.setState(state),
+        onWarning: (text) => logger.warn(text),
+      }));
+      const failure = await Promise.race([this.sendLog(model), model.exited.then(() => undefined)]);
+      model.kill();
+      const { reason, output } = await model.exited;
+      this.wakeUp();
+      if (this.isClosing()) return;
+      if (!this.caughtUpModels.has(model)) removeVectors(options.vectorFile);
+      if (output !== '') logger.error({ output }, 'the model process failed');
+      this.setState({ state: 'failed', problem: failure?.problem ?? `The model process stopped (${reason}).` });
+      if (performance.now() - startedAtMs > MAX_RESTART_MS) restartMs = FIRST_RESTART_MS;
+      await delay(restartMs, undefined, { signal }).catch(() => undefined);
+    }
+  }
+
+  /** Sends the log until the hub or the process stops. @returns the error, if the log can't be read */
+  private async sendLog(model: ModelProcess): Promise<HubError | undefined> {
+    const { log } = this.deps;
+    const { signal } = this.closing;
+    try {
+      for (let sequence = 0; !this.isClosing();) {
+        const lines = sequence < log.head().sequence ? await log.readAfter(sequence, PAGE_BYTES) : [];
+        sequence = lines.at(-1)?.sequence ?? sequence;
+        const isLast = lines.length === 0 || sequence >= log.head().sequence;
+        await raceAbort(signal, model.call({ kind: 'lines', lines: concatLines(lines), isLast }));
+        if (!isLast) continue;
+        this.caughtUpModels.add(model);
+        if (sequence >= log.head().sequence && !this.isClosing())
+          await new Promise<void>((resolve) => (this.wakeUp = resolve));
+        await delay(BATCH_MS, undefined, { signal });
+      }
+    } catch (error) {
+      if (this.isClosing()) return undefined;
+      if (!(error instanceof HubError)) throw error;
+      if (error.code !== 'going_away') return error;
+    }
+    return undefined;
+  }
+}
