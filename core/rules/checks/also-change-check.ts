@@ -96,6 +96,7 @@ function createCheck(fields: Fields, compiler: CheckCompiler): ChangeCheck {
   if (requiredFiles === undefined) throw new HubError('bad_data', 'The "files" setting is missing.');
   const types = readField(fields.on, readChangeTypes) ?? CHANGE_TYPES;
   const conditions = readLineConditions(fields, compiler);
+  const additionConditions = conditions.filter(({ type }) => type === 'add');
   const authors = readField(fields.exceptAuthors, readAuthors) ?? [];
   const message = readField(fields.message, readCheckMessage);
   const pattern = requiredFiles.globs.join(', ');
@@ -135,8 +136,12 @@ function createCheck(fields: Fields, compiler: CheckCompiler): ChangeCheck {
         ({ path, isModeOnly }) =>
           isModeOnly !== true && (conditions.length === 0 || describeTrigger(conditions, path, change) !== undefined),
       );
-      if (firstChange === undefined || requiredFiles.isMetBy(change)) return [];
+      if (firstChange === undefined) return [];
       const changes = [firstChange, ...otherChanges] as const;
+      const isRemoval = changes.every(({ path, type }) =>
+        conditions.length === 0 ? type === 'delete' : describeTrigger(additionConditions, path, change) === undefined,
+      );
+      if (requiredFiles.isMetBy(change, isRemoval ? changes : [])) return [];
       const cause = describeTrigger(conditions, firstChange.path, change) ?? describeChanges(changes, types);
       return [{ changes, detail: `${cause}, so also add or edit: ${pattern}` }];
     },

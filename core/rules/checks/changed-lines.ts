@@ -2,7 +2,13 @@
 import { hasGeneratedCodeHeader } from '../../syntax/generated-code';
 import { normalizeNewlines } from '../base/decode';
 import type { Pattern } from '../patterns/patterns';
-import { createFileRegions, type FileRegions, findUnskippedMatch, type SkipTarget } from '../patterns/skip';
+import {
+  createFileRegions,
+  type FileRegions,
+  findUnskippedMatch,
+  MAX_SEARCHES,
+  type SkipTarget,
+} from '../patterns/skip';
 
 export interface LineCondition {
   /** Whether a line must be added or removed. An edited line is both. */
@@ -39,17 +45,27 @@ export type LineBalance = ReadonlyMap<string, LineGain>;
 /** If a pattern has a group with this name, lines with the same text in that group count as the same line. */
 const KEY_GROUP = 'name';
 
-/** Returns what identifies a matching line in every version. Indenting or aligning the line doesn't change it. */
-function findLineKey({ patterns, skip }: LineCondition, regions: FileRegions, text: string, line: number) {
+/**
+ * Returns what identifies a matching line in every version: each name that it contains, or else its text. Indenting or
+ * aligning the line doesn't change its keys.
+ * @returns whether each key is a name
+ */
+function findLineKeys({ patterns, skip }: LineCondition, regions: FileRegions, text: string, line: number) {
+  const keys = new Map<string, boolean>();
   for (const pattern of patterns.filter(({ test }) => test(text))) {
     const spanLists = skip.map(regions.getSpans).filter((spans) => spans.length > 0);
-    const match = findUnskippedMatch(pattern, { text, offset: regions.getLineStart(line) }, spanLists);
-    if (typeof match !== 'object') continue;
-    const name = pattern.describeGroups().names.includes(KEY_GROUP) ? match.getGroup?.(KEY_GROUP) : undefined;
-    const isName = name !== undefined && name !== '';
-    return { key: (isName ? name : text).trim().replaceAll(/\s+/g, ' '), isName };
+    const hasNames = pattern.describeGroups().names.includes(KEY_GROUP);
+    for (let searchCount = 0, position = 0; ; searchCount++) {
+      const match = findUnskippedMatch(pattern, { text, offset: regions.getLineStart(line) }, spanLists, position);
+      if (typeof match !== 'object') break;
+      // If a line has too many names to examine, any edit to it counts.
+      const name = hasNames && searchCount < MAX_SEARCHES ? (match.getGroup?.(KEY_GROUP) ?? '') : '';
+      keys.set((name || text).trim().replaceAll(/\s+/g, ' '), name !== '');
+      if (!hasNames || searchCount === MAX_SEARCHES) break;
+      position = Math.max(match.end, match.start + 1);
+    }
   }
-  return undefined;
+  return keys;
 }
 
 function countMatchingLines(
@@ -63,10 +79,8 @@ function countMatchingLines(
   const regions = createFileRegions(version.path, text, () => lines, isGenerated);
   if (regions.skipsFile(condition.skip) !== undefined) return counts;
   for (const [index, line] of lines.entries()) {
-    const match = findLineKey(condition, regions, line, index + 1);
-    if (match === undefined) continue;
-    const { key, isName } = match;
-    counts.set(key, { line: line.trim(), count: (counts.get(key)?.count ?? 0) + 1, isName });
+    for (const [key, isName] of findLineKeys(condition, regions, line, index + 1))
+      counts.set(key, { line: line.trim(), count: (counts.get(key)?.count ?? 0) + 1, isName });
   }
   return counts;
 }

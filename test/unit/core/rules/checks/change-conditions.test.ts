@@ -56,6 +56,50 @@ describe('conditions in rules about changes', () => {
       ],
       ['src/a.ts\n-option(a, old)\n+option(b, old)', 'src/a.ts\n-option(a)'],
     ],
+    [
+      "alsoChange: { files: NEWS, addedLine: ['env\\.(?P<name>\\w+)', 'flag\\((?P<name>\\w+)'], skip: [comments] }",
+      [
+        'src/a.ts\n-env.A ?? env.B\n+env.B ?? env.A',
+        'src/a.ts\n-env.A; env.B\n+env.B',
+        'src/a.ts\n-env.A\n+env.A // env.B',
+      ],
+      [
+        'src/a.ts\n-env.A\n+env.A ?? env.B',
+        'src/a.ts\n-env.A\n+env.A ?? flag(b)',
+        `src/a.ts\n-${'env.A,'.repeat(40)}\n+${'env.A,'.repeat(40)}env.B`,
+      ],
+    ],
+    [
+      "alsoChange: { files: NEWS, removedLine: 'env\\.(?P<name>\\w+)' }",
+      ['src/a.ts\n-env.A; env.B\n+env.B\n+env.A'],
+      ['src/a.ts\n-env.A; env.B\n+env.A'],
+    ],
+    [
+      "alsoChange: { files: [test/, '*.test.ts', NEWS], on: delete }",
+      [
+        'delete src/a.ts, delete test/a.ts',
+        'delete src/a.ts, delete src/a.test.ts',
+        'delete src/cart_item.py, delete test/test_cart_item.py',
+        'delete src/CartItem.java, delete test/CartItemTest.java',
+        'delete src/cart/index.ts, delete test/cart/empty.ts',
+      ],
+      [
+        'delete src/a.ts',
+        'delete src/a.ts, delete NEWS',
+        'delete src/art.ts, delete test/cart.ts',
+        'delete src/a.test.ts',
+      ],
+    ],
+    ...['alsoChange: { files: test/ }', 'requireChange: test/'].map((setting): [string, string[], string[]] => [
+      setting,
+      ['delete src/a.ts, delete test/a.ts'],
+      ['edit src/a.ts, delete test/a.ts', 'delete src/a.ts, add src/b.ts, delete test/a.ts'],
+    ]),
+    [
+      'alsoChange: { files: test/, addedLine: option, removedLine: option }',
+      ['edit src/a.ts\n-option(a)\ndelete test/a.ts'],
+      ['edit src/a.ts\n-option(a)\n+option(b)\ndelete test/a.ts'],
+    ],
     ['alsoChange: { files: NEWS, addedLine: int }', ['src/a.go\n-id int\n+id    int'], ['src/a.go\n-id int\n+ids int']],
     ['alsoChange: { files: NEWS, removedLine: export }', ['src/a.ts\n+export a'], ['src/a.ts\n-export a']],
     [
