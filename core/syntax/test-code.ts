@@ -38,12 +38,15 @@ function maskLiterals(path: string, text: string): string {
 const ITEM_START =
   /^\s*(?:#\[[^\]]*\]\s*)*(?:pub(?:\([^)]*\))? )?(?:async|const|enum|extern|fn|impl|let|mod|static|struct|trait|type|unsafe|use)\b/;
 
-/** Returns the end of the Rust item, field or statement that starts at `start`. */
-function findItemEnd(code: string, start: number): number | undefined {
+/**
+ * Returns the end of the Rust item, field or statement that starts at `start`.
+ * @param startDepth 1 to find the end of the enclosing block instead
+ */
+function findItemEnd(code: string, start: number, startDepth: number): number | undefined {
   const isItem = ITEM_START.test(code.slice(start, start + 1000));
   const punctuationPattern = /[()[\]{};,]/g;
   punctuationPattern.lastIndex = start;
-  let depth = 0;
+  let depth = startDepth;
   for (let match = punctuationPattern.exec(code); match !== null; match = punctuationPattern.exec(code)) {
     const [character] = match;
     if ('([{'.includes(character)) depth++;
@@ -54,16 +57,37 @@ function findItemEnd(code: string, start: number): number | undefined {
   return undefined;
 }
 
+/** Whether an attribute marks a test, or has a condition that can be true only in a test or doctest build. */
+function isTestAttribute(attribute: string): boolean {
+  if (/^(?:\w+::)*test(?:\(|$)/.test(attribute)) return true;
+  if (!attribute.startsWith('cfg(')) return false;
+  // Each open call, with whether each of its arguments requires a test build.
+  const calls = [{ name: '', args: [] as boolean[] }];
+  for (const [token] of attribute.matchAll(/\w+\(?|\)/g)) {
+    if (token.endsWith('(')) calls.push({ name: token.slice(0, -1), args: [] });
+    else if (token !== ')') calls.at(-1)?.args.push(token === 'test' || token === 'doctest');
+    else {
+      const { name, args = [] } = calls.pop() ?? {};
+      calls.at(-1)?.args.push(name !== 'not' && args.includes(true) && !(name === 'any' && args.includes(false)));
+    }
+  }
+  return calls[0]?.args[0] === true;
+}
+
 /** Returns the modules and other items in a Rust file that are compiled only for tests. */
 export function findTestModules(path: string, text: string): readonly TextSpan[] {
   if (!/\.rs$/i.test(path) || !text.includes('test')) return [];
   const code = maskLiterals(path, text);
-  const attributePattern = /#!?\[(?:cfg\((?:test|all\(test,[^\n#\]]*\))\)|(?:\w+::)?test(?:\([^\n#\]]*\))?)\]/g;
+  const attributePattern = /#(!?)\[([^#[\]]*)\]/g;
   const spans: TextSpan[] = [];
+  const firstBlockStart = code.indexOf('{');
   for (let match = attributePattern.exec(code); match !== null; match = attributePattern.exec(code)) {
-    const isInnerAttribute = match[0].startsWith('#!');
-    if (isInnerAttribute && !code.slice(0, match.index).includes('{')) return [{ start: 0, end: text.length }];
-    const end = isInnerAttribute ? undefined : findItemEnd(code, attributePattern.lastIndex);
+    const [, innerMark, attribute = ''] = match;
+    if (!isTestAttribute(attribute.replaceAll(/\s/g, ''))) continue;
+    const isInnerAttribute = innerMark === '!';
+    if (isInnerAttribute && (firstBlockStart === -1 || match.index < firstBlockStart))
+      return [{ start: 0, end: text.length }];
+    const end = findItemEnd(code, attributePattern.lastIndex, isInnerAttribute ? 1 : 0);
     if (end === undefined) break;
     spans.push({ start: match.index, end });
     attributePattern.lastIndex = end;

@@ -26,6 +26,18 @@ describe('test code', () => {
       mod tests { fn d<A, B>() { "}"; '}'; TEST } TEST }
       #[tokio::test(flavor = "x")] async fn e<A, B>() { TEST }
       #[cfg(test)] mod more;
+      #[cfg(any(test, doctest))] mod g { TEST }
+      #[cfg(doctest)] mod h { TEST }
+      #[cfg(all(feature = "a,b)", test))] mod i { TEST }
+      #[cfg( all(
+        not(miri),
+        any(test, all(doctest, unix),),
+      ) )] mod j { TEST }
+      #[cfg(any(test, feature = "test"))] mod k { REAL }
+      #[cfg(all(unix, not(any(test, doctest))))] mod l { REAL }
+      #[cfg_attr(test, derive(Debug))] struct M { REAL }
+      mod n { #![cfg(test)] fn a() { TEST } TEST }
+      #[test] fn o() { TEST }
       match a { #[cfg(test)] A => TEST, B => REAL }
       fn f() { REAL }`;
     const spans = findTestModules('lib.rs', text);
