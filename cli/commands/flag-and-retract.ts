@@ -169,7 +169,7 @@ async function runFlag(
   const { id, type, origin = await resolveProjectName(paths, { io }) } = entry;
   // The hub may have a followed rule that this project doesn't subscribe to, so only the hub can tell.
   const explainMissingRule = (cause: HubError): never => {
-    if (entry.kind !== 'rule' || entry.source !== 'local' || !cause.message.includes('not found')) throw cause;
+    if (entry.kind !== 'rule' || entry.source !== 'local' || cause.subcode !== 'unknown_entry') throw cause;
     const advice =
       entry.origin === undefined ? `Run "ctx edit ${id}" to change it.` : 'Report it in its Git repository.';
     throw new HubError(cause.code, "This rule isn't on the hub, so it can't be flagged.", { cause, advice });

@@ -107,7 +107,7 @@ export async function checkAgents({ root }: ProjectPaths, { env, cwd }: ProgramI
   const { changes, problems } = await applyAgentEdits(findConfigTargets(CLIENT_NAMES, root, env), request);
   const problemMessages = [
     // Symlinks to the user's own dotfiles aren't a problem.
-    ...problems.map(({ message }) => message).filter((message) => !message.includes('resolves outside the project')),
+    ...problems.filter(({ subcode }) => subcode !== 'outside_project').map(({ message }) => message),
     ...changes.flatMap(({ oldText: currentText = '', warning }) =>
       currentText.includes('ctx') ? (warning ?? []) : [],
     ),

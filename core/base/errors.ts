@@ -107,7 +107,11 @@ export const ERROR_CODE_INFO: Readonly<Record<ErrorCode, ErrorCodeInfo>> = {
 export const CONNECT_STEPS = ['address', 'dns', 'tcp', 'tls', 'http', 'auth', 'protocol'] as const;
 export type ConnectStep = (typeof CONNECT_STEPS)[number];
 
+/** Identifies a failure that code reacts to and that shares its error code with others. Messages are only for people. */
+type ErrorSubcode = 'unknown_entry' | 'outside_project' | 'invalid_value';
+
 export interface HubErrorOptions {
+  readonly subcode?: ErrorSubcode;
   readonly cause?: unknown;
   /** Defaults to `refused`. Use `unknown` if the request might have taken effect. */
   readonly outcome?: Outcome;
@@ -123,6 +127,7 @@ export interface HubErrorOptions {
 export class HubError extends Error {
   override readonly name = 'HubError';
   readonly code: ErrorCode;
+  readonly subcode: ErrorSubcode | undefined;
   readonly outcome: Outcome;
   readonly retryAfterMs: number | undefined;
   readonly step: ConnectStep | undefined;
@@ -134,6 +139,7 @@ export class HubError extends Error {
     const { cause, advice } = options;
     super(advice === undefined ? problem : `${problem} ${advice}`, cause === undefined ? undefined : { cause });
     this.code = code;
+    this.subcode = options.subcode;
     this.problem = problem;
     this.advice = advice;
     this.outcome = options.outcome ?? 'refused';

@@ -54,6 +54,7 @@ export const wireErrorSchema = z.object({
   retry: z.boolean().default(false),
   outcome: z.enum(['refused', 'unknown']).default('unknown'),
   retry_after_ms: z.number().min(0).optional(),
+  subcode: z.string().optional(),
 });
 /** A serialized error. The local control channel also uses codes that are never sent over the network. */
 export type WireError<Code extends ErrorCode = WireCode> = DeepReadonly<
@@ -401,6 +402,7 @@ export function toWireError<Code extends ErrorCode>(error: HubError, code: Code)
     retry: error.codeInfo.retry,
     outcome: error.outcome,
     ...(error.retryAfterMs === undefined ? {} : { retry_after_ms: error.retryAfterMs }),
+    ...(error.subcode === 'unknown_entry' && { subcode: error.subcode }),
   };
 }
 
@@ -414,8 +416,12 @@ const MAX_RETRY_AFTER_MS = DAY_MS;
 
 /** Converts a wire error to a `HubError`. The message is untrusted, so it is reduced to one escaped line. */
 export function fromWireError(error: WireError<ErrorCode>): HubError {
+  // Hubs before 0.5.0 send no subcode.
+  const isUnknownEntry =
+    error.subcode === 'unknown_entry' || /^Entry \S+ was not found on this hub/.test(error.message);
   return new HubError(error.code, escapeLine(error.message.slice(0, MAX_MESSAGE_LENGTH)), {
     outcome: error.outcome,
+    ...(isUnknownEntry && { subcode: 'unknown_entry' }),
     ...(error.retry_after_ms === undefined ? {} : { retryAfterMs: Math.min(error.retry_after_ms, MAX_RETRY_AFTER_MS) }),
   });
 }

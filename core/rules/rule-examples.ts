@@ -113,14 +113,18 @@ export function findWrongExamples(rule: Rule): RuleProblem[] {
   const { pass, fail, line } = rule.examples;
   if (pass.length + fail.length === 0) return [];
   const matchesExpectation = createExampleTest(rule);
+  const toProblem = (exampleList: 'pass' | 'fail', text: string, result: string): RuleProblem => {
+    const message = `The ${exampleList} example "${toSingleLine(text, 60)}" ${result}.`;
+    return { file: rule.file, line, severity: 'error', message, exampleList };
+  };
   return [
     ...pass
       .filter((text) => !matchesExpectation(text, false))
-      .map((text) => `The pass example "${toSingleLine(text, 60)}" breaks the rule.`),
+      .map((text) => toProblem('pass', text, 'breaks the rule')),
     ...fail
       .filter((text) => !matchesExpectation(text, true))
-      .map((text) => `The fail example "${toSingleLine(text, 60)}" doesn't break the rule.`),
-  ].map((message) => ({ file: rule.file, line, severity: 'error', message }));
+      .map((text) => toProblem('fail', text, "doesn't break the rule")),
+  ];
 }
 
 /** Warns about a rule whose examples need a check that ctx 0.3.0 skips, beside one that it runs. */
@@ -131,7 +135,7 @@ export function findExampleWarnings(rule: Rule): RuleProblem[] {
   const message = `ctx 0.3.0 skips ${extendedCheck.kind}, so teammates who still run it would get an error for these examples. Move that check to a rule of its own.`;
   return findWrongExamples({ ...rule, checks })
     .slice(0, 1)
-    .map((problem) => ({ ...problem, severity: 'warning', message }));
+    .map(({ file, line }) => ({ file, line, severity: 'warning', message }));
 }
 
 export const checkRuleExamples = (rule: Rule): RuleProblem[] => [

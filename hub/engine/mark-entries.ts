@@ -275,7 +275,9 @@ export async function markEntries(
 
 function createNoEntriesError({ origin, id, person }: Selection): HubError {
   if (id !== undefined && origin === undefined)
-    return new HubError('invalid', `Entry ${id.replace(ANY_PROJECT, '')} was not found on this hub.`);
+    return new HubError('invalid', `Entry ${id.replace(ANY_PROJECT, '')} was not found on this hub.`, {
+      subcode: 'unknown_entry',
+    });
   if (id !== undefined) return createUnknownEntryError(origin ?? '', id);
   const criteria = [origin && `from project ${origin}`, person && `by ${person}`].filter(Boolean).join(' ');
   return new HubError('invalid', `This hub has no entries ${criteria}.`);

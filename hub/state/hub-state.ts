@@ -38,7 +38,7 @@ export interface LogLine {
 export type Plan = ReturnType<HubState['plan']>;
 
 export const createUnknownEntryError = (origin: string, id: string): HubError =>
-  new HubError('invalid', `Entry ${origin}/${id} was not found on this hub.`);
+  new HubError('invalid', `Entry ${origin}/${id} was not found on this hub.`, { subcode: 'unknown_entry' });
 
 function toPersonResult({ people }: ClientTable, personName: string | undefined): CommandResult {
   const person = people.find(({ name }) => name === personName);

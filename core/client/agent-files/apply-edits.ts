@@ -38,7 +38,7 @@ async function resolveTargetPath({ file, inProject }: TargetFile, root: string):
   const relativePath = path.relative(await resolveRealPath(root), realPath);
   if (!inProject || !(relativePath.startsWith('..') || path.isAbsolute(relativePath))) return realPath;
   const problem = `${file} resolves outside the project, to ${realPath}, through a symbolic link`;
-  throw new HubError('cannot_create', `${problem}. The file was not changed.`);
+  throw new HubError('cannot_create', `${problem}. The file was not changed.`, { subcode: 'outside_project' });
 }
 
 /** The UTF-8 byte order mark, encoded as one character per byte. */

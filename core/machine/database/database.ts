@@ -109,13 +109,18 @@ export class Database {
     const { file } = this.options;
     if (!fs.existsSync(file)) return undefined;
     return this.enqueue(async () => {
+      let hasLock = false;
       try {
-        return await this.withLock(() => (fs.existsSync(file) ? this.runTransaction(work) : undefined));
+        return await this.withLock(() => {
+          hasLock = true;
+          return fs.existsSync(file) ? this.runTransaction(work) : undefined;
+        });
       } catch (error) {
         // On a full or read-only disk, no process can lock or change the file, so read the file without the lock unless
         // an earlier write was interrupted.
         const isReadOnlyDisk =
-          error instanceof HubError && (error.code === 'cannot_create' || error.message.startsWith('Cannot lock'));
+          error instanceof HubError &&
+          (error.code === 'cannot_create' || (!hasLock && getErrno(error.cause) !== undefined));
         if (!isReadOnlyDisk || fs.existsSync(`${file}-journal`)) throw error;
         return this.withOpenFile(true, work);
       }

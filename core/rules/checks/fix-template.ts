@@ -49,7 +49,8 @@ function describeForeignReference(
 
 /** @throws HubError `bad_data` */
 export function readFixTemplate(setting: RuleSetting, pattern: Regex): FixTemplate {
-  const createFixError = (reason: string): HubError => new HubError('bad_data', `Invalid fix. ${reason}`);
+  const createFixError = (reason: string): HubError =>
+    new HubError('bad_data', `Invalid fix. ${reason}`, { subcode: 'invalid_value' });
   const source = readSettingString(setting);
   if (source.length > MAX_PATTERN_LENGTH) throw createFixError(`The limit is ${MAX_PATTERN_LENGTH} characters.`);
   const sourceWithoutTabs = source.replaceAll('\t', ' ');

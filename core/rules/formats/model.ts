@@ -57,6 +57,8 @@ export interface RuleProblem {
   readonly message: string;
   /** Set unless the problem is in the rules themselves. */
   readonly kind?: 'unchecked-file' | 'index';
+  /** The list that the example is in, if the problem is an example with the wrong result. */
+  readonly exampleList?: 'pass' | 'fail';
 }
 
 export const hasChecks = (rule: Rule): boolean => rule.checks.length > 0;

@@ -228,7 +228,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
       return step();
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
-      const prefix = setting === undefined || error.message.startsWith('Invalid') ? '' : `Invalid ${setting.key}. `;
+      const prefix = setting === undefined || error.subcode === 'invalid_value' ? '' : `Invalid ${setting.key}. `;
       reportProblem(getSettingErrorLine(error) ?? setting?.line ?? 1, prefix + error.message);
       return undefined;
     }

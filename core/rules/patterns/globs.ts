@@ -38,7 +38,7 @@ const LOOKAHEADS = [
 ];
 
 const createGlobError = (glob: string, reason: string): HubError =>
-  new HubError('bad_data', `Invalid glob "${toSingleLine(glob, 60)}": ${reason}.`);
+  new HubError('bad_data', `Invalid glob "${toSingleLine(glob, 60)}": ${reason}.`, { subcode: 'invalid_value' });
 
 /** Splits `*.ts, *.{js,jsx}` at the commas that are outside braces and brackets. */
 export function splitGlobList(listText: string): string[] {

@@ -136,7 +136,9 @@ function findWarning(
  */
 export function compilePattern(writtenSource: string, settingName: string, scope: PatternScope = 'line'): Pattern {
   const createPatternError = (reason: string): HubError =>
-    new HubError('bad_data', `Invalid ${settingName} pattern "${toSingleLine(writtenSource, 60)}": ${reason}.`);
+    new HubError('bad_data', `Invalid ${settingName} pattern "${toSingleLine(writtenSource, 60)}": ${reason}.`, {
+      subcode: 'invalid_value',
+    });
   if (writtenSource.length > MAX_PATTERN_LENGTH)
     throw createPatternError(`it is longer than ${MAX_PATTERN_LENGTH} characters`);
   const source = removeDelimiters(writtenSource);

@@ -28,10 +28,9 @@ function listValues(line: string): { readonly written: string; readonly value: s
 }
 
 /** A problem has the line of its setting. If the message quotes one of the setting's values, finds that value. */
-function locateProblem(document: TextDocument, { line: lineNumber, message }: RuleProblem): Range {
+function locateProblem(document: TextDocument, { line: lineNumber, message, exampleList: kind }: RuleProblem): Range {
   const firstLine = Math.min(lineNumber, document.lineCount) - 1;
   // The same text can be both a pass example and a fail example.
-  const kind = /^The (pass|fail) example/.exec(message)?.[1];
   let isInList = kind === undefined;
   for (let line = firstLine; line < Math.min(document.lineCount, firstLine + MAX_SETTING_LINES); line++) {
     const text = getLineText(document, line).slice(0, MAX_SETTING_LINE_LENGTH);

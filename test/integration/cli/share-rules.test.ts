@@ -108,6 +108,7 @@ describe('rules on a hub (needs Git)', () => {
     );
     retitle(source, 'Second');
     writeRule(source, 'private', '# Only for us\n');
+    assert.match((await source.ctx(['flag', 'rule:private', 'outdated', 'Old'])).stderr, /rule isn't on the hub/);
     const status = await runJson<{ changes: Record<string, { id: string }[]> }>(source, 'status');
     const ids = ['changed', 'unshared_entries', 'removed'].map((key) => status.changes[key]?.map(({ id }) => id));
     assert.deepEqual(ids, [['rule:changelog'], ['rule:private'], []]);
