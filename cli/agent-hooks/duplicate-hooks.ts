@@ -33,6 +33,8 @@ export async function claimHookEvent(
   const { kind } = input;
   const isClaudeHookInCursor = format === undefined && io.env['CURSOR_VERSION'] !== undefined;
   if (isClaudeHookInCursor && (await hasCursorHook(paths.root, kind))) return false;
+  // Copilot CLI also runs the hooks for VS Code, but gets its text from Claude Code's.
+  if (format === 'vscode' && input.format !== 'vscode') return false;
   if (input.sessionId === '') return true;
   const isPlugin = PLUGIN_VARIABLES.some((variable) => io.env[variable] !== undefined);
   const responderName = `${isPlugin ? 'plugin' : 'project'} ${format ?? 'auto'}`;

@@ -53,8 +53,18 @@ function stripHookContext(prompt: string): string {
 }
 
 /** Detects the agent, because one hook file can be read by several of them. */
-function detectFormat(env: Env, event: string, transcriptPath = ''): HookFormat {
+function detectFormat(
+  requestedFormat: HookFormat | undefined,
+  env: Env,
+  event: string,
+  transcriptPath = '',
+): HookFormat {
   // The input is checked first, because an agent that was started from another agent inherits its environment.
+  const isVsCode = /copilot-chat[\\/]transcripts[\\/]/i.test(transcriptPath);
+  // VS Code and Copilot CLI both run every hook in `.github/hooks`.
+  if (isVsCode && (requestedFormat ?? 'copilot') === 'copilot') return 'vscode';
+  if (!isVsCode && requestedFormat === 'vscode' && env['COPILOT_CLI'] !== undefined) return 'copilot';
+  if (requestedFormat !== undefined) return requestedFormat;
   if (event === 'BeforeAgent' || event === 'AfterAgent') return 'gemini';
   if (/(?:^|[\\/])rollout-[^\\/]*\.jsonl$/.test(transcriptPath)) return 'codex';
   // Copilot also sets Claude Code's variables, but drops a response in Claude Code's format.
@@ -85,7 +95,7 @@ export function parseHookInput(fields: Readonly<Record<string, unknown>>, option
   const folders = [...FOLDER_FIELDS.map((name) => fields[name]), ...FOLDER_VARIABLES.map((name) => env[name])];
   return {
     kind,
-    format: options.format ?? detectFormat(env, event, readField('transcript_path')),
+    format: detectFormat(options.format, env, event, readField('transcript_path')),
     folders: toStrings(folders).map(toPath),
     event,
     source: readField('source'),

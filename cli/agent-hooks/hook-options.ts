@@ -1,6 +1,16 @@
 /** The options of `ctx agent --hook`. They are kept apart so that defining the command doesn't load the hooks. */
 
-export const HOOK_FORMATS = ['claude', 'codex', 'gemini', 'copilot', 'cursor', 'antigravity', 'cline', 'text'] as const;
+export const HOOK_FORMATS = [
+  'claude',
+  'codex',
+  'gemini',
+  'copilot',
+  'vscode',
+  'cursor',
+  'antigravity',
+  'cline',
+  'text',
+] as const;
 export type HookFormat = (typeof HOOK_FORMATS)[number];
 
 export type HookKind = 'session' | 'prompt' | 'subagent' | 'stop';

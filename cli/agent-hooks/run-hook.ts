@@ -82,6 +82,7 @@ function formatContextResponse(text: string, format: HookFormat, event: string):
     case 'claude':
     case 'codex':
     case 'gemini':
+    case 'vscode':
       return toJsonLine({ hookSpecificOutput: { hookEventName: event, additionalContext: text } });
     case 'copilot':
       return toJsonLine({ additionalContext: text });
@@ -102,6 +103,8 @@ function formatStopResponse(reason: string, { format, event, acceptsStopContext 
   if (format === 'claude' && acceptsStopContext) return formatContextResponse(reason, format, event);
   if (format === 'text') return reason;
   if (format === 'cursor') return toJsonLine({ followup_message: reason });
+  if (format === 'vscode')
+    return toJsonLine({ hookSpecificOutput: { hookEventName: event, decision: 'block', reason } });
   return toJsonLine({ decision: format === 'gemini' ? 'deny' : 'block', reason });
 }
 

@@ -27,10 +27,12 @@ export function findCtxOnPath(env: Env) {
 const listPathFolders = ({ PATH = '' }: Env): readonly string[] =>
   PATH.split(path.delimiter).filter((dir) => dir !== '');
 
-/** Returns the environment that agents see. The extension's copy of `ctx` is on the PATH only in VS Code terminals. */
+/**
+ * Returns the environment that agents see. The extension adds its folder `~/.ctx/bin/<version>` to the PATH only in
+ * VS Code terminals, whereas `~/.ctx/bin` itself is there because the user added it.
+ */
 export function getAgentEnv(env: Env): Env {
-  const ctxBinDir = ctxHome(env, 'bin') + path.sep;
-  const folders = listPathFolders(env).filter((dir) => !path.resolve(dir, '.').concat(path.sep).startsWith(ctxBinDir));
+  const folders = listPathFolders(env).filter((dir) => path.relative(ctxHome(env, 'bin'), path.dirname(dir)) !== '');
   return { ...env, PATH: folders.join(path.delimiter) };
 }
 

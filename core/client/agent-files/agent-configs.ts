@@ -16,6 +16,8 @@ export interface AgentConfigFile {
   readonly setting?: string;
   /** The whole content of a file that belongs to ctx. */
   readonly content?: string;
+  /** Set if the file's hooks are for another of the agent's programs, which runs them differently. */
+  readonly hookReader?: Pick<Agent, 'contextField' | 'hookEnv'>;
 }
 
 export interface Agent {
@@ -56,6 +58,15 @@ const silenceInPosixShell = (command: string): string => `${command} 2>/dev/null
  * it as an unset variable, and discards output that is redirected to it.
  */
 const silenceInAnyShell = (command: string): string => `${command} 2>\${null-/dev/null}; exit 0`;
+
+/**
+ * Like `silenceInAnyShell`, for Cursor, which adds the hook's input to the command's text: in PowerShell as a pipe at
+ * the start, and in a POSIX shell as a here-document at the end. So each shell has its own copy of the command.
+ * PowerShell runs the first, and exits at `$(exit 0)`. A POSIX shell skips the first, because it can't redirect to `/`,
+ * and `$(exit 0)` ends only a subshell.
+ */
+const silenceInCursor = (command: string): string =>
+  `${command} 2>\${null-/dev/null} 3>\${null-/}; $(exit 0); /bin/sh -c '${silenceInPosixShell(command)}'`;
 
 const buildServerValue = (key = 'mcpServers', value: object = MCP_SERVER): ConfigValue => ({
   path: [key, 'ctx'],
@@ -102,7 +113,7 @@ const buildSkillFile = (folder: string): Agent['files'] => ({
 });
 
 /**
- * Copilot and Devin also read Claude Code's hooks, so giving them their own hook files would inject the context twice.
+ * Copilot CLI and Devin also read Claude Code's hooks, so giving them their own hook files would inject the context twice.
  */
 const CLAUDE_HOOKS = [
   buildHook(
@@ -127,7 +138,24 @@ const CLAUDE_FILES: Agent['files'] = {
   ...buildSkillFile('.claude'),
 };
 
+/** By default, the agent in VS Code's chat reads hooks only from `.github/hooks`. */
+const VS_CODE_HOOK_FILE: AgentConfigFile = {
+  format: 'plain',
+  requiredFields: { version: 1 },
+  values: Object.entries({
+    SessionStart: SESSION_HOOK,
+    UserPromptSubmit: PROMPT_HOOK,
+    SubagentStart: SUBAGENT_HOOK,
+    PreCompact: SESSION_HOOK,
+    Stop: STOP_HOOK,
+  }).map(([event, command]) =>
+    buildFlatHook(event, { type: 'command', ...buildAnyShellFields(`${command} --format vscode`), timeout: 30 }),
+  ),
+  hookReader: {},
+};
+
 const CURSOR_HOOK = `${SESSION_HOOK} --format cursor`;
+const CURSOR_STOP_HOOK = `${STOP_HOOK} --format cursor`;
 
 const AGENT_TABLE = {
   claude: {
@@ -140,7 +168,7 @@ const AGENT_TABLE = {
   copilot: {
     title: 'GitHub Copilot',
     markerPaths: ['.github/copilot-instructions.md', '.github/hooks', '.vscode/mcp.json', '~/.copilot'],
-    files: CLAUDE_FILES,
+    files: { ...CLAUDE_FILES, '.github/hooks/ctx-vscode.json': VS_CODE_HOOK_FILE },
     usesPowerShell: true,
     contextField: 'additionalContext',
     hookEnv: { COPILOT_CLI: '1' },
@@ -153,8 +181,17 @@ const AGENT_TABLE = {
       '.cursor/hooks.json': {
         requiredFields: { version: 1 },
         values: [
-          buildFlatHook('sessionStart', buildAnyShellFields(CURSOR_HOOK), buildPosixShellFields(CURSOR_HOOK)),
-          buildFlatHook('stop', { ...buildAnyShellFields(`${STOP_HOOK} --format cursor`), timeout: 30 }),
+          buildFlatHook(
+            'sessionStart',
+            { command: silenceInCursor(CURSOR_HOOK) },
+            buildAnyShellFields(CURSOR_HOOK),
+            buildPosixShellFields(CURSOR_HOOK),
+          ),
+          buildFlatHook(
+            'stop',
+            { command: silenceInCursor(CURSOR_STOP_HOOK), timeout: 30 },
+            { ...buildAnyShellFields(CURSOR_STOP_HOOK), timeout: 30 },
+          ),
         ],
       },
       ...buildSkillFile('.agents'),

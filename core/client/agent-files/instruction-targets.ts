@@ -63,8 +63,11 @@ function hidesMainFile(dir: string, home: string): boolean {
 
 function chooseInstructionFile(agentName: AgentName, root: string): string {
   const { instructionFiles } = AGENTS[agentName];
+  // `.clinerules` can be a folder, which Zed skips.
   const file =
-    instructionFiles.find((name) => lstatIfExists(root, name) !== undefined) ?? instructionFiles.at(-1) ?? MAIN;
+    instructionFiles.find((name) => lstatIfExists(root, name)?.isDirectory() === false) ??
+    instructionFiles.at(-1) ??
+    MAIN;
   // Ignore the AGENTS.md import that was added for the rule index. That import is removed along with the rules, so it
   // must not affect which file holds the instructions.
   const text = readAgentFile(root, file).replace(new RegExp(String.raw`${RULE_INDEX_MARKER}\s+@`), '');

@@ -269,7 +269,9 @@ function removeAllValues(oldText: string, config: AgentConfigFile): string | und
   for (const value of config.values.toReversed()) text = text === undefined ? undefined : removeValue(text, value);
   const root =
     text === undefined || text === oldText || config.requiredFields === undefined ? undefined : parseJsonTree(text);
-  return root !== undefined && isDeepStrictEqual(getNodeValue(root), config.requiredFields) ? undefined : text;
+  return root !== undefined && isDeepStrictEqual({ ...(getNodeValue(root) as object) }, config.requiredFields)
+    ? undefined
+    : text;
 }
 
 export function createJsonEdit(config: AgentConfigFile): ConfigEdit {

@@ -143,7 +143,10 @@ describe('ctx agent --install', () => {
     });
     const cursor = json('.cursor/hooks.json') as { hooks: { sessionStart: unknown; stop: unknown } };
     assert.deepEqual(cursor.hooks.sessionStart, [
-      { command: 'ctx agent --hook --format cursor 2>${null-/dev/null}; exit 0' },
+      {
+        command:
+          "ctx agent --hook --format cursor 2>${null-/dev/null} 3>${null-/}; $(exit 0); /bin/sh -c 'ctx agent --hook --format cursor 2>/dev/null || true'",
+      },
     ]);
     assert.match(JSON.stringify(cursor.hooks.stop), /--hook --stop --format cursor/);
     // Antigravity ignores a file that is not strict JSON.
@@ -483,6 +486,7 @@ describe('ctx agent --install', () => {
         `.agents/${SKILL}`,
         '.claude/settings.json',
         `.claude/${SKILL}`,
+        '.github/hooks/ctx-vscode.json',
         '.mcp.json',
         'AGENTS.md',
       ],

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { findCommand } from '../../../core/machine/files/platform';
 import { startAgent } from '../../support/agent-client';
 import { CTX, removeTempDirs, run, start, tempDir, type Finished } from '../../support/processes';
 import { newProject, succeeded, type CliProject } from '../../support/projects';
@@ -13,7 +14,7 @@ import { unpackReleasedProgram } from '../../support/released';
 import { writeFiles } from '../../support/rule-project';
 import { runCommand } from '../../support/run-command';
 
-const CLIENTS = ['claude', 'cursor', 'codex', 'antigravity', 'gemini'];
+const CLIENTS = ['claude', 'copilot', 'cursor', 'codex', 'antigravity', 'gemini'];
 
 /** Creates a PATH folder that contains the given programs. */
 function folderOf(programs: Readonly<Record<string, string>>): string {
@@ -33,6 +34,7 @@ function shellOf(PATH: string): string {
 function hooksIn(dir: string): readonly string[] {
   const names = [
     '.claude/settings.json',
+    '.github/hooks/ctx-vscode.json',
     '.cursor/hooks.json',
     '.codex/hooks.json',
     '.agents/hooks.json',
@@ -182,6 +184,15 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
     assert.match(stderr, /not on the PATH outside VS Code terminals\. Run: /);
   });
 
+  it("is accepted once the user has put the extension's launcher folder on the PATH", async () => {
+    const bin = path.join(project.env['HOME'] ?? '', '.ctx/bin');
+    fs.mkdirSync(bin, { recursive: true });
+    fs.symlinkSync(CTX, path.join(bin, 'ctx'));
+    const { stderr } = succeeded(await ctx([withNode, `${bin}/`].join(path.delimiter), ['agent', '--install']));
+    fs.rmSync(path.join(bin, 'ctx'));
+    assert.doesNotMatch(stderr, /PATH/);
+  });
+
   it('triggers a warning if it would start another program with the same name', async () => {
     const other = folderOf({ ctx: '/bin/true', node: process.execPath });
     const { stderr } = succeeded(await ctx(other, ['agent', '--install']));
@@ -231,6 +242,41 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
       hookSpecificOutput: { hookEventName: 'SessionStart', additionalContext: '' },
     });
   });
+
+  it("has a hook for VS Code's agent, which stays silent in Copilot CLI", () => {
+    const PATH = folderOf({ ctx: CTX, node: process.execPath });
+    const command = hooksIn(project.dir).find((hook) => hook.includes('--hook --format vscode')) ?? '';
+    assert.match(String(shell(PATH, command, '{}').stdout), /^\{"hookSpecificOutput":.*search_team_knowledge/);
+    assert.doesNotMatch(String(shell(PATH, `COPILOT_CLI=1 ${command}`, '{}').stdout), /search_team_knowledge/);
+  });
+
+  for (const program of ['sh', 'bash', 'zsh', 'pwsh']) {
+    it(`has Cursor hooks that get their input once, and are harmless without ctx (needs ${program})`, function () {
+      const file = findCommand(program, process.env) ?? this.skip();
+      const echo = tempDir('ctx-echo');
+      fs.writeFileSync(path.join(echo, 'ctx'), '#!/bin/sh\nread -r line\necho "got $line"\n', { mode: 0o755 });
+      const runLine = (PATH: string, line: string, input = ''): unknown => {
+        const { status, stdout } = spawnSync(
+          file,
+          ['-c', `${program === 'pwsh' ? '$env:' : ''}PATH='${PATH}'; ${line}`],
+          {
+            env: project.env,
+            input,
+            encoding: 'utf8',
+          },
+        );
+        return [status, stdout];
+      };
+      const commands = hooksIn(project.dir).filter((hook) => hook.includes('cursor'));
+      assert.equal(commands.length, 2);
+      for (const command of commands) {
+        const withInput = program === 'pwsh' ? `'{}' | ${command}` : `${command} <<'END'\n{}\nEND`;
+        assert.deepEqual(runLine(echo, command, '{}\n'), [0, 'got {}\n']);
+        assert.deepEqual(runLine(echo, withInput), [0, 'got {}\n']);
+        assert.deepEqual(runLine('/nowhere', withInput), [0, '']);
+      }
+    });
+  }
 
   for (const revision of ['2025-11-25', '2026-07-28'] as const) {
     for (const roots of [true, false]) {

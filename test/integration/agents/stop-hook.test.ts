@@ -77,10 +77,15 @@ describe('ctx agent --hook --stop', () => {
     write({ 'db/a.sql': BAD });
     const reason = await hook(['--stop', '--format', 'text']);
     assert.match(reason, /timestamptz.*Use TIMESTAMPTZ\nTwo regions.*\n {2}db\/a\.sql:1: at TIMESTAMP\n/);
+    const vsCodeInput = { transcript_path: 'C:\\s\\GitHub.copilot-chat\\transcripts\\1.jsonl' };
+    const vsCodeResponse = { hookSpecificOutput: { hookEventName: 'Stop', decision: 'block', reason } };
     for (const [session_id, flags, input, env, expected] of [
       ['claude', [], { hook_event_name: 'Stop' }, {}, { decision: 'block', reason }],
       ['codex', [], { transcript_path: '/s/rollout-1.jsonl' }, {}, { decision: 'block', reason }],
       ['copilot', [], {}, { COPILOT_CLI: '1' }, { decision: 'block', reason }],
+      ['vscode', ['--format', 'vscode'], {}, {}, vsCodeResponse],
+      ['vscode with useClaudeHooks', [], vsCodeInput, { COPILOT_CLI: '1' }, vsCodeResponse],
+      ["vscode with the cloud agent's hooks", ['--format', 'copilot'], vsCodeInput, {}, vsCodeResponse],
       ['gemini', [], { hook_event_name: 'AfterAgent' }, {}, { decision: 'deny', reason }],
       ['cursor', ['--format', 'cursor'], { status: 'completed', loop_count: 0 }, {}, { followup_message: reason }],
     ] as const) {
