@@ -155,7 +155,7 @@ Next steps
   npm start -- --keep         Run this tour, and keep the hub and both projects running
   npm test                    Run the tests (a few minutes)
   npm run package             Build the VS Code extension, ctx-hub.vsix
-  npm run package:cli         Build the CLI package, then run: npm install -g ./ctx-hub-*.tgz
+  npm run package:cli         Build the CLI package, and print its name for npm install -g
   README.md                   Read the overview`);
   if (!running) return;
   console.log(`

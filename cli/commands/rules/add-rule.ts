@@ -182,6 +182,8 @@ export async function addRule(
   const rebasePath = createPathRebaser(root, io.cwd);
   const lines = [
     wasAdded ? `Added rule ${name} to ${rebasePath(rule.file)}` : `Rule ${name} is already in ${rebasePath(rule.file)}`,
+    // A shell can change a pattern. For example, cmd.exe removes an unquoted `^`.
+    ...rule.checks.map(({ description }) => `  ${description}`),
     ...(currentCheck === undefined ? [] : formatMatches(currentCheck, rebasePath)),
     ...(updatedFiles.length === 0 ? [] : [`Updated ${updatedFiles.map(rebasePath).join(', ')}`]),
   ];

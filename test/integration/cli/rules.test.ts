@@ -65,6 +65,11 @@ describe('ctx add rule', () => {
     assert.deepEqual(fs.readdirSync(project.dir, { recursive: true }), ['.context']);
   });
 
+  it('prints the pattern that it saved, which a shell may have changed', async () => {
+    const { stdout } = await createRuleProject().ctx(['add', 'rule', 'a', 'Title', '--forbid', '^import']);
+    assert.match(stdout, /^ {2}Forbids: \^import$/m);
+  });
+
   it("doesn't write or read through a link that leaves the repository (needs POSIX symlinks)", async function () {
     if (process.platform === 'win32') this.skip();
     const [project, outside] = [createRuleProject(), tempDir()];
