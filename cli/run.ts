@@ -4,6 +4,7 @@
  */
 import type { Command } from 'commander';
 import { type CommandGroups, printError, createProgram, groupCommands } from '../core/command-line/program';
+import { repairMergeDriver } from '../core/client/project/merge-driver-setup';
 import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { ProgramIo } from '../core/base/program-io';
 import type { CommandContext } from './commands/command-context';
@@ -110,6 +111,7 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
     if (commandName !== 'mcp') warnIfHomeIsRelative(io);
     if (commandName === 'merge-file')
       return (await import('../core/client/project/git-merge-driver')).runMergeDriver(commandArgs, io.cwd);
+    repairMergeDriver(io.cwd);
     await (await buildProgram(args, context)).parseAsync(args, { from: 'user' });
     return context.exit.code;
   } catch (error) {

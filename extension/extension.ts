@@ -2,6 +2,8 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { waitUntilSafeToExit } from '../core/machine/terminal/exit-guard';
+import { setEditorProxy } from '../core/client/transport/http-proxy';
+import { repairMergeDriver } from '../core/client/project/merge-driver-setup';
 import { getErrorMessage } from '../core/base/errors';
 import { watchFiles } from '../core/machine/files/file-watch';
 import { AgentServers } from './commands/agent-servers';
@@ -78,6 +80,25 @@ async function startLocalHubIfUsed({ hub, projects, log }: App): Promise<void> {
   }
 }
 
+/** An update of the extension removes the folder that a project's merge driver may refer to. */
+function repairMergeDrivers({ all }: WorkspaceProjects): void {
+  if (vscode.workspace.isTrusted) for (const { paths } of all) repairMergeDriver(paths.root);
+}
+
+/** Connections to a hub don't use the HTTP modules that VS Code patches, so they need its proxy settings. */
+function watchProxySettings(): vscode.Disposable {
+  const apply = (): void => {
+    const settings = vscode.workspace.getConfiguration('http');
+    setEditorProxy({
+      proxy: settings.get('proxy'),
+      noProxy: settings.get('noProxy'),
+      proxySupport: settings.get('proxySupport'),
+    });
+  };
+  apply();
+  return vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration('http') && apply());
+}
+
 export async function activate(context: vscode.ExtensionContext): Promise<ExtensionParts> {
   const { subscriptions, workspaceState, extensionPath } = context;
   const log = vscode.window.createOutputChannel('ctx Hub', { log: true });
@@ -94,7 +115,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const agentServers = new AgentServers(projects, hub, log);
   projects.onDidChange((project) => {
     updateContextKeys(projects);
-    if (project === undefined) return;
+    if (project === undefined) return repairMergeDrivers(projects);
     void languageService.notifyShares({
       root: project.paths.root,
       project: project.origin,
@@ -118,6 +139,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   };
   const onTrustGranted = async (): Promise<void> => {
     await projects.refreshAll();
+    repairMergeDrivers(projects);
     await startLocalHubIfUsed(app);
   };
   subscriptions.push(
@@ -126,6 +148,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     provideEntryWarnings(projects),
     registerCommands(createCommandTable(app), log),
     watchImports(app),
+    watchProxySettings(),
     watchSignInExpiry(projects),
     vscode.window.registerUriHandler({ handleUri }),
     vscode.workspace.onDidGrantWorkspaceTrust(onTrustGranted),

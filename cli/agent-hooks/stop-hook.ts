@@ -10,8 +10,8 @@ import { formatWeakeningMessage } from '../../core/agent/weakening-message';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { findWorkspaceRoot, listEnclosingProjects, listNestedProjects } from '../../core/client/rules/rule-projects';
 import { isFolderIgnored } from '../../core/git/changes';
-import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../core/git/repository';
-import { tryGit } from '../../core/git/stream';
+import { findGitDir, findRepositoryRoot } from '../../core/git/repository';
+import { listOtherWorktrees } from '../../core/git/worktrees';
 import { userHome } from '../../core/machine/files/platform';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import type { HookContext } from './hook-context';
@@ -39,14 +39,11 @@ async function findCheckoutWithRules(projectRoot: string, home: string): Promise
 }
 
 /** Lists the repository's other worktrees, which the agent could enter. Prefers the most recently used ones. */
-async function listOtherWorktrees(root: string): Promise<string[]> {
-  if (findRepositoryRoot(root) !== root || !fs.existsSync(path.join(findGitCommonDir(root), 'worktrees'))) return [];
-  const worktreeList = (await tryGit(root, ['worktree', 'list', '--porcelain'])) ?? '';
+async function listRecentWorktrees(root: string): Promise<string[]> {
+  if (findRepositoryRoot(root) !== root) return [];
   const readLastUseMs = (folder: string): number =>
     fs.statSync(path.join(findGitDir(folder), 'index'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return [...worktreeList.matchAll(/^worktree (.*)$/gm)]
-    .flatMap(([, folder = '']) => (fs.existsSync(path.join(folder, '.git')) ? [fs.realpathSync.native(folder)] : []))
-    .filter((folder) => folder !== root)
+  return (await listOtherWorktrees(root))
     .sort((a, b) => readLastUseMs(b) - readLastUseMs(a))
     .slice(0, MAX_OTHER_WORKTREES);
 }
@@ -64,7 +61,7 @@ export async function startTurn(
     if (root === undefined) return;
     turn.roots.push(root);
     const { recordBaseline } = await import('./turn-violations');
-    const checkouts = [root, ...(await listOtherWorktrees(root))];
+    const checkouts = [root, ...(await listRecentWorktrees(root))];
     const baselines = await Promise.all(checkouts.map((checkout) => recordBaseline(checkout, home).catch(warn)));
     turn.baselines = baselines.filter((baseline) => baseline !== undefined);
   } catch (error) {

@@ -6,14 +6,16 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { getProjectSuffix, getShareSecretName } from '../../core/ci/project-slug';
 import { isGeneratedWorkflow, removeGitLabInclude } from '../../core/ci/remove-workflow';
 import { disconnect } from '../../core/client/cache/cache-lifecycle';
-import { MERGE_ATTRIBUTES } from '../../core/client/project/git-merge-driver';
+import { MERGE_ATTRIBUTES } from '../../core/client/project/merge-driver-setup';
 import { CONTEXT_DIR, type ProjectPaths } from '../../core/client/project/project-directory';
 import { getClientId, readOwnConnection } from '../../core/client/state/connection-file';
 import { listGitFiles } from '../../core/git/file-history';
 import { queryGit } from '../../core/git/query';
-import { findRepositoryRoot } from '../../core/git/repository';
+import { findGitCommonDir, findRepositoryRoot } from '../../core/git/repository';
+import { listOtherWorktrees } from '../../core/git/worktrees';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
+import { isDirectory } from '../../core/machine/files/folders';
 import type { Env } from '../../core/machine/files/platform';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { toRelativePath } from '../../core/machine/files/relative-path';
@@ -22,7 +24,7 @@ import { CLIENT_NAMES } from '../../core/client/agent-files/agent-configs';
 import { applyAgentEdits } from '../../core/client/agent-files/apply-edits';
 import { removeAgentBlock } from '../../core/client/agent-files/instruction-block';
 import { createBlockTarget } from '../../core/client/agent-files/instruction-targets';
-import { AGENT_BLOCK_FILES, findConfigTargets } from '../../core/client/agent-files/target-files';
+import { AGENT_BLOCK_FILES, findConfigTargets, readAgentFile } from '../../core/client/agent-files/target-files';
 
 export interface Removal {
   readonly description: string;
@@ -46,7 +48,7 @@ async function planAgentFiles({ root }: ProjectPaths, env: Env): Promise<PlanIte
     createBlockTarget(root, name, edit),
     // A generated instruction file has a copy of the block from its source.
     { readers: [], file: path.join(root, name), inProject: true, edit },
-  ]).filter(({ file }) => fs.existsSync(file));
+  ]).filter(({ file }) => fs.existsSync(file) && !isDirectory(file));
   const request = { root, env, isInstall: false };
   const targets = [...findConfigTargets(CLIENT_NAMES, root, env), ...blockTargets];
   const { changes, problems } = await applyAgentEdits(targets, { ...request, dryRun: true });
@@ -115,6 +117,19 @@ async function planWorkflows({ root }: ProjectPaths): Promise<PlanItem[]> {
   return items;
 }
 
+/** Describes another project or worktree that needs the merge driver. All worktrees share Git's configuration. */
+async function findOtherDriverUser(repository: string, ownAttributesFile: string): Promise<string | undefined> {
+  const usesDriver = async (worktree: string): Promise<boolean> =>
+    ((await listGitFiles(worktree)) ?? [])
+      .filter((name) => `/${name}`.endsWith(`/${CONTEXT_DIR}/.gitattributes`))
+      .map((name) => path.join(worktree, name))
+      .some((file) => file !== ownAttributesFile && fs.existsSync(file));
+  if (await usesDriver(repository)) return 'another project in this repository';
+  for (const worktree of await listOtherWorktrees(repository))
+    if (await usesDriver(worktree)) return `the worktree ${worktree}`;
+  return undefined;
+}
+
 async function planMergeDriver({ root }: ProjectPaths): Promise<PlanItem[]> {
   const file = `${CONTEXT_DIR}/.gitattributes`;
   const text = (await readOwnFile(root, file))?.replaceAll('\r\n', '\n');
@@ -125,17 +140,41 @@ async function planMergeDriver({ root }: ProjectPaths): Promise<PlanItem[]> {
   if (repository === undefined) return items;
   const runConfig = (...args: string[]): Promise<string> => queryGit(repository, ['config', '--local', ...args]);
   if ((await runConfig('--get', 'merge.ctx.driver').catch(() => '')) === '') return items;
-  const isOfOtherProject = (name: string): boolean =>
-    `/${name}`.endsWith(`/${file}`) &&
-    path.join(repository, name) !== path.join(root, file) &&
-    fs.existsSync(path.join(repository, name));
-  if ((await listGitFiles(repository))?.some(isOfOtherProject) === true)
-    return [
-      ...items,
-      "The merge driver stays in Git's configuration, because another project in this repository uses it.",
-    ];
+  const otherUser = await findOtherDriverUser(repository, path.join(root, file));
+  if (otherUser !== undefined)
+    return [...items, `The merge driver stays in Git's configuration, because ${otherUser} uses it.`];
   const remove = (): Promise<string> => runConfig('--remove-section', 'merge.ctx');
   return [...items, { description: "The merge driver in Git's configuration (merge.ctx)", remove }];
+}
+
+/** The files in which hook managers list their commands. */
+const HOOK_MANAGER_FILES = [
+  '.pre-commit-config.yaml',
+  'lefthook.yml',
+  'lefthook.yaml',
+  '.lefthook.yml',
+  'lefthook-local.yml',
+];
+/** Matches a ctx command or the ID of our hook for pre-commit, outside a comment. */
+const CTX_HOOK_COMMAND = /^[^#\n]*?\bctx(?:-check\b|(?:-hub|\.cmd|\.js)?["']? +(?:check|sync|review|rules|share)\b)/m;
+
+/** Git hooks are the user's own scripts, so they stay. But they block commits once ctx is gone. */
+async function planGitHooks({ root }: ProjectPaths): Promise<PlanItem[]> {
+  const repository = findRepositoryRoot(root);
+  if (repository === undefined) return [];
+  const settings = await queryGit(repository, ['config', '--type=path', '--get-all', 'core.hooksPath']).catch(() => '');
+  // The last value is ctx's own, which turns hooks off for its Git commands.
+  const hooksPath = settings.trimEnd().split('\n').at(-2);
+  const listHooks = async (folder: string): Promise<string[]> =>
+    (await fsp.readdir(path.resolve(repository, folder)).catch(() => [])).map((name) => path.join(folder, name));
+  const names = [
+    ...(await listHooks(hooksPath ?? path.join(findGitCommonDir(repository), 'hooks'))),
+    ...(await listHooks('.husky')),
+    ...HOOK_MANAGER_FILES,
+  ];
+  return [...new Set(names.map((name) => toRelativePath(repository, path.resolve(repository, name))))]
+    .filter((name) => CTX_HOOK_COMMAND.test(readAgentFile(repository, name)))
+    .map((name) => `${name} still runs ctx. Remove ctx from that Git hook, or it will fail once ctx is uninstalled.`);
 }
 
 async function planConnection(paths: ProjectPaths, env: Env): Promise<PlanItem[]> {
@@ -150,7 +189,7 @@ async function planConnection(paths: ProjectPaths, env: Env): Promise<PlanItem[]
 
 export async function planRemoval(paths: ProjectPaths, env: Env): Promise<RemovalPlan> {
   const items: PlanItem[] = [];
-  for (const planPart of [planAgentFiles, planWorkflows, planMergeDriver, planConnection])
+  for (const planPart of [planAgentFiles, planWorkflows, planMergeDriver, planGitHooks, planConnection])
     items.push(...(await planPart(paths, env).catch(onHubError((error) => [error]))));
   return {
     removals: items.filter((item): item is Removal => typeof item !== 'string' && !(item instanceof HubError)),

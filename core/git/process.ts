@@ -6,7 +6,7 @@
  * | ---------------------- | --------------- | ------------- | --------------------------------- |
  * | `query.ts`             | the user's      | none          | time, output                      |
  * | `stream.ts`            | the user's      | none          | none                              |
- * | `git-merge-driver.ts`  | the user's      | not used      | none                              |
+ * | `*merge-driver*.ts`    | the user's      | not used      | none                              |
  * | `follow/source-git.ts` | a rule source   | HTTPS and SSH | time, output, stops Git's helpers |
  * | `cli/ci/checkout.ts`   | a CI job's copy | the code host | time, output                      |
  */

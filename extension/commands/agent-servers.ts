@@ -1,12 +1,13 @@
 /** Registers a `ctx mcp` server for each workspace project, so that the editor's agents work without configuration. */
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
+import { getEditorProxyVariables } from '../../core/client/transport/http-proxy';
 import { toProjectName } from '../../core/entry/entry';
 import type { HubService } from '../hub/hub-service';
 import type { WorkspaceProjects } from '../project/projects';
 import { CursorServers } from './editor-forks';
 
-const SERVER_ENV = { ELECTRON_RUN_AS_NODE: '1' };
+const getServerEnv = () => ({ ...getEditorProxyVariables(), ELECTRON_RUN_AS_NODE: '1' });
 
 export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.McpStdioServerDefinition> {
   private readonly changeEmitter = new vscode.EventEmitter<void>();
@@ -46,7 +47,13 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
     return servedProjects.map(({ name, paths }) => {
       const { McpStdioServerDefinition } = vscode;
       const args = [script, 'mcp'];
-      const server = new McpStdioServerDefinition(`ctx ${name}`, process.execPath, args, SERVER_ENV, this.hub.version);
+      const server = new McpStdioServerDefinition(
+        `ctx ${name}`,
+        process.execPath,
+        args,
+        getServerEnv(),
+        this.hub.version,
+      );
       server.cwd = vscode.Uri.file(paths.root);
       return server;
     });
@@ -57,7 +64,11 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
       const { script } = await this.hub.installCli();
       // Cursor has no option for the working directory.
       const servers = this.servedProjects.map(({ name, paths }) => {
-        const server = { command: process.execPath, args: [script, 'mcp', '--project', paths.root], env: SERVER_ENV };
+        const server = {
+          command: process.execPath,
+          args: [script, 'mcp', '--project', paths.root],
+          env: getServerEnv(),
+        };
         return [`ctx-${toProjectName(name)}`, server] as const;
       });
       cursor.update(new Map(servers));

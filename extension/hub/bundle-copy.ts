@@ -26,6 +26,13 @@ async function writeIfChanged(file: string, data: Buffer, mode: number): Promise
 
 const quoteForShell = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
+/** An update of VS Code can remove its Node.js, as on a remote host. The launcher then uses the one on the PATH. */
+const buildShellLauncher = (node: string, script: string): string => `#!/bin/sh
+program=${quoteForShell(node)}
+[ -x "$program" ] || program=node
+ELECTRON_RUN_AS_NODE=1 exec "$program" ${quoteForShell(script)} "$@"
+`;
+
 /** The launcher names. `ctx-hub` is an alias for users who already have another program named ctx. */
 const LAUNCHER_NAMES = ['ctx', 'ctx-hub'];
 
@@ -49,7 +56,7 @@ export async function copyBundles(distDir: string, home: string, version: string
   }
   const script = path.join(binDir, 'ctx.js');
   const node = process.execPath;
-  const shellLauncher = `#!/bin/sh\nELECTRON_RUN_AS_NODE=1 exec ${quoteForShell(node)} ${quoteForShell(script)} "$@"\n`;
+  const shellLauncher = buildShellLauncher(node, script);
   const windowsLauncher = buildWindowsLauncher({ editor: node, node: await findStandaloneNode(), script }, process.env);
   // Launchers in the parent folder keep the same path across updates, so users can create symlinks to them.
   for (const launcherPath of [binDir, path.dirname(binDir)].flatMap((dir) =>

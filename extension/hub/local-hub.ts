@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import fs from 'node:fs/promises';
 import net from 'node:net';
 import path from 'node:path';
+import { getEditorProxyVariables } from '../../core/client/transport/http-proxy';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { ignoreErrno } from '../../core/machine/files/file-errors';
@@ -215,7 +216,7 @@ export async function runCtx(
   return new Promise((resolve, reject) => {
     const child = spawn(node, [script, ...args], {
       cwd,
-      env: { ...env, ...extraEnv, ELECTRON_RUN_AS_NODE: '1' },
+      env: { ...env, ...getEditorProxyVariables(), ...extraEnv, ELECTRON_RUN_AS_NODE: '1' },
       stdio: ['ignore', 'pipe', 'pipe'],
       timeout: timeoutMs,
       windowsHide: true,

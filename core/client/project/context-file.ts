@@ -23,7 +23,7 @@ import { withLock } from '../../machine/files/file-lock';
 import { getNewEntryFile, listEntryFiles, usesOneFilePerEntry } from './entry-files';
 import { createParseCache, readRegularFile } from '../../machine/files/regular-file';
 import { syncDirectory } from '../../machine/files/platform';
-import { installMergeDriver } from './git-merge-driver';
+import { installMergeDriver } from './merge-driver-setup';
 import { createHubDir } from './hub-directory';
 import type { ProjectPaths } from './project-directory';
 import { requireCheckedOut } from '../../git/sparse-checkout';
@@ -210,5 +210,6 @@ export async function prepareFileForDraft(paths: ProjectPaths, draft: Draft): Pr
   await requireCheckedOut(paths.contextDir);
   await createParentFolder(file);
   await createIfMissing(file, template);
+  installMergeDriver(paths);
   return file;
 }

@@ -4,7 +4,29 @@ import { isLoopbackHost, type HubAddress } from '../../protocol/hub-address';
 import { raceAbort } from '../../machine/deadline';
 import type { Env } from '../../machine/files/platform';
 
-const readProxyVariable = (env: Env, name: string): string => env[name] ?? env[name.toLowerCase()] ?? '';
+let editorVariables: Readonly<Record<string, string>> = {};
+
+/**
+ * Applies VS Code's `http` settings, which take precedence over the environment. The extension can't set `process.env`
+ * instead, because it shares its process with other extensions.
+ */
+export function setEditorProxy(settings: {
+  readonly proxy?: string | undefined;
+  readonly noProxy?: readonly string[] | undefined;
+  readonly proxySupport?: string | undefined;
+}): void {
+  const [proxy, noProxy] = [settings.proxy?.trim() ?? '', settings.noProxy?.join(',') ?? ''];
+  editorVariables =
+    settings.proxySupport === 'off'
+      ? {}
+      : { ...(proxy !== '' && { HTTPS_PROXY: proxy }), ...(noProxy !== '' && { NO_PROXY: noProxy }) };
+}
+
+/** Returns the editor's proxy settings as the variables to pass to a `ctx` that it starts. */
+export const getEditorProxyVariables = (): typeof editorVariables => editorVariables;
+
+const readProxyVariable = (env: Env, name: string): string =>
+  editorVariables[name] ?? env[name] ?? env[name.toLowerCase()] ?? '';
 
 /**
  * Whether a `NO_PROXY` list matches the address. Supports `*`, hosts, domains, IP addresses and ranges, with optional
@@ -66,7 +88,7 @@ export async function connectThroughProxy(
   { text: hubAddress }: HubAddress,
   signal: AbortSignal,
 ): Promise<net.Socket> {
-  const proxyLabel = `the proxy ${proxy.host} (HTTPS_PROXY)`;
+  const proxyLabel = `the proxy ${proxy.host} (${'HTTPS_PROXY' in editorVariables ? 'http.proxy' : 'HTTPS_PROXY'})`;
   if (proxy.protocol !== 'http:') throw new Error(`${proxyLabel} can't be used: only http:// proxy URLs are supported`);
   const credentials = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
   const authorizationHeader =

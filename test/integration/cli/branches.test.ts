@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { ctxHome } from '../../../core/machine/files/platform';
+import { git as readGit } from '../../support/git';
 import { logEntries } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
-import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
+import { CTX, hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
 
 const PERSON = ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', '-c', 'init.defaultBranch=main'];
@@ -95,24 +97,61 @@ describe('branches (needs Git)', () => {
     // After ctx is uninstalled, Git falls back to its built-in merge.
     git(bob, 'reset', '-q', '--hard', 'HEAD~1');
     const config = path.join(clone, '.git', 'config');
-    fs.writeFileSync(config, fs.readFileSync(config, 'utf8').replace('ctx.js', 'gone.js'));
+    fs.writeFileSync(
+      config,
+      fs.readFileSync(config, 'utf8').replaceAll('ctx.js', 'gone.js').replaceAll('ctx-hub', 'gone'),
+    );
     assert.equal(git(bob, 'merge', '-q', 'origin/one'), 1);
     assert.match(bob.read('TASKS.md'), /^<{7} [^]*One[^]*^>{7} /m);
   });
 
-  it('reconfigures the merge driver on the next add if an update has moved Node', async () => {
-    await onBranches(
-      () => shop.ctx(['add', 'task', 'One']),
-      () => shop.ctx(['add', 'task', 'Two']),
-    );
-    const config = path.join(shop.dir, '.git', 'config');
-    const before = fs.readFileSync(config, 'utf8');
-    fs.writeFileSync(config, before.replace(process.execPath, `${process.execPath}-gone`));
-    succeeded(await shop.ctx(['add', 'task', 'Three']));
-    assert.equal(fs.readFileSync(config, 'utf8'), before);
-    commit(shop);
-    assert.equal(git(shop, 'merge', '-q', 'one', '-m', 'both'), 0);
-    assert.equal((await titles(shop, 'task')).length, 5);
+  describe('after an update has removed the ctx that set up the merge driver', () => {
+    const setDriver = (command: string): unknown => git(shop, 'config', 'merge.ctx.driver', command);
+    const readDriver = (): string => readGit(shop, 'config', 'merge.ctx.driver').trim();
+    const merge = (): number | null => git(shop, 'merge', '-q', 'one', '-m', 'both');
+
+    beforeEach(async () => {
+      await onBranches(
+        () => shop.ctx(['add', 'task', 'One']),
+        () => shop.ctx(['add', 'task', 'Two']),
+      );
+    });
+
+    it("merges with the extension's launcher or with ctx-hub on the PATH, but not with another ctx", function () {
+      if (process.platform === 'win32') this.skip();
+      setDriver(readDriver().replaceAll(path.dirname(CTX), '/removed'));
+      const bin = tempDir();
+      const launcher = `#!/bin/sh\nexec '${process.execPath}' '${CTX}' "$@"\n`;
+      fs.writeFileSync(path.join(bin, 'ctx'), '#!/bin/sh\n', { mode: 0o755 });
+      shop = { ...shop, env: { ...shop.env, PATH: `${bin}:/usr/bin:/bin` } };
+      assert.equal(merge(), 1);
+      for (const file of [ctxHome(shop.env, 'bin', 'ctx'), path.join(bin, 'ctx-hub')]) {
+        git(shop, 'reset', '-q', '--hard', 'ORIG_HEAD');
+        fs.mkdirSync(path.dirname(file), { recursive: true });
+        fs.writeFileSync(file, launcher, { mode: 0o755 });
+        assert.equal(merge(), 0, file);
+        fs.rmSync(file);
+      }
+    });
+
+    it("repairs its own command when it is next used, and leaves a user's command alone", async () => {
+      const driver = readDriver();
+      const released = `ELECTRON_RUN_AS_NODE=1 '${process.execPath}' '${CTX}' merge-file %A %O %B %P; case $? in 0) exit 0;; 3) exit 1;; esac; git merge-file %A %O %B`;
+      for (const [command, staleDriver] of [
+        ['status', released],
+        ['doctor', driver.replaceAll(process.execPath, `${process.execPath}-gone`)],
+        ['list', driver.replaceAll('ctx.js', 'gone.js')],
+      ] as const) {
+        setDriver(staleDriver);
+        await shop.ctx([command]);
+        assert.equal(readDriver(), driver, command);
+      }
+      assert.equal(merge(), 0);
+      assert.equal((await titles(shop, 'task')).length, 4);
+      setDriver('ctx merge-file %A %O %B %P');
+      await shop.ctx(['status']);
+      assert.equal(readDriver(), 'ctx merge-file %A %O %B %P');
+    });
   });
 
   it('shares nothing from a file with an unresolved conflict, and adds nothing between the markers', async () => {

@@ -2,6 +2,10 @@
 import assert from 'node:assert/strict';
 import net from 'node:net';
 import os from 'node:os';
+import { dialHub } from '../../../core/client/transport/connect';
+import { findProxy, getEditorProxyVariables, setEditorProxy } from '../../../core/client/transport/http-proxy';
+import { parseHubAddress } from '../../../core/protocol/hub-address';
+import { splitTrust } from '../../../core/protocol/token';
 import { freePorts } from '../../support/cluster-processes';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { ctx, removeTempDirs, type Finished } from '../../support/processes';
@@ -77,6 +81,26 @@ describe('a hub behind an HTTP proxy', () => {
       assert.equal(code, 69, except);
     }
     assert.equal(asked.length, before);
+  });
+
+  it("is reached through VS Code's http.proxy, unless http.noProxy or http.proxySupport prevents that", async () => {
+    const options = { address: parseHubAddress(address), trust: splitTrust(hub.adminToken).trust ?? '' };
+    const dial = async (): Promise<unknown> =>
+      (await dialHub({ ...options, signal: AbortSignal.timeout(30_000) })).destroy();
+    const settings = { proxy: `http://ada:se%20cret@127.0.0.1:${proxyPort}` };
+    try {
+      setEditorProxy(settings);
+      await dial();
+      succeeded(await register(getEditorProxyVariables()));
+      setEditorProxy({ proxy: `http://127.0.0.1:${proxyPort}` });
+      await assert.rejects(dial(), /\(http\.proxy\) rejected/);
+      for (const exception of [{ noProxy: ['example.org', options.address.host] }, { proxySupport: 'off' }]) {
+        setEditorProxy({ ...settings, ...exception });
+        assert.equal(findProxy(options.address, {}), undefined);
+      }
+    } finally {
+      setEditorProxy({});
+    }
   });
 
   it('reports a proxy that denies access, is another kind of server or is invalid, and never shows the password', async () => {

@@ -75,6 +75,38 @@ describe('ctx uninstall (needs Git)', () => {
     assert.deepEqual(fs.readdirSync(path.join(project.dir, '.github/workflows')), ['ctx.yml']);
   });
 
+  it('keeps the merge driver until the last worktree stops using it', async () => {
+    const project = await createRepository('github');
+    commit(project);
+    const linked = projectAt(path.join(tempDir(), 'linked'));
+    git(project, 'worktree', 'add', '-q', linked.dir);
+    assert.match(succeeded(await linked.ctx(['uninstall', '--yes'])).stderr, /merge driver stays.*worktree/);
+    git(linked, 'restore', '.');
+    assert.match(succeeded(await project.ctx(['uninstall', '--yes'])).stderr, /merge driver stays.*worktree/);
+    assert.ok(hasMergeDriver(project));
+    succeeded(await linked.ctx(['uninstall', '--yes']));
+    assert.ok(!hasMergeDriver(project));
+  });
+
+  it("names the Git hooks that run ctx, and accepts a folder with an instruction file's name", async () => {
+    const project = await createRepository('github');
+    const hooks = {
+      '.git/hooks/pre-commit': '#!/bin/sh\nexec ctx check --staged\n',
+      '.husky/pre-push': 'npm test && npx ctx-hub check --base main\n',
+      '.pre-commit-config.yaml': 'repos:\n  - hooks:\n      - id: ctx-check\n',
+      'lefthook.yml': 'pre-commit:\n  jobs:\n    - run: ctx check --staged\n',
+    };
+    const others = { '.git/hooks/commit-msg': '# ctx check\nkubectx check\n', '.clinerules/style.md': '- Be brief.\n' };
+    writeFiles(project, { ...hooks, ...others, '.cursorrules/a.md': '', '.git/own-hooks/pre-push': 'ctx check\n' });
+    const listHooks = async (): Promise<unknown[]> => {
+      const { stderr } = succeeded(await project.ctx(['uninstall', '--yes']));
+      return [...stderr.matchAll(/(\S+) still runs ctx/g)].map(([, file]) => file);
+    };
+    assert.deepEqual(await listHooks(), Object.keys(hooks));
+    git(project, 'config', 'core.hooksPath', '.git/own-hooks');
+    assert.equal((await listHooks())[0], '.git/own-hooks/pre-push');
+  });
+
   it('asks in a terminal, also after .context was deleted (needs script)', async function () {
     if (!hasTerminal) this.skip();
     const project = await createRepository('gitea');

@@ -67,6 +67,8 @@ export interface Workbench {
   readonly log: () => string;
   readonly uri: (file: string) => string;
   readonly openWindow: (options: WindowOptions) => Promise<Page>;
+  /** Installs or updates an extension. Windows that open afterward use it. */
+  readonly install: (vsix: string) => void;
   /** Stops VS Code, uninstalls an extension and restarts VS Code to run its uninstall hook. */
   readonly uninstall: (extension: string, isDone: () => boolean) => Promise<void>;
   readonly close: () => Promise<void>;
@@ -206,9 +208,9 @@ export async function openWorkbench(options: WorkbenchOptions): Promise<Workbenc
   const layout = layOut(options);
   const env = cleanEnv(layout.home, options.env ?? {});
   const { main, node } = options.install;
-  if (options.vsix !== undefined) {
-    execFileSync(node, [main, '--install-extension', options.vsix, ...layout.args], { env, stdio: 'pipe' });
-  }
+  const install = (vsix: string): void =>
+    void execFileSync(node, [main, '--install-extension', vsix, ...layout.args], { env, stdio: 'pipe' });
+  if (options.vsix !== undefined) install(options.vsix);
   const flags = [
     ...['--host', '127.0.0.1', '--port', '0', '--without-connection-token', '--accept-server-license-terms'],
     ...['--telemetry-level', 'off'],
@@ -266,7 +268,7 @@ export async function openWorkbench(options: WorkbenchOptions): Promise<Workbenc
     if (isLean) await context.addInitScript(SKIP_DRAWING + READ_MESSAGES_DIRECTLY);
     const openWindow = (window: WindowOptions): Promise<Page> => goTo(context, port, window);
     const uri = (file: string): string => `vscode-remote://127.0.0.1:${port}${file}`;
-    return { dir: layout.dir, home: layout.home, log: () => log, uri, openWindow, uninstall, close };
+    return { dir: layout.dir, home: layout.home, log: () => log, uri, openWindow, install, uninstall, close };
   } catch (error) {
     await close();
     throw error;

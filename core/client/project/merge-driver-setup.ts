@@ -1,0 +1,89 @@
+/**
+ * Sets up the merge driver. `.gitattributes` selects the driver, and the repository's local config holds the command for
+ * this machine. Without ctx, Git uses its normal text merge.
+ */
+import fs from 'node:fs';
+import path from 'node:path';
+import { buildGitEnvironment } from '../../git/environment';
+import { findGit, runGitSync } from '../../git/process';
+import { findGitCommonDir, findRepositoryRoot } from '../../git/repository';
+import { getErrno } from '../../machine/files/file-errors';
+import type { ProjectPaths } from './project-directory';
+
+export const MERGE_ATTRIBUTES = `# git merges these files entry by entry if ctx is installed. "ctx init" in a clone sets that up.
+/*.md merge=ctx
+/imported.jsonl merge=union
+`;
+
+/**
+ * The exit code for a conflict that needs manual resolution. Exit code 1 can't be used, because Node exits with 1 when
+ * the script is missing.
+ */
+export const CONFLICT_EXIT_CODE = 3;
+
+const quoteForShell = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
+
+/**
+ * Builds the merge driver's command. An update can remove any one installation, so the command tries the extension's
+ * launcher, this program and the PATH. It looks for `ctx-hub`, because an unrelated `ctx` could report a merge that it
+ * didn't do. If ctx has been uninstalled, the command falls back to `git merge-file`, so that no text is lost.
+ */
+function buildDriverCommand(script: string): string {
+  const launcher = '"${CTX_HOME:-${USERPROFILE:-$HOME}/.ctx}/bin/ctx"';
+  // Git expands `%` in the command.
+  const quote = (file: string): string => quoteForShell(file).replaceAll('%', '%%');
+  const [node, ctx] = [quote(process.execPath), quote(script)];
+  const attempts = [
+    [`test -x ${launcher}`, launcher],
+    [`test -x ${node} && test -f ${ctx}`, `ELECTRON_RUN_AS_NODE=1 ${node} ${ctx}`],
+    ['command -v ctx-hub >/dev/null', 'ctx-hub'],
+  ].map(
+    ([condition, program]) =>
+      `${condition} && { ${program} merge-file %A %O %B %P; case $? in 0) exit 0;; ${CONFLICT_EXIT_CODE}) exit 1;; esac; }`,
+  );
+  const notice = `echo 'ctx did not run, so Git merges line by line. To repair the merge driver, run: ctx init' >&2`;
+  return [...attempts, notice, 'git merge-file %A %O %B'].join('; ');
+}
+
+/** Matches the paths in the command that any version of ctx has saved, as they appear in Git's configuration file. */
+const SAVED_PATHS = /ELECTRON_RUN_AS_NODE=1 '([^\n]+?)' '([^\n]+?)' merge-file %A/;
+
+const unquoteSavedPath = (text: string): string =>
+  text.replaceAll('\\\\', '\\').replaceAll(`'\\''`, "'").replaceAll('%%', '%');
+
+/** Saves the driver's command. Never throws, because the only cost of a missing driver is more merge conflicts. */
+function configureDriver(folder: string, mode: 'install' | 'repair'): void {
+  try {
+    const repository = findRepositoryRoot(folder);
+    if (repository === undefined) return;
+    const config = fs.readFileSync(path.join(findGitCommonDir(repository), 'config'), 'utf8');
+    const savedPaths = SAVED_PATHS.exec(config)?.slice(1).map(unquoteSavedPath);
+    // Versions before 0.5.0 saved a command that tries only one installation.
+    const isCurrent =
+      savedPaths?.every((file) => fs.existsSync(file)) === true && config.includes('ctx-hub merge-file');
+    if (isCurrent || (savedPaths === undefined && mode === 'repair')) return;
+    const gitProgram = findGit();
+    const script = path.join(__dirname, 'ctx.js');
+    if (gitProgram === undefined || !fs.existsSync(script)) return;
+    const settings = { name: 'entries of .context, one by one', driver: buildDriverCommand(script) };
+    const options = { cwd: repository, env: buildGitEnvironment(repository), stdio: 'pipe' } as const;
+    for (const [name, value] of Object.entries(settings))
+      runGitSync(gitProgram, ['config', '--local', `merge.ctx.${name}`, value], options);
+  } catch {
+    // Saving can fail if, for example, the repository is read-only for this user.
+  }
+}
+
+/** Installs the merge driver. Never throws. */
+export function installMergeDriver({ root, contextDir }: ProjectPaths): void {
+  try {
+    // Write `.gitattributes` even if there is no repository yet, so that the first commit includes the file.
+    fs.writeFileSync(path.join(contextDir, '.gitattributes'), MERGE_ATTRIBUTES, { flag: 'wx' });
+  } catch (error) {
+    if (getErrno(error) !== 'EEXIST') return;
+  }
+  configureDriver(root, 'install');
+}
+
+/** Updates a merge driver that an earlier or removed installation of ctx has set up. Never throws. */
+export const repairMergeDriver = (folder: string): void => configureDriver(folder, 'repair');
