@@ -115,7 +115,10 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const agentServers = new AgentServers(projects, hub, log);
   projects.onDidChange((project) => {
     updateContextKeys(projects);
-    if (project === undefined) return repairMergeDrivers(projects);
+    if (project === undefined) {
+      repairMergeDrivers(projects);
+      return;
+    }
     void languageService.notifyShares({
       root: project.paths.root,
       project: project.origin,

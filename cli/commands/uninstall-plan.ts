@@ -156,7 +156,8 @@ const HOOK_MANAGER_FILES = [
   'lefthook-local.yml',
 ];
 /** Matches a ctx command or the ID of our hook for pre-commit, outside a comment. */
-const CTX_HOOK_COMMAND = /^[^#\n]*?\bctx(?:-check\b|(?:-hub|\.cmd|\.js)?["']? +(?:check|sync|review|rules|share)\b)/m;
+const CTX_HOOK_COMMAND =
+  /^(?:(?!#).)*?\bctx(?:-check\b|(?:-hub|\.cmd|\.js)?["']? +(?:check|sync|review|rules|share)\b)/m;
 
 /** Git hooks are the user's own scripts, so they stay. But they block commits once ctx is gone. */
 async function planGitHooks({ root }: ProjectPaths): Promise<PlanItem[]> {

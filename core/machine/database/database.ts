@@ -109,7 +109,7 @@ export class Database {
     const { file } = this.options;
     if (!fs.existsSync(file)) return undefined;
     return this.enqueue(async () => {
-      let hasLock = false;
+      let hasLock = false as boolean;
       try {
         return await this.withLock(() => {
           hasLock = true;
