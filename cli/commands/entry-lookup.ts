@@ -97,14 +97,15 @@ export async function resolveEntryVersions(reference: string, { io }: IoContext,
   return { requestedEntry: newerId === undefined ? newestEntry : match, newestEntry, ruleFile, paths, scope };
 }
 
-/** Like {@link resolveEntryVersions}, but also accepts a link, which may be for the hub of another project. */
+/** Like {@link resolveEntryVersions}, but also accepts a link, which asks for the newest version on any joined hub. */
 export async function resolveEntryOrLink(reference: string, { io }: IoContext) {
   const link = parseEntryLink(reference);
   if (link === undefined) return resolveEntryVersions(reference, { io });
   const { findLinkedProject } = await import('../../core/client/query/entry-links');
   const currentProject = findProject(io.cwd, userHome(io.env));
   const { root } = await findLinkedProject(link, currentProject ? [currentProject] : [], io.env);
-  return resolveEntryVersions(String(link.sequence), { io: { ...io, cwd: root } });
+  const versions = await resolveEntryVersions(String(link.sequence), { io: { ...io, cwd: root } });
+  return { ...versions, requestedEntry: versions.newestEntry };
 }
 
 /** Returns the number that a link to an entry uses. @throws HubError `bad_data` if the entry isn't on the hub */

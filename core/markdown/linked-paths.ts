@@ -7,6 +7,8 @@ export interface LinkedPath {
   readonly path: string;
   /** The 1-based line that the entry points to. */
   readonly line?: number | undefined;
+  /** True for a path in backticks, which is often an example. It leads only to a file that is known to exist. */
+  readonly isUncertain?: boolean;
 }
 
 /** Each path costs a lookup, and the entry's text is untrusted. */
@@ -52,8 +54,13 @@ const DOCUMENT = /^[^/]+\.(?:md|adoc|rst|png|svg|jpe?g|gif|pdf)$/;
 /** How a captured selection names its place. */
 const CODE_LOCATION = /`([^`\n]{1,400})`, lines? (\d{1,9})/g;
 
-const withoutCode = (content: string): string =>
-  content.replaceAll(/^ *(```|~~~)[^]*?(?:\1|$(?![^]))|`[^`\n]*`/gm, ' ');
+const CODE_BLOCK = /^ *(```|~~~)[^]*?(?:\1|$(?![^]))/gm;
+const CODE_SPAN = /`([^`\n]*)`/g;
+
+function parseCodeSpan(text: string): LinkedPath | undefined {
+  const linkedPath = /^\S{1,400}$/.test(text) ? toLinkedPath(text) : undefined;
+  return linkedPath && /\/|.\.[a-z]/.test(linkedPath.path) ? { ...linkedPath, isUncertain: true } : undefined;
+}
 
 /** @returns the paths by the text that stands for them: a word, the text of a code span, or a link's destination */
 export function findLinkedPaths(content: string): ReadonlyMap<string, LinkedPath> {
@@ -68,12 +75,14 @@ export function findLinkedPaths(content: string): ReadonlyMap<string, LinkedPath
   for (const [, file = '', line = ''] of text.matchAll(CODE_LOCATION)) add(file, () => toLinkedPath(`${file}:${line}`));
   // People also separate paths with spaces alone.
   for (const item of listAboutItems(text)) for (const part of /\.\w+ /.test(item) ? item.split(' ') : [item]) add(part);
-  const prose = withoutCode(text);
+  const markdown = text.replaceAll(CODE_BLOCK, ' ');
+  const prose = markdown.replaceAll(CODE_SPAN, ' ');
   for (const [, bracketedHref, href = bracketedHref ?? ''] of prose.matchAll(HREF)) add(href, parseHref);
   for (const { 0: word, index } of prose.matchAll(PATH_WORD)) {
     const file = word.replace(LINE_SUFFIX, '');
     if (FILE_IN_FOLDER.test(file) || (prose[index - 1] === '(' && DOCUMENT.test(file))) add(word);
   }
+  for (const [, code = ''] of markdown.matchAll(CODE_SPAN)) add(code, parseCodeSpan);
   return paths;
 }
 

@@ -62,7 +62,7 @@ async function connect(app: App, project: Project, registerAs: Register, customN
   const { connection, taken } = result;
   const { hub_addr: address, project: name, hub_id: hubId } = connection;
   const previousConnection = project.connection;
-  await app.sharing.trustHub(project, hubId);
+  await app.sharing.trustHub(project, { address, trust: connection.trust });
   await project.refresh();
   app.log.info(`${project.name}: connected to ${address} as ${name}`);
   if (previousConnection === undefined || previousConnection.hubId === hubId)

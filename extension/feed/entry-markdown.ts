@@ -46,6 +46,8 @@ interface Scope {
   /** Absent for a rule. People review rules for agents to follow, so its links show their destinations in full. */
   readonly links: EntryLinks | undefined;
   readonly isInLink?: boolean;
+  /** Whether the entry has headings, which are then ranked below the names of its fields. */
+  readonly hasHeadings?: boolean;
 }
 
 const nest = (scope: Scope): Scope => ({ ...scope, depth: scope.depth + 1 });
@@ -188,18 +190,24 @@ function renderTitleLink(entry: LinkedEntry, { getHref }: EntryLinks): string {
   return getHref === undefined ? title : `[${title}](${getHref(entry)})`;
 }
 
+/** Puts a field's name on its own line above the value. */
+function renderField(name: string, value: string, { hasHeadings = false }: Scope): string {
+  if (hasHeadings) return `### ${name.replaceAll('\n', ' ')}\n\n${value}`.trimEnd();
+  return `**${name}**${value === '' ? '' : `\\\n${value}`}`;
+}
+
 /** Renders a top-level field that refers to other entries. @returns `undefined` for any other block */
-function renderReferenceField({ type, raw }: Token, links: EntryLinks): string | undefined {
-  if (type !== 'paragraph') return undefined;
+function renderReferenceField({ type, raw }: Token, scope: Scope): string | undefined {
+  const { depth, links } = scope;
+  if (type !== 'paragraph' || depth > 0 || links === undefined) return undefined;
   const [, name = '', value = ''] = /^\*\*(\w+)\*\*: (.+)$/.exec(raw.trimEnd()) ?? [];
   const parts = splitAtReferences(name, value, links.resolve);
   const text = parts
     ?.map((part) => (typeof part === 'string' ? escapeMarkdown(part) : renderTitleLink(part, links)))
     .join('');
-  return text === undefined ? undefined : `**${name}**\\\n${text}`;
+  return text === undefined ? undefined : renderField(name, text, scope);
 }
 
-/** Renders a paragraph. If the paragraph is a field, the field name goes on its own line above the value. */
 function renderParagraph(tokens: readonly Token[], scope: Scope): string {
   const [nameToken, firstValueToken, ...rest] = tokens;
   if (scope.depth > 1 || nameToken?.type !== 'strong' || firstValueToken?.raw.startsWith(':') !== true)
@@ -215,7 +223,7 @@ function renderParagraph(tokens: readonly Token[], scope: Scope): string {
     ],
     scope,
   );
-  return renderInlineToken(nameToken, scope) + (text === '' ? '' : `\\\n${text}`);
+  return renderField(renderInline(nameToken.tokens, nest(scope)), text, scope);
 }
 
 function renderBlock(token: Token, scope: Scope): string {
@@ -226,7 +234,7 @@ function renderBlock(token: Token, scope: Scope): string {
     case 'checkbox':
       return '';
     case 'heading':
-      return `### ${renderInline(tokens, nest(scope)).replaceAll('\n', ' ')}`;
+      return `#### ${renderInline(tokens, nest(scope)).replaceAll('\n', ' ')}`;
     case 'paragraph':
       return renderParagraph(tokens, nest(scope));
     case 'code':
@@ -251,11 +259,7 @@ function renderBlock(token: Token, scope: Scope): string {
 
 const renderBlocks = (tokens: readonly Token[], scope: Scope): string =>
   tokens
-    .map(
-      (token) =>
-        (scope.depth === 0 && scope.links ? renderReferenceField(token, scope.links) : undefined) ??
-        renderBlock(token, scope),
-    )
+    .map((token) => renderReferenceField(token, scope) ?? renderBlock(token, scope))
     .filter((block) => block !== '')
     .join('\n\n');
 
@@ -266,7 +270,8 @@ export const sanitizeInlineMarkdown = (line: string): string =>
 export function sanitizeMarkdown(text: string, links?: EntryLinks): string {
   if (text.length > MAX_RENDERED_LENGTH) return renderCodeBlock(text);
   try {
-    return renderBlocks(lexEntry(text), { depth: 0, links });
+    const tokens = lexEntry(text);
+    return renderBlocks(tokens, { depth: 0, links, hasHeadings: tokens.some(({ type }) => type === 'heading') });
   } catch {
     // The lexer throws on some input, such as a thousand nested block quotes.
     return renderCodeBlock(text);
@@ -314,12 +319,13 @@ export function renderEntryMarkdown(
     ...metadata,
     ...(status === 'holds' ? [] : [getStatusLabel(status)]),
   ];
+  const body = sanitizeMarkdown(escapeInvisible(getDisplayedBody(content, title)), links);
   const parts = [
     headerParts.join(' · '),
     `# ${sanitizeInlineMarkdown(escapeLine(title))}`,
     ...renderWarnings(entry, links),
-    sanitizeMarkdown(escapeInvisible(getDisplayedBody(content, title)), links),
-    '---',
+    // The title is already underlined.
+    ...(body === '' ? [] : [body, '---']),
     note,
   ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;

@@ -1,5 +1,6 @@
 /** A project's connection status, and how the feed and status bar describe it. This module has no side effects. */
 import type { EntryType } from '../../core/entry/entry';
+import type { Trust } from '../../core/protocol/token';
 import type { SyncSnapshot } from '../../core/sync/sync-state';
 
 /**
@@ -13,6 +14,8 @@ export interface ConnectionInfo {
   readonly project: string;
   readonly client: string;
   readonly hubId: string;
+  /** How the hub is verified. */
+  readonly trust: Trust;
   /** Whether the hub runs on this machine, in which case the extension can start it. */
   readonly isLocal: boolean;
   readonly types: readonly EntryType[];

@@ -279,8 +279,8 @@ export class OpenProject {
     const key = getConnectionKey(connection);
     if (this.activeSync?.key === key) return;
     await this.disconnect();
-    const { project, client: name, hub_id: hubId, types = ENTRY_TYPES } = connection;
-    const info = { address, project, client: name, hubId, isLocal, types };
+    const { project, client: name, hub_id: hubId, trust, types = ENTRY_TYPES } = connection;
+    const info = { address, project, client: name, hubId, trust, isLocal, types };
     const idleSnapshot = { phase: 'idle', address: undefined, cursor: undefined, head: undefined, outbox: 0 } as const;
     this.setStatus({ kind: 'connected', connection: info, sync: idleSnapshot });
     await this.showReceived();

@@ -9,6 +9,7 @@ import { pluralize } from '../../core/base/units';
 import { getTitle, type PublishedEntry } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
+import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
 import { showFollowUpOffers } from './follow-up-offers';
@@ -139,21 +140,21 @@ export class Sharing {
   }
 
   /** Records that the user chose this hub explicitly, so that sharing the first entry doesn't require confirmation. */
-  async trustHub(project: Project, hubId: string): Promise<void> {
+  async trustHub(project: Project, { address, trust }: Pick<ConnectionInfo, 'address' | 'trust'>): Promise<void> {
     await this.workspaceState.update(TRUSTED_HUBS_KEY, {
       ...this.workspaceState.get(TRUSTED_HUBS_KEY, {}),
-      [project.id]: hubId,
+      // A hub can have several addresses, and any server can claim its ID, but only the hub has its key.
+      [project.id]: trust === CERTIFICATE_AUTHORITY ? address : trust,
     });
   }
 
   /** Asks the user to confirm the hub's address the first time an entry is shared from a workspace. */
-  private async confirmHub(project: Project, { address, hubId, project: name }: ConnectionInfo): Promise<boolean> {
+  private async confirmHub(project: Project, { address, trust, project: name }: ConnectionInfo): Promise<boolean> {
     const trustedHub = this.workspaceState.get<Readonly<Record<string, unknown>>>(TRUSTED_HUBS_KEY, {})[project.id];
-    // Earlier versions stored the address, of which one hub can have several.
-    if (trustedHub === hubId || trustedHub === address) return true;
+    if (trustedHub === trust || trustedHub === address) return true;
     const detail = `What you share comes from project "${name}", and everyone connected to that hub can read it. You won't be asked again.`;
     if (!(await showConfirmation(`Share with the hub at ${address}?`, detail, 'Share'))) return false;
-    await this.trustHub(project, hubId);
+    await this.trustHub(project, { address, trust });
     return true;
   }
 

@@ -11,9 +11,9 @@ export const CHROME = [
 /** Debian's headless shell needs much less CPU time than the full browser. */
 const executablePath = [`${CHROME ?? ''}-headless-shell`, CHROME ?? ''].find((file) => fs.existsSync(file));
 
-export const launchChrome = (): Promise<Browser> =>
+export const launchChrome = (...args: readonly string[]): Promise<Browser> =>
   chromium.launch({
     ...(executablePath === undefined ? {} : { executablePath }),
     // Without a graphics card, emulating one costs more than drawing in software.
-    args: ['--disable-gpu', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])],
+    args: [...args, '--disable-gpu', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])],
   });

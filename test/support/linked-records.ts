@@ -18,7 +18,7 @@ and ![a pixel](https://tracker.example/pixel.png).
 
 ## Consequences
 
-Orders arrive late.
+Orders arrive late. See \`src/queue.go\`.
 
 [backoff]: https://docs.example.org/backoff`;
 
@@ -31,6 +31,7 @@ export async function shareLinkedRecords(project: CliProject, hub: HubProcess): 
   writeProjectFile(project, 'docs/adr/0002-retry.md', toRecord('2. Retry failed orders', RETRY_DECISION));
   writeProjectFile(project, 'docs/adr/flow.svg', '<svg xmlns="http://www.w3.org/2000/svg"/>');
   writeProjectFile(project, 'src/worker.go', 'package worker\n\nfunc Retry() {}\n');
+  writeProjectFile(project, 'src/queue.go', 'package worker\n');
   fs.writeFileSync(path.join(project.dir, '../key.txt'), 'private');
   if (process.platform !== 'win32') fs.symlinkSync('../../key.txt', path.join(project.dir, 'src/key.txt'));
   git('init', '-q', '-b', 'main');

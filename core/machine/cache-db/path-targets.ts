@@ -57,9 +57,9 @@ export function resolvePathTargets(
   const documents = paths.map(([, { path }]) => path).filter((path) => isImportable(path) && path !== source);
   const records = sql && selectRecords(sql, origin, documents);
   return new Map(
-    paths.map(([text, linkedPath]) => [
-      text,
-      { ...linkedPath, record: records?.get(linkedPath.path), url: filesUrl && toCodeHostUrl(filesUrl, linkedPath) },
-    ]),
+    paths.map(([text, linkedPath]) => {
+      const url = linkedPath.isUncertain === true ? undefined : filesUrl && toCodeHostUrl(filesUrl, linkedPath);
+      return [text, { ...linkedPath, record: records?.get(linkedPath.path), url }];
+    }),
   );
 }

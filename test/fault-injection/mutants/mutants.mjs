@@ -1147,6 +1147,12 @@ export const mutants = [
     edits: [['identifyServer', 'proof?.addresses.includes(address) === true', 'proof !== undefined']],
   },
   {
+    name: "links: a symbolic link leads out of an entry's project",
+    tests: ['test/integration/web/entry-links.test.ts'],
+    grep: 'lists where its paths lead',
+    edits: [['findInCheckouts', 'isInside && ', '']],
+  },
+  {
     name: 'failover: a client stays on a node that has no leader',
     tests: ['test/integration/cluster/partitioned-clients.test.ts'],
     edits: [['openFirstReachable', '!session.isLeaderless', 'true']],

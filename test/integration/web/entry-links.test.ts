@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { changeAccess, listedClients } from '../../support/access';
+import { makeAuthority, makePair } from '../../support/certificates';
 import { CHROME, launchChrome } from '../../support/chrome';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { FILES_URL, shareEdit, shareLinkedRecords } from '../../support/linked-records';
@@ -20,6 +21,12 @@ describe('links to and in an entry', () => {
   const output = async (project: CliProject, ...args: string[]): Promise<string> =>
     succeeded(await project.ctx(args)).stdout;
 
+  async function signIn(page: Page, project: CliProject): Promise<void> {
+    const { stderr } = succeeded(await project.ctx(['open', '--no-browser']));
+    await page.getByRole('textbox').fill(/\w{5}-\w{5}$/m.exec(stderr)?.[0] ?? '');
+    await page.keyboard.press('Enter');
+  }
+
   /** Opens a page, and signs in with a code of the project. */
   async function visit(project: CliProject, pagePath: string, requests: string[] = []): Promise<Page> {
     const page = await (browser ??= await launchChrome()).newPage({
@@ -29,9 +36,7 @@ describe('links to and in an entry', () => {
     await page.goto(`http://localhost:${hub.port}${pagePath}`);
     await page.getByText('ctx open 2').waitFor();
     assert.doesNotMatch(await page.content(), /Retry|orders/);
-    const { stderr } = succeeded(await project.ctx(['open', '--no-browser']));
-    await page.getByRole('textbox').fill(/\w{5}-\w{5}$/m.exec(stderr)?.[0] ?? '');
-    await page.keyboard.press('Enter');
+    await signIn(page, project);
     return page;
   }
 
@@ -59,7 +64,7 @@ describe('links to and in an entry', () => {
 
   it("shows and opens the current version, even from a project that isn't on the link's hub", async () => {
     const elsewhere = projectAt((await newProject('blog')).dir, reader.env['HOME']);
-    assert.match(await output(elsewhere, 'show', message), /five times/);
+    assert.deepEqual((await output(elsewhere, 'show', message)).match(/\w+ times/g), ['five times']);
     assert.equal(await output(reader, 'open', '2', '--no-browser'), `http://localhost:${hub.port}/e/4?latest\n`);
   });
 
@@ -106,7 +111,8 @@ describe('links to and in an entry', () => {
     const neighbor = projectAt((await newProject('depot')).dir, author.env['HOME']);
     await connect(neighbor, hub);
     const localText = await show(neighbor);
-    assert.ok(localText.includes(path.join('orders', 'src', 'worker.go')), localText);
+    for (const name of ['worker.go', 'queue.go'])
+      assert.ok(localText.includes(path.join('orders', 'src', name)), localText);
     assert.ok(localText.includes(`${FILES_URL}src/key.txt`), 'a symbolic link out of the project is not followed');
   });
 
@@ -138,6 +144,40 @@ describe('links to and in an entry', () => {
       await page.locator('.state .user').click();
       await page.getByRole('button', { name: 'Sign out' }).click();
       await page.getByRole('heading', { name: /^Sign in/ }).waitFor();
+    });
+
+    it('opens an HTTPS link from a chat after two edits, and signs in only once', async () => {
+      const [owner, teammate] = await Promise.all([newProject('docs'), newProject('blog')]);
+      const authority = await makeAuthority(owner.dir, 'company');
+      const { certFile, keyFile } = await makePair(owner.dir, 'hub', { authority, names: ['hub.test'], addresses: [] });
+      const team = await startHub({ args: ['--tls-cert', certFile, '--tls-key', keyFile] });
+      const chrome = await launchChrome('--host-resolver-rules=MAP *.test 127.0.0.1');
+      try {
+        for (const project of [owner, teammate]) await connect(project, team);
+        await output(owner, 'add', 'decision', 'Publish on a schedule', '-m', 'Every day.', '--share');
+        const link = (await output(owner, 'show', '1', '--link')).trim();
+        assert.equal(link, `https://hub.test:${team.port}/e/1?latest`);
+        await shareEdit(owner, 'Every day', 'Every week');
+        const context = await chrome.newContext({ ignoreHTTPSErrors: true });
+        await context.route('https://chat.test/', (route) =>
+          route.fulfill({ contentType: 'text/html', body: `<a href="${link}">Read this</a>` }),
+        );
+        const followLink = async (): Promise<Page> => {
+          const page = await context.newPage();
+          await page.goto('https://chat.test/');
+          await page.getByRole('link').click();
+          return page;
+        };
+        const page = await followLink();
+        await signIn(page, teammate);
+        await page.locator('article', { hasText: 'Every week' }).waitFor();
+        await shareEdit(owner, 'Every week', 'Every month');
+        await (await followLink()).locator('article', { hasText: 'Every month' }).waitFor();
+        assert.match(await output(teammate, 'show', link), /Every month/);
+      } finally {
+        await chrome.close();
+        await team.kill9();
+      }
     });
 
     it('shows a user without access the same page as for a missing entry', async () => {

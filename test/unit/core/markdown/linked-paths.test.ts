@@ -19,7 +19,7 @@ describe('the paths in an entry', () => {
     ['[a](../docs/a%20b.md#why) ![b](/img/b.png) [c](../../../c.ts#L3)', 'docs/a b.md', 'img/b.png', 'c.ts:3'],
     ['[a][ref]\n\n[ref]: <docs/a.md>', 'docs/a.md'],
     ['and/or, TCP/IP, (e.g.), (Node.js), Node.js/React.js, example.org/a.html, (shop/0198a2), 1/2.5'],
-    ['`config/a.yml` and\n\n```\nimport b/c.js\n```'],
+    ['`config/a.yml:3`, `go.mod`, `id`, `cat a/b.c` and\n\n```\nimport `b/c.js`\n```', 'config/a.yml:3', 'go.mod'],
     ['[a](../../x) [b](a/../../x) [c](%2e%2e/x) [d](//host/x) [e](C:\\x) [f](command:a) [g](file:///x) [h](#top)'],
     ['**About**: ../x, a\\..\\..\\x, ~/x, src/*.ts, `a/.. /x`\n\n**Source**: https://a.example/x.md'],
   ] as const)

@@ -52,6 +52,16 @@ describe("an entry's document", () => {
     );
   });
 
+  it('ranks field names above the headings in their values', () => {
+    const document = documentOf('**Context**: Slow.', '## Reads', '**Decision**: Cache.');
+    assert.match(document, /^### Context\n\nSlow\\?\.\n\n#### Reads\n\n### Decision$/m);
+  });
+
+  it('draws no second line under a title that has no text', () => {
+    assert.equal(nodesOf(documentOf(), 'thematicBreak').length, 0);
+    assert.equal(nodesOf(documentOf('Text'), 'thematicBreak').length, 1);
+  });
+
   it('starts a list that an import put on the line of its field', () => {
     assert.equal(nodesOf(documentOf('**Options**: - One\n- Two'), 'listItem').length, 2);
     assert.match(documentOf('```\n**Options**: - One\n```'), /^\*\*Options\*\*: - One$/m);

@@ -30,7 +30,7 @@ function connected(
   };
   const types = ['decision'] as const;
   const connection = {
-    ...{ address: 'h:1', project: 'alpha', client: 'ada@pc', hubId: 'x', isLocal: false, types },
+    ...{ address: 'h:1', project: 'alpha', client: 'ada@pc', hubId: 'x', trust: 'ca', isLocal: false, types },
     ...facts,
   };
   return { kind: 'connected', connection, sync: { ...sync, ...more } };
