@@ -196,7 +196,10 @@ async function captureAgentSetup(window: Camera): Promise<void> {
   await window.page.locator('.view-line', { hasText: 'search_team_knowledge' }).first().waitFor();
   // The file's own line breaks would wrap badly in such a narrow picture.
   await window.page.keyboard.press('Control+Shift+V');
-  await window.capture({ name: 'agents', frame: 'editor', isReady: previewShows(window, 'search_team_knowledge') });
+  const isReady = previewShows(window, 'search_team_knowledge');
+  // A preview misses a change of theme while it loads.
+  await isReady('light');
+  await window.capture({ name: 'agents', frame: 'editor', isReady });
 }
 
 async function captureWebUi(window: Driver, hub: HubProcess, shots: string): Promise<void> {
