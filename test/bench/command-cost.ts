@@ -14,7 +14,7 @@ export interface Cost {
 }
 
 /** The CPU time of all child processes that have exited: the fields `cutime` and `cstime`. */
-function readChildCpuMs(): number {
+export function readChildCpuMs(): number {
   const fields = (fs.readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1) ?? '').split(' ');
   return (Number(fields[13]) + Number(fields[14])) * MS_PER_CLOCK_TICK;
 }

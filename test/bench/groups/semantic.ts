@@ -18,9 +18,11 @@ import { run, until, userEnv } from '../../support/processes';
 import { shared } from '../../support/shared-entry';
 import { visitPage } from '../../support/web-ui-client';
 import type { Bench } from '../bench';
+import { readChildCpuMs } from '../command-cost';
 import { CTX } from '../hub';
 import { figureRow, missingRow, type Row } from '../report';
 import { getTitleOf, listTitleWords, mistype } from '../short-entries';
+import { median } from '../statistics';
 import { type Known, readDevelopers } from './recall';
 
 const GROUP = 'semantic';
@@ -29,11 +31,10 @@ const SEARCH_ROUNDS = 15;
 const PUBLISH_ROUNDS = 7;
 const PUBLISHES_PER_ROUND = 100;
 /** The number of entries that the model indexes for real in a large log. The others get random vectors. */
-const REAL_VECTORS = 600;
+const REAL_VECTORS = 300;
 
 const row = (name: string, ours: number, unit = ''): Row =>
   figureRow({ group: GROUP, name, ours, unit, durability: '' });
-const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? NaN;
 const findModelProcess = (hub: HubProcess): number | undefined =>
   listChildProcesses(hub.process.process.pid ?? 0, 'model.js')[0];
 
@@ -96,16 +97,17 @@ async function measureRecall(
 }
 
 /** Runs each job once per round, so that a busy machine slows all of them alike. @returns the median times in ms */
-async function alternate(rounds: number, jobs: readonly (() => Promise<unknown>)[]): Promise<readonly number[]> {
-  const times = jobs.map((): number[] => []);
+async function alternate(rounds: number, jobs: readonly (() => Promise<unknown>)[]) {
+  const samples = jobs.map(() => ({ wall: [] as number[], cpu: [] as number[] }));
   for (let round = 0; round < rounds; round++) {
     for (const [index, job] of jobs.entries()) {
-      const startedAt = performance.now();
+      const [startedAt, cpuBefore] = [performance.now(), readChildCpuMs()];
       await job();
-      times[index]?.push(performance.now() - startedAt);
+      samples[index]?.wall.push(performance.now() - startedAt);
+      samples[index]?.cpu.push(readChildCpuMs() - cpuBefore);
     }
   }
-  return times.map(median);
+  return samples.map(({ wall, cpu }) => ({ wallMs: median(wall), childCpuMs: median(cpu) }));
 }
 
 /** Compares publishing while the model indexes with publishing while its process is suspended. */
@@ -118,13 +120,10 @@ async function measurePublishing(hub: HubProcess): Promise<number> {
     for (let index = 0; index < PUBLISHES_PER_ROUND; index++)
       await session.publish([shared(`new-${count++}`, { content: 'A new entry' })]);
   };
-  const [idleMs = NaN, indexingMs = NaN] = await alternate(PUBLISH_ROUNDS, [
-    publishAfter('SIGSTOP'),
-    publishAfter('SIGCONT'),
-  ]);
+  const [idle, indexing] = await alternate(PUBLISH_ROUNDS, [publishAfter('SIGSTOP'), publishAfter('SIGCONT')]);
   await session.close();
   const { semantic_search: status } = await statusOf({ address: hub.address, hub });
-  return status?.state === 'indexing' ? indexingMs / idleMs : NaN;
+  return status?.state === 'indexing' ? (indexing?.wallMs ?? NaN) / (idle?.wallMs ?? NaN) : NaN;
 }
 
 async function measureCost(bench: Bench, short: readonly Known[], count: number): Promise<readonly Row[]> {
@@ -176,9 +175,10 @@ async function measureCost(bench: Bench, short: readonly Known[], count: number)
     fallbackCount = 0;
     const times = await alternate(SEARCH_ROUNDS, searches);
     return [
-      ...times.map((ms, index) =>
-        row(`${count} entries: ctx search, ${['keywords', 'model', 'baseline'][index] ?? ''}`, ms, 'ms'),
-      ),
+      ...times.flatMap(({ wallMs, childCpuMs }, index) => [
+        row(`${count} entries: ctx search, ${['keywords', 'model', 'baseline'][index] ?? ''}`, wallMs, 'ms'),
+        row('… CPU time', childCpuMs, 'ms'),
+      ]),
       row(`… fallbacks to keywords in ${SEARCH_ROUNDS} searches`, fallbackCount),
       row('… model process, peak memory', peakMib(findModelProcess(modelHub)) ?? NaN, 'MiB'),
       row('… CPU time to start it', loadMs, 'ms'),
