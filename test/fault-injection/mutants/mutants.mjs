@@ -827,6 +827,16 @@ export const mutants = [
     edits: [['DailyQuota.countLines', 'if (!received_at.startsWith(this.day)) continue;', '']],
   },
   {
+    name: "takes a spelling from an entry that the reader can't see",
+    tests: ['test/unit/core/search/corrections.test.ts'],
+    edits: [['Search.getVocabulary', 'matchesFilter(entry, [], this.filter)', 'true']],
+  },
+  {
+    name: 'sends a query to a hub on another machine without consent',
+    tests: ['test/integration/hub/semantic-fallbacks.test.ts'],
+    edits: [['getSemanticAccess', ' && isOnThisMachine(connection)', '']],
+  },
+  {
     name: 'finds an accented word only if the query has the accent',
     tests: ['test/unit/core/search/search.test.ts'],
     edits: [['foldWord', 'stripAccents(', '(']],

@@ -24,10 +24,11 @@ story('semantic search in the editor (not run if the model cannot be downloaded)
   const findTitle = (text: string): Locator => shop.page.locator('.quick-input-title:visible', { hasText: text });
 
   async function search(text: string): Promise<void> {
-    await shop.page.keyboard.press('Escape');
-    await shop.palette('Search Shared Entries');
-    await shop.page.locator('.quick-input-widget input[placeholder^="Search entries"]').waitFor();
-    await shop.input.fill(text);
+    const input = shop.page.locator('.quick-input-widget input[placeholder^="Search entries"]');
+    if (!(await input.isVisible())) await shop.palette('Search Shared Entries');
+    await input.clear();
+    await findRow(UTC).waitFor({ state: 'detached' });
+    await input.fill(text);
   }
 
   before(requireModel);
@@ -44,6 +45,8 @@ story('semantic search in the editor (not run if the model cannot be downloaded)
     await shop.fillIn(UTC, 'Two services disagreed by an hour.');
     await shop.lens('Share').click();
     await shop.status(/only on this machine/);
+    // Closing the search would focus the editor, which could then receive the next command's name.
+    await shop.palette('Close All Editors', 'View');
   });
 
   afterEach(async function () {

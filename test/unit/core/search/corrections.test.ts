@@ -28,7 +28,7 @@ const CONTENTS = {
   authentication: 'Authentication uses passkeys',
   russian: 'Храним пароли в хранилище',
   german: 'Überweisungen werden geprüft',
-  secret: 'Acquire Zanzibar\n\nThe codename is timestmaps.',
+  secret: 'Acquire Zanzibar\n\nThe codename is timestmaps, or timestone.',
 };
 const ENTRIES = Object.entries(CONTENTS).map(([id, content]) => ({
   ...({ id, type: 'decision', content, origin: id === 'secret' ? 'board' : 'shop' } as const),
@@ -100,6 +100,7 @@ for (const source of ['memory', 'the index']) {
     it('is not influenced by an entry that the reader cannot see', async () => {
       assert.deepEqual(listIds(await search('zanzibra', {})), ['secret']);
       for (const text of ['zanzibra', 'zanzi']) assert.deepEqual(await search(text), [], text);
+      assert.deepEqual((await search('timest'))[0]?.corrections?.[0]?.spellings, ['timestamps']);
       const note = describeCorrections(await search('timestmaps'));
       assert.equal(note, 'Including results for "timestamps" (you typed "timestmaps").');
     });
