@@ -36,7 +36,7 @@ export function lexEntry(text: string): Token[] {
   return tokens.filter((token) => token.type !== 'def' || !usedKeys.has(toKey(token as Tokens.Def)));
 }
 
-/** Returns the text below the title, without a `**Decision**` field that only repeats it, as `ctx add` writes one. */
+/** Returns the text below the title, without a `**Decision**` field that only repeats it, which 0.4.0 and earlier added. */
 export function getDisplayedBody(content: string, title: string): string {
   const body = content.slice(title.length);
   const field = `\n\n**Decision**: ${title}`;

@@ -17,7 +17,7 @@ export function createLineFilter(content: string, findTerms: TermFinder): (line:
     // Search questions help with matching but make poor snippets.
     if (line.startsWith('**Questions')) return false;
     if (METADATA_LABEL.test(line) && findTerms(line).length === 0) return false;
-    // A decision's `**Decision**` field repeats the title by default.
+    // Version 0.4.0 and earlier copied a decision's title to its `**Decision**` field.
     const text = toComparableText(line.replace(FIELD_LABEL, ''));
     return text !== '' && text !== title;
   };

@@ -47,7 +47,7 @@ type FieldValues = Readonly<Record<string, string>>;
 export async function newEntry(app: App, type: EntryType, values: FieldValues): Promise<unknown> {
   const project = await chooseTrustedProject(app);
   if (project === undefined) return undefined;
-  // The Decision field defaults to the title.
+  // The title says what was decided, so the Decision field is optional.
   const isComplete = FIELD_STEPS[type].every(([name]) => name === 'decision' || (values[name] ?? '') !== '');
   if (!isComplete && hasHeadingEntries(type)) return insertDraft(project, type, values);
   const { workspaceState } = app.context;

@@ -25,6 +25,11 @@ export const mutants = [
   ...operationsMutants,
   ...teamMutants,
   {
+    name: 'shares a commented-out entry along with its neighbor',
+    tests: ['test/unit/core/markdown/entry-bounds.test.ts'],
+    edits: [['findCommentedOutEntries', 'if (!followsEntry && !hasHeading) continue;', 'if (!followsEntry) continue;']],
+  },
+  {
     name: 'commits an entry from an older term by counting replicas',
     tests: RAFT,
     edits: [['advanceCommit', '.termAt(index) !== state.term) return', '.termAt(index) === undefined) return']],
