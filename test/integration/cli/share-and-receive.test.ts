@@ -159,7 +159,7 @@ story('sharing and receiving', () => {
     }
     succeeded(await beta.ctx(['connection', 'sync']));
     const ids = mirroredIds(beta);
-    const ofOthers = logOf(hub).filter(({ content }) => /^\*\*Decision\*\*/m.test(content));
+    const ofOthers = logOf(hub).filter(({ content }) => content.includes(DECISION_FIELDS[1]));
     assert.deepEqual(
       ids,
       ofOthers.map(({ id }) => id),
