@@ -19,7 +19,7 @@ import { openWorkbench } from './support/workbench';
 
 const WINDOW_HEIGHT = 540;
 /** Wide enough for each row's age. */
-const FEED_WIDTH = 330;
+const FEED_WIDTH = 360;
 /** Wide enough for each rule's severity. */
 const RULES_WIDTH = 380;
 const SIDE_BAR_WIDTH = 300;
