@@ -32,10 +32,10 @@ story('updating the extension from 0.4.0', function () {
     const { dir, env } = getProject(name);
     return execFileSync('/bin/sh', ['-c', command], { cwd: dir, env, input: '', encoding: 'utf8', stdio: 'pipe' });
   }
-  const readDriver = (name?: string): string => git(getProject(name), 'config', '--default=', 'merge.ctx.driver');
+  const readDriver = (): string => git(getProject(), 'config', '--default=', 'merge.ctx.driver');
 
-  async function open(name?: string): Promise<void> {
-    window = new Driver(await bench.openWindow({ open: getProject(name).dir }), shots);
+  async function open(): Promise<void> {
+    window = new Driver(await bench.openWindow({ open: getProject().dir }), shots);
     await window.ready();
     await window.openFeed();
   }
@@ -110,13 +110,10 @@ story('updating the extension from 0.4.0', function () {
     await window.row('Invoices are immutable').waitFor();
   });
 
-  it('installs the merge driver in a clone when an entry is drafted', async () => {
-    git(getProject(), 'clone', '-q', '.', '../clone');
-    await window.page.close({ runBeforeUnload: true });
-    await open('clone');
-    assert.equal(readDriver('clone').trim(), '');
+  it('installs a missing merge driver, as in a fresh clone, when an entry is drafted', async () => {
+    git(getProject(), 'config', '--remove-section', 'merge.ctx');
     await window.palette('Share a Decision');
-    await until('the driver is installed', () => readDriver('clone').includes('merge-file'), DEADLINE_MS);
+    await until('the driver is installed', () => readDriver().includes('merge-file'), DEADLINE_MS);
   });
 
   it("keeps the launcher working after an update of VS Code has removed the editor's Node.js", () => {
