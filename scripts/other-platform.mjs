@@ -1,6 +1,7 @@
 // Runs test suites on an imitation of another operating system. Used by windows.mjs and macos.mjs, which accept:
 //   --only unit,stories         run only these suites
 //   --file unit/x.test.js       run a file from dist-test/, without building first (repeatable)
+//   --git                       give Wine a real Git
 import { parseArgs } from 'node:util';
 import { filesOf, STORIES } from './plan.mjs';
 import { build, ensureTestPackages } from './prepare.mjs';
@@ -15,7 +16,9 @@ function listFiles(suite) {
 
 /** @param node the command that starts Node.js */
 export async function testOnPlatform(platform, suites, env, node) {
-  const { values } = parseArgs({ options: { only: { type: 'string' }, file: { type: 'string', multiple: true } } });
+  const { values } = parseArgs({
+    options: { only: { type: 'string' }, file: { type: 'string', multiple: true }, git: { type: 'boolean' } },
+  });
   const toSuite = (label, files) => {
     const name = `${label} on ${platform}`;
     return { name, run: () => mocha(name, files, env, node) };

@@ -40,7 +40,8 @@ function skipFor(feature) {
   current.skip();
 }
 
-const MISSING_PROGRAMS = new Set(['tar']);
+/** Only tests start these by name. ctx looks up Git's full path, so its handling of a missing Git is still tested. */
+const MISSING_PROGRAMS = new Set(process.env.WINEPATH ? ['tar'] : ['git', 'tar']);
 for (const name of ['spawnSync', 'execFileSync']) {
   const real = childProcess[name];
   childProcess[name] = (program, ...rest) =>

@@ -163,10 +163,10 @@ describe('layers', () => {
 
   it('scripts import only built-ins, because they run before packages are installed', () => {
     const wrong = fs
-      .readdirSync(path.join(root, 'scripts'), { encoding: 'utf8' })
+      .readdirSync(path.join(root, 'scripts'), { encoding: 'utf8', recursive: true })
       .filter((name) => name.endsWith('.mjs'))
       .flatMap((name) => importsOf(read(`scripts/${name}`)).map((specifier) => ({ name, specifier })))
-      .filter(({ specifier }) => !specifier.startsWith('node:') && !specifier.startsWith('./'))
+      .filter(({ specifier }) => !/^(?:node:|\.\.?\/(?!\.))/.test(specifier))
       .map(({ name, specifier }) => `${name} imports ${specifier}`);
     assert.deepEqual(wrong, []);
   });
