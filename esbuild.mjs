@@ -3,7 +3,7 @@
 import * as esbuild from 'esbuild';
 import fs from 'node:fs';
 import path from 'node:path';
-import { lastModified, listTests, PRODUCT_SOURCES } from './scripts/sources.mjs';
+import { lastModified, listTests, PRODUCT_SOURCES } from './scripts/build/sources.mjs';
 
 const { version, repository } = JSON.parse(fs.readFileSync('package.json', 'utf8'));
 

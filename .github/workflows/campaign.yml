@@ -21,7 +21,7 @@ jobs:
           node-version: 24
       - id: list
         run: |
-          parts=$(node scripts/campaign.mjs --list)
+          parts=$(node scripts/tests/campaign.mjs --list)
           echo "parts=$parts" >> "$GITHUB_OUTPUT"
   run:
     needs: list

@@ -11,7 +11,7 @@ import type { AgentProgram } from './programs';
 
 const PROMPT = 'Write a migration with lock_timeout that adds a column to the orders table of the shop';
 
-/** The folder with the programs, which is set by `scripts/real-agents.mjs`. */
+/** The folder with the programs, which is set by `scripts/programs/real-agents.mjs`. */
 const PROGRAMS = process.env['CTX_AGENT_PROGRAMS'];
 
 /** The programs must not be able to reach anything but the mock model and the hub. */

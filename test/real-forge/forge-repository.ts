@@ -85,7 +85,7 @@ export async function publishRelease(gitea: GiteaServer): Promise<string> {
     recursive: true,
     filter: (file) => !file.endsWith('.map'),
   });
-  await mirror.run(process.execPath, 'scripts/tag-release.mjs', '--no-build');
+  await mirror.run(process.execPath, 'scripts/release/tag-release.mjs', '--no-build');
   await mirror.git('push', '--quiet', 'origin', 'main', RELEASE_TAG);
   fs.rmSync(dist, { recursive: true });
   await mirror.git('checkout', '--quiet', RELEASE_TAG);

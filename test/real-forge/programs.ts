@@ -1,4 +1,4 @@
-/** Finds and runs the programs that scripts/real-forge.mjs installs. */
+/** Finds and runs the programs that scripts/programs/real-forge.mjs installs. */
 import path from 'node:path';
 import { CACHED_CODE, type Finished, run } from '../support/processes';
 
@@ -8,7 +8,7 @@ export const hasForgePrograms = FOLDER !== '';
 /** The end of a suite's title, which explains why the suite is skipped. */
 export const FORGE_HINT = hasForgePrograms
   ? ''
-  : ' (run "node scripts/real-forge.mjs" on Linux, with micromamba, curl and jq)';
+  : ' (run "node scripts/programs/real-forge.mjs" on Linux, with micromamba, curl and jq)';
 export const CONDA_BIN = path.join(FOLDER, 'conda/bin');
 export const GITLAB_CI_LOCAL = path.join(FOLDER, 'node_modules/gitlab-ci-local/dist/index.js');
 

@@ -5,9 +5,9 @@ import path from 'node:path';
 import { type Finished, run } from '../support/processes';
 
 const formatRunner = (firstJob: string): string => `
-  import { runStage } from './scripts/scheduler.mjs';
-  import { mocha } from './scripts/suites.mjs';
-  import { close } from './scripts/summary.mjs';
+  import { runStage } from './scripts/runner/scheduler.mjs';
+  import { mocha } from './scripts/runner/suites.mjs';
+  import { close } from './scripts/runner/summary.mjs';
   const jobs = [${firstJob} { name: 'suite', run: () => mocha('suite', process.argv.slice(1)) }];
   close(await runStage({ name: 'stage', jobs }));`;
 

@@ -204,7 +204,7 @@ async function measureBuild(workbench: Workbench, build: string, rounds: number)
 
 export async function editorGroup(bench: Bench): Promise<readonly Row[]> {
   bench.say('typing in VS Code');
-  const script = (await import(pathToFileURL('scripts/vscode-server.mjs').href)) as ServerScript;
+  const script = (await import(pathToFileURL('scripts/programs/vscode-server.mjs').href)) as ServerScript;
   const scenario = `10,000 lines, ${RULE_COUNT} rules`;
   const obstacle = script.serverObstacle();
   if (obstacle !== undefined) return [missingRow({ group: 'editor', name: scenario, against: '', note: obstacle })];

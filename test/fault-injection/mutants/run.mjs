@@ -11,7 +11,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { bundleProducts, bundleTests } from '../../../esbuild.mjs';
-import { WITHOUT_CERTIFICATES } from '../../../scripts/suites.mjs';
+import { WITHOUT_CERTIFICATES } from '../../../scripts/runner/suites.mjs';
 import { mutants } from './mutants.mjs';
 import { edited, patched } from './patched.mjs';
 

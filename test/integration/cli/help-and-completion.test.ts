@@ -105,7 +105,7 @@ describe('help and completion', () => {
   });
 
   it('docs/commands.md is up to date', () => {
-    const { stdout, stderr, status } = spawnSync(process.execPath, ['scripts/command-reference.mjs', '--print'], {
+    const { stdout, stderr, status } = spawnSync(process.execPath, ['scripts/build/command-reference.mjs', '--print'], {
       encoding: 'utf8',
     });
     assert.equal(status, 0, stderr);

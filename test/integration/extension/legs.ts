@@ -34,7 +34,7 @@ const HOST_DEADLINE_MS = 1_200_000;
 
 function packageVsix(root: string, dir: string): string {
   const file = path.join(dir, 'ctx-hub.vsix');
-  execFileSync(process.execPath, ['scripts/package.mjs', '--no-build', '--out', file], {
+  execFileSync(process.execPath, ['scripts/release/package.mjs', '--no-build', '--out', file], {
     cwd: root,
     stdio: ['ignore', 'pipe', 'inherit'],
   });

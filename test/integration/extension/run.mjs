@@ -14,8 +14,8 @@ import {
   ensureChrome,
   ensureServer,
   serverObstacle,
-} from '../../../scripts/vscode-server.mjs';
-import { mocha, WITHOUT_CERTIFICATES } from '../../../scripts/suites.mjs';
+} from '../../../scripts/programs/vscode-server.mjs';
+import { mocha, WITHOUT_CERTIFICATES } from '../../../scripts/runner/suites.mjs';
 
 const root = path.resolve(import.meta.dirname ?? path.dirname(new URL(import.meta.url).pathname), '../../..');
 process.chdir(root);

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildProducts, bundleTests } from '../../../esbuild.mjs';
 import { root, runOrExit } from '../../../scripts/prepare.mjs';
-import { CURRENT_VERSION, ensureChrome, ensureServer } from '../../../scripts/vscode-server.mjs';
+import { CURRENT_VERSION, ensureChrome, ensureServer } from '../../../scripts/programs/vscode-server.mjs';
 
 process.chdir(root);
 const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-screenshots-'));
@@ -17,7 +17,7 @@ const vsix = path.join(dir, 'ctx-hub.vsix');
 
 await buildProducts();
 await bundleTests(['test/integration/extension/screenshots.ts'], 'dist-test');
-runOrExit(process.execPath, ['scripts/package.mjs', '--no-build', '--out', vsix]);
+runOrExit(process.execPath, ['scripts/release/package.mjs', '--no-build', '--out', vsix]);
 const { takeScreenshots } = await import(pathToFileURL('dist-test/integration/extension/screenshots.js').href);
 await takeScreenshots({
   install: ensureServer(CURRENT_VERSION),

@@ -37,7 +37,7 @@ describe('the npm package', () => {
 
   before(() => {
     fs.mkdirSync(path.join(place, 'home'));
-    execFileSync(process.execPath, ['scripts/package-cli.mjs', '--no-build', '--out', place]);
+    execFileSync(process.execPath, ['scripts/release/package-cli.mjs', '--no-build', '--out', place]);
     const tarball = fs.readdirSync(place).find((name) => name.endsWith('.tgz'));
     assert.ok(tarball, 'the script made a tarball');
     npm(

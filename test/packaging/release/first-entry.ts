@@ -109,7 +109,7 @@ export function findsFirstEntry(out: string, version: string): void {
       });
 
       it('the extension: code --install-extension, then the bundled ctx search', async () => {
-        const editors = (await import(pathToFileURL(path.resolve('scripts/vscode-server.mjs')).href)) as {
+        const editors = (await import(pathToFileURL(path.resolve('scripts/programs/vscode-server.mjs')).href)) as {
           readonly CURRENT_VERSION: string;
           readonly ensureServer: (version: string) => { readonly main: string; readonly node: string };
         };

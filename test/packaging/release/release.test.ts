@@ -96,7 +96,7 @@ describe('a release', function () {
     // A release changes the version number in the lockfile, so restore the lockfile that the packages were installed
     // from.
     fs.copyFileSync('package-lock.json', path.join(copy, 'package-lock.json'));
-    const words = ['scripts/release.mjs', ...args, '--no-checks', '--schemas', schemas];
+    const words = ['scripts/release/release.mjs', ...args, '--no-checks', '--schemas', schemas];
     return spawnSync(process.execPath, words, { cwd: copy, encoding: 'utf8' });
   };
   const readJson = (...names: readonly string[]): Record<string, unknown> =>
@@ -107,7 +107,7 @@ describe('a release', function () {
   };
 
   before(() => {
-    execFileSync(process.execPath, ['scripts/tools.mjs']);
+    execFileSync(process.execPath, ['scripts/build/tools.mjs']);
     for (const name of listReleaseSources()) fs.cpSync(name, path.join(copy, name), { recursive: true });
     fs.mkdirSync(path.join(copy, 'test'));
     for (const name of ['package.json', 'package-lock.json'])

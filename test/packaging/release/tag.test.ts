@@ -20,7 +20,7 @@ describe('a release tag', () => {
     fs.cpSync(path.dirname(CTX), path.join(source.dir, 'dist'), { recursive: true });
     fs.writeFileSync(path.join(source.dir, 'package.json'), '{ "version": "7.8.9" }\n');
     const tag = (): SpawnSyncReturns<string> =>
-      spawnSync(process.execPath, ['scripts/tag-release.mjs', '--no-build'], {
+      spawnSync(process.execPath, ['scripts/release/tag-release.mjs', '--no-build'], {
         cwd: source.dir,
         env: source.env,
         encoding: 'utf8',

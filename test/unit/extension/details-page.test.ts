@@ -19,7 +19,7 @@ describe('the extension details page', () => {
   let forPackage: (markdown: string, source: string, hasRepository: boolean) => string;
 
   before(async () => {
-    const script = pathToFileURL('scripts/extension-pages.mjs').href;
+    const script = pathToFileURL('scripts/build/extension-pages.mjs').href;
     ({ forPackage } = (await import(script)) as { forPackage: typeof forPackage });
   });
 

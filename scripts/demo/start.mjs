@@ -1,0 +1,200 @@
+// `npm start`: a tour of the main features. One project shares a decision, which appears in another project's feed, and
+// then a rule, which `ctx check` applies there. `npm start -- --keep` leaves everything running.
+import { spawn } from 'node:child_process';
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { build, checkNode, ensureInstalled, root } from '../prepare.mjs';
+
+const keep = process.argv.includes('--keep');
+const ctxFile = path.join(root, 'dist', 'ctx.js');
+
+let step = 0;
+const printStep = (text) => console.log(`\n${(step += 1)}. ${text}`);
+const printIndented = (text) => console.log(text.trimEnd().replaceAll(/^/gm, '   '));
+
+const tourDir = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-hub-tour-'));
+// Another ctx variable could point the tour at the user's own hub or its data.
+const inheritedVariables = Object.entries(process.env).filter(([name]) => !name.startsWith('CTX_'));
+const env = { ...Object.fromEntries(inheritedVariables), CTX_HOME: path.join(tourDir, 'user') };
+const children = new Set();
+
+/**
+ * Starts `ctx`. The returned `waitForOutput(pattern)` function resolves with the first match in the process's output.
+ */
+function start(args, cwd) {
+  const child = spawn(process.execPath, [ctxFile, ...args], { cwd, env, stdio: ['pipe', 'pipe', 'pipe'] });
+  if (args[0] !== 'mcp') child.stdin.end();
+  children.add(child);
+  const state = { out: '', err: '', listeners: new Set() };
+  for (const [stream, key] of [
+    [child.stdout, 'out'],
+    [child.stderr, 'err'],
+  ]) {
+    stream.setEncoding('utf8').on('data', (text) => {
+      state[key] += text;
+      for (const check of state.listeners) check();
+    });
+  }
+  const exited = new Promise((resolve) =>
+    child.once('close', (code) => {
+      children.delete(child);
+      resolve({ code, out: state.out, err: state.err });
+      for (const check of state.listeners) check();
+    }),
+  );
+  const waitForOutput = (pattern, deadlineMs = 15_000) =>
+    new Promise((resolve, reject) => {
+      const finish = (settle, value) => {
+        clearTimeout(timer);
+        state.listeners.delete(check);
+        settle(value);
+      };
+      const check = () => {
+        const match = pattern.exec(state.out) ?? pattern.exec(state.err);
+        if (match) finish(resolve, match);
+        else if (!children.has(child))
+          finish(reject, new Error(`ctx ${args.join(' ')} exited early:\n${state.out}${state.err}`));
+      };
+      const timer = setTimeout(
+        () => finish(reject, new Error(`ctx ${args.join(' ')} didn't print ${pattern}:\n${state.out}${state.err}`)),
+        deadlineMs,
+      );
+      state.listeners.add(check);
+      check();
+    });
+  return { child, exited, waitForOutput };
+}
+
+async function ctx(args, cwd, expectedCode = 0) {
+  const { code, out, err } = await start(args, cwd).exited;
+  if (code !== expectedCode) throw new Error(`ctx ${args.join(' ')} exited with ${code}:\n${out}${err}`);
+  return out;
+}
+
+/** Formats a command so that it can be pasted into a shell. */
+const formatCommand = (args) => `$ ctx ${args.map((arg) => (/^[\w./:@-]+$/.test(arg) ? arg : `'${arg}'`)).join(' ')}`;
+
+async function runAndPrint(args, cwd, expectedCode = 0) {
+  printIndented(formatCommand(args));
+  const out = await ctx(args, cwd, expectedCode);
+  if (out.trim() !== '') printIndented(out);
+  return out;
+}
+
+async function makeProject(name) {
+  const dir = path.join(tourDir, name);
+  fs.mkdirSync(dir);
+  printIndented(`$ cd ${name} && ctx init --share`);
+  await ctx(['init', '--share'], dir);
+  return dir;
+}
+
+/** Searches through the MCP server, as an AI agent would. */
+async function askAsAgent(query, dir) {
+  const { child, waitForOutput } = start(['mcp'], dir);
+  const send = (message) => child.stdin.write(`${JSON.stringify({ jsonrpc: '2.0', ...message })}\n`);
+  const clientInfo = { name: 'tour', version: '1' };
+  send({ id: 1, method: 'initialize', params: { protocolVersion: '2025-06-18', capabilities: {}, clientInfo } });
+  await waitForOutput(/"id":1/);
+  send({ method: 'notifications/initialized' });
+  send({ id: 2, method: 'tools/call', params: { name: 'search_team_knowledge', arguments: { query } } });
+  const [line] = await waitForOutput(/^.*"id":2.*$/m);
+  child.stdin.end();
+  return JSON.parse(line).result.content[0].text;
+}
+
+const DECISION = ['Store timestamps in UTC', '-m', 'Two services disagreed by an hour about the time of an order.'];
+const RULE = [
+  ...['timestamptz', 'Use TIMESTAMPTZ, never TIMESTAMP'],
+  ...['--globs', '**/*.sql', '--forbid', String.raw`(?i)\bTIMESTAMP\b`, '--severity', 'error'],
+];
+const QUERY = 'how do we store timestamps';
+
+async function tour() {
+  printStep('Start a hub on a free port, with its data in a temporary folder.');
+  printIndented(formatCommand(['hub', 'start', '--port', '0']));
+  const hub = start(['hub', 'start', '--port', '0'], tourDir);
+  const [, address] = await hub.waitForOutput(/listening on (\S+)/);
+  printIndented(`ctx hub listening on ${address}`);
+
+  printStep('Connect two projects to it: "shop" and "billing".');
+  const shop = await makeProject('shop');
+  const billing = await makeProject('billing');
+
+  printStep('In "shop", share a decision. In VS Code, you would select Share a Decision.');
+  await runAndPrint(['add', 'decision', ...DECISION, '--share'], shop);
+
+  printStep('In "billing", it is in the feed. VS Code shows the same feed in its sidebar.');
+  await runAndPrint(['feed'], billing);
+
+  printStep('In "billing", an AI agent searches team knowledge before it adds a date column.');
+  printIndented(`search_team_knowledge(${JSON.stringify(QUERY)})\n\n${await askAsAgent(QUERY, billing)}`);
+
+  printStep('In "shop", turn the decision into a rule for all SQL files.');
+  await runAndPrint(['add', 'rule', ...RULE, '--share'], shop);
+
+  printStep('In "billing", follow the rules of "shop". Agents find them through AGENTS.md.');
+  await runAndPrint(['rules', 'follow', 'shop'], billing);
+  printIndented(`$ cat AGENTS.md\n${fs.readFileSync(path.join(billing, 'AGENTS.md'), 'utf8')}`);
+
+  printStep('A new migration in "billing" breaks the rule, so the check fails.');
+  fs.writeFileSync(path.join(billing, 'invoices.sql'), 'ALTER TABLE invoices ADD paid_at TIMESTAMP;\n');
+  await runAndPrint(['check'], billing, 1);
+  return { address, shop, billing };
+}
+
+async function stop() {
+  printStep('Stop the hub and remove the temporary files.');
+  await runAndPrint(['hub', 'stop'], tourDir);
+}
+
+function printNextSteps(running) {
+  console.log(`
+Next steps
+  npm start -- --keep         Run this tour, and keep the hub and both projects running
+  npm test                    Run the tests (a few minutes)
+  npm run package             Build the VS Code extension, ctx-hub.vsix
+  npm run package:cli         Build the CLI package, and print its name for npm install -g
+  README.md                   Read the overview`);
+  if (!running) return;
+  console.log(`
+The hub is running at ${running.address}
+  export CTX_HOME=${env.CTX_HOME}
+  alias ctx='node ${ctxFile}'
+  cd ${running.shop} && ctx add learning "…" -m "…" --share
+  cd ${running.billing} && ctx feed
+Press Ctrl+C to stop the hub and remove the temporary files.`);
+}
+
+function cleanUp() {
+  for (const child of children) child.kill('SIGKILL');
+  fs.rmSync(tourDir, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
+}
+
+async function main() {
+  checkNode();
+  console.log('Installing and building…');
+  await ensureInstalled();
+  build();
+  const running = await tour();
+  if (keep) {
+    printNextSteps(running);
+    process.off('SIGINT', onInterrupt);
+    await new Promise((resolve) => process.once('SIGINT', resolve));
+  }
+  await stop();
+  if (!keep) printNextSteps();
+}
+
+const onInterrupt = () => process.exit(130);
+process.once('SIGTERM', () => process.exit(143));
+process.once('SIGINT', onInterrupt);
+process.once('exit', cleanUp);
+main().then(
+  () => process.exit(0),
+  (error) => {
+    console.error(`\nThe tour failed: ${error.message}`);
+    process.exit(1);
+  },
+);

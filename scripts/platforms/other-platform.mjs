@@ -1,0 +1,37 @@
+// Runs test suites on an imitation of another operating system. Used by windows.mjs and macos.mjs, which accept:
+//   --only unit,stories         run only these suites
+//   --file unit/x.test.js       run a file from dist-test/, without building first (repeatable)
+//   --git                       give Wine a real Git
+import { parseArgs } from 'node:util';
+import { filesOf, STORIES } from '../tests/plan.mjs';
+import { build, ensureTestPackages } from '../prepare.mjs';
+import { CORES, runStage } from '../runner/scheduler.mjs';
+import { mocha } from '../runner/suites.mjs';
+import { close } from '../runner/summary.mjs';
+
+function listFiles(suite) {
+  if (suite === 'stories') return STORIES;
+  return filesOf(suite === 'unit' ? suite : `integration/${suite}`);
+}
+
+/** @param node the command that starts Node.js */
+export async function testOnPlatform(platform, suites, env, node) {
+  const { values } = parseArgs({
+    options: { only: { type: 'string' }, file: { type: 'string', multiple: true }, git: { type: 'boolean' } },
+  });
+  const toSuite = (label, files) => {
+    const name = `${label} on ${platform}`;
+    return { name, run: () => mocha(name, files, env, node) };
+  };
+  const runJobs = async (jobs) => close(await runStage({ name: platform, jobs, maxJobs: 2 * CORES }));
+  if (values.file !== undefined) return runJobs([toSuite('selected files', values.file)]);
+  const names = values.only?.split(',') ?? suites;
+  if (!names.every((name) => suites.includes(name))) {
+    console.error(`Unknown suite in ${values.only}. Choose from: ${suites.join(', ')}.`);
+    process.exit(64);
+  }
+  await ensureTestPackages();
+  // The campaign has already built everything, and its other parts are using the files.
+  if (process.env.CTX_RELIABILITY === undefined) build('--tests');
+  await runJobs(names.map((name) => toSuite(name, listFiles(name))));
+}
