@@ -52,10 +52,13 @@ interface Scope {
 
 const nest = (scope: Scope): Scope => ({ ...scope, depth: scope.depth + 1 });
 
-/** Escapes every character that has a special meaning in Markdown, whether inline or at the start of a line. */
+/**
+ * Escapes every character that has a special meaning in Markdown, whether inline or at the start of a line. Also breaks
+ * up a bare URL, which would swallow the backtick or backslash that protects the text after it.
+ */
 const escapeMarkdown = (text: string): string =>
   text
-    .replaceAll(/[\\`*_[\]<>&~$|^!]/g, String.raw`\$&`)
+    .replaceAll(/[\\`*_[\]<>&~$|^!]|:(?=\/\/)|(?<=www)\./gi, String.raw`\$&`)
     .replaceAll(/^([ \t]*)([-+=#:])/gm, String.raw`$1\$2`)
     .replaceAll(/^([ \t]*\d+)([.)])/gm, String.raw`$1\$2`)
     .replaceAll(/^[ \t]+/gm, ' ');
@@ -126,8 +129,13 @@ function renderLink(link: Tokens.Link | Tokens.Image, scope: Scope): string {
 
 const EMPHASIS_DELIMITERS: Readonly<Partial<Record<string, string>>> = { strong: '**', em: '*', del: '~~' };
 
+/** Two code spans get a space between them. Otherwise their backticks would merge, and neither would be code. */
 const renderInline = (tokens: readonly Token[] | undefined, scope: Scope): string =>
-  (tokens ?? []).map((token) => renderInlineToken(token, scope)).join('');
+  (tokens ?? [])
+    .map((token) => renderInlineToken(token, scope))
+    .filter((part) => part !== '')
+    .map((part, index, parts) => (part.startsWith('`') && parts[index - 1]?.endsWith('`') === true ? ` ${part}` : part))
+    .join('');
 
 function renderInlineToken(token: Token, scope: Scope): string {
   if (scope.depth > MAX_MARKDOWN_DEPTH) return escapeMarkdown(token.raw);
@@ -138,8 +146,9 @@ function renderInlineToken(token: Token, scope: Scope): string {
   switch (type) {
     case 'checkbox':
       return '';
-    case 'text':
     case 'escape':
+      return token.raw;
+    case 'text':
       if (tokens !== undefined) return renderInline(tokens, nest(scope));
       return splitAtPaths(decodeText(token as Tokens.Text), paths)
         .map(([part, pathLink]) => renderPath(escapeMarkdown(pathLink?.title ?? part), pathLink))
@@ -169,9 +178,13 @@ function renderCodeBlock(text: string, language = ''): string {
   return [...label, wrapInFence(text, isSafeLanguage ? language : 'text')].join('\n');
 }
 
+/** A pipe ends a cell even inside a code span. */
+const toTableCell = (markdown: string): string =>
+  markdown.replaceAll('\n', ' ').replaceAll(/\\.|\|/g, (match) => (match === '|' ? String.raw`\|` : match));
+
 function renderTable({ header, rows }: Tokens.Table, scope: Scope): string {
   const renderRow = (cells: readonly Tokens.TableCell[]): string =>
-    `| ${cells.map(({ tokens }) => renderInline(tokens, scope).replaceAll('\n', ' ')).join(' | ')} |`;
+    `| ${cells.map(({ tokens }) => toTableCell(renderInline(tokens, scope))).join(' | ')} |`;
   return [renderRow(header), `|${' --- |'.repeat(header.length)}`, ...rows.map(renderRow)].join('\n');
 }
 

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { marked } from 'marked';
 import type { StoredEntry } from '../../core/entry/entry';
 import { renderUntrustedEntry, escapeInvisible } from '../../core/entry/untrusted-text';
 import { renderEntryDocument } from '../../extension/feed/entry-markdown';
@@ -23,6 +24,7 @@ const PARTS = [
   ...['command:x', 'https://e.example', '-', '#', ' ', '    ', '\t', '\n', '\n\n', 'a', '1.', ':', '[x]: y', '- '],
   ...['> ', '<!--', '-->', '\u000b', '\u0085', '\u2028', '\u200d', '\ufeff'],
   ...['[a](https://e.example/', '![a](', '"', '&#10;', '&#91;', '**A**: '],
+  ...['\n\n| a | b |\n|-|-|\n', '\\|', '`![a](b)`', '<other:a>', 'www', '&#46;', '&#58;', '.', '//'],
 ];
 
 /** Markdown node types that do more than display text. External links are allowed if the reader can see the URL. */
@@ -32,6 +34,11 @@ function checkDocument(content: string): void {
   const document = renderEntryDocument(entryOf(content));
   for (const type of ACTING) assert.deepEqual(nodesOf(document, type), [], content);
   for (const link of nodesOf(document, 'link')) assert.match(link.url ?? '', /^https:/, content);
+  // VS Code also reads tables and bare URLs, which CommonMark doesn't have. Its hovers use this parser.
+  void marked.walkTokens(marked.lexer(document), (token) => {
+    assert.ok(!['html', 'image', 'def'].includes(token.type), content);
+    if (token.type === 'link') assert.match(String(token['href']), /^(?:https?|mailto):/, content);
+  });
   // ctx writes the last paragraph itself. Untrusted text must not end the document early or swallow this paragraph.
   const last = blocksOf(document).at(-1);
   assert.match(last === undefined ? '' : textOf(last), /^From another project/, content);
@@ -85,6 +92,22 @@ describe('untrusted Markdown', function () {
     assert.equal(found('listItem').length, 3);
     assert.match(document, /^\| 1 \\\| 2 \| 3 \|$/m);
     assert.match(document, /From another project.* The author's clock was 60 minutes ahead of the hub's.$/m);
+  });
+
+  it('an editor document never lets the text of a code span out', () => {
+    for (const text of ['![a](https://e.example/a.png)', '[a](command:x)', '<img src=a>']) {
+      for (const source of [
+        `| a | b |\n|-|-|\n| \`a\\|${text}\` | c |`,
+        `| a | b |\n|-|-|\n| \`a\\\\\\|${text}\` | c |`,
+        `| a | b |\n|-|-|\n| [a](x 'a\\|${text}') | c |`,
+        `\`\`${text} \` a\`\`<other:a>`,
+        `www&#46;e.example/\` ${text} a\``,
+        `www\\.e.example/\` ${text} a\``,
+        `http&#58;//e.example/\` ${text} a\``,
+        `http:\\//e.example/\` ${text} a\``,
+      ])
+        for (const content of [`Title\n\n${source}`, source]) checkDocument(content);
+    }
   });
 
   it('an editor document stays inert and shows all of the text', () => {
