@@ -155,7 +155,7 @@ const classifyWords = memoize((text) => (text === '' ? undefined : classifyClaus
 const readStatusCached = memoize(readStatus);
 
 /** Classifies free-form status text, such as a dated list. @returns `undefined` if no status word is recognized */
-const classifyStatusText = (statusText: string): EntryStatus | undefined =>
+export const classifyStatusText = (statusText: string): EntryStatus | undefined =>
   readStatusCached(statusText.slice(0, MAX_SCAN_LENGTH));
 
 const STRIKETHROUGH = /~~([^~]+)~~|<(?:del|s|strike)>([^<]+)<\/(?:del|s|strike)>/g;

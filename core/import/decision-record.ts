@@ -2,6 +2,7 @@
  * Maps one decision record (ADR, MADR, Nygard, Y-statement) to ctx fields. Sections with no matching ctx field keep
  * their original names. No I/O.
  */
+import { classifyStatusText } from '../entry/status';
 import type { HeadingBlock } from '../markdown/blocks';
 import { parseDatedText, findDate, isOnlyDate } from '../markdown/dates';
 import { capitalize, toDraftFieldName, isPlaceholder } from '../markdown/fields';
@@ -14,7 +15,7 @@ import {
   normalizeFieldName,
 } from './field-names';
 import type { ParsedEntry } from './parsed-entries';
-import { findLabeledParts, type LabeledPart } from './labels';
+import { findEmbeddedStatus, findLabeledParts, type LabeledPart } from './labels';
 import { isLogTitle, isNumberedName } from './source-locations';
 import { findHeadings } from './section-tree';
 import { isOnlyNumber, extractLeadingPhrase, convertFileNameToTitle, removeTitleNumber } from './titles';
@@ -177,6 +178,16 @@ function findDecisionDate({ title = '', parts, body }: RecordParts, pathNames: r
   return { date: dates.find(({ isMonthOnly }) => isMonthOnly !== true) ?? dates[0] };
 }
 
+const PROPERTY_SECTION = /^(?:meta ?dat(?:a|en)|properties)$/;
+
+/** A record without a status counts as accepted, so only another status needs a field of its own. */
+function findMissingStatus({ parts, body }: RecordParts): LabeledPart[] {
+  if (parts.some(({ name }) => classifyFieldName(name) === 'status')) return [];
+  const sections = parts.filter(({ name }) => PROPERTY_SECTION.test(normalizeFieldName(name)));
+  const text = findEmbeddedStatus([body, ...sections.map((section) => section.text)].join('\n\n')) ?? '';
+  return (classifyStatusText(text) ?? 'holds') === 'holds' ? [] : [{ name: 'Status', text }];
+}
+
 const Y_STATEMENT = /\bin the context of\b[\s\S]*\b(?:decided|chose|choose)\b/i;
 
 /** Whether a front matter field only controls website navigation. */
@@ -194,9 +205,12 @@ export function convertRecordToDecision(record: RecordParts, pathNames: readonly
   // Front matter often repeats the title.
   const isTitleRepeated =
     titlePart !== undefined && (!hasTitle || normalizeFieldName(title).includes(normalizeFieldName(titlePart.text)));
-  const fields = buildFields(
-    parts.filter((part) => part !== datePart && !(isTitleRepeated && part === titlePart) && !isNavigationField(part)),
-  );
+  const fields = buildFields([
+    ...findMissingStatus(record),
+    ...parts.filter(
+      (part) => part !== datePart && !(isTitleRepeated && part === titlePart) && !isNavigationField(part),
+    ),
+  ]);
   const isYStatement = fields['decision'] === undefined && Y_STATEMENT.test(body);
   // The decision may start with a date, as in `[2025-05-02 09:12] - Use Redis`, and may be a list item.
   const datedText = parseDatedText((fields['decision'] ?? '').replace(/^[-*+][ \t]+/, ''));

@@ -1,4 +1,5 @@
 /** Finds labeled values: `Date: 2016-02-12`, `- **Status**: accepted`, `| Status | accepted |`. No I/O. */
+import { classifyStatusText } from '../entry/status';
 import { classifyFieldName, isTranslatedFieldName } from './field-names';
 import { splitTextLines } from './section-tree';
 
@@ -80,6 +81,15 @@ function readPropertyRows(rows: readonly string[]): readonly LineLabel[] | undef
   return hasKnownField ? labels : undefined;
 }
 
+/** Returns the index of a status that follows its label in a row, or -1. `Superseded by` alone names a column. */
+const findStatusCell = (cells: readonly string[]): number =>
+  cells.findIndex(
+    (cell, index) =>
+      classifyFieldName(cells[index - 1] ?? '') === 'status' &&
+      classifyStatusText(cell) !== undefined &&
+      !/ (?:by|on)\W*$/i.test(cell),
+  );
+
 /** Reads a single-row table, using its header cells as labels. */
 function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
   const [header = '', , row = ''] = lines;
@@ -91,6 +101,8 @@ function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
   // A decision log can also have just one row.
   const isDecisionLog = columnNames.some((name) => classifyFieldName(name) === 'decision') || /\]\([^):]*\)/.test(row);
   if (!isSingleRowTable || isDecisionLog || classifyFieldName(cells[0] ?? '') !== undefined) return [];
+  // In `| Status | Rejected |`, the header is the first property.
+  if (findStatusCell(columnNames) === 1 && classifyStatusText(cells[0] ?? '') === undefined) return [];
   return columnNames.map((name, index) => ({ name: name.replaceAll('*', ''), text: cells[index] ?? '' }));
 }
 
@@ -180,4 +192,24 @@ export function findLabeledParts(text: string): {
     parts: labeledValues.map((value) => ({ name: value.name, text: joinValueLines(value) })),
     remainingText: remainingLines.join('\n').trim(),
   };
+}
+
+/** Finds the status in a table with more than two columns, unless the table compares options. */
+function findWideTableStatus({ lines }: Paragraph): string | undefined {
+  const tableStart = findTableStart(lines);
+  const rows = tableStart < 0 ? [] : lines.slice(tableStart).map(splitTableRow);
+  const hasValueColumn = /^\W*(?:value|wert|valeur|valor|details?)?\W*$/i.test(rows[0]?.[1]?.slice(0, 20) ?? '');
+  const cells = rows.find((row) => findStatusCell(row) !== -1) ?? [];
+  const [status, nextCell = ''] = cells.slice(findStatusCell(cells));
+  return hasValueColumn || classifyStatusText(nextCell) === undefined ? status : undefined;
+}
+
+/** Finds a status among properties that stay in the text as they are, because they are quoted or in a wide table. */
+export function findEmbeddedStatus(text: string): string | undefined {
+  const proseLines = splitTextLines(text).map(({ text: line, isCode }) =>
+    isCode ? '' : line.replace(/^ {0,3}> ?/, ''),
+  );
+  const prose = proseLines.join('\n');
+  const part = findLabeledParts(prose).parts.find(({ name }) => classifyFieldName(name) === 'status');
+  return part?.text ?? splitParagraphs(prose).flatMap((paragraph) => findWideTableStatus(paragraph) ?? [])[0];
 }

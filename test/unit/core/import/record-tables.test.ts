@@ -26,6 +26,36 @@ describe('a decision record', () => {
     }
   });
 
+  it('has the status from a property table of any shape', () => {
+    for (const text of [
+      '| Field | Value | Notes |\n|-|-|-|\n| Date | 2024-04-11 | |\n| Status | @ | Too slow |',
+      '| Date | 2024-04-11 | **Status** | @ |\n|-|-|-|-|\n| Owner | Ada | Team | Web |\n| Area | Time | | |',
+      '> | | |\n> |-|-|\n> | Date | 2024-04-11 |\n> | Status | @ |',
+      '> | Status | Date |\n> |-|-|\n> | @ | 2024-04-11 |',
+      '> Date: 2024-04-11\n> Status: @',
+      '| Status | @ |\n|-|-|\n| Owner | Ada |',
+      '## Metadata\n\n| | |\n|-|-|\n| Status | @ |',
+    ]) {
+      const readStatus = (status: string) =>
+        readRecords('0001-utc.md', `${text.replace('@', status)}\n\n## Context\n\nClocks.`)[0]?.fields['status'];
+      assert.deepEqual(['Rejected', 'Proposed'].map(readStatus), ['Rejected', 'Proposed'], text);
+    }
+  });
+
+  it("doesn't take the status of something else for its own", () => {
+    for (const text of [
+      '## Options\n\n| | Moment | Luxon |\n|-|-|-|\n| Status | Deprecated | Stable |',
+      '| | Moment | Luxon |\n|-|-|-|\n| Size | 70 | 20 |\n| Status | Deprecated | Active |',
+      '| Record | Status | Superseded by |\n|-|-|-|\n| 3 | Accepted | |\n| 4 | Rejected | |',
+      '```\n> Status: Rejected\n```',
+    ])
+      assert.equal(
+        readRecords('0001-utc.md', `${text}\n\n## Context\n\nClocks.`)[0]?.fields['status'],
+        undefined,
+        text,
+      );
+  });
+
   it('stays current if a table in its status section names no successor', () => {
     const readStatus = (cell: string) =>
       getEntryStatus({ content: `A\n\n**Status**:\n| Status | Accepted |\n|-|-|\n| Superseded by |${cell}` });
