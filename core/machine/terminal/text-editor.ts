@@ -69,8 +69,10 @@ export async function runEditor(
 ): Promise<void> {
   // The editor draws on standard error, so that the command's own output can be redirected.
   const stdio = [isAttended ? 'inherit' : 'ignore', 2, 2] as const;
+  // Otherwise cmd.exe would prefer a `notepad.bat` or `code.cmd` in the repository to the real editor.
+  const windowsEnv = { ...env, NoDefaultCurrentDirectoryInExePath: '1' };
   const editor = isWindows
-    ? spawn(`${command} "${file}"`, { env, cwd, stdio: [...stdio], shell: true })
+    ? spawn(`${command} "${file}"`, { env: windowsEnv, cwd, stdio: [...stdio], shell: true })
     : spawn('/bin/sh', ['-c', `${command} "$@"`, 'sh', file], { env, cwd, stdio: [...stdio] });
   const problem = await once(editor, 'exit').then(
     ([code, signal]) => (code === 0 ? undefined : `exited with ${String(signal ?? code)}`),
