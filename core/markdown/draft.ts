@@ -9,7 +9,7 @@ import { findLineSpans, scanBlocks } from './blocks';
 import { readBodyFields, replaceBodyFields } from './body-fields';
 import { removeHtmlComments } from './comments';
 import { hasExplanation } from './completeness';
-import { findCommentedOutEntries, isSeparator } from './entry-bounds';
+import { findCommentedOutEntries, findCommentedOutItems, isSeparator } from './entry-bounds';
 import { toDraftFieldName, isPlaceholder, renderField, toLf } from './fields';
 import type { Draft } from './model';
 import { isInside, isOpaque, parseRegionMarker } from './outline';
@@ -111,6 +111,8 @@ function checkText(textName: string, text: string, type: EntryType): void {
         `The ${textName} contains "${line}", which marks a region managed by another tool and can hide entries. Remove it.`,
       );
     }
+  } else if (findCommentedOutItems(text, { start: 0, end: text.length }, blocks).length > 0) {
+    throw createInvalidError(`The ${textName} has a commented-out list item, which wouldn't be shared. Remove it.`);
   }
   const unclosedBlock = blocks.find((block) => isOpaque(block) && !block.isClosed);
   if (unclosedBlock === undefined) return;

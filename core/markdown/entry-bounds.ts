@@ -56,16 +56,12 @@ function findIntendedCommentEnd(text: string, comment: Span, limit: number): num
   return findContentEnd(text, comment.end, limit);
 }
 
-/**
- * Finds the comments in a range that contain an entry's heading. Some editors comment out each line separately, so the
- * comments that directly follow count too.
- * @param level the heading level of the entry that the range belongs to
- */
-export function findCommentedOutEntries(
+/** Some editors comment out each line separately, so the comments that directly follow a match count too. */
+function findComments(
   text: string,
   range: Span,
   blocks: readonly MarkdownBlock[],
-  level = 2,
+  hidesEntry: (comment: string) => boolean,
 ): Span[] {
   const spans: Span[] = [];
   for (const comment of filterWithinSpan(blocks, range)) {
@@ -74,15 +70,34 @@ export function findCommentedOutEntries(
     const previous = spans.at(-1);
     if (previous !== undefined && comment.start < previous.end) continue;
     const followsEntry = previous !== undefined && text.slice(previous.end, comment.start).trim() === '';
-    const hasHeading = [...text.slice(comment.start, comment.end).matchAll(COMMENTED_HEADING)].some(
-      ([, hashes = '', date]) => date !== undefined || (hashes.length > 1 && hashes.length <= Math.max(2, level)),
-    );
-    if (!followsEntry && !hasHeading) continue;
+    if (!followsEntry && !hidesEntry(text.slice(comment.start, comment.end))) continue;
     const start = followsEntry ? (spans.pop()?.start ?? 0) : comment.start;
     spans.push({ start, end: findIntendedCommentEnd(text, comment, range.end) });
   }
   return spans;
 }
+
+/**
+ * Finds the comments in a range that contain an entry's heading.
+ * @param level the heading level of the entry that the range belongs to
+ */
+export const findCommentedOutEntries = (
+  text: string,
+  range: Span,
+  blocks: readonly MarkdownBlock[],
+  level = 2,
+): Span[] =>
+  findComments(text, range, blocks, (comment) =>
+    [...comment.matchAll(COMMENTED_HEADING)].some(
+      ([, hashes = '', date]) => date !== undefined || (hashes.length > 1 && hashes.length <= Math.max(2, level)),
+    ),
+  );
+
+const COMMENTED_ITEM = /^\s*<!-{2,}\s*(?:[-*+]|\d{1,9}[.)])[ \t]/;
+
+/** Finds the comments in a convention or task that start with a list item. */
+export const findCommentedOutItems = (text: string, range: Span, blocks: readonly MarkdownBlock[]): Span[] =>
+  findComments(text, range, blocks, (comment) => COMMENTED_ITEM.test(comment));
 
 /** Matches a subheading or a field that only an entry has. A footer may have a label such as `**Last updated**`. */
 const ENTRY_TEXT =
@@ -99,8 +114,20 @@ function findSeparator(text: string, block: MarkdownBlock): number | undefined {
   return isSeparator(text.slice(line.start, line.end)) ? line.start : undefined;
 }
 
+/** Returns the offset of the line that starts a file's footer. @param visibleEnd where its last visible text ends */
+function findFooterStart(text: string, visibleEnd: number, blocks: readonly MarkdownBlock[]): number | undefined {
+  const separator = blocks.flatMap((block) => findSeparator(text, block) ?? []).at(-1);
+  // `***` and `___` don't separate entries, so they count only below the last `---`.
+  const otherRule = blocks.findLast(
+    ({ kind, depth, start, end }) => kind === 'rule' && depth === 0 && start > (separator ?? 0) && end < visibleEnd,
+  );
+  return [separator, otherRule?.start].find(
+    (start) => start !== undefined && start < visibleEnd && !ENTRY_TEXT.test(text.slice(start, visibleEnd)),
+  );
+}
+
 export const FOOTER_NOTICE =
-  'The text below this "---" is the file\'s footer, and is not shared. If it belongs to the entry, add another "---" below it.';
+  'The text below this line is the file\'s footer, and is not shared. If it belongs to the entry, add "---" below it.';
 
 /** An entry, before the link definitions are assigned. */
 export interface EntryExtent {
@@ -141,23 +168,17 @@ export function findHeadingExtent(
   ]);
   let visibleEnd = findContentEnd(text, minEnd, limit, invisibleSpans);
 
-  const lastSeparator = (mayHaveFooter ? filterWithinSpan(outline.blocks, { start: minEnd, end: limit }) : [])
-    .flatMap((block) => findSeparator(text, block) ?? [])
-    .findLast((offset) => !isInside(offset, otherSpans));
-  let footer: Span | undefined;
-  if (
-    lastSeparator !== undefined &&
-    lastSeparator < visibleEnd &&
-    !ENTRY_TEXT.test(text.slice(lastSeparator, visibleEnd))
-  ) {
-    footer = { start: lastSeparator, end: visibleEnd };
-    visibleEnd = findContentEnd(text, minEnd, lastSeparator, invisibleSpans);
-  }
+  const ownBlocks = (mayHaveFooter ? filterWithinSpan(outline.blocks, { start: minEnd, end: limit }) : []).filter(
+    ({ end }) => !isInside(end - 1, otherSpans),
+  );
+  const footerStart = findFooterStart(text, visibleEnd, ownBlocks);
+  const footer = footerStart === undefined ? undefined : { start: footerStart, end: visibleEnd };
+  if (footer !== undefined) visibleEnd = findContentEnd(text, minEnd, footer.start, invisibleSpans);
 
   // Comments and definitions below the visible text belong to the entry, up to its separator.
-  const [separator] = [...findLineSpans(text, visibleEnd, limit)].find(
+  const [separator] = [...findLineSpans(text, visibleEnd, footer?.start ?? limit)].find(
     ([start, end]) => isSeparator(text.slice(start, end)) && !isInside(start, invisibleSpans),
-  ) ?? [mayHaveFooter ? visibleEnd : limit];
+  ) ?? [footer?.start ?? (mayHaveFooter ? visibleEnd : limit)];
   const end = findContentEnd(text, visibleEnd, separator, otherSpans);
   return { span: { start: heading.start, end }, limit, commentedEntries, footer };
 }
@@ -170,6 +191,9 @@ export interface EntryBounds extends EntryExtent {
   /** The definitions outside the span that the entry uses, in file order. */
   readonly borrowedDefinitions: readonly Span[];
 }
+
+/** Footnotes can use other definitions. Without a limit, every entry of a file could get a copy of all of them. */
+const MAX_INDIRECT_REFERENCES = 50;
 
 /** Creates a function that lists the definitions which some references need. */
 function createResolver(
@@ -186,6 +210,7 @@ function createResolver(
     const ownDefinitions = mapByLabel(filterWithinSpan(definitions, ownRange));
     const usedDefinitions = new Set<LinkDefinition>();
     const queue = [...ownReferences];
+    const maxLength = ownReferences.length * (1 + MAX_INDIRECT_REFERENCES);
     for (const { label, isShortcut } of queue) {
       // Each entry numbers its own sources, so a bare `[1]` doesn't refer to another entry's.
       const isCitation = isShortcut && /^\d+$/.test(label);
@@ -195,7 +220,12 @@ function createResolver(
         (isCitation ? undefined : allDefinitions.get(label));
       if (definition === undefined || usedDefinitions.has(definition)) continue;
       usedDefinitions.add(definition);
-      if (isFootnote(definition)) queue.push(...filterWithinSpan(references, definition));
+      if (!isFootnote(definition)) continue;
+      for (let index = findFirstIndexFrom(references, definition.start); queue.length < maxLength; index++) {
+        const reference = references[index];
+        if (reference === undefined || reference.start >= definition.end) break;
+        queue.push(reference);
+      }
     }
     return usedDefinitions;
   };

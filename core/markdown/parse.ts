@@ -8,6 +8,7 @@ import { type EntryHeading, findEntryHeadings, isEntryDate } from './entry-headi
 import {
   type EntryBounds,
   type EntryExtent,
+  findCommentedOutItems,
   findContentEnd,
   findEntryBounds,
   findHeadingExtent,
@@ -288,8 +289,11 @@ function listItemEntries(text: string, type: EntryType, { blocks, managedRegions
     let endIndex = index + 1;
     while ((blocks[endIndex]?.depth ?? 0) > 0) endIndex++;
     const [innerBlocks, itemSection] = [blocks.slice(index + 1, endIndex), section];
+    const span = { start: block.start, end: block.end };
+    // A comment on the item's first line is its title.
+    const commentedEntries = findCommentedOutItems(text, span, innerBlocks.slice(1));
     entries.push({
-      extent: { span: { start: block.start, end: block.end }, limit: block.end, commentedEntries: [] },
+      extent: { span, limit: block.end, commentedEntries },
       parse: (bounds) => parseItemEntry(text, type, block, innerBlocks, itemSection, bounds) ?? [],
     });
   }

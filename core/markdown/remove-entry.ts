@@ -1,6 +1,7 @@
 /** Removes an entry from a hand-edited file, and preserves all other text. No I/O. */
 import { HubError } from '../base/errors';
 import { type ParsedText, parseText } from './add-drafts';
+import { THEMATIC_BREAK } from './block-starts';
 import { applySplice, detectLineEnding } from './insert';
 import type { ContextEntry, Span, Splice } from './model';
 import { hasHeadingEntries } from './parse';
@@ -30,6 +31,10 @@ function findRemovedSpan({ text, document }: ParsedText, entry: ContextEntry): S
 
   const previousEnd = document.entries[document.entries.indexOf(entry) - 1]?.span.end ?? previousTextEnd;
   const followsSeparator = /^[-\s]*$/.test(text.slice(previousEnd, start));
+  // A footer below `***` has its own line above it, so the separator above the entry is no longer needed.
+  const [nextLine = ''] = /^.*/.exec(text.slice(end)) ?? [];
+  if (entry.footer !== undefined && followsSeparator && THEMATIC_BREAK.test(nextLine))
+    return { start: previousEnd, end: text.slice(0, end).trimEnd().length };
   if (end === text.length) return { start: followsSeparator ? previousEnd : previousTextEnd, end: span.end };
   // Keep the wider gap, so that the last item of a list leaves the blank line before the next heading.
   const isGapAfterWider =

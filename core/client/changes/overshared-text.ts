@@ -1,6 +1,7 @@
 /** Finds the entries that 0.4.0 or earlier has shared along with text that isn't part of them. */
+import type { EntryType } from '../../entry/entry';
 import { scanBlocks } from '../../markdown/blocks';
-import { findCommentedOutEntries } from '../../markdown/entry-bounds';
+import { findCommentedOutEntries, findCommentedOutItems } from '../../markdown/entry-bounds';
 import { hasHeadingEntries } from '../../markdown/parse';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { VersionIndex } from '../outbox/entry-versions';
@@ -14,8 +15,10 @@ export interface OversharedEntry {
   readonly hasHiddenEntry: boolean;
 }
 
-const containsHiddenEntry = (text: string): boolean =>
-  text.includes('<!--') && findCommentedOutEntries(text, { start: 0, end: text.length }, scanBlocks(text)).length > 0;
+function containsHiddenEntry(type: EntryType, text: string): boolean {
+  const findHidden = hasHeadingEntries(type) ? findCommentedOutEntries : findCommentedOutItems;
+  return text.includes('<!--') && findHidden(text, { start: 0, end: text.length }, scanBlocks(text)).length > 0;
+}
 
 export function findOversharedEntries(entries: readonly LocalEntry[], versions: VersionIndex): OversharedEntry[] {
   return entries.flatMap(({ id, entry }) => {
@@ -29,8 +32,9 @@ export function findOversharedEntries(entries: readonly LocalEntry[], versions: 
       entry.legacyContent.split('\n').some((line) => !/^[-\s]*$/.test(line) && !contentLines.has(line));
     // Earlier versions stay readable, even after the text has been moved.
     const sentTexts = readableVersions.flatMap((version) => version.entry?.content ?? []);
-    const hasHiddenEntry =
-      hasHeadingEntries(entry.type) && [...sentTexts, hasOtherText ? legacyContent : ''].some(containsHiddenEntry);
+    const hasHiddenEntry = [...sentTexts, hasOtherText ? legacyContent : ''].some((text) =>
+      containsHiddenEntry(entry.type, text),
+    );
     return hasOtherText || hasHiddenEntry ? [{ id, title: entry.title, hasHiddenEntry }] : [];
   });
 }

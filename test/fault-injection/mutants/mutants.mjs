@@ -27,7 +27,13 @@ export const mutants = [
   {
     name: 'shares a commented-out entry along with its neighbor',
     tests: ['test/unit/core/markdown/entry-bounds.test.ts'],
-    edits: [['findCommentedOutEntries', 'if (!followsEntry && !hasHeading) continue;', 'if (!followsEntry) continue;']],
+    edits: [
+      [
+        'findComments',
+        'if (!followsEntry && !hidesEntry(text.slice(comment.start, comment.end))) continue;',
+        'if (!followsEntry) continue;',
+      ],
+    ],
   },
   {
     name: 'commits an entry from an older term by counting replicas',

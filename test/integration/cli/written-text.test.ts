@@ -17,6 +17,12 @@ const DEFINITION = '[time]: https://example.org/time';
 const NEIGHBOR = '## [2025-03-02-100000] Use UTC\n\nSee the [standard][time].';
 const BELOW_ENTRIES = `\n\n---\n\n<!-- ## [2025-01-01] Close the office\n\n<!-- ctx:id=office -->\n\nNot announced. -->\n\n---\n\nAsk the platform team.\n\n${DEFINITION}\n`;
 const FILE = `# Decisions\n\n${NEIGHBOR}${BELOW_ENTRIES}`;
+const BELOW_ITEMS = `Use the [standard][time]\n\n<!-- - Close the office -->\n\nAsk the platform team.\n\n${DEFINITION}\n`;
+const OTHER_FILES = [
+  ['learning', 'LEARNINGS.md', FILE],
+  ['convention', 'CONVENTIONS.md', `# Conventions\n\n## General\n\n- ${BELOW_ITEMS}`],
+  ['task', 'TASKS.md', `# Tasks\n\n### General\n\n- [ ] ${BELOW_ITEMS}`],
+] as const;
 
 /** Each block gets its own number in place of `@`, so that every line of a body can be told from the others. */
 const BLOCKS = [
@@ -61,17 +67,30 @@ describe('written text (needs a POSIX shell)', () => {
   }
   const runWithEditor = (script: string, ...args: string[]): Promise<Finished> =>
     runCommand(args, { cwd: author.dir, env: { ...author.env, ...scriptEditor(script) } });
-  const addWithEditor = (text: string): Promise<Finished> =>
-    runWithEditor(`cp '${writeTempFile(text)}' "$1"`, 'add', 'decision', '--edit', '--share');
+  const addWithEditor = (text: string, type = 'decision'): Promise<Finished> =>
+    runWithEditor(`cp '${writeTempFile(text)}' "$1"`, 'add', type, '--edit', '--share');
 
-  const WAYS: Readonly<Record<string, (title: string, body: string) => Promise<unknown>>> = {
-    '--edit': async (title, body) => succeeded(await addWithEditor(`# ${title}\n\n${body}\n\n**Consequence**: \n`)),
-    '--file with CRLF': (title, body) => {
-      const file = writeTempFile(`${title}\n\n${body}\n`.replaceAll('\n', '\r\n'));
-      return output(author, 'add', 'decision', '--file', file, '--share');
+  async function readShared(title: string): Promise<{ readonly id?: string; readonly content?: string }> {
+    await output(reader, 'sync');
+    type Listing = { entries: { id: string; title: string; content: string }[] };
+    return (await json<Listing>(reader, 'list', '--hub')).entries.find((entry) => entry.title === title) ?? {};
+  }
+
+  type Write = (title: string, body: string, type: string) => Promise<unknown>;
+  const WAYS_FOR_ANY_TYPE: Readonly<Record<string, Write>> = {
+    '--edit': async (title, body, type) => {
+      const placeholder = type === 'decision' ? '\n\n**Consequence**: ' : '';
+      succeeded(await addWithEditor(`# ${title}\n\n${body}${placeholder}\n`, type));
     },
-    '-m': (title, body) => output(author, 'add', 'decision', title, '-m', body, '--share'),
-    MCP: (title, body) => agent.call('add_team_entry', { type: 'decision', title, body, share: true }),
+    '--file with CRLF': (title, body, type) => {
+      const file = writeTempFile(`${title}\n\n${body}\n`.replaceAll('\n', '\r\n'));
+      return output(author, 'add', type, '--file', file, '--share');
+    },
+    '-m': (title, body, type) => output(author, 'add', type, title, '-m', body, '--share'),
+    MCP: (title, body, type) => agent.call('add_team_entry', { type, title, body, share: true }),
+  };
+  const WAYS: Readonly<Record<string, Write>> = {
+    ...WAYS_FOR_ANY_TYPE,
     'a theme import': (title, body) => {
       const file = `.context/decisions/${title.replaceAll(/\W/g, '')}.md`;
       writeFiles(author, { [file]: `# Theme\n\n## [2025-02-02-100000] ${title}\n\n${body}${BELOW_ENTRIES}` });
@@ -106,19 +125,29 @@ describe('written text (needs a POSIX shell)', () => {
     it(`arrives in order and alone through ${way}, and deleting it leaves the rest`, async () => {
       for (const [index, body] of generateBodies(seed).entries()) {
         const title = `Pick queue ${seed}-${index}`;
-        await write(title, body);
-        await output(reader, 'sync');
-        const { entries } = await json<{ entries: { id: string; title: string; content: string }[] }>(
-          reader,
-          'list',
-          '--hub',
-        );
-        const { id = '', content = '' } = entries.find((entry) => entry.title === title) ?? {};
+        await write(title, body, 'decision');
+        const { id = '', content = '' } = await readShared(title);
         const status = way === '-m' || way === 'MCP' ? ['**Status**: Accepted'] : [];
         const definitions = body.includes('][time]') ? [DEFINITION] : [];
         assert.deepEqual(listLines(content), [title, ...listLines(body), ...status, ...definitions]);
         await output(author, 'delete', id, '--yes');
         assert.equal(author.read('DECISIONS.md'), FILE, body);
+      }
+    });
+  }
+
+  for (const [seed, [type, name, file]] of OTHER_FILES.entries()) {
+    it(`arrives in order and alone in a ${type}, and deleting it leaves the rest`, async () => {
+      fs.writeFileSync(author.file(name), file);
+      const ways = Object.values(WAYS_FOR_ANY_TYPE);
+      for (const [index, body] of generateBodies(100 + seed).entries()) {
+        const title = `Drain queue ${seed}-${index}`;
+        await ways[index % ways.length]?.(title, body, type);
+        const { id = '', content = '' } = await readShared(title);
+        const definitions = body.includes('][time]') ? [DEFINITION] : [];
+        assert.deepEqual(listLines(content), [title, ...listLines(body), ...definitions]);
+        await output(author, 'delete', id, '--yes');
+        assert.equal(author.read(name), file, body);
       }
     });
   }
@@ -136,6 +165,8 @@ describe('written text (needs a POSIX shell)', () => {
       assert.ok(fs.readFileSync(/Your text is in (\S+)\. /.exec(stderr)?.[1] ?? '', 'utf8').endsWith(text));
       assert.equal(author.read('DECISIONS.md'), FILE);
     }
+    for (const type of ['convention', 'task'])
+      assert.match((await addWithEditor('# Refused\n\n- a\n<!-- - b -->', type)).stderr, /commented-out list item/);
   });
 
   it('lets an option replace a field of a file where it is, unless the label is repeated', async () => {

@@ -23,6 +23,12 @@ const ROWS: readonly (readonly [text: string, shared: string, kept: string])[] =
   [`\n\n---\n\nMore.\n\n${B}`, '\n\n---\n\nMore.', B],
   ['\n\n---\n\n**Last updated**: today', '', '---\n\n**Last updated**'],
   ['\n---\n_Ask us._', '', '_Ask us._'],
+  ['\n\n***\n\nAsk us.', '', '***\n\nAsk us.'],
+  ['\n\n<!-- note -->\n\n_ _ _\n\nAsk us.\n\n___', '\n\n<!-- note -->', '_ _ _\n\nAsk us.'],
+  ['\n\n---\n\nAsk us.\n\n***\n\nOr not.', '', 'Ask us.\n\n***'],
+  ['\n\n---\n\n**Rationale**: more\n\n***\n\nAsk us.', '\n\n---\n\n**Rationale**: more', '***\n\nAsk us.'],
+  ['\n\n***\n\nMore.\n\n---', '\n\n***\n\nMore.', '# D'],
+  ['\n\n***', '\n\n***', '# D'],
   ['\n\n---\n\nMore.\n\n---', '\n\n---\n\nMore.', '# D'],
   ['\n\n---\n\n**Rationale**: more', '\n\n---\n\n**Rationale**: more', '# D'],
   ['\n\n<!-- markdownlint-disable-file -->', '', 'markdownlint'],
@@ -58,11 +64,44 @@ describe('entry boundaries', () => {
     assert.equal(entry && removeEntry(source, entry), '- a\n\n[x]: /x\n\n- c [x] [y]\n\n[y]: /y\n');
   });
 
+  it('leave a commented-out item out of the item above it, and in the file', () => {
+    for (const [type, box] of [
+      ['convention', ''],
+      ['task', '[ ] '],
+    ] as const) {
+      for (const [text, shared] of [
+        ['\n  <!-- - Secret -->', ''],
+        ['\n  - b\n  <!-- * [ ] Secret -->\n  <!--   Still. -->\n  - c', '\n\n- b\n- c'],
+        ['\n  - b\n    <!--\n    1. Secret\n    -->\n\n  More.', '\n\n- b\n\nMore.'],
+        ['\n  <!-- note -->\n\n  <!--\n  - Secret <!-- ctx:id=s -->\n\n    Still.\n  -->', '\n\n<!-- note -->'],
+      ]) {
+        const source = parseText(type, `- ${box}z\n- ${box}a${text}\n- ${box}y\n`);
+        const [, entry] = source.document.entries;
+        assert.equal(entry?.content, `a${shared}`, text);
+        assert.match(entry.legacyContent, /Secret/);
+        assert.match(removeEntry(source, entry), /Secret/);
+      }
+    }
+  });
+
+  it("don't copy a long chain of footnotes into every entry", () => {
+    const chain = Array.from({ length: 500 }, (_, index) => `[^${index}]: [^${index + 1}]\n`).join('');
+    const [content = ''] = listContents('convention', `- a [^0]\n\n${chain}`);
+    assert.ok(content.includes('[^20]:') && !content.includes('[^200]:'));
+  });
+
   it("keep a new last entry's end from being read as the footer", () => {
-    for (const body of ['a\n\n---\n\nb', 'a\n\n<!-- b -->', 'a\n\n[b]: /c']) {
-      for (const file of ['# D\n', `# D\n\n${A}\n`, `# D\n\n${A}\n\n<!-- footer -->\n`]) {
+    for (const body of ['a\n\n---\n\nb', 'a\n\n***\n\nb', 'a\n\n<!-- b -->', 'a\n\n[b]: /c']) {
+      for (const file of [
+        '# D\n',
+        `# D\n\n${A}\n`,
+        `# D\n\n${A}\n\n<!-- footer -->\n`,
+        `# D\n\n${A}\n\n***\n\nAsk us.\n`,
+      ]) {
         const text = applySplice(file, insertEntry(file, { ...DRAFT, body }));
         assert.deepEqual(listContents('decision', text), [...listContents('decision', file), `New\n\n${body}`]);
+        const source = parseText('decision', text);
+        if (file.includes('***')) assert.equal(removeEntry(source, source.document.entries[1] ?? assert.fail()), file);
       }
     }
   });
