@@ -1,6 +1,6 @@
 /** Finds labeled values: `Date: 2016-02-12`, `- **Status**: accepted`, `| Status | accepted |`. No I/O. */
 import { classifyStatusText } from '../entry/status';
-import { classifyFieldName, isTranslatedFieldName } from './field-names';
+import { classifyFieldName, isTranslatedFieldName, normalizeFieldName } from './field-names';
 import { splitTextLines } from './section-tree';
 
 export interface LabeledPart {
@@ -198,7 +198,7 @@ export function findLabeledParts(text: string): {
 function findWideTableStatus({ lines }: Paragraph): string | undefined {
   const tableStart = findTableStart(lines);
   const rows = tableStart < 0 ? [] : lines.slice(tableStart).map(splitTableRow);
-  const hasValueColumn = /^\W*(?:value|wert|valeur|valor|details?)?\W*$/i.test(rows[0]?.[1]?.slice(0, 20) ?? '');
+  const hasValueColumn = /^(?:value|wert|valeur|valor|details?)?$/.test(normalizeFieldName(rows[0]?.[1] ?? ''));
   const cells = rows.find((row) => findStatusCell(row) !== -1) ?? [];
   const [status, nextCell = ''] = cells.slice(findStatusCell(cells));
   return hasValueColumn || classifyStatusText(nextCell) === undefined ? status : undefined;

@@ -37,7 +37,7 @@ function checkDocument(content: string): void {
   // VS Code also reads tables and bare URLs, which CommonMark doesn't have. Its hovers use this parser.
   void marked.walkTokens(marked.lexer(document), (token) => {
     assert.ok(!['html', 'image', 'def'].includes(token.type), content);
-    if (token.type === 'link') assert.match(String(token['href']), /^(?:https?|mailto):/, content);
+    if (token.type === 'link') assert.match(String(token.href), /^(?:https?|mailto):/, content);
   });
   // ctx writes the last paragraph itself. Untrusted text must not end the document early or swallow this paragraph.
   const last = blocksOf(document).at(-1);
