@@ -86,7 +86,7 @@ export const indentLines = (lines: readonly string[], firstPrefix: string, prefi
 const joinWithBlankLines = (blocks: readonly (readonly string[])[]): string[] =>
   blocks.filter(({ length }) => length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
 
-/** A table that doesn't fit becomes one list of `header: value` lines for each row. */
+/** A table that doesn't fit becomes one list of `header: value` lines for each row, without the empty cells. */
 function renderTable({ header, rows }: Tokens.Table, style: TerminalStyle, depth: number): string[] {
   const headings = header.map(({ tokens }) => toParts(tokens, style, depth, 'bold'));
   const cellRows = rows.map((row) => row.map(({ tokens }) => toParts(tokens, style, depth)));
@@ -95,12 +95,16 @@ function renderTable({ header, rows }: Tokens.Table, style: TerminalStyle, depth
     cellRows.reduce((width, row) => Math.max(width, measure(row[column])), measure(heading)),
   );
   if (rows.length > 0 && widths.reduce((sum, width) => sum + COLUMN_GAP.length + width) > style.width) {
-    const renderCell = (cell: readonly RowPart[], column: number): string[] => {
+    // The first row lists every header, so that none is left out.
+    const renderCell = (cell: readonly RowPart[], column: number, isFirstRow: boolean): string[] => {
+      if (cell.length === 0 && !isFirstRow) return [];
       const heading = headings[column] ?? [];
       const parts: RowPart[] = [...heading, [measure(heading) === 0 ? '' : ': '], ...cell];
       return indentLines(wrapParts(parts, narrow(style, 2)), '', '  ');
     };
-    return joinWithBlankLines(cellRows.map((row) => row.flatMap(renderCell)));
+    return joinWithBlankLines(
+      cellRows.map((row, index) => row.flatMap((cell, column) => renderCell(cell, column, index === 0))),
+    );
   }
   const renderRow = (row: readonly (readonly RowPart[])[]): string =>
     row

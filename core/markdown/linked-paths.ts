@@ -47,7 +47,9 @@ function parseHref(href: string): LinkedPath | undefined {
   }
 }
 
-const HREF = /(?:\]\(|^ {0,3}\[[^[\]\n]{1,200}\]:[ \t]{0,9})(?:<([^<>\n]{1,400})>|([^\s()<>]{1,400}))/gm;
+/** A footnote isn't a link definition, and neither is a line with more than a destination and a title. */
+const HREF =
+  /(?:\]\(|^ {0,3}\[(?!\^)[^[\]\n]{1,200}\]:[ \t]{0,9}(?=<|\S{1,400}(?:[ \t]{0,9}$|[ \t]{1,9}["'(])))(?:<([^<>\n]{1,400})>|([^\s()<>]{1,400}))/gm;
 /** Rules out `and/or`, `Node.js/React.js` and `example.org/index.html`. */
 const FILE_IN_FOLDER = /^(?:\.\/)?\.?[^./]+\/.*[^/]\.[a-z][a-z\d]{0,7}$/;
 const DOCUMENT = /^[^/]+\.(?:md|adoc|rst|png|svg|jpe?g|gif|pdf)$/;

@@ -20,6 +20,10 @@ describe('Markdown in a terminal', () => {
     ],
     ['| a | 名前 |\n|-|-|\n| 123 | b |', 'a    名前\n───  ────\n123  b   '],
     ['| a | b |\n|-|-|\n| a rather long first cell | and another |', 'a: a rather long first cell\nb: and another'],
+    [
+      '| a | b | c |\n|-|-|-|\n| a rather long first cell | | yes |\n| | | |\n| short | | |',
+      'a: a rather long first cell\nb:\nc: yes\n\na: short',
+    ],
     ['```sql\nselect *\n\n  from a\n```\n\n> Quote', '    sql\n    select *\n\n      from a\n\n│ Quote'],
     ['<!-- For agents -->', '<!-- For agents -->'],
     ['日本語'.repeat(6), `${'日本語'.repeat(4)}日本\n語日本語`],

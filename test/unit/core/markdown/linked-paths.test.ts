@@ -18,6 +18,8 @@ describe('the paths in an entry', () => {
     ['**About**: `a.ts`\n\n**Code**: `a.ts`, lines 4–7', 'a.ts:4'],
     ['[a](../docs/a%20b.md#why) ![b](/img/b.png) [c](../../../c.ts#L3)', 'docs/a b.md', 'img/b.png', 'c.ts:3'],
     ['[a][ref]\n\n[ref]: <docs/a.md>', 'docs/a.md'],
+    ['A[^1] b[^2]\n\n[^1]: Measured in May.\n[^2]: See docs/a.md', 'docs/a.md'],
+    ['[Update]: Ask the team first.\n\n[a]: Makefile "Targets"\n[b]: LICENSE', 'Makefile', 'LICENSE'],
     ['and/or, TCP/IP, (e.g.), (Node.js), Node.js/React.js, example.org/a.html, (shop/0198a2), 1/2.5'],
     ['`config/a.yml:3`, `go.mod`, `id`, `cat a/b.c` and\n\n```\nimport `b/c.js`\n```', 'config/a.yml:3', 'go.mod'],
     ['[a](../../x) [b](a/../../x) [c](%2e%2e/x) [d](//host/x) [e](C:\\x) [f](command:a) [g](file:///x) [h](#top)'],
