@@ -6,6 +6,7 @@
 import { endsInCodeBlock } from '../base/code-fence';
 import type { EntryType } from './entry-types';
 import { lazy } from '../base/lazy';
+import { maskOptionStatuses, startsOption } from './option-statuses';
 import * as words from './status-words';
 import { buildPhrasePattern, foldText } from './status-words';
 
@@ -208,6 +209,12 @@ const SUCCESSOR_FIELD_NAME =
   / (?:by|durch|par|por|pel[ao]|da|door|przez)$|^(?:deprecated|obsolete|superseded|retired|withdrawn|veraltet)$/i;
 const EMPTY_VALUE = /^(?:no|none|false|na|never|nein|non|nie|nee|notyet)?$/i;
 
+function getTextBeforeOptions(text: string): string {
+  const lines = text.slice(0, MAX_SCAN_LENGTH).split('\n');
+  const end = lines.findIndex((line) => startsOption(line));
+  return end === -1 ? text : lines.slice(0, end).join('\n').trim();
+}
+
 /** Classifies an entry by its status field, or by a field such as `**Superseded by**: 12`. */
 function classifyFields(text: string): EntryStatus | undefined {
   const fields = [...text.matchAll(FIELD)];
@@ -220,7 +227,7 @@ function classifyFields(text: string): EntryStatus | undefined {
     )
       continue;
     const value = text.slice(index + label.length, fields[fieldIndex + 1]?.index).trim();
-    if (isStatusField) status ??= classifyStatusText(value);
+    if (isStatusField) status ??= classifyStatusText(getTextBeforeOptions(value));
     else if (!EMPTY_VALUE.test((value.split('\n', 1)[0] ?? '').replaceAll(/\W/g, ''))) return 'past';
   }
   return status;
@@ -293,7 +300,7 @@ export function getEntryStatus({ content, superseded_by, type, standing }: Statu
   if (standing !== undefined) return standing;
   if (type === 'task' && FINISHED_TASK_STATUS.test(content)) return 'past';
   const [title = '', ...bodyLines] = content.split('\n', 4);
-  const fieldStatus = classifyFields(content);
+  const fieldStatus = classifyFields(maskOptionStatuses(content).maskedText);
   const markerStatus = fieldStatus === 'past' ? fieldStatus : classifyTitle(title);
   const firstBodyLine = bodyLines.find((line) => line.trim() !== '');
   return markerStatus === 'past' || (firstBodyLine !== undefined && isObsoleteNotice(firstBodyLine, title))

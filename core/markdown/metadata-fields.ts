@@ -4,6 +4,7 @@
  * preserves and displays them. No I/O.
  */
 import type { EntryType } from '../entry/entry';
+import { maskOptionStatuses } from '../entry/option-statuses';
 import { capitalize, toFieldKey, toLf } from './fields';
 import { detectLineEnding } from './insert';
 import type { ContextEntry, Draft, Splice } from './model';
@@ -20,9 +21,12 @@ const PARAGRAPH_PATTERNS = Object.fromEntries(
   METADATA_FIELD_NAMES.map((name) => [name, new RegExp(buildParagraphPattern(name), 'im')]),
 ) as Readonly<Record<MetadataFieldName, RegExp>>;
 
+const findParagraph = (content: string, name: MetadataFieldName): RegExpExecArray | null =>
+  PARAGRAPH_PATTERNS[name].exec(name === 'status' ? maskOptionStatuses(content).maskedText : content);
+
 /** The value of the field in an entry's content, if there is one. */
 export const getMetadataField = (content: string, name: MetadataFieldName): string | undefined =>
-  PARAGRAPH_PATTERNS[name].exec(content)?.[1]?.trim();
+  findParagraph(content, name)?.[1]?.trim();
 
 const QUESTIONS_PARAGRAPH = new RegExp(String.raw`(?:\r?\n)*${buildParagraphPattern('questions')}`, 'gim');
 
@@ -30,15 +34,22 @@ const QUESTIONS_PARAGRAPH = new RegExp(String.raw`(?:\r?\n)*${buildParagraphPatt
 export const removeQuestions = (content: string): string =>
   /\*\*questions/i.test(content) ? content.replaceAll(QUESTIONS_PARAGRAPH, '') : content;
 
-export const removeMetadataField = (content: string, name: MetadataFieldName): string =>
-  content
-    .replace(PARAGRAPH_PATTERNS[name], '')
-    .replaceAll(/\n{3,}/g, '\n\n')
-    .trimEnd();
+export function removeMetadataField(content: string, name: MetadataFieldName): string {
+  const { index = 0, 0: paragraph = '' } = findParagraph(content, name) ?? {};
+  return (content.slice(0, index) + content.slice(index + paragraph.length)).replaceAll(/\n{3,}/g, '\n\n').trimEnd();
+}
 
-/** Sets the status field in entry content that isn't stored in a file. */
-export const setStatusField = (content: string, status: string): string =>
-  `${removeMetadataField(content, 'status')}\n\n**Status**: ${status}`;
+/**
+ * Sets the status field in entry content that isn't stored in a file. It goes above options that have their own, because
+ * 0.4.0 reads the first status.
+ */
+export function setStatusField(content: string, status: string): string {
+  const text = removeMetadataField(content, 'status');
+  const { optionsStart } = maskOptionStatuses(text);
+  return optionsStart === undefined
+    ? `${text}\n\n**Status**: ${status}`
+    : `${text.slice(0, optionsStart).trimEnd()}\n\n**Status**: ${status}\n\n${text.slice(optionsStart)}`;
+}
 
 const renderMetadataField = (name: string, value: string): string => `**${capitalize(name)}**: ${toLf(value).trim()}`;
 
@@ -72,12 +83,18 @@ export function setMetadataFields(text: string, entry: ContextEntry, metadata: M
   const indent = getBodyIndent(type, text, entry);
   const splices: Splice[] = [];
   let appendedText = '';
+  const { maskedText, optionsStart } = maskOptionStatuses(text.slice(span.start, span.end));
   for (const [name, value] of Object.entries(metadata) as [MetadataFieldName, string][]) {
     const field = fields.find((candidate) => toFieldKey(candidate.name) === name);
     const searchStart = hasHeadingEntries(type) ? (field?.span.start ?? span.end) : span.start;
-    const match = PARAGRAPH_PATTERNS[name].exec(text.slice(searchStart, span.end));
+    const match = PARAGRAPH_PATTERNS[name].exec(maskedText.slice(searchStart - span.start));
     if (match === null) {
-      if (value !== '') appendedText += `\n\n${indent}${renderMetadataField(name, value)}`;
+      if (value === '') continue;
+      const newText = `\n\n${indent}${renderMetadataField(name, value)}`;
+      if (name === 'status' && optionsStart !== undefined) {
+        const start = text.slice(0, span.start + optionsStart).trimEnd().length;
+        splices.push({ span: { start, end: start }, text: newText });
+      } else appendedText += newText;
       continue;
     }
     const [paragraph, oldValue = ''] = match;

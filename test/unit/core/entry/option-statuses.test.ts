@@ -1,0 +1,46 @@
+/** A `**Status**` below an option's heading describes that option, not the entry. */
+import assert from 'node:assert/strict';
+import { getEntryStatus } from '../../../../core/entry/status';
+import { applySplices } from '../../../../core/markdown/insert';
+import { getMetadataField, setMetadataFields, setStatusField } from '../../../../core/markdown/metadata-fields';
+import { parseContext } from '../../../../core/markdown/parse';
+
+const OPTIONS = '### Option A: Kafka\n\n**Status**: Rejected\n\n### Option B: SQS\n\n**Status**: Chosen';
+const RETIRED = 'Retired on 2026-03-20';
+
+describe("an option's status", () => {
+  for (const [expected, body] of [
+    ['holds', OPTIONS],
+    ['holds', '### Option 1\n\n**Status:** Proposed\n\n### Option 2\n\n**Status:** Rejected'],
+    ['holds', '### Alternatives considered\n\n#### Kafka\n\n**Status**: Rejected\n\n### Outcome\n\nSQS'],
+    ['holds', '**Status**: Accepted\n\n### Option A\n\nRejected, because it is slow.'],
+    ['proposed', `**Status**: Proposed\n\n${OPTIONS}`],
+    ['past', `${OPTIONS}\n\n**Status**: Deprecated`],
+    ['past', `${OPTIONS}\n\n### Outcome\n\n**Status**: Rejected`],
+    // ctx adds the entry's fields below its text.
+    ['past', '### Option A\n\nKafka\n\n### Option B\n\nSQS\n\n**Status**: Rejected'],
+    ['past', `### Option A\n\n**Status**: ${RETIRED}\n\n### Notes`],
+    ['past', '### Update\n\n**Status**: Deprecated\n\n### Notes'],
+    ['past', '```\n### Option A\n```\n\n**Status**: Deprecated\n\n### Notes'],
+  ] as const)
+    it(`${expected}: ${JSON.stringify(body)}`, () =>
+      assert.equal(getEntryStatus({ content: `Pick a queue\n\n${body}` }), expected));
+
+  for (const lineEnding of ['\n', '\r\n'])
+    it(`survives retiring and restoring the entry, with ${JSON.stringify(lineEnding)}`, () => {
+      const toFile = (body: string): string =>
+        `# Decisions\n\n## [2026-03-14] Pick a queue\n\nWe compared two.\n\n${body}\n`.replaceAll('\n', lineEnding);
+      const setStatus = (text: string, status: string): string =>
+        applySplices(text, setMetadataFields(text, parseContext('decision', text).entries[0]!, { status }));
+      const retired = setStatus(toFile(OPTIONS), RETIRED);
+      assert.equal(retired, toFile(`**Status**: ${RETIRED}\n\n${OPTIONS}`));
+      assert.equal(setStatus(retired, ''), toFile(OPTIONS));
+      assert.equal(setStatus(toFile(OPTIONS), ''), toFile(OPTIONS));
+    });
+
+  it('survives deleting the entry', () => {
+    assert.equal(getMetadataField(`Pick\n\n${OPTIONS}`, 'status'), undefined);
+    for (const content of [`Pick\n\n${OPTIONS}`, `Pick\n\n**Status**: Accepted\n\n${OPTIONS}`])
+      assert.equal(setStatusField(content, RETIRED), `Pick\n\n**Status**: ${RETIRED}\n\n${OPTIONS}`);
+  });
+});
