@@ -3,6 +3,7 @@ import { removeFenceLines } from '../../core/base/code-fence';
 import { scanBlocks } from '../../core/markdown/blocks';
 import { toFieldKey, findFields } from '../../core/markdown/fields';
 import { getTitle } from '../../core/entry/entry';
+import { maskOptionStatuses } from '../../core/entry/option-statuses';
 import { stripInlineMarkdown, toSingleLine } from '../../core/entry/untrusted-text';
 import type { EntryField } from '../../core/protocol/web-api';
 import type { TermFinder } from '../../core/search/query';
@@ -17,12 +18,17 @@ export function parseEntryFields(content: string) {
   const fieldMatches = findFields(content, { start, end: content.length }, opaqueBlocks);
   const leadingText = content.slice(start, fieldMatches[0]?.span.start ?? content.length).trim();
   const namedFields = fieldMatches.map(({ name, value }) => ({ name, text: value }));
-  const status = namedFields.find(({ name }) => toFieldKey(name) === 'status')?.text;
+  const { maskedText } = maskOptionStatuses(content);
+  const statusIndex = fieldMatches.findIndex(
+    ({ name, span }) => toFieldKey(name) === 'status' && maskedText.startsWith(`**${name}`, span.start),
+  );
+  const statusField = namedFields[statusIndex];
+  const status = statusField?.text.split('\n\n', 1)[0];
   // A reference doesn't fit in the short status, so it stays in the fields, where it becomes a link.
   const shortStatus = status !== undefined && /^Superseded by .*\)/.test(status) ? 'Superseded' : status;
   const displayedStatus = shortStatus === undefined ? undefined : toSingleLine(toPlainText(shortStatus), 40);
   const fields = [{ name: '', text: leadingText }, ...namedFields].filter(
-    ({ name, text }) => name + text !== '' && (toFieldKey(name) !== 'status' || text !== displayedStatus),
+    (field) => field.name + field.text !== '' && (field !== statusField || field.text !== displayedStatus),
   );
   return { status: displayedStatus, fields };
 }
@@ -38,7 +44,8 @@ function toPlainText(markdown: string): string {
     .slice(0, MAX_SCANNED_CHARS)
     .replaceAll(/^\*\*[^*\n]{1,60}(?::\*\*|\*\*:)/gm, '')
     .replaceAll(/^[ \t]*(?:[-*+>]|#{1,6}|\d{1,9}[.)])[ \t]+/gm, '')
-    .replaceAll(/!?\[([^\][]*)\]\([^()]*\)/g, '$1');
+    .replaceAll(/!?\[([^\][]*)\]\([^()]*\)/g, '$1')
+    .replaceAll(/(?<![\w\]`])!?\[([^\][]+)\]\[[^\][]*\]/g, '$1');
   return stripInlineMarkdown(removeFenceLines(text)).replace(/^[\s:]+/, '');
 }
 
