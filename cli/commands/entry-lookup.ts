@@ -87,7 +87,10 @@ export async function resolveEntryVersions(reference: string, { io }: IoContext,
     if (match !== undefined) return match;
     await warnIfNeverConnected(paths, io);
     const isWords = /^\p{L}[\p{L} ]*$/u.test(id) && /[^a-f]/.test(id);
-    const advice = isWords ? `To find it by its text, run "ctx search ${id}".` : 'Run "ctx list" to see all IDs.';
+    const idAdvice = /^#?\d+$/.test(id)
+      ? 'You may not have access to it, or this project\'s subscription may leave it out. See "ctx connection status".'
+      : 'Run "ctx list" to see all IDs.';
+    const advice = isWords ? `To find it by its text, run "ctx search ${id}".` : idAdvice;
     throw new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". ${advice}`);
   };
   const { entry: match, ruleFile } = await requireEntry(reference);
