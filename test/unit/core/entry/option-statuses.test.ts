@@ -30,8 +30,11 @@ describe("an option's status", () => {
     it(`survives retiring and restoring the entry, with ${JSON.stringify(lineEnding)}`, () => {
       const toFile = (body: string): string =>
         `# Decisions\n\n## [2026-03-14] Pick a queue\n\nWe compared two.\n\n${body}\n`.replaceAll('\n', lineEnding);
-      const setStatus = (text: string, status: string): string =>
-        applySplices(text, setMetadataFields(text, parseContext('decision', text).entries[0]!, { status }));
+      const setStatus = (text: string, status: string): string => {
+        const [entry] = parseContext('decision', text).entries;
+        assert.ok(entry);
+        return applySplices(text, setMetadataFields(text, entry, { status }));
+      };
       const retired = setStatus(toFile(OPTIONS), RETIRED);
       assert.equal(retired, toFile(`**Status**: ${RETIRED}\n\n${OPTIONS}`));
       assert.equal(setStatus(retired, ''), toFile(OPTIONS));
