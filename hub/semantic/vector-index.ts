@@ -37,6 +37,18 @@ function matchesFilter(entry: IndexedEntry, { types, kind, origins, since = '', 
   );
 }
 
+interface ScoredEntry {
+  readonly entry: IndexedEntry;
+  readonly similarity: number;
+}
+
+/** Keeps `best` short and sorted, so that most entries take one comparison. */
+function addIfAmongBest(best: ScoredEntry[], scored: ScoredEntry): void {
+  if (scored.similarity <= (best[MAX_SIMILAR_ENTRIES - 1]?.similarity ?? -Infinity)) return;
+  best.splice(best.findLastIndex(({ similarity }) => similarity >= scored.similarity) + 1, 0, scored);
+  if (best.length > MAX_SIMILAR_ENTRIES) best.pop();
+}
+
 export class VectorIndex {
   private readonly entries = new Map<number, IndexedEntry>();
   private readonly versionsByKey = new Map<string, IndexedEntry[]>();
@@ -98,21 +110,19 @@ export class VectorIndex {
   /** Returns the entries that are among the most similar for any of the filters. */
   findSimilar(query: Float32Array, reader: ReadFilter, filters: readonly SimilarFilter[]): SimilarEntries {
     const isVisible = (entry: IndexedEntry): boolean => !entry.isHidden && canRead(reader, entry);
-    const scored: { readonly entry: IndexedEntry; readonly similarity: number }[] = [];
+    const rankings = filters.map((filter) => ({ filter, best: [] as ScoredEntry[] }));
     let indexing = false;
     for (const entry of this.entries.values()) {
-      if (entry.hash === undefined || entry.versions.findLast(isVisible) !== entry) continue;
-      if (!filters.some((filter) => matchesFilter(entry, filter))) continue;
+      if (entry.hash === undefined || !isVisible(entry) || entry.versions.findLast(isVisible) !== entry) continue;
       const vector = this.vectors.get(entry.hash);
-      if (vector === undefined) indexing = true;
-      else scored.push({ entry, similarity: computeCosine(query, vector) });
+      let scored: ScoredEntry | undefined;
+      for (const { filter, best } of rankings) {
+        if (!matchesFilter(entry, filter)) continue;
+        if (vector === undefined) indexing = true;
+        else addIfAmongBest(best, (scored ??= { entry, similarity: computeCosine(query, vector) }));
+      }
     }
-    scored.sort((a, b) => b.similarity - a.similarity);
-    const best = new Set(
-      filters.flatMap((filter) =>
-        scored.filter(({ entry }) => matchesFilter(entry, filter)).slice(0, MAX_SIMILAR_ENTRIES),
-      ),
-    );
+    const best = new Set(rankings.flatMap((ranking) => ranking.best));
     const entries = [...best].map(({ entry: { sequence, id }, similarity }): SimilarEntry => ({
       sequence,
       id,
