@@ -13,7 +13,7 @@ import { ANY_PROJECT, markEntries, OPERATOR } from '../engine/mark-entries';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 import { resolveDataDir } from '../config/config';
 import { dataFiles } from '../data-dir/data-directory';
-import { removeVectors } from '../semantic/semantic-service';
+import { removeVectors } from '../semantic/vector-file';
 import { addHubCommand, type HubCommandContext, CommandRun } from './command-helpers';
 
 type MarkFlags = HubFlags<'in' | 'reason' | 'project' | 'person' | 'since'>;

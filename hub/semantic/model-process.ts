@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import os from 'node:os';
 import path from 'node:path';
-import { HubError } from '../../core/base/errors';
+import { getErrorMessage, HubError } from '../../core/base/errors';
 import type { SimilarEntries } from '../../core/protocol/semantic-search';
 import type { ModelCall, ModelMessage, ModelOptions, ModelRequest, ModelState } from './model-messages';
 
@@ -15,6 +15,21 @@ interface ModelListener {
   readonly onWarning: (text: string) => void;
 }
 
+function spawnModel(options: ModelOptions): ChildProcess {
+  try {
+    return spawn(process.execPath, [path.join(__dirname, 'model.js'), JSON.stringify(options)], {
+      // Newer versions of Node can download through `HTTPS_PROXY`.
+      env: { NODE_USE_ENV_PROXY: '1', ...process.env },
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      serialization: 'advanced',
+      windowsHide: true,
+    });
+  } catch (error) {
+    // Node emits only some errors as events. It throws the others, such as a lack of memory.
+    throw new HubError('io_failed', `The model process can't be started (${getErrorMessage(error)}).`);
+  }
+}
+
 export class ModelProcess {
   private readonly child: ChildProcess;
   private readonly pendingCalls = new Map<number, (result: SimilarEntries | undefined | HubError) => void>();
@@ -23,14 +38,9 @@ export class ModelProcess {
   /** Resolves to how the process ended, and the end of its error output. */
   readonly exited: Promise<{ readonly reason: string; readonly output: string }>;
 
+  /** @throws HubError if the process can't be started */
   constructor(options: ModelOptions, { onState, onWarning }: ModelListener) {
-    const child = (this.child = spawn(process.execPath, [path.join(__dirname, 'model.js'), JSON.stringify(options)], {
-      // Newer versions of Node can download through `HTTPS_PROXY`.
-      env: { NODE_USE_ENV_PROXY: '1', ...process.env },
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-      serialization: 'advanced',
-      windowsHide: true,
-    }));
+    const child = (this.child = spawnModel(options));
     try {
       if (child.pid !== undefined)
         os.setPriority(child.pid, Math.max(os.getPriority(), os.constants.priority.PRIORITY_BELOW_NORMAL));

@@ -1,8 +1,7 @@
 /** Semantic search on the hub: keeps the model process running, sends it the log, and passes queries to it. */
-import fs from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { raceAbort, withTimeout } from '../../core/machine/deadline';
 import type { ReadFilter } from '../../core/protocol/read-access';
 import type { SemanticStatus } from '../../core/protocol/responses';
@@ -15,6 +14,7 @@ import type { AlertCause } from '../monitoring/alerts';
 import { concatLines, type LogReader } from '../store/log-reader';
 import type { ModelOptions, ModelState } from './model-messages';
 import { ModelProcess } from './model-process';
+import { removeVectors } from './vector-file';
 
 const PAGE_BYTES = 256 * 1024;
 /** New lines are collected for this long, because a message per entry would slow down publishing. */
@@ -31,11 +31,6 @@ interface SemanticServiceDeps {
   readonly hiddenSequences: ReadonlySet<number>;
   readonly logger: Logger;
   readonly report: (cause: AlertCause | undefined) => void;
-}
-
-/** Deletes the vectors when no model process can erase those of redacted entries. */
-export function removeVectors(file: string): void {
-  for (const name of [file, `${file}-journal`]) fs.rmSync(name, { force: true });
 }
 
 export class SemanticService {
@@ -99,24 +94,35 @@ export class SemanticService {
   }
 
   private async supervise(): Promise<void> {
-    const { options, logger } = this.deps;
     const { signal } = this.closing;
     for (let restartMs = FIRST_RESTART_MS; !this.isClosing(); restartMs = Math.min(2 * restartMs, MAX_RESTART_MS)) {
       const startedAtMs = performance.now();
-      const model = (this.model = new ModelProcess(options, {
+      const problem = await this.runModel().catch(onHubError((error) => error.problem));
+      if (this.isClosing()) return;
+      this.setState({ state: 'failed', problem });
+      if (performance.now() - startedAtMs > MAX_RESTART_MS) restartMs = FIRST_RESTART_MS;
+      await delay(restartMs, undefined, { signal }).catch(() => undefined);
+    }
+  }
+
+  /** Runs one model process. @returns why it ended @throws HubError */
+  private async runModel(): Promise<string> {
+    const { options, logger } = this.deps;
+    let model: ModelProcess | undefined;
+    try {
+      model = this.model = new ModelProcess(options, {
         onState: (state) => this.setState(state),
         onWarning: (text) => logger.warn(text),
-      }));
+      });
       const failure = await Promise.race([this.sendLog(model), model.exited.then(() => undefined)]);
       model.kill();
       const { reason, output } = await model.exited;
       this.wakeUp();
-      if (this.isClosing()) return;
-      if (!this.caughtUpModels.has(model)) removeVectors(options.vectorFile);
-      if (output !== '') logger.error({ output }, 'the model process failed');
-      this.setState({ state: 'failed', problem: failure?.problem ?? `The model process stopped (${reason}).` });
-      if (performance.now() - startedAtMs > MAX_RESTART_MS) restartMs = FIRST_RESTART_MS;
-      await delay(restartMs, undefined, { signal }).catch(() => undefined);
+      if (output !== '' && !this.isClosing()) logger.error({ output }, 'the model process failed');
+      return failure?.problem ?? `The model process stopped (${reason}).`;
+    } finally {
+      const hasCaughtUp = model !== undefined && this.caughtUpModels.has(model);
+      if (!hasCaughtUp && !this.isClosing()) removeVectors(options.vectorFile);
     }
   }
 
