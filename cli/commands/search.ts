@@ -5,7 +5,7 @@ import { checkProjectFilter, searchEntries } from '../../core/client/query/entry
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { loadRuleEntries, withUnlistedRules } from '../../core/client/query/rule-entries';
 import { formatLocalDay } from '../../core/markdown/draft';
-import { ENTRY_TYPES } from '../../core/entry/entry';
+import { ENTRY_TYPES, entryKey } from '../../core/entry/entry';
 import { ENTRY_KINDS, toEntryType } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
@@ -42,6 +42,16 @@ function formatMatch({ line, via }: Hit<ProjectEntry>, style: TerminalStyle): st
   return text === '' ? '' : formatRow([[`    ${text}`, 'dim']], style);
 }
 
+const isKeywordMatch = ({ via }: Hit<ProjectEntry>): boolean => via === undefined;
+
+/** Returns the keyword matches whose places other results took. A program that reads only `entries` still needs them. */
+function findDisplacedHits(hits: readonly Hit<ProjectEntry>[], keywordHits: readonly Hit<ProjectEntry>[]) {
+  const getKey = ({ entry: { origin = '', id } }: Hit<ProjectEntry>): string => entryKey({ origin, id });
+  const shownKeys = new Set(hits.map(getKey));
+  const displacedCount = hits.length - hits.filter(isKeywordMatch).length;
+  return keywordHits.filter((hit) => !shownKeys.has(getKey(hit))).slice(0, displacedCount);
+}
+
 /** Keeps `entries` to the keyword matches and their scores, which is what released versions put there. */
 function toSearchJson(hits: readonly Hit<ProjectEntry>[]) {
   const toJson = ({ entry, line }: Hit<ProjectEntry>, score: number) => ({
@@ -49,7 +59,7 @@ function toSearchJson(hits: readonly Hit<ProjectEntry>[]) {
     score: Number(score.toFixed(3)),
     match: line,
   });
-  const entries = hits.filter(({ via }) => via === undefined).map((hit) => toJson(hit, hit.keywordScore ?? hit.score));
+  const entries = hits.filter(isKeywordMatch).map((hit) => toJson(hit, hit.keywordScore ?? hit.score));
   if (hits.some(({ keywordScore }) => keywordScore !== undefined)) entries.sort((a, b) => b.score - a.score);
   return {
     entries,
@@ -106,12 +116,8 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
       return since === undefined ? candidates : candidates.map(withInferredDate);
     },
   };
-  const allHits = await searchEntries(
-    paths,
-    (options.allWords === true ? parseAllWordsQuery : parseQuery)(text),
-    scope,
-    filter,
-  );
+  const query = (options.allWords === true ? parseAllWordsQuery : parseQuery)(text);
+  const allHits = await searchEntries(paths, query, scope, filter);
   const hits = allHits.slice(0, limit);
   if (includesReceived && projectFilter !== project && (hits.length === 0 || !scope.includesLocal))
     await warnIfNeverConnected(paths, io);
@@ -121,7 +127,13 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
       : undefined;
   if (projectWarning !== undefined) scope.onWarning(projectWarning);
   if (options.json === true) {
-    io.stdout(formatJsonOutput('entries', toSearchJson(hits)));
+    // The first search has printed the warnings.
+    const keywordScope = { ...scope, meaning: undefined, onWarning: () => undefined };
+    const keywordHits =
+      allHits.length > limit && !hits.every(isKeywordMatch)
+        ? await searchEntries(paths, { ...query, words: [] }, keywordScope, filter)
+        : [];
+    io.stdout(formatJsonOutput('entries', toSearchJson([...hits, ...findDisplacedHits(hits, keywordHits)])));
     return;
   }
   const hitEntries = hits.map(({ entry }) => entry);

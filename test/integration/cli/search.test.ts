@@ -93,6 +93,20 @@ describe('searching entries from other projects', () => {
     assert.deepEqual(output.corrections, [{ word: 'timestmaps', kind: 'spelling', spellings: ['timestamps'] }]);
   });
 
+  it('never lets other results push a keyword match out of the JSON entries', async () => {
+    const args = ['search', 'timestmaps', 'clokcs', 'servcies', 'key', '--limit', '1'];
+    assert.match(succeeded(await own.ctx(args)).stdout, /Store timestamps in UTC/);
+    const { entries, related, order } = JSON.parse(succeeded(await own.ctx([...args, '--json'])).stdout) as Record<
+      'entries' | 'related',
+      readonly Found[]
+    > & { readonly order: readonly string[] };
+    assert.deepEqual(
+      entries.map(({ title }) => title),
+      ['The payment provider repeats callbacks'],
+    );
+    assert.deepEqual(order, [related[0]?.id, entries[0]?.id]);
+  });
+
   it('warns about an unknown --project, also with --json', async () => {
     const getStderr = async (project: string): Promise<string> =>
       succeeded(await own.ctx(['search', 'camera', '--json', '--project', project])).stderr;
