@@ -1,6 +1,7 @@
 /** Chooses the text that the hub's model reads, and leaves out what an English model would misjudge. No I/O. */
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
 import type { Searchable } from './rank';
+import { FIELD_LABEL, METADATA_LABEL } from './snippet';
 
 /** More than the model reads. */
 const MAX_TEXT_LENGTH = 800;
@@ -25,15 +26,12 @@ export function looksEnglish(text: string): boolean {
   return words.length > 0 && otherCount <= count((word) => ENGLISH_WORDS.has(word));
 }
 
-const BOOKKEEPING_FIELD = /^\*\*(?:status|date|confirmed|not confirmed|replaces|about)(?:\*\*:|:\*\*)/i;
-const FIELD_LABEL = /^\*\*[^*]{1,60}(?:\*\*:|:\*\*)/;
-
 /** Returns an entry's title and opening text without labels, or undefined if the entry gets no vector. */
 export function toEmbeddingText(entry: Pick<Searchable, 'id' | 'type' | 'content' | 'supersedes'>): string | undefined {
   const lines = getPreviewText(getEntryKind(entry), entry.content)
     .slice(0, MAX_SCANNED_LENGTH)
     .split('\n')
-    .filter((line) => !BOOKKEEPING_FIELD.test(line))
+    .filter((line) => !METADATA_LABEL.test(line))
     .map((line) => line.replace(FIELD_LABEL, '').trim());
   // A decision repeats its title.
   const text = [...new Set(lines)].filter(Boolean).join('\n').slice(0, MAX_TEXT_LENGTH);

@@ -5,8 +5,8 @@ import { splitWords } from './words';
 
 /** The maximum number of lines to scan per entry, because there can be many results and each can be long. */
 const MAX_SCANNED_LINES = 200;
-const FIELD_LABEL = /^\s*\*\*[^*\n]{1,60}(?::\*\*|\*\*:)/;
-const METADATA_LABEL = /^\s*\*\*(?:status|date|about|replaces|(?:not )?confirmed)(?::\*\*|\*\*:)/i;
+export const FIELD_LABEL = /^\s*\*\*[^*\n]{1,60}(?::\*\*|\*\*:)/;
+export const METADATA_LABEL = /^\s*\*\*(?:status|date|about|replaces|(?:not )?confirmed)(?::\*\*|\*\*:)/i;
 
 const toComparableText = (text: string): string => splitWords(text.toLowerCase()).join(' ');
 
