@@ -192,7 +192,10 @@ function listQueryWords(text: string): readonly QueryWord[] {
 /** Parses a search such as `how do we store dates "in UTC"`. Quoted text must match exactly. */
 export function parseQuery(text: string): Query {
   const query = parseStrictQuery(text);
-  return query.phrases.length > 0 ? query : { ...query, words: listQueryWords(text) };
+  if (query.phrases.length > 0) return query;
+  // Symbols such as `@>` have no terms. A wildcard or an unfinished quotation asks for nothing in particular.
+  if (query.terms.length === 0 && !/^\*?[\s"“”„«»]*$/.test(text.trim())) return parseAllWordsQuery(text);
+  return { ...query, words: listQueryWords(text) };
 }
 
 /** Parses a query in which every word must occur, possibly as a substring. */

@@ -90,6 +90,16 @@ describe('search', () => {
     assert.deepEqual(found(entries, parseAllWordsQuery('rat 429')), ['Limits']);
   });
 
+  it('matches a query that has only symbols exactly', () => {
+    const entries = [entry('Use `@>` for arrays'), entry('Write a != b, or a ?? b'), entry('Deploy 🚀'), entry('Else')];
+    assert.deepEqual(found(entries, '@>'), ['Use `@>` for arrays']);
+    assert.deepEqual(found(entries, ' ?? != '), ['Write a != b, or a ?? b']);
+    assert.deepEqual(found(entries, '🚀'), ['Deploy 🚀']);
+    assert.deepEqual(found(entries, '<=>'), []);
+    // The web UI lists every entry for a query with nothing to match.
+    for (const text of ['', ' ', '*', '"', '""', '“']) assert.deepEqual(parseQuery(text).phrases, [], text);
+  });
+
   it('still matches a query made up only of common words', () => {
     assert.deepEqual(found([entry('To be or not to be'), entry('Else')], 'to be or not to be'), ['To be or not to be']);
   });
