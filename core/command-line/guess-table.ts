@@ -160,6 +160,11 @@ export const GUESSES: readonly Guess[] = [
     /argument 'id'/,
   ],
   ['rules off', TO_TURN_OFF, /argument 'reason'/],
+  [
+    'search',
+    'To search for a word that starts with a dash, put -- before the words: ctx search -- git push --force',
+    /unknown option(?![^]*Did you mean)/,
+  ],
   [`list ${PROJECT}`, 'To list projects: ctx projects', ANY_ERROR],
   [`list ${USER}`, TO_SEE_USERS, ANY_ERROR],
   ['list flags|flagged', 'To see what was flagged: ctx review', ANY_ERROR],

@@ -33,6 +33,8 @@ describe('guessed commands', () => {
       ['flag 2 --resolve', 'ctx review confirm 2'],
       ['-C ../web status', 'current folder'],
       ['feed --all', 'ctx feed --since'],
+      ['search git branch --contains', 'ctx search -- '],
+      ['search rm -rf', 'ctx search -- '],
       ['edit utc --severity error', 'only in your editor'],
       ['unfollow rules web', 'ctx rules unfollow web'],
       ['check --max-warnings 0', 'ctx check --strict'],
@@ -48,6 +50,7 @@ describe('guessed commands', () => {
   it('leave typos and the errors of valid commands alone', async () => {
     assert.match((await run('serach x')).stderr, /Did you mean search/);
     assert.match((await run('rules off utc x --untl y')).stderr, /Did you mean --until/);
+    assert.match((await run('search x --limt 3')).stderr, /Did you mean --limit/);
     assert.match((await run('add decision x --shar')).stderr, /Did you mean --share/);
   });
 
