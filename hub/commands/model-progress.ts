@@ -5,6 +5,7 @@ import { findLocalHub } from '../../core/machine/local-hub/control-client';
 import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
 import { showProgress } from '../../core/machine/terminal/process-io';
 import type { SemanticStatus } from '../../core/protocol/responses';
+import type { ModelSource } from '../semantic/model-files';
 
 const POLL_MS = 200;
 
@@ -38,9 +39,10 @@ async function pollModel(
 }
 
 /** Waits until a background hub has loaded its model, or has failed to. The hub serves requests in the meantime. */
-export async function waitForModel(dataDir: string, io: ProgramIo): Promise<void> {
+export async function waitForModel(dataDir: string, { endpoint }: ModelSource, io: ProgramIo): Promise<void> {
   const progress = showProgress(io, 'Downloading the model');
-  io.stderr('ctx: preparing semantic search. The first start downloads a model.\n');
+  const downloadNote = endpoint === undefined ? '' : ' The first start downloads a model.';
+  io.stderr(`ctx: preparing semantic search.${downloadNote}\n`);
   const outcome = await pollModel(dataDir, io.signal, progress).finally(() => progress.end());
   io.stderr(`ctx: ${outcome}\n`);
 }

@@ -131,9 +131,11 @@ async function runStart(command: Command, context: HubCommandContext): Promise<n
   printConfigWarnings(config, flags, io);
   if (!isParent) return serveHub(config, flags, context, background);
   const exitCode = await startDaemon(dataDir, context);
-  // A start that only reuses the option doesn't wait, so that the hub is back as quickly as without it.
-  if (exitCode === 0 && config.model !== undefined && command.getOptionValueSource('semanticSearch') === 'cli')
-    await waitForModel(dataDir, io);
+  // A start that only reuses these options doesn't wait, so that the hub is back as quickly as without them.
+  const isModelRequested = ['semanticSearch', 'semanticModel'].some(
+    (name) => command.getOptionValueSource(name) === 'cli',
+  );
+  if (exitCode === 0 && config.model !== undefined && isModelRequested) await waitForModel(dataDir, config.model, io);
   return exitCode;
 }
 

@@ -139,6 +139,9 @@ describe('semantic search without a model', () => {
     const turnedOn = await startAndStop('--semantic-search', '--semantic-model', model);
     assert.deepEqual(turnedOn.flags, allFlags);
     assert.match(turnedOn.stderr, /warning: Search matches keywords only.*wrong SHA-256 checksum/);
+    assert.doesNotMatch(turnedOn.stderr, /download/);
+    const moved = await startAndStop('--semantic-model', path.join(model, 'mistyped'));
+    assert.match(moved.stderr, /warning: Search matches keywords only.*mistyped.*is missing/);
     const restarted = await startAndStop();
     assert.deepEqual(restarted.flags, allFlags);
     assert.match(restarted.status, /^Search: +semantic/m);
