@@ -420,20 +420,30 @@ function addBestMatches(
   }
 }
 
+/** SQLite limits both. The patterns only narrow the candidates, so the start of a long phrase is enough. */
+const MAX_LIKE_PATTERNS = 50;
+const MAX_LIKE_LENGTH = 200;
+
+/** Converts the source of a regular expression for a literal text to a pattern that finds the text in JSON. */
+function toLikePattern(source: string): string {
+  const text = source.replaceAll(/\\(.)/g, '$1').slice(0, MAX_LIKE_LENGTH);
+  // LIKE ignores case only for ASCII, so other letters become wildcards.
+  return `%${text
+    .replaceAll(/["\\]/g, '\\$&')
+    .replaceAll(/[!%_]/g, '!$&')
+    .replaceAll(/[^ -~\p{S}]/gu, '%')}%`;
+}
+
 /**
  * Finds entries that contain every part of the search phrases as a substring. This requires a full scan, so it runs
  * last.
  */
 function selectPhraseMatches(sql: Sqlite, { phrases }: Query, view: CacheView, maxCandidates: number): CachedEntry[] {
-  const parts = phrases.flatMap(({ source }) => source.split(String.raw`\s+`));
-  // LIKE ignores case only for ASCII, and JSON escapes some characters, so replace non-ASCII and escaped characters
-  // with wildcards.
-  const likePatterns = parts.map((part) => part.replaceAll(/[^ -~]|[\\"%_]./gu, '%'));
-  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where ${buildViewCondition(view)} ${likePatterns.map(() => 'and line like ?').join(' ')}
+  const parts = new Set(phrases.flatMap(({ source }) => source.split(String.raw`\s+`)));
+  const likePatterns = [...parts].slice(0, MAX_LIKE_PATTERNS).map(toLikePattern);
+  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where ${buildViewCondition(view)} ${likePatterns.map(() => `and line like ? escape '!'`).join(' ')}
     order by sequence desc limit ?`;
-  return sql
-    .all(query, ...getViewValues(view), ...likePatterns.map((part) => `%${part}%`), maxCandidates)
-    .map(toCachedEntry);
+  return sql.all(query, ...getViewValues(view), ...likePatterns, maxCandidates).map(toCachedEntry);
 }
 
 /**

@@ -1,0 +1,48 @@
+/** Phrases that the full-text index can't look up, in a cache with more entries than a search ranks. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import { ENTRY_TYPES } from '../../../../core/entry/entry';
+import { EntryCache } from '../../../../core/machine/cache-db/entry-cache';
+import { selectSearchCandidates } from '../../../../core/machine/cache-db/queries';
+import { parseQuery, searchInMemory } from '../../../../core/search/search';
+import { removeTempDirs, tempDir } from '../../../support/processes';
+
+const SYMBOLS = ['@>', '$$', '?.', '||', '\\', '%', '→', '🚀', '=";'];
+const LONG_PHRASE = Array.from({ length: 1_200 }, (_, index) => `w${index}`).join(' ');
+const CONTENTS = [...SYMBOLS, LONG_PHRASE, ...Array<string>(500).fill('Newer')].map((text) => `Note\n\n${text} here`);
+
+describe('phrases in the index', () => {
+  let cache: EntryCache;
+  before(async () => {
+    cache = new EntryCache(path.join(tempDir(), 'entries.db'));
+    const at = '2026-01-31T09:30:00.000Z';
+    const fields = { origin: 'shop', client: 'ada@laptop', timestamp: at, received_at: at, digest: '' };
+    await cache.backfill(
+      CONTENTS.map((content, index) => ({
+        ...fields,
+        id: `e-${index}`,
+        type: 'decision',
+        content,
+        sequence: index + 1,
+      })),
+    );
+  });
+  after(removeTempDirs);
+
+  async function search(text: string): Promise<string[]> {
+    const [query, filter] = [parseQuery(text), { limit: 5 }];
+    const view = { localSequences: [], types: ENTRY_TYPES };
+    const selection = await cache.read((sql) => selectSearchCandidates(sql, query, filter, view));
+    const entries = selection?.candidates.map(({ entry }) => entry) ?? [];
+    return searchInMemory(query, entries, filter).map(({ entry }) => entry.content);
+  }
+
+  it('finds symbols in old entries', async () => {
+    for (const symbol of SYMBOLS) assert.deepEqual(await search(symbol), [`Note\n\n${symbol} here`], symbol);
+  });
+
+  it('accepts a phrase of any length', async () => {
+    assert.equal((await search(`"${LONG_PHRASE}"`)).length, 1);
+    assert.deepEqual(await search(`"${'='.repeat(60_000)}"`), []);
+  });
+});
