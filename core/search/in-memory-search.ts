@@ -104,7 +104,7 @@ class Search<E extends Searchable> {
     }
     this.addHits(strongMatches, corrected);
     if (query.words === undefined) return this.hits;
-    this.addHits(weakMatches, corrected);
+    if (query.isOneName !== true) this.addHits(weakMatches, corrected);
     const lastWord = words.find((word) => word.isLast && !unknownWords.includes(word));
     if (lastWord !== undefined && otherIndexes.length > 0) this.addCompletions(lastWord, otherIndexes);
     return this.hits;

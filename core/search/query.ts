@@ -125,6 +125,8 @@ export interface Query {
   readonly phrases: readonly RegExp[];
   /** Set if the query was typed as a search. Such a query also finds weak matches and other spellings of these words. */
   readonly words?: readonly QueryWord[];
+  /** Whether all terms come from one name, such as `utf8`. Its weak matches would share only a common part of it. */
+  readonly isOneName?: boolean;
 }
 
 /** Builds a phrase pattern that ignores case and line breaks. */
@@ -195,7 +197,7 @@ export function parseQuery(text: string): Query {
   if (query.phrases.length > 0) return query;
   // Symbols such as `@>` have no terms. A wildcard or an unfinished quotation asks for nothing in particular.
   if (query.terms.length === 0 && !/^\*?[\s"“”„«»]*$/.test(text.trim())) return parseAllWordsQuery(text);
-  return { ...query, words: listQueryWords(text) };
+  return { ...query, words: listQueryWords(text), isOneName: !/\s/.test(text.trim()) };
 }
 
 /** Parses a query in which every word must occur, possibly as a substring. */

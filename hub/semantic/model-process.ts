@@ -1,4 +1,4 @@
-/** One run of the model process. It has a low priority, and neither its crash nor its backlog affects the hub. */
+/** One run of the model process. It works at a low priority, and neither its crash nor its backlog affects the hub. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import os from 'node:os';
 import path from 'node:path';
@@ -41,12 +41,17 @@ export class ModelProcess {
   /** @throws HubError if the process can't be started */
   constructor(options: ModelOptions, { onState, onWarning }: ModelListener) {
     const child = (this.child = spawnModel(options));
-    try {
-      if (child.pid !== undefined)
+    // At a low priority, a busy machine would take minutes to load the model.
+    const lowerPriorityWhenReady = (message: ModelMessage): void => {
+      if (message.kind !== 'state' || message.state.state !== 'ready' || child.pid === undefined) return;
+      child.off('message', lowerPriorityWhenReady);
+      try {
         os.setPriority(child.pid, Math.max(os.getPriority(), os.constants.priority.PRIORITY_BELOW_NORMAL));
-    } catch {
-      onWarning("The model process's priority can't be lowered.");
-    }
+      } catch {
+        onWarning("The model process's priority can't be lowered.");
+      }
+    };
+    child.on('message', lowerPriorityWhenReady);
     let output = '';
     child.stderr?.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-MAX_ERROR_LENGTH)));
     child.on('message', (message: ModelMessage) => {
