@@ -24,8 +24,8 @@ export const CONFLICT_EXIT_CODE = 3;
 const quoteForShell = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
 /**
- * Builds the merge driver's command. An update can remove any one installation, so the command tries the extension's
- * launcher, this program and the PATH. It looks for `ctx-hub`, because an unrelated `ctx` could report a merge that it
+ * Builds the merge driver's command. An update can remove any one installation, so the command tries this program, the
+ * extension's launcher and the PATH. It looks for `ctx-hub`, because an unrelated `ctx` could report a merge that it
  * didn't do. If ctx has been uninstalled, the command falls back to `git merge-file`, so that no text is lost.
  */
 function buildDriverCommand(script: string): string {
@@ -34,8 +34,9 @@ function buildDriverCommand(script: string): string {
   const quote = (file: string): string => quoteForShell(file).replaceAll('%', '%%');
   const [node, ctx] = [quote(process.execPath), quote(script)];
   const attempts = [
-    [`test -x ${launcher}`, launcher],
     [`test -x ${node} && test -f ${ctx}`, `ELECTRON_RUN_AS_NODE=1 ${node} ${ctx}`],
+    // A relative CTX_HOME would name a program in the repository.
+    [`(cd / && test -x ${launcher})`, launcher],
     ['command -v ctx-hub >/dev/null', 'ctx-hub'],
   ].map(
     ([condition, program]) =>
@@ -45,11 +46,22 @@ function buildDriverCommand(script: string): string {
   return [...attempts, notice, 'git merge-file %A %O %B'].join('; ');
 }
 
-/** Matches the paths in the command that any version of ctx has saved, as they appear in Git's configuration file. */
-const SAVED_PATHS = /ELECTRON_RUN_AS_NODE=1 '([^\n]+?)' '([^\n]+?)' merge-file %A/;
+/** Matches the driver's command in Git's configuration file. Asking Git instead would slow down every ctx command. */
+const DRIVER_SETTING = /^\[merge "ctx"\].*\r?\n(?:(?![ \t]*\[).*\r?\n)*?[ \t]*driver[ \t]*=(.*)/m;
+/** Matches a command that any version of ctx has saved, and the paths in it. */
+const OWN_COMMAND =
+  /^ "(?:test -x .*?)?ELECTRON_RUN_AS_NODE=1 '(.+?)' '(.+?)' merge-file %A.*; git merge-file %A %O %B"$/;
 
 const unquoteSavedPath = (text: string): string =>
-  text.replaceAll('\\\\', '\\').replaceAll(`'\\''`, "'").replaceAll('%%', '%');
+  text.replaceAll(/\\(.)/g, '$1').replaceAll(`'\\''`, "'").replaceAll('%%', '%');
+
+/** Whether ctx saved this command, and it no longer works or won't survive an update. A user's own command stays. */
+function needsRepair(command: string): boolean {
+  const savedPaths = OWN_COMMAND.exec(command)?.slice(1).map(unquoteSavedPath);
+  if (savedPaths === undefined) return false;
+  // Versions before 0.5.0 saved a command that tries only one installation.
+  return !command.includes('ctx-hub merge-file') || savedPaths.some((file) => !fs.existsSync(file));
+}
 
 /** Saves the driver's command. Never throws, because the only cost of a missing driver is more merge conflicts. */
 function configureDriver(folder: string, mode: 'install' | 'repair'): void {
@@ -57,11 +69,8 @@ function configureDriver(folder: string, mode: 'install' | 'repair'): void {
     const repository = findRepositoryRoot(folder);
     if (repository === undefined) return;
     const config = fs.readFileSync(path.join(findGitCommonDir(repository), 'config'), 'utf8');
-    const savedPaths = SAVED_PATHS.exec(config)?.slice(1).map(unquoteSavedPath);
-    // Versions before 0.5.0 saved a command that tries only one installation.
-    const isCurrent =
-      savedPaths?.every((file) => fs.existsSync(file)) === true && config.includes('ctx-hub merge-file');
-    if (isCurrent || (savedPaths === undefined && mode === 'repair')) return;
+    const command = DRIVER_SETTING.exec(config)?.[1];
+    if (command === undefined ? mode === 'repair' : !needsRepair(command)) return;
     const gitProgram = findGit();
     const script = path.join(__dirname, 'ctx.js');
     if (gitProgram === undefined || !fs.existsSync(script)) return;

@@ -134,7 +134,33 @@ describe('branches (needs Git)', () => {
       }
     });
 
-    it("repairs its own command when it is next used, and leaves a user's command alone", async () => {
+    it('prefers the ctx that set it up to a leftover launcher, and ignores a launcher in the repository', function () {
+      if (process.platform === 'win32') this.skip();
+      const mergeWithLauncherIn = (CTX_HOME: string): void => {
+        const launcher = path.resolve(shop.dir, CTX_HOME, 'bin/ctx');
+        fs.mkdirSync(path.dirname(launcher), { recursive: true });
+        fs.writeFileSync(launcher, '#!/bin/sh\n', { mode: 0o755 });
+        shop = { ...shop, env: { ...shop.env, CTX_HOME, PATH: '/usr/bin:/bin' } };
+        merge();
+        assert.match(shop.read('TASKS.md'), /One/, CTX_HOME);
+        git(shop, 'reset', '-q', '--hard', 'ORIG_HEAD');
+      };
+      mergeWithLauncherIn(tempDir());
+      setDriver(readDriver().replaceAll(path.dirname(CTX), '/removed'));
+      mergeWithLauncherIn('.ctx');
+    });
+
+    it("leaves a user's own command alone, even if it contains ours", async () => {
+      const staleDriver = readDriver().replaceAll('ctx.js', 'gone.js');
+      git(shop, 'config', 'merge.backup.driver', staleDriver);
+      for (const [index, command] of ['ctx merge-file %A %O %B %P', `cp %A ours.bak; ${staleDriver}`].entries()) {
+        setDriver(command);
+        succeeded(await shop.ctx(['add', 'task', `Task ${index}`]));
+        assert.equal(readDriver(), command);
+      }
+    });
+
+    it('repairs its own command when it is next used, except in a dry run', async () => {
       const driver = readDriver();
       const released = `ELECTRON_RUN_AS_NODE=1 '${process.execPath}' '${CTX}' merge-file %A %O %B %P; case $? in 0) exit 0;; 3) exit 1;; esac; git merge-file %A %O %B`;
       for (const [command, staleDriver] of [
@@ -148,9 +174,9 @@ describe('branches (needs Git)', () => {
       }
       assert.equal(merge(), 0);
       assert.equal((await titles(shop, 'task')).length, 4);
-      setDriver('ctx merge-file %A %O %B %P');
-      await shop.ctx(['status']);
-      assert.equal(readDriver(), 'ctx merge-file %A %O %B %P');
+      setDriver(released);
+      succeeded(await shop.ctx(['uninstall', '--dry-run']));
+      assert.equal(readDriver(), released);
     });
   });
 
