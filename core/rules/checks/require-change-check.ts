@@ -15,32 +15,44 @@ interface RequiredFiles {
   readonly isMetBy: (change: CheckedChange, removals: readonly PathChange[]) => boolean;
 }
 
-/** Splits a name into lowercase words, so that `CartItem`, `cart_item` and `cart-item` are the same. */
-const toWords = (name: string): string[] =>
-  name
-    .replaceAll(/(?<=\p{Ll})(?=\p{Lu})/gu, ' ')
-    .toLowerCase()
-    .match(/[\p{L}\p{N}]+/gu) ?? [];
+/** The words that a test's name adds to its module's name. */
+const TEST_WORDS = /^(?:tests?|specs?|unit|unittest|integration|it|e2e|cy)$/;
+/** The names of files that stand for their folder. */
+const ENTRY_POINT = /^(?:index|main|mod|lib|__init__)\./;
+/** Folders that hold many modules. */
+const SOURCE_FOLDER = /^(?:src|lib|app)$/;
 
-/** Returns the names that a module's test can be named after: the file's and, for an entry point, its folder's. */
-function listModuleNames(path: string): string[] {
-  const [fileName = '', folder = ''] = path.split('/').reverse();
-  const stem = fileName.replace(/(?<=.)\..*/, '');
-  return (/^(?:index|main|mod|lib|__init__)$/.test(stem) ? [stem, folder] : [stem]).map((name) =>
-    toWords(name).join(' '),
-  );
+/** Reduces a name to what a module and its test have in common: `CartItem.java` and `test_cart_item.py` are the same. */
+function toModuleName(fileName: string): string {
+  const words =
+    fileName
+      .replace(/(?<=.)\.\w+$/, '')
+      .replaceAll(/(?<=[\p{Ll}\p{N}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})/gu, ' ')
+      .toLowerCase()
+      .match(/[\p{L}\p{N}]+/gu) ?? [];
+  return words.filter((word) => !TEST_WORDS.test(word)).join(' ') || (words[0] ?? fileName);
 }
 
-/** Whether a file is named after a module, as `test/test_cart.py`, `CartTest.java` and `test/cart/empty.ts` are. */
-function isNamedAfter(path: string, moduleNames: ReadonlySet<string>): boolean {
-  return path
-    .split('/')
-    .map((name) => toWords(name.replace(/\.\w+$/, '')))
-    .some((words) =>
-      words.some((_, start) =>
-        words.some((_word, end) => end >= start && moduleNames.has(words.slice(start, end + 1).join(' '))),
-      ),
-    );
+/**
+ * Returns a test for files that are named after one of the modules, as `test/test_cart.py`, `CartTest.java` and
+ * `test/cart/empty.ts` are for `cart`.
+ */
+function createNameMatcher(modulePaths: readonly string[]): (path: string) => boolean {
+  const fileNames = new Set<string>();
+  const folderNames = new Set<string>();
+  for (const path of modulePaths) {
+    const [fileName = '', folder = ''] = path.split('/').reverse();
+    const name = toModuleName(fileName);
+    fileNames.add(name);
+    if (ENTRY_POINT.test(fileName) && !SOURCE_FOLDER.test(folder))
+      for (const names of [fileNames, folderNames]) names.add(toModuleName(folder));
+    // The folder `cart` of `cart/cart.ts` also holds other modules, and `test` holds every module's tests.
+    else if (name !== toModuleName(folder) && !TEST_WORDS.test(name)) folderNames.add(name);
+  }
+  return (path) => {
+    const [fileName = '', ...folders] = path.split('/').reverse().map(toModuleName);
+    return fileNames.has(fileName) || folders.some((folder) => folderNames.has(folder));
+  };
 }
 
 /** @throws HubError `bad_data` */
@@ -58,12 +70,8 @@ export function readRequiredFiles(setting: RuleSetting, { compileGlobs }: CheckC
     includes,
     isMetBy: ({ contentChanges }, removals) => {
       // Deleting a module's own test counts, but deleting another test or the changelog doesn't.
-      const moduleNames = new Set(
-        removals.filter(({ path }) => !includes(path)).flatMap(({ path }) => listModuleNames(path)),
-      );
-      return contentChanges.some(
-        ({ path, type }) => includes(path) && (type !== 'delete' || isNamedAfter(path, moduleNames)),
-      );
+      const isNamedAfterModule = createNameMatcher(removals.map(({ path }) => path).filter((path) => !includes(path)));
+      return contentChanges.some(({ path, type }) => includes(path) && (type !== 'delete' || isNamedAfterModule(path)));
     },
   };
 }
