@@ -10,12 +10,15 @@ let editorVariables: Readonly<Record<string, string>> = {};
  * Applies VS Code's `http` settings, which take precedence over the environment. The extension can't set `process.env`
  * instead, because it shares its process with other extensions.
  */
-export function setEditorProxy(settings: {
-  readonly proxy?: string | undefined;
-  readonly noProxy?: readonly string[] | undefined;
-  readonly proxySupport?: string | undefined;
-}): void {
-  const [proxy, noProxy] = [settings.proxy?.trim() ?? '', settings.noProxy?.join(',') ?? ''];
+export function setEditorProxy(settings: Partial<Record<'proxy' | 'noProxy' | 'proxySupport', unknown>>): void {
+  // VS Code doesn't enforce a setting's type.
+  const toText = (value: unknown): string =>
+    [value]
+      .flat()
+      .filter((item) => typeof item === 'string')
+      .join(',')
+      .trim();
+  const [proxy, noProxy] = [toText(settings.proxy), toText(settings.noProxy)];
   editorVariables =
     settings.proxySupport === 'off'
       ? {}
@@ -75,7 +78,7 @@ function describeRejection(status: string): string {
   const hint =
     status === '407'
       ? 'add your user name and password to the proxy URL'
-      : 'contact its administrator, or add the hub to NO_PROXY';
+      : `contact its administrator, or add the hub to ${'HTTPS_PROXY' in editorVariables ? 'http.noProxy' : 'NO_PROXY'}`;
   return `rejected the request with HTTP ${status}: ${hint}`;
 }
 

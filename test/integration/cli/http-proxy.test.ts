@@ -94,7 +94,14 @@ describe('a hub behind an HTTP proxy', () => {
       succeeded(await register(getEditorProxyVariables()));
       setEditorProxy({ proxy: `http://127.0.0.1:${proxyPort}` });
       await assert.rejects(dial(), /\(http\.proxy\) rejected/);
-      for (const exception of [{ noProxy: ['example.org', options.address.host] }, { proxySupport: 'off' }]) {
+      const hosts = ['example.org', options.address.host];
+      // VS Code passes on a setting of the wrong type.
+      for (const exception of [
+        { noProxy: hosts },
+        { noProxy: hosts.join() },
+        { proxy: false },
+        { proxySupport: 'off' },
+      ]) {
         setEditorProxy({ ...settings, ...exception });
         assert.equal(findProxy(options.address, {}), undefined);
       }
