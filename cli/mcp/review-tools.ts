@@ -166,7 +166,7 @@ export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBa
  * option without asking the user.
  */
 export function describeRejection({ code, message }: HubError, { content }: Pick<ProjectEntry, 'content'>): string {
-  if (message.endsWith('--replace')) return `${message} (only if the user asks for that)`;
+  if (code === 'id_conflict') return `${message} (overwrite another version only if the user asks for that)`;
   if (code !== 'secret_found') return message;
   const kind = findSecret(content)?.kind ?? 'an unknown kind';
   return `it seems to contain a secret (${kind}). Tell the user and let them decide what to do.`;
