@@ -5,7 +5,7 @@ import os from 'node:os';
 import { createInterface } from 'node:readline';
 import { ERROR_CODE_INFO } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import { type Env, isWindows } from '../../core/machine/files/platform';
+import { type Env, getWindowsProgram, isWindows } from '../../core/machine/files/platform';
 import type { Agent, AgentConfigFile } from '../../core/client/agent-files/agent-configs';
 import { shellQuote } from '../../core/base/shell-quote';
 import { START_TIMEOUT_MS } from './path-check';
@@ -27,15 +27,22 @@ const INITIALIZE_REQUEST = {
 /** Test input for a hook. It names no project, so the hook doesn't record a new session. */
 const HOOK_INPUT = { hook_event_name: 'SessionStart', source: 'compact', cwd: os.tmpdir() };
 
-/** Variables that `ctx doctor` inherits when an agent runs it, and that would change a hook's response. */
-const ENV_OVERRIDES = { COPILOT_CLI: undefined, CURSOR_VERSION: undefined, CLAUDE_PROJECT_DIR: os.tmpdir() };
+const ENV_OVERRIDES = {
+  // `ctx doctor` inherits these when an agent runs it, and they would change a hook's response.
+  COPILOT_CLI: undefined,
+  CURSOR_VERSION: undefined,
+  CLAUDE_PROJECT_DIR: os.tmpdir(),
+  // Otherwise, cmd.exe prefers a `ctx.cmd` in the project.
+  NoDefaultCurrentDirectoryInExePath: '1',
+};
 
 const STDERR_REDIRECT = / 2>.*$/;
 
 function toShellCommand(command: string, agent: Agent, { SHELL = '/bin/sh' }: Env): readonly string[] {
   if (process.platform !== 'win32')
     return agent.hasLoginShell === true ? [SHELL, '-lc', command] : ['/bin/sh', '-c', command];
-  if (agent.usesPowerShell === true) return ['powershell.exe', '-NoProfile', '-NonInteractive', '-Command', command];
+  if (agent.usesPowerShell === true)
+    return [getWindowsProgram('powershell'), '-NoProfile', '-NonInteractive', '-Command', command];
   return [process.env['ComSpec'] ?? 'cmd.exe', '/C', command.replace(STDERR_REDIRECT, '')];
 }
 

@@ -16,7 +16,16 @@ import { HubError } from '../../base/errors';
 import { tryParseJson } from '../../base/try-parse-json';
 import { createOnce } from './atomic-file';
 import { getErrno, toFileError } from './file-errors';
-import { isProcessAlive, isSuspended, machineId, NO_FOLLOW, NO_WAIT, nowMs, processStartTime } from './platform';
+import {
+  getWindowsProgram,
+  isProcessAlive,
+  isSuspended,
+  machineId,
+  NO_FOLLOW,
+  NO_WAIT,
+  nowMs,
+  processStartTime,
+} from './platform';
 
 export interface FileLock {
   readonly release: () => Promise<void>;
@@ -144,9 +153,8 @@ const LOOKUP_TIMEOUT_MS = 10_000;
 /** Returns a command that prints the start time in UTC, in a format that `Date.parse` accepts. */
 function getLookupCommand(pid: number): readonly [string, ...string[]] {
   if (process.platform !== 'win32') return ['/bin/ps', '-o', 'lstart=', '-p', String(pid)];
-  const shell = path.join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32/WindowsPowerShell/v1.0/powershell.exe');
   const script = `(Get-Process -Id ${pid}).StartTime.ToUniversalTime().ToString('r').Replace(' GMT', '')`;
-  return [shell, '-NoProfile', '-NonInteractive', '-Command', script];
+  return [getWindowsProgram('powershell'), '-NoProfile', '-NonInteractive', '-Command', script];
 }
 
 /**

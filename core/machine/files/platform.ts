@@ -90,6 +90,12 @@ export function findCommand(name: string, env: Readonly<Record<string, string | 
   return folders.flatMap((dir) => extensions.map((extension) => path.join(dir, name + extension))).find(isProgram);
 }
 
+const WINDOWS_PROGRAMS = { explorer: 'explorer.exe', powershell: 'System32/WindowsPowerShell/v1.0/powershell.exe' };
+
+/** Returns a program's full path. Given only its name, Windows would search the current folder first. */
+export const getWindowsProgram = (name: keyof typeof WINDOWS_PROGRAMS): string =>
+  path.win32.join(process.env['SystemRoot'] ?? 'C:\\Windows', WINDOWS_PROGRAMS[name]);
+
 /** Whether a process with this ID is running, even if it belongs to another user. */
 export function isProcessAlive(pid: number): boolean {
   try {

@@ -6,9 +6,12 @@ import path from 'node:path';
 import type { ProgramIo } from '../../base/program-io';
 import { writeFileAtomic } from '../files/atomic-file';
 import { withFileErrors } from '../files/file-errors';
-import { ctxHome, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE, userHome } from '../files/platform';
+import { ctxHome, getWindowsProgram, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE, userHome } from '../files/platform';
 
-const OPEN_COMMANDS: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win32: 'explorer.exe' };
+const OPEN_COMMANDS: Partial<Record<NodeJS.Platform, string>> = {
+  darwin: 'open',
+  win32: getWindowsProgram('explorer'),
+};
 
 function startBrowser(file: string, env: ProgramIo['env']): Promise<boolean> {
   const command = OPEN_COMMANDS[process.platform] ?? 'xdg-open';
