@@ -49,7 +49,11 @@ function describeChange(change: ConfigChange, dryRun: boolean, cwd: string): str
  */
 async function findUninstallTargets(agentNames: readonly AgentName[], root: string, env: Env) {
   const allTargets = findConfigTargets(CLIENT_NAMES, root, env);
-  const selectedTargets = allTargets.filter(({ readers }) => agentNames.some((name) => readers.includes(AGENTS[name])));
+  // Sharing only the skill, which has no values, doesn't tie agents together.
+  const selectedAgents = allTargets.flatMap(({ readers, config }) =>
+    config?.values.length !== 0 && agentNames.some((name) => readers.includes(AGENTS[name])) ? readers : [],
+  );
+  const selectedTargets = allTargets.filter(({ readers }) => readers.some((agent) => selectedAgents.includes(agent)));
   const { changes } = await applyAgentEdits(allTargets, { root, env, isInstall: false, dryRun: true });
   const installedTargets = changes.filter(({ wasSetUp }) => wasSetUp).map(({ target }) => target);
   if (

@@ -6,12 +6,18 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { listStaleGeneratedFiles } from '../../core/client/rules/instruction-source';
 import type { Env } from '../../core/machine/files/platform';
-import { type Agent, AGENTS, CLIENT_NAMES, HOOK_PATTERN } from '../../core/client/agent-files/agent-configs';
+import {
+  type Agent,
+  AGENTS,
+  CLIENT_NAMES,
+  HOOK_PATTERN,
+  VS_CODE_HOOK_FILE,
+} from '../../core/client/agent-files/agent-configs';
 import { applyAgentEdits, type ConfigChange } from '../../core/client/agent-files/apply-edits';
 import { formatTrial, lacksStopHook, listTrials, runTrial } from '../agent-setup/hook-trials';
 import { listTextLinks } from '../../core/client/agent-files/instruction-targets';
 import { findPathProblem, getAgentEnv } from '../agent-setup/path-check';
-import { findConfigTargets, readAgentFile } from '../../core/client/agent-files/target-files';
+import { detectAgents, findConfigTargets, readAgentFile } from '../../core/client/agent-files/target-files';
 import { sanitizeLine } from '../common/output';
 import { type CheckResult, okResult, skippedResult, warningResult } from './check-result';
 
@@ -126,9 +132,17 @@ export async function checkAgents({ root }: ProjectPaths, { env, cwd }: ProgramI
   if (warning !== undefined) return warning;
   const result = okResult(`${formatAgentTitles(agents)}: ctx starts and responds`);
   const rootOnlyAgents = agents.filter(({ needsRootFolder }) => needsRootFolder);
-  if (rootOnlyAgents.length === 0 || path.relative(root, cwd) === '') return result;
-  return {
-    ...result,
-    next: `In a subfolder, ${formatAgentTitles(rootOnlyAgents)} won't run the hooks. Start in ${sanitizeLine(root)}.`,
-  };
+  if (rootOnlyAgents.length > 0 && path.relative(root, cwd) !== '')
+    return {
+      ...result,
+      next: `In a subfolder, ${formatAgentTitles(rootOnlyAgents)} won't run the hooks. Start in ${sanitizeLine(root)}.`,
+    };
+  // This isn't a warning, because the user may have set up only Claude Code, which shares Copilot's other files.
+  const lacksVsCodeHooks =
+    agents.includes(AGENTS.copilot) &&
+    detectAgents(root, env).includes('copilot') &&
+    !installedConfigs.some(({ target }) => target.config === VS_CODE_HOOK_FILE);
+  return lacksVsCodeHooks
+    ? { ...result, next: "The agent in VS Code's chat has no hooks. Add them: ctx agent install copilot" }
+    : result;
 }

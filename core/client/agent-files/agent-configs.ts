@@ -139,7 +139,7 @@ const CLAUDE_FILES: Agent['files'] = {
 };
 
 /** By default, the agent in VS Code's chat reads hooks only from `.github/hooks`. */
-const VS_CODE_HOOK_FILE: AgentConfigFile = {
+export const VS_CODE_HOOK_FILE: AgentConfigFile = {
   format: 'plain',
   requiredFields: { version: 1 },
   values: Object.entries({

@@ -162,6 +162,22 @@ describe('the configuration written by ctx agent --install (needs a POSIX shell)
     assert.match(await doctor(released), /^WARN {2}agents +agents run an older ctx/m);
   });
 
+  it("is completed for VS Code's chat on doctor's advice, and removed with the files that Copilot shares", async () => {
+    const own = await newProject('web');
+    const env = { ...own.env, PATH: folderOf({ ctx: CTX, node: process.execPath }) };
+    const inOwn = async (...args: string[]): Promise<string> =>
+      succeeded(await run([process.execPath, CTX, ...args], { cwd: own.dir, env }).finished).stdout;
+    await inOwn('agent', 'install', 'claude');
+    assert.doesNotMatch(await inOwn('doctor'), /install copilot/);
+    writeFiles(own, { '.github/copilot-instructions.md': '# Ours\n' });
+    assert.match(await inOwn('doctor'), /VS Code's chat.*: ctx agent install copilot$/m);
+    await inOwn('agent', 'install', 'copilot');
+    assert.doesNotMatch(await inOwn('doctor'), /install copilot/);
+    await inOwn('agent', 'uninstall', 'claude');
+    assert.deepEqual(fs.readdirSync(path.join(own.dir, '.github')), ['copilot-instructions.md']);
+    assert.equal(fs.existsSync(path.join(own.dir, 'AGENTS.md')), false);
+  });
+
   it('is reported by doctor if it is unreadable, but not if it links to settings elsewhere', async () => {
     const own = await newProject('web');
     fs.symlinkSync(tempDir('ctx-settings'), path.join(own.dir, '.claude'));
