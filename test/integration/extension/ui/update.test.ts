@@ -112,7 +112,7 @@ story('updating the extension from 0.4.0', function () {
 
   it('installs a missing merge driver, as in a fresh clone, when an entry is drafted', async () => {
     git(getProject(), 'config', '--remove-section', 'merge.ctx');
-    await window.palette('Share a Decision');
+    await window.palette('New Decision');
     await until('the driver is installed', () => readDriver().includes('merge-file'), DEADLINE_MS);
   });
 
@@ -120,6 +120,7 @@ story('updating the extension from 0.4.0', function () {
     const launcher = path.join(bench.dir, 'ctx');
     const text = fs.readFileSync(path.join(getBinDir(), 'ctx'), 'utf8');
     fs.writeFileSync(launcher, text.replace(/^program=.*/m, 'program=/removed/node'), { mode: 0o755 });
-    assert.ok(execFileSync(launcher, ['--version'], { encoding: 'utf8' }).includes(CURRENT_VERSION));
+    const output = runShell(`PATH='${path.dirname(process.execPath)}' '${launcher}' --version`);
+    assert.ok(output.includes(CURRENT_VERSION), output);
   });
 });
