@@ -32,7 +32,7 @@ describe('FM-01: local files are the source of truth', () => {
     const { code, stderr } = await project.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share']);
     assert.ok(code !== null && exits.includes(code), `${code}: ${stderr}`);
     const after = project.read('DECISIONS.md');
-    assert.equal(after.split(title).length - 1, 2, 'title, and the decision that says the same');
+    assert.equal(after.split(title).length - 1, 1);
     const lines = new Set(after.split('\n'));
     for (const line of before.split('\n')) assert.ok(lines.has(line), `lost: ${line}`);
     assert.equal((await project.ctx(['add', 'task', `Task of ${title}`])).code, 0);

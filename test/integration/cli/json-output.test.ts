@@ -193,6 +193,11 @@ const ROWS: Readonly<Record<string, Row>> = {
     run: inProject('connection', 'subscribe', 'decision', 'learning'),
     wrong: ['decision'],
   },
+  'connection semantic-search': {
+    kind: 'semantic_search',
+    run: inProject('connection', 'semantic-search', 'off'),
+    wrong: ['maybe'],
+  },
   'connection unsubscribe': {
     kind: 'subscription',
     run: inProject('connection', 'unsubscribe', 'learning'),
