@@ -59,7 +59,10 @@ describe('help and completion', () => {
       (succeeded(await run(...words, '--help')).stdout.match(/^[A-Z][\w ]+(?=:$)/gm) ?? []).join(', ');
     assert.equal(await headings(), 'Options, Everyday commands, More commands, Examples');
     assert.equal(await headings('hub'), 'Options, Run, Users, Moderation, Data, Cluster');
-    assert.equal(await headings('hub', 'start'), 'Options, Network, TLS, Limits, Cluster, PostgreSQL, Examples');
+    assert.equal(
+      await headings('hub', 'start'),
+      'Options, Network, TLS, Semantic search, Limits, Cluster, PostgreSQL, Examples',
+    );
     const hidden: string[] = [];
     for (const place of await places()) {
       const words = place.split(' ');
