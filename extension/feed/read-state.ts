@@ -27,7 +27,9 @@ function toUnreadEntry(item: FeedItem): FeedEntry {
 export async function loadReadState(root: string): Promise<LoadedReadState | undefined> {
   const [paths, env] = [projectPaths(root), process.env];
   const connection = await readConnection(paths, env);
-  const page = connection && (await loadFeed(paths, env, { project: connection.project, limit: MAX_FEED_ENTRIES }));
+  const page =
+    connection &&
+    (await loadFeed(paths, env, { project: connection.project, limit: MAX_FEED_ENTRIES, includesAllAnswers: true }));
   const mark = await loadReadMark(paths, env);
   if (connection === undefined || page === undefined || mark === undefined) return undefined;
   const { items, flags, answers, reader } = page;

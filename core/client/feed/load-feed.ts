@@ -59,6 +59,8 @@ export interface FeedQuery {
   readonly includesBacklog?: boolean;
   /** Reports the entries that were already old when they arrived: as items if they are few, and otherwise as imports. */
   readonly reportsBacklog?: boolean;
+  /** Reports the answers to flags on the entries of any project, not only of `project`. */
+  readonly includesAllAnswers?: boolean;
 }
 
 export interface FeedPage {
@@ -123,7 +125,15 @@ async function loadFeedReader(paths: ProjectPaths, env: Env, readerProject = pat
 export async function loadFeed(
   paths: ProjectPaths,
   env: Env,
-  { sinceMs, project, kind, limit, includesBacklog = false, reportsBacklog = false }: FeedQuery,
+  {
+    sinceMs,
+    project,
+    kind,
+    limit,
+    includesBacklog = false,
+    reportsBacklog = false,
+    includesAllAnswers = false,
+  }: FeedQuery,
   readerProject = paths,
 ): Promise<FeedPage | undefined> {
   const cache = await findProjectCache(readerProject, env, () => undefined);
@@ -182,7 +192,7 @@ export async function loadFeed(
       flags: selectOpenFlags(sql, reader, flags),
       answers: selectFlagAnswers(sql, reader.client, flags)
         .filter(({ sequence, at }) => (sinceMs === undefined ? sequence > mark.upTo : at >= since))
-        .filter(({ entry }) => (project ?? entry.origin) === entry.origin)
+        .filter(({ entry }) => includesAllAnswers || (project ?? entry.origin) === entry.origin)
         .filter(({ entry }) => (kind ?? getEntryKind(entry)) === getEntryKind(entry)),
       reader,
       lookedAt: storedMark?.lookedAt,
