@@ -11,8 +11,8 @@ import type { ClusterNode } from './cluster-processes';
 import { logFile, published } from './hub-log';
 import { until } from './processes';
 
-export async function statusOf(node: Pick<ClusterNode, 'address' | 'hub'>): Promise<StatusInfo> {
-  const session = await openSession({ address: node.address, token: node.hub.adminToken, timeoutMs: 2_000 });
+export async function statusOf(node: Pick<ClusterNode, 'address' | 'hub'>, timeoutMs = 2_000): Promise<StatusInfo> {
+  const session = await openSession({ address: node.address, token: node.hub.adminToken, timeoutMs });
   try {
     return await session.status();
   } finally {

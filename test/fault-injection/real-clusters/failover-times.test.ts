@@ -64,15 +64,10 @@ describe('write downtime of a three-node cluster', function () {
   }
 
   async function allAtWork(lab: Lab): Promise<LabNode> {
-    // A node that has just restarted may be too busy to answer in time.
-    const isWell = (node: LabNode): Promise<boolean> =>
-      lab.status(node).then(
-        ({ problems }) => problems.length === 0,
-        () => false,
-      );
     await until(
       'all nodes are in contact',
-      async () => (await Promise.all(lab.nodes.map(isWell))).every(Boolean),
+      async () =>
+        (await Promise.all(lab.nodes.map((node) => lab.status(node)))).every(({ problems }) => problems.length === 0),
       DEADLINE_MS,
     );
     await lab.writers.more(60);

@@ -289,8 +289,9 @@ export class Lab {
     throw new Error(`the last refusal was: ${this.lastRefusal}`, { cause: error });
   };
 
+  /** On a busy machine, a node that has just restarted can take seconds to answer. */
   status(node: LabNode): Promise<StatusInfo> {
-    return statusOf(node);
+    return statusOf(node, START_MS);
   }
 
   /** Returns the addresses in this node's list of cluster members. */
