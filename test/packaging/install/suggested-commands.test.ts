@@ -29,6 +29,7 @@ const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
     'names an entry, person, file or node of an example',
     /\d{2}|[A-Z]{2}|ada|mallory|helper|reviewer|shop|billing|\.csv|\/mnt/,
   ],
+  ['needs a terminal', / --edit$/],
   ['is for a cluster', /^hub peer/],
   ['needs the machine of the hub or an invitation', /^connection register$/],
   ['needs a Git repository', /^check --(?:base|staged)/],
@@ -71,7 +72,7 @@ describe('suggested commands', () => {
         const words = rest.split(/\s+/);
         let at = 0;
         while (at < words.length && known.has(words.slice(0, at + 1).join(' '))) at++;
-        const flags = rest.match(/(?<=\s)--[a-z][a-z-]*/g) ?? [];
+        const flags = rest.replace(/ -- .*/, '').match(/(?<=\s)--[a-z][a-z-]*/g) ?? [];
         // Without a subcommand, this is just a sentence about ctx.
         if (at === 0) return [];
         seen++;
