@@ -157,6 +157,14 @@ export function findHeadingExtent(
   definitions: readonly LinkDefinition[],
 ): EntryExtent {
   const range = { start: heading.end, end: limit };
+  // Every search parses every entry, and nearly all of them have nothing but visible text beside their ID comment.
+  const hasOnlyVisibleText = [outline.opaqueBlocks, outline.managedRegions, definitions].every((spans) =>
+    filterWithinSpan<Span>(spans, range).every(({ start, end }) => start === idSpan?.start && end === idSpan.end),
+  );
+  if (hasOnlyVisibleText && !mayHaveFooter) {
+    const end = findContentEnd(text, Math.max(heading.end, idSpan?.end ?? 0), limit);
+    return { span: { start: heading.start, end }, limit, commentedEntries: [] };
+  }
   const commentedEntries = findCommentedOutEntries(text, range, outline.opaqueBlocks, heading.level);
   const isOwnId = idSpan !== undefined && !isInside(idSpan.start, commentedEntries);
   const minEnd = Math.max(heading.end, isOwnId ? idSpan.end : 0);
@@ -242,6 +250,8 @@ export function findEntryBounds(
   allDefinitions: readonly LinkDefinition[],
 ): EntryBounds[] {
   const commentedEntries = extents.flatMap((extent) => extent.commentedEntries);
+  if (allDefinitions.length === 0 && commentedEntries.length === 0)
+    return extents.map((extent) => ({ excludedSpans: [], keptSpans: [], borrowedDefinitions: [], ...extent }));
   const isVisible = ({ start }: Span): boolean => !isInside(start, commentedEntries);
   const definitions = allDefinitions.filter(isVisible);
   const references =
