@@ -11,6 +11,9 @@ const APOSTROPHES = /['‘’‚‛]/g;
 const SPECIAL_IN_POWERSHELL_STRING = /["“”„$`]/;
 const SPECIAL_IN_POSIX_STRING = /[!\\]/;
 
+/** Quotes one word for a script that only a POSIX shell runs. */
+export const quoteForPosixShell = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+
 /** Quotes one argument, unless it is a plain word. */
 export function shellQuote(text: string): string {
   if (PLAIN_WORD.test(text)) return text;
@@ -19,9 +22,7 @@ export function shellQuote(text: string): string {
   if (WINDOWS_PATH.test(text)) return fitsPowerShellString ? `"${text}"` : `'${text.replace(APOSTROPHES, '$&$&')}'`;
   if (text.search(APOSTROPHES) === -1) return `'${text}'`;
   // No spelling of an apostrophe next to `$` works in both shells. This isn't a Windows path, so POSIX wins.
-  return fitsPowerShellString && !SPECIAL_IN_POSIX_STRING.test(text)
-    ? `"${text}"`
-    : `'${text.replaceAll("'", `'\\''`)}'`;
+  return fitsPowerShellString && !SPECIAL_IN_POSIX_STRING.test(text) ? `"${text}"` : quoteForPosixShell(text);
 }
 
 /**

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import fs from 'node:fs/promises';
 import path from 'node:path';
+import { quoteForPosixShell } from '../../core/base/shell-quote';
 import { createPrivateDir, replaceFile } from '../../core/machine/files/platform';
 import { findStandaloneNode } from './standalone-node';
 import { buildWindowsLauncher } from './windows-launcher';
@@ -24,13 +25,11 @@ async function writeIfChanged(file: string, data: Buffer, mode: number): Promise
   await replaceFile(tempFile, file);
 }
 
-const quoteForShell = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
-
 /** An update of VS Code can remove its Node.js, as on a remote host. The launcher then uses the one on the PATH. */
 const buildShellLauncher = (node: string, script: string): string => `#!/bin/sh
-program=${quoteForShell(node)}
+program=${quoteForPosixShell(node)}
 [ -x "$program" ] || program=node
-ELECTRON_RUN_AS_NODE=1 exec "$program" ${quoteForShell(script)} "$@"
+ELECTRON_RUN_AS_NODE=1 exec "$program" ${quoteForPosixShell(script)} "$@"
 `;
 
 /** The launcher names. `ctx-hub` is an alias for users who already have another program named ctx. */

@@ -9,7 +9,8 @@ import type { Evidence } from '../../entry/share-state';
 import { type DefaultBranch, findDefaultBranch, readLastFetchTime } from '../../git/default-branch';
 import { hasShallowHistory, readFolderPrefix } from '../../git/file-history';
 import { findRepositoryRoot } from '../../git/repository';
-import { readGitLines, tryGit } from '../../git/stream';
+import { tryGit } from '../../git/stream';
+import { listOtherWorktrees } from '../../git/worktrees';
 import { repositoryClientName } from '../../protocol/roles';
 import { REMOVED_STATUS } from '../../review/verdicts';
 import { listStashCommits } from '../history/entry-history';
@@ -127,11 +128,10 @@ export class MergeLocator {
   });
 
   private readonly listOtherRoots = lazy(async (): Promise<readonly string[]> => {
-    const lines = await readGitLines(this.root, ['worktree', 'list', '--porcelain']);
-    const worktrees = lines.flatMap((line) => /^worktree (.*)$/.exec(line)?.[1] ?? []);
-    if (worktrees.length < 2) return [];
+    const worktrees = await listOtherWorktrees(findRepositoryRoot(this.root) ?? this.root);
+    if (worktrees.length === 0) return [];
     const prefix = await readFolderPrefix(this.root).catch(onHubError(() => ''));
-    return worktrees.map((worktree) => path.resolve(worktree, prefix)).filter((root) => root !== this.folder.realRoot);
+    return worktrees.map((worktree) => path.resolve(worktree, prefix));
   });
 
   private createMatchers({ versions }: TrackedItem) {

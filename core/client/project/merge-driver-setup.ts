@@ -4,6 +4,7 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
+import { quoteForPosixShell } from '../../base/shell-quote';
 import { buildGitEnvironment } from '../../git/environment';
 import { findGit, runGitSync } from '../../git/process';
 import { findGitCommonDir, findRepositoryRoot } from '../../git/repository';
@@ -21,8 +22,6 @@ export const MERGE_ATTRIBUTES = `# git merges these files entry by entry if ctx 
  */
 export const CONFLICT_EXIT_CODE = 3;
 
-const quoteForShell = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
-
 /**
  * Builds the merge driver's command. An update can remove any one installation, so the command tries this program, the
  * extension's launcher and the PATH. It looks for `ctx-hub`, because an unrelated `ctx` could report a merge that it
@@ -31,7 +30,7 @@ const quoteForShell = (word: string): string => `'${word.replaceAll("'", `'\\''`
 function buildDriverCommand(script: string): string {
   const launcher = '"${CTX_HOME:-${USERPROFILE:-$HOME}/.ctx}/bin/ctx"';
   // Git expands `%` in the command.
-  const quote = (file: string): string => quoteForShell(file).replaceAll('%', '%%');
+  const quote = (file: string): string => quoteForPosixShell(file).replaceAll('%', '%%');
   const [node, ctx] = [quote(process.execPath), quote(script)];
   const attempts = [
     [`test -x ${node} && test -f ${ctx}`, `ELECTRON_RUN_AS_NODE=1 ${node} ${ctx}`],
