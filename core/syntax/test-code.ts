@@ -3,8 +3,8 @@ import { findCommentsAndStrings, type TextSpan } from './lexer';
 
 const TEST_FOLDER =
   /^(?:tests?|__tests__|__mocks__|__fixtures__|spec|e2e|testdata|test[_-]?(?:utils?|helpers?|fixtures)|(?:unit|integration|e2e)[_-]?tests?)$/i;
-/** Folders such as .NET's `Shop.Tests`, Swift's `ShopTests` and Gradle's `androidTest`. */
-const TEST_PROJECT = /[a-z.]Tests?$/;
+/** Folders such as .NET's `Shop.Tests`, Swift's `ShopUITests` and Gradle's `androidTest`. */
+const TEST_PROJECT = /(?:[a-z.]|UI)Tests?$/;
 const TEST_FILE_PATTERNS = [
   /[._](?:test|spec|unittest)\.\w+$/,
   /\.(?:cy|e2e|e2e-spec|test-d)\.[cm]?[jt]sx?$/,
@@ -37,13 +37,18 @@ function maskLiterals(path: string, text: string): string {
 /** A comma ends a field, a variant or a match arm, but not an item or a statement. */
 const ITEM_START =
   /^\s*(?:#\[[^\]]*\]\s*)*(?:pub(?:\([^)]*\))? )?(?:async|const|enum|extern|fn|impl|let|mod|static|struct|trait|type|unsafe|use)\b/;
+/** What can follow a closing brace inside a statement or a match arm. */
+const CONTINUATION = /^\s*(?:else\b|=|\.\w)/;
 
 /**
  * Returns the end of the Rust item, field or statement that starts at `start`.
  * @param startDepth 1 to find the end of the enclosing block instead
  */
 function findItemEnd(code: string, start: number, startDepth: number): number | undefined {
-  const isItem = ITEM_START.test(code.slice(start, start + 1000));
+  const peek = (offset: number): string => code.slice(offset, offset + 1000);
+  const isItem = ITEM_START.test(peek(start));
+  // In `cfg_if!`, the `else` after a block is the code for other builds.
+  const isBlock = startDepth === 1 || peek(start).trimStart().startsWith('{');
   const punctuationPattern = /[()[\]{};,]/g;
   punctuationPattern.lastIndex = start;
   let depth = startDepth;
@@ -51,15 +56,19 @@ function findItemEnd(code: string, start: number, startDepth: number): number | 
     const [character] = match;
     if ('([{'.includes(character)) depth++;
     else if (')]}'.includes(character)) depth--;
-    const endsItem = character === '}' || character === ';' || (character === ',' && !isItem);
-    if (depth < 0 || (depth === 0 && endsItem)) return punctuationPattern.lastIndex;
+    if (depth > 0) continue;
+    const end = punctuationPattern.lastIndex;
+    if (depth < 0 || character === ';' || (character === ',' && !isItem)) return end;
+    if (character === '}' && (isBlock || !CONTINUATION.test(peek(end)))) return end;
   }
   return undefined;
 }
 
+const TEST_ATTRIBUTE = /^(?:\w*::)*(?:test|bench|rstest|test_case|wasm_bindgen_test)(?:\(|$)/;
+
 /** Whether an attribute marks a test, or has a condition that can be true only in a test or doctest build. */
 function isTestAttribute(attribute: string): boolean {
-  if (/^(?:\w+::)*test(?:\(|$)/.test(attribute)) return true;
+  if (TEST_ATTRIBUTE.test(attribute)) return true;
   if (!attribute.startsWith('cfg(')) return false;
   // Each open call, with whether each of its arguments requires a test build.
   const calls = [{ name: '', args: [] as boolean[] }];

@@ -5,7 +5,8 @@ import { findTestModules, isTestPath } from '../../../../core/syntax/test-code';
 describe('test code', () => {
   it('is recognized by its path', () => {
     const tests = `a_test.go src/a.test.ts a.spec.tsx pkg/test_a.py conftest.py src/test/java/A.java CartTest.kt DTOTest.java a_spec.rb
-      tests/a.rs src/tests.rs Shop.Tests/A.cs web/__tests__/a.js e2e/login.ts a/testdata/b.go src/androidTest/A.kt`;
+      tests/a.rs src/tests.rs Shop.Tests/A.cs web/__tests__/a.js e2e/login.ts a/testdata/b.go src/androidTest/A.kt
+      ShopUITests/Helper.swift`;
     const others =
       'latest.go src/contest/a.py attest.ts Test.java src/testing.rs protests/a.rb openapi-spec.yml EDIT.java';
     assert.deepEqual(
@@ -39,6 +40,16 @@ describe('test code', () => {
       mod n { #![cfg(test)] fn a() { TEST } TEST }
       #[test] fn o() { TEST }
       match a { #[cfg(test)] A => TEST, B => REAL }
+      match a { #[cfg(test)] A { b } => TEST, B => REAL }
+      #[rstest] #[case(1)] fn p(#[case] a: u8) { TEST }
+      #[test_case(1)] fn q() { TEST }
+      #[wasm_bindgen_test] fn r() { TEST }
+      #[::core::prelude::v1::test] fn s() { TEST }
+      #[bench] fn t() { TEST }
+      #[latest] fn u() { REAL }
+      fn v() { #[cfg(test)] if a { TEST } else if b { TEST } else { TEST } REAL }
+      fn w() { #[cfg(test)] let A { b } = A { b: TEST }.c(TEST); REAL }
+      cfg_if! { if #[cfg(test)] { TEST } else { REAL } }
       fn f() { REAL }`;
     const spans = findTestModules('lib.rs', text);
     for (const { 0: word, index } of text.matchAll(/REAL|TEST/g)) {
