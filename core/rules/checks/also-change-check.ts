@@ -9,7 +9,7 @@ import { createAuthorTest, readAuthors } from './exempt-authors';
 import { CHANGE_TYPES, readChangeTypes, selectChanges } from './forbid-change-check';
 import { describeSkipTargets, listFieldValues, listSources } from './pattern-settings';
 import { describePatterns, joinTexts, type SummaryText } from '../patterns/pattern-summary';
-import { hasAtLeastAsStrictGlobs, readRequiredFiles } from './require-change-check';
+import { hasAtLeastAsStrictGlobs, readRequiredFiles, selectRemovals } from './require-change-check';
 import { readSettingPatterns } from './rule-settings';
 import { readCheckMessage, readField, readMappings, readSkipTargets, type SettingFields } from './setting-fields';
 
@@ -138,10 +138,9 @@ function createCheck(fields: Fields, compiler: CheckCompiler): ChangeCheck {
       );
       if (firstChange === undefined) return [];
       const changes = [firstChange, ...otherChanges] as const;
-      const isRemoval = changes.every(({ path, type }) =>
-        conditions.length === 0 ? type === 'delete' : describeTrigger(additionConditions, path, change) === undefined,
-      );
-      if (requiredFiles.isMetBy(change, isRemoval ? changes : [])) return [];
+      const addsLines = changes.some(({ path }) => describeTrigger(additionConditions, path, change) !== undefined);
+      const removals = conditions.length === 0 ? selectRemovals(changes) : changes;
+      if (requiredFiles.isMetBy(change, addsLines ? [] : removals)) return [];
       const cause = describeTrigger(conditions, firstChange.path, change) ?? describeChanges(changes, types);
       return [{ changes, detail: `${cause}, so also add or edit: ${pattern}` }];
     },

@@ -11,7 +11,7 @@ interface RequiredFiles {
   readonly globs: readonly string[];
   readonly size: number;
   readonly includes: (path: string) => boolean;
-  /** @param removals the changes that trigger the check if all of them only remove code, and otherwise none */
+  /** @param removals the changes whose own tests may be deleted instead of edited */
   readonly isMetBy: (change: CheckedChange, removals: readonly PathChange[]) => boolean;
 }
 
@@ -34,26 +34,36 @@ function toModuleName(fileName: string): string {
 }
 
 /**
- * Returns a test for files that are named after one of the modules, as `test/test_cart.py`, `CartTest.java` and
- * `test/cart/empty.ts` are for `cart`.
+ * Returns a test for files that are named after one of the modules, as `test/test_cart.py`, `CartTest.java`,
+ * `test/shop_cart.rs` and `test/cart/empty.ts` are for `shop/cart`.
  */
 function createNameMatcher(modulePaths: readonly string[]): (path: string) => boolean {
   const fileNames = new Set<string>();
   const folderNames = new Set<string>();
+  // Many folders have an `index`, so that name counts only in the module's own folders and in test folders.
+  const entryPointNames = new Set<string>();
+  const ownFolders = new Set<string>();
   for (const path of modulePaths) {
-    const [fileName = '', folder = ''] = path.split('/').reverse();
-    const name = toModuleName(fileName);
-    fileNames.add(name);
-    if (ENTRY_POINT.test(fileName) && !SOURCE_FOLDER.test(folder))
-      for (const names of [fileNames, folderNames]) names.add(toModuleName(folder));
+    const parts = path.split('/').reverse();
+    const isEntryPoint = ENTRY_POINT.test(parts[0] ?? '') && !SOURCE_FOLDER.test(parts[1] ?? 'src');
+    const names = parts.map(toModuleName);
+    if (isEntryPoint) entryPointNames.add(names.shift() ?? '');
+    for (const folder of names) ownFolders.add(folder);
+    const [name = '', parent = ''] = names;
+    fileNames.add(name).add(`${parent} ${name}`);
     // The folder `cart` of `cart/cart.ts` also holds other modules, and `test` holds every module's tests.
-    else if (name !== toModuleName(folder) && !TEST_WORDS.test(name)) folderNames.add(name);
+    if (isEntryPoint || (name !== parent && !TEST_WORDS.test(name))) folderNames.add(name);
   }
   return (path) => {
     const [fileName = '', ...folders] = path.split('/').reverse().map(toModuleName);
-    return fileNames.has(fileName) || folders.some((folder) => folderNames.has(folder));
+    if (fileNames.has(fileName) || folders.some((folder) => folderNames.has(folder))) return true;
+    return entryPointNames.has(fileName) && folders.every((name) => ownFolders.has(name) || TEST_WORDS.test(name));
   };
 }
+
+/** Returns the deleted files, unless files were also added. Edits are allowed, because a module's imports go with it. */
+export const selectRemovals = (changes: readonly PathChange[]): readonly PathChange[] =>
+  changes.some(({ type }) => type === 'add') ? [] : changes.filter(({ type }) => type === 'delete');
 
 /** @throws HubError `bad_data` */
 export function readRequiredFiles(setting: RuleSetting, { compileGlobs }: CheckCompiler): RequiredFiles {
@@ -95,8 +105,7 @@ function createCheck(setting: RuleSetting, compiler: CheckCompiler): ChangeCheck
       const [firstChange, ...otherChanges] = change.files.filter(({ path }) => change.branch.has(path));
       if (firstChange === undefined) return [];
       const changes = [firstChange, ...otherChanges] as const;
-      const isRemoval = changes.every(({ type }) => type === 'delete');
-      if (isMetBy(change, isRemoval ? changes : [])) return [];
+      if (isMetBy(change, selectRemovals(changes))) return [];
       return [{ changes, detail: `${describeChangedFiles(changes)} changed, so also add or edit: ${pattern}` }];
     },
   };

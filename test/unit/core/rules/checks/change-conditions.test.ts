@@ -85,6 +85,12 @@ describe('conditions in rules about changes', () => {
         'delete src/cart.service.ts, delete src/cart.service.integration.test.ts',
         'delete src/HTTP.java, delete test/HTTPTest.java',
         'delete src/unit.ts, delete src/unit.test.ts',
+        'delete src/sync/barrier.rs, delete test/sync_barrier.rs',
+        'delete src/shop/json/tag.py, delete test/test_json_tag.py',
+        'delete src/sync/mpsc/mod.rs, delete test/sync_mpsc.rs',
+        'delete src/cors/index.ts, delete src/cors/index.test.ts',
+        'delete src/shop/main.py, delete test/unit/test_main.py',
+        'delete src/index.ts, delete test/index.ts',
       ],
       [
         'delete src/a.ts',
@@ -96,12 +102,18 @@ describe('conditions in rules about changes', () => {
         'delete src/cart/cart.ts, delete src/cart/price.test.ts',
         'delete src/index.ts, delete src/price.test.ts',
         'delete src/test.ts, delete test/price.ts',
+        'delete src/fs/copy.rs, delete test/io_copy.rs',
+        'delete src/cors/index.ts, delete src/etag/index.test.ts',
       ],
     ],
     ...['alsoChange: { files: test/ }', 'requireChange: test/'].map((setting): [string, string[], string[]] => [
       setting,
-      ['delete src/a.ts, delete test/a.ts'],
-      ['edit src/a.ts, delete test/a.ts', 'delete src/a.ts, add src/b.ts, delete test/a.ts'],
+      ['delete src/a.ts, delete test/a.ts', 'delete src/a.rs, edit src/lib.rs, delete test/a.rs'],
+      [
+        'edit src/a.ts, delete test/a.ts',
+        'delete src/a.ts, add src/b.ts, delete test/a.ts',
+        'delete src/a.ts, edit src/b.ts, delete test/b.ts',
+      ],
     ]),
     [
       'alsoChange: { files: test/, addedLine: option, removedLine: option }',
