@@ -15,12 +15,11 @@ import { findGitCommonDir, findRepositoryRoot } from '../../core/git/repository'
 import { listOtherWorktrees } from '../../core/git/worktrees';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
-import { isDirectory } from '../../core/machine/files/folders';
 import type { Env } from '../../core/machine/files/platform';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { CLIENT_NAMES } from '../../core/client/agent-files/agent-configs';
+import { AGENT_NAMES, AGENTS, CLIENT_NAMES, HOOK_PATTERN } from '../../core/client/agent-files/agent-configs';
 import { applyAgentEdits } from '../../core/client/agent-files/apply-edits';
 import { removeAgentBlock } from '../../core/client/agent-files/instruction-block';
 import { createBlockTarget } from '../../core/client/agent-files/instruction-targets';
@@ -42,13 +41,26 @@ export interface RemovalPlan {
   readonly problems: readonly HubError[];
 }
 
+const describeLeftover = (name: string): string =>
+  `${name} still runs ctx. Remove ctx from that file, or it will fail once ctx is uninstalled.`;
+
+/** Names the files into which the user has pasted the output of `ctx agent config`. */
+function planManualAgentFiles(root: string): string[] {
+  const listFiles = (agents: typeof AGENT_NAMES): string[] => agents.flatMap((name) => Object.keys(AGENTS[name].files));
+  const installedFiles = listFiles(CLIENT_NAMES);
+  return listFiles(AGENT_NAMES)
+    .filter((name) => !installedFiles.includes(name))
+    .filter((name) => [HOOK_PATTERN, /"ctx"\s*:/].some((pattern) => pattern.test(readAgentFile(root, name))))
+    .map(describeLeftover);
+}
+
 async function planAgentFiles({ root }: ProjectPaths, env: Env): Promise<PlanItem[]> {
   const edit = { insert: (text: string | undefined) => text, remove: removeAgentBlock };
   const blockTargets = AGENT_BLOCK_FILES.flatMap((name) => [
     createBlockTarget(root, name, edit),
     // A generated instruction file has a copy of the block from its source.
     { readers: [], file: path.join(root, name), inProject: true, edit },
-  ]).filter(({ file }) => fs.existsSync(file) && !isDirectory(file));
+  ]);
   const request = { root, env, isInstall: false };
   const targets = [...findConfigTargets(CLIENT_NAMES, root, env), ...blockTargets];
   const { changes, problems } = await applyAgentEdits(targets, { ...request, dryRun: true });
@@ -66,7 +78,7 @@ async function planAgentFiles({ root }: ProjectPaths, env: Env): Promise<PlanIte
     const part = blockTargets.includes(target) ? 'The ctx block' : "ctx's settings and hooks";
     return [{ description: newText === undefined ? name : `${part} in ${name}`, remove }, ...keptItems];
   });
-  return [...items, ...problems];
+  return [...items, ...planManualAgentFiles(root), ...problems];
 }
 
 /** Reads a file, unless the way to it leads through a link, which a repository could use to redirect a deletion. */
@@ -148,16 +160,11 @@ async function planMergeDriver({ root }: ProjectPaths): Promise<PlanItem[]> {
 }
 
 /** The files in which hook managers list their commands. */
-const HOOK_MANAGER_FILES = [
-  '.pre-commit-config.yaml',
-  'lefthook.yml',
-  'lefthook.yaml',
-  '.lefthook.yml',
-  'lefthook-local.yml',
-];
+const HOOK_MANAGER_FILE =
+  /^(?:\.?(?:lefthook|lint-?staged|overcommit|pre-commit-config|prek|simple-git-hooks)[\w.-]*|package\.json)$/;
 /** Matches a ctx command or the ID of our hook for pre-commit, outside a comment. */
 const CTX_HOOK_COMMAND =
-  /^(?:(?!#).)*?\bctx(?:-check\b|(?:-hub|\.cmd|\.js)?["']? +(?:check|sync|review|rules|share)\b)/m;
+  /^(?:(?!(?<!\S)#).)*?\bctx(?:-check\b|(?:-hub(?:@\S+)?|\.cmd|\.js)?["']? +(?:check|feed|review|rules|share|status|sync)\b)/m;
 
 /** Git hooks are the user's own scripts, so they stay. But they block commits once ctx is gone. */
 async function planGitHooks({ root }: ProjectPaths): Promise<PlanItem[]> {
@@ -168,14 +175,15 @@ async function planGitHooks({ root }: ProjectPaths): Promise<PlanItem[]> {
   const hooksPath = settings.trimEnd().split('\n').at(-2);
   const listHooks = async (folder: string): Promise<string[]> =>
     (await fsp.readdir(path.resolve(repository, folder)).catch(() => [])).map((name) => path.join(folder, name));
+  const configFiles = [...(await listHooks('.')), ...(await listHooks('.config'))];
   const names = [
     ...(await listHooks(hooksPath ?? path.join(findGitCommonDir(repository), 'hooks'))),
     ...(await listHooks('.husky')),
-    ...HOOK_MANAGER_FILES,
+    ...configFiles.filter((name) => HOOK_MANAGER_FILE.test(path.basename(name))),
   ];
   return [...new Set(names.map((name) => toRelativePath(repository, path.resolve(repository, name))))]
     .filter((name) => CTX_HOOK_COMMAND.test(readAgentFile(repository, name)))
-    .map((name) => `${name} still runs ctx. Remove ctx from that Git hook, or it will fail once ctx is uninstalled.`);
+    .map(describeLeftover);
 }
 
 async function planConnection(paths: ProjectPaths, env: Env): Promise<PlanItem[]> {

@@ -217,6 +217,16 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
   }
 }
 
+/** Most of the agents' paths belong to the user alone, so it is no problem if one is a folder, a link or malformed. */
+function mayMentionCtx(file: string): boolean {
+  try {
+    // In UTF-16, the letters are separated by zero bytes.
+    return fs.statSync(file).isFile() && fs.readFileSync(file, 'latin1').replaceAll('\0', '').includes('ctx');
+  } catch (error) {
+    return !['ENOENT', 'ENOTDIR', 'ELOOP'].includes(getErrno(error) ?? '');
+  }
+}
+
 /** Edits each target file, even if an earlier edit fails. @returns the changes made and the errors encountered */
 export async function applyAgentEdits(targets: readonly TargetFile[], request: SetupRequest) {
   const changes: ConfigChange[] = [];
@@ -236,7 +246,7 @@ export async function applyAgentEdits(targets: readonly TargetFile[], request: S
       );
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
-      problems.push(error);
+      if (request.isInstall || mayMentionCtx(target.file)) problems.push(error);
       for (const agent of target.readers) failedAgents.add(agent);
     }
   }

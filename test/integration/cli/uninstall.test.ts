@@ -92,9 +92,14 @@ describe('ctx uninstall (needs Git)', () => {
     const project = await createRepository('github');
     const hooks = {
       '.git/hooks/pre-commit': '#!/bin/sh\nexec ctx check --staged\n',
+      '.husky/commit-msg': '[ $# -gt 0 ] && npx ctx-hub@0.5.0 check\n',
+      '.husky/post-merge': 'ctx feed\n',
       '.husky/pre-push': 'npm test && npx ctx-hub check --base main\n',
+      '.config/lefthook.toml': '[[pre-commit.jobs]]\nrun = "ctx check --staged"\n',
+      '.lintstagedrc.json': '{ "*": "ctx check --staged" }\n',
       '.pre-commit-config.yaml': 'repos:\n  - hooks:\n      - id: ctx-check\n',
       'lefthook.yml': 'pre-commit:\n  jobs:\n    - run: ctx check --staged\n',
+      'package.json': '{ "simple-git-hooks": { "pre-commit": "ctx check --staged" } }\n',
     };
     const others = { '.git/hooks/commit-msg': '# ctx check\nkubectx check\n', '.clinerules/style.md': '- Be brief.\n' };
     writeFiles(project, { ...hooks, ...others, '.cursorrules/a.md': '', '.git/own-hooks/pre-push': 'ctx check\n' });
@@ -102,9 +107,30 @@ describe('ctx uninstall (needs Git)', () => {
       const { stderr } = succeeded(await project.ctx(['uninstall', '--yes']));
       return [...stderr.matchAll(/(\S+) still runs ctx/g)].map(([, file]) => file);
     };
-    assert.deepEqual(await listHooks(), Object.keys(hooks));
+    assert.deepEqual(new Set(await listHooks()), new Set(Object.keys(hooks)));
     git(project, 'config', 'core.hooksPath', '.git/own-hooks');
     assert.equal((await listHooks())[0], '.git/own-hooks/pre-push');
+  });
+
+  it("ignores agents' paths that hold nothing of ctx, and names settings that were added by hand", async () => {
+    const project = projectAt(tempDir());
+    git(project, 'init', '-q');
+    succeeded(await project.ctx(['init']));
+    const shared = projectAt(tempDir());
+    writeFiles(shared, { 'settings.json': '{}' });
+    fs.symlinkSync(shared.dir, path.join(project.dir, '.gemini'), 'junction');
+    const manual = {
+      '.vscode/mcp.json': '{ "servers": { "ctx": { "command": "ctx", "args": ["mcp"] } } }',
+      '.clinerules/hooks/TaskStart': 'ctx agent --hook --format cline\n',
+    };
+    writeFiles(project, { ...manual, '.codex': '', '.mcp.json/a': '', '.cursor/mcp.json': '{', 'opencode.json': '{}' });
+    const { stderr } = succeeded(await project.ctx(['uninstall', '--yes']));
+    const namedFiles = [...stderr.matchAll(/(\S+) still runs ctx/g)].map(([, file]) => file);
+    assert.deepEqual(namedFiles, Object.keys(manual));
+    succeeded(await project.ctx(['agent', 'uninstall']));
+
+    writeFiles(project, { '.cursor/mcp.json': '{ "mcpServers": { "ctx":' });
+    assert.match((await project.ctx(['uninstall', '--yes'])).stderr, /mcp\.json: it is not valid JSON/);
   });
 
   it('asks in a terminal, also after .context was deleted (needs script)', async function () {
