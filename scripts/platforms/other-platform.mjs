@@ -1,12 +1,10 @@
 // Runs test suites on an imitation of another operating system. Used by windows.mjs and macos.mjs, which accept:
 //   --only unit,stories         run only these suites
 //   --file unit/x.test.js       run a file from dist-test/, without building first (repeatable)
-//   --git                       give Wine a real Git
 import { parseArgs } from 'node:util';
-import { filesOf, STORIES } from '../tests/plan.mjs';
+import { filesOf, inBatches, STORIES } from '../tests/plan.mjs';
 import { build, ensureTestPackages } from '../prepare.mjs';
 import { CORES, runStage } from '../runner/scheduler.mjs';
-import { mocha } from '../runner/suites.mjs';
 import { close } from '../runner/summary.mjs';
 
 function listFiles(suite) {
@@ -17,14 +15,11 @@ function listFiles(suite) {
 /** @param node the command that starts Node.js */
 export async function testOnPlatform(platform, suites, env, node) {
   const { values } = parseArgs({
-    options: { only: { type: 'string' }, file: { type: 'string', multiple: true }, git: { type: 'boolean' } },
+    options: { only: { type: 'string' }, file: { type: 'string', multiple: true } },
   });
-  const toSuite = (label, files) => {
-    const name = `${label} on ${platform}`;
-    return { name, run: () => mocha(name, files, env, node) };
-  };
+  const toJobs = (suite, files) => inBatches(`${suite} on ${platform}`, files, suite === 'unit' ? 60 : 6, env, node);
   const runJobs = async (jobs) => close(await runStage({ name: platform, jobs, maxJobs: 2 * CORES }));
-  if (values.file !== undefined) return runJobs([toSuite('selected files', values.file)]);
+  if (values.file !== undefined) return runJobs(toJobs('selected files', values.file));
   const names = values.only?.split(',') ?? suites;
   if (!names.every((name) => suites.includes(name))) {
     console.error(`Unknown suite in ${values.only}. Choose from: ${suites.join(', ')}.`);
@@ -33,5 +28,5 @@ export async function testOnPlatform(platform, suites, env, node) {
   await ensureTestPackages();
   // The campaign has already built everything, and its other parts are using the files.
   if (process.env.CTX_RELIABILITY === undefined) build('--tests');
-  await runJobs(names.map((name) => toSuite(name, listFiles(name))));
+  await runJobs(names.flatMap((name) => toJobs(name, listFiles(name))));
 }

@@ -40,15 +40,23 @@ function downloadSource(folder) {
   return path.join(folder, fs.readdirSync(folder).find((name) => name.startsWith('git-')) ?? 'git');
 }
 
+function editFile(file, pattern, replacement) {
+  const text = fs.readFileSync(file, 'utf8');
+  const editedText = text.replaceAll(pattern, replacement);
+  if (editedText === text) throw new Error(`This version of Git has no ${pattern} in ${file}.`);
+  fs.writeFileSync(file, editedText);
+}
+
 function compile(source) {
   // Unlike on Windows, the names of header files are case-sensitive here.
-  for (const name of ['wrapper.c', 'compat/win32/trace2_win32_process_info.c']) {
-    const file = path.join(source, name);
-    const text = fs
-      .readFileSync(file, 'utf8')
-      .replaceAll(/^# *include <\w+\.h>|"Psapi.h"|"tlHelp32.h"/gm, (line) => line.toLowerCase());
-    fs.writeFileSync(file, text);
-  }
+  for (const name of ['wrapper.c', 'compat/win32/trace2_win32_process_info.c'])
+    editFile(path.join(source, name), /^# *include <\w+\.h>|"Psapi.h"|"tlHelp32.h"/gm, (line) => line.toLowerCase());
+  // Git starts the other side of a local clone, fetch or push through a shell, unless the path is a separate argument.
+  editFile(
+    path.join(source, 'connect.c'),
+    'strvec_push(&conn->args, cmd.buf);',
+    'if (protocol == PROTO_SSH) $& else strvec_pushl(&conn->args, prog, path, NULL);',
+  );
   run(source, 'make', `--jobs=${os.availableParallelism()}`, ...MAKE_VARIABLES, 'git.exe');
   return path.join(source, 'git.exe');
 }
@@ -57,7 +65,7 @@ function compile(source) {
 export function ensureWineGit(prefix) {
   const installed = path.join(prefix, 'drive_c', ...INSTALL_FOLDER);
   if (fs.existsSync(path.join(installed, 'bin/git.exe'))) return;
-  console.log('Compiling Git for Windows, which takes several minutes.');
+  console.log('Compiling Git for Windows, which takes a few minutes.');
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-wine-git-'));
   try {
     const program = compile(downloadSource(folder));

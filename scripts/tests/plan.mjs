@@ -60,10 +60,10 @@ export const filesOf = (folder) =>
  * Splits a suite into jobs of a few files. Smaller jobs keep all cores busy until the end, but each one has to start a
  * process and warm up its compiled code.
  */
-function inBatches(name, files, filesPerJob) {
+export function inBatches(name, files, filesPerJob, env, node) {
   const count = Math.ceil(files.length / filesPerJob);
   return Array.from({ length: count }, (_, batch) => files.filter((_, index) => index % count === batch)).map(
-    (batch) => ({ name, files: batch, run: () => mocha(name, batch) }),
+    (batch) => ({ name, files: batch, run: () => mocha(name, batch, env, node) }),
   );
 }
 

@@ -40,12 +40,15 @@ function skipFor(feature) {
   current.skip();
 }
 
-/** Only tests start these by name. ctx looks up Git's full path, so its handling of a missing Git is still tested. */
-const MISSING_PROGRAMS = new Set(process.env.WINEPATH ? ['tar'] : ['git', 'tar']);
+/** Git needs a shell for hooks, merge drivers and `git submodule`, and Debian has none for Windows. */
+const MISSING_SHELL = /cannot spawn (?:sh|.*hooks.*): No such file|'submodule' is not a git command/;
 for (const name of ['spawnSync', 'execFileSync']) {
   const real = childProcess[name];
-  childProcess[name] = (program, ...rest) =>
-    MISSING_PROGRAMS.has(program) && current !== undefined ? skipFor(program) : real(program, ...rest);
+  childProcess[name] = (program, ...rest) => {
+    if (program === 'tar' && current !== undefined) skipFor(program);
+    const result = real(program, ...rest);
+    return program === 'git' && MISSING_SHELL.test(String(result?.stderr)) ? skipFor('shell') : result;
+  };
 }
 
 // Wine 8 reports success, but creates no link.
