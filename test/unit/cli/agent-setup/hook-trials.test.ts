@@ -26,7 +26,8 @@ describe('trying hooks on Windows', () => {
   it('tells cmd.exe not to prefer a ctx.cmd in the project', async () => {
     const command = [process.execPath, '-p', 'JSON.stringify(process.env)'];
     const trial = { command, env: {}, responseField: 'NoDefaultCurrentDirectoryInExePath' };
-    assert.equal(await runTrial(trial, '.', {}), 'ok');
+    // Node needs this variable under Wine.
+    assert.equal(await runTrial(trial, '.', { NODE_SKIP_PLATFORM_CHECK: '1' }), 'ok');
   });
 
   it('runs the hook for Codex in cmd.exe, without the POSIX redirection', () => {

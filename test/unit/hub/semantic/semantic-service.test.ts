@@ -34,7 +34,8 @@ async function readAlert(folder: string, vectorFile: string): Promise<string> {
 describe('supervising the model process', () => {
   after(removeTempDirs);
 
-  it("raises an alert if the process can't be started", async () => {
+  it("raises an alert if the process can't be started (needs a POSIX limit on arguments)", async function () {
+    if (process.platform === 'win32') this.skip();
     // As with a lack of memory, `spawn` throws instead of emitting an error if an argument is too long.
     const alert = await readAlert('x'.repeat(4 * 1024 * 1024), path.join(tempDir(), 'entries.vectors'));
     assert.match(alert, /The model process can't be started/);
