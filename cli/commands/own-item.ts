@@ -12,6 +12,7 @@ import { MIN_PREFIX_LENGTH } from '../../core/client/query/short-ids';
 import { readConnection } from '../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX } from '../../core/entry/rule-id';
+import { formatCommandInFolder } from '../common/folder-command';
 import { sanitizeLine, sanitizeTitle } from '../common/output';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntryVersions, resolveProjectName } from './entry-lookup';
@@ -88,9 +89,8 @@ export async function resolveOwnItem(
   const problem = `This ${entry.kind} belongs to ${sanitizeLine(entry.origin ?? '')}, so you can't ${verb} it`;
   const otherRoot = await findOwnCheckout(paths, io.env, entry);
   if (otherRoot !== undefined) {
-    const advice = sanitizeLine(
-      `Run: cd ${shellQuote(otherRoot)} && ctx ${verb} ${entry.sequence ?? shellQuote(entry.id)}`,
-    );
+    const command = `ctx ${verb} ${entry.sequence ?? shellQuote(entry.id)}`;
+    const advice = sanitizeLine(`Run: ${formatCommandInFolder(otherRoot, command)}`);
     throw new HubError('usage', `${problem} here.`, { advice });
   }
   const name = sanitizeLine(shellQuote(reference.replace(/^#/, '')));

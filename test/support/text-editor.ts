@@ -11,6 +11,13 @@ export function scriptEditor(script: string): NodeJS.ProcessEnv {
   return { VISUAL: file, TMPDIR: folder };
 }
 
-/** An editor that replaces the first match of a basic regular expression on each line. */
-export const replacingEditor = (pattern: string, replacement: string): NodeJS.ProcessEnv =>
-  scriptEditor(`sed 's|${pattern}|${replacement}|' "$1" > "$1.new" && mv "$1.new" "$1"`);
+/** An editor that replaces the first match of a regular expression on each line. It also runs on Windows. */
+export function replacingEditor(pattern: string, replacement: string): NodeJS.ProcessEnv {
+  const folder = tempDir('ctx-editor');
+  const file = path.join(folder, 'my editor.cjs');
+  const edit = `line.replace(${String(new RegExp(pattern))}, ${JSON.stringify(replacement)})`;
+  const script = `const [fs, file] = [require('node:fs'), process.argv[2]];
+fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replaceAll(/.+/g, (line) => ${edit}));`;
+  fs.writeFileSync(file, script);
+  return { VISUAL: `"${process.execPath}" "${file}"`, TMPDIR: folder };
+}

@@ -1,6 +1,5 @@
 /** The part of `ctx status` and `ctx sync` that reports pending entries and open flags in the user's other folders. */
 import { onHubError } from '../../../core/base/errors';
-import { shellQuote } from '../../../core/base/shell-quote';
 import { createProjectCache } from '../../../core/client/cache/project-cache';
 import { Outbox } from '../../../core/client/outbox/outbox';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
@@ -9,6 +8,7 @@ import { listConnectedProjects } from '../../../core/client/state/connected-proj
 import { type Connection, readConnection } from '../../../core/client/state/connection-file';
 import { findHubFolder } from '../../../core/client/state/hub-folder';
 import type { Env } from '../../../core/machine/files/platform';
+import { formatCommandInFolder } from '../../common/folder-command';
 import { pluralize, sanitizeLine } from '../../common/output';
 
 interface WaitingFolder {
@@ -53,7 +53,7 @@ export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise
 export function formatWaitingFolders(folders: readonly WaitingFolder[]): string[] {
   const lines = folders.flatMap(({ project, folder, waiting, flags }) => {
     const formatLine = (count: string, command: string): string =>
-      sanitizeLine(`${project}: ${count}: cd ${shellQuote(folder)} && ctx ${command}`);
+      sanitizeLine(`${project}: ${count}: ${formatCommandInFolder(folder, `ctx ${command}`)}`);
     return [
       ...(waiting === 0 ? [] : [formatLine(pluralize(waiting, 'pending entry', 'pending entries'), 'sync')]),
       ...(flags === 0 ? [] : [formatLine(pluralize(flags, 'open flag'), 'status')]),

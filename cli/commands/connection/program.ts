@@ -201,7 +201,7 @@ because the hub isn't accepting writes.
 Example:
   $ ctx sync`;
 
-const MOVE_HELP = '\nExample:\n  $ mv shop store && cd store && ctx connection move';
+const MOVE_HELP = '\nExample:\n  $ mv shop store\n  $ cd store\n  $ ctx connection move';
 
 const UNREGISTER_HELP = `
 Deletes the project's token and its copies of received entries from this

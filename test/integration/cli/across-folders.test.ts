@@ -16,7 +16,9 @@ import { runCommand } from '../../support/run-command';
 import { TcpProxy } from '../../support/tcp-proxy';
 import { replacingEditor } from '../../support/text-editor';
 
-describe('working across folders (needs Git and a POSIX shell)', () => {
+const enterFolder = (folder: string): string => (process.platform === 'win32' ? `cd "${folder}";` : `cd ${folder} &&`);
+
+describe('working across folders (needs Git)', () => {
   let hub: HubProcess;
   let proxy: TcpProxy;
   let shop: CliProject;
@@ -50,8 +52,7 @@ describe('working across folders (needs Git and a POSIX shell)', () => {
     return project;
   }
 
-  before(async function () {
-    if (process.platform === 'win32') this.skip();
+  before(async () => {
     hub = await startHub();
     proxy = await TcpProxy.listen(hub.port);
   });
@@ -63,7 +64,7 @@ describe('working across folders (needs Git and a POSIX shell)', () => {
     commit(shop);
   });
   after(async () => {
-    if (process.platform !== 'win32') await Promise.all([proxy.close(), hub.stop()]);
+    await Promise.all([proxy.close(), hub.stop()]);
     removeTempDirs();
   });
 
@@ -97,7 +98,9 @@ describe('working across folders (needs Git and a POSIX shell)', () => {
     await queue(keptTree, 'kafka');
     await offline(() => runEdit(removedTree, 'Globex', 'Finance', 'stripe', '--share'));
     git(shop, 'worktree', 'remove', '--force', removedTree.dir);
-    assert.ok((await print(web, 'status')).includes(`2 pending entries: cd ${fs.realpathSync(shop.dir)} && ctx sync`));
+    assert.ok(
+      (await print(web, 'status')).includes(`2 pending entries: ${enterFolder(fs.realpathSync(shop.dir))} ctx sync`),
+    );
     assert.match(await print(shop, 'sync'), /3 sent/);
     await print(shop, 'share', '--changed');
     assert.equal(listShared().length, 4);
@@ -134,7 +137,7 @@ describe('working across folders (needs Git and a POSIX shell)', () => {
       };
       assert.deepEqual(otherFolders, [{ project: `shop${count}`, folder, waiting: 1, flags: 1 }]);
     }
-    assert.ok((await web.ctx(['edit', `shop${count}/stripe`])).stderr.includes(`cd ${folder} && ctx edit `));
+    assert.ok((await web.ctx(['edit', `shop${count}/stripe`])).stderr.includes(`${enterFolder(folder)} ctx edit `));
     assert.match((await reader.ctx(['edit', `shop${count}/stripe`])).stderr, /ctx flag/);
   });
 

@@ -52,12 +52,12 @@ describe('editing and deleting (needs a POSIX shell)', () => {
       assertFails(await runWith(editor, ...args), 65, /empty or unchanged/);
       assert.deepEqual(fs.readdirSync(editor['TMPDIR'] ?? ''), ['my editor']);
     }
-    assertFails(await runWith(replacingEditor('^..Context..:', '& Fees rose'), ...args), 65, /needs a title/);
+    assertFails(await runWith(replacingEditor('^..Context..:', '$& Fees rose'), ...args), 65, /needs a title/);
     assertFails(await runWith(scriptEditor('exit 3'), ...args), 78, /exited with 3/);
     for (const editor of [{}, { EDITOR: 'vim' }]) assertFails(await runWith(editor, ...args), 64, /-m or --file/);
     assert.equal(project.read('DECISIONS.md'), before);
 
-    succeeded(await runWith(replacingEditor('^..Rationale..:', '& Cheap'), ...args, 'Use Stripe', '--share'));
+    succeeded(await runWith(replacingEditor('^..Rationale..:', '$& Cheap'), ...args, 'Use Stripe', '--share'));
     assert.deepEqual(listShared(), ['Use Stripe\n\n**Rationale**: Cheap']);
   });
 
@@ -117,7 +117,7 @@ describe('editing and deleting (needs a POSIX shell)', () => {
     succeeded(await runWith(replacingEditor('Never call', 'Avoid'), 'edit', 'rule:no-eval', '--share'));
     assert.match(listShared().at(-1) ?? '', /Avoid eval/);
     fs.writeFileSync(project.file('rules/broken.md'), '---\nglobs: "*.js"\nforbid: (x\n---\n# Broken\n');
-    succeeded(await runWith(replacingEditor('(x', 'x'), 'edit', 'broken'));
+    succeeded(await runWith(replacingEditor('[(]x', 'x'), 'edit', 'broken'));
     assert.match(project.read('rules/broken.md'), /forbid: x/);
   });
 
