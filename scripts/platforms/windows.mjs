@@ -21,7 +21,7 @@ const env = {
   // Without this variable, Node refuses to run on the Windows version that Wine reports.
   NODE_SKIP_PLATFORM_CHECK: '1',
   // wine-run.mjs passes this on as NODE_OPTIONS. Wine's drive Z: is the Linux file system.
-  WINE_NODE_OPTIONS: `--require ${JSON.stringify(`Z:${root}/test/support/wine-sockets.cjs`)}`,
+  WINE_NODE_OPTIONS: `--require ${JSON.stringify(`Z:${root}/test/support/wine-preload.cjs`)}`,
   MOCHA_OPTIONS: '--require ./test/support/wine.cjs',
 };
 

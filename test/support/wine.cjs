@@ -42,12 +42,15 @@ function skipFor(feature) {
 
 /** Git needs a shell for hooks, merge drivers and `git submodule`, and Debian has none for Windows. */
 const MISSING_SHELL = /cannot spawn (?:sh|.*hooks.*): No such file|'submodule' is not a git command/;
-for (const name of ['spawnSync', 'execFileSync']) {
+for (const name of ['spawn', 'spawnSync', 'execFileSync']) {
   const real = childProcess[name];
   childProcess[name] = (program, ...rest) => {
     if (program === 'tar' && current !== undefined) skipFor(program);
+    if (program === 'sh' && name === 'spawn') skipFor('shell');
     const result = real(program, ...rest);
-    return program === 'git' && MISSING_SHELL.test(String(result?.stderr)) ? skipFor('shell') : result;
+    return program === 'git' && name === 'spawnSync' && MISSING_SHELL.test(String(result.stderr))
+      ? skipFor('shell')
+      : result;
   };
 }
 

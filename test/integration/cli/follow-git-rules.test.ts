@@ -260,7 +260,9 @@ describe('following a Git repository (needs Git)', () => {
     assert.ok(!fs.existsSync(path.join(shop.dir, '.git/FETCH_HEAD')));
   });
 
-  it('fetches over https, and fails without a prompt when the server denies access', async () => {
+  it('fetches over https, and fails without a prompt when the server denies access (needs Git with curl)', async function () {
+    const helpers = git(shop, '--list-cmds=main,others');
+    if (!/^remote-https$/m.test(helpers)) this.skip();
     const folder = tempDir();
     const authority = await makeAuthority(folder, 'ca');
     const { certFile, keyFile } = await makePair(folder, 'git', { authority });

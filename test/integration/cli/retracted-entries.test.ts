@@ -122,6 +122,7 @@ describe('a retracted entry (needs Git)', () => {
   it('is reported by review, as is a flagged entry', async () => {
     const number = await share('Coffee is free');
     succeeded(await web.ctx(['flag', String(number), 'wrong', 'It costs a euro']));
+    succeeded(await shop.ctx(['sync']));
     assert.match(succeeded(await shop.ctx(['review'])).stdout, /Coffee is free[^]*It costs a euro/);
   });
 });
