@@ -40,17 +40,20 @@ function skipFor(feature) {
   current.skip();
 }
 
-/** Git needs a shell for hooks, merge drivers and `git submodule`, and Debian has none for Windows. */
-const MISSING_SHELL = /cannot spawn (?:sh|.*hooks.*): No such file|'submodule' is not a git command/;
+/** What the cross-compiled Git lacks. It needs a shell for hooks, merge drivers and `git submodule`. */
+const GIT_ERRORS = {
+  shell: /cannot spawn (?:sh|.*hooks.*): No such file|'submodule' is not a git command/,
+  iconv: /failed to encode .* from .* to/,
+};
 for (const name of ['spawn', 'spawnSync', 'execFileSync']) {
   const real = childProcess[name];
   childProcess[name] = (program, ...rest) => {
     if (program === 'tar' && current !== undefined) skipFor(program);
     if (program === 'sh' && name === 'spawn') skipFor('shell');
     const result = real(program, ...rest);
-    return program === 'git' && name === 'spawnSync' && MISSING_SHELL.test(String(result.stderr))
-      ? skipFor('shell')
-      : result;
+    if (program === 'git' && name === 'spawnSync')
+      for (const [feature, error] of Object.entries(GIT_ERRORS)) if (error.test(result.stderr)) skipFor(feature);
+    return result;
   };
 }
 
