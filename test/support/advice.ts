@@ -37,6 +37,14 @@ export interface PasteOptions extends RunOptions {
   readonly fill?: Readonly<Record<string, string>>;
 }
 
+/** On Windows, cmd.exe runs the command, unless it has single quotes. */
+function toShellWords(command: string, bin: string): string[] {
+  if (process.platform !== 'win32' || command.includes("'")) return ['sh', '-c', command];
+  fs.writeFileSync(path.join(bin, 'ctx.cmd'), '@"%TEST_NODE%" "%TEST_CTX%" %*\r\n');
+  fs.writeFileSync(path.join(bin, 'typed.cmd'), `@${command}\r\n`);
+  return [process.env['ComSpec'] ?? 'cmd.exe', '/C', path.join(bin, 'typed.cmd')];
+}
+
 /** Runs a command line in a shell whose `ctx` is the built one, behind launchers like those that npm installs. */
 export function paste(command: string, options: PasteOptions): Promise<Finished> {
   const { shell = 'sh', fill = {}, wrap = [], program = CTX, env = process.env, cwd } = options;
@@ -46,7 +54,7 @@ export function paste(command: string, options: PasteOptions): Promise<Finished>
   const typed = Object.entries(fill).reduce((text, [from, to]) => text.replaceAll(from, () => to), command);
   const shellWords =
     shell === 'sh'
-      ? ['sh', '-c', typed]
+      ? toShellWords(typed, bin)
       : ['pwsh', '-NoProfile', '-Command', `Set-Alias ctx '${bin}/ctx.ps1'; ${typed}; exit $LASTEXITCODE`];
   const PATH = `${bin}${path.delimiter}${env['PATH'] ?? ''}`;
   const running = run([...wrap, ...shellWords], {

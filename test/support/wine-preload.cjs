@@ -1,5 +1,5 @@
 // Preloaded into every process under Wine.
-const { ChildProcess } = require('node:child_process');
+const childProcess = require('node:child_process');
 const { Socket } = require('node:net');
 
 // Wine 8 rejects the TCP keep-alive options, which makes every `fetch` fail.
@@ -7,7 +7,8 @@ Socket.prototype.setKeepAlive = function () {
   return this;
 };
 
-ChildProcess.prototype.spawn = new Proxy(Reflect.get(ChildProcess.prototype, 'spawn'), {
+const { prototype } = childProcess.ChildProcess;
+prototype.spawn = new Proxy(Reflect.get(prototype, 'spawn'), {
   apply(spawn, child, [options]) {
     // Wine starts a console host for each hidden process, which makes every Git command take half as long again.
     const result = spawn.call(child, { ...options, windowsHide: false });
@@ -16,3 +17,18 @@ ChildProcess.prototype.spawn = new Proxy(Reflect.get(ChildProcess.prototype, 'sp
     return result;
   },
 });
+
+// Now and then, Wine fails to create a process.
+const { spawn, spawnSync } = childProcess;
+childProcess.spawn = (...args) => {
+  try {
+    return spawn(...args);
+  } catch (error) {
+    if (error.code !== 'UNKNOWN') throw error;
+    return spawn(...args);
+  }
+};
+childProcess.spawnSync = (...args) => {
+  const result = spawnSync(...args);
+  return result.error?.code === 'UNKNOWN' ? spawnSync(...args) : result;
+};
