@@ -103,8 +103,8 @@ describe('a connected project', () => {
     await hub.stop();
   });
 
-  it('stays connected and rewrites pending entries if Git cleans it while a client is running (needs Git)', async function () {
-    if (!hasGit) this.skip();
+  it('stays connected and rewrites pending entries if Git cleans it while a client is running (needs Git, and Wine cannot delete a watched folder)', async function () {
+    if (!hasGit || process.platform === 'win32') this.skip();
     const listener = project.start(['connection', 'listen']);
     await listener.says(/Next attempt/, 30_000);
     const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: project.dir, stdio: 'pipe' });
