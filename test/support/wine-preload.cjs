@@ -28,7 +28,10 @@ childProcess.spawn = (...args) => {
     return spawn(...args);
   }
 };
-childProcess.spawnSync = (...args) => {
-  const result = spawnSync(...args);
-  return result.error?.code === 'UNKNOWN' ? spawnSync(...args) : result;
+childProcess.spawnSync = (program, words, options) => {
+  // This call would flush a pipe too.
+  const stdio = [options?.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'];
+  const run = () => spawnSync(program, words, { stdio, ...options });
+  const result = run();
+  return result.error?.code === 'UNKNOWN' ? run() : result;
 };
