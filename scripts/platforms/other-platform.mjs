@@ -17,7 +17,8 @@ export async function testOnPlatform(platform, suites, env, node) {
   const { values } = parseArgs({
     options: { only: { type: 'string' }, file: { type: 'string', multiple: true } },
   });
-  const toJobs = (suite, files) => inBatches(`${suite} on ${platform}`, files, suite === 'unit' ? 30 : 3, env, node);
+  // One file at a time, because a crash of Wine's server repeats the whole job.
+  const toJobs = (suite, files) => inBatches(`${suite} on ${platform}`, files, suite === 'unit' ? 30 : 1, env, node);
   const runJobs = async (jobs) => close(await runStage({ name: platform, jobs, maxJobs: 2 * CORES }));
   if (values.file !== undefined) return runJobs(toJobs('selected files', values.file));
   const names = values.only?.split(',') ?? suites;

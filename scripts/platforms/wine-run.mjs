@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 
-const MAX_ATTEMPTS = 3;
+const MAX_ATTEMPTS = 5;
 const installedPrefix = process.env.WINEPREFIX;
 
 /** Wine starts one server for each prefix. */

@@ -12,7 +12,7 @@ prototype.spawn = new Proxy(Reflect.get(prototype, 'spawn'), {
   apply(spawn, child, [options]) {
     // Wine starts a console host for each hidden process, which makes every Git command take half as long again.
     const result = spawn.call(child, { ...options, windowsHide: false });
-    // Node flushes a pipe on another thread before closing it, and Wine 8's server crashes if the child exits just then.
+    // Node flushes a pipe on another thread before closing it, and Wine 8's server can crash if the child exits just then.
     if (child.stdin) Reflect.set(child.stdin, '_final', (done) => done());
     return result;
   },
