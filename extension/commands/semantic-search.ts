@@ -3,7 +3,9 @@ import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
 import { allowQueries, readSemanticAccess, type SemanticAccess } from '../../core/client/query/semantic-access';
 import { requestSimilar, type SimilarResponse } from '../../core/client/query/similar-request';
+import { updateConnection } from '../../core/client/state/connection-file';
 import { explainConsent, forgetConsent } from '../../core/client/state/semantic-consent';
+import { hashHostName } from '../../core/machine/host-name-hash';
 import { isSemanticQuery } from '../../core/search/meaning';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
@@ -54,7 +56,7 @@ const LOCAL_HUB_DETAIL =
   'Search will also find English entries that say the same in other words. Your local hub restarts, downloads a ' +
   '23 MB model from huggingface.co, and uses about 400 MB more memory. The model runs on this machine.';
 
-async function toggleLocalHub(app: App, { connection, state }: SemanticAccess): Promise<boolean> {
+async function toggleLocalHub(app: App, { paths }: Project, { connection, state }: SemanticAccess): Promise<boolean> {
   const isOn = state === 'on';
   const isConfirmed = isOn
     ? await showConfirmation('Turn off semantic search?', 'Your local hub restarts without the model.', 'Turn Off')
@@ -62,6 +64,8 @@ async function toggleLocalHub(app: App, { connection, state }: SemanticAccess): 
   if (!isConfirmed) return false;
   await forgetConsent(process.env, connection);
   await app.hub.setSemanticSearch(!isOn);
+  // The project would learn this when it reconnects, but the user may search before that.
+  await updateConnection(paths, process.env, connection, { semantic_machine: isOn ? undefined : hashHostName() });
   return true;
 }
 
@@ -84,6 +88,6 @@ export async function toggleSemanticSearch(app: App, project: Project): Promise<
     return void showInfo(
       "Your hub doesn't offer semantic search. Its operator can add --semantic-search to ctx hub start.",
     );
-  const isChanged = restartsHub ? await toggleLocalHub(app, access) : await toggleConsent(access);
+  const isChanged = restartsHub ? await toggleLocalHub(app, project, access) : await toggleConsent(access);
   if (isChanged) showSuccess(`Semantic search is ${state === 'on' ? 'off' : 'on'}`);
 }
