@@ -217,7 +217,7 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
   }
 }
 
-/** Most of the agents' paths belong to the user alone, so it is no problem if one is a folder, a link or malformed. */
+/** Whether a file may contain ctx's settings. If it doesn't, failing to edit it during an uninstall is harmless. */
 function mayMentionCtx(file: string): boolean {
   try {
     // In UTF-16, the letters are separated by zero bytes.
