@@ -12,13 +12,16 @@ function listFiles(suite) {
   return filesOf(suite === 'unit' ? suite : `integration/${suite}`);
 }
 
-/** @param node the command that starts Node.js */
-export async function testOnPlatform(platform, suites, env, node) {
+/**
+ * @param node the command that starts Node.js
+ * @param filesPerJob applies to every suite except the unit tests
+ */
+export async function testOnPlatform(platform, suites, env, { node, filesPerJob = 4 } = {}) {
   const { values } = parseArgs({
     options: { only: { type: 'string' }, file: { type: 'string', multiple: true } },
   });
-  // One file at a time, because a crash of Wine's server repeats the whole job.
-  const toJobs = (suite, files) => inBatches(`${suite} on ${platform}`, files, suite === 'unit' ? 30 : 1, env, node);
+  const toJobs = (suite, files) =>
+    inBatches(`${suite} on ${platform}`, files, suite === 'unit' ? 30 : filesPerJob, env, node);
   const runJobs = async (jobs) => close(await runStage({ name: platform, jobs, maxJobs: 2 * CORES }));
   if (values.file !== undefined) return runJobs(toJobs('selected files', values.file));
   const names = values.only?.split(',') ?? suites;

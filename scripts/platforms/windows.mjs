@@ -72,4 +72,8 @@ function prepareWindows() {
 process.chdir(root);
 checkNode();
 prepareWindows();
-await testOnPlatform('Windows', ['unit', 'stories', 'hub', 'cli', 'agents'], env, NODE_UNDER_WINE);
+await testOnPlatform('Windows', ['unit', 'stories', 'hub', 'cli', 'agents'], env, {
+  node: NODE_UNDER_WINE,
+  // A crash of Wine's server repeats the whole job.
+  filesPerJob: 1,
+});

@@ -45,17 +45,28 @@ const GIT_ERRORS = {
   shell: /cannot spawn (?:sh|.*hooks.*): No such file|'submodule' is not a git command/,
   iconv: /failed to encode .* from .* to/,
 };
-for (const name of ['spawn', 'spawnSync', 'execFileSync']) {
-  const real = childProcess[name];
-  childProcess[name] = (program, ...rest) => {
-    if (program === 'tar' && current !== undefined) skipFor(program);
-    if (program === 'sh' && name === 'spawn') skipFor('shell');
-    const result = real(program, ...rest);
-    if (program === 'git' && name === 'spawnSync')
-      for (const [feature, error] of Object.entries(GIT_ERRORS)) if (error.test(result.stderr)) skipFor(feature);
-    return result;
-  };
+
+function skipIfMissing(program) {
+  if (program === 'tar' && current !== undefined) skipFor(program);
 }
+
+const { execFileSync, spawn, spawnSync } = childProcess;
+childProcess.execFileSync = (program, ...rest) => {
+  skipIfMissing(program);
+  return execFileSync(program, ...rest);
+};
+childProcess.spawn = (program, ...rest) => {
+  skipIfMissing(program);
+  if (program === 'sh') skipFor('shell');
+  return spawn(program, ...rest);
+};
+childProcess.spawnSync = (program, ...rest) => {
+  skipIfMissing(program);
+  const result = spawnSync(program, ...rest);
+  if (program === 'git')
+    for (const [feature, error] of Object.entries(GIT_ERRORS)) if (error.test(result.stderr)) skipFor(feature);
+  return result;
+};
 
 // Wine 8 reports success, but creates no link.
 fs.symlinkSync = () => skipFor('symbolic links');
