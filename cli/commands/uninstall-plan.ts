@@ -16,7 +16,7 @@ import { listOtherWorktrees } from '../../core/git/worktrees';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import type { Env } from '../../core/machine/files/platform';
-import { readRegularFile } from '../../core/machine/files/regular-file';
+import { listDirectory, readRegularFile } from '../../core/machine/files/regular-file';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { AGENT_NAMES, AGENTS, CLIENT_NAMES, HOOK_PATTERN } from '../../core/client/agent-files/agent-configs';
@@ -173,13 +173,13 @@ async function planGitHooks({ root }: ProjectPaths): Promise<PlanItem[]> {
   const settings = await queryGit(repository, ['config', '--type=path', '--get-all', 'core.hooksPath']).catch(() => '');
   // The last value is ctx's own, which turns hooks off for its Git commands.
   const hooksPath = settings.trimEnd().split('\n').at(-2);
-  const listHooks = async (folder: string): Promise<string[]> =>
-    (await fsp.readdir(path.resolve(repository, folder)).catch(() => [])).map((name) => path.join(folder, name));
-  const configFiles = [...(await listHooks('.')), ...(await listHooks('.config'))];
+  const listFolders = (...folders: string[]): string[] =>
+    folders.flatMap((folder) => listDirectory(path.resolve(repository, folder)).map((name) => path.join(folder, name)));
   const names = [
-    ...(await listHooks(hooksPath ?? path.join(findGitCommonDir(repository), 'hooks'))),
-    ...(await listHooks('.husky')),
-    ...configFiles.filter((name) => HOOK_MANAGER_FILE.test(path.basename(name))),
+    ...listFolders(hooksPath ?? path.join(findGitCommonDir(repository), 'hooks'), '.husky'),
+    // Lefthook has a folder of scripts for each hook.
+    ...listFolders(...listFolders('.lefthook', '.lefthook-local')),
+    ...listFolders('.', '.config').filter((name) => HOOK_MANAGER_FILE.test(path.basename(name))),
   ];
   return [...new Set(names.map((name) => toRelativePath(repository, path.resolve(repository, name))))]
     .filter((name) => CTX_HOOK_COMMAND.test(readAgentFile(repository, name)))

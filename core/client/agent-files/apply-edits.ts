@@ -8,7 +8,7 @@ import { tryParseJson } from '../../base/try-parse-json';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { getErrno, toFileError } from '../../machine/files/file-errors';
 import { createPrivateDir, ctxHome, type Env, userHome } from '../../machine/files/platform';
-import { readRegularFile } from '../../machine/files/regular-file';
+import { readRegularFile, readSmallFile } from '../../machine/files/regular-file';
 import type { Agent } from './agent-configs';
 import { type ConfigEdit, createWholeFileEdit } from './config-edit';
 import { createConfigEdit, type TargetFile } from './target-files';
@@ -221,7 +221,7 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
 function mayMentionCtx(file: string): boolean {
   try {
     // In UTF-16, the letters are separated by zero bytes.
-    return fs.statSync(file).isFile() && fs.readFileSync(file, 'latin1').replaceAll('\0', '').includes('ctx');
+    return fs.statSync(file).isFile() && readSmallFile(file).replaceAll('\0', '').includes('ctx');
   } catch (error) {
     return !['ENOENT', 'ENOTDIR', 'ELOOP'].includes(getErrno(error) ?? '');
   }

@@ -1,6 +1,7 @@
 /** Entries removed by `ctx retract` or `ctx hub hide` stay hidden from readers, and do not block further sharing. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
+import { useManualClock } from '../../support/clocks';
 import { clone, commit, edit, git } from '../../support/git';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { type Finished, hasGit, removeTempDirs, tempDir } from '../../support/processes';
@@ -11,6 +12,7 @@ describe('a retracted entry (needs Git)', () => {
   let shop: CliProject;
   let web: CliProject;
   let line: string;
+  const stopClock = useManualClock();
 
   /** @returns the entry's sequence number */
   const share = async (title: string, project = shop): Promise<number> => {
@@ -122,7 +124,8 @@ describe('a retracted entry (needs Git)', () => {
   it('is reported by review, as is a flagged entry', async () => {
     const number = await share('Coffee is free');
     succeeded(await web.ctx(['flag', String(number), 'wrong', 'It costs a euro']));
-    succeeded(await shop.ctx(['sync']));
+    // A read waits only a second for the hub, which a busy machine can exceed.
+    stopClock();
     assert.match(succeeded(await shop.ctx(['review'])).stdout, /Coffee is free[^]*It costs a euro/);
   });
 });

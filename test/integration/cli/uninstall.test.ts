@@ -96,6 +96,8 @@ describe('ctx uninstall (needs Git)', () => {
       '.husky/post-merge': 'ctx feed\n',
       '.husky/pre-push': 'npm test && npx ctx-hub check --base main\n',
       '.config/lefthook.toml': '[[pre-commit.jobs]]\nrun = "ctx check --staged"\n',
+      '.lefthook/pre-commit/rules.sh': 'ctx check --staged\n',
+      '.lefthook-local/pre-push/rules.sh': 'ctx check\n',
       '.lintstagedrc.json': '{ "*": "ctx check --staged" }\n',
       '.pre-commit-config.yaml': 'repos:\n  - hooks:\n      - id: ctx-check\n',
       'lefthook.yml': 'pre-commit:\n  jobs:\n    - run: ctx check --staged\n',
@@ -103,11 +105,11 @@ describe('ctx uninstall (needs Git)', () => {
     };
     const others = { '.git/hooks/commit-msg': '# ctx check\nkubectx check\n', '.clinerules/style.md': '- Be brief.\n' };
     writeFiles(project, { ...hooks, ...others, '.cursorrules/a.md': '', '.git/own-hooks/pre-push': 'ctx check\n' });
-    const listHooks = async (): Promise<unknown[]> => {
+    const listHooks = async (): Promise<string[]> => {
       const { stderr } = succeeded(await project.ctx(['uninstall', '--yes']));
-      return [...stderr.matchAll(/(\S+) still runs ctx/g)].map(([, file]) => file);
+      return [...stderr.matchAll(/(\S+) still runs ctx/g)].map(([, file = '']) => file);
     };
-    assert.deepEqual(new Set(await listHooks()), new Set(Object.keys(hooks)));
+    assert.deepEqual((await listHooks()).sort(), Object.keys(hooks).sort());
     git(project, 'config', 'core.hooksPath', '.git/own-hooks');
     assert.equal((await listHooks())[0], '.git/own-hooks/pre-push');
   });
