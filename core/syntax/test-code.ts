@@ -8,8 +8,7 @@ const TEST_PROJECT = /(?:[a-z.]|UI)Tests?$/;
 const TEST_FILE_PATTERNS = [
   /[._](?:test|spec|unittest)\.\w+$/,
   /\.(?:cy|e2e|e2e-spec|test-d)\.[cm]?[jt]sx?$/,
-  /^test_.*\.(?:py|rb)$/,
-  /^(?:conftest|tests)\.py$/,
+  /^(?:test_.*|conftest|tests)\.py$/,
   /\.bats$/,
   /(?:^|_)tests\.rs$/,
   /(?:\wTests?|[a-z\d](?:Spec|IT))\.(?:java|kt|scala|groovy|cs|swift|php)$/,

@@ -45,10 +45,11 @@ function createNameMatcher(modulePaths: readonly string[]): (path: string) => bo
   const ownFolders = new Set<string>();
   for (const path of modulePaths) {
     const parts = path.split('/').reverse();
-    const isEntryPoint = ENTRY_POINT.test(parts[0] ?? '') && !SOURCE_FOLDER.test(parts[1] ?? 'src');
+    const isEntryPoint = ENTRY_POINT.test(parts[0] ?? '');
     const names = parts.map(toModuleName);
     if (isEntryPoint) entryPointNames.add(names.shift() ?? '');
     for (const folder of names) ownFolders.add(folder);
+    if (isEntryPoint && SOURCE_FOLDER.test(parts[1] ?? 'src')) continue;
     const [name = '', parent = ''] = names;
     fileNames.add(name).add(`${parent} ${name}`);
     // The folder `cart` of `cart/cart.ts` also holds other modules, and `test` holds every module's tests.

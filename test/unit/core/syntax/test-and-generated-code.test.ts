@@ -6,9 +6,9 @@ describe('test code', () => {
   it('is recognized by its path', () => {
     const tests = `a_test.go src/a.test.ts a.spec.tsx pkg/test_a.py conftest.py src/test/java/A.java CartTest.kt DTOTest.java a_spec.rb
       tests/a.rs src/tests.rs Shop.Tests/A.cs web/__tests__/a.js e2e/login.ts a/testdata/b.go src/androidTest/A.kt
-      ShopUITests/Helper.swift lib/test_cart.rb bin/deploy.bats`;
+      ShopUITests/Helper.swift bin/deploy.bats`;
     const others =
-      'latest.go src/contest/a.py attest.ts Test.java src/testing.rs protests/a.rb openapi-spec.yml EDIT.java latest_a.rb a.bat';
+      'latest.go src/contest/a.py attest.ts Test.java src/testing.rs protests/a.rb openapi-spec.yml EDIT.java app/models/test_result.rb a.bat';
     assert.deepEqual(
       tests.split(/\s+/).filter((path) => !isTestPath(path)),
       [],

@@ -91,6 +91,7 @@ describe('conditions in rules about changes', () => {
         'delete src/cors/index.ts, delete src/cors/index.test.ts',
         'delete src/shop/main.py, delete test/unit/test_main.py',
         'delete src/index.ts, delete test/index.ts',
+        'delete src/cors/src/index.ts, delete src/cors/test/index.test.ts',
       ],
       [
         'delete src/a.ts',
@@ -104,6 +105,7 @@ describe('conditions in rules about changes', () => {
         'delete src/test.ts, delete test/price.ts',
         'delete src/fs/copy.rs, delete test/io_copy.rs',
         'delete src/cors/index.ts, delete src/etag/index.test.ts',
+        'delete src/cors/src/index.ts, delete src/etag/src/index.test.ts',
       ],
     ],
     ...['alsoChange: { files: test/ }', 'requireChange: test/'].map((setting): [string, string[], string[]] => [
