@@ -179,7 +179,7 @@ async function planGitHooks({ root }: ProjectPaths): Promise<PlanItem[]> {
     ...listFolders(hooksPath ?? path.join(findGitCommonDir(repository), 'hooks'), '.husky'),
     // Lefthook has a folder of scripts for each hook.
     ...listFolders(...listFolders('.lefthook', '.lefthook-local')),
-    ...listFolders('.', '.config').filter((name) => HOOK_MANAGER_FILE.test(path.basename(name))),
+    ...listFolders('.', '.config', root).filter((name) => HOOK_MANAGER_FILE.test(path.basename(name))),
   ];
   return [...new Set(names.map((name) => toRelativePath(repository, path.resolve(repository, name))))]
     .filter((name) => CTX_HOOK_COMMAND.test(readAgentFile(repository, name)))

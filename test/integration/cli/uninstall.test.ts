@@ -114,6 +114,16 @@ describe('ctx uninstall (needs Git)', () => {
     assert.equal((await listHooks())[0], '.git/own-hooks/pre-push');
   });
 
+  it("names the hook settings in a subproject's own folder", async () => {
+    const repository = projectAt(tempDir());
+    git(repository, 'init', '-q');
+    writeFiles(repository, { 'web/.lintstagedrc.json': '{ "*": "ctx check --staged" }\n' });
+    const project = projectAt(path.join(repository.dir, 'web'));
+    succeeded(await project.ctx(['init', '.']));
+    const { stderr } = succeeded(await project.ctx(['uninstall', '--yes']));
+    assert.match(stderr, /web\/\.lintstagedrc\.json still runs ctx/);
+  });
+
   it("ignores agents' paths that hold nothing of ctx, and names settings that were added by hand", async () => {
     const project = projectAt(tempDir());
     git(project, 'init', '-q');
