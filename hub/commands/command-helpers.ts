@@ -149,7 +149,7 @@ export function addHubCommand<Flags extends CommandFlags>(
     if (departedHub !== undefined) io.stderr(`ctx: warning: ${departedHub.notice}\n`);
     await run(commandRun, ...(args.slice(0, -2) as string[])).catch(
       onHubError((error) => {
-        if (departedHub === undefined || error.advice?.includes('ctx hub start') !== true) throw error;
+        if (departedHub === undefined || error.subcode !== 'hub_not_running') throw error;
         throw new HubError(error.code, error.problem, { advice: "Run this command on the hub's new machine." });
       }),
     );

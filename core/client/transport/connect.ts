@@ -8,7 +8,7 @@ import net from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import * as z from 'zod';
-import { type ConnectStep, HubError } from '../../base/errors';
+import { type ConnectStep, HubError, type HubErrorOptions } from '../../base/errors';
 import { escapeLine } from '../../entry/untrusted-text';
 import { type HubAddress, isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
 import { DEFAULT_PORT, MAX_FRAME_BYTES } from '../../base/limits';
@@ -51,16 +51,17 @@ const STEP_NAMES: Partial<Record<ConnectStep, string>> = {
 };
 
 /** Returns advice for a failed step. A refused loopback connection can only mean that the hub isn't running. */
-function getStepAdvice(address: string, step: ConnectStep, cause: unknown): string {
+function getStepAdvice(address: string, step: ConnectStep, cause: unknown): HubErrorOptions {
   const { host, port } = parseHubAddress(address);
-  if (getErrno(cause) !== 'ECONNREFUSED' || !isLoopbackHost(host)) return STEP_ADVICE[step];
-  return `Start the local hub: ctx hub start --daemon${port === DEFAULT_PORT ? '' : ` --port ${port}`}`;
+  if (getErrno(cause) !== 'ECONNREFUSED' || !isLoopbackHost(host)) return { advice: STEP_ADVICE[step] };
+  const advice = `Start the local hub: ctx hub start --daemon${port === DEFAULT_PORT ? '' : ` --port ${port}`}`;
+  return { advice, subcode: 'hub_not_running' };
 }
 
 export function createConnectError(address: string, step: ConnectStep, reason: string, cause?: unknown): HubError {
   const code = step === 'auth' ? 'unauthenticated' : step === 'protocol' ? 'unsupported_version' : 'unreachable';
   const problem = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step} failed: ${reason}.`;
-  return new HubError(code, problem, { cause, step, advice: getStepAdvice(address, step, cause) });
+  return new HubError(code, problem, { cause, step, ...getStepAdvice(address, step, cause) });
 }
 
 export function createConnectTimeoutError(address: string, step: ConnectStep, timeoutMs: number): HubError {

@@ -80,6 +80,7 @@ export async function requestLocalHub(
   if (hub.kind === 'stopped') {
     const problem = `No hub is running on ${dataDir}, and this command works only on the hub's machine`;
     throw new HubError('unreachable', `${problem}.`, {
+      subcode: 'hub_not_running',
       advice: `Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir.`,
     });
   }
@@ -115,6 +116,7 @@ export function formatStartCommand(dataDir: string): string {
 /** Creates the "not running" error for commands that can also target a remote hub. */
 export function createNotRunningError(dataDir: string): HubError {
   return new HubError('unreachable', `No hub is running on ${dataDir}.`, {
+    subcode: 'hub_not_running',
     advice: `Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir or --addr.`,
   });
 }
