@@ -56,6 +56,7 @@ async function runOnce(args) {
 let exitCode;
 for (let attempt = 1; exitCode === undefined && attempt <= MAX_ATTEMPTS; attempt++) {
   exitCode = await runOnce(process.argv.slice(2));
-  if (exitCode === undefined) console.log(`Wine's server crashed in attempt ${attempt} of ${MAX_ATTEMPTS}.`);
+  if (exitCode === undefined)
+    console.log(`FLAKY  ${process.argv.at(-1)} (Wine's server crashed in attempt ${attempt} of ${MAX_ATTEMPTS})`);
 }
 process.exitCode = exitCode ?? 1;

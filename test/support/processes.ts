@@ -71,6 +71,8 @@ export function userEnv(home: string, more: Record<string, string> = {}): NodeJS
 /** Converts Windows path separators in output to forward slashes. */
 export const withSlashes = (text: string): string => text.replaceAll(path.sep, '/');
 
+export const isWine = process.platform === 'win32' && process.env['WINEPREFIX'] !== undefined;
+
 export const hasGit = spawnSync('git', ['--version']).status === 0;
 
 export interface Finished {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { startHub, type HubProcess } from '../../support/hub-process';
-import { CODE_AFTER_SIGTERM, removeTempDirs, until, type Running } from '../../support/processes';
+import { CODE_AFTER_SIGTERM, isWine, removeTempDirs, until, type Running } from '../../support/processes';
 import { connect, DECISION_FIELDS, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 
 describe('listen, while the connection changes', () => {
@@ -73,7 +73,7 @@ describe('listen, while the connection changes', () => {
   });
 
   it('reports a file that has replaced its folder, and resumes once the file is removed (Wine cannot delete a watched folder)', async function () {
-    if (process.platform === 'win32') this.skip();
+    if (isWine) this.skip();
     const hubDir = path.join(beta.dir, '.context', 'hub');
     fs.rmSync(hubDir, { recursive: true, force: true });
     fs.writeFileSync(hubDir, 'not a folder');

@@ -9,7 +9,7 @@ import { shareEntries } from '../../../core/client/publish/share';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { startHub, type HubProcess } from '../../support/hub-process';
-import { hasGit, removeTempDirs, until } from '../../support/processes';
+import { hasGit, isWine, removeTempDirs, until } from '../../support/processes';
 import {
   connect,
   DECISION_FIELDS,
@@ -104,7 +104,7 @@ describe('a connected project', () => {
   });
 
   it('stays connected and rewrites pending entries if Git cleans it while a client is running (needs Git, and Wine cannot delete a watched folder)', async function () {
-    if (!hasGit || process.platform === 'win32') this.skip();
+    if (!hasGit || isWine) this.skip();
     const listener = project.start(['connection', 'listen']);
     await listener.says(/Next attempt/, 30_000);
     const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: project.dir, stdio: 'pipe' });

@@ -14,7 +14,7 @@ import { keepInSync } from '../../../cli/common/hub-operations';
 import { startAgent } from '../../support/agent-client';
 import { useManualClock } from '../../support/clocks';
 import { startHub, type HubProcess } from '../../support/hub-process';
-import { hasGit, removeTempDirs, tempDir, until } from '../../support/processes';
+import { hasGit, isWine, removeTempDirs, tempDir, until } from '../../support/processes';
 import {
   connect,
   DECISION_FIELDS,
@@ -222,7 +222,7 @@ describe('syncing before a read', () => {
       assert.equal((await other.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share'])).code, 75);
     }
     // Wine reports a folder's modification time as its creation time, so a changed project looks like a new one.
-    if (hasGit && process.platform !== 'win32') {
+    if (hasGit && !isWine) {
       const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: other.dir, stdio: 'pipe' });
       git('init', '-q');
       git('add', '-A');
