@@ -209,16 +209,14 @@ export function selectEntriesByReference(sql: Sqlite, view: CacheView, reference
       )
       .map(toCachedEntry)
       .filter(({ entry }) => origin === undefined || entry.origin === origin);
-  if (id.startsWith('*'))
-    return selectWhere(
-      'sequence in (select sequence from entries indexed by by_id where substr(id, ?) = ?)',
-      1 - id.length,
-      id.slice(1),
-    );
+  // Given the choice, SQLite would use the index on `type`, and read every entry.
+  const selectById = (condition: string, ...values: SqlValue[]): CachedEntry[] =>
+    selectWhere(`sequence in (select sequence from entries indexed by by_id where ${condition})`, ...values);
+  if (id.startsWith('*')) return selectById('substr(id, ?) = ?', 1 - id.length, id.slice(1));
   const numberMatches = /^\d{1,15}$/.test(id) ? selectWhere('sequence = ?', Number(id)) : [];
   if (numberMatches.length > 0) return numberMatches;
   const exactMatches = selectWhere('id = ?', id);
-  return exactMatches.length > 0 ? exactMatches : selectWhere('id >= ? and id < ?', id, `${id}\uFFFF`);
+  return exactMatches.length > 0 ? exactMatches : selectById('id >= ? and id < ?', id, `${id}\uFFFF`);
 }
 
 type EntryWithId = Pick<StoredEntry, 'id'>;

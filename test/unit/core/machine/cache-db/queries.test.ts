@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { ENTRY_TYPES } from '../../../../../core/entry/entry';
-import { selectSearchCandidates } from '../../../../../core/machine/cache-db/queries';
+import { selectEntriesByReference, selectSearchCandidates } from '../../../../../core/machine/cache-db/queries';
 import { EntryCache } from '../../../../../core/machine/cache-db/entry-cache';
 import { parseQuery, searchInMemory } from '../../../../../core/search/search';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
@@ -60,6 +60,21 @@ describe('candidates among many entries', () => {
         return searchInMemory(question, entries, filter, corpusStats);
       });
       assert.equal(hits?.[0]?.entry.content.split('\n')[0], title);
+    });
+  }
+
+  for (const reference of ['12', 'e-12', '*-12']) {
+    it(`looks up "${reference}" without reading every entry`, async () => {
+      const steps: string[] = [];
+      await received.read((sql) => {
+        const all: typeof sql.all = (query, ...values) => {
+          steps.push(...sql.all(`explain query plan ${query}`, ...values).map(({ detail }) => String(detail)));
+          return [];
+        };
+        selectEntriesByReference({ ...sql, all }, { localSequences: [], types: ENTRY_TYPES }, reference);
+      });
+      assert.match(steps.join('\n'), /by_id/);
+      assert.doesNotMatch(steps.join('\n'), /\(type=\?\)|^SCAN entries$/m);
     });
   }
 });
