@@ -56,7 +56,8 @@ story('writing next to version 0.3.0 (needs a POSIX shell)', () => {
   it('shares one-sentence entries that 0.3.0 shows once and does not send again', async () => {
     for (const id of ['stripe', 'kafka', 'zanzibar'])
       succeeded(await author.ctx(['add', 'decision', `Use ${id}`, '-m', 'It is cheap.', '--id', id, '--share']));
-    commit(author);
+    // Git's times are whole seconds, and `--merged` takes a commit from the same second as an edit to be newer.
+    commit({ ...author, env: { ...author.env, GIT_COMMITTER_DATE: new Date(Date.now() - 60_000).toISOString() } });
     teammate = clone(author);
     await connectOld(teammate, '--client', 'bob@desk');
     for (const project of [author, teammate, reader])
