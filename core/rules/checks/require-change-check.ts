@@ -49,6 +49,7 @@ function createNameMatcher(modulePaths: readonly string[]): (path: string) => bo
     const names = parts.map(toModuleName);
     if (isEntryPoint) entryPointNames.add(names.shift() ?? '');
     for (const folder of names) ownFolders.add(folder);
+    // Tests aren't named after a folder such as `src`.
     if (isEntryPoint && SOURCE_FOLDER.test(parts[1] ?? 'src')) continue;
     const [name = '', parent = ''] = names;
     fileNames.add(name).add(`${parent} ${name}`);
