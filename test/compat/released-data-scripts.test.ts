@@ -14,6 +14,8 @@ for (const [release, checkCount] of [
   ['1f1beb0', 49],
   // Read marks, project names, flags, and edited, deleted and pending entries.
   ['43802b8', 39],
+  // Saved hub options, a moved hub, worktrees with queued entries, outbox tombstones and share states.
+  ['529f3d2', 46],
 ] as const)
   describe(`data of release ${release}`, () => {
     let releasePorts: (() => void) | undefined;
