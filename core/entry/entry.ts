@@ -15,9 +15,12 @@ import { tryParseJson } from '../base/try-parse-json';
 
 export { ENTRY_TYPES, type EntryType };
 
-export const META_KEYS = ['display_name', 'host', 'tool', 'via'] as const;
+export const META_KEYS = ['display_name', 'host', 'tool', 'via', 'draft'] as const;
 type MetaKey = (typeof META_KEYS)[number];
-/** Client-reported metadata, which is informational only and never affects behavior. */
+/**
+ * Client-reported metadata, which is untrusted text. `draft` marks a version that doesn't count until it is merged, and
+ * holds the name of its branch, or is empty if that is unknown. The other keys are informational.
+ */
 export type EntryMeta = Readonly<Partial<Record<MetaKey, string>>>;
 
 /** An entry in the form sent by a client. */

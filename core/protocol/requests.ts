@@ -19,6 +19,7 @@ export const metaSchema = z.strictObject({
   host: z.string().exactOptional(),
   tool: z.string().exactOptional(),
   via: z.string().exactOptional(),
+  draft: z.string().exactOptional(),
 } satisfies Record<(typeof META_KEYS)[number], unknown>);
 
 /**

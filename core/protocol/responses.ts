@@ -105,6 +105,8 @@ const helloSchema = () =>
     sharing: z.array(z.string()).optional(),
     /** Present if the hub offers semantic search. `machine` is a hash of its host name. */
     semantic_search: z.object({ machine: z.string().max(64) }).optional(),
+    /** Present if every node accepts `meta.draft`, or `unknown` if this node hasn't heard from all of them. */
+    drafts: z.enum(['supported', 'unknown']).optional().catch(undefined),
     /** A value that changes whenever any of the fields above changes. Older hubs don't send this field. */
     etag: z
       .string()

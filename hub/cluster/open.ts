@@ -176,6 +176,7 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
       writeFailure: health.findWriteFailure(),
       isLeaderless: health.isLeaderless,
     }),
+    listRunningNodes: () => directory.listRunningNodes(),
     onCommit: (listener) => {
       machine.on('lines', listener);
       return () => void machine.off('lines', listener);

@@ -1,8 +1,9 @@
 /** Command batching and watermark scheduling, shared by all engines. */
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
-import { type Command, type CommandResult, getCommandVersion } from '../state/commands';
+import { type Command, type CommandResult, DRAFT_VERSION, getCommandVersion } from '../state/commands';
 import type { LogLine } from '../state/hub-state';
+import type { Hello } from '../../core/protocol/responses';
 
 const MAX_BATCH_COMMANDS = 1_024;
 /**
@@ -83,6 +84,13 @@ export function rejectUnsupported<T extends PendingCommand>(batch: readonly T[],
     reject(createUnsupportedError(outdatedNodes));
     return false;
   });
+}
+
+/** Returns the `drafts` field of `hello`. */
+export function getDraftSupport(nodes: readonly RunningNode[]): Hello['drafts'] {
+  const olderNodes = nodes.filter(({ commandVersion }) => commandVersion < DRAFT_VERSION);
+  if (olderNodes.length === 0) return 'supported';
+  return olderNodes.every(({ isUnknown }) => isUnknown === true) ? 'unknown' : undefined;
 }
 
 export function resolveBatch(batch: readonly PendingCommand[], results: readonly CommandResult[]): void {

@@ -8,6 +8,7 @@ import type { Command, CommandResult } from '../state/commands';
 import type { HubState } from '../state/hub-state';
 import type { LogReader } from '../store/log-reader';
 import type { Store } from '../store/store';
+import type { RunningNode } from './batch';
 
 export interface EngineStatus {
   readonly engine: string;
@@ -44,6 +45,8 @@ export interface LogEngine extends LogReader {
   readonly addresses: () => readonly string[];
   /** Returns the addresses of the other nodes, in order of preference. */
   readonly otherAddresses: () => readonly string[];
+  /** Lists the hub's processes with their versions. Absent if there are no other processes. */
+  readonly listRunningNodes?: () => readonly RunningNode[];
   /** Returns the engine's alerts, such as a failed store or corruption detected at run time. */
   readonly alerts: () => readonly AlertCause[];
   /**

@@ -54,6 +54,7 @@ import { ProviderKeys } from '../sign-in/provider-keys';
 import { handleSignIn } from '../server/sign-in-routes';
 import { proveIdentity } from '../server/identity-route';
 import type { PublicAddress } from '../../core/protocol/public-address';
+import { getDraftSupport } from '../engine/batch';
 
 export interface RunningHubDeps {
   readonly config: HubConfig;
@@ -408,6 +409,7 @@ export class RunningHub {
       ...(isLeaderless === true && { leaderless: true }),
       ...(gaps.length > 0 && { gaps }),
       ...(this.semantic && { semantic_search: { machine: hashHostName() } }),
+      drafts: getDraftSupport(engine.listRunningNodes?.() ?? []),
       identity: toPublicIdentity(identity),
       access: this.auth.access(identity),
       ...(identity.kind === 'client' ? { sharing: engine.clients.listProjectUsers(identity.project) } : {}),

@@ -128,10 +128,10 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
 
 /**
  * The newest command version that this build supports. Version 2 adds the `unflagged` mark; agent, repository and guest
- * tokens; and grants that leave a user's other clients pending. Version 3 adds `maxNewProjects`, and version 4 adds
- * sign-in.
+ * tokens; and grants that leave a user's other clients pending. Version 3 adds `maxNewProjects`, version 4 adds
+ * sign-in, and version 5 adds drafts.
  */
-export const COMMAND_VERSION = 4;
+export const COMMAND_VERSION = 5;
 
 /** Version 1 accepts agent, repository and guest tokens, but ignores their restrictions. */
 export const RESTRICTED_TOKEN_VERSION = 2;
@@ -139,6 +139,8 @@ export const RESTRICTED_TOKEN_VERSION = 2;
 export const PER_CLIENT_APPROVAL_VERSION = 2;
 /** Earlier versions ignore links and expiry. */
 const SIGN_IN_VERSION = 4;
+/** Earlier versions can't decode an entry that has `meta.draft`. */
+export const DRAFT_VERSION = 5;
 
 /** Names the features that make a cluster require this version. */
 export const describeRestrictions = (version: number): string =>
@@ -177,6 +179,7 @@ export function getCommandVersion(command: Command): number {
     case 'identity':
       return SIGN_IN_VERSION;
     case 'publish':
+      return command.entries.some(({ meta }) => meta?.draft !== undefined) ? DRAFT_VERSION : 1;
     case 'revoke':
     case 'role':
     case 'remove':

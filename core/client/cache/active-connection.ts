@@ -57,6 +57,12 @@ export class ActiveConnection {
     if (this.value !== undefined) this.value = await saveAdvertisedAddresses(project, env, this.value, session);
   }
 
+  /** Keeps the last answer while a node is unreachable, so that an outage doesn't make work on a branch count. */
+  async saveDraftSupport({ hello }: HubSession): Promise<void> {
+    const drafts = hello.drafts === 'supported' || undefined;
+    if (hello.drafts !== 'unknown' && this.value?.drafts !== drafts) await this.save({ drafts });
+  }
+
   /**
    * Records the users who share under this project's name. Project names aren't reserved, so one of them may be working
    * on another project.

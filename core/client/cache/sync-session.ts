@@ -120,6 +120,7 @@ export class SyncSession {
     const { access, head } = session.hello;
     await assertNoLostEntries(session, outbox, ledger, writer);
     await connection.saveAddresses(session);
+    await connection.saveDraftSupport(session);
     const semantic_machine = session.hello.semantic_search?.machine;
     if (connection.value?.semantic_machine !== semantic_machine) await connection.save({ semantic_machine });
     const isAwaitingApproval = access?.pending === true;

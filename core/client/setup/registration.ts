@@ -206,6 +206,7 @@ async function saveRegistration(
     trust,
     admin_token_file: issuedToken.adminTokenFile,
     semantic_machine: hello.semantic_search?.machine,
+    drafts: hello.drafts === 'supported' || undefined,
     ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),
   };
   await new Outbox(ensureHubFolder(paths, env)).recordRetracted(retractedRecords);

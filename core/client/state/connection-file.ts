@@ -51,6 +51,8 @@ export interface Connection extends Subscription {
   readonly access?: ClientAccess | undefined;
   /** Set if the hub last reported that it offers semantic search: a hash of its host name. */
   readonly semantic_machine?: string | undefined;
+  /** Set if the hub last reported that it accepts drafts. */
+  readonly drafts?: true | undefined;
   /** Set if a linked worktree uses its main checkout's connection: the two projects' paths. Never stored. */
   readonly borrowed?: { readonly by: string; readonly from: string } | undefined;
 }

@@ -63,6 +63,7 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
       writeFailure: engine.alerts[0]?.what,
       isLeaderless: engine.isLeaderless,
     }),
+    listRunningNodes: () => processes.listRunningNodes(),
     head: () => state.head,
     readAfter: (sequence, maxBytes): Promise<readonly LogLine[]> => {
       const lastSequence = state.head.sequence;

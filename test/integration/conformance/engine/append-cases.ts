@@ -55,6 +55,15 @@ async function mark(engine: LogEngine, kind: Mark['kind'], ...ids: readonly stri
 
 export function appendCases(inLab: InLab): void {
   it(
+    'keeps the branch of a draft',
+    inLab(async (_, opened) => {
+      assert.deepEqual(await told(opened, entry('e-1', { meta: { draft: 'try-air' } })), [['stored', 1]]);
+      const [line] = await opened.readAfter(0, Infinity);
+      assert.match(Buffer.from(line?.bytes ?? []).toString(), /"meta":\{"draft":"try-air"\}/);
+    }),
+  );
+
+  it(
     'stores a repeated flag only if the entry changed in between',
     inLab(async (_, opened) => {
       const { origin, type } = entry('');
