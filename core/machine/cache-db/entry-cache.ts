@@ -13,7 +13,7 @@ import type { SequencedMark } from '../../sync/validate-incoming';
 import { Database } from '../database/database';
 import type { Sqlite } from '../database/sqlite';
 import { saveMarkPosition, selectFlags } from './flag-queries';
-import { addToIndex, removeFromIndex, updateIndex, updateIndexUnlessReadOnly } from './index-writer';
+import { addToIndex, markStatusChecked, removeFromIndex, updateIndex, updateIndexUnlessReadOnly } from './index-writer';
 import { CLEAR_STATEMENTS, CACHE_SCHEMA } from './schema';
 
 /** The cache's position in the hub's log, and the range that was requested. */
@@ -160,6 +160,7 @@ function insertEntry(sql: Sqlite, receivedEntry: StoredEntry): void {
   sql.run(UPDATE_TOTALS, 1, entry.content.length);
   sql.run('insert into copied values (?, ?, ?, ?)', type, sequence, origin, Math.ceil(line.length / SLOT_LENGTH));
   addToIndex(sql, entry);
+  markStatusChecked(sql, sequence);
   linkVersions(sql, entry);
 }
 

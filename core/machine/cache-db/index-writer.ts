@@ -1,10 +1,11 @@
-/** Keeps the full-text index in step with the cached entries, including those that an older version of ctx stored. */
+/** Keeps the full-text index and the statuses in step with the cached entries, whichever version of ctx stored them. */
 import type { StoredEntry } from '../../entry/entry';
+import { getEntryStatus } from '../../entry/status';
 import type { Sqlite, SqlRow } from '../database/sqlite';
 import { buildBasicIndexText, buildExtraIndexText } from './full-text-index';
-import { EXTRA_TERMS_SCHEMA } from './schema';
+import { CHECKED_STATUSES_SCHEMA, EXTRA_TERMS_SCHEMA } from './schema';
 
-/** Increase this number when the extra terms change, so that existing caches are reindexed. */
+/** Increase this number when the extra terms or the rules for statuses change, so that caches are reindexed. */
 const INDEX_VERSION = 2;
 /** Erasing an entry is much slower than indexing it, so rebuild the index if more than this fraction is out of date. */
 const MAX_STALE_FRACTION = 0.05;
@@ -23,25 +24,42 @@ export function addToIndex(sql: Sqlite, entry: StoredEntry): void {
   sql.run('update index_state set entries = entries + 1 where rowid = 1');
 }
 
+export function markStatusChecked(sql: Sqlite, sequence: number): void {
+  sql.run('insert into checked_statuses values (?)', sequence);
+}
+
 /** Erases an entry's basic terms. A trigger erases its extra terms when the entry itself is deleted. */
 export function removeFromIndex(sql: Sqlite, entry: StoredEntry): void {
   const statement = "insert into words (words, rowid, telling, rest, labels) values ('delete', ?, ?, ?, ?)";
   sql.run(statement, entry.sequence, ...buildBasicIndexText(entry));
 }
 
-/** Selects the next batch of entries that have no row in `extra_terms`. `has_terms` is 1 for those with basic terms. */
-function selectStaleBatch(sql: Sqlite): readonly SqlRow[] {
+/** Selects the next batch of entries that have no row in a table. `has_terms` is 1 for those with basic terms. */
+function selectStaleBatch(sql: Sqlite, table: 'extra_terms' | 'checked_statuses'): readonly SqlRow[] {
   const selectAfter = (sequence: number): readonly SqlRow[] =>
     sql.all(
-      `select line, exists (select 1 from words_docsize where id = sequence) has_terms from entries
-       where sequence > ? and not exists (select 1 from extra_terms where sequence = entries.sequence)
+      `select line, standing, exists (select 1 from words_docsize where id = sequence) has_terms from entries
+       where sequence > ? and not exists (select 1 from ${table} where sequence = entries.sequence)
        order by sequence limit ?`,
       sequence,
       BATCH_SIZE,
     );
   // Continue after the previous batch, and search the whole table only for the entries that are left after that.
-  const batch = selectAfter(Number(sql.all('select max(sequence) last from extra_terms')[0]?.['last'] ?? 0));
+  const batch = selectAfter(Number(sql.all(`select max(sequence) last from ${table}`)[0]?.['last'] ?? 0));
   return batch.length > 0 ? batch : selectAfter(0);
+}
+
+/** Recomputes a batch of the statuses that an older version of ctx stored. @returns whether none were left */
+function updateStatuses(sql: Sqlite, totalCount: number): boolean {
+  if (Number(sql.all('select count(*) n from checked_statuses')[0]?.['n']) >= totalCount) return true;
+  const batch = selectStaleBatch(sql, 'checked_statuses');
+  for (const { line, standing } of batch) {
+    const entry = JSON.parse(String(line)) as StoredEntry;
+    const status = getEntryStatus(entry);
+    if (status !== standing) sql.run('update entries set standing = ? where sequence = ?', status, entry.sequence);
+    markStatusChecked(sql, entry.sequence);
+  }
+  return batch.length === 0;
 }
 
 /**
@@ -49,24 +67,27 @@ function selectStaleBatch(sql: Sqlite): readonly SqlRow[] {
  * @returns whether the index is complete. If it isn't, commit and call this function again before using the index.
  */
 export function updateIndex(sql: Sqlite): boolean {
-  if (sql.all("select 1 from sqlite_master where name = 'index_state'").length === 0) sql.exec(EXTRA_TERMS_SCHEMA);
+  const hasTable = (name: string): boolean => sql.all('select 1 from sqlite_master where name = ?', name).length > 0;
+  if (!hasTable('index_state')) sql.exec(EXTRA_TERMS_SCHEMA);
+  if (!hasTable('checked_statuses')) sql.exec(CHECKED_STATUSES_SCHEMA);
   const [state] = sql.all('select version, index_state.entries done, totals.entries total from index_state, totals');
   const [indexedCount, totalCount] = [Number(state?.['done']), Number(state?.['total'])];
   const isOutdated = Number(state?.['version']) < INDEX_VERSION;
-  if (!isOutdated && indexedCount >= totalCount) return true;
+  if (!isOutdated && indexedCount >= totalCount) return updateStatuses(sql, totalCount);
+  if (isOutdated) sql.exec('delete from checked_statuses');
   // Entries that a rebuild hasn't reached yet aren't in the index, so they don't start the rebuild again.
   const staleCount = Number(sql.all('select count(*) n from words_docsize')[0]?.['n']) - indexedCount;
   if (isOutdated || staleCount > MAX_STALE_FRACTION * totalCount) {
     sql.exec(`insert into words (words) values ('delete-all'); delete from extra_terms;
       update index_state set version = ${INDEX_VERSION}, entries = 0`);
   }
-  const batch = selectStaleBatch(sql);
+  const batch = selectStaleBatch(sql, 'extra_terms');
   for (const { line, has_terms: hasTerms } of batch) {
     const entry = JSON.parse(String(line)) as StoredEntry;
     if (Number(hasTerms) === 1) removeFromIndex(sql, entry);
     addToIndex(sql, entry);
   }
-  return batch.length === 0;
+  return batch.length === 0 && updateStatuses(sql, totalCount);
 }
 
 /** A cache on a full or read-only disk is opened read-only, and remains searchable by the terms that it has. */

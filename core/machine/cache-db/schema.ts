@@ -50,6 +50,16 @@ export const CACHE_SCHEMA = [
 ] as const;
 
 /**
+ * Tracks the entries whose status is up to date. Older versions of ctx share the file, and store statuses by their own
+ * rules. This isn't a migration, so those versions can still use the file.
+ */
+export const CHECKED_STATUSES_SCHEMA = `
+  create table checked_statuses (sequence integer primary key);
+  create trigger erase_checked_status after delete on entries begin
+    delete from checked_statuses where sequence = old.sequence;
+  end;`;
+
+/**
  * Tracks the terms that older versions of ctx don't index. This isn't a migration, so those versions can still use the
  * file. When any version removes an entry, it erases only the basic terms, and the trigger erases the rest. FTS5 counts
  * each `delete` as one row, so the trigger inserts an empty row first. If the row is still in the index, the whole cache

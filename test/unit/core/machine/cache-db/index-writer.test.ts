@@ -99,6 +99,20 @@ describe('a cache that is shared with an older version', () => {
     assert.deepEqual([await countHits('699'), await countHits('password')], [1, 0]);
   });
 
+  it('corrects the statuses that the older version stores, before and after its own first use', async () => {
+    for (const sequence of [5, 3, 9]) {
+      await older.write((sql) => {
+        addAsOlderVersion(sql, entryOf(sequence, 'Retire records\n\n  ```\n**Status**: Superseded\n  ```'));
+        sql.run("update entries set standing = 'past' where sequence = ?", sequence);
+      });
+      const rows = await cache.read((sql) => sql.all('select distinct standing from entries'));
+      assert.deepEqual(
+        rows?.map(({ standing }) => standing),
+        ['holds'],
+      );
+    }
+  });
+
   it('is left as it is if it can only be read', async () => {
     await older.write((sql) => addAsOlderVersion(sql, SECRET));
     const sql = openSqlite(cache.file, true);
