@@ -13,7 +13,7 @@ import { describeDuplicateId, findDuplicateIds } from '../../core/client/project
 import { describeUnreadEntryFiles, suggestOneFilePerEntry } from '../../core/client/project/entry-files';
 import { readLocalEntries } from '../../core/client/project/local-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { getLineNumberAt } from '../../core/markdown/blocks';
+import { getLineNumberAt } from '../../core/base/blocks';
 import { diagnose } from '../../core/markdown/diagnose';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { ctxHome, isMarkedReadOnly, isOpenToOthers } from '../../core/machine/files/platform';

@@ -13,7 +13,7 @@ import {
 import { getLocalId } from '../../core/client/project/local-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
-import { createLineCounter } from '../../core/markdown/blocks';
+import { createLineCounter } from '../../core/base/blocks';
 import { compareStrings, toFieldKey } from '../../core/markdown/fields';
 import { type ContextEntry, deriveId, type Draft } from '../../core/markdown/model';
 import { getEntryHeading, hasContent, parseContext } from '../../core/markdown/parse';

@@ -4,7 +4,7 @@ import { unescape } from 'node:querystring';
 import { stripVTControlCharacters } from 'node:util';
 import { readFirstCommitDates } from '../../core/git/file-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { scanBlocks } from '../../core/markdown/blocks';
+import { scanBlocks } from '../../core/base/blocks';
 import { findCodeSpans } from '../../core/markdown/code-spans';
 import { checkDraftStructure, cleanDraft } from '../../core/markdown/draft';
 import { toLegacyDraft } from '../../core/markdown/legacy-draft';

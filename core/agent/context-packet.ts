@@ -3,7 +3,7 @@
  * projects follow, fenced as data and labeled with their origin. No I/O.
  */
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
-import { scanBlocks } from '../markdown/blocks';
+import { scanBlocks } from '../base/blocks';
 import { type EntryType, utf8Length } from '../entry/entry';
 import { wrapInFence, renderUntrustedEntry, toSingleLine, escapeInvisible } from '../entry/untrusted-text';
 import { addShareNote, formatShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';

@@ -1,16 +1,10 @@
-/** Recognizes the fences of Markdown code blocks. To find the blocks of a whole document, use `markdown/blocks.ts`. */
+/** Helpers for fenced code in Markdown. Only the scanner in `blocks.ts` decides where a code block starts and ends. */
+import { type OpaqueBlock, scanBlocks } from './blocks';
 
 /** The shortest fence of backticks. */
 export const BACKTICK_FENCE = '```';
 
-const FENCE = '(?:`{3,}|~{3,})';
-const LEADING_FENCE = new RegExp(`^${FENCE}`);
-const UNINDENTED_FENCES = new RegExp(`^${FENCE}`, 'gm');
-const FENCE_LINES = new RegExp(`^[ \\t]*${FENCE}.*`, 'gm');
-
-/** CommonMark's definitions, for a line without its indentation. */
-export const OPENING_FENCE = /^(?:`{3,}(?=[^`]*$)|~{3,})/;
-export const CLOSING_FENCE = new RegExp(`^${FENCE}[ \\t]*$`);
+const LEADING_FENCE = /^(?:`{3,}|~{3,})/;
 
 /** Splits a text that starts with a fence into the fence and the rest, such as the language. */
 export function splitFence(text: string): { readonly fence: string; readonly info: string } | undefined {
@@ -20,20 +14,29 @@ export function splitFence(text: string): { readonly fence: string; readonly inf
 
 export const startsWithFence = (text: string): boolean => LEADING_FENCE.test(text);
 
-export function getTextBeforeFence(text: string): string {
-  const start = text.search(FENCE_LINES);
-  return start === -1 ? text : text.slice(0, start);
+/** Each block starts at its opening fence, and includes its closing fence. */
+export const findFencedCode = (text: string): readonly OpaqueBlock[] =>
+  text.includes(BACKTICK_FENCE) || text.includes('~~~')
+    ? scanBlocks(text).filter((block): block is OpaqueBlock => block.kind === 'code' && block.isFenced)
+    : [];
+
+function replaceFencedCode(text: string, replace: (code: string, block: OpaqueBlock) => string): string {
+  let [result, offset] = ['', 0];
+  for (const block of findFencedCode(text)) {
+    result += text.slice(offset, block.start) + replace(text.slice(block.start, block.end), block);
+    offset = block.end;
+  }
+  return result + text.slice(offset);
 }
+
+/** Overwrites fenced code with spaces, so that a pattern matches only outside it. Offsets and lines don't change. */
+export const blankFencedCode = (text: string): string =>
+  replaceFencedCode(text, (code) => code.replaceAll(/[^\r\n]+/g, (line) => ' '.repeat(line.length)));
+
+export const getTextBeforeFence = (text: string): string => text.slice(0, findFencedCode(text)[0]?.start);
 
 /** Empties the lines that open and close code blocks, and keeps the code. */
-export const removeFenceLines = (text: string): string => text.replaceAll(FENCE_LINES, '');
-
-/** Whether a code block is still open at the end of the text. Indented fences don't count. */
-export function endsInCodeBlock(text: string): boolean {
-  let openFence = '';
-  for (const [fence] of text.matchAll(UNINDENTED_FENCES)) {
-    if (openFence === '') openFence = fence;
-    else if (fence.startsWith(openFence)) openFence = '';
-  }
-  return openFence !== '';
-}
+export const removeFenceLines = (text: string): string =>
+  replaceFencedCode(text, (code, { isClosed }) =>
+    code.slice(code.search(/[\r\n]|$/), isClosed ? code.lastIndexOf('\n') + 1 : undefined),
+  );

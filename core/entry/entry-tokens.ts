@@ -1,24 +1,24 @@
 /** Reads an entry's Markdown for display in the editor and in a terminal. No I/O. */
 import { Lexer, type Token, type Tokens, walkTokens } from 'marked';
+import { blankFencedCode, findFencedCode } from '../base/code-fence';
 
 /** Rendering a longer entry would take seconds, so it is shown verbatim. */
 export const MAX_RENDERED_LENGTH = 200_000;
 
 /** Matches a field whose value starts with a list, a table, a quote, a heading or a fence on the label's line. */
-const FIELD_WITH_BLOCK = /^(\*\*[^*\n]{1,60}\*\*:) (?=(?:[-*+>]|#{1,6}|\d{1,9}[.)]) |\||```)/;
+const FIELD_WITH_BLOCK = /^(\*\*[^*\n]{1,60}\*\*:) (?=(?:[-*+>]|#{1,6}|\d{1,9}[.)]) |\||```)/gm;
+const FIELD_WITH_FENCE = /^(\*\*[^*\n]{1,60}\*\*:) (`{3,})(?=[^`\n]*$)/gm;
 
 /** Moves such a value to its own line, where Markdown recognizes it. Leaves code blocks as they are. */
 function separateFieldBlocks(text: string): string {
-  if (!new RegExp(FIELD_WITH_BLOCK, 'm').test(text)) return text;
-  let fence: string | undefined;
-  const lines = text.split('\n').map((line) => {
-    const newLine = fence === undefined ? line.replace(FIELD_WITH_BLOCK, '$1\n\n') : line;
-    const marker = /^ *(`{3,}|~{3,})/m.exec(newLine)?.[1];
-    if (fence === undefined) fence = marker;
-    else if (marker?.startsWith(fence) === true) fence = undefined;
-    return newLine;
-  });
-  return lines.join('\n');
+  if (text.search(FIELD_WITH_BLOCK) === -1) return text;
+  // With the label as its language, such a fence can open a code block, but can't close one.
+  const scannedText = text.replaceAll(FIELD_WITH_FENCE, '$2 $1');
+  const blockStarts = new Set(findFencedCode(scannedText).map(({ start }) => start));
+  const prose = blankFencedCode(scannedText);
+  return text.replaceAll(FIELD_WITH_BLOCK, (match, label: string, offset: number) =>
+    prose[offset] !== ' ' || blockStarts.has(offset) ? `${label}\n\n` : match,
+  );
 }
 
 /**

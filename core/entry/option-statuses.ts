@@ -1,5 +1,5 @@
 /** Tells the status of an option that an entry compares from the entry's own status. No I/O. */
-import { splitFence } from '../base/code-fence';
+import { blankFencedCode } from '../base/code-fence';
 
 const HEADING = /^(#{2,6}) (.*)/;
 const OPTION_TITLE =
@@ -22,11 +22,8 @@ export function maskOptionStatuses(text: string): OptionStatuses {
   if (!text.includes('\n##')) return { maskedText: text };
   const lines = text.split('\n');
   const statusLines: number[] = [];
-  let [fence, optionLevel, firstOption, lastHeading] = ['', 0, -1, -1];
-  for (const [index, line] of lines.entries()) {
-    const lineFence = splitFence(line)?.fence;
-    if (lineFence?.startsWith(fence) === true) fence = fence === '' ? lineFence : '';
-    if (fence !== '') continue;
+  let [optionLevel, firstOption, lastHeading] = [0, -1, -1];
+  for (const [index, line] of blankFencedCode(text).split('\n').entries()) {
     const level = HEADING.exec(line)?.[1]?.length;
     if (level !== undefined) {
       lastHeading = index;

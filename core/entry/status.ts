@@ -1,9 +1,10 @@
 /**
  * Classifies an entry as current, proposed or obsolete from its own text: a decision's status, a field such as
  * `**Superseded by**: 12`, a marker in the title, or a notice below the title. All code that lists or ranks entries
- * uses this module. No I/O.
+ * uses this module. The cache stores the result, so after changing it, increase `INDEX_VERSION` in index-writer.ts.
+ * No I/O.
  */
-import { endsInCodeBlock } from '../base/code-fence';
+import { blankFencedCode } from '../base/code-fence';
 import type { EntryType } from './entry-types';
 import { lazy } from '../base/lazy';
 import { maskOptionStatuses, startsOption } from './option-statuses';
@@ -217,15 +218,11 @@ function getTextBeforeOptions(text: string): string {
 
 /** Classifies an entry by its status field, or by a field such as `**Superseded by**: 12`. */
 function classifyFields(text: string): EntryStatus | undefined {
-  const fields = [...text.matchAll(FIELD)];
+  const fields = [...blankFencedCode(text).matchAll(FIELD)];
   let status: EntryStatus | undefined;
   for (const [fieldIndex, { 0: label, 1: name = '', index }] of fields.entries()) {
     const isStatusField = STATUS_FIELD_NAME.test(name);
-    if (
-      (!isStatusField && !(SUCCESSOR_FIELD_NAME.test(name) && classifyWords(name) === 'past')) ||
-      endsInCodeBlock(text.slice(0, index))
-    )
-      continue;
+    if (!isStatusField && !(SUCCESSOR_FIELD_NAME.test(name) && classifyWords(name) === 'past')) continue;
     const value = text.slice(index + label.length, fields[fieldIndex + 1]?.index).trim();
     if (isStatusField) status ??= classifyStatusText(getTextBeforeOptions(value));
     else if (!EMPTY_VALUE.test((value.split('\n', 1)[0] ?? '').replaceAll(/\W/g, ''))) return 'past';
@@ -287,7 +284,7 @@ interface StatusInputs {
 
 /** Returns the "not confirmed" note that a project adds when an entry refers to deleted code. */
 export const getStaleNote = (content: string): string | undefined =>
-  /^\*\*Not confirmed\*\*: (.+)$/m.exec(content)?.[1];
+  /^\*\*Not confirmed\*\*: (.+)$/m.exec(blankFencedCode(content))?.[1];
 
 /**
  * Matches the status line in the shared version of a finished task. The pattern applies only to tasks, because a
@@ -298,7 +295,7 @@ const FINISHED_TASK_STATUS = /^\*\*Status\*\*: (?:Done|Skipped)$/m;
 export function getEntryStatus({ content, superseded_by, type, standing }: StatusInputs): EntryStatus {
   if (superseded_by !== undefined) return 'past';
   if (standing !== undefined) return standing;
-  if (type === 'task' && FINISHED_TASK_STATUS.test(content)) return 'past';
+  if (type === 'task' && FINISHED_TASK_STATUS.test(blankFencedCode(content))) return 'past';
   const [title = '', ...bodyLines] = content.split('\n', 4);
   const fieldStatus = classifyFields(maskOptionStatuses(content).maskedText);
   const markerStatus = fieldStatus === 'past' ? fieldStatus : classifyTitle(title);

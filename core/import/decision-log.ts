@@ -1,5 +1,5 @@
 /** Parses a decision log: one file with many decisions, as sections, table rows or dated list items. No I/O. */
-import { scanBlocks } from '../markdown/blocks';
+import { scanBlocks } from '../base/blocks';
 import { findDate, type FoundDate } from '../markdown/dates';
 import { isAboutFile } from '../markdown/outline';
 import { findContentEnd } from '../markdown/entry-bounds';

@@ -3,7 +3,7 @@
  * their original names. No I/O.
  */
 import { classifyStatusText } from '../entry/status';
-import type { HeadingBlock } from '../markdown/blocks';
+import type { HeadingBlock } from '../base/blocks';
 import { parseDatedText, findDate, isOnlyDate } from '../markdown/dates';
 import { capitalize, toDraftFieldName, isPlaceholder } from '../markdown/fields';
 import {

@@ -1,5 +1,5 @@
 /** Converts instruction files (AGENTS.md, CLAUDE.md, Cursor rules and others) to conventions. No I/O. */
-import { type MarkdownBlock, type ItemBlock, scanBlocks } from '../markdown/blocks';
+import { type MarkdownBlock, type ItemBlock, scanBlocks } from '../base/blocks';
 import { splitContent } from '../markdown/draft';
 import { applySplices } from '../markdown/insert';
 import { introducesRules } from '../markdown/unparsed-text';

@@ -11,20 +11,17 @@ export interface LabeledPart {
 
 export const isTableDelimiterRow = (line: string): boolean => line.includes('-') && /^[ \t|:-]+$/.test(line);
 
-/** Splits a table row into cells, which may contain `\|`, code spans and line breaks. */
-export function splitTableRow(line: string): readonly string[] {
+/** Splits a table row into cells, which may contain `\|`, code spans and `<br>`. */
+function splitCells(line: string): readonly string[] {
   const row = line
     .trim()
     .replace(/^\|/, '')
     .replace(/(?<!\\)\|$/, '');
-  const cells = row.split(/(?<!\\)\|/);
-  return cells.map((cell) =>
-    cell
-      .replaceAll('\\|', '|')
-      .replaceAll(/<br ?\/?>/gi, '\n')
-      .trim(),
-  );
+  return row.split(/(?<!\\)\|/).map((cell) => cell.replaceAll('\\|', '|').trim());
 }
+
+export const splitTableRow = (line: string): readonly string[] =>
+  splitCells(line).map((cell) => cell.replaceAll(/<br ?\/?>/gi, '\n').trim());
 
 interface Label extends LabeledPart {
   readonly isBold: boolean;
@@ -67,13 +64,10 @@ function readPropertyRows(rows: readonly string[]): readonly LineLabel[] | undef
   if (splitTableRow(rows[1] ?? '').length !== 2) return undefined;
   const labels = rows.map((row): LineLabel => {
     if (/^[-:| \t]+$/.test(row)) return 'rule';
-    const [cell = '', text = ''] = row
-      .trim()
-      .replace(/^\|/, '')
-      .split(/(?<!\\)\|/)
-      .map((part) => part.trim());
+    // `<br>` stays as written, because converting it would change the records that are already imported.
+    const [cell = '', text = ''] = splitCells(row);
     const label = parseLabel(`| ${cell.replace(/^(\*|_{1,2}|`)([^*_`]+)\1$/, '$2')} | value |`);
-    return label && { ...label, text: text.replaceAll('\\|', '|') };
+    return label && { ...label, text };
   });
   const hasKnownField = labels.some(
     (label) => typeof label === 'object' && classifyFieldName(label.name) !== undefined,

@@ -1,5 +1,5 @@
 /** Detects an imported file's format from its name and content, and parses its entries. No I/O. */
-import { normalizeMarkerSpaces } from '../markdown/blocks';
+import { normalizeMarkerSpaces } from '../base/blocks';
 import { removeHtmlComments } from '../markdown/comments';
 import { splitContent } from '../markdown/draft';
 import { capitalize, toLf } from '../markdown/fields';

@@ -2,7 +2,7 @@
 import { checkContent, type EntryType } from '../entry/entry';
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
-import { createLineCounter } from './blocks';
+import { createLineCounter } from '../base/blocks';
 import { getParsedTitle } from './draft';
 import { applySplices, closeEntry, insertEntries, detectLineEnding } from './insert';
 import { toLegacyDraft } from './legacy-draft';

@@ -2,7 +2,7 @@
 import { HubError } from '../base/errors';
 import type { EntryType } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
-import { scanBlocks } from './blocks';
+import { scanBlocks } from '../base/blocks';
 import { omitGroupLabels } from './completeness';
 import { findFields, renderField, toFieldKey } from './fields';
 import type { ContextField, Draft } from './model';

@@ -1,5 +1,5 @@
 /** Finds HTML comments in Markdown, including entry ID comments. Runs in linear time. */
-import { scanBlocks } from './blocks';
+import { scanBlocks } from '../base/blocks';
 import { findCodeSpans } from './code-spans';
 import type { Span } from './model';
 import { isInside } from './outline';

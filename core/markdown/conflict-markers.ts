@@ -1,5 +1,5 @@
 /** Finds unresolved Git merge conflicts. No I/O. */
-import { findLineSpans } from './blocks';
+import { findLineSpans } from '../base/blocks';
 import type { Span } from './model';
 
 /**

@@ -3,7 +3,7 @@
  */
 import { isCalendarDay } from '../entry/entry';
 import { lazy } from '../base/lazy';
-import { NO_BREAK_SPACES } from './blocks';
+import { NO_BREAK_SPACES } from '../base/blocks';
 import { removeAccents } from './fields';
 
 export interface FoundDate {

@@ -1,6 +1,6 @@
 /** Finds problems in a `.context` file, for the extension and `ctx doctor`. No I/O. */
 import { getTypeInfo } from '../entry/entry-types';
-import type { OpaqueBlock } from './blocks';
+import type { OpaqueBlock } from '../base/blocks';
 import { hasExplanation, omitGroupLabels } from './completeness';
 import { parseContent } from './draft';
 import { findEntryHeadings } from './entry-headings';

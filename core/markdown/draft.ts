@@ -5,7 +5,7 @@ import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
 import { type UntrustedEntry, removeInvisible } from '../entry/untrusted-text';
 import { MAX_ID_LENGTH } from '../base/limits';
-import { findLineSpans, scanBlocks } from './blocks';
+import { findLineSpans, scanBlocks } from '../base/blocks';
 import { readBodyFields, replaceBodyFields } from './body-fields';
 import { removeHtmlComments } from './comments';
 import { hasExplanation } from './completeness';

@@ -3,7 +3,7 @@
  * Commented-out entries, the file's footer and other entries' link definitions don't. No I/O.
  */
 import { groupBy } from '../base/group-by';
-import { findLineSpans, type HeadingBlock, type MarkdownBlock } from './blocks';
+import { findLineSpans, type HeadingBlock, type MarkdownBlock } from '../base/blocks';
 import { findLinkReferences, isFootnote, type LinkDefinition, type LinkReference } from './link-definitions';
 import type { Span } from './model';
 import { filterWithinSpan, findFirstIndexFrom, isInside, type Outline } from './outline';

@@ -3,7 +3,7 @@
  */
 import { type EntryType, isCalendarDay } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
-import type { HeadingBlock } from './blocks';
+import type { HeadingBlock } from '../base/blocks';
 import { findDate } from './dates';
 import { toFieldKey } from './fields';
 import { findSectionEnds, getHeadingText, isInside, type Outline } from './outline';

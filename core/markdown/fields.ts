@@ -1,7 +1,7 @@
 /** Finds the `**Name**: value` paragraphs of decisions and learnings, and recognizes placeholders. */
 import { startsWithFence } from '../base/code-fence';
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
-import { findLineSpans } from './blocks';
+import { findLineSpans } from '../base/blocks';
 import type { ContextField, Span } from './model';
 
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

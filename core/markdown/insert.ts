@@ -6,7 +6,7 @@ import { getTypeInfo } from '../entry/entry-types';
 import type { EntryType } from '../entry/entry';
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
-import { type MarkdownBlock, type HeadingBlock, type ItemBlock, getLineNumberAt } from './blocks';
+import { type MarkdownBlock, type HeadingBlock, type ItemBlock, getLineNumberAt } from '../base/blocks';
 import { findConflicts } from './conflict-markers';
 import { findContentEnd, isSeparator } from './entry-bounds';
 import { findEntryHeadings } from './entry-headings';

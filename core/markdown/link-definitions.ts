@@ -1,5 +1,5 @@
 /** Finds link and footnote definitions, such as `[spec]: https://…`, and the references to them. No I/O. */
-import type { MarkdownBlock } from './blocks';
+import type { MarkdownBlock } from '../base/blocks';
 import { findCodeSpans } from './code-spans';
 import type { Span } from './model';
 import { isInside } from './outline';

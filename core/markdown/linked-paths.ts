@@ -1,4 +1,5 @@
 /** Finds the files that an entry points to: its source, its `About` paths, relative links and paths in prose. No I/O. */
+import { blankFencedCode } from '../base/code-fence';
 import { PATH_WORD } from '../entry/path-words';
 import { listAboutItems, LINE_SUFFIX } from './about-paths';
 
@@ -19,7 +20,7 @@ export const SOURCE_LABEL = '**Source**: ';
 
 /** Returns the file that an entry was imported from. */
 export const getSourcePath = (content: string): string | undefined =>
-  content
+  blankFencedCode(content)
     .match(/(?<=^\*\*Source\*\*: ).+/gm)
     ?.at(-1)
     ?.trim();
@@ -56,7 +57,6 @@ const DOCUMENT = /^[^/]+\.(?:md|adoc|rst|png|svg|jpe?g|gif|pdf)$/;
 /** How a captured selection names its place. */
 const CODE_LOCATION = /`([^`\n]{1,400})`, lines? (\d{1,9})/g;
 
-const CODE_BLOCK = /^ *(```|~~~)[^]*?(?:\1|$(?![^]))/gm;
 const CODE_SPAN = /`([^`\n]*)`/g;
 
 function parseCodeSpan(text: string): LinkedPath | undefined {
@@ -77,7 +77,7 @@ export function findLinkedPaths(content: string): ReadonlyMap<string, LinkedPath
   for (const [, file = '', line = ''] of text.matchAll(CODE_LOCATION)) add(file, () => toLinkedPath(`${file}:${line}`));
   // People also separate paths with spaces alone.
   for (const item of listAboutItems(text)) for (const part of /\.\w+ /.test(item) ? item.split(' ') : [item]) add(part);
-  const markdown = text.replaceAll(CODE_BLOCK, ' ');
+  const markdown = blankFencedCode(text);
   const prose = markdown.replaceAll(CODE_SPAN, ' ');
   for (const [, bracketedHref, href = bracketedHref ?? ''] of prose.matchAll(HREF)) add(href, parseHref);
   for (const { 0: word, index } of prose.matchAll(PATH_WORD)) {

@@ -3,7 +3,7 @@
  * preserves entries that either side added, as well as edits to adjacent entries. No I/O.
  */
 import type { EntryType } from '../entry/entry';
-import { findLineSpans } from './blocks';
+import { findLineSpans } from '../base/blocks';
 import { parseHeadingDate } from './entry-headings';
 import { toLf } from './fields';
 import type { Span } from './model';

@@ -6,7 +6,7 @@ import {
   type OpaqueBlock,
   scanBlocks,
   normalizeMarkerSpaces,
-} from './blocks';
+} from '../base/blocks';
 import { removeAccents } from './fields';
 import type { ContextSection, Span } from './model';
 

@@ -1,7 +1,7 @@
 /** Parses a `.context` file into entries and sections, with offsets. Never fails: unrecognized content is ignored. */
 import { getTypeInfo } from '../entry/entry-types';
 import { type EntryType, normalizeContent } from '../entry/entry';
-import { type MarkdownBlock, type HeadingBlock, type ItemBlock, findLineSpans, type OpaqueBlock } from './blocks';
+import { type MarkdownBlock, type HeadingBlock, type ItemBlock, findLineSpans, type OpaqueBlock } from '../base/blocks';
 import { parseIdComment, type IdComment } from './comments';
 import { findConflicts } from './conflict-markers';
 import { type EntryHeading, findEntryHeadings, isEntryDate } from './entry-headings';

@@ -1,7 +1,7 @@
 /** Removes an entry from a hand-edited file, and preserves all other text. No I/O. */
 import { HubError } from '../base/errors';
 import { type ParsedText, parseText } from './add-drafts';
-import { THEMATIC_BREAK } from './block-starts';
+import { THEMATIC_BREAK } from '../base/block-starts';
 import { applySplice, detectLineEnding } from './insert';
 import type { ContextEntry, Span, Splice } from './model';
 import { hasHeadingEntries } from './parse';

@@ -2,7 +2,7 @@
  * Finds text in a `.context` file that was meant to be an entry but doesn't parse as one, and suggests a fix. No I/O.
  */
 import type { EntryType } from '../entry/entry';
-import type { MarkdownBlock, HeadingBlock } from './blocks';
+import type { MarkdownBlock, HeadingBlock } from '../base/blocks';
 import { findLinkDefinitions } from './link-definitions';
 import type { ContextDocument, Problem, ProblemCode, Span } from './model';
 import {

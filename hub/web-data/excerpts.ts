@@ -1,6 +1,6 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
 import { removeFenceLines } from '../../core/base/code-fence';
-import { scanBlocks } from '../../core/markdown/blocks';
+import { scanBlocks } from '../../core/base/blocks';
 import { toFieldKey, findFields } from '../../core/markdown/fields';
 import { getTitle } from '../../core/entry/entry';
 import { maskOptionStatuses } from '../../core/entry/option-statuses';
@@ -40,13 +40,12 @@ const SUMMARY_FIELDS = ['decision', 'lesson', 'context'];
 
 /** Strips Markdown syntax and field labels, for display in a list. */
 function toPlainText(markdown: string): string {
-  const text = markdown
-    .slice(0, MAX_SCANNED_CHARS)
-    .replaceAll(/^\*\*[^*\n]{1,60}(?::\*\*|\*\*:)/gm, '')
+  const unlabeledText = markdown.slice(0, MAX_SCANNED_CHARS).replaceAll(/^\*\*[^*\n]{1,60}(?::\*\*|\*\*:)/gm, '');
+  const text = removeFenceLines(unlabeledText)
     .replaceAll(/^[ \t]*(?:[-*+>]|#{1,6}|\d{1,9}[.)])[ \t]+/gm, '')
     .replaceAll(/!?\[([^\][]*)\]\([^()]*\)/g, '$1')
     .replaceAll(/(?<![\w\]`])!?\[([^\][]+)\]\[[^\][]*\]/g, '$1');
-  return stripInlineMarkdown(removeFenceLines(text)).replace(/^[\s:]+/, '');
+  return stripInlineMarkdown(text).replace(/^[\s:]+/, '');
 }
 
 const MAX_PASSAGE_CHARS = 200;

@@ -1,6 +1,6 @@
 /** Finds the entries that 0.4.0 or earlier has shared along with text that isn't part of them. */
 import type { EntryType } from '../../entry/entry';
-import { scanBlocks } from '../../markdown/blocks';
+import { scanBlocks } from '../../base/blocks';
 import { findCommentedOutEntries, findCommentedOutItems } from '../../markdown/entry-bounds';
 import { hasHeadingEntries } from '../../markdown/parse';
 import { sha256Hex } from '../../machine/files/sha256';

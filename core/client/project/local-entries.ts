@@ -1,5 +1,5 @@
 /** Reads and updates local entries in `.context` files, and converts them for sharing. */
-import { getLineNumberAt } from '../../markdown/blocks';
+import { getLineNumberAt } from '../../base/blocks';
 import { findConflicts } from '../../markdown/conflict-markers';
 import { HubError } from '../../base/errors';
 import { type ContextEntry, deriveId, type TaskState } from '../../markdown/model';

@@ -5,7 +5,7 @@ import type { EntryKind } from '../../entry/entry-kind';
 import { ENTRY_TYPES } from '../../entry/entry-types';
 import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
-import { getLineNumberAt } from '../../markdown/blocks';
+import { getLineNumberAt } from '../../base/blocks';
 import { getSharedContent } from '../../markdown/parse';
 import { decodeTextFile } from '../../rules/base/decode';
 import { getRuleNameFromPath } from '../../rules/formats/rule-file';

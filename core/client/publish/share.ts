@@ -7,7 +7,7 @@ import type { PublishedEntry } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
-import { getLineNumberAt } from '../../markdown/blocks';
+import { getLineNumberAt } from '../../base/blocks';
 import { FOOTER_NOTICE } from '../../markdown/entry-bounds';
 import { hasHeadingEntries } from '../../markdown/parse';
 import { checkForSecrets } from '../../protocol/secret-scanner';

@@ -1,6 +1,6 @@
 /** Loads a project's entries: local entries from its files, and received entries from the cache. */
 import { findFutureSkew } from '../../entry/clock-skew';
-import { createLineCounter, getLineNumberAt } from '../../markdown/blocks';
+import { createLineCounter, getLineNumberAt } from '../../base/blocks';
 import type { TaskState } from '../../markdown/model';
 import { entryKey, type EntryType, type Flag, type StoredEntry, getTitle } from '../../entry/entry';
 import { type EntryKind, getEntryKind } from '../../entry/entry-kind';

@@ -1,5 +1,5 @@
 /** Finds the settings that ctx would otherwise ignore although their author expects them to work. */
-import { startsWithFence } from '../../base/code-fence';
+import { blankFencedCode, findFencedCode } from '../../base/code-fence';
 import { CHECK_KINDS, findCheckKind, isExtendedKind } from '../checks/check-kinds';
 import { CHECKS_KEY } from './format-rule';
 import type { RuleSetting } from '../checks/rule-settings';
@@ -144,19 +144,15 @@ export function findUnknownSettings(settings: readonly RuleSetting[], isCtxRule:
  */
 export function findMisplacedSetting(lines: readonly string[], bodyStart: number): SettingProblem | undefined {
   const keys = bodyStart === 0 ? RULE_KEYS : CHECK_KEYS;
-  const firstTextIndex = lines.findIndex((text, index) => index >= bodyStart && text.trim() !== '');
-  let isInCode = false;
-  let fenceCount = 0;
-  for (let index = bodyStart; index < lines.length; index++) {
-    const text = lines[index] ?? '';
-    if (startsWithFence(text.trimStart())) {
-      fenceCount++;
-      isInCode = fenceCount % 2 === 1 && (index !== firstTextIndex || bodyStart > 0);
-    }
+  const body = lines.slice(bodyStart).join('\n');
+  const [firstBlock] = findFencedCode(body);
+  const proseStart = bodyStart === 0 && firstBlock?.start === body.search(/\S/) ? firstBlock.end : 0;
+  const checkedText = body.slice(0, proseStart) + blankFencedCode(body).slice(proseStart);
+  for (const [index, text] of checkedText.split('\n').entries()) {
     const key = /^(\w+)(?::(?: *$| +(?:["'[{*]|\S+ *$))| ?= ?["'[])/.exec(text)?.[1] ?? '';
-    if (isInCode || !keys.includes(key)) continue;
+    if (!keys.includes(key)) continue;
     const message = `"${key}" has no effect here. Put settings between two "---" lines at the top of the file.`;
-    return { line: index + 1, severity: 'warning', message };
+    return { line: bodyStart + index + 1, severity: 'warning', message };
   }
   return undefined;
 }

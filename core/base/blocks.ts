@@ -2,15 +2,16 @@
  * Scans Markdown line by line and returns its blocks with offsets. Follows the algorithm in the CommonMark appendix,
  * but doesn't build a tree or parse inline content. Runs in linear time.
  */
-import { CLOSING_FENCE, OPENING_FENCE } from '../base/code-fence';
 import {
   ATX_HEADING,
   ATX_CLOSING,
+  CLOSING_FENCE,
   CODE_INDENT,
   HTML_COMMENT,
   HTML_BLOCKS,
   LineCursor,
   LIST_MARKER,
+  OPENING_FENCE,
   SINGLE_HTML_TAG,
   THEMATIC_BREAK,
   SETEXT_UNDERLINE,

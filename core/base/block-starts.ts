@@ -74,6 +74,8 @@ export const ATX_HEADING = /^(#{1,6})(?:[ \t]+|$)/;
 export const ATX_CLOSING = /(?:^|(?<![ \t])[ \t]+)#+[ \t]*$/;
 export const SETEXT_UNDERLINE = /^(?:(=+)|-+)[ \t]*$/;
 export const THEMATIC_BREAK = /^(?:(?:\*[ \t]*){3,}|(?:_[ \t]*){3,}|(?:-[ \t]*){3,})$/;
+export const OPENING_FENCE = /^(?:`{3,}(?=[^`]*$)|~{3,})/;
+export const CLOSING_FENCE = /^(?:`{3,}|~{3,})[ \t]*$/;
 export const LIST_MARKER = /^(?:[*+-]|(\d{1,9})[.)])(?=[ \t]|$)/;
 
 const BLOCK_TAG_NAMES =
