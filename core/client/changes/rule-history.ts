@@ -14,6 +14,7 @@ import { parseRuleFolders } from '../../rules/formats/rule-folder';
 import { PLAIN_LOG, queryGit } from '../../git/query';
 import { findRepositoryRoot } from '../../git/repository';
 import { readGitBlobs } from '../../git/changes';
+import { listMissingBlobs } from '../history/missing-history';
 
 const MAX_COMMITS = 200;
 
@@ -33,16 +34,36 @@ export interface RuleHistoryQuery {
   readonly ruleIds: ReadonlySet<string>;
 }
 
-async function readHistory(
-  { root, folders, ruleIds }: RuleHistoryQuery,
-  refs: readonly string[],
-): Promise<RuleHistory> {
+/** A file's new blob, which is all zeros if the file was deleted. */
+type FileChange = readonly [blob: string, file: string];
+
+const toPathspecs = (folders: readonly string[]): string[] => folders.map((folder) => `:(literal)${folder}`);
+
+async function listChanges({ root, folders }: RuleHistoryQuery, refs: readonly string[]): Promise<FileChange[]> {
   const formatArgs = ['--format=', '--raw', '-z', '-m', '--root', '--no-abbrev', '--no-renames', '--relative'];
   const limitArgs = ['--full-history', '--topo-order', `--max-count=${MAX_COMMITS}`];
-  const pathspecs = folders.map((folder) => `:(literal)${folder}`);
-  const log = await queryGit(root, [...PLAIN_LOG, ...formatArgs, ...limitArgs, ...refs, '--', ...pathspecs]);
-  const changes = [...log.matchAll(/:\d+ (?:100\d+|0+) [0-9a-f]+ ([0-9a-f]+) [A-Z]\0([^\0]+)\0/g)].flatMap((match) => {
-    const [, blob = '', file = ''] = match;
+  const log = await queryGit(root, [...PLAIN_LOG, ...formatArgs, ...limitArgs, ...refs, '--', ...toPathspecs(folders)]);
+  const matches = log.matchAll(/:\d+ (?:100\d+|0+) [0-9a-f]+ ([0-9a-f]+) [A-Z]\0([^\0]+)\0/g);
+  return [...matches].map(([, blob = '', file = '']) => [blob, file]);
+}
+
+/** For a clone that has only the files that were checked out at some time. */
+async function listPresentChanges(query: RuleHistoryQuery, refs: readonly string[]): Promise<FileChange[]> {
+  const missingBlobs = await listMissingBlobs(query.root, refs, toPathspecs(query.folders));
+  return (await listChanges(query, refs)).filter(([blob]) => !missingBlobs.has(blob));
+}
+
+/** Lists only the files of the last commit, which is all that a clone without old folders can do. */
+async function listTipFiles({ root, folders }: RuleHistoryQuery): Promise<FileChange[]> {
+  const listing = await queryGit(root, ['ls-tree', '-rz', 'HEAD', '--', ...folders]);
+  return [...listing.matchAll(/100\d+ blob (\w+)\t([^\0]+)\0/g)].map(([, blob = '', file = '']) => [blob, file]);
+}
+
+async function readHistory(
+  { root, folders, ruleIds }: RuleHistoryQuery,
+  fileChanges: readonly FileChange[],
+): Promise<RuleHistory> {
+  const changes = fileChanges.flatMap(([blob, file]) => {
     const folder = folders.find((candidate) => file.startsWith(`${candidate}/`)) ?? '.';
     const pathInFolder = path.posix.relative(`/${folder}`, `/${file}`);
     const ruleId = toRuleEntryId(getRuleNameFromPath(pathInFolder) ?? '', sha256Hex);
@@ -73,5 +94,12 @@ export async function readRuleHistory(
   refs: readonly string[],
 ): Promise<RuleHistory | undefined> {
   if (findRepositoryRoot(query.root) === undefined) return undefined;
-  return readHistory(query, refs).catch(onHubError(() => undefined));
+  const tryReading = (list: typeof listChanges): Promise<RuleHistory | undefined> =>
+    list(query, refs)
+      .then((changes) => readHistory(query, changes))
+      .catch(onHubError(() => undefined));
+  // A partial clone lacks old objects, so reading the full history may fail.
+  const history = await tryReading(listChanges);
+  if (history !== undefined || refs.join() !== 'HEAD') return history;
+  return (await tryReading(listPresentChanges)) ?? tryReading(listTipFiles);
 }

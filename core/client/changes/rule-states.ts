@@ -11,6 +11,7 @@ import { formatDeletedRuleEntry, formatRuleEntry, parseRuleEntry } from '../../r
 import { parseRuleFile } from '../../rules/formats/rule-file';
 import { isRenameOf } from '../../rules/following/source-update';
 import { listStashCommits } from '../history/entry-history';
+import { findFetchCommand } from '../history/missing-history';
 import { type EntryVersion, formatOverwriteAdvice } from '../outbox/entry-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
@@ -171,7 +172,7 @@ export async function resolveRuleEntry(
   const entry = requireRuleVersion(ruleId, localRules.get(ruleId)?.content ?? formatDeletedRuleEntry(ruleId), chain);
   const newestVersion = chain.at(-1);
   if (shouldReplace || newestVersion === undefined || newestVersion.id === entry.id) return entry;
-  const advice = formatOverwriteAdvice(ruleId);
+  const advice = formatOverwriteAdvice(ruleId, await findFetchCommand(versions.root));
   if (newestVersion.sha256 === '')
     throw new HubError('id_conflict', `${ruleId} was retracted on another machine.`, { advice });
   const item = (await readRuleStates(folder, versions)).items.find(({ id }) => id === ruleId);

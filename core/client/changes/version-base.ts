@@ -31,6 +31,7 @@ import {
 import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
 import { readLocalEntries } from '../project/local-entries';
 import { SharedTexts } from './shared-texts';
+import { findFetchCommand } from '../history/missing-history';
 
 /**
  * Which shared version the local text is based on. The value is `unknown` if there is no Git history and a text
@@ -196,11 +197,7 @@ export class VersionHistory {
       baseTexts.some((base) => countDifferingTerms(base, text) < countDifferingTerms(newestText, text));
     if (isOlderVersion) return 'older';
     if (branch === undefined) return resemblesOlderVersion ? 'older' : 'unknown';
-    // In a shallow clone, the commit time is the only available evidence.
-    const isCommittedLater =
-      commits.some((commit) => commit.sha256 === sha256) && isCommittedAfter(newestVersion, branch.shallowCommitMs);
-    const isShallowEdit = isCommittedLater && (earlierVersions.length === 0 || !resemblesOlderVersion);
-    return isShallowEdit ? 'newest' : 'older';
+    return 'older';
   }
 
   /**
@@ -241,7 +238,7 @@ export class VersionHistory {
         ? `Another machine has shared entry ${entry.id} with different text, and your text isn't based on it.`
         : `A newer version of entry ${entry.id} was shared from another branch or is in a stash, and your text isn't based on it.`;
     throw new HubError('id_conflict', `${problem} Your text is saved locally but wasn't shared.`, {
-      advice: formatOverwriteAdvice(entry.id),
+      advice: formatOverwriteAdvice(entry.id, await findFetchCommand(this.folder.project.root)),
     });
   }
 

@@ -17,6 +17,7 @@ import { getLocalId } from '../project/local-entries';
 import { type ProjectPaths, isEntryFileName } from '../project/project-directory';
 import { findRepositoryRoot } from '../../git/repository';
 import { readGitLines, tryGit } from '../../git/stream';
+import { listMissingBlobs } from './missing-history';
 
 /** The maximum number of commits read per file, so that the cost doesn't grow with the project's age. */
 const MAX_COMMITS = 100;
@@ -44,56 +45,77 @@ export interface BranchHistory {
   readonly texts: ReadonlyMap<string, TextHistory>;
   /** The time of the last commit that changed these files on this branch, in epoch milliseconds, or 0. */
   readonly lastCommitMs: number;
-  /** Same as `lastCommitMs`, but set only when the history is unavailable, as in a shallow clone. */
-  readonly shallowCommitMs?: number | undefined;
   /** Whether older commits may have been left unread. */
   readonly isTruncated: boolean;
-}
-
-/**
- * Lists the committed versions of a type's files, newest first.
- * @returns input for `git cat-file --batch`, with an object name and a commit on each line
- */
-async function listVersions(
-  paths: ProjectPaths,
-  type: EntryType,
-  refs: readonly string[],
-  needsFullHistory: boolean,
-): Promise<{ readonly batchInput: string; readonly isTruncated: boolean }> {
-  const relativePath = toRelativePath(paths.root, paths.files[type]);
-  const fileBytes = fs.statSync(paths.files[type], { throwIfNoEntry: false })?.size ?? 0;
-  const maxCount = Math.min(MAX_COMMITS, Math.ceil(MAX_HISTORY_BYTES / fileBytes));
-  // By default, Git leaves out the side of a merge whose changes were all discarded. The user has seen that text.
-  const revisions = needsFullHistory ? ['--simplify-merges', ...refs] : [];
-  const logArgs = [
-    ...PLAIN_LOG,
-    ...revisions,
-    `--max-count=${maxCount}`,
-    `--format=%H:./${relativePath} %H`,
-    '--',
-    relativePath,
-  ];
-  const [mainFileVersions, entryFileVersions] = await Promise.all([
-    needsFullHistory ? queryGit(paths.root, logArgs) : `HEAD:./${relativePath} HEAD`,
-    listFileVersions(paths.root, toRelativePath(paths.root, paths.entryFolders[type]), revisions),
-  ]);
-  const versionsByFile = groupBy(entryFileVersions, ({ file }) => file);
-  const recentVersions = new Set(
-    [...versionsByFile.values()].flatMap((versions) => versions.slice(0, needsFullHistory ? MAX_COMMITS : 1)),
-  );
-  const selectedVersions = entryFileVersions.filter(
-    (version) => recentVersions.has(version) && isEntryFileName(path.basename(version.file)),
-  );
-  return {
-    batchInput: selectedVersions.map(({ blob, commit }) => `${blob} ${commit}\n`).join('') + mainFileVersions,
-    isTruncated: mainFileVersions.split('\n').length > maxCount,
-  };
 }
 
 const getEntryPaths = ({ files, entryFolders }: ProjectPaths, type: EntryType): readonly string[] => [
   files[type],
   entryFolders[type],
 ];
+
+interface VersionListing {
+  /** Input for `git cat-file --batch`, with an object name and a commit on each line, newest first. */
+  readonly batchInput: string;
+  readonly isTruncated: boolean;
+}
+
+type VersionLister = (paths: ProjectPaths, type: EntryType, refs: readonly string[]) => Promise<VersionListing>;
+
+/** By default, Git leaves out the side of a merge whose changes were all discarded. The user has seen that text. */
+const ALL_SIDES = '--simplify-merges';
+
+const getMaxCommits = (file: string): number =>
+  Math.min(MAX_COMMITS, Math.ceil(MAX_HISTORY_BYTES / (fs.statSync(file, { throwIfNoEntry: false })?.size ?? 0)));
+
+async function listRecentVersions(root: string, fileOrFolder: string, refs: readonly string[], maxCount: number) {
+  const versions = await listFileVersions(root, toRelativePath(root, fileOrFolder), [ALL_SIDES, ...refs]);
+  const recentVersions = new Set(
+    [...groupBy(versions, ({ file }) => file).values()].flatMap((fileVersions) => fileVersions.slice(0, maxCount)),
+  );
+  return versions.filter((version) => recentVersions.has(version));
+}
+
+const listFolderVersions = async (paths: ProjectPaths, type: EntryType, refs: readonly string[]) =>
+  (await listRecentVersions(paths.root, paths.entryFolders[type], refs, MAX_COMMITS)).filter(({ file }) =>
+    isEntryFileName(path.basename(file)),
+  );
+
+const toBatchInput = (versions: readonly { readonly blob: string; readonly commit: string }[]): string =>
+  versions.map(({ blob, commit }) => `${blob} ${commit}\n`).join('');
+
+const listAllVersions: VersionLister = async (paths, type, refs) => {
+  const [file, maxCount] = [toRelativePath(paths.root, paths.files[type]), getMaxCommits(paths.files[type])];
+  const logArgs = [...PLAIN_LOG, ALL_SIDES, ...refs, `--max-count=${maxCount}`, `--format=%H:./${file} %H`];
+  const [mainFileVersions, folderVersions] = await Promise.all([
+    queryGit(paths.root, [...logArgs, '--', file]),
+    listFolderVersions(paths, type, refs),
+  ]);
+  return {
+    batchInput: toBatchInput(folderVersions) + mainFileVersions,
+    isTruncated: mainFileVersions.split('\n').length > maxCount,
+  };
+};
+
+/** For a clone that has only the files that were checked out at some time. */
+const listPresentVersions: VersionLister = async (paths, type, refs) => {
+  const missingBlobs = await listMissingBlobs(paths.root, refs, getEntryPaths(paths, type));
+  const versions = [
+    ...(await listFolderVersions(paths, type, refs)),
+    ...(await listRecentVersions(paths.root, paths.files[type], refs, getMaxCommits(paths.files[type]))),
+  ];
+  return { batchInput: toBatchInput(versions.filter(({ blob }) => !missingBlobs.has(blob))), isTruncated: true };
+};
+
+/** Lists only the files of one commit, which is all that a clone without old folders can do. */
+const listTipVersions: VersionLister = async (paths, type, [ref = 'HEAD']) => {
+  const pathspecs = getEntryPaths(paths, type).map((file) => toRelativePath(paths.root, file));
+  const listing = await queryGit(paths.root, ['ls-tree', '-rz', ref, '--', ...pathspecs]);
+  const versions = [...listing.matchAll(/ blob (\w+)\t([^\0]+)\0/g)].flatMap(([, blob = '', file = '']) =>
+    isEntryFileName(path.posix.basename(file)) ? [{ blob, commit: 'tip' }] : [],
+  );
+  return { batchInput: toBatchInput(versions), isTruncated: true };
+};
 
 /** @param batchInput an object name and a commit on each line */
 async function readFileVersions(root: string, batchInput: string) {
@@ -112,16 +134,15 @@ async function readTexts(
   project: string,
   types: readonly EntryType[],
   refs: readonly string[],
-  needsFullHistory: boolean,
+  listVersions: VersionLister,
 ): Promise<BranchHistory> {
   const { root } = paths;
   const historiesById = new Map<string, { commits: CommittedText[]; title: string; content: string }>();
-  const isShallow = await hasShallowHistory(root);
   const files = types.flatMap((type) => getEntryPaths(paths, type));
-  const lastCommitMs = (await readLastCommit(root, files))?.timeMs ?? 0;
+  const lastCommitMs = (await readLastCommit(root, files).catch(onHubError(() => undefined)))?.timeMs ?? 0;
   let isTruncated = false;
   for (const type of types) {
-    const { batchInput, ...listing } = await listVersions(paths, type, refs, needsFullHistory);
+    const { batchInput, ...listing } = await listVersions(paths, type, refs);
     isTruncated ||= listing.isTruncated;
     for (const [position, { commit, fileText }] of (await readFileVersions(root, batchInput)).entries()) {
       for (const entry of parseContext(type, fileText).entries) {
@@ -140,7 +161,6 @@ async function readTexts(
     texts: historiesById,
     isTruncated,
     lastCommitMs,
-    shallowCommitMs: needsFullHistory && !isShallow ? undefined : lastCommitMs,
   };
 }
 
@@ -156,10 +176,12 @@ export async function readBranchHistory(
   refs: readonly string[] = [],
 ): Promise<BranchHistory | undefined> {
   if (findRepositoryRoot(paths.root) === undefined) return undefined;
-  const tryReadTexts = (needsFullHistory: boolean): Promise<BranchHistory | undefined> =>
-    readTexts(paths, project, types, refs, needsFullHistory).catch(onHubError(() => undefined));
-  // A partial clone lacks old blobs, so reading the full history may fail or time out.
-  return (await tryReadTexts(true)) ?? (refs.length === 0 ? tryReadTexts(false) : undefined);
+  const tryReading = (listVersions: VersionLister): Promise<BranchHistory | undefined> =>
+    readTexts(paths, project, types, refs, listVersions).catch(onHubError(() => undefined));
+  // A partial clone lacks old objects, so reading the full history may fail or time out.
+  const history = await tryReading(listAllVersions);
+  if (history !== undefined || refs.length > 0) return history;
+  return (await tryReading(listPresentVersions)) ?? tryReading(listTipVersions);
 }
 
 /** Reads the entries of one type in a branch's last commit. @returns their text by ID, or `undefined` if Git fails */
@@ -171,12 +193,7 @@ export function readBranchTip(
 ): Promise<ReadonlyMap<string, TextForms> | undefined> {
   const { root } = paths;
   const read = async (): Promise<ReadonlyMap<string, TextForms>> => {
-    const pathspecs = getEntryPaths(paths, type).map((file) => toRelativePath(root, file));
-    const listing = await queryGit(root, ['ls-tree', '-rz', ref, '--', ...pathspecs]);
-    const batchLines = [...listing.matchAll(/ blob (\w+)\t([^\0]+)\0/g)].flatMap(([, blob = '', file = '']) =>
-      isEntryFileName(path.posix.basename(file)) ? [`${blob} tip\n`] : [],
-    );
-    const files = await readFileVersions(root, batchLines.join(''));
+    const files = await readFileVersions(root, (await listTipVersions(paths, type, [ref])).batchInput);
     const entries = files.flatMap(({ fileText }) => parseContext(type, fileText).entries);
     return new Map(entries.map((entry) => [getLocalId(entry, project), getTextForms(entry)]));
   };

@@ -45,8 +45,12 @@ function mayOverwriteTeammate(newestVersion: EntryVersion, entry: PublishedEntry
   return isFromOtherMachine && (isDerivedId(newestVersion.id) || newestVersion.id !== entry.id);
 }
 
-/** Returns advice for a user whose text isn't based on the newest version. */
-export const formatOverwriteAdvice = (id: string): string =>
+/**
+ * Returns advice for a user whose text isn't based on the newest version.
+ * @param fetchCommand set if the clone lacks history, which may be the only reason
+ */
+export const formatOverwriteAdvice = (id: string, fetchCommand?: string): string =>
+  `${fetchCommand === undefined ? '' : `This clone lacks history that may show otherwise. To fetch it, run "${fetchCommand}". `}` +
   `Merge or rebase to get the newer version, then run "ctx share --changed". To overwrite it for all readers: ctx share --id ${id} --replace`;
 
 /**

@@ -181,7 +181,7 @@ describe('everyday Git workflows (needs Git)', () => {
       edit(shop, 'CONVENTIONS.md', from, to);
       commit(shop);
       const runner = await ci();
-      assert.match(await publish(runner), new RegExp(`Retry ${to}`));
+      assert.match(succeeded(await runner.ctx(['share', '--merged'])).stdout, /^Shared \d+ entr/);
       await settled(runner);
     }
     assert.deepEqual(await read(), ['Ports start at 7000', 'Retry once']);
@@ -193,6 +193,7 @@ describe('everyday Git workflows (needs Git)', () => {
     const late = clone(shop, { words: ['--depth', '1', '--branch', 'late'] });
     await connect(late, hub, ['--client', `late@${number}`]);
     assert.match(await publish(late), /^No changes to share/);
+    succeeded(await late.ctx(['share', '--merged']));
     assert.deepEqual(await read(), ['Ports start at 7000', 'Retry never']);
   });
 
