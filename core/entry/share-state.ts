@@ -35,8 +35,8 @@ export interface NewerVersion {
 
 /** What the checkout and Git show about an entry whose text isn't exactly that of the newest version. */
 export interface Evidence {
-  /** The shared version that has the same text as the file, apart from formatting. */
-  readonly match: 'newest' | 'older' | 'none';
+  /** The shared version that has the same text as the file, apart from formatting. `withheld` is its base. */
+  readonly match: 'newest' | 'older' | 'withheld' | 'none';
   /** Whether the file's text, or its removal from the file, came after the newest version. */
   readonly isBasedOnNewest: boolean;
   /** Where Git has the newest version. Absent if Git can't tell, or the version isn't from this repository's files. */

@@ -15,6 +15,7 @@ import { getStaleNote, getEntryStatus } from '../../../core/entry/status';
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers } from '../../common/unmerged-answers';
+import { isOwnRetraction } from '../../../core/client/outbox/entry-versions';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID_LENGTH = 13;
@@ -95,6 +96,8 @@ export function formatChangeLines({
   const select = (state: ProjectItem['state']): ProjectItem[] => items.filter((item) => item.state === state);
   const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
   const [diverged, corrected] = [select('diverged'), items.filter(isCorrectedAfterRetraction)];
+  const ownCorrected = corrected.filter(({ versions }) => isOwnRetraction(versions));
+  const otherCorrected = corrected.filter(({ versions }) => !isOwnRetraction(versions));
   const deleted = select('deleted').filter(({ hasUnsharedEdit }) => !hasUnsharedEdit);
   const unconfirmed = select('behind').filter(lacksOnlyWarning);
   const behind = select('behind').filter((item) => !lacksOnlyWarning(item));
@@ -120,8 +123,12 @@ export function formatChangeLines({
       select('unmerged').map(withAnswers),
     ),
     ...formatSection(
-      formatHeading('Retracted. To share a corrected version:', `ctx share --id ${formatId(corrected)}`),
-      corrected,
+      formatHeading('Retracted. To share a corrected version:', `ctx share --id ${formatId(ownCorrected)}`),
+      ownCorrected,
+    ),
+    ...formatSection(
+      `Retracted on another machine. If your text is safe to share: ctx share --id ${formatId(otherCorrected)} --replace`,
+      otherCorrected,
     ),
     ...formatSection(formatHeading('Marked as not confirmed for readers:', 'ctx review'), unconfirmed),
     ...formatSection(

@@ -24,6 +24,7 @@ import { listJournals } from './journal-list';
 import { Outbox } from '../outbox/outbox';
 import { getExportPath, writeExport } from './markdown-export';
 import { isSameHub, getCachePath, createProjectCache, type ProjectCache } from './project-cache';
+import { applyRetraction } from '../outbox/apply-retraction';
 
 type RetractedIds = Pick<Retraction, 'origin' | 'ids'>;
 type LinePredicate = (line: string) => boolean;
@@ -100,7 +101,7 @@ async function eraseFromLedger(
   if (files.length === 0) return;
   if (folder !== undefined) {
     const outbox = new Outbox(folder);
-    for (const { ids, at: retractionTime } of retractions) await outbox.eraseText(ids, Date.parse(retractionTime));
+    for (const { ids } of retractions) await applyRetraction(outbox, ids);
     return;
   }
   for (const file of files) {

@@ -5,6 +5,7 @@ import type { Retraction } from '../../machine/cache-db/entry-cache';
 import type { SequencedMark } from '../../sync/validate-incoming';
 import type { Outbox } from '../outbox/outbox';
 import { createWithheldRecord } from '../outbox/share-ledger';
+import { applyRetraction } from '../outbox/apply-retraction';
 
 export class LedgerUpdater {
   /** The IDs of the entries that are already in the ledger. */
@@ -37,22 +38,20 @@ export class LedgerUpdater {
 
   /** Applies marks that have just arrived for the project's entries. */
   async applyMarks(projectMarks: readonly SequencedMark[]): Promise<void> {
-    const withholdingMarks = projectMarks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
-    await this.outbox.recordWithheld(withholdingMarks);
-    for (const { kind, ids, at: markTime } of withholdingMarks) {
-      // Keep versions written after the retraction, because the author means to share them in place of the retracted
-      // text.
-      if (kind === 'redacted') await this.outbox.eraseText(ids, Date.parse(markTime));
-    }
+    for (const { kind, ids } of projectMarks) if (kind === 'redacted') await this.erase(ids);
+    await this.outbox.recordWithheld(projectMarks.filter(({ kind }) => kind === 'hidden'));
   }
 
   /** Applies the cached retractions of the project's entries, which another process may have received. */
   async applyRetractions(projectRetractions: readonly Retraction[]): Promise<void> {
     const newRetractions = projectRetractions.filter(({ ids }) => !ids.every((id) => this.erasedIds.has(id)));
-    await this.outbox.recordWithheld(newRetractions);
-    for (const { ids, at: retractionTime } of newRetractions) {
-      await this.outbox.eraseText(ids, Date.parse(retractionTime));
+    for (const { ids } of newRetractions) {
+      await this.erase(ids);
       for (const id of ids) this.erasedIds.add(id);
     }
+  }
+
+  private async erase(ids: readonly string[]): Promise<void> {
+    for (const { error } of await applyRetraction(this.outbox, ids)) this.outbox.options.onNotice?.(error.message);
   }
 }

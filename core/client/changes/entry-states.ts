@@ -9,7 +9,7 @@ import { REMOVED_STATUS } from '../../review/verdicts';
 import { computeSimilarity } from '../../search/query';
 import { isDeletedInCommits, readBranchIds, readBranchTip } from '../history/entry-history';
 import { getProvenance } from '../history/provenance';
-import { comesFromRuleFiles, toVersionedEntry, type VersionIndex } from '../outbox/entry-versions';
+import { comesFromRuleFiles, listUnseenIds, toVersionedEntry, type VersionIndex } from '../outbox/entry-versions';
 import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
 import { readLocalEntries } from '../project/local-entries';
 import { projectPaths } from '../project/project-directory';
@@ -64,6 +64,7 @@ function createComparer({ folder, project, versions, entries }: StateQuery, hist
   return {
     removeFormatting,
     wasCommitted,
+    unseenIds: listUnseenIds(versions.values()),
     isKnownClient: async (client) => (await readKnownClients()).has(client),
     isBasedOnNewest: async ({ content, ...item }) =>
       content === undefined

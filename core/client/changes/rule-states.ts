@@ -11,8 +11,7 @@ import { formatDeletedRuleEntry, formatRuleEntry, parseRuleEntry } from '../../r
 import { parseRuleFile } from '../../rules/formats/rule-file';
 import { isRenameOf } from '../../rules/following/source-update';
 import { listStashCommits } from '../history/entry-history';
-import { findFetchCommand } from '../history/missing-history';
-import { type EntryVersion, formatOverwriteAdvice } from '../outbox/entry-versions';
+import { type EntryVersion, formatOverwriteAdvice, isOwnRetraction, listUnseenIds } from '../outbox/entry-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
 import { type CommittedRule, readRuleHistory } from './rule-history';
@@ -21,6 +20,7 @@ import { SharedTexts } from './shared-texts';
 import { isUnchanged, type ItemComparer, type ItemState, StateResolver } from './state-resolver';
 import type { TrackedItem } from './tracked-item';
 import { containsNewestVersion, containsReformatted, isFromOwnFile, listThroughUndoneVersion } from './version-base';
+import { findFetchCommand } from '../history/missing-history';
 
 const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
@@ -47,6 +47,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
     );
   return {
     listTexts,
+    unseenIds: listUnseenIds([...chains.values()]),
     removeFormatting: removeRuleFormatting,
     wasCommitted: async ({ id }) => (await listCommits(id, ['HEAD']))?.length !== 0,
     isWithheld: ({ id, content, versions }) => createRuleVersion(id, content, versions) === undefined,
@@ -173,7 +174,7 @@ export async function resolveRuleEntry(
   const newestVersion = chain.at(-1);
   if (shouldReplace || newestVersion === undefined || newestVersion.id === entry.id) return entry;
   const advice = formatOverwriteAdvice(ruleId, await findFetchCommand(versions.root));
-  if (newestVersion.sha256 === '')
+  if (newestVersion.redacted === true && !isOwnRetraction(chain))
     throw new HubError('id_conflict', `${ruleId} was retracted on another machine.`, { advice });
   const item = (await readRuleStates(folder, versions)).items.find(({ id }) => id === ruleId);
   if (item !== undefined && (item.hasUnsharedEdit || (item.content !== undefined && !item.newerVersion))) return entry;

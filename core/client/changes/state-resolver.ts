@@ -22,6 +22,7 @@ import { type ItemHistory, MergeLocator } from './merge-location';
 import { SharedTexts } from './shared-texts';
 import type { TrackedItem } from './tracked-item';
 import { isFromOwnFile, removeStaleWarning } from './version-base';
+import { deriveVersionId } from '../outbox/replace-queued';
 
 export interface ItemState extends TrackedItem {
   readonly state: ShareState;
@@ -38,6 +39,8 @@ export interface ItemState extends TrackedItem {
 
 /** The part of the comparison that differs between entries and rules. */
 export interface ItemComparer extends ItemHistory {
+  /** See `listUnseenIds`. */
+  readonly unseenIds: ReadonlySet<string>;
   /** Whether this branch has ever had the item. */
   readonly wasCommitted: (item: TrackedItem) => Promise<boolean>;
   /** For an item that is in no file, whether it was deleted here, as opposed to never having been here. */
@@ -106,8 +109,9 @@ export class StateResolver {
     const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
     const mayBeOverdue = newest.entry !== undefined || Date.now() - sharedAtMs >= MERGE_WAIT_MS;
     const versionKeys = versions.map((version) => [version.id, version.redacted, version.entry !== undefined]);
-    const inputs = [content, legacyContent, versionKeys, sharedAtMs, mayBeOverdue];
+    const inputs = [content, legacyContent, versionKeys, sharedAtMs, mayBeOverdue, this.comparer.unseenIds.size];
     let evidence = await this.cache.get(id, inputs, () => this.gatherEvidence({ ...item, content }, mayBeOverdue));
+    if (evidence.match === 'withheld') return this.toItemState(item, IDENTICAL, 0, true);
     // Retracted text is never sent again, so it isn't an edit, even if there is nothing left to pull.
     if (isRetractedText && evidence.isBasedOnNewest) {
       if (evidence.location === 'default branch') return this.toItemState(item, IDENTICAL, 0, true);
@@ -144,12 +148,22 @@ export class StateResolver {
     };
     if (versions.slice(-1).some(isMatch)) return IDENTICAL;
     const isOlderVersion = versions.some(isMatch);
+    if (!isOlderVersion && (await this.hasUnseenBase(item))) return { match: 'withheld', isBasedOnNewest: false };
     const isBasedOnNewest = await this.comparer.isBasedOnNewest(item, isOlderVersion);
     // The after-merge job's warning is never committed, so no pull can bring it.
     const [newestText = ''] = versions.slice(-1).map((version) => this.texts.getContent(version));
     const mayBeMerged = (isOlderVersion || !isBasedOnNewest) && removeStaleWarning(newestText) !== content;
     const location = mayBeMerged ? await this.locator.locateEdit(item) : undefined;
     return { match: isOlderVersion ? 'older' : 'none', isBasedOnNewest, location };
+  }
+
+  /** Whether this branch has had a later version, which was withheld before this folder could receive it. */
+  private async hasUnseenBase(item: TrackedItem): Promise<boolean> {
+    const [{ unseenIds, listTexts }, { id, type, versions }] = [this.comparer, item];
+    const texts = unseenIds.size === 0 ? [] : ((await listTexts(item, [])) ?? []);
+    return [...new Set(texts)].some((content) =>
+      unseenIds.has(deriveVersionId({ id, type, content }, versions.at(-1)?.id ?? id)),
+    );
   }
 
   private toItemState(item: TrackedItem, evidence: Evidence, waitedMs: number, isWithheld = false): ItemState {

@@ -53,6 +53,19 @@ export const formatOverwriteAdvice = (id: string, fetchCommand?: string): string
   `${fetchCommand === undefined ? '' : `This clone lacks history that may show otherwise. To fetch it, run "${fetchCommand}". `}` +
   `Merge or rebase to get the newer version, then run "ctx share --changed". To overwrite it for all readers: ctx share --id ${id} --replace`;
 
+/** Whether the newest version was retracted, and is one that this folder shared. Its user knows what has to go. */
+export function isOwnRetraction(chain: readonly EntryVersion[] = []): boolean {
+  const { redacted, sha256, received_at: receivedAt } = chain.at(-1) ?? {};
+  return redacted === true && sha256 !== '' && receivedAt === undefined;
+}
+
+/** Returns the command that shares an entry again after its retraction. */
+export const formatReshareCommand = (id: string, chain: readonly EntryVersion[] | undefined): string =>
+  `ctx share --id ${id}${isOwnRetraction(chain) ? '' : ' --replace'}`;
+
+export const formatRetractionAdvice = (id: string, chain: readonly EntryVersion[] | undefined): string =>
+  `If your text is safe to share, run: ${formatReshareCommand(id, chain)}`;
+
 /**
  * Returns a version unchanged, so that the hub recognizes it as a duplicate. Another folder's version is marked, or this
  * folder would take it for its own and might undo it.
@@ -87,9 +100,9 @@ export function toVersionedEntry(
     deriveRevisionId({ supersedes: newestVersion.id, type: entry.type, content: legacyContent }, sha256);
   if (wasRetracted(chain, contentHash) || versions.get(legacyId ?? '')?.at(-1)?.redacted === true)
     throw new HubError('invalid', 'This text was retracted.', { advice: 'Edit the entry before sharing it again.' });
-  if (!shouldReplace && newestVersion.sha256 === '') {
-    const advice = `If your text is different, run "ctx share --id ${entry.id} --replace".`;
-    throw new HubError('id_conflict', `A version of entry ${entry.id} was retracted, so yours was not sent. ${advice}`);
+  if (!shouldReplace && newestVersion.redacted === true && !isOwnRetraction(chain)) {
+    const problem = `A version of entry ${entry.id} was retracted, so yours was not sent.`;
+    throw new HubError('id_conflict', problem, { advice: formatRetractionAdvice(entry.id, chain) });
   }
   if (newestVersion.sha256 === contentHash && newestVersion.type === entry.type)
     return repeatVersion(newestVersion, { ...entry, content: sharedText });
@@ -102,7 +115,13 @@ export function toVersionedEntry(
   // A fresh clone never receives retracted versions, so refer to the ID stored in the file, which every clone knows.
   const baseId = newestVersion.redacted === true ? entry.id : newestVersion.id;
   const revisionId = deriveRevisionId({ supersedes: baseId, type, content }, sha256);
-  // Use the current time, because the hub rejects text that predates a retraction, and there may be a retraction that
-  // we haven't received yet.
   return { ...entry, id: revisionId, supersedes: baseId, timestamp: new Date().toISOString() };
 }
+
+/** Lists the withheld versions of which this folder knows only the ID. */
+export const listUnseenIds = (chains: Iterable<readonly EntryVersion[]>): ReadonlySet<string> =>
+  new Set(
+    [...chains].flatMap((chain) =>
+      (chain[0]?.sequence === 0 ? chain : []).flatMap(({ id, sequence }) => (sequence === 0 ? id : [])),
+    ),
+  );

@@ -65,18 +65,12 @@ const isSameEntry = (a: PublishedEntry | undefined, b: PublishedEntry): boolean 
   JSON.stringify(a) === JSON.stringify(b);
 
 /**
- * Returns `ids` plus the IDs of any newer versions written no later than `untilMs`.
+ * Returns `ids` plus the IDs of any newer versions.
  * @param entries the entries to search, oldest first
  */
-function collectVersionIds(
-  ids: readonly string[],
-  entries: readonly PublishedEntry[],
-  untilMs = Infinity,
-): Set<string> {
+function collectVersionIds(ids: readonly string[], entries: readonly PublishedEntry[]): Set<string> {
   const versionIds = new Set(ids);
-  for (const { id, supersedes = '', timestamp } of entries) {
-    if (versionIds.has(supersedes) && Date.parse(timestamp) <= untilMs) versionIds.add(id);
-  }
+  for (const { id, supersedes = '' } of entries) if (versionIds.has(supersedes)) versionIds.add(id);
   return versionIds;
 }
 
@@ -312,11 +306,19 @@ export class Outbox {
     if (records.length > 0) await this.withOutboxLock(() => this.folder.ledger.append(records));
   }
 
-  /** Erases retracted text. Also erases any newer, unshared versions that were written before the retraction. */
-  eraseText(ids: readonly string[], untilMs?: number): Promise<void> {
+  /**
+   * Erases retracted text, and the newer, unshared versions that may repeat it.
+   * @param keepsCorrections keeps the versions that were queued after the ledger had recorded their base as retracted
+   * @returns the newer versions that were queued
+   */
+  eraseText(ids: readonly string[], { keepsCorrections = false } = {}): Promise<readonly PublishedEntry[]> {
     return this.withOutboxLock(async ({ pendingById }) => {
+      const ledger = await readLedger(this.folder);
+      const baseIds = ids.filter((id) => !keepsCorrections || ledger.get(id)?.redacted !== true);
       const rejectedEntries = (await this.readRejections()).map(({ entry }) => entry);
-      await this.eraseIds(collectVersionIds(ids, [...rejectedEntries, ...pendingById.values()], untilMs));
+      const versionIds = collectVersionIds(baseIds, [...rejectedEntries, ...pendingById.values()]);
+      await this.eraseIds(new Set([...ids, ...versionIds]));
+      return [...pendingById.values()].filter(({ id }) => versionIds.has(id) && !ids.includes(id));
     });
   }
 
@@ -333,10 +335,16 @@ export class Outbox {
     if (idsToErase.size === 0) return;
     const needsErasing = ({ id, entry, redacted }: SharedRecord): boolean =>
       idsToErase.has(id) && (entry !== undefined || redacted !== true);
+    // Without its text, only the missing time of receipt shows that this folder shared a version.
+    const erase = ({ entry, received_at, ...record }: SharedRecord): SharedRecord => ({
+      ...record,
+      ...(entry === undefined && { received_at }),
+      redacted: true,
+    });
     await this.rewriteFile<SharedRecord>(this.folder.ledger, (lines) => {
       const records = [...buildLedger(lines).values()];
       if (!records.some(needsErasing)) return undefined;
-      return records.map((record) => (needsErasing(record) ? { ...record, entry: undefined, redacted: true } : record));
+      return records.map((record) => (needsErasing(record) ? erase(record) : record));
     });
     await this.dropRejections(idsToErase);
     await this.rewriteFile<OutboxLine>(this.folder.outbox, (lines) => {
@@ -360,8 +368,16 @@ export class Outbox {
       );
       if (entriesToResend.length > 0) await startBackfill(this.folder);
       await this.folder.outbox.append(entriesToResend);
+      // A correction of retracted text must still count as one when the retraction arrives again.
+      const baseIds = new Set([...entriesToResend, ...pendingById.values()].map(({ supersedes }) => supersedes));
+      const retractedBases = records.filter(({ id, redacted }) => redacted === true && baseIds.has(id));
       await this.rewriteFile(this.folder.ledger, (lines) =>
-        lines.length === 0 ? undefined : records.filter(({ dropped }) => dropped === true),
+        lines.length === 0
+          ? undefined
+          : [
+              ...records.filter(({ dropped }) => dropped === true),
+              ...retractedBases.map(({ id }) => createWithheldRecord(id)),
+            ],
       );
       return entriesToResend.length;
     });

@@ -21,6 +21,7 @@ import type { Outbox } from './outbox';
 import { type Ledger, readLedger } from './share-ledger';
 import { rebaseVersion } from './replace-queued';
 import { formatOverwriteAdvice } from './entry-versions';
+import { applyRetraction } from './apply-retraction';
 
 function createRejection(entry: PublishedEntry, newerVersion: HubVersion, id: string): RejectedResult {
   const problem = `Another machine has shared a newer version of entry ${id} (#${newerVersion.sequence}), and your text isn't based on it.`;
@@ -45,6 +46,8 @@ export class OutdatedVersions {
   private readonly hubVersions = new Map<string, HubVersion>();
   /** The IDs of entries that the hub has but withholds, because they are redacted or hidden. */
   private readonly withheldIds = new Set<string>();
+  /** The project's retractions, with their time on the hub's clock. */
+  private readonly retractions: { readonly ids: readonly string[]; readonly atMs: number }[] = [];
   /**
    * The IDs of the queued entries and their base versions. Only these entries, marks and new versions are fetched from
    * the hub.
@@ -88,7 +91,7 @@ export class OutdatedVersions {
   }
 
   /**
-   * Finds queued entries that are outdated. If a backfill is about to resend older versions, this method also requeues
+   * Finds queued entries that are outdated, or whose base was retracted. If a backfill is about to resend older versions, this method also requeues
    * the newest version, so that the newest version still comes last in the log.
    * @returns the entries that must not be sent
    * @throws HubError if the hub can't be read right now
@@ -109,6 +112,12 @@ export class OutdatedVersions {
     await this.catchUp(baseIds, isBackfill ? undefined : findStartTime(baseIds, ledger)).catch(
       onHubError(() => undefined, 'forbidden'),
     );
+    const retractedEdits: RejectedResult[] = [];
+    for (const { ids } of this.retractions) {
+      if (ids.some((id) => savedLedger.get(id)?.redacted !== true))
+        retractedEdits.push(...(await applyRetraction(this.outbox, ids)));
+    }
+    if (retractedEdits.length > 0) return retractedEdits;
 
     const { outdatedEntries, gaps } = this.findConflicts(pendingEntries, ledger);
     const rejections = outdatedEntries.map(({ entry, newerVersion, rootId }) =>
@@ -123,6 +132,16 @@ export class OutdatedVersions {
       else await this.outbox.add([{ id, type, content, timestamp, supersedes }]);
     }
     return rejections;
+  }
+
+  /**
+   * Dates a correction after the retraction that it follows. The hub rejects a version that seems older, and this
+   * machine's clock may be behind. Resent entries keep their time, because they may really be older.
+   */
+  postdate(entry: PublishedEntry): PublishedEntry {
+    const { atMs = 0 } = this.retractions.findLast(({ ids }) => ids.includes(entry.supersedes ?? '')) ?? {};
+    if (atMs < Date.parse(entry.timestamp) || isBackfilling(this.outbox.folder)) return entry;
+    return { ...entry, timestamp: new Date(atMs + 1).toISOString() };
   }
 
   /**
@@ -173,6 +192,8 @@ export class OutdatedVersions {
         const { type, mark } = entry;
         if (mark?.origin === origin && (mark.kind === 'redacted' || mark.kind === 'hidden'))
           for (const id of mark.ids) this.withheldIds.add(id);
+        if (mark?.origin === origin && mark.kind === 'redacted')
+          this.retractions.push({ ids: mark.ids, atMs: Date.parse(entry.received_at) });
         if (entry.origin === origin && isEntryType(type)) this.hubVersions.set(entry.id, { ...entry, type });
       }
       this.cursor = page.cursor;

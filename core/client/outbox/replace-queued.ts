@@ -16,7 +16,10 @@ export interface ReplacedVersion {
   readonly replacement: string;
 }
 
-function deriveVersionId({ id, type, content }: PublishedEntry, supersedes: string): string {
+export function deriveVersionId(
+  { id, type, content }: Pick<PublishedEntry, 'id' | 'type' | 'content'>,
+  supersedes: string,
+): string {
   const ruleId = getRuleEntryId(id);
   return ruleId === undefined
     ? deriveRevisionId({ supersedes, type, content }, sha256)

@@ -146,7 +146,7 @@ export async function sendBatches(
       const batchOutcome: BatchOutcome =
         rejections.length > 0
           ? { sharedResults: [], rejectedResults: rejections, nextStep: 'continue' }
-          : await publishBatch(session, batch);
+          : await publishBatch(session, batch, outdatedVersions);
       await outbox.settle(batchOutcome);
       if (wasBackfilling && (await outbox.count()) === 0) endBackfill(outbox.folder);
       return batchOutcome;
@@ -167,8 +167,12 @@ export async function sendBatches(
   }
 }
 
-const publishBatch = (session: HubSession, batch: readonly PublishedEntry[]): Promise<BatchOutcome> =>
-  session.publish(batch).then(
+const publishBatch = (
+  session: HubSession,
+  batch: readonly PublishedEntry[],
+  versions: OutdatedVersions,
+): Promise<BatchOutcome> =>
+  session.publish(batch.map((entry) => versions.postdate(entry))).then(
     (results) => classifyResults(batch, results),
     onHubError((error) => classifyFailure(batch, error)),
   );

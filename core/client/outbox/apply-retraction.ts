@@ -1,0 +1,54 @@
+/**
+ * Keeps queued versions from bringing retracted text back. When a folder learns of a retraction, it drops every version
+ * that is queued for that entry. A version that is queued afterward is a deliberate correction. That order decides, so
+ * no two clocks have to agree.
+ */
+import { HubError } from '../../base/errors';
+import type { PublishedEntry } from '../../entry/entry';
+import { getRuleEntryId } from '../../entry/rule-id';
+import type { RejectedResult } from '../../sync/outbox-batches';
+import { readBranchHistory } from '../history/entry-history';
+import { readProjectName } from '../state/connection-file';
+import { formatRetractionAdvice, readVersions } from './entry-versions';
+import type { Outbox } from './outbox';
+import { deriveVersionId } from './replace-queued';
+
+/**
+ * Finds the queued edits of retracted versions that this folder never received. Their text can have arrived through
+ * Git, and their IDs are derived from it.
+ */
+async function findEditsOfUnseen(outbox: Outbox, ids: readonly string[]): Promise<readonly PublishedEntry[]> {
+  const { project: paths, env } = outbox.folder;
+  const versions = await readVersions(outbox.folder);
+  const unseenIds = ids.filter((id) => !versions.has(id));
+  const edits = unseenIds.length === 0 ? [] : (await outbox.listUnsent()).filter(({ supersedes }) => supersedes);
+  if (edits.length === 0) return [];
+  const project = await readProjectName(paths, env, () => undefined);
+  const history = await readBranchHistory(paths, project, [...new Set(edits.map(({ type }) => type))]);
+  return edits.filter(({ id, type, supersedes = '' }) => {
+    const ruleId = getRuleEntryId(id);
+    if (ruleId !== undefined) return unseenIds.some((unseenId) => getRuleEntryId(unseenId) === ruleId);
+    const commits = (versions.get(id) ?? []).flatMap((version) => history?.texts.get(version.id)?.commits ?? []);
+    return commits.some(({ content }) => unseenIds.includes(deriveVersionId({ id, type, content }, supersedes)));
+  });
+}
+
+/**
+ * Erases retracted versions from a folder's ledger and outbox. Doing so again changes nothing.
+ * @returns the queued versions that won't be sent. Their text may hold the same secret, so it isn't stored.
+ */
+export async function applyRetraction(outbox: Outbox, ids: readonly string[]): Promise<readonly RejectedResult[]> {
+  const hasQueued = (await outbox.count()) > 0;
+  const queuedVersions = hasQueued ? await readVersions(outbox.folder) : undefined;
+  const editsOfUnseen = hasQueued ? await findEditsOfUnseen(outbox, ids) : [];
+  await outbox.withdraw(editsOfUnseen);
+  const edits = await outbox.eraseText(ids, { keepsCorrections: true });
+  await outbox.recordWithheld([{ ids }]);
+  if (queuedVersions === undefined) return [];
+  const versions = await readVersions(outbox.folder);
+  return [...editsOfUnseen, ...edits].map((entry) => {
+    const id = getRuleEntryId(entry.id) ?? queuedVersions.get(entry.id)?.[0]?.id ?? entry.id;
+    const problem = `Entry ${id} was retracted. Your version may repeat that text, so it wasn't shared.`;
+    return { entry, error: new HubError('invalid', problem, { advice: formatRetractionAdvice(id, versions.get(id)) }) };
+  });
+}
