@@ -281,7 +281,8 @@ async function editMetadata(
   const paths = requireCurrentProject(context);
   const target = { paths, project: await resolveProjectName(paths, context) };
   const result =
-    (await answerWithoutFile(target, entry, metadata, io)) ?? (await editLocalEntry(target, entry, { metadata }, io));
+    (await answerWithoutFile(target, entry, metadata, io)) ??
+    (await editLocalEntry(target, entry, { metadata, sendsOtherEdits: metadata.questions === undefined }, io));
   if (result.outcome?.kind === 'refused') exit.code = reportShares([result.outcome], io);
   return result;
 }

@@ -44,6 +44,8 @@ export interface LocalEdit {
   readonly metadata?: MetadataFields;
   /** The new state, for a task. */
   readonly state?: TaskState | undefined;
+  /** Whether to share the change even if that also shares an earlier edit of the entry. */
+  readonly sendsOtherEdits?: boolean;
   readonly correction?: { readonly oldText: string; readonly newText: string } | undefined;
 }
 
@@ -156,7 +158,7 @@ async function reconcileStatus(
 export async function editLocalEntry(
   targetProject: TargetProject,
   originalEntry: ProjectEntry,
-  { metadata = {}, state, correction }: LocalEdit,
+  { metadata = {}, state, correction, sendsOtherEdits = false }: LocalEdit,
   io: ProgramIo,
 ): Promise<LocalEditResult> {
   const { paths, project } = targetProject;
@@ -179,7 +181,11 @@ export async function editLocalEntry(
   const metadataResult = await setLocalMetadata(paths, { id: currentId, type }, reconciledMetadata, editOptions);
   const hasChanged = [correctionResult, stateResult, metadataResult].some((result) => result?.changed === true);
   const notifyHub = async (): Promise<ShareOutcome | undefined> => {
-    const shareOutcome = hasChanged ? await shareChange(targetProject, originalEntry, currentId, io) : undefined;
+    const isPrivate = !sendsOtherEdits && ['edited', 'rejected'].includes(originalEntry.share_state ?? '');
+    if (hasChanged && isPrivate)
+      io.stderr(`Entry ${id} has edits that you haven't shared, so this change wasn't shared either.\n`);
+    const shareOutcome =
+      hasChanged && !isPrivate ? await shareChange(targetProject, originalEntry, currentId, io) : undefined;
     // A version with a later confirmation date clears the entry's flag. However, confirming an entry twice in one day
     // doesn't change the date, so the flag must be cleared explicitly.
     const isSameDay =
