@@ -49,9 +49,12 @@ function mayOverwriteTeammate(newestVersion: EntryVersion, entry: PublishedEntry
  * Returns advice for a user whose text isn't based on the newest version.
  * @param fetchCommand set if the clone lacks history, which may be the only reason
  */
-export const formatOverwriteAdvice = (id: string, fetchCommand?: string): string =>
-  `${fetchCommand === undefined ? '' : `This clone lacks history that may show otherwise. To fetch it, run "${fetchCommand}". `}` +
-  `Merge or rebase to get the newer version, then run "ctx share --changed". To overwrite it for all readers: ctx share --id ${id} --replace`;
+export function formatOverwriteAdvice(id: string, fetchCommand?: string): string {
+  const advice = `Merge or rebase to get the newer version, then run "ctx share --changed". To overwrite it for all readers: ctx share --id ${id} --replace`;
+  return fetchCommand === undefined
+    ? advice
+    : `This clone lacks history that may show otherwise. To fetch it, run "${fetchCommand}". ${advice}`;
+}
 
 /** Whether the newest version was retracted, and is one that this folder shared. Its user knows what has to go. */
 export function isOwnRetraction(chain: readonly EntryVersion[] = []): boolean {
