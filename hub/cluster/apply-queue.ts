@@ -68,7 +68,7 @@ export class ApplyQueue {
     this.notifyWaiters();
     this.watermarkTimer.restart();
     onProgress();
-    if (machine.isRedacting && this.appliedIndex >= (this.pendingPurge?.index ?? 0)) await this.purge();
+    if (this.isPurgeDue()) await this.purge();
     else if (this.isCompactionDue()) await this.writeWatermark();
   }
 
@@ -115,6 +115,14 @@ export class ApplyQueue {
     const isRepeated = this.pendingPurge?.redactionCount === redactionCount;
     this.pendingPurge = retainedIndex > 0 && !isRepeated ? { redactionCount, index: retainedIndex } : undefined;
     if (this.pendingPurge === undefined) await diskFullRetry.run(() => machine.endRedaction());
+  }
+
+  private isPurgeDue(): boolean {
+    const { core, machine } = this.deps;
+    // A new leader may have shortened the log, and an idle cluster would never reach the awaited index again.
+    return (
+      machine.isRedacting && this.appliedIndex >= Math.min(this.pendingPurge?.index ?? 0, core.status().last.index)
+    );
   }
 
   private isCompactionDue(): boolean {

@@ -19,6 +19,8 @@ const PAUSE_WARNING_MS = 500;
 const SNAPSHOT_REPORT_MS = 1_000;
 /** The timeout for catching up before serving a query that needs all committed entries. */
 const CATCH_UP_TIMEOUT_MS = 4_000;
+/** A request for the read index is lost without notice during an election, or while a connection is down. */
+const READ_RETRY_MS = 250;
 
 export interface ReplicaDeps extends Pick<ApplyQueueDeps, 'machine' | 'log' | 'keepEntries' | 'warn'> {
   readonly id: number;
@@ -159,13 +161,21 @@ export class Replica extends EventEmitter<ReplicaEvents> {
   /** @returns whether this node has applied every entry that was committed before the call */
   async catchUp(): Promise<boolean> {
     if (this.isStopping) return false;
-    const readId = randomUUID();
+    const readIds: string[] = [];
+    let retryTimer: NodeJS.Timeout | undefined;
     const index = await new Promise<number | undefined>((resolve) => {
-      this.pendingReads.set(readId, resolve);
+      const ask = (): void => {
+        const readId = randomUUID();
+        readIds.push(readId);
+        this.pendingReads.set(readId, resolve);
+        retryTimer = setTimeout(ask, READ_RETRY_MS).unref();
+        this.act((core) => core.requestReadIndex(readId));
+      };
       setTimeout(() => resolve(undefined), CATCH_UP_TIMEOUT_MS).unref();
-      this.act((core) => core.requestReadIndex(readId));
+      ask();
     });
-    this.pendingReads.delete(readId);
+    clearTimeout(retryTimer);
+    for (const readId of readIds) this.pendingReads.delete(readId);
     return index !== undefined && this.waitApplied(index, CATCH_UP_TIMEOUT_MS);
   }
 

@@ -85,9 +85,10 @@ interface Target {
  */
 async function killAt({ fault, left }: Step, target: Target, asked: string, id: string): Promise<void> {
   target.disk.command(fault);
-  const [, killed] = await Promise.all([hubCommand(asked, 'redact', `shop/${id}`), target.hub.process.finished]);
-  assert.equal(killed.signal, 'SIGKILL');
-  assert.ok(target.disk.happened(), 'the fault killed it');
+  // The kill can make the command fail. If it failed before that, nothing was redacted, and only its output says why.
+  const { code, stderr } = await hubCommand(asked, 'redact', `shop/${id}`);
+  await until(`the fault kills it (the command exited with ${code}: ${stderr})`, target.disk.happened, 30_000);
+  assert.equal((await target.hub.process.finished).signal, 'SIGKILL');
   const { raftLog, ...own } = leftIn(target.dataDir, id);
   assert.deepEqual({ ...own, raftLog }, left);
 }

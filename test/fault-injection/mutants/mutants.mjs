@@ -217,6 +217,11 @@ export const mutants = [
     edits: [['ApplyQueue.purge', 'this.compact(machine.durableIndex)', 'Promise.resolve(0)']],
   },
   {
+    name: 'T16 a redaction waits for entries that a new leader discarded',
+    tests: ['test/unit/hub/cluster/replica-redact.test.ts'],
+    edits: [['ApplyQueue.isPurgeDue', 'core.status().last.index', 'Infinity']],
+  },
+  {
     name: 'T16 a backup copies text that is redacted while it runs',
     tests: ['test/fault-injection/simulation/offline-crash-points.test.ts'],
     grep: 'backup: omits',
