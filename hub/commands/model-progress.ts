@@ -39,9 +39,9 @@ async function pollModel(
 }
 
 /** Waits until a background hub has loaded its model, or has failed to. The hub serves requests in the meantime. */
-export async function waitForModel(dataDir: string, { endpoint }: ModelSource, io: ProgramIo): Promise<void> {
+export async function waitForModel(dataDir: string, { canDownload }: ModelSource, io: ProgramIo): Promise<void> {
   const progress = showProgress(io, 'Downloading the model');
-  const downloadNote = endpoint === undefined ? '' : ' The first start downloads a model.';
+  const downloadNote = canDownload ? ' The first start downloads a model.' : '';
   io.stderr(`ctx: preparing semantic search.${downloadNote}\n`);
   const outcome = await pollModel(dataDir, io.signal, progress).finally(() => progress.end());
   io.stderr(`ctx: ${outcome}\n`);

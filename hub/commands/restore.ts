@@ -20,7 +20,8 @@ import { planRestore, applyRestore, type RestorePlan } from '../store/restore';
 import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
 import { formatStartCommand } from '../../core/machine/local-hub/control-client';
 import { shellQuote } from '../../core/base/shell-quote';
-import { savedStartPath } from '../../core/machine/local-hub/saved-start';
+import { findLastStart } from '../../core/machine/local-hub/hub-history';
+import { readSavedStart, savedStartPath } from '../../core/machine/local-hub/saved-start';
 
 type RestoreRun = CommandRun<CommandFlags<never, 'force' | 'yes'> & { readonly auditFile?: readonly string[] }>;
 
@@ -101,6 +102,13 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
     const previousDataDir = await applyRestore(nodeDisk, plan, new Date());
     // A cluster node has just become a single hub, so its saved options would start the wrong kind.
     if (flags.force === true) await fsp.rm(savedStartPath(dataDir), { force: true });
+    const { protections = '' } = (await findLastStart(path.resolve(io.cwd, backupDir))) ?? {};
+    if (protections !== '' && (await readSavedStart(dataDir)) === undefined) {
+      const flagList = protections.replaceAll(' ', ', ');
+      io.stderr(
+        `ctx: warning: the hub ran with ${flagList}. A backup has no options, so add them when you start it.\n`,
+      );
+    }
     const { sequence } = plan.end;
     const redoItems = [...plan.redoItems, ...(await reapplyWithdrawals(run, plan))];
     const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ${formatStartCommand(dataDir)}\n`;

@@ -22,7 +22,7 @@ import {
 } from './command-helpers';
 import { shellCommand, shellQuote } from '../../core/base/shell-quote';
 import { waitForModel } from './model-progress';
-import { planBackgroundStart } from '../config/background-start';
+import { planBackgroundStart, warnAboutLostProtections } from '../config/background-start';
 
 type Flags = StartFlags & ServeFlags;
 
@@ -129,6 +129,7 @@ async function runStart(command: Command, context: HubCommandContext): Promise<n
   const flags = command.opts<Flags>();
   const config = parseHubConfig(flags, io);
   printConfigWarnings(config, flags, io);
+  if (daemonChild !== true) await warnAboutLostProtections(dataDir, config.protections, note);
   if (!isParent) return serveHub(config, flags, context, background);
   const exitCode = await startDaemon(dataDir, context);
   // A start that only reuses these options doesn't wait, so that the hub is back as quickly as without them.

@@ -4,11 +4,12 @@ import type { Command, Option } from 'commander';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
+import { findLastStart } from '../../core/machine/local-hub/hub-history';
 import {
   findMissingFlags,
   flagToEnvName,
   isProtection,
-  readSavedStart,
+  readSavedStartOrCopy,
   type SavedStart,
   savedStartPath,
   toArguments,
@@ -76,6 +77,37 @@ function requireUnsavedFlags(previous: SavedStart, env: ProgramIo['env']): void 
 const filterOptions = (options: SavedStart['options'], keep: (flag: string) => boolean): SavedStart['options'] =>
   Object.fromEntries(Object.entries(options).filter(([flag]) => keep(flag)));
 
+/** Returns the protections that a copy of the data directory keeps: those that don't depend on the old machine. */
+function selectPortableOptions(original: SavedStart, givenFlags: readonly string[], env: ProgramIo['env']) {
+  const isSignIn = (flag: string): boolean => flag.startsWith('--sso-');
+  // Part of the sign-in options, or a mix of old and new ones, could admit the wrong people.
+  const keepsSignIn =
+    !givenFlags.some((flag) => isSignIn(flag) && !original.not_saved.includes(flag)) &&
+    !findMissingFlags(original, env).some((flag) => isSignIn(flag) && !givenFlags.includes(flag));
+  return filterOptions(
+    original.options,
+    (flag) => !givenFlags.includes(flag) && (flag === '--approve-registrations' || (isSignIn(flag) && keepsSignIn)),
+  );
+}
+
+/** Names the protections of the last start that this one lacks. The audit log also has those of a foreground start. */
+export async function warnAboutLostProtections(
+  dataDir: string,
+  protections: readonly string[],
+  note: (message: string) => void,
+): Promise<void> {
+  const { options = {}, not_saved = [] } = (await readSavedStartOrCopy(dataDir))?.start ?? {};
+  const { protections: loggedFlags = '' } = (await findLastStart(dataDir)) ?? {};
+  const previousFlags = new Set(
+    [...Object.keys(options), ...not_saved, ...loggedFlags.split(' ')].filter(isProtection),
+  );
+  const lostFlags = [...previousFlags].filter((flag) => !protections.includes(flag));
+  if (lostFlags.length > 0)
+    note(
+      `warning: unlike its last start, the hub now runs without ${lostFlags.join(', ')}. Add any that it still needs.`,
+    );
+}
+
 /**
  * Adds the last start's options to `command`, unless the command line has options of its own.
  * @param note receives what the user should know about the result
@@ -88,9 +120,17 @@ export async function planBackgroundStart(
   note: (message: string) => void,
 ): Promise<BackgroundStart> {
   const [given, fromEnv] = [collectOptions(command, 'cli', cwd), collectOptions(command, 'env', cwd)];
-  const previous = await readSavedStart(dataDir, (reason) =>
-    note(`warning: ignoring the options saved in ${savedStartPath(dataDir)}, because ${reason}.`),
-  );
+  const noteIgnored = (reason: string): void =>
+    note(`warning: ignoring the options saved in ${savedStartPath(dataDir)}, because ${reason}.`);
+  const { start, isCopy = false } = (await readSavedStartOrCopy(dataDir, noteIgnored)) ?? {};
+  const previous = isCopy ? undefined : start;
+  const carried = start && isCopy ? selectPortableOptions(start, Object.keys({ ...given, ...fromEnv }), env) : {};
+  applyOptions(command, carried, dataDir);
+  if (Object.keys(carried).length > 0)
+    note(
+      shellCommand`the data directory was copied or moved, so the hub keeps only these options: ${toArguments(carried)}`,
+    );
+  else if (isCopy) noteIgnored('the data directory was copied or moved');
   const isReusing = previous !== undefined && Object.keys(given).every((flag) => ADJUSTING_FLAGS.has(flag));
   const isTurnedOff = (flag: string): boolean =>
     flag.includes('-semantic-') && command.getOptionValue('semanticSearch') === false;
@@ -107,20 +147,15 @@ export async function planBackgroundStart(
     if (unsetFlags.length > 0)
       note(`warning: the last start also had ${unsetFlags.map(flagToEnvName).join(', ')}, which this one doesn't.`);
   } else if (previous !== undefined) {
-    const previousFlags = new Set([...Object.keys(previous.options), ...previous.not_saved]);
-    const droppedFlags = [...previousFlags].filter(
-      (flag) => (isProtection(flag) || flag === '--semantic-search') && isAbsent(flag) && !isTurnedOff(flag),
-    );
-    if (droppedFlags.length > 0)
-      note(
-        `warning: these options replace those of the last start, so the hub now runs without ${droppedFlags.join(', ')}.`,
-      );
+    const flag = '--semantic-search';
+    if ((flag in previous.options || previous.not_saved.includes(flag)) && isAbsent(flag) && !isTurnedOff(flag))
+      note(`warning: these options replace those of the last start, so the hub now runs without ${flag}.`);
   }
   const isUnsavable = (flag: string): boolean => flag === SECRET_FLAG || ONE_TIME_FLAGS.includes(flag);
   const { engine, engineUrlFile } = command.opts<Partial<Record<'engine' | 'engineUrlFile', string>>>();
   const saved = {
     options: filterOptions(
-      { ...(isReusing && previous.options), ...given },
+      { ...(isReusing && previous.options), ...carried, ...given },
       (flag) => !isUnsavable(flag) && !isTurnedOff(flag),
     ),
     not_saved: [

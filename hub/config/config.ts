@@ -13,7 +13,7 @@ import { requireDatabaseUrl } from './database-url';
 import { DEFAULT_SERVER_LIMITS, type ServerLimits } from './limits';
 import { parseSsoConfig, type SsoFlags } from './sso-config';
 import { parseHubAddress } from '../../core/protocol/hub-address';
-import { flagToEnvName } from '../../core/machine/local-hub/saved-start';
+import { flagToEnvName, isProtection } from '../../core/machine/local-hub/saved-start';
 
 type NumberFlag = 'port' | 'maxSessions' | 'maxSessionsPerToken' | 'publishBurst' | 'publishRate' | 'publishPerDay';
 type FileFlag = 'semanticModel' | 'tlsCert' | 'tlsKey' | 'dataDir' | 'secrets' | 'metricsTokenFile' | 'engineUrlFile';
@@ -32,13 +32,14 @@ export type StartFlags = ClusterFlags &
 
 type ProcessContext = Pick<ProgramIo, 'env' | 'cwd'>;
 
+const toFlag = (name: string): string => `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+
 function parseIntegerFlag(flags: StartFlags, name: NumberFlag, fallback: number, min = 1, max = 1_000_000): number {
   const text = flags[name];
   if (text === undefined) return fallback;
   const value = /^\d{1,9}$/.test(text) ? Number(text) : NaN;
   if (value >= min && value <= max) return value;
-  const flag = name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-  throw new HubError('usage', `--${flag} must be an integer from ${min} to ${max}, not "${text}".`);
+  throw new HubError('usage', `${toFlag(name)} must be an integer from ${min} to ${max}, not "${text}".`);
 }
 
 const MIB = 1024 * 1024;
@@ -125,19 +126,13 @@ function parseDatabaseConfig(
 }
 
 /** Returns where the model comes from, or undefined if semantic search is off. */
-function parseModelSource(
-  { semanticSearch, semanticModel }: StartFlags,
-  dataDir: string,
-  { env, cwd }: ProcessContext,
-) {
+function parseModelSource({ semanticSearch, semanticModel }: StartFlags, dataDir: string, { cwd }: ProcessContext) {
   if (semanticSearch === undefined && semanticModel !== undefined)
     throw new HubError('usage', '--semantic-model requires --semantic-search.');
   if (semanticSearch !== true) return undefined;
   if (semanticModel === '') throw new HubError('usage', '--semantic-model must not be empty.');
-  if (semanticModel !== undefined) return { folder: path.resolve(cwd, semanticModel), endpoint: undefined };
-  const { HF_ENDPOINT: mirror = '' } = env;
-  const endpoint = mirror === '' ? 'https://huggingface.co' : mirror.replace(/\/$/, '');
-  return { folder: path.join(dataDir, 'model'), endpoint };
+  if (semanticModel !== undefined) return { folder: path.resolve(cwd, semanticModel), canDownload: false };
+  return { folder: path.join(dataDir, 'model'), canDownload: true };
 }
 
 export type HubConfig = Readonly<ReturnType<typeof parseHubConfig>>;
@@ -173,6 +168,10 @@ export function parseHubConfig(flags: StartFlags, io: ProcessContext) {
     limits: parseLimits(flags),
     /** Whether newly registered clients need operator approval before they can read. */
     approveRegistrations: flags.approveRegistrations ?? false,
+    /** The flags in use that protect the hub, without their values. */
+    protections: Object.entries(flags)
+      .flatMap(([name, value]) => (value === false || String(value) === '' ? [] : [toFlag(name)]))
+      .filter(isProtection),
     auditToStdout: shouldAuditToStdout(flags),
     /** A token that grants access to the metrics only. */
     metricsToken:

@@ -172,7 +172,7 @@ async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) =>
   }
   const port = await hub.listen(host, config.port);
   const { address } = hub;
-  audit.note('hub_start', { version, address });
+  audit.note('hub_start', { version, address, protections: config.protections.join(' ') });
   const savedStart = await recordStart(deps, port, options);
   if (only_here) await watchLockout(deps, port, savedStart, options);
   await saveEndpoint({ address, port, only_here });

@@ -5,8 +5,11 @@ import { getErrorMessage, HubError } from '../../core/base/errors';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { ignoreErrno, rethrowFileError } from '../../core/machine/files/file-errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { parseUrlWithLogin, type UrlWithLogin } from '../../core/machine/url-with-login';
 
 const MODEL_NAME = 'Xenova/all-MiniLM-L6-v2';
+/** The commit that has the expected files. Some mirrors serve only `main`, so that is tried next. */
+const REVISIONS = ['751bff37182d3f1213fa05d7196b954e230abad9', 'main'];
 
 interface ModelFile {
   /** The path in the model's repository. */
@@ -30,8 +33,8 @@ export const MODEL_ID = WEIGHTS.sha256;
 
 export interface ModelSource {
   readonly folder: string;
-  /** Where to download missing or corrupt files. Undefined for the operator's own folder, which is never changed. */
-  readonly endpoint: string | undefined;
+  /** Whether to download missing or corrupt files. The operator's own folder is never changed. */
+  readonly canDownload: boolean;
 }
 
 export interface ModelFiles {
@@ -57,15 +60,41 @@ async function readModelFile(
   return problem;
 }
 
-async function download(url: string, { size, sha256 }: ModelFile, onBytes: (count: number) => void): Promise<Buffer> {
+/** Read in the model's process, because other users of the machine can see a password in its arguments. */
+function readMirror(): UrlWithLogin {
+  const { HF_ENDPOINT: setting = '' } = process.env;
+  const mirror = parseUrlWithLogin(setting.trim() || 'https://huggingface.co', 'https');
+  if (mirror !== undefined && /^https?:$/.test(mirror.url.protocol)) return mirror;
+  throw new HubError('config', 'Cannot download the model: HF_ENDPOINT is not a valid URL.', {
+    advice: 'Set it to an address such as https://mirror.example.org, and restart the hub.',
+  });
+}
+
+async function requestFile({ url, authorization }: UrlWithLogin, name: string, signal: AbortSignal) {
+  const headers = authorization === undefined ? {} : { authorization };
+  let status = 0;
+  for (const revision of REVISIONS) {
+    const fileUrl = new URL(url);
+    fileUrl.pathname = `${url.pathname.replace(/\/$/, '')}/${MODEL_NAME}/resolve/${revision}/${name}`;
+    const response = await fetch(fileUrl.href, { headers, signal });
+    if (response.ok && response.body !== null) return response.body as AsyncIterable<Uint8Array>;
+    await response.body?.cancel();
+    status = response.status;
+  }
+  throw new Error(`HTTP ${status}`);
+}
+
+async function download(
+  mirror: UrlWithLogin,
+  { name, size, sha256 }: ModelFile,
+  onBytes: (count: number) => void,
+): Promise<Buffer> {
   const controller = new AbortController();
   const timer = setTimeout(() => controller.abort(new Error('the server stopped responding')), STALL_TIMEOUT_MS);
   try {
-    const response = await fetch(url, { signal: controller.signal });
-    if (!response.ok || response.body === null) throw new Error(`HTTP ${response.status}`);
     const chunks: Uint8Array[] = [];
     let count = 0;
-    for await (const chunk of response.body as AsyncIterable<Uint8Array>) {
+    for await (const chunk of await requestFile(mirror, name, controller.signal)) {
       count += chunk.length;
       if (count > size) break;
       chunks.push(chunk);
@@ -76,7 +105,9 @@ async function download(url: string, { size, sha256 }: ModelFile, onBytes: (coun
     if (count !== size || sha256Hex(bytes) !== sha256) throw new Error('the file has the wrong SHA-256 checksum');
     return bytes;
   } catch (error) {
-    const problem = `Cannot download ${url}: ${getErrorMessage((error as Error).cause ?? error) || 'no connection'}.`;
+    const reason = getErrorMessage((error as Error).cause ?? error) || 'no connection';
+    // Every member of the hub can read this, and a mirror's path or query may contain a token.
+    const problem = `Cannot download ${name} from ${mirror.url.origin}: ${reason}.`;
     const advice = "The hub will try again. If it can't reach that server, pass it the model with --semantic-model.";
     throw new HubError('unreachable', problem, { advice });
   } finally {
@@ -87,20 +118,20 @@ async function download(url: string, { size, sha256 }: ModelFile, onBytes: (coun
 
 /** @throws HubError if a file is missing or corrupt, and can't be downloaded */
 export async function loadModelFiles(
-  { folder, endpoint }: ModelSource,
+  { folder, canDownload }: ModelSource,
   onProgress: (fraction: number) => void,
 ): Promise<ModelFiles> {
   const load = async (modelFile: ModelFile, doneBytes: number): Promise<Buffer> => {
     const result = await readModelFile(folder, modelFile);
     if (typeof result !== 'string') return result;
     const file = path.join(folder, modelFile.name);
-    if (endpoint === undefined) {
+    if (!canDownload) {
       const problem = `The model file ${file} ${result === 'missing' ? 'is missing' : 'has the wrong SHA-256 checksum'}.`;
       throw new HubError('config', problem, { advice: `Copy ${modelFile.name} from ${MODEL_NAME} on Hugging Face.` });
     }
     const onBytes = (count: number): void => onProgress((doneBytes + count) / (TOKENIZER.size + WEIGHTS.size));
     onBytes(0);
-    const bytes = await download(`${endpoint}/${MODEL_NAME}/resolve/main/${modelFile.name}`, modelFile, onBytes);
+    const bytes = await download(readMirror(), modelFile, onBytes);
     await fsp.mkdir(path.dirname(file), { recursive: true }).catch(rethrowFileError('create', folder));
     await writeFileAtomic(file, bytes);
     return bytes;

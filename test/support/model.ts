@@ -33,16 +33,18 @@ export function requireModel(this: Mocha.Context): void {
 }
 
 /** Serves a folder as the model's repository. Pass `endpoint` as `HF_ENDPOINT`. */
-export async function serveModel(folder: string) {
+export async function serveModel(folder: string, revision = '[0-9a-f]{40}') {
   const requests: string[] = [];
-  const server = http.createServer(({ url = '' }, response) => {
+  const logins = new Set<string>();
+  const server = http.createServer(({ url = '', headers }, response) => {
     requests.push(url);
-    const file = path.join(folder, url.replace('/Xenova/all-MiniLM-L6-v2/resolve/main/', ''));
+    logins.add(Buffer.from(headers.authorization?.replace('Basic ', '') ?? '', 'base64').toString());
+    const file = path.join(folder, url.replace(new RegExp(`.*/Xenova/all-MiniLM-L6-v2/resolve/${revision}/`), ''));
     if (fs.existsSync(file)) response.end(fs.readFileSync(file));
     else response.writeHead(404).end();
   });
   await once(server.listen(0, '127.0.0.1').unref(), 'listening');
-  return { endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
+  return { endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, requests, logins };
 }
 
 /** The model process has a low priority, so it can take long on a busy machine. */

@@ -5,7 +5,12 @@ import * as z from 'zod';
 import { tryParseJson } from '../../base/try-parse-json';
 
 const eventSchema = z.discriminatedUnion('event', [
-  z.object({ event: z.literal('hub_start'), version: z.string(), address: z.string() }),
+  z.object({
+    event: z.literal('hub_start'),
+    version: z.string(),
+    address: z.string(),
+    protections: z.string().optional(),
+  }),
   z.object({ event: z.literal('register'), client_id: z.string() }),
   z.object({ event: z.enum(['sign_in', 'renew']), by: z.string(), machine: z.string(), from: z.string() }),
 ]);

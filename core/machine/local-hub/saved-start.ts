@@ -12,7 +12,7 @@ const fileSchema = z.object({
   format: z.literal(1),
   /** The version of ctx that started the hub. */
   version: z.string(),
-  /** Identifies the data directory, so that a copy of it doesn't use these options. */
+  /** Identifies the data directory, so that a copy of it doesn't open to the network by itself. */
   place: z.string(),
   /** The values of options, by flag. */
   options: z.record(z.string(), z.union([z.literal(true), z.string(), z.array(z.string()).readonly()])),
@@ -31,21 +31,31 @@ function identifyDirectory(dataDir: string): string {
   return `${ino}:${birthtimeNs === ctimeNs ? 0 : birthtimeNs}:${fs.realpathSync.native(dataDir)}`;
 }
 
-/** @param onIgnored receives the reason if there are saved options that must not be used */
-export async function readSavedStart(
+/**
+ * Reads the saved options, even in a copy of the data directory.
+ * @param onIgnored receives the reason if there are saved options that must not be used
+ */
+export async function readSavedStartOrCopy(
   dataDir: string,
   onIgnored?: (reason: string) => void,
-): Promise<SavedStart | undefined> {
+): Promise<{ readonly start: SavedStart; readonly isCopy: boolean } | undefined> {
   if (!fs.existsSync(savedStartPath(dataDir))) return undefined;
   const text = (await readRegularFile(savedStartPath(dataDir)))?.bytes.toString('utf8') ?? '';
   const saved = fileSchema.safeParse(tryParseJson(text)).data;
   // Versions before 0.5.0 don't remove the file when they start a hub, but they leave a trace in the audit log.
   const lastVersion = (await findLastStart(dataDir))?.version ?? saved?.version;
   if (saved === undefined) onIgnored?.('the file is corrupt, or from a newer version of ctx');
-  else if (saved.place !== identifyDirectory(dataDir)) onIgnored?.('the data directory was copied or moved');
   else if (lastVersion !== saved.version) onIgnored?.(`ctx ${lastVersion ?? ''} has started the hub since then`);
-  else return { options: saved.options, not_saved: saved.not_saved };
+  else {
+    const { options, not_saved, place } = saved;
+    return { start: { options, not_saved }, isCopy: place !== identifyDirectory(dataDir) };
+  }
   return undefined;
+}
+
+export async function readSavedStart(dataDir: string): Promise<SavedStart | undefined> {
+  const saved = await readSavedStartOrCopy(dataDir);
+  return saved?.isCopy === false ? saved.start : undefined;
 }
 
 /** Records a start. A start that has nothing to save still invalidates the previous options. */

@@ -679,7 +679,7 @@ export const mutants = [
     [
       'opens a copy of a hub to the network',
       'pass its options',
-      ['readSavedStart', 'saved.place !== identifyDirectory(dataDir)', 'false'],
+      ['readSavedStartOrCopy', 'place !== identifyDirectory(dataDir)', 'false'],
     ],
   ].map(([name, grep, edit]) => ({
     name,

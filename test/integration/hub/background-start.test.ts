@@ -159,6 +159,43 @@ describe('a background hub', () => {
     assert.equal(address(), `127.0.0.1:${port}`);
   });
 
+  it('keeps approval and sign-in in a copy, and names every protection that a start loses', async () => {
+    const signIn = ['--sso-issuer', 'https://127.0.0.1:1', '--sso-client-id', 'ctx', '--sso-require', 'team=a'];
+    const copy = (from: string): void => {
+      dataDir = path.join(tempDir('ctx-server'), 'data');
+      fs.mkdirSync(dataDir, { mode: 0o700 });
+      fs.cpSync(from, dataDir, { recursive: true });
+    };
+    const startAndStop = async (...flags: readonly string[]) => {
+      const { stderr } = await start(['--host', '127.0.0.1', '--port', port, ...flags]);
+      await hub(['stop']);
+      const { options } = JSON.parse(savedText()) as { options: object };
+      return { lost: /runs without (.*)\. /.exec(stderr)?.[1], kept: Object.keys(options).slice(0, -2).sort() };
+    };
+    await start(['--port', port, '--approve-registrations', '--behind-proxy', '127.0.0.1', ...signIn]);
+    await hub(['backup', 'backup']);
+    await hub(['stop']);
+    const original = dataDir;
+    copy(original);
+    assert.deepEqual(await startAndStop(), {
+      lost: '--behind-proxy',
+      kept: ['--approve-registrations', '--sso-client-id', '--sso-issuer', '--sso-require'],
+    });
+    copy(original);
+    const newSignIn = [...signIn.slice(0, 4), '--sso-allow-everyone', '--sso-desktop-secret', 'public'];
+    assert.equal((await startAndStop(...newSignIn)).lost, '--behind-proxy, --sso-require');
+    copy(dataDir);
+    const withoutSecret = await startAndStop();
+    assert.deepEqual(withoutSecret.kept, ['--approve-registrations']);
+    assert.match(withoutSecret.lost ?? '', /--sso-issuer.*--sso-desktop-secret/);
+
+    dataDir = path.join(tempDir('ctx-server'), 'data');
+    assert.match((await hub(['restore', 'backup', '--yes'])).stderr, /--approve-registrations.*--sso-require/);
+    await (await startHub({ dataDir, args: ['--approve-registrations'] })).stop();
+    assert.equal((await startAndStop()).lost, '--approve-registrations');
+    assert.equal((await startAndStop()).lost, undefined);
+  });
+
   it('says who is locked out, and its advice lets them in again (skipped without a network address)', async function () {
     if (NETWORK_ADDRESS === undefined) this.skip();
     await startOpen();

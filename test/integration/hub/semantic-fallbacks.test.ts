@@ -104,16 +104,20 @@ describe('semantic search without a model', () => {
     });
   });
 
-  it('rejects a download with the wrong checksum, and keeps nothing of it', async () => {
+  it("rejects a download with the wrong checksum, keeps nothing of it, and never shows the mirror's login", async () => {
     const folder = tempDir('ctx-wrong-model');
     fs.writeFileSync(path.join(folder, 'tokenizer.json'), '{}');
+    const { endpoint, requests, logins } = await serveModel(folder, 'main');
     const hub = await startHub({
       args: ['--semantic-search'],
-      env: { HF_ENDPOINT: (await serveModel(folder)).endpoint },
+      env: { HF_ENDPOINT: `${endpoint.replace('//', '//ada:hunter2/%#@')}/hunter3/` },
     });
     try {
       await untilModelIs(hub, 'failed');
-      assert.match(await readProblems(hub), /tokenizer\.json: the file has the wrong SHA-256 checksum/);
+      assert.match(await readProblems(hub), /tokenizer\.json from .*: the file has the wrong SHA-256 checksum/);
+      assert.match(requests.join(' '), /^\/hunter3\/Xenova\S*\/[0-9a-f]{40}\/tokenizer\.json \S*\/main\/tokenizer/);
+      assert.deepEqual([...logins], ['ada:hunter2/%#']);
+      assert.doesNotMatch((await readProblems(hub)) + (await hub.stop()).stderr, /hunter/);
       assert.ok(!fs.existsSync(path.join(hub.dataDir, 'model/tokenizer.json')));
     } finally {
       await hub.kill9();

@@ -20,7 +20,7 @@ async function readAlert(folder: string, vectorFile: string): Promise<string> {
   let service: SemanticService | undefined;
   const alert = await new Promise<AlertCause | undefined>((report) => {
     service = new SemanticService({
-      options: { folder, endpoint: undefined, vectorFile },
+      options: { folder, canDownload: false, vectorFile },
       log: UNREADABLE_LOG,
       hiddenSequences: new Set(),
       logger: pino({ enabled: false }),
