@@ -1,51 +1,96 @@
 /** Finds a repository's main remote and default branch, without using the network. */
 import fs from 'node:fs';
 import path from 'node:path';
+import { isOtherProject, readBranchSetting } from './project-settings';
 import { PLAIN_LOG } from './query';
+import { isWorkingCopyUrl, normalizeRemoteUrl } from './remote-url';
 import { readGitLines, tryGit } from './stream';
 
 const USUAL_REMOTES = ['origin', 'upstream'];
 const USUAL_BRANCHES = ['main', 'master', 'trunk', 'develop'];
 const LOCAL_PREFIX = 'refs/heads/';
 
+/** The branch that decides what counts as merged, for both checks and drafts. */
 export interface DefaultBranch {
   /** The full name of the remote's copy of the branch, or of the local branch if there is no such copy. */
   readonly ref: string;
   readonly name: string;
+  /** Undefined for a local branch. */
+  readonly remoteUrl?: string;
+  /** Whether the remote is someone's working copy, whose branches may have commits that the team never got. */
+  readonly isInWorkingCopy: boolean;
 }
 
-export async function findMainRemote(cwd: string): Promise<string | undefined> {
-  const remotes = await readGitLines(cwd, ['remote']);
-  return USUAL_REMOTES.find((name) => remotes.includes(name)) ?? remotes[0];
-}
+const chooseMainRemote = (remotes: readonly string[]): string | undefined =>
+  USUAL_REMOTES.find((name) => remotes.includes(name)) ?? remotes[0];
+
+/** Finds the remote that was cloned. In a fork, the default branch is on another one. */
+export const findMainRemote = async (cwd: string): Promise<string | undefined> =>
+  chooseMainRemote(await readGitLines(cwd, ['remote']));
 
 export async function readMainRemoteUrl(cwd: string): Promise<string | undefined> {
   const remote = await findMainRemote(cwd);
   return remote === undefined ? undefined : tryGit(cwd, ['remote', 'get-url', '--', remote]);
 }
 
-/** @returns undefined if the repository doesn't show which branch is the default, as in a single-branch clone */
-export async function findDefaultBranch(cwd: string): Promise<DefaultBranch | undefined> {
-  const [refLines, remote, configuredName] = await Promise.all([
-    readGitLines(cwd, ['for-each-ref', '--format=%(refname) %(symref)', 'refs/heads', 'refs/remotes']),
-    findMainRemote(cwd),
-    tryGit(cwd, ['config', '--get', 'init.defaultBranch']),
-  ]);
-  const targetsByRef = new Map(
-    refLines.map((line) => {
-      const [ref = '', target = ref] = line.trim().split(' ');
-      return [ref, target];
+async function readRemoteUrls(cwd: string): Promise<ReadonlyMap<string, string>> {
+  const lines = (await readGitLines(cwd, ['remote', '--verbose'])).filter((line) => !line.endsWith(' (push)'));
+  return new Map(
+    lines.map((line) => {
+      const [name = '', url = ''] = line.split('\t');
+      return [name, url.replace(/ \(fetch\).*/, '')];
     }),
   );
-  const findAmong = (prefix: string, names: readonly string[]): DefaultBranch | undefined => {
-    const ref = names.map((name) => targetsByRef.get(prefix + name)).find((target) => target?.startsWith(prefix));
-    return ref === undefined ? undefined : { ref, name: ref.slice(prefix.length) };
+}
+
+/** Maps each branch to the ref that it stands for, and to the remote that it tracks. */
+async function readBranchRefs(cwd: string) {
+  const format = '--format=%(refname) %(symref) %(upstream:remotename)';
+  const lines = await readGitLines(cwd, ['for-each-ref', format, 'refs/heads', 'refs/remotes']);
+  return new Map(
+    lines.map((line) => {
+      const [ref = '', symref = '', trackedRemote = ''] = line.split(' ');
+      return [ref, { target: symref || ref, trackedRemote }];
+    }),
+  );
+}
+
+/**
+ * In a fork, `upstream` decides. `defaultBranch` in `.context/project.yml` overrides the remote's choice of branch.
+ * @param cwd the project's folder, or the repository's root
+ * @returns undefined if the repository doesn't show which branch is the default, as in a single-branch clone
+ */
+export async function findDefaultBranch(cwd: string): Promise<DefaultBranch | undefined> {
+  const [refs, remoteUrls, initialName, settingName] = await Promise.all([
+    readBranchRefs(cwd),
+    readRemoteUrls(cwd),
+    tryGit(cwd, ['config', '--get', 'init.defaultBranch']),
+    readBranchSetting(cwd),
+  ]);
+  const findAmong = (prefix: string, candidates: readonly string[]): DefaultBranch | undefined => {
+    const ref = (settingName === undefined ? candidates : [settingName])
+      .map((name) => refs.get(prefix + name)?.target)
+      .find((target) => target?.startsWith(prefix));
+    return ref === undefined ? undefined : { ref, name: ref.slice(prefix.length), isInWorkingCopy: false };
   };
-  const names = configuredName === undefined ? USUAL_BRANCHES : [configuredName, ...USUAL_BRANCHES];
-  if (remote !== undefined)
-    return findAmong(`refs/remotes/${remote}/`, ['HEAD', ...names]) ?? findAmong(LOCAL_PREFIX, names);
-  const allNames = [...targetsByRef.keys()].map((ref) => ref.slice(LOCAL_PREFIX.length));
-  return findAmong(LOCAL_PREFIX, allNames.length === 1 ? allNames : names);
+  const names = initialName === undefined ? USUAL_BRANCHES : [initialName, ...USUAL_BRANCHES];
+  if (remoteUrls.size === 0) {
+    const allNames = [...refs.keys()].map((ref) => ref.slice(LOCAL_PREFIX.length));
+    return findAmong(LOCAL_PREFIX, allNames.length === 1 ? allNames : names);
+  }
+  const findOnRemote = (remote: string | undefined): DefaultBranch | undefined => {
+    const remoteUrl = remoteUrls.get(remote ?? '');
+    if (remoteUrl === undefined) return undefined;
+    const isInWorkingCopy = isWorkingCopyUrl(remoteUrl, cwd);
+    // A working copy's HEAD is whichever branch its owner had checked out.
+    const branch = findAmong(`refs/remotes/${remote}/`, isInWorkingCopy ? [...names, 'HEAD'] : ['HEAD', ...names]);
+    return branch && { ...branch, remoteUrl, isInWorkingCopy };
+  };
+  const local = findAmong(LOCAL_PREFIX, names);
+  const cloned = findOnRemote(chooseMainRemote([...remoteUrls.keys()]));
+  const upstream = findOnRemote('upstream') ?? findOnRemote(refs.get(local?.ref ?? '')?.trackedRemote);
+  if (upstream === undefined || cloned === undefined || upstream.ref === cloned.ref) return cloned ?? upstream ?? local;
+  return (await isOtherProject(cwd, upstream.ref, cloned.ref)) ? cloned : upstream;
 }
 
 /** @returns undefined for a detached commit */
@@ -68,8 +113,8 @@ export async function isBehindDefaultBranch(cwd: string): Promise<boolean> {
  * Returns when this clone last saw the remote's copy of the branch, in epoch milliseconds. A local branch is always up
  * to date.
  */
-export async function readLastFetchTime(cwd: string, { ref, name }: DefaultBranch): Promise<number> {
-  if (ref.startsWith(LOCAL_PREFIX)) return Date.now();
+export async function readLastFetchTime(cwd: string, { ref, name, remoteUrl }: DefaultBranch): Promise<number> {
+  if (remoteUrl === undefined) return Date.now();
   const readSeconds = async (...args: string[]): Promise<number> =>
     Number(
       /(?:^|\{)(\d+)\}?$/.exec((await tryGit(cwd, [...PLAIN_LOG, '-1', '--date=unix', ...args, '--'])) ?? '')?.[1] ?? 0,
@@ -79,7 +124,10 @@ export async function readLastFetchTime(cwd: string, { ref, name }: DefaultBranc
   const [commonDir = '', gitDir = ''] = await readGitLines(cwd, ['rev-parse', '--git-common-dir', '--git-dir']);
   const fetchTimes = [commonDir, gitDir].flatMap((dir) => {
     const file = path.resolve(cwd, dir, 'FETCH_HEAD');
-    const hasBranch = fs.existsSync(file) && fs.readFileSync(file, 'utf8').includes(`\tbranch '${name}' of `);
+    const lines = fs.existsSync(file) ? fs.readFileSync(file, 'utf8').split('\n') : [];
+    // A fork has a branch of the same name.
+    const urls = lines.flatMap((line) => line.split(`\tbranch '${name}' of `).slice(1));
+    const hasBranch = urls.some((url) => normalizeRemoteUrl(url) === normalizeRemoteUrl(remoteUrl));
     return hasBranch ? [fs.statSync(file).mtimeMs] : [];
   });
   const logTimes = await Promise.all([

@@ -105,7 +105,7 @@ export function createBranchHistory(root: string, selection: FileSelection, opti
     // Before the first commit, the change is all there is.
     if (base !== undefined || commit !== undefined || baselines.length === 0)
       return { selection, commits: await readCommits() };
-    const defaultBranch = await findDefaultBranch(topFolder);
+    const defaultBranch = await findDefaultBranch(root);
     if (defaultBranch === undefined) return undefined;
     // Work that was just committed on the default branch itself isn't merged yet, so start from before that work.
     const mergeBase = await tryGit(topFolder, ['merge-base', defaultBranch.ref, ...baselines]);

@@ -4,11 +4,11 @@ import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { isProjectName } from '../../entry/entry';
 import { toSingleLine } from '../../entry/untrusted-text';
+import { PROJECT_FILE } from '../../git/project-settings';
 import { findMainWorktreeRoot } from '../../git/repository';
 import type { Env } from '../../machine/files/platform';
 import { getDefaultProjectName, type ProjectPaths, projectPaths } from '../project/project-directory';
 import {
-  PROJECT_FILE,
   type ProjectLocation,
   type ProjectRecord,
   readProjectFile,

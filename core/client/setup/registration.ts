@@ -22,7 +22,7 @@ import type { JoinedHub } from '../state/joined-hubs';
 import type { ProjectPaths } from '../project/project-directory';
 import { readRepositoryId } from '../../git/file-history';
 import { suggestProjectName } from '../project/project-name';
-import { PROJECT_FILE } from '../project/project-file';
+import { PROJECT_FILE } from '../../git/project-settings';
 import type { SharedRecord } from '../outbox/share-ledger';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { pluralize } from '../../base/units';

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
 import { findDefaultBranch } from '../../../../core/git/default-branch';
-import { git } from '../../../support/git';
+import { clone, commit, git } from '../../../support/git';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { projectAt } from '../../../support/projects';
 
@@ -28,6 +30,24 @@ describe('findDefaultBranch (needs Git)', () => {
       'remotes/upstream/master',
     ],
     [
+      'upstream before origin',
+      ['remotes/origin/main', 'remotes/upstream/master'],
+      ['remote add origin .', 'remote add upstream .'],
+      'remotes/upstream/master',
+    ],
+    [
+      'origin while upstream has never been fetched',
+      ['heads/main', 'remotes/origin/main'],
+      ['remote add origin .', 'remote add upstream .'],
+      'remotes/origin/main',
+    ],
+    [
+      'the remote that the local default branch tracks',
+      ['heads/main', 'remotes/origin/main', 'remotes/company/main'],
+      ['remote add origin .', 'remote add company .', 'branch -q -u company/main main'],
+      'remotes/company/main',
+    ],
+    [
       'the new name of a renamed branch',
       ['remotes/origin/main'],
       ['remote add origin .', 'symbolic-ref refs/remotes/origin/HEAD refs/remotes/origin/master'],
@@ -44,9 +64,65 @@ describe('findDefaultBranch (needs Git)', () => {
       git(project, 'commit', '-q', '--allow-empty', '-m', 'Start');
       for (const ref of refs) git(project, 'update-ref', `refs/${ref}`, 'HEAD');
       for (const command of commands) git(project, ...command.split(' '));
+      const branch = await findDefaultBranch(project.dir);
       assert.deepEqual(
-        await findDefaultBranch(project.dir),
+        branch && { ref: branch.ref, name: branch.name },
         expected && { ref: `refs/${expected}`, name: expected.replace(/^(?:heads|remotes\/\w+)\//, '') },
       );
     });
+
+  function createRepository(files: Record<string, string>) {
+    const project = projectAt(tempDir());
+    git(project, 'init', '-qb', 'main');
+    for (const [name, text] of Object.entries(files)) {
+      fs.mkdirSync(path.dirname(path.join(project.dir, name)), { recursive: true });
+      fs.writeFileSync(path.join(project.dir, name), text);
+    }
+    commit(project);
+    return project;
+  }
+
+  it("tells a working copy from a server, and doesn't take its checked-out branch for the default", async () => {
+    const ada = createRepository({ 'a.txt': '' });
+    const server = path.join(tempDir(), 'shop.git');
+    git(ada, 'clone', '-q', '--bare', '.', server);
+    git(ada, 'switch', '-qc', 'try-air');
+    const bob = clone(ada);
+    assert.equal((await findDefaultBranch(bob.dir))?.name, 'main');
+    for (const [url, expected] of [
+      [`file://${ada.dir}`, true],
+      [path.relative(bob.dir, ada.dir), true],
+      [path.join(ada.dir, '.git'), true],
+      ['ada@laptop.example:shop/.git', true],
+      [server, false],
+      ['git@git.example:acme/shop.git', false],
+    ] as const) {
+      git(bob, 'remote', 'set-url', 'origin', url);
+      assert.equal((await findDefaultBranch(bob.dir))?.isInWorkingCopy, expected, url);
+    }
+    assert.equal((await findDefaultBranch(ada.dir))?.isInWorkingCopy, false);
+  });
+
+  it('uses the branch that project.yml names, from any folder, and no other if it is missing', async () => {
+    const ada = createRepository({ 'api/.context/project.yml': '\uFEFFname: api\r\ndefaultBranch: "1.10" # next\r\n' });
+    assert.equal(await findDefaultBranch(path.join(ada.dir, 'api')), undefined);
+    git(ada, 'branch', '1.10');
+    const bob = clone(ada);
+    for (const folder of [bob.dir, path.join(bob.dir, 'api'), path.join(bob.dir, 'api/.context')])
+      assert.equal((await findDefaultBranch(folder))?.ref, 'refs/remotes/origin/1.10', folder);
+  });
+
+  it('ignores an upstream that is another project, such as a template or a vendor', async () => {
+    const mine = clone(createRepository({ '.context/project.yml': 'name: shop\n' }));
+    git(mine, 'remote', 'add', 'upstream', '.');
+    for (const [files, remote] of [
+      [{ '.context/project.yml': 'name: shop\n' }, 'upstream'],
+      [{ '.context/TASKS.md': '' }, 'upstream'],
+      [{ '.context/project.yml': 'name: template\n' }, 'origin'],
+      [{ 'a.txt': '' }, 'origin'],
+    ] as const) {
+      git(mine, 'fetch', '-q', createRepository(files).dir, '+main:refs/remotes/upstream/main');
+      assert.equal((await findDefaultBranch(mine.dir))?.ref, `refs/remotes/${remote}/main`, JSON.stringify(files));
+    }
+  });
 });

@@ -1,6 +1,6 @@
 /** Tests the form in which a project's `origin` remote is recorded. */
 import assert from 'node:assert/strict';
-import { normalizeRemoteUrl } from '../../../../../core/client/project/project-file';
+import { normalizeRemoteUrl } from '../../../../core/git/remote-url';
 
 describe('normalizeRemoteUrl', () => {
   it('gives every spelling of a remote the same form, without credentials', () => {
