@@ -17,6 +17,8 @@ export interface AgentClient {
   readonly call: (tool: string, args: Record<string, unknown>) => Promise<string>;
   /** Calls a tool that is expected to fail and returns the error text. */
   readonly refusal: (tool: string, args: Record<string, unknown>) => Promise<string>;
+  /** Calls a tool that may fail. */
+  readonly attempt: (tool: string, args: Record<string, unknown>) => Promise<{ text: string; isError: boolean }>;
   readonly close: () => Promise<void>;
 }
 
@@ -64,9 +66,12 @@ export async function startAgent(
 }
 
 function asAgent(client: Client): AgentClient {
-  const call = async (tool: string, args: Record<string, unknown>, fails: boolean): Promise<string> => {
+  const attempt: AgentClient['attempt'] = async (tool, args) => {
     const { content, isError = false } = await client.callTool({ name: tool, arguments: args });
-    const text = content.map((part) => (part.type === 'text' ? part.text : `<${part.type}>`)).join('\n');
+    return { text: content.map((part) => (part.type === 'text' ? part.text : `<${part.type}>`)).join('\n'), isError };
+  };
+  const call = async (tool: string, args: Record<string, unknown>, fails: boolean): Promise<string> => {
+    const { text, isError } = await attempt(tool, args);
     if (isError !== fails) throw new Error(`${tool} ${fails ? 'did not fail' : 'failed'}: ${text}`);
     return text;
   };
@@ -74,6 +79,7 @@ function asAgent(client: Client): AgentClient {
     tools: async () => (await client.listTools()).tools,
     call: (tool, args) => call(tool, args, false),
     refusal: (tool, args) => call(tool, args, true),
+    attempt,
     close: () => client.close(),
   };
 }

@@ -7,7 +7,7 @@ import { listExpectedStates, type State } from './expected-states';
 import type { Model } from './model';
 import { History } from './repository';
 import { type Listed, type Status, Surfaces } from './surfaces';
-import { describeText, findTopic, isSameText, KINDS, parseText, type Topic, TOPICS } from './texts';
+import { describeText, findTopic, isSameText, KINDS, parseText, type Text, type Topic, TOPICS } from './texts';
 import { expectThat } from './violation';
 import type { Folder, World } from './world';
 
@@ -38,7 +38,7 @@ class AnswerCheck {
     if (condition) return;
     const versions = this.model.getVersions(topic).map((version) => {
       const { sequence, wish, isRetracted } = version;
-      return `#${sequence} ${describeText(version)} from ${wish.folder ?? 'a removed worktree'}${isRetracted ? ', retracted' : ''}`;
+      return `#${sequence} ${describeText(version)} from ${wish.folder ?? 'a removed folder'}${isRetracted ? ', retracted' : ''}`;
     });
     const lines = [
       `Entry: ${topic}, which is ${getState(this.status, topic)} according to ctx status`,
@@ -74,17 +74,20 @@ class AnswerCheck {
   private checkListed(surface: string, topic: Topic, entry: Listed): void {
     const newest = this.model.getNewest(topic);
     const text = parseText(entry.content);
+    // The packet leaves out search questions.
+    const hasText = (other: Text | undefined): boolean =>
+      isSameText(text, other && surface === 'the packet' ? { ...other, hasQuestion: false } : other);
     const isFromFile = entry.sequence === undefined;
     if (isFromFile)
       this.expect(
-        isSameText(text, this.model.getFile(this.folder.name, topic)),
+        hasText(this.model.getFile(this.folder.name, topic)),
         `1: ${surface} differs from the file`,
         topic,
         entry,
       );
     else {
       const visible = this.model.getVisible(topic);
-      const isVisible = entry.sequence === visible?.sequence && isSameText(text, visible);
+      const isVisible = entry.sequence === visible?.sequence && hasText(visible);
       this.expect(isVisible, `2: ${surface} gives old or retracted text`, topic, entry);
     }
     if (entry.standing !== undefined && entry.newer_version === undefined)
@@ -133,6 +136,14 @@ class AnswerCheck {
 
   private isReadable(topic: Topic): boolean {
     const newest = this.model.getNewest(topic);
+    const { model, folder } = this;
+    // A shallow clone can't tell an entry that it hasn't pulled from one that was deleted, and lists neither.
+    if (
+      model.isShallow(folder.name) &&
+      model.isOwn(folder.name, topic) &&
+      model.getFile(folder.name, topic) === undefined
+    )
+      return false;
     const isCurrentOnHub = newest !== undefined && !newest.isRetired && !newest.isRetracted;
     return isCurrentOnHub || (KINDS[topic] !== 'rule' && this.model.getFile(this.folder.name, topic) !== undefined);
   }

@@ -1,95 +1,29 @@
 /** What the users do with entries and rules, and what each action allows ctx to send. */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Finished } from '../../support/processes';
 import type { Action } from './action';
-import { type FolderName, FOLDERS, type Model, type Wish } from './model';
 import {
-  describeText,
-  formatBody,
-  formatTitle,
-  getFile,
-  KINDS,
-  readTexts,
-  reformat,
-  type Topic,
-  TOPICS,
-} from './texts';
+  allowRestoration,
+  allowWithReplacement,
+  type Choice,
+  chooseForReplacement,
+  ifShared,
+  recordSharing,
+} from './choices';
+import { type FolderName, FOLDERS, type Model } from './model';
+import { canReplace, findUnusedDecision, getId, isCurrentEntry, isInFile, isOnHub } from './queries';
+import { commitAll } from './repository';
+import { formatBody, formatTitle, getFile, KINDS, isSameText, reformat, type Topic, TOPICS } from './texts';
 import { expectThat } from './violation';
-import type { Folder, World } from './world';
+import type { Answer, Folder, World } from './world';
 
-const PENDING_EXIT_CODE = 75;
-
-/** What a command may send for an entry: the text in the file afterward, or the shared text with another status. */
-interface Choice {
-  readonly topic: Topic;
-  readonly what: 'file' | 'retirement' | 'restoration';
-  /** Whether the command exists to send this, so that it must not succeed without doing so. */
-  readonly isRequired?: boolean;
-  readonly isOverwrite?: boolean;
-}
-
-const getId = (model: Model, topic: Topic): string => model.ids.get(topic) ?? topic;
-const isInFile = (model: Model, folder: FolderName, topic: Topic): boolean =>
-  model.getFile(folder, topic) !== undefined;
-const isCurrentEntry = (model: Model, folder: FolderName, topic: Topic): boolean =>
-  KINDS[topic] !== 'rule' && model.getFile(folder, topic)?.isRetired === false;
-const isOnHub = (model: Model, topic: Topic): boolean => model.getNewest(topic)?.isRetracted === false;
-
-/** Some commands also share their change, but only for an entry that is already shared or pending. */
-const ifShared = (model: Model, folder: FolderName, topic: Topic): Choice[] =>
-  model.getVersions(topic).length + model.getWishes(folder, topic).length > 0 ? [{ topic, what: 'file' }] : [];
-
-function allowRestoration(model: Model, replacement: Topic): Choice[] {
-  const topic = model.replaced.get(replacement);
-  return topic === undefined ? [] : [{ topic, what: 'restoration' }];
-}
-
-/** Runs a command, and records what the user chose to share with it. */
-async function runSharing(
+const runSharing = (
   world: World,
   folder: Folder,
   args: readonly string[],
   choices: readonly Choice[],
   env?: NodeJS.ProcessEnv,
-): Promise<Finished> {
-  const { model } = world;
-  const done = await world.ctx(folder, args, env);
-  const isAccepted = done.code === 0 || done.code === PENDING_EXIT_CODE;
-  const texts = readTexts(folder.dir);
-  const wishes = choices.flatMap(({ topic, what, isRequired = false, isOverwrite = false }): Wish[] => {
-    const text = what === 'file' ? texts.get(topic) : { word: undefined, isRetired: what === 'retirement' };
-    if (text === undefined) return [];
-    const isPromised = isRequired && isAccepted;
-    const { word, isRetired } = text;
-    return [{ folder: folder.name, user: FOLDERS[folder.name].user, topic, word, isRetired, isOverwrite, isPromised }];
-  });
-  // Pending text may give way to a later choice about the same entry.
-  for (const wish of isAccepted ? wishes : [])
-    for (const earlier of model.getWishes(folder.name, wish.topic).filter(({ isPromised }) => isPromised)) {
-      wish.isPromised ||= earlier.word === wish.word && model.isOffline(folder.name);
-      wish.isOverwrite ||= earlier.isOverwrite === true;
-      earlier.isPromised = false;
-    }
-  model.wishes.push(...wishes);
-  world.observe();
-  if (model.isOffline(folder.name)) return done;
-  const unsentWishes = wishes.filter((wish) => model.wishes.includes(wish));
-  for (const wish of unsentWishes.filter(({ isPromised }) => isPromised))
-    expectThat(
-      model.isFulfilled(wish) || model.isReleased(folder.name),
-      '3: a command succeeded without sharing',
-      `The hub has ${wish.topic} ${describeText(model.getNewest(wish.topic))}`,
-    );
-  model.withdraw(unsentWishes);
-  return done;
-}
-
-/** Text that is edited out or deleted with ctx before it was sent must not be sent. The previous release sent it. */
-function withdrawPending(model: Model, folder: FolderName, wishes: readonly Wish[]): void {
-  if (model.isReleased(folder)) for (const wish of wishes) wish.isPromised = false;
-  else model.withdraw(wishes);
-}
+): Promise<Answer> => recordSharing(world, folder, choices, () => world.ctx(folder, args, env));
 
 async function add(world: World, folder: Folder, topic: Topic, flags: readonly string[], choices: readonly Choice[]) {
   const { model } = world;
@@ -105,15 +39,23 @@ function rewrite({ dir }: Folder, topic: Topic, change: (markdown: string) => st
   fs.writeFileSync(file, change(fs.readFileSync(file, 'utf8')));
 }
 
+function editFile({ model }: World, folder: Folder, topic: Topic): void {
+  const word = model.getFile(folder.name, topic)?.word ?? '';
+  rewrite(folder, topic, (markdown) => markdown.replace(`Says ${word},`, `Says ${model.createWord(word)},`));
+}
+
 async function editWithCtx(world: World, folder: Folder, topic: Topic, shouldShare: boolean): Promise<void> {
   const { model } = world;
   const oldWord = model.getFile(folder.name, topic)?.word ?? '';
   const outdatedWishes = model.getWishes(folder.name, topic).filter(({ word }) => word === oldWord);
-  withdrawPending(model, folder.name, outdatedWishes);
+  // Text that is edited out or deleted with ctx before it was sent must not be sent.
+  model.withdraw(outdatedWishes);
   // ctx may also replace or withdraw older text that is still pending.
   for (const wish of model.getWishes(folder.name, topic)) wish.isPromised = false;
   const args = ['edit', getId(model, topic), ...(shouldShare ? ['--share'] : [])];
-  const choices: Choice[] = shouldShare ? [{ topic, what: 'file', isRequired: true }] : [];
+  const choices: Choice[] = shouldShare
+    ? [{ topic, what: 'file', isRequired: true }, ...allowWithReplacement(model, folder.name, topic)]
+    : [];
   const wasFlagged = model.isFlagged(topic);
   const { code, stdout, stderr } = await runSharing(world, folder, args, choices, {
     NEW_WORD: model.createWord(oldWord),
@@ -139,22 +81,21 @@ async function endEntry(
 ) {
   const { model } = world;
   const wasCurrent = model.getFile(folder.name, topic)?.isRetired === false;
-  const { code, stdout, stderr } = await runSharing(world, folder, args, [
-    ...choices,
-    ...allowRestoration(model, topic),
-  ]);
+  const answer = await runSharing(world, folder, args, [...choices, ...allowRestoration(model, topic)]);
+  const { code, stdout, stderr } = answer;
   const oldTopic = model.replaced.get(topic);
-  if (oldTopic === undefined || !wasCurrent || code !== 0 || model.isReleased(folder.name)) return;
+  if (oldTopic === undefined || !wasCurrent || code !== 0 || model.isReleased(folder.name)) return answer;
   const isLeftObsolete = model.getFile(folder.name, oldTopic)?.verdict.includes(getId(model, topic)) === true;
   const isNamed = (stdout + stderr).includes(formatTitle(oldTopic));
   expectThat(!isLeftObsolete || isNamed, '4: the team is silently left without a decision', stdout + stderr);
+  return answer;
 }
 
 async function deleteEntry(world: World, folder: Folder, topic: Topic, shouldShare: boolean): Promise<void> {
   const { model } = world;
   if (isInFile(model, folder.name, topic)) {
     const pendingWishes = model.getWishes(folder.name, topic);
-    if (model.getVersions(topic).length === 0) withdrawPending(model, folder.name, pendingWishes);
+    if (model.getVersions(topic).length === 0) model.withdraw(pendingWishes);
     else for (const wish of pendingWishes) wish.isPromised = false;
   }
   const args = ['delete', getId(model, topic), '--yes', ...(shouldShare ? ['--share'] : [])];
@@ -163,14 +104,44 @@ async function deleteEntry(world: World, folder: Folder, topic: Topic, shouldSha
   await endEntry(world, folder, topic, args, shouldShare ? [{ topic, what: 'retirement', isRequired }] : []);
 }
 
-function share(world: World, folder: Folder, topic: Topic, isOverwrite: boolean): Promise<Finished> {
-  const args = ['share', '--id', getId(world.model, topic), ...(isOverwrite ? ['--replace'] : [])];
-  return runSharing(world, folder, args, [{ topic, what: 'file', isRequired: true, isOverwrite }]);
+function share(world: World, folder: Folder, topic: Topic, isOverwrite: boolean): Promise<Answer> {
+  const { model } = world;
+  const args = ['share', '--id', getId(model, topic), ...(isOverwrite ? ['--replace'] : [])];
+  const isDeliberate = isOverwrite || model.maySharePastRetraction(folder.name, topic);
+  return runSharing(world, folder, args, [
+    { topic, what: 'file', isRequired: true, isOverwrite, isDeliberate },
+    ...allowWithReplacement(model, folder.name, topic),
+  ]);
+}
+
+async function replace(world: World, folder: Folder, oldTopic: Topic, shouldShare: boolean): Promise<void> {
+  const { model } = world;
+  const topic = findUnusedDecision(model) ?? oldTopic;
+  model.replaced.set(topic, oldTopic);
+  const flags = ['--replaces', getId(model, oldTopic), ...(shouldShare ? ['--share'] : [])];
+  await add(world, folder, topic, flags, chooseForReplacement(model, folder.name, topic, oldTopic, shouldShare));
+}
+
+/** `ctx review` also sends unshared edits. Without a terminal to ask in, it must say that it did. */
+async function review(world: World, folder: Folder, topic: Topic, run: (choices: Choice[]) => Promise<Answer>) {
+  const { model } = world;
+  const wasPrivate = !model.isWordShared(folder.name, topic);
+  const { stdout, stderr } = await run(ifShared(model, folder.name, topic));
+  const wasSent = wasPrivate && model.getNewest(topic)?.word === model.getFile(folder.name, topic)?.word;
+  if (wasSent && !model.isReleased(folder.name))
+    expectThat(/\bedits?\b/.test(stdout + stderr), '3: a review silently sent a private edit', stdout + stderr);
+}
+
+/** Follows "Removing a leaked secret" in the folder that shared the secret. */
+async function shareCorrection(world: World, folder: Folder, topic: Topic): Promise<void> {
+  await runSharing(world, folder, ['sync'], []);
+  editFile(world, folder, topic);
+  world.observe();
+  const { code, stderr } = await share(world, folder, topic, false);
+  expectThat(code === 0, "3: a retracted entry's correction can't be shared", `${topic}\n${stderr}`);
 }
 
 const isUnused = (model: Model, _: FolderName, topic: Topic): boolean => !model.projects.has(topic);
-const findUnusedDecision = (model: Model): Topic | undefined =>
-  TOPICS.find((topic) => KINDS[topic] === 'decision' && !model.projects.has(topic));
 
 export const ENTRY_ACTIONS = {
   add: {
@@ -186,24 +157,25 @@ export const ENTRY_ACTIONS = {
     run: (world, folder, topic) => add(world, folder, topic, ['--share'], [{ topic, what: 'file', isRequired: true }]),
   },
   replace: {
-    weight: 3,
+    weight: 2,
     hasTopic: true,
-    canRun: (model, folder, topic) => isCurrentEntry(model, folder, topic) && findUnusedDecision(model) !== undefined,
-    run: async (world, folder, oldTopic) => {
-      const { model } = world;
-      const topic = findUnusedDecision(model) ?? oldTopic;
-      model.replaced.set(topic, oldTopic);
-      const choices: Choice[] = [{ topic, what: 'file', isRequired: true }, ...ifShared(model, folder.name, oldTopic)];
-      await add(world, folder, topic, ['--replaces', getId(model, oldTopic), '--share'], choices);
-    },
+    canRun: canReplace,
+    run: (world, folder, topic) => replace(world, folder, topic, false),
   },
-  'edit-file': {
-    weight: 6,
+  'replace-share': {
+    weight: 2,
+    hasTopic: true,
+    canRun: canReplace,
+    run: (world, folder, topic) => replace(world, folder, topic, true),
+  },
+  'edit-file': { weight: 6, hasTopic: true, canRun: isInFile, run: editFile },
+  'edit-commit': {
+    weight: 5,
     hasTopic: true,
     canRun: isInFile,
-    run: ({ model }, folder, topic) => {
-      const word = model.getFile(folder.name, topic)?.word ?? '';
-      rewrite(folder, topic, (markdown) => markdown.replace(`Says ${word},`, `Says ${model.createWord(word)},`));
+    run: (world, folder, topic) => {
+      editFile(world, folder, topic);
+      commitAll(folder);
     },
   },
   reformat: {
@@ -253,12 +225,8 @@ export const ENTRY_ACTIONS = {
     hasTopic: true,
     canRun: isCurrentEntry,
     run: (world, folder, topic) =>
-      endEntry(
-        world,
-        folder,
-        topic,
-        ['review', 'retire', getId(world.model, topic), 'No longer true'],
-        ifShared(world.model, folder.name, topic),
+      review(world, folder, topic, (choices) =>
+        endEntry(world, folder, topic, ['review', 'retire', getId(world.model, topic), 'No longer true'], choices),
       ),
   },
   delete: {
@@ -275,10 +243,26 @@ export const ENTRY_ACTIONS = {
     run: (world, folder, topic) => deleteEntry(world, folder, topic, true),
   },
   retract: {
-    weight: 1,
+    weight: 3,
     hasTopic: true,
     canRun: (model, folder, topic) => model.isOwn(folder, topic) && isOnHub(model, topic) && !model.isOffline(folder),
     run: (world, folder, topic) => endEntry(world, folder, topic, ['retract', getId(world.model, topic)], []),
+  },
+  redact: {
+    weight: 1,
+    hasTopic: true,
+    canRun: (model, folder, topic) => model.isOwn(folder, topic) && isOnHub(model, topic),
+    run: (world, _, topic) => world.redact(world.model.getNewest(topic)?.sequence ?? 0),
+  },
+  'share-correction': {
+    weight: 6,
+    hasTopic: true,
+    canRun: (model, folder, topic) => {
+      const newest = model.getNewest(topic);
+      const hasRetractedText = newest?.isRetracted === true && isSameText(model.getFile(folder, topic), newest);
+      return hasRetractedText && newest.wish.folder === folder && !model.isOffline(folder) && !model.isReleased(folder);
+    },
+    run: shareCorrection,
   },
   flag: {
     weight: 2,
@@ -292,11 +276,8 @@ export const ENTRY_ACTIONS = {
     hasTopic: true,
     canRun: (model, folder, topic) => isCurrentEntry(model, folder, topic) && model.isFlagged(topic),
     run: (world, folder, topic) =>
-      runSharing(
-        world,
-        folder,
-        ['review', 'confirm', getId(world.model, topic)],
-        ifShared(world.model, folder.name, topic),
+      review(world, folder, topic, (choices) =>
+        runSharing(world, folder, ['review', 'confirm', getId(world.model, topic)], choices),
       ),
   },
 } satisfies Record<string, Action>;

@@ -40,7 +40,8 @@ function listTexts(model: Model, folder: FolderName, history: History, topic: To
 function listWithoutFile(model: Model, folder: FolderName, history: History, newest: Version): readonly State[] {
   if (newest.isRetired) return ['shared'];
   const wasCommitted = history.list(newest.topic, 'HEAD').length > 0;
-  if (isAbandoned(model, folder, history, newest)) return ['unmerged', 'deleted'];
+  // A shallow clone never reports an entry as unmerged.
+  if (!model.isShallow(folder) && isAbandoned(model, folder, history, newest)) return ['unmerged', 'deleted'];
   if (wasCommitted) return ['deleted'];
   // Git can't tell an entry that was deleted before its first commit from one that is on another branch.
   return model.getVersions(newest.topic).some(({ wish }) => wish.folder === folder)
@@ -73,7 +74,7 @@ function listWithFile(
       ? ['edited']
       : ['edited', staleState];
   if (isAbandoned(model, folder, history, newest)) {
-    if (!isOlder || isRestored) return ['unmerged', 'edited', staleState];
+    if (!isOlder || isRestored || model.isShallow(folder)) return ['unmerged', 'edited', staleState];
     // For all that Git shows, text that was never shared may be a later edit of the newest version.
     const isCertain = listTexts(model, folder, history, file.topic).every((text) =>
       model.getVersions(file.topic).some((version) => isSameText(text, version)),

@@ -63,7 +63,16 @@ export const GIT_ACTIONS = {
     canRun: (_, folder) => folder === 'task',
     run: (world) => {
       world.replaceWorktree();
-      world.model.forgetWorktree();
+      world.model.forgetFolder('task');
+    },
+  },
+  'new-clone': {
+    weight: 4,
+    canRun: (model, folder) =>
+      model.isShallow(folder) && !model.isOffline(folder) && model.getWishes(folder).length === 0,
+    run: async (world) => {
+      await world.replaceShallowClone();
+      world.model.forgetFolder('dee');
     },
   },
 } satisfies Record<string, Action>;

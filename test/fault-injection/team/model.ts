@@ -3,7 +3,7 @@
  * what the users did, what is in their files, and what is in the hub's log.
  */
 import { describeText, isSameText, isSuperseded, KINDS, parseText, type Text, type Texts, type Topic } from './texts';
-import { expectThat } from './violation';
+import { expectThat, Violation } from './violation';
 
 export const FOLDERS = {
   ada: { user: 'ada', project: 'shop' },
@@ -12,6 +12,7 @@ export const FOLDERS = {
   bob: { user: 'bob', project: 'shop' },
   billing: { user: 'bob', project: 'billing' },
   cy: { user: 'cy', project: 'shop' },
+  dee: { user: 'dee', project: 'shop' },
 } as const;
 
 export type FolderName = keyof typeof FOLDERS;
@@ -27,13 +28,17 @@ export interface LogLine {
 
 /** A user's choice to share something. Nothing may reach the hub without one. */
 export interface Wish {
-  /** Undefined once the worktree has been removed. */
+  /** Undefined once the folder has been removed. */
   folder: FolderName | undefined;
   readonly user: User;
   readonly topic: Topic;
   /** Undefined if only the status is to change, so that the word must be one that readers already have. */
   readonly word: string | undefined;
   readonly isRetired: boolean;
+  /** The length of the hub's log when the user made the choice. */
+  readonly afterSequence: number;
+  /** Whether the user chose to share the entry again, although its newest version was retracted. */
+  isDeliberate?: boolean;
   /** Whether the user chose to discard the newest version. */
   isOverwrite?: boolean;
   /** Whether ctx has said that it is pending. */
@@ -44,6 +49,19 @@ export interface Version extends Text {
   readonly sequence: number;
   readonly wish: Wish;
   isRetracted: boolean;
+}
+
+/** The erasure of an entry's newest version, and possibly of earlier ones. */
+interface Retraction {
+  readonly sequence: number;
+  readonly versions: readonly Version[];
+  /** The users whose machine has had the chance to hear of it. */
+  readonly informedUsers: Set<string>;
+}
+
+interface Fault {
+  readonly kind: string;
+  readonly detail: string;
 }
 
 export class Model {
@@ -57,11 +75,12 @@ export class Model {
   readonly keptWords: string[] = [];
   wishes: Wish[] = [];
   /** Where ctx ran last. A worktree and its main checkout have the same name in the hub's log. */
-  activeFolder: FolderName | undefined;
+  private activeFolder: FolderName | undefined;
+  lastSequence = 0;
   private readonly log: Version[] = [];
   private readonly parents = new Map<string, readonly string[]>();
   private readonly flaggedTopics = new Set<Topic>();
-  private lastSequence = 0;
+  private readonly retractions = new Map<Topic, Retraction>();
 
   /** @param releasedUser the user who runs the previous release */
   constructor(readonly releasedUser: User | undefined) {}
@@ -95,6 +114,10 @@ export class Model {
     return this.offlineUsers.has(FOLDERS[folder].user);
   }
 
+  isShallow(folder: FolderName): boolean {
+    return folder === 'dee';
+  }
+
   isReleased(folder: FolderName): boolean {
     return FOLDERS[folder].user === this.releasedUser;
   }
@@ -109,6 +132,36 @@ export class Model {
     return this.getVersions(topic).some(
       (version) => version.isRetired === isRetired && (word ?? version.word) === version.word,
     );
+  }
+
+  /** Whether the file's wording is on the hub, or the folder has queued it. */
+  isWordShared(folder: FolderName, topic: Topic): boolean {
+    const word = this.getFile(folder, topic)?.word;
+    return [...this.getVersions(topic), ...this.getWishes(folder, topic)].some((text) => text.word === word);
+  }
+
+  /** Whether the file has a wording or a retirement that nobody has shared, and that the folder hasn't queued. */
+  hasPrivateEdit(folder: FolderName, topic: Topic): boolean {
+    const isRetired = this.getFile(folder, topic)?.isRetired;
+    const texts = [...this.getVersions(topic), ...this.getWishes(folder, topic)];
+    return !this.isWordShared(folder, topic) || !texts.some((text) => text.isRetired === isRetired);
+  }
+
+  /** Whether `ctx share --id` is deliberate: the folder shared a retracted version, and may know of the retraction. */
+  maySharePastRetraction(folder: FolderName, topic: Topic): boolean {
+    const { versions = [], informedUsers } = this.retractions.get(topic) ?? {};
+    return informedUsers?.has(FOLDERS[folder].user) === true && versions.some(({ wish }) => wish.folder === folder);
+  }
+
+  predatesRetraction({ topic, afterSequence }: Wish): boolean {
+    return afterSequence < (this.retractions.get(topic)?.sequence ?? 0);
+  }
+
+  /** Records that ctx is about to run in a folder. */
+  activate(folder: FolderName): void {
+    this.activeFolder = folder;
+    if (this.isOffline(folder)) return;
+    for (const { informedUsers } of this.retractions.values()) informedUsers.add(FOLDERS[folder].user);
   }
 
   /** @param parents the words that the author saw and replaced */
@@ -132,18 +185,21 @@ export class Model {
     this.wishes = this.wishes.filter((wish) => !wishes.includes(wish));
   }
 
-  /** Records that the worktree was removed. The new one has shared nothing. */
-  forgetWorktree(): void {
+  /** Records that a folder was replaced. The new one has shared nothing. */
+  forgetFolder(folder: FolderName): void {
     for (const wish of [...this.wishes, ...this.log.map((version) => version.wish)])
-      if (wish.folder === 'task') wish.folder = undefined;
+      if (wish.folder === folder) wish.folder = undefined;
   }
 
   /** Takes in the new lines of the hub's log, and checks that each one was wanted. */
   receive(lines: readonly LogLine[]): void {
     for (const { sequence, client, content, mark } of lines.filter((line) => line.sequence > this.lastSequence)) {
       this.lastSequence = sequence;
-      for (const version of this.log.filter((old) => mark?.sequences?.includes(old.sequence) === true)) {
+      const versions = this.log.filter((old) => mark?.sequences?.includes(old.sequence) === true);
+      for (const version of versions) {
         version.isRetracted ||= mark?.kind === 'redacted';
+        if (mark?.kind === 'redacted' && version === this.getNewest(version.topic))
+          this.retractions.set(version.topic, { sequence, versions, informedUsers: new Set(client.split('@', 1)) });
         this.flaggedTopics[mark?.kind === 'outdated' ? 'add' : 'delete'](version.topic);
       }
       const text = mark === undefined ? parseText(content) : undefined;
@@ -162,19 +218,41 @@ export class Model {
         (candidate.word === undefined ? isKnownWord : candidate.word === word),
     );
     // If several of a user's folders wanted to share this text, the log doesn't say whose it is.
-    const harmlessWishes = matchingWishes.filter((candidate) => this.findLostEdit(text, candidate) === undefined);
+    const harmlessWishes = matchingWishes.filter((candidate) => this.findFault(text, candidate) === undefined);
     const candidates = harmlessWishes.length > 0 ? harmlessWishes : matchingWishes;
     const wish = candidates.findLast(({ folder }) => folder === this.activeFolder) ?? candidates.at(-1);
     const arrival = `${client} sent ${topic} ${describeText(text)} as #${sequence}`;
+    const isPrivate = word !== '' && !isKnownWord && this.getVersions(topic).length > 0;
+    expectThat(wish !== undefined || !isPrivate, '3: a private edit was published', arrival);
     expectThat(wish !== undefined, '3: something arrived that nobody chose to share', arrival);
     if (wish === undefined) return;
     const isErased = this.getVersions(topic).some((old) => old.isRetracted && isSameText(old, text));
     expectThat(!isErased || word === '', '3: retracted text arrived again', arrival);
-    const lost = this.findLostEdit(text, wish);
-    expectThat(lost === undefined, "4: a teammate's edit was lost", `${arrival}, over ${describeText(lost)}`);
+    const fault = this.findFault(text, wish);
+    if (fault !== undefined) throw new Violation(fault.kind, `${arrival}, ${fault.detail}`);
     this.withdraw([wish]);
     if (KINDS[topic] === 'rule' || text.verdict !== this.getNewest(topic)?.verdict) this.flaggedTopics.delete(topic);
     this.log.push({ ...text, sequence, wish, isRetracted: false });
+  }
+
+  private findFault(text: Text, wish: Wish): Fault | undefined {
+    const retraction = this.findBypassedRetraction(text, wish);
+    if (retraction !== undefined)
+      return { kind: '3: an edit of retracted text arrived', detail: `after retraction #${retraction.sequence}` };
+    const lost = this.findLostEdit(text, wish);
+    return lost && { kind: "4: a teammate's edit was lost", detail: `over ${describeText(lost)}` };
+  }
+
+  /** An edit may still contain the secret, so only a deliberate choice made after the retraction may send one. */
+  private findBypassedRetraction({ topic, word }: Text, wish: Wish): Retraction | undefined {
+    const retraction = this.retractions.get(topic);
+    if (retraction === undefined || word === '' || wish.user === this.releasedUser) return undefined;
+    // An edit of a version that readers still get repeats nothing that was erased.
+    const visibleWords = this.getVersions(topic).flatMap((old) => (old.isRetracted ? [] : old.word));
+    const erasedWords = retraction.versions.map((old) => old.word).filter((old) => !visibleWords.includes(old));
+    if (visibleWords.length > 0 && !erasedWords.some((erased) => this.isBasedOn(word, erased))) return undefined;
+    const needsConsent = this.getNewest(topic)?.isRetracted === true && wish.isDeliberate !== true;
+    return needsConsent || this.predatesRetraction(wish) ? retraction : undefined;
   }
 
   /** Returns the last version from another folder, if the text's author hasn't seen it. */

@@ -15,7 +15,7 @@ export interface Outcome {
 }
 
 /** As the first step of a trace, makes Cy run the previous release. */
-const RELEASED_STEP = 'cy uses-0.4.0';
+const RELEASED_STEP = 'cy uses-0.5.0';
 
 /** Every clone of the shop starts with two shared decisions and a shared rule. */
 async function setUp(world: World): Promise<void> {
@@ -28,8 +28,7 @@ async function setUp(world: World): Promise<void> {
     commitAll(folder);
     git(folder, 'push', '-q', 'origin', 'main');
   }
-  await world.clone('bob');
-  await world.clone('cy');
+  for (const name of ['bob', 'cy', 'dee'] as const) await world.clone(name);
   world.replaceWorktree();
   world.observe();
 }

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import type { Action } from './action';
 import { followAdvice } from './advice';
+import { AGENT_ACTIONS } from './agent-actions';
 import { ENTRY_ACTIONS } from './entry-actions';
 import { GIT_ACTIONS } from './git-actions';
 import { FOLDER_NAMES, type FolderName, FOLDERS, type Model } from './model';
@@ -11,6 +12,7 @@ import type { World } from './world';
 
 const ACTIONS: Readonly<Record<string, Action>> = {
   ...ENTRY_ACTIONS,
+  ...AGENT_ACTIONS,
   ...GIT_ACTIONS,
   offline: {
     weight: 7,

@@ -28,6 +28,7 @@ export interface Text {
   /** The lines that `ctx review` writes. */
   readonly verdict: string;
   readonly isRetired: boolean;
+  readonly hasQuestion: boolean;
 }
 
 export type Texts = ReadonlyMap<Topic, Text>;
@@ -61,6 +62,7 @@ export function parseText(content: string): Text | undefined {
       word: WORD.exec(content)?.[0] ?? '',
       verdict,
       isRetired: /\*\*: (?:Retired|Superseded|Removed)/.test(verdict),
+      hasQuestion: /^\*\*Questions\*\*: /m.test(content),
     }
   );
 }
@@ -81,10 +83,16 @@ export function readTexts(root: string): Texts {
 }
 
 export const isSameText = (a: Text | undefined, b: Text | undefined): boolean =>
-  a !== undefined && a.topic === b?.topic && a.word === b.word && a.verdict === b.verdict;
+  a !== undefined &&
+  a.topic === b?.topic &&
+  a.word === b.word &&
+  a.verdict === b.verdict &&
+  a.hasQuestion === b.hasQuestion;
 
 /** A superseded entry rightly becomes current again if its replacement goes away. */
 export const isSuperseded = ({ verdict }: Text): boolean => verdict.includes('Superseded');
 
 export const describeText = (text: Text | undefined): string =>
-  text === undefined ? 'nothing' : `"${`${text.word} ${text.verdict}`.trim()}"`;
+  text === undefined
+    ? 'nothing'
+    : `"${`${text.word} ${text.verdict}`.trim()}"${text.hasQuestion ? ' with a question' : ''}`;

@@ -1,11 +1,13 @@
-/** The real things that the simulation drives: a hub, three users with their own network links, and Git repositories. */
+/** The real things that the simulation drives: a hub, four users with their own network links, and Git repositories. */
 import fs from 'node:fs';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { startAgent } from '../../support/agent-client';
 import { git } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { operate } from '../../support/people';
 import { freePort } from '../../support/ports';
-import { type Finished, removeTempDirs, tempDir, userEnv } from '../../support/processes';
+import { CTX, type Finished, removeTempDirs, tempDir, userEnv } from '../../support/processes';
 import { logOf, succeeded } from '../../support/projects';
 import { unpackReleasedProgram } from '../../support/released';
 import { runCommand } from '../../support/run-command';
@@ -20,7 +22,7 @@ export interface Folder {
   readonly env: NodeJS.ProcessEnv;
 }
 
-const USERS: readonly User[] = ['ada', 'bob', 'cy'];
+const USERS: readonly User[] = ['ada', 'bob', 'cy', 'dee'];
 const GIT_CONFIG = `[user]
 name = dev
 email = dev@example.org
@@ -36,6 +38,13 @@ const EDITOR_SCRIPT = '#!/bin/sh\nsed "s/Says w[0-9]*/Says $NEW_WORD/" "$1" > "$
 /** Success, and the expected ways to refuse or postpone something. */
 const EXPECTED_EXIT_CODES = new Set<number | null>([0, 65, 69, 75, 77]);
 
+/** The outcome of a command or an agent's tool call. */
+export interface Answer {
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
 export class World {
   readonly model: Model;
   /** The commands that have run, with their output, for a failure's report. */
@@ -45,6 +54,7 @@ export class World {
   private readonly envs = new Map<User, NodeJS.ProcessEnv>();
   private hub: HubProcess | undefined;
   private worktreeCount = 0;
+  private shallowCloneCount = 0;
   private branchCount = 0;
 
   constructor(releasedUser: User | undefined) {
@@ -95,7 +105,8 @@ export class World {
 
   getFolder(name: FolderName): Folder {
     const { user, project } = FOLDERS[name];
-    const dir = path.join(this.root, user, name === 'task' ? `task-${this.worktreeCount}` : project);
+    const parent = this.model.isShallow(name) ? `clone-${this.shallowCloneCount}` : '';
+    const dir = path.join(this.root, user, parent, name === 'task' ? `task-${this.worktreeCount}` : project);
     return { name, dir, env: this.envs.get(user) ?? {} };
   }
 
@@ -109,8 +120,22 @@ export class World {
     const remote = path.join(this.root, `${FOLDERS[name].project}.git`);
     const outside = { dir: this.root, env: folder.env };
     if (!fs.existsSync(remote)) git(outside, 'init', '-q', '--bare', '--template=', remote);
-    git(outside, 'clone', '-q', '--template=', remote, folder.dir);
+    // Git ignores the depth for a plain path.
+    const source = this.model.isShallow(name) ? ['--depth=1', pathToFileURL(remote).href] : [remote];
+    git(outside, 'clone', '-q', '--template=', ...source, folder.dir);
     succeeded(await this.ctx(folder, ['init', '--share']));
+  }
+
+  /** Replaces the shallow clone with a new one, which lacks all the history up to now. */
+  async replaceShallowClone(): Promise<void> {
+    fs.rmSync(this.getFolder('dee').dir, { recursive: true });
+    this.shallowCloneCount++;
+    await this.clone('dee');
+  }
+
+  /** Erases every version of an entry as the hub's operator, so that no user's machine knows of it yet. */
+  async redact(sequence: number): Promise<void> {
+    if (this.hub !== undefined) await operate(this.hub, 'redact', String(sequence));
   }
 
   /** Removes the worktree with all its uncommitted work, and creates a new one without any setup, as an agent does. */
@@ -136,14 +161,26 @@ export class World {
     );
   }
 
+  private getProgram(name: FolderName): string {
+    return this.model.isReleased(name) ? unpackReleasedProgram('529f3d2') : CTX;
+  }
+
   async ctx({ name, dir, env }: Folder, args: readonly string[], moreEnv: NodeJS.ProcessEnv = {}): Promise<Finished> {
-    const program = this.model.isReleased(name) ? { program: unpackReleasedProgram('43802b8') } : {};
-    this.model.activeFolder = name;
-    const done = await runCommand(args, { cwd: dir, env: { ...env, ...moreEnv }, ...program });
+    this.model.activate(name);
+    const done = await runCommand(args, { cwd: dir, env: { ...env, ...moreEnv }, program: this.getProgram(name) });
     const record = `${name}$ ctx ${args.join(' ')}\n${done.stdout}${done.stderr}[exit code ${String(done.code)}]`;
     this.transcript.push(record);
     expectThat(EXPECTED_EXIT_CODES.has(done.code), `ctx ${args[0]} failed with exit code ${String(done.code)}`, record);
     return done;
+  }
+
+  /** Calls a tool of `ctx mcp`, which runs only for this call. A tool's error counts as exit code 65. */
+  async callTool(folder: Folder, tool: string, args: Record<string, unknown>): Promise<Answer> {
+    this.model.activate(folder.name);
+    const agent = await startAgent(folder, undefined, { command: [process.execPath, this.getProgram(folder.name)] });
+    const { text, isError } = await agent.attempt(tool, args).finally(agent.close);
+    this.transcript.push(`${folder.name}$ MCP ${tool} ${JSON.stringify(args)}\n${text}${isError ? '\n[error]' : ''}`);
+    return { code: isError ? 65 : 0, stdout: text, stderr: '' };
   }
 
   /** Tells the model what is now in the files and in the hub's log. */

@@ -1,0 +1,93 @@
+/** What a command or a tool call allows ctx to send. Work out the choices before running it. */
+import { type FolderName, FOLDERS, type Model, type Wish } from './model';
+import { getId } from './queries';
+import { describeText, readTexts, type Topic } from './texts';
+import { expectThat } from './violation';
+import type { Answer, Folder, World } from './world';
+
+const PENDING_EXIT_CODE = 75;
+
+/** What a command may send for an entry: the text in the file afterward, or the shared text with another status. */
+export interface Choice extends Pick<Wish, 'topic' | 'isOverwrite' | 'isDeliberate'> {
+  readonly what: 'file' | 'retirement' | 'restoration';
+  /** Whether the command exists to send this, so that it must not succeed without doing so. */
+  readonly isRequired?: boolean;
+}
+
+/** Some commands also share their change, but only for an entry that is already shared or pending. */
+export const ifShared = (model: Model, folder: FolderName, topic: Topic): Choice[] =>
+  model.getVersions(topic).length + model.getWishes(folder, topic).length > 0 ? [{ topic, what: 'file' }] : [];
+
+/** A change that isn't a share must be held back if the entry has a private edit. The previous release sent both. */
+export const allowChange = (model: Model, folder: FolderName, topic: Topic): Choice[] =>
+  model.hasPrivateEdit(folder, topic) && !model.isReleased(folder) ? [] : ifShared(model, folder, topic);
+
+export function allowRestoration(model: Model, replacement: Topic): Choice[] {
+  const topic = model.replaced.get(replacement);
+  return topic === undefined ? [] : [{ topic, what: 'restoration' }];
+}
+
+/** The retirement of a replaced entry is sent with its replacement. The previous release sent it immediately. */
+export function chooseForReplacement(
+  model: Model,
+  folder: FolderName,
+  topic: Topic,
+  oldTopic: Topic,
+  shouldShare: boolean,
+): Choice[] {
+  const retirement = shouldShare || model.isReleased(folder) ? allowChange(model, folder, oldTopic) : [];
+  return shouldShare ? [{ topic, what: 'file', isRequired: true }, ...retirement] : retirement;
+}
+
+/** Sharing a replacement later sends the retirement that was waiting for it, unless that has a private wording. */
+export function allowWithReplacement(model: Model, folder: FolderName, replacement: Topic): Choice[] {
+  const topic = model.replaced.get(replacement);
+  if (topic === undefined || !model.isWordShared(folder, topic)) return [];
+  const file = model.getFile(folder, topic);
+  if (file?.verdict.includes(getId(model, replacement)) !== true) return [];
+  // Require it only where nothing else can be in its way.
+  const [first, second] = model.getVersions(topic);
+  const isUntouched = second === undefined && first?.word === file.word && first.hasQuestion === file.hasQuestion;
+  const isRequired =
+    isUntouched && !first.isRetracted && model.getNewest(replacement) === undefined && !model.isOffline(folder);
+  return [{ topic, what: 'file', isRequired }];
+}
+
+/** Runs a command or a tool call, and records what the user chose to share with it. */
+export async function recordSharing(
+  world: World,
+  folder: Folder,
+  choices: readonly Choice[],
+  run: () => Promise<Answer>,
+): Promise<Answer> {
+  const { model } = world;
+  const done = await run();
+  const isAccepted = done.code === 0 || done.code === PENDING_EXIT_CODE;
+  const texts = readTexts(folder.dir);
+  const origin = { folder: folder.name, user: FOLDERS[folder.name].user, afterSequence: model.lastSequence };
+  const wishes = choices.flatMap(({ what, isRequired = false, ...choice }): Wish[] => {
+    const text = what === 'file' ? texts.get(choice.topic) : { word: undefined, isRetired: what === 'retirement' };
+    if (text === undefined) return [];
+    return [{ ...origin, ...choice, word: text.word, isRetired: text.isRetired, isPromised: isRequired && isAccepted }];
+  });
+  // Pending text may give way to a later choice about the same entry.
+  for (const wish of isAccepted ? wishes : [])
+    for (const earlier of model.getWishes(folder.name, wish.topic).filter(({ isPromised }) => isPromised)) {
+      wish.isPromised ||= earlier.word === wish.word && model.isOffline(folder.name);
+      wish.isOverwrite ||= earlier.isOverwrite === true;
+      wish.isDeliberate ||= earlier.isDeliberate === true && !model.predatesRetraction(earlier);
+      earlier.isPromised = false;
+    }
+  model.wishes.push(...wishes);
+  world.observe();
+  if (model.isOffline(folder.name)) return done;
+  const unsentWishes = wishes.filter((wish) => model.wishes.includes(wish));
+  for (const wish of unsentWishes.filter(({ isPromised }) => isPromised))
+    expectThat(
+      model.isFulfilled(wish) || model.isReleased(folder.name),
+      '3: a command succeeded without sharing',
+      `The hub has ${wish.topic} ${describeText(model.getNewest(wish.topic))}`,
+    );
+  model.withdraw(unsentWishes);
+  return done;
+}
