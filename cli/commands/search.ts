@@ -1,7 +1,7 @@
 /** `ctx search`: searches local and received entries. Only semantic search sends the query to the hub. */
 import type { Command } from 'commander';
 import { requireReadableProject } from '../../core/client/query/reader-project';
-import { checkProjectFilter, searchEntries } from '../../core/client/query/entry-search';
+import { checkProjectFilter, prepareSearch } from '../../core/client/query/entry-search';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { loadRuleEntries, withUnlistedRules } from '../../core/client/query/rule-entries';
 import { formatLocalDay } from '../../core/markdown/draft';
@@ -117,7 +117,8 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     },
   };
   const query = (options.allWords === true ? parseAllWordsQuery : parseQuery)(text);
-  const allHits = await searchEntries(paths, query, scope, filter);
+  const rank = await prepareSearch(paths, query, scope, filter);
+  const allHits = await rank();
   const hits = allHits.slice(0, limit);
   if (includesReceived && projectFilter !== project && (hits.length === 0 || !scope.includesLocal))
     await warnIfNeverConnected(paths, io);
@@ -127,12 +128,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
       : undefined;
   if (projectWarning !== undefined) scope.onWarning(projectWarning);
   if (options.json === true) {
-    // The first search has printed the warnings.
-    const keywordScope = { ...scope, meaning: undefined, onWarning: () => undefined };
-    const keywordHits =
-      allHits.length > limit && !hits.every(isKeywordMatch)
-        ? await searchEntries(paths, { ...query, words: [] }, keywordScope, filter)
-        : [];
+    const keywordHits = allHits.length > limit && !hits.every(isKeywordMatch) ? await rank({ isAsTyped: true }) : [];
     io.stdout(formatJsonOutput('entries', toSearchJson([...hits, ...findDisplacedHits(hits, keywordHits)])));
     return;
   }

@@ -132,12 +132,13 @@ export class VersionHistory {
   private readonly readLocalTexts = lazy(async () => {
     // Unreadable files are reported when the entries are loaded.
     const entries = await readLocalEntries(this.folder.project, this.project).catch(onHubError(() => []));
-    return new Map(entries.map(({ id, entry }) => [id, getTextForms(entry)]));
+    return new Map(entries.map(({ id, entry }) => [id, entry]));
   });
 
   /** Returns what 0.4.0 would share instead, if the entry's file has this text. */
   async findLegacyContent({ id, content }: Pick<LocalText, 'id' | 'content'>): Promise<string | undefined> {
-    const forms = (await this.readLocalTexts()).get(id);
+    const entry = (await this.readLocalTexts()).get(id);
+    const forms = entry && getTextForms(entry);
     return forms?.content === content ? forms.legacyContent : undefined;
   }
 

@@ -1,5 +1,6 @@
 /** Searches a project's local entries and its cache of entries from other projects. */
-import { computeSimilarity } from '../../search/query';
+import { computeSimilarity, createTermFinder } from '../../search/query';
+import { matchesFilter } from '../../search/rank';
 import {
   type SearchFilter,
   type Hit,
@@ -41,45 +42,58 @@ export interface SearchScope extends EntryScope {
     | undefined;
 }
 
-/** @throws HubError if the cache is unusable, since an empty result would wrongly suggest that nothing matches */
-export async function searchEntries(
-  paths: ProjectPaths,
-  query: Query,
-  scope: SearchScope,
-  filter: SearchFilter,
-): Promise<Hit<ProjectEntry>[]> {
+function countMatches(entries: readonly ProjectEntry[], term: string, limit: number): number {
+  const findTerms = createTermFinder([term]);
+  let count = 0;
+  for (const { content } of entries) if (findTerms(content).length > 0 && ++count >= limit) break;
+  return count;
+}
+
+/**
+ * Loads the candidates for a query.
+ * @returns a function that ranks them, optionally by only the words as they were typed. It throws HubError if the cache
+ * is unusable, since an empty result would wrongly suggest that nothing matches.
+ */
+export async function prepareSearch(paths: ProjectPaths, query: Query, scope: SearchScope, filter: SearchFilter) {
+  // Local entries have no origin, and the cache has already applied the filter to the others.
+  const entryFilter = filter.project === scope.project ? { ...filter, project: undefined } : filter;
   let corpusStats: CorpusStats = EMPTY_CORPUS_STATS;
-  const { localEntries, receivedEntries } = await queryEntries(paths, scope, (sql, view) => {
+  const { localEntries, receivedEntries } = await queryEntries(paths, scope, (sql, view, fileEntries) => {
     if (!scope.includesReceived) return [];
-    const selection = selectSearchCandidates(sql, query, filter, view);
+    const possibleHits = fileEntries.filter((entry) => matchesFilter(entry, query.phrases, entryFilter));
+    const selection = selectSearchCandidates(sql, query, filter, view, (term, limit) =>
+      countMatches(possibleHits, term, limit),
+    );
     ({ corpusStats } = selection);
     return addSimilarCandidates(sql, selection.candidates, scope.meaning?.similar, view);
   });
-  const entries = scope.adjustCandidates?.([...localEntries, ...receivedEntries], !scope.includesReceived) ?? [
-    ...localEntries,
-    ...receivedEntries,
-  ];
-  // Local entries have no origin, and the cache has already applied the filter to the others.
-  const entryFilter = filter.project === scope.project ? { ...filter, project: undefined } : filter;
-  const searchKeywords = (keywordFilter: SearchFilter) =>
-    searchWithNewerVersions(query, entries, keywordFilter, corpusStats);
-  const hits = putReplacementsFirst(
-    searchWithMeaning(searchKeywords, entries, entryFilter, scope.meaning),
-    scope.project,
-  );
-  const wasCacheSearched = corpusStats !== EMPTY_CORPUS_STATS;
-  if (hits.length === 0 && scope.includesReceived && !wasCacheSearched)
-    await requireUsableCache(scope.reader ?? paths, scope.env);
-  const hitEntries = await addRuleShareFields(
-    hits.map(({ entry }) => entry),
-    paths,
-    scope,
-  );
-  return hits.map((hit, index) => {
-    const entry = hitEntries[index] ?? hit.entry;
-    return entry === hit.entry ? hit : { ...hit, entry };
-  });
+  const loadedEntries = [...localEntries, ...receivedEntries];
+  const entries = scope.adjustCandidates?.(loadedEntries, !scope.includesReceived) ?? loadedEntries;
+  return async ({ isAsTyped = false } = {}): Promise<Hit<ProjectEntry>[]> => {
+    const searchKeywords = (keywordFilter: SearchFilter) =>
+      searchWithNewerVersions(isAsTyped ? { ...query, words: [] } : query, entries, keywordFilter, corpusStats);
+    const hits = putReplacementsFirst(
+      searchWithMeaning(searchKeywords, entries, entryFilter, isAsTyped ? undefined : scope.meaning),
+      scope.project,
+    );
+    const wasCacheSearched = corpusStats !== EMPTY_CORPUS_STATS;
+    if (hits.length === 0 && scope.includesReceived && !wasCacheSearched)
+      await requireUsableCache(scope.reader ?? paths, scope.env);
+    const hitEntries = await addRuleShareFields(
+      hits.map(({ entry }) => entry),
+      paths,
+      scope,
+    );
+    return hits.map((hit, index) => {
+      const entry = hitEntries[index] ?? hit.entry;
+      return entry === hit.entry ? hit : { ...hit, entry };
+    });
+  };
 }
+
+/** Loads and ranks in one step. See {@link prepareSearch}. */
+export const searchEntries = async (...args: Parameters<typeof prepareSearch>): Promise<Hit<ProjectEntry>[]> =>
+  (await prepareSearch(...args))();
 
 /** Returns a warning if a project filter names neither this project nor one whose entries it has received. */
 export async function checkProjectFilter(

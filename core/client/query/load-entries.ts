@@ -240,7 +240,7 @@ function createReplacementLookup(
 export async function queryEntries(
   paths: ProjectPaths,
   scope: EntryScope & { readonly includesLocal?: boolean },
-  selectEntries: (sql: Sqlite, view: CacheView) => readonly CachedEntry[],
+  selectEntries: (sql: Sqlite, view: CacheView, localEntries: readonly ProjectEntry[]) => readonly CachedEntry[],
 ) {
   const { types, project, onWarning, env, reader = paths } = scope;
   const includesLocal = scope.includesLocal !== false;
@@ -272,7 +272,7 @@ export async function queryEntries(
     const flags = selectFlags(sql);
     const getLineNumber = scope.needsLineNumbers === false ? () => 0 : createExportLineLookup(sql, view);
     const exportPaths = mapEntryTypes((type) => getExportPath(reader, type));
-    const entries = selectEntries(sql, filteredView)
+    const entries = selectEntries(sql, filteredView, includesLocal ? localEntries : [])
       .filter((cachedEntry) => !wasDeleted(cachedEntry))
       .map((cachedEntry) => toProjectEntry(cachedEntry, exportPaths, flags, getLineNumber));
     const replacingEntries = dropForkCopies(

@@ -444,6 +444,9 @@ function selectPhraseMatches(sql: Sqlite, { phrases }: Query, view: CacheView, m
   return sql.all(query, ...getViewValues(view), ...likePatterns, maxCandidates).map(toCachedEntry);
 }
 
+/** Counts the results outside the cache that have a term, up to a limit. */
+type MatchCounter = (term: string, limit: number) => number;
+
 /**
  * Adds the best matches for the possible completions and respellings of each word that matches nothing. If there are few
  * results, also adds those for the completions of the last word. The ranking decides which spellings are real.
@@ -455,14 +458,18 @@ function addAlternativeMatches(
   lookups: readonly TermLookup[],
   filter: SearchFilter,
   view: CacheView,
+  countOtherMatches: MatchCounter,
 ): Pick<CorpusStats, 'knownTerms' | 'alternativeFrequencies'> {
   const { limit = Infinity } = filter;
   const unknownWords = words.filter(({ term }) => {
+    if (countOtherMatches(term, 1) > 0) return false;
     const lookup = lookups[terms.indexOf(term)];
     return lookup === undefined || lookup.count === 0 || !hasCurrentMatch(sql, lookup.match, filter, view);
   });
   const knownWords = words.filter((word) => !unknownWords.includes(word));
-  const lastWords = knownWords.filter(({ isLast }) => isLast && sequences.size < getMaxCandidates(limit));
+  const lastWords = knownWords.filter(
+    ({ isLast, term }) => isLast && sequences.size < getMaxCandidates(limit) && countOtherMatches(term, limit) < limit,
+  );
   const typedMatches = lookups.filter(({ count }) => count > 0 && count < MAX_RARE_COUNT).map(({ match }) => match);
   const alternativeFrequencies = new Map<string, number>();
   for (const word of [...unknownWords.slice(-MAX_CORRECTED_WORDS), ...lastWords]) {
@@ -477,7 +484,13 @@ function addAlternativeMatches(
 }
 
 /** Selects the candidates to score for a query, along with each term's document frequency. */
-export function selectSearchCandidates(sql: Sqlite, searchQuery: Query, filter: SearchFilter, view: CacheView) {
+export function selectSearchCandidates(
+  sql: Sqlite,
+  searchQuery: Query,
+  filter: SearchFilter,
+  view: CacheView,
+  countOtherMatches: MatchCounter = () => 0,
+) {
   const { phrases } = searchQuery;
   const terms = lookUpTerms(sql, searchQuery.terms);
   const documentFrequencies = terms.map(({ count }) => count);
@@ -488,7 +501,7 @@ export function selectSearchCandidates(sql: Sqlite, searchQuery: Query, filter: 
   for (const expression of buildMatchExpressions(terms))
     if (bestSequences.size < maxCandidates)
       addBestMatches(bestSequences, sql, expression, viewFilter, view, maxCandidates);
-  const wordStats = addAlternativeMatches(bestSequences, sql, searchQuery, terms, viewFilter, view);
+  const wordStats = addAlternativeMatches(bestSequences, sql, searchQuery, terms, viewFilter, view, countOtherMatches);
   const candidates = sql
     .all(
       `select ${CACHED_ENTRY_COLUMNS} from entries where sequence in (select value from json_each(?))`,
