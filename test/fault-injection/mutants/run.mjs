@@ -59,6 +59,8 @@ function firstFailure(folder, grep, timeoutMs) {
         ...WITHOUT_CERTIFICATES,
         CTX_DIST: path.resolve(folder, 'dist'),
         CTX_CODE_CACHE: path.resolve(folder, 'code-cache'),
+        // One short run may never reach the state that a mutant gets wrong. The first failure ends the runs.
+        CTX_TEAM_RUNS: '10',
         CTX_TEAM_SHORTEN_SECONDS: '0',
       },
     });

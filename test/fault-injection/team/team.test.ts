@@ -9,7 +9,7 @@ import { hasGit } from '../../support/processes';
 import { scaled } from '../../support/scale';
 import { type Outcome, replay, shorten, simulate } from './simulate';
 
-const RUNS = scaled(1, 40);
+const RUNS = Number(process.env['CTX_TEAM_RUNS'] ?? scaled(1, 40));
 const STEPS_PER_RUN = scaled(60, 125);
 /** How long a failure's trace is shortened. */
 const SHORTEN_MS = 1_000 * Number(process.env['CTX_TEAM_SHORTEN_SECONDS'] ?? scaled(30, 120));
