@@ -35,7 +35,7 @@ const ENVIRONMENT = `Environment variables
   CTX_HUB_ENGINE_URL   PostgreSQL connection URL, instead of --engine-url-file
   VISUAL, EDITOR       The editor for "ctx edit" and the option --edit
                        (default: core.editor in your global Git settings)
-  HTTPS_PROXY          Proxy to use when the hub isn't directly reachable
+  HTTPS_PROXY          Proxy for the hub, sign-in, code hosts and downloads
   NO_PROXY             Hosts that must not be reached through the proxy
   NODE_EXTRA_CA_CERTS  Additional certificate authorities to trust
 

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { waitUntilSafeToExit } from '../core/machine/terminal/exit-guard';
-import { setEditorProxy } from '../core/client/transport/http-proxy';
+import { setEditorProxy } from '../core/machine/proxy-settings';
 import { repairMergeDriver } from '../core/client/project/merge-driver-setup';
 import { getErrorMessage } from '../core/base/errors';
 import { watchFiles } from '../core/machine/files/file-watch';

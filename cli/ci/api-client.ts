@@ -5,6 +5,7 @@ import { type ErrorCode, getErrorMessage, HubError } from '../../core/base/error
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { pluralize } from '../../core/base/units';
 import { toSingleLine } from '../../core/entry/untrusted-text';
+import { fetchUrl } from '../../core/machine/web-request';
 
 const TIMEOUT_MS = 30_000;
 const MAX_ATTEMPTS = 4;
@@ -137,12 +138,11 @@ export class ApiClient {
     const headers = {
       accept: 'application/json',
       'content-type': 'application/json',
-      'user-agent': 'ctx-hub',
       // Unlike GitLab's PRIVATE-TOKEN header, this one is dropped when a redirect leaves the server.
       ...(token !== '' && { authorization: `Bearer ${token}` }),
     };
     try {
-      const response = await fetch(url, {
+      const response = await fetchUrl(url, {
         method,
         headers,
         body: body === undefined ? null : JSON.stringify(body),

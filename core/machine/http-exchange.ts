@@ -1,4 +1,4 @@
-/** Sends one HTTP request over an open connection to a hub, and reads the response. */
+/** Sends one HTTP request over an open connection, and reads the response. */
 import { once } from 'node:events';
 import http from 'node:http';
 import type { Socket } from 'node:net';
@@ -19,17 +19,18 @@ export interface HttpResponse {
 
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
 
-/** The connection is closed afterward. */
-export async function exchangeHttp(
+/** Sends a request, and returns as soon as the response begins. The connection is closed afterward. */
+export async function sendRequest(
   socket: Socket,
-  { host, path, body, token }: HttpRequest,
+  {
+    body,
+    ...options
+  }: { method: string; path: string; headers: Record<string, string>; body: string | Buffer | undefined },
   signal: AbortSignal,
-): Promise<HttpResponse> {
-  const headers = { host, connection: 'close' };
+): Promise<http.IncomingMessage> {
   const request = http.request({
-    method: body === undefined ? 'GET' : 'POST',
-    path,
-    headers: token === undefined ? headers : { ...headers, authorization: `Bearer ${token}` },
+    ...options,
+    headers: { ...options.headers, connection: 'close' },
     signal,
     createConnection: () => socket,
     socketPath: DUMMY_SOCKET_PATH,
@@ -37,6 +38,20 @@ export async function exchangeHttp(
   // Ignore request errors here, because the response fails with the same error.
   request.on('error', () => undefined).end(body);
   const [response] = (await once(request, 'response')) as [http.IncomingMessage];
+  return response;
+}
+
+export async function exchangeHttp(
+  socket: Socket,
+  { host, path, body, token }: HttpRequest,
+  signal: AbortSignal,
+): Promise<HttpResponse> {
+  const headers = token === undefined ? { host } : { host, authorization: `Bearer ${token}` };
+  const response = await sendRequest(
+    socket,
+    { method: body === undefined ? 'GET' : 'POST', path, headers, body },
+    signal,
+  );
   let text = '';
   for await (const chunk of response.setEncoding('utf8')) {
     text += String(chunk);

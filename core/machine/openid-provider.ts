@@ -4,6 +4,8 @@ import { getErrorMessage, HubError } from '../base/errors';
 import { escapeLine } from '../entry/untrusted-text';
 import { isLoopbackHost } from '../protocol/hub-address';
 import type { OpenIdClient } from '../protocol/sign-in';
+import { hasUnknownCa, UNKNOWN_CA_ADVICE } from './tls-pinning';
+import { fetchUrl } from './web-request';
 
 const PROVIDER_TIMEOUT_MS = 5_000;
 const MAX_RESPONSE_BYTES = 1024 * 1024;
@@ -28,7 +30,7 @@ export function requireIssuerUrl(text: string): string {
 export async function fetchFromProvider(url: string, options: RequestInit = {}): Promise<Response> {
   if (!isSecureUrl(url)) throw new Error(`${url} does not use HTTPS`);
   const signal = AbortSignal.timeout(PROVIDER_TIMEOUT_MS);
-  const response = await fetch(url, { ...options, redirect: 'manual', signal });
+  const response = await fetchUrl(url, { ...options, redirect: 'manual', signal });
   if (response.body === null) return response;
   const chunks: Uint8Array[] = [];
   let totalBytes = 0;
@@ -48,14 +50,6 @@ export function describeProviderError(error: unknown): string {
   if (cause instanceof Response) text = `HTTP ${cause.status}`;
   if (typeof code === 'string') text = typeof description === 'string' ? `${code}: ${description}` : code;
   return escapeLine(text.slice(0, MAX_MESSAGE_LENGTH)).replace(/\.$/, '');
-}
-
-/** The codes with which OpenSSL rejects a certificate whose issuer it doesn't know. */
-const UNKNOWN_CA_CODE = /^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT/;
-
-function hasUnknownCa(error: unknown): boolean {
-  const { cause, code } = Object(error) as Record<string, unknown>;
-  return UNKNOWN_CA_CODE.test(String(code)) || (cause instanceof Error && hasUnknownCa(cause));
 }
 
 /**
@@ -82,11 +76,7 @@ export async function discoverProvider({ issuer, client_id, client_secret }: Ope
         throw new HubError(
           'unreachable',
           `The certificate of the OpenID provider at ${issuer} is not trusted (${reason}).`,
-          {
-            advice:
-              "If it is from a private certificate authority, set NODE_EXTRA_CA_CERTS to that authority's PEM file.",
-            cause: error,
-          },
+          { advice: UNKNOWN_CA_ADVICE, cause: error },
         );
       }
       throw new HubError('unreachable', `Cannot reach the OpenID provider at ${issuer}: ${reason}.`, {

@@ -2,6 +2,7 @@
  * Verifies a hub's identity over TLS, by pinned key or host name, before a client or node sends any data to the hub.
  */
 import { createHash, type KeyObject } from 'node:crypto';
+import { once } from 'node:events';
 import net from 'node:net';
 import type { Duplex } from 'node:stream';
 import tls from 'node:tls';
@@ -50,8 +51,17 @@ function getCaOptions(): { readonly ca?: string[] } {
 /** Advice to show when a server can't be verified by its pinned key or host name. */
 const PINNED_KEY_ADVICE =
   'Another program may be using that port. If the hub was replaced, reconnect this project: ctx connection register.';
-const HOST_NAME_ADVICE =
-  'If the hub has no CA-issued certificate, use its complete admin.token: the part after the dot identifies the hub key.';
+const HOST_NAME_ADVICE = "Check the address, or ask the hub's operator to check its certificate.";
+export const UNKNOWN_CA_ADVICE =
+  "If the certificate is from your company's certificate authority, set NODE_EXTRA_CA_CERTS to that authority's PEM file.";
+
+/** The codes with which OpenSSL rejects a certificate whose issuer it doesn't know. */
+const UNKNOWN_CA_CODE = /^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT/;
+
+export function hasUnknownCa(error: unknown): boolean {
+  const { cause, code } = Object(error) as Record<string, unknown>;
+  return UNKNOWN_CA_CODE.test(String(code)) || (cause instanceof Error && hasUnknownCa(cause));
+}
 
 function createWrongHubError(
   { text: addressText }: HubAddress,
@@ -60,7 +70,8 @@ function createWrongHubError(
   cause?: unknown,
 ): HubError {
   const problem = `Cannot verify that the server at ${addressText} is the hub: ${reason}. Nothing was sent to it.`;
-  const advice = trust === CERTIFICATE_AUTHORITY ? HOST_NAME_ADVICE : PINNED_KEY_ADVICE;
+  const caAdvice = hasUnknownCa(cause) ? UNKNOWN_CA_ADVICE : HOST_NAME_ADVICE;
+  const advice = trust === CERTIFICATE_AUTHORITY ? caAdvice : PINNED_KEY_ADVICE;
   return new HubError('wrong_hub', problem, { cause, step: 'tls', advice });
 }
 
@@ -88,19 +99,8 @@ function verifyHub(socket: tls.TLSSocket, address: HubAddress, trust: Trust | un
   });
 }
 
-/**
- * Opens a verified TLS connection. Without `trust`, any key is accepted, so the connection must not carry secrets.
- * @param socket the underlying socket. Defaults to a new connection.
- */
-export async function openTls(
-  address: HubAddress,
-  trust: Trust | undefined,
-  signal: AbortSignal,
-  socket?: net.Socket,
-): Promise<tls.TLSSocket> {
-  const { host, port } = address;
-  const usesCa = trust === CERTIFICATE_AUTHORITY;
-  const tlsSocket = tls.connect({
+function startTls({ host, port }: HubAddress, usesCa: boolean, socket: net.Socket | undefined): tls.TLSSocket {
+  return tls.connect({
     host,
     port,
     ...(socket === undefined ? {} : { socket }),
@@ -112,6 +112,30 @@ export async function openTls(
     ALPNProtocols: ['http/1.1'],
     rejectUnauthorized: usesCa,
   });
+}
+
+/** Starts TLS with a server other than a hub, and verifies its certificate. @throws the error of OpenSSL */
+export async function openCertifiedTls(
+  address: HubAddress,
+  signal: AbortSignal,
+  socket: net.Socket,
+): Promise<tls.TLSSocket> {
+  const tlsSocket = startTls(address, true, socket).on('error', () => undefined);
+  await raceAbort(signal, once(tlsSocket, 'secureConnect'), () => tlsSocket.destroy());
+  return tlsSocket;
+}
+
+/**
+ * Opens a verified TLS connection. Without `trust`, any key is accepted, so the connection must not carry secrets.
+ * @param socket the underlying socket. Defaults to a new connection.
+ */
+export async function openTls(
+  address: HubAddress,
+  trust: Trust | undefined,
+  signal: AbortSignal,
+  socket?: net.Socket,
+): Promise<tls.TLSSocket> {
+  const tlsSocket = startTls(address, trust === CERTIFICATE_AUTHORITY, socket);
   await raceAbort(signal, verifyHub(tlsSocket, address, trust), () => tlsSocket.destroy());
   return tlsSocket;
 }

@@ -15,7 +15,7 @@ export interface UrlWithLogin {
 export function parseUrlWithLogin(text: string, defaultScheme: string): UrlWithLogin | undefined {
   const [, scheme = defaultScheme, rest = ''] = /^(?:([a-z][a-z\d+.-]*):\/\/)?(.*)$/is.exec(text.trim()) ?? [];
   // An @ that follows a plain host name and a slash belongs to the path.
-  const loginEnd = /^[^:@/]*\/|^[^:@/]*:\d+\/(?:[^@]*\/)?@/.test(rest) ? -1 : rest.lastIndexOf('@');
+  const loginEnd = /^[^:@/]*\//.test(rest) ? -1 : rest.lastIndexOf('@');
   const address = `${scheme}://${rest.slice(loginEnd + 1)}`;
   if (!URL.canParse(address)) return undefined;
   const login = rest.slice(0, Math.max(loginEnd, 0));

@@ -1,7 +1,7 @@
 /** Registers a `ctx mcp` server for each workspace project, so that the editor's agents work without configuration. */
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { getEditorProxyVariables } from '../../core/client/transport/http-proxy';
+import { getEditorProxyVariables } from '../../core/machine/proxy-settings';
 import { toProjectName } from '../../core/entry/entry';
 import type { HubService } from '../hub/hub-service';
 import type { WorkspaceProjects } from '../project/projects';

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import fs from 'node:fs/promises';
 import net from 'node:net';
 import path from 'node:path';
-import { getEditorProxyVariables } from '../../core/client/transport/http-proxy';
+import { getEditorProxyVariables } from '../../core/machine/proxy-settings';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { ignoreErrno } from '../../core/machine/files/file-errors';

@@ -6,7 +6,7 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { parseHubAddress } from '../../core/protocol/hub-address';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import { readConnection } from '../../core/client/state/connection-file';
-import { describeSocketError } from '../../core/client/transport/connect';
+import { describeSocketError } from '../../core/machine/outgoing-connection';
 import { type HubSession, withSession } from '../../core/client/transport/hub-session';
 import { openJoinedSession } from '../../core/client/setup/join';
 import { findJoinedHub } from '../../core/client/state/joined-hubs';

@@ -1,11 +1,14 @@
 /** Reads the model's files from a folder, or downloads them. A file is used only if its checksum is the expected one. */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { getErrorMessage, HubError } from '../../core/base/errors';
+import { HubError } from '../../core/base/errors';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { ignoreErrno, rethrowFileError } from '../../core/machine/files/file-errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { describeSocketError } from '../../core/machine/outgoing-connection';
+import { hasUnknownCa, UNKNOWN_CA_ADVICE } from '../../core/machine/tls-pinning';
 import { parseUrlWithLogin, type UrlWithLogin } from '../../core/machine/url-with-login';
+import { fetchUrl } from '../../core/machine/web-request';
 
 const MODEL_NAME = 'Xenova/all-MiniLM-L6-v2';
 /** The commit that has the expected files. Some mirrors serve only `main`, so that is tried next. */
@@ -76,7 +79,8 @@ async function requestFile({ url, authorization }: UrlWithLogin, name: string, s
   for (const revision of REVISIONS) {
     const fileUrl = new URL(url);
     fileUrl.pathname = `${url.pathname.replace(/\/$/, '')}/${MODEL_NAME}/resolve/${revision}/${name}`;
-    const response = await fetch(fileUrl.href, { headers, signal });
+    // A company's proxy may forbid downloads, so don't go around it.
+    const response = await fetchUrl(fileUrl.href, { headers, signal, alwaysUsesProxy: true });
     if (response.ok && response.body !== null) return response.body as AsyncIterable<Uint8Array>;
     await response.body?.cancel();
     status = response.status;
@@ -105,11 +109,11 @@ async function download(
     if (count !== size || sha256Hex(bytes) !== sha256) throw new Error('the file has the wrong SHA-256 checksum');
     return bytes;
   } catch (error) {
-    const reason = getErrorMessage((error as Error).cause ?? error) || 'no connection';
+    const reason = describeSocketError((error as Error).cause ?? error);
     // Every member of the hub can read this, and a mirror's path or query may contain a token.
     const problem = `Cannot download ${name} from ${mirror.url.origin}: ${reason}.`;
     const advice = "The hub will try again. If it can't reach that server, pass it the model with --semantic-model.";
-    throw new HubError('unreachable', problem, { advice });
+    throw new HubError('unreachable', problem, { advice: hasUnknownCa(error) ? UNKNOWN_CA_ADVICE : advice });
   } finally {
     clearTimeout(timer);
     controller.abort();

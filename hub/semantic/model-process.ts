@@ -18,8 +18,6 @@ interface ModelListener {
 function spawnModel(options: ModelOptions): ChildProcess {
   try {
     return spawn(process.execPath, [path.join(__dirname, 'model.js'), JSON.stringify(options)], {
-      // Newer versions of Node can download through `HTTPS_PROXY`.
-      env: { NODE_USE_ENV_PROXY: '1', ...process.env },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       serialization: 'advanced',
       windowsHide: true,

@@ -2,10 +2,8 @@
  * Opens a WebSocket to a hub in separate steps, so that an error can say which step failed. The hub's identity is
  * verified before the token is sent.
  */
-import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import net from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import * as z from 'zod';
 import { type ConnectStep, HubError, type HubErrorOptions } from '../../base/errors';
@@ -18,7 +16,8 @@ import { SUBPROTOCOL } from '../../protocol/responses';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { getErrno } from '../../machine/files/file-errors';
 import { DUMMY_SOCKET_PATH, openTls } from '../../machine/tls-pinning';
-import { findProxy, connectThroughProxy } from './http-proxy';
+import { describeSocketError, NoRouteError, openConnection } from '../../machine/outgoing-connection';
+import { findProxy, mayNeedSystemProxy } from '../../machine/proxy-settings';
 import { formatPublicAddress } from '../../protocol/public-address';
 import { shellQuote } from '../../base/shell-quote';
 
@@ -50,9 +49,15 @@ const STEP_NAMES: Partial<Record<ConnectStep, string>> = {
   auth: 'authentication',
 };
 
+const SYSTEM_PROXY_ADVICE =
+  "If you need a proxy, set http.proxy: the connection to a hub can't use the system's proxy settings or a PAC file.";
+
 /** Returns advice for a failed step. A refused loopback connection can only mean that the hub isn't running. */
 function getStepAdvice(address: string, step: ConnectStep, cause: unknown): HubErrorOptions {
-  const { host, port } = parseHubAddress(address);
+  const hubAddress = parseHubAddress(address);
+  const { host, port } = hubAddress;
+  if (['dns', 'tcp', 'tls'].includes(step) && mayNeedSystemProxy(hubAddress))
+    return { advice: `${STEP_ADVICE[step]} ${SYSTEM_PROXY_ADVICE}` };
   if (getErrno(cause) !== 'ECONNREFUSED' || !isLoopbackHost(host)) return { advice: STEP_ADVICE[step] };
   const advice = `Start the local hub: ctx hub start --daemon${port === DEFAULT_PORT ? '' : ` --port ${port}`}`;
   return { advice, subcode: 'hub_not_running' };
@@ -67,22 +72,7 @@ export function createConnectError(address: string, step: ConnectStep, reason: s
 export function createConnectTimeoutError(address: string, step: ConnectStep, timeoutMs: number): HubError {
   const reason = `no response within ${formatSeconds(timeoutMs)}`;
   const problem = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step}: ${reason}.`;
-  return new HubError('unreachable', problem, { step, advice: STEP_ADVICE[step] });
-}
-
-const ERRNO_DESCRIPTIONS: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'connection refused',
-  ECONNRESET: 'connection reset',
-  ENOTFOUND: 'unknown host name',
-  EAI_AGAIN: 'the DNS server did not respond',
-  EHOSTUNREACH: 'no route to host',
-  ENETUNREACH: 'no route to host',
-  ETIMEDOUT: 'no response',
-};
-
-export function describeSocketError(error: unknown): string {
-  if (error instanceof AggregateError && error.errors.length > 0) return describeSocketError(error.errors[0]);
-  return error instanceof Error ? (ERRNO_DESCRIPTIONS[getErrno(error) ?? ''] ?? error.message) : String(error);
+  return new HubError('unreachable', problem, { step, ...getStepAdvice(address, step, undefined) });
 }
 
 function isDnsError(error: unknown): boolean {
@@ -90,45 +80,14 @@ function isDnsError(error: unknown): boolean {
   return syscall === 'getaddrinfo' || code === 'ENOTFOUND' || code === 'EAI_AGAIN';
 }
 
-async function dialDirectly({ address, signal, onStep }: DialOptions): Promise<net.Socket> {
-  onStep?.(net.isIP(address.host) === 0 ? 'dns' : 'tcp');
-  const socket = net.connect({ host: address.host, port: address.port, noDelay: true });
-  socket.once('lookup', () => onStep?.('tcp')).on('error', () => undefined);
-  const connectPromise = once(socket, 'connect').catch((error: unknown) => {
-    throw createConnectError(address.text, isDnsError(error) ? 'dns' : 'tcp', describeSocketError(error), error);
-  });
-  await raceAbort(signal, connectPromise, () => socket.destroy());
-  return socket;
-}
-
-/** How long to wait for a direct connection before also trying the proxy. */
-const PROXY_DELAY_MS = 300;
-
-/** Prefers a direct connection, because `$HTTPS_PROXY` is often set even when the proxy can't reach a nearby hub. */
-async function dialTcp(options: DialOptions): Promise<net.Socket> {
-  const { address, signal } = options;
-  const proxy = findProxy(address, process.env);
-  const directAttempt = dialDirectly(options);
-  if (proxy === undefined) return directAttempt;
-  const proxyDelay = delay(PROXY_DELAY_MS, undefined, { signal }).catch(() => undefined);
-  const directSocket = await Promise.race([directAttempt.catch(() => undefined), proxyDelay]);
-  if (directSocket !== undefined) return directSocket;
-  const attempts = [directAttempt, connectThroughProxy(proxy, address, signal)];
-  try {
-    const socket = await Promise.any(attempts);
-    // The slower attempt may also have connected, so close its socket.
-    const closeIfUnused = (otherSocket: net.Socket): unknown => otherSocket === socket || otherSocket.destroy();
-    for (const attempt of attempts) attempt.then(closeIfUnused, () => undefined);
-    return socket;
-  } catch (error) {
-    signal.throwIfAborted();
-    const [, proxyError] = (error as AggregateError).errors as readonly Error[];
-    throw createConnectError(
-      address.text,
-      'tcp',
-      `unreachable both directly and through a proxy: ${proxyError?.message ?? ''}`,
-    );
-  }
+function createNoRouteError({ address, signal }: DialOptions, { directError, message }: NoRouteError): unknown {
+  const isTimeout = signal.reason instanceof HubError && signal.reason.code === 'unreachable';
+  if (signal.aborted && !isTimeout) return signal.reason;
+  if (!(directError instanceof HubError) || directError.code !== 'wrong_hub')
+    return createConnectError(address.text, 'tcp', message);
+  // Either a stranger has the hub's address, or a firewall answered in its place.
+  const { problem, advice = '', cause } = directError;
+  return new HubError('wrong_hub', `${problem} The hub is ${message}.`, { step: 'tls', advice, cause });
 }
 
 /**
@@ -137,12 +96,22 @@ async function dialTcp(options: DialOptions): Promise<net.Socket> {
  */
 export async function dialHub(options: DialOptions): Promise<net.Socket> {
   const { address, trust, signal, onStep } = options;
-  const tcpSocket = await dialTcp(options);
-  onStep?.('tls');
-  return openTls(address, trust, signal, tcpSocket).catch((error: unknown) => {
+  const handshake = (socket: net.Socket, routeSignal: AbortSignal): Promise<net.Socket> => {
+    onStep?.('tls');
+    return openTls(address, trust, routeSignal, socket).catch((error: unknown) => {
+      if (error instanceof HubError || routeSignal.aborted) throw error;
+      throw createConnectError(address.text, 'tls', describeSocketError(error), error);
+    });
+  };
+  onStep?.(net.isIP(address.host) === 0 ? 'dns' : 'tcp');
+  try {
+    const proxy = findProxy(address, process.env);
+    return (await openConnection({ address, proxy, handshake, signal, onLookup: () => onStep?.('tcp') })).socket;
+  } catch (error) {
+    if (error instanceof NoRouteError) throw createNoRouteError(options, error);
     if (error instanceof HubError || signal.aborted) throw error;
-    throw createConnectError(address.text, 'tls', describeSocketError(error), error);
-  });
+    throw createConnectError(address.text, isDnsError(error) ? 'dns' : 'tcp', describeSocketError(error), error);
+  }
 }
 
 /** Like {@link dialHub}, but gives up after the timeout. */
@@ -258,11 +227,19 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
   return new HubError(error.code, error.problem, { step: 'http', advice });
 }
 
+const ADMIN_TOKEN_ADVICE =
+  'If the hub has no CA-issued certificate, use its complete admin.token: the part after the dot identifies the hub key.';
+
 /** Opens a WebSocket in the paused state. Add a message listener, then call `resume()`. */
 export async function connectToHub(options: ConnectOptions): Promise<WebSocket> {
   const { token, signal, onStep } = options;
   const { text: address } = options.address;
-  const socket = await dialHub(options);
+  const socket = await dialHub(options).catch((error: unknown) => {
+    const lacksKey = parseToken(token)?.kind === 'adm' && options.trust === CERTIFICATE_AUTHORITY;
+    if (!lacksKey || !(error instanceof HubError) || error.code !== 'wrong_hub') throw error;
+    const { problem, advice = '', cause } = error;
+    throw new HubError('wrong_hub', problem, { step: 'tls', cause, advice: `${ADMIN_TOKEN_ADVICE} ${advice}` });
+  });
   onStep?.('http');
   const ws = new WebSocket(`ws+unix:${DUMMY_SOCKET_PATH}:/`, SUBPROTOCOL, {
     createConnection: () => socket,

@@ -8,19 +8,14 @@ import { type ErrorCode, ERROR_CODE_INFO, HubError } from '../../base/errors';
 import { tryParseJson } from '../../base/try-parse-json';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { exchangeHttp, type HttpResponse } from '../../machine/http-exchange';
+import { describeSocketError } from '../../machine/outgoing-connection';
 import { parseHubAddress } from '../../protocol/hub-address';
 import type { PublicAddress } from '../../protocol/public-address';
 import { fromWireError, wireErrorSchema } from '../../protocol/responses';
 import { parseWithSchema } from '../../protocol/schemas';
 import { SIGN_IN_PATH, type SignInSettings, signInSettingsSchema } from '../../protocol/sign-in';
 import type { Trust } from '../../protocol/token';
-import {
-  createConnectError,
-  createConnectTimeoutError,
-  describeSocketError,
-  dialWithTimeout,
-  findProxyError,
-} from './connect';
+import { createConnectError, createConnectTimeoutError, dialWithTimeout, findProxyError } from './connect';
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /** The hub may have to fetch the provider's keys, and wait for a leader. */

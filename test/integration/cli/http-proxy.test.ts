@@ -1,11 +1,12 @@
 /** Tests connecting to a hub that is reachable only through an HTTP proxy, as is common on corporate networks. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import net from 'node:net';
 import os from 'node:os';
-import { dialHub } from '../../../core/client/transport/connect';
-import { findProxy, getEditorProxyVariables, setEditorProxy } from '../../../core/client/transport/http-proxy';
+import { connectToHub, dialHub, dialWithTimeout } from '../../../core/client/transport/connect';
+import { findProxy, getEditorProxyVariables, setEditorProxy } from '../../../core/machine/proxy-settings';
 import { parseHubAddress } from '../../../core/protocol/hub-address';
-import { splitTrust } from '../../../core/protocol/token';
+import { CERTIFICATE_AUTHORITY, splitTrust } from '../../../core/protocol/token';
 import { freePorts } from '../../support/cluster-processes';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { ctx, removeTempDirs, type Finished } from '../../support/processes';
@@ -73,6 +74,30 @@ describe('a hub behind an HTTP proxy', () => {
     assert.deepEqual([...new Set(asked)], [`CONNECT ${address} HTTP/1.1`]);
   });
 
+  it('is reached through the proxy if a firewall accepts the connection, and then resets, ignores or answers it', async () => {
+    const trust = splitTrust(hub.adminToken).trust ?? '';
+    const [port = 0] = await freePorts(1);
+    const dial = () => dialWithTimeout(parseHubAddress(`${OWN}:${port}`), trust, 30_000, undefined);
+    try {
+      setEditorProxy({ proxy: `ada:se cret@127.0.0.1:${proxyPort}` });
+      for (const block of [
+        (socket: net.Socket) => socket.resetAndDestroy(),
+        () => undefined,
+        (socket: net.Socket) => socket.end('HTTP/1.1 403 Blocked\r\n\r\n'),
+      ]) {
+        const firewall = net.createServer((socket) =>
+          socket.on('error', () => undefined).once('data', () => block(socket)),
+        );
+        await once(firewall.listen(port, OWN), 'listening');
+        (await dial()).destroy();
+        // This also shows that the losing connection is closed.
+        await once(firewall.close(), 'close');
+      }
+    } finally {
+      setEditorProxy({ proxySupport: 'off' });
+    }
+  });
+
   it('is not reached through the proxy if NO_PROXY lists it', async () => {
     const before = asked.length;
     const [host = ''] = address.split(':');
@@ -89,6 +114,8 @@ describe('a hub behind an HTTP proxy', () => {
       (await dialHub({ ...options, signal: AbortSignal.timeout(30_000) })).destroy();
     const settings = { proxy: `http://ada:se%20cret@127.0.0.1:${proxyPort}` };
     try {
+      setEditorProxy({});
+      await assert.rejects(dial(), /set http\.proxy: .* PAC file/);
       setEditorProxy(settings);
       await dial();
       succeeded(await register(getEditorProxyVariables()));
@@ -106,14 +133,30 @@ describe('a hub behind an HTTP proxy', () => {
         assert.equal(findProxy(options.address, {}), undefined);
       }
     } finally {
-      setEditorProxy({});
+      setEditorProxy({ proxySupport: 'off' });
     }
+  });
+
+  it("points an invited user to the company's certificate authority, and only an operator to the admin token", async () => {
+    const { token } = splitTrust(hub.adminToken);
+    const options = {
+      address: parseHubAddress(hub.address),
+      trust: CERTIFICATE_AUTHORITY,
+      signal: AbortSignal.timeout(30_000),
+    };
+    await assert.rejects(
+      dialHub(options),
+      ({ message }: Error) => message.includes('NODE_EXTRA_CA_CERTS') && !message.includes('admin'),
+    );
+    await assert.rejects(connectToHub({ ...options, token }), /admin\.token/);
   });
 
   it('reports a proxy that denies access, is another kind of server or is invalid, and never shows the password', async () => {
     for (const [proxyUrl, says] of [
-      [`http://ada:wrong@127.0.0.1:${proxyPort}`, /HTTP 407: add your user name and password/],
-      [`socks5://ada:wrong@127.0.0.1:${proxyPort}`, /only http:\/\/ proxy URLs are supported/],
+      [`http://ada:wrong@127.0.0.1:${proxyPort}`, /HTTP 407: check the user name and password/],
+      [`127.0.0.1:${proxyPort}`, /HTTP 407: add your user name and password/],
+      ['http://ada:wrong', /in HTTPS_PROXY can't be used: it is not a valid URL/],
+      [`socks5://ada:wrong@127.0.0.1:${proxyPort}`, /only http:\/\/ and https:\/\/ proxy URLs are supported/],
       [`http://ada:wrong@${address}`, /is unreachable/],
     ] as const) {
       const { code, stderr } = await register({ https_proxy: proxyUrl });

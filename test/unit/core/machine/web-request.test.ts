@@ -1,0 +1,108 @@
+/** Tests requests to servers other than a hub, and the proxy settings that they share with connections to a hub. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import http from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { findProxy, setEditorProxy } from '../../../../core/machine/proxy-settings';
+import { parseUrlWithLogin } from '../../../../core/machine/url-with-login';
+import { fetchUrl } from '../../../../core/machine/web-request';
+import { parseHubAddress } from '../../../../core/protocol/hub-address';
+import { seeded } from '../../../support/simulated-disk';
+
+const decode = (header = ''): string => Buffer.from(header.replace('Basic ', ''), 'base64').toString();
+
+describe('proxy settings', () => {
+  const find = (env: Record<string, string>) => findProxy(parseHubAddress('hub.example'), env)?.login;
+
+  it('accept a login as people type it', () => {
+    for (const [typed, login] of [
+      ['ada:50%off', 'ada:50%off'],
+      ['ada:50%off%21', 'ada:50%off!'],
+      [String.raw`CORP\ada:word`, String.raw`CORP\ada:word`],
+      ['CORP%5Cada:w%C3%B6rd', String.raw`CORP\ada:wörd`],
+      ['ada@corp.example:a@b/c#d?e+f', 'ada@corp.example:a@b/c#d?e+f'],
+      ['ada:12/34', 'ada:12/34'],
+      ['token', 'token:'],
+    ])
+      for (const scheme of ['http://', ' HTTP://', '']) {
+        const proxy = find({ HTTPS_PROXY: `${scheme}${typed}@proxy.example:3128/` });
+        assert.deepEqual([proxy?.url.href, decode(proxy?.authorization)], ['http://proxy.example:3128/', login]);
+      }
+  });
+
+  it('never leave a part of a password in the URL', () => {
+    const random = seeded(1);
+    const characters = String.raw`%@:/\#?[] é1x`;
+    for (let round = 0; round < 2_000; round++) {
+      const password = Array.from({ length: 6 }, () => characters[Math.floor(random() * characters.length)]).join('');
+      assert.equal(parseUrlWithLogin(`http://ada:${password}@host:1/a`, 'http')?.url.href, 'http://host:1/a', password);
+    }
+  });
+
+  it('treat an empty variable as unset', () => {
+    assert.equal(find({ HTTPS_PROXY: '', https_proxy: 'a.example' })?.url.host, 'a.example');
+    assert.equal(find({ HTTPS_PROXY: ' ', ALL_PROXY: '', all_proxy: 'b.example' })?.url.host, 'b.example');
+    assert.equal(find({ HTTPS_PROXY: 'a.example', NO_PROXY: '', no_proxy: '.example' }), undefined);
+  });
+});
+
+describe('fetchUrl', () => {
+  const servers: http.Server[] = [];
+  const signal = new AbortController().signal;
+  async function serve(listener: http.RequestListener): Promise<string> {
+    const server = http.createServer(listener);
+    servers.push(server);
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  }
+  const echo: http.RequestListener = (request, response) => {
+    const { method, url, headers } = request;
+    const logins = [headers.authorization, decode(headers['proxy-authorization'])];
+    void text(request).then((body) => response.end([method, url, ...logins, body].filter(Boolean).join(' ')));
+  };
+  afterEach(() => {
+    setEditorProxy({ proxySupport: 'off' });
+    for (const server of servers.splice(0)) server.close().closeAllConnections();
+  });
+
+  it('follows redirects like fetch, and keeps a login from other servers', async () => {
+    const other = await serve(echo);
+    const origin = await serve((request, response) => {
+      const [, status, place] = request.url?.split('/') ?? [];
+      if (place === undefined) echo(request, response);
+      else
+        response
+          .writeHead(Number(status), { location: { here: '/end', there: `${other}/end` }[place] ?? request.url })
+          .end();
+    });
+    const options = { method: 'POST', headers: { authorization: 'secret' }, body: 'text', signal };
+    for (const [path, expected] of [
+      ['307/here', 'POST /end secret text'],
+      ['308/there', 'POST /end text'],
+      ['302/here', 'GET /end secret'],
+      ['303/there', 'GET /end'],
+      ['204/here', ''],
+    ])
+      assert.equal(await (await fetchUrl(`${origin}/${path}`, options)).text(), expected);
+    assert.equal((await fetchUrl(`${origin}/302/here`, { signal, redirect: 'manual' })).status, 302);
+    await assert.rejects(fetchUrl(`${origin}/302/loop`, { signal }), /too many redirects/);
+  });
+
+  it('sends plain HTTP to the proxy without a tunnel', async () => {
+    setEditorProxy({ proxy: (await serve(echo)).replace('//', '//ada:50%off@') });
+    const response = await fetchUrl('http://mirror.invalid/file?a=1', { signal, alwaysUsesProxy: true });
+    assert.equal(await response.text(), 'GET http://mirror.invalid/file?a=1 ada:50%off');
+  });
+
+  it('fails if the body is cut off, and stops with the reason of its signal', async () => {
+    const origin = await serve(({ url }, response) => {
+      response.writeHead(200, { 'content-length': 9 }).write('part', () => url === '/cut' && response.destroy());
+    });
+    await assert.rejects(async () => (await fetchUrl(`${origin}/cut`, { signal })).text(), /aborted/);
+    const controller = new AbortController();
+    const response = await fetchUrl(origin, { signal: controller.signal });
+    controller.abort(new Error('too slow'));
+    await assert.rejects(response.text(), /too slow/);
+  });
+});
