@@ -4,6 +4,7 @@
  */
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { finished } from 'node:stream/promises';
 import { HubError } from '../../core/base/errors';
 import { parseStrictJson } from '../../core/protocol/strict-json';
 import { toWireError } from '../../core/protocol/responses';
@@ -96,14 +97,21 @@ export function sendReply(
   );
 }
 
+const DISCARD_BODY_MS = 1_000;
+
 /** Reads the body as any JSON value. @returns undefined if the body is too large @throws HubError `invalid` */
 export async function readJsonValue(request: IncomingMessage, maxBytes: number): Promise<unknown> {
   const chunks: Buffer[] = [];
   let totalBytes = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
+  for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     totalBytes += chunk.length;
-    if (totalBytes > maxBytes) return undefined;
+    if (totalBytes > maxBytes) break;
     chunks.push(chunk);
+  }
+  if (totalBytes > maxBytes) {
+    // Closing a socket that has unread data resets the connection, and the client would lose the response.
+    await finished(request.resume(), { signal: AbortSignal.timeout(DISCARD_BODY_MS) }).catch(() => undefined);
+    return undefined;
   }
   return totalBytes === 0 ? {} : parseStrictJson(Buffer.concat(chunks).toString('utf8'));
 }

@@ -3,7 +3,9 @@
  * operator's proxies.
  */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import http from 'node:http';
+import https from 'node:https';
 import { text } from 'node:stream/consumers';
 import os from 'node:os';
 import { WebSocket } from 'ws';
@@ -41,6 +43,15 @@ describe('one port for TLS and plain HTTP', () => {
     assert.equal(await get('127.0.0.1', '/metrics', hub.adminToken), 200);
     assert.equal(await get('127.0.0.1', '/v1/status', splitTrust(hub.adminToken).token), 200);
     assert.equal(await get('127.0.0.1', '/v1/status', splitTrust(token).token), 403);
+  });
+
+  it('a body over the limit gets a 413 response, however large it is', async () => {
+    for (const size of [2_000, 4_000_000]) {
+      const options = { host: '127.0.0.1', port: hub.port, path: '/v1/identity', method: 'POST', agent: false };
+      const request = https.request({ ...options, rejectUnauthorized: false }).end('x'.repeat(size));
+      const [response] = (await once(request, 'response')) as [http.IncomingMessage];
+      assert.match(`${response.statusCode} ${await text(response)}`, /^413 .*too_large/);
+    }
   });
 
   it('a browser that is refused gets instructions, and a program gets JSON', async () => {
