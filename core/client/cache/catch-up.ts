@@ -5,7 +5,7 @@ import type { SyncSnapshot } from '../../sync/sync-state';
 import { isNodeFailure, isShortPause, MAX_CONNECTION_ATTEMPTS } from '../outbox/send-outbox';
 import { SyncConnector, type SyncOptions } from './sync-connector';
 
-interface CatchUpOptions extends Pick<SyncOptions, 'env' | 'log' | 'isReader'> {
+interface CatchUpOptions extends Pick<SyncOptions, 'env' | 'log' | 'isReader' | 'onShared'> {
   readonly signal: AbortSignal;
   readonly onProgress?: ((snapshot: SyncSnapshot) => void) | undefined;
   /** How long to wait for the closing handshake. */
@@ -44,7 +44,10 @@ export async function catchUp(projectDir: string, options: CatchUpOptions): Prom
     ...syncOptions,
     projectDir,
     onEntries: (entries) => (totals.received += entries.length),
-    onShared: ({ sharedResults }) => (totals.shared += sharedResults.length),
+    onShared: (outcome) => {
+      totals.shared += outcome.sharedResults.length;
+      options.onShared?.(outcome);
+    },
     onChange: (snapshot) => {
       onProgress?.(snapshot);
       if (snapshot.phase === 'live' && (options.isReader === true || isSendingFinished(snapshot))) finish(snapshot);

@@ -9,6 +9,7 @@ import { defaultDataDir, findLocalHub, localAddress } from '../../machine/local-
 import type { PublicAddress } from '../../protocol/public-address';
 import type { Hello } from '../../protocol/responses';
 import { CERTIFICATE_AUTHORITY, type Trust } from '../../protocol/token';
+import type { BatchOutcome } from '../../sync/outbox-batches';
 import { pruneCaches } from '../cache/cache-lifecycle';
 import { catchUp } from '../cache/catch-up';
 import type { ConnectedProject } from '../state/connected-projects';
@@ -41,6 +42,7 @@ export interface MoveTarget {
 
 interface MovedProject {
   readonly dir: string;
+  /** How many entries the hub lacked. */
   readonly sentCount: number;
   /** Why the project couldn't sync at the new address. */
   readonly error?: HubError | undefined;
@@ -153,13 +155,21 @@ function moveJoins({ joins }: UsedHub, { addresses, trust }: PublicAddress, env:
 }
 
 /** Saving the redirected connection lets running editors and older versions of ctx follow too. */
-async function moveProject(folder: HubFolder, { env, signal }: MoveOptions): Promise<MovedProject> {
+async function moveProject(
+  folder: HubFolder,
+  hello: Hello | undefined,
+  { env, signal }: MoveOptions,
+): Promise<MovedProject> {
   const dir = folder.project.root;
   try {
     const connection = await readFolderConnection(folder);
     if (connection !== undefined) await writeConnection(folder.project, env, connection);
-    const { shared, snapshot } = await catchUp(dir, { env, signal, log: () => undefined });
-    return { dir, sentCount: shared, error: snapshot.outbox > 0 ? snapshot.outboxError : undefined };
+    let sentCount = 0;
+    // The `duplicate` field is also set for a new entry that had to be sent twice, so compare the positions instead.
+    const onShared = ({ sharedResults }: BatchOutcome): void =>
+      void (sentCount += sharedResults.filter(({ sequence }) => sequence > (hello?.head.sequence ?? 0)).length);
+    const { snapshot } = await catchUp(dir, { env, signal, onShared, log: () => undefined });
+    return { dir, sentCount, error: snapshot.outbox > 0 ? snapshot.outboxError : undefined };
   } catch (error) {
     return onHubError((hubError) => ({ dir, sentCount: 0, error: hubError }))(error);
   }
@@ -229,7 +239,7 @@ async function moveTo(
         await place?.worktreeLink.replace([{ ...link, trust: target.trust }], false);
   if (latestJoin !== undefined) await moveJoins(hub, { addresses, trust: target.trust }, env);
   const projects: MovedProject[] = [];
-  for (const folder of listFolders(hub)) projects.push(await moveProject(folder, options));
+  for (const folder of listFolders(hub)) projects.push(await moveProject(folder, hello, options));
   // Behind a proxy, the entries have been downloaded into a new cache.
   await pruneCaches(env).catch(onHubError(() => undefined));
   return { ...result, hasMoved: true, projects };

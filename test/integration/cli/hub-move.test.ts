@@ -66,8 +66,10 @@ story('a hub that moves from a laptop to a server', () => {
   });
 
   it('follows for the owner, whose new projects and hub commands then use the server too', async () => {
-    const { stderr } = succeeded(await ada.run('join', server.address));
+    const { stdout, stderr } = succeeded(await ada.run('join', server.address));
     assert.ok(idsOn(server).includes('shop-2'));
+    // The server already had shop-1.
+    assert.match(stdout, /shop \(sent 1 entry\)/);
     const blog = openFolder(path.join(ada.cwd, '..', 'blog'), ada.env);
     await blog.print('init', '--share');
     await share(blog, 'blog-1');
