@@ -111,7 +111,7 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
     if (commandName !== 'mcp') warnIfHomeIsRelative(io);
     if (commandName === 'merge-file')
       return (await import('../core/client/project/git-merge-driver')).runMergeDriver(commandArgs, io.cwd);
-    if (!args.includes('--dry-run')) repairMergeDriver(io.cwd);
+    if (['status', 'sync', 'doctor'].includes(commandName)) repairMergeDriver(io.cwd);
     await (await buildProgram(args, context)).parseAsync(args, { from: 'user' });
     return context.exit.code;
   } catch (error) {

@@ -86,3 +86,7 @@ export function splitTrust(text: string): { readonly token: string; readonly tru
   const trust = text.slice(dotIndex + 1);
   return dotIndex > 0 && isTrust(trust) ? { token: text.slice(0, dotIndex), trust } : { token: text, trust: undefined };
 }
+
+/** Identifies a hub by its key, or else by its certified address. Its ID isn't enough, because anyone can copy it. */
+export const identifyHub = (trust: Trust, address: string): string =>
+  trust === CERTIFICATE_AUTHORITY ? address : trust;

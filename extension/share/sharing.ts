@@ -9,7 +9,7 @@ import { pluralize } from '../../core/base/units';
 import { getTitle, type PublishedEntry } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
-import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
+import { identifyHub } from '../../core/protocol/token';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
 import { showFollowUpOffers } from './follow-up-offers';
@@ -143,8 +143,7 @@ export class Sharing {
   async trustHub(project: Project, { address, trust }: Pick<ConnectionInfo, 'address' | 'trust'>): Promise<void> {
     await this.workspaceState.update(TRUSTED_HUBS_KEY, {
       ...this.workspaceState.get(TRUSTED_HUBS_KEY, {}),
-      // A hub can have several addresses, and any server can claim its ID, but only the hub has its key.
-      [project.id]: trust === CERTIFICATE_AUTHORITY ? address : trust,
+      [project.id]: identifyHub(trust, address),
     });
   }
 

@@ -12,7 +12,7 @@ import { ctxHome, type Env } from '../../machine/files/platform';
 import type { Sqlite } from '../../machine/database/sqlite';
 import { selectPossiblyLocalEntries, type CacheView } from '../../machine/cache-db/queries';
 import { type SyncProgress, EntryCache } from '../../machine/cache-db/entry-cache';
-import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
+import { identifyHub } from '../../protocol/token';
 import { type Connection, readConnection, writeConnection } from '../state/connection-file';
 import { readLegacyMirror, removeLegacyMirror } from './legacy-mirror';
 import { findHubFolder, ensureHubFolder, getArchivedLedgerName, type HubFolder } from '../state/hub-folder';
@@ -21,10 +21,9 @@ import { readLocalEntries, getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import { readVersions } from '../outbox/entry-versions';
 
-/** Identifies a hub by its ID plus its key or address. The ID alone isn't enough, because anyone can copy it. */
 const getHubIdentity = ({ hub_id, trust, hub_addr }: Connection): readonly string[] => [
   hub_id,
-  trust === CERTIFICATE_AUTHORITY ? hub_addr : trust,
+  identifyHub(trust, hub_addr),
 ];
 
 export const isSameHub = (a: Connection, b: Connection): boolean =>

@@ -6,12 +6,11 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { createPrivateDir, ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
-import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
+import { identifyHub } from '../../protocol/token';
 import type { Connection } from './connection-file';
 
-/** The hub's ID isn't enough, because anyone can copy it. */
 function getConsentPath(env: Env, { hub_id, trust, hub_addr }: Connection): string {
-  const hash = sha256Hex(`${hub_id} ${trust === CERTIFICATE_AUTHORITY ? hub_addr : trust}`);
+  const hash = sha256Hex(`${hub_id} ${identifyHub(trust, hub_addr)}`);
   return ctxHome(env, 'semantic-search', `${hash.slice(0, 16)}.json`);
 }
 

@@ -160,13 +160,13 @@ describe('branches (needs Git)', () => {
       }
     });
 
-    it('repairs its own command when it is next used, except in a dry run', async () => {
+    it('repairs its own command in status, doctor and sync, and leaves it alone in other commands', async () => {
       const driver = readDriver();
       const released = `ELECTRON_RUN_AS_NODE=1 '${process.execPath}' '${CTX}' merge-file %A %O %B %P; case $? in 0) exit 0;; 3) exit 1;; esac; git merge-file %A %O %B`;
       for (const [command, staleDriver] of [
         ['status', released],
         ['doctor', driver.replaceAll(process.execPath, `${process.execPath}-gone`)],
-        ['list', driver.replaceAll('ctx.js', 'gone.js')],
+        ['sync', driver.replaceAll('ctx.js', 'gone.js')],
       ] as const) {
         setDriver(staleDriver);
         await shop.ctx([command]);
@@ -176,6 +176,7 @@ describe('branches (needs Git)', () => {
       assert.equal((await titles(shop, 'task')).length, 4);
       setDriver(released);
       succeeded(await shop.ctx(['uninstall', '--dry-run']));
+      succeeded(await shop.ctx(['list']));
       assert.equal(readDriver(), released);
     });
   });
