@@ -39,11 +39,11 @@ async function findCheckoutWithRules(projectRoot: string, home: string): Promise
 }
 
 /** Lists the repository's other worktrees, which the agent could enter. Prefers the most recently used ones. */
-async function listRecentWorktrees(root: string): Promise<string[]> {
+function listRecentWorktrees(root: string): string[] {
   if (findRepositoryRoot(root) !== root) return [];
   const readLastUseMs = (folder: string): number =>
     fs.statSync(path.join(findGitDir(folder), 'index'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return (await listOtherWorktrees(root))
+  return listOtherWorktrees(root)
     .sort((a, b) => readLastUseMs(b) - readLastUseMs(a))
     .slice(0, MAX_OTHER_WORKTREES);
 }
@@ -61,7 +61,7 @@ export async function startTurn(
     if (root === undefined) return;
     turn.roots.push(root);
     const { recordBaseline } = await import('./turn-violations');
-    const checkouts = [root, ...(await listRecentWorktrees(root))];
+    const checkouts = [root, ...listRecentWorktrees(root)];
     const baselines = await Promise.all(checkouts.map((checkout) => recordBaseline(checkout, home).catch(warn)));
     turn.baselines = baselines.filter((baseline) => baseline !== undefined);
   } catch (error) {

@@ -137,7 +137,7 @@ async function findOtherDriverUser(repository: string, ownAttributesFile: string
       .map((name) => path.join(worktree, name))
       .some((file) => file !== ownAttributesFile && fs.existsSync(file));
   if (await usesDriver(repository)) return 'another project in this repository';
-  for (const worktree of await listOtherWorktrees(repository))
+  for (const worktree of listOtherWorktrees(repository))
     if (await usesDriver(worktree)) return `the worktree ${worktree}`;
   return undefined;
 }

@@ -1,4 +1,5 @@
 /** The `ctx doctor` checks that cover clock skew and each step of connecting to the hub. */
+import { explainWorktreeName } from '../../core/client/project/worktree-name';
 import path from 'node:path';
 import {
   getClientId,
@@ -44,6 +45,8 @@ export async function checkConnection(
 ): Promise<CheckResult> {
   if (connection instanceof HubError)
     return failedResult(describeFailure(connection), 'Register again: ctx connection register.', connection.code);
+  const nameWarning = connection && explainWorktreeName(paths, connection.project);
+  if (nameWarning !== undefined) return warningResult(nameWarning.problem, nameWarning.advice);
   if (connection !== undefined)
     return okResult(`project ${connection.project} as ${connection.client} at ${sanitizeLine(connection.hub_addr)}`);
   const previousFolder = await findPreviousFolder(paths, env);

@@ -49,7 +49,7 @@ interface DiffRecord extends ChangedFile {
 const STATUSES: Readonly<Record<string, ChangeStatus>> = { A: 'added', D: 'deleted', R: 'renamed' };
 /** If the number of added and deleted files exceeds this limit, Git detects a move only if the file is unchanged. */
 const RENAME_LIMIT = 5000;
-const RAW_DIFF = ['diff', '--raw', '-z', '--no-abbrev', '--no-ext-diff', '--no-textconv', '--no-color'];
+const RAW_DIFF = ['diff', '--raw', '-z', '--no-abbrev', '--no-ext-diff', '--no-textconv'];
 const DIFF_OPTIONS = ['--find-renames', `-l${RENAME_LIMIT}`, '--ignore-submodules'];
 
 function parseRawDiff(output: string): DiffRecord[] {

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { toRelativePath } from '../machine/files/relative-path';
 import { findDefaultBranch, readMainRemoteUrl } from './default-branch';
+import { parseRemoteUrl, toWebHostname } from './remote-url';
 import { findRepositoryRoot } from './repository';
 
 export function guessHostKind(hostname: string, repositoryRoot: string): 'github' | 'gitlab' | 'gitea' | undefined {
@@ -15,15 +16,13 @@ export function guessHostKind(hostname: string, repositoryRoot: string): 'github
 }
 
 /** Converts an HTTPS or SSH remote to the repository's page, without credentials. */
-function toRepositoryPage(remote: string): URL | undefined {
-  const text = remote.includes('://') ? remote : remote.replace(/^([^/:]+):\/?/, 'ssh://$1/');
-  if (!/^(?:https|ssh|git):\/\/[^?#]*$/i.test(text) || !URL.canParse(text)) return undefined;
-  const { protocol, host, hostname, pathname } = new URL(text);
-  // An SSH host may be an alias for one of several accounts, such as `github.com-work`, or for port 443.
-  const webHost = protocol === 'https:' ? host : hostname.replace(/^(?:alt)?ssh\./, '').replace(/(?<=\.com)-.*/, '');
-  const page = `https://${webHost}${pathname.replace(/(?:\.git)?\/?$/, '')}`;
-  // A password with an unescaped slash ends up in the path.
-  return webHost.includes('.') && !pathname.includes('@') && URL.canParse(page) ? new URL(page) : undefined;
+function toRepositoryPage(url: string): URL | undefined {
+  const remote = parseRemoteUrl(url);
+  if (remote === undefined || remote.isAmbiguous || !['https', 'ssh', 'git'].includes(remote.scheme)) return undefined;
+  const { scheme, hostname, port = '', repositoryPath } = remote;
+  const webHost = scheme === 'https' ? `${hostname}:${port}` : toWebHostname(hostname);
+  const page = `https://${webHost}/${repositoryPath}`;
+  return webHost.includes('.') && URL.canParse(page) ? new URL(page) : undefined;
 }
 
 /** Returns the part of a file's URL between the repository and the path, for the default branch. */

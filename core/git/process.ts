@@ -19,6 +19,17 @@ import { type Env, isWindows } from '../machine/files/platform';
 
 /** Programs that only one Git command would run are disabled in the code that builds that command. */
 const NO_REPOSITORY_PROGRAMS = ['-c', 'core.fsmonitor=false', '-c', `core.hooksPath=${os.devNull}`];
+/** Overrides the user's settings that change the output that ctx parses. Each `color.<command>` wins over `color.ui`. */
+const PLAIN_OUTPUT = [
+  ...['ui', 'branch', 'diff', 'grep', 'status'].map((name) => `color.${name}=false`),
+  ...['core.quotePath', 'diff.relative', 'grep.fullName', 'log.follow', 'log.showSignature'].map(
+    (key) => `${key}=false`,
+  ),
+  'diff.submodule=short',
+  'i18n.logOutputEncoding=UTF-8',
+  'log.showRoot=true',
+].flatMap((setting) => ['-c', setting]);
+const FIXED_SETTINGS = [...NO_REPOSITORY_PROGRAMS, ...PLAIN_OUTPUT];
 const MAX_STDERR_LENGTH = 64 * 1024;
 
 export interface GitCommand {
@@ -60,6 +71,16 @@ export interface RunningGit {
   readonly stop: () => void;
 }
 
+function isProgram(file: string): boolean {
+  if (!fs.existsSync(file)) return false;
+  try {
+    fs.accessSync(file, fs.constants.X_OK);
+    return fs.statSync(file).isFile();
+  } catch {
+    return false;
+  }
+}
+
 /**
  * Finds Git by searching only the PATH. By default, Windows searches the current folder first, and the repository
  * controls that folder.
@@ -67,7 +88,7 @@ export interface RunningGit {
 export function findGit(): string | undefined {
   const folders = (process.env['PATH'] ?? '').split(path.delimiter).filter((dir) => path.isAbsolute(dir));
   const files = folders.map((dir) => path.join(dir, isWindows ? 'git.exe' : 'git'));
-  return files.find((file) => fs.existsSync(file));
+  return files.find(isProgram);
 }
 
 /** @throws HubError `config` with the message if Git isn't installed */
@@ -81,7 +102,7 @@ export function requireGit(message: string): string {
 export function startGit({ program, cwd, args, env, input, isDetached = false }: GitCommand): RunningGit {
   const options = { cwd, env, detached: isDetached && !isWindows, windowsHide: true };
   // The streams are missing if this process has run out of file descriptors.
-  const child: ChildProcess = spawn(program, [...NO_REPOSITORY_PROGRAMS, ...args], options);
+  const child: ChildProcess = spawn(program, [...FIXED_SETTINGS, ...args], options);
   let stderr = '';
   child.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(-MAX_STDERR_LENGTH)));
   // Git may exit before it has read all of its input.
@@ -140,7 +161,7 @@ export const hasGitSucceeded = ({ exitCode, stopReason }: GitResult): boolean =>
 
 /** Runs Git and blocks until it exits. @throws the error of `execFileSync` */
 export const runGitSync = (program: string, args: readonly string[], options: ExecFileSyncOptions = {}): string =>
-  execFileSync(program, [...NO_REPOSITORY_PROGRAMS, ...args], options).toString();
+  execFileSync(program, [...FIXED_SETTINGS, ...args], options).toString();
 
 /** @param runQuery runs Git in the repository, with the caller's own settings */
 export const isShallowClone = async (runQuery: (args: string[]) => Promise<string | Buffer>): Promise<boolean> =>

@@ -7,10 +7,10 @@ const TIMEOUT_MS = 10_000;
 const MAX_OUTPUT_BYTES = 256 * 1024 * 1024;
 
 export const OFFLINE_VARIABLES = { GIT_ALLOW_PROTOCOL: 'none', GIT_OPTIONAL_LOCKS: '0', GIT_TERMINAL_PROMPT: '0' };
-export const PLAIN_DIFF_OPTIONS = ['--no-ext-diff', '--no-textconv', '--no-color'];
+export const PLAIN_DIFF_OPTIONS = ['--no-ext-diff', '--no-textconv'];
 
-/** `git log` arguments that give the same output regardless of the user's configuration. */
-export const PLAIN_LOG: readonly string[] = ['log', '--no-show-signature', ...PLAIN_DIFF_OPTIONS];
+/** `git log` arguments that run no program from the repository's configuration. */
+export const PLAIN_LOG: readonly string[] = ['log', ...PLAIN_DIFF_OPTIONS];
 
 /**
  * Runs Git, with limits on its time and output.
@@ -35,7 +35,7 @@ export async function runGit(
 
 /** Runs a Git query and returns its output. @throws HubError `config` with Git's error message */
 export async function queryGit(cwd: string, args: readonly string[], input?: string): Promise<string> {
-  const result = await runGit(cwd, ['-c', 'core.quotePath=false', ...args], { input });
+  const result = await runGit(cwd, args, { input });
   if (result === undefined) {
     throw new HubError('config', 'ctx needs Git to detect changes. Install Git and try again.');
   }

@@ -17,7 +17,7 @@ export async function readHeadCommit(root: string): Promise<string | undefined> 
 
 /** Reads the moves of this working tree's HEAD, newest first. */
 async function readReflog(repository: string, sinceMs: number) {
-  const formatArgs = ['--no-show-signature', '--date=unix', '--format=%H%x00%P%x00%gd%x00%gs'];
+  const formatArgs = ['--date=unix', '--format=%H%x00%P%x00%gd%x00%gs'];
   const reflog = await tryGit(repository, [
     'log',
     '--walk-reflogs',
@@ -59,7 +59,7 @@ export async function listPickedCommits(repository: string, sinceMs: number): Pr
     .map(({ commit }) => commit);
   if (unfinishedPick !== undefined) pickedCommits.push(unfinishedPick);
   if (pickedCommits.length === 0) return [];
-  const formatArgs = ['--no-walk', '--no-show-signature', '--format=%H%x00%at%x00%ae%x00%ce'];
+  const formatArgs = ['--no-walk', '--format=%H%x00%at%x00%ae%x00%ce'];
   const log = await tryGit(repository, ['log', ...formatArgs, ...pickedCommits, '--']);
   return (log?.split('\n') ?? []).flatMap((line) => {
     const [commit = '', authorTimeSeconds, authorEmail, committerEmail] = line.split('\0');

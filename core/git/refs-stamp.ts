@@ -22,9 +22,11 @@ export function listRefFiles(cwd: string): string[] {
   try {
     const [gitDir, commonDir] = [findGitDir(repository), findGitCommonDir(repository)];
     return [
+      // With reftable, this is the only one that changes.
+      ...[...new Set([gitDir, commonDir])].map((dir) => path.join(dir, 'reftable/tables.list')),
       ...['HEAD', 'logs/HEAD', 'FETCH_HEAD'].map((name) => path.join(gitDir, name)),
-      ...['config', 'packed-refs', 'refs/heads', 'refs/remotes/origin', 'refs/stash'].map((name) =>
-        path.join(commonDir, name),
+      ...['config', 'packed-refs', 'refs/heads', 'refs/remotes/origin', 'refs/remotes/upstream', 'refs/stash'].map(
+        (name) => path.join(commonDir, name),
       ),
     ];
   } catch {

@@ -1,21 +1,87 @@
 /** Interprets the address of a Git remote, without using the network. */
 import path from 'node:path';
+import querystring from 'node:querystring';
 import { findRepositoryRoot, isRepositoryRoot } from './repository';
 
-/**
- * Reduces a remote's URL to `host/path`, so that its HTTPS and SSH forms are equal. Drops the user, password and query,
- * which may be credentials.
- */
-export function normalizeRemoteUrl(url: string): string {
+const LOCAL_PATH = /^(?:file:\/\/|[./~]|[a-z]:\/)/i;
+const trimRepositoryPath = (location: string): string => location.replace(/\/?(?:\.git)?\/?$/, '');
+
+interface RemoteUrl {
+  /** In lowercase, like the host name. `ssh` for `host:path`. */
+  readonly scheme: string;
+  readonly hostname: string;
+  readonly port: string | undefined;
+  /** Without a leading slash or `.git`. */
+  readonly repositoryPath: string;
+  /** Whether the URL has a query, or a login with a slash. It may then have been split in the wrong place. */
+  readonly isAmbiguous: boolean;
+}
+
+/** Drops the user, password and query, which may be credentials. @returns undefined for a local path */
+export function parseRemoteUrl(url: string): RemoteUrl | undefined {
   const text = url.trim().replaceAll('\\', '/');
-  const trimEnd = (location: string): string => location.replace(/\/?(?:\.git)?\/?$/, '');
-  if (/^(?:file:\/\/|[./~]|[a-z]:\/)/i.test(text)) return trimEnd(text.replace(/^file:\/\//i, ''));
-  const schemeEnd = text.indexOf('://');
-  const address = schemeEnd === -1 ? text : text.slice(schemeEnd + '://'.length);
+  if (text === '' || LOCAL_PATH.test(text)) return undefined;
+  const [, scheme, address = ''] = /^(?:([a-z][\w+.:-]*):\/\/)?(.*)$/is.exec(text) ?? [];
   // A password may contain an unescaped slash, so drop everything up to the last @.
-  const [hostAndPath = ''] = address.slice(address.lastIndexOf('@') + 1).split(/[?#]/, 1);
-  const separator = schemeEnd === -1 ? /^([^/:]+):\/?/ : /^([^/]+):\d*\//;
-  return trimEnd(hostAndPath.replace(separator, '$1/')).toLowerCase();
+  const hostStart = address.lastIndexOf('@') + 1;
+  const [hostAndPath = ''] = address.slice(hostStart).split(/[?#]/, 1);
+  const hostPattern = scheme === undefined ? /^(\[[^\]]*\]|[^/:]*):?\/?/ : /^(\[[^\]]*\]|[^/:]*)(?::(\d*))?\/?/;
+  const [prefix = '', hostname = '', port] = hostPattern.exec(hostAndPath) ?? [];
+  return {
+    scheme: scheme?.toLowerCase() ?? 'ssh',
+    hostname: hostname.toLowerCase(),
+    port,
+    repositoryPath: trimRepositoryPath(hostAndPath.slice(prefix.length)),
+    isAmbiguous: address.slice(0, hostStart).includes('/') || /[?#]/.test(address),
+  };
+}
+
+/** Reduces a remote's URL to `host/path`. Released versions compare this form with the one in `project.yml`. */
+export function normalizeRemoteUrl(url: string): string {
+  const remote = parseRemoteUrl(url);
+  if (remote === undefined)
+    return trimRepositoryPath(
+      url
+        .trim()
+        .replaceAll('\\', '/')
+        .replace(/^file:\/\//i, ''),
+    );
+  return [remote.hostname, remote.repositoryPath.toLowerCase()].filter((part) => part !== '').join('/');
+}
+
+/** An SSH host may serve port 443, or be an alias for one of several accounts, such as `github.com-work`. */
+export const toWebHostname = (hostname: string): string =>
+  hostname.replace(/^(?:alt|vs-)?ssh\.|-ssh(?=\.)/, '').replace(/(\.(?:com|org|net|io))[-_][^.]*$/, '$1');
+
+/** Removes what a code host adds to only one of a repository's addresses. */
+function toCanonicalLocation({ hostname, repositoryPath }: RemoteUrl): { host: string; location: string } {
+  const host = toWebHostname(hostname);
+  // Azure DevOps used to have a host name for each organization.
+  const [isOldAzure, organization] = /^(?:([^.]+)\.)?visualstudio\.com$/.exec(host) ?? [];
+  const location = querystring
+    .unescape(organization === undefined ? repositoryPath : `${organization}/${repositoryPath}`)
+    .toLowerCase()
+    // Azure DevOps has `v3/org/project/name` and `org/project/_git/name`, and omits a project of the same name.
+    .replace(/^v3\/(?=[^/]+\/[^/]+\/[^/]+$)/, '')
+    .replace(/^([^/]+)\/defaultcollection\//, '$1/')
+    .replace(/^([^/]+)\/_git\/([^/]+)$/, '$1/$2/$2')
+    .replace(/\/_(?:git|ssh)\//, '/')
+    // Bitbucket Data Center has `scm/project/name` over HTTPS, perhaps after a context path.
+    .replace(/^(?:[^/]+\/)?scm\/(?=[^/]+\/[^/]+$)/, '');
+  return { host: isOldAzure === undefined ? host : 'dev.azure.com', location };
+}
+
+/** Whether `alias` looks like a `Host` in an SSH configuration: a name without a domain, or `host` with a suffix or prefix. */
+const mayBeAlias = (alias: string, host: string): boolean =>
+  !alias.includes('.') || ['-', '_', '.'].some((mark) => alias.startsWith(host + mark) || alias.endsWith(mark + host));
+
+/** Whether two addresses, in any form, lead to the same repository. */
+export function isSameRepository(a: string, b: string): boolean {
+  const [first, second] = [a, b].map(parseRemoteUrl).map((remote) => remote && toCanonicalLocation(remote));
+  if (first === undefined || second === undefined) return normalizeRemoteUrl(a) === normalizeRemoteUrl(b);
+  const isSameHost =
+    first.host === second.host || mayBeAlias(first.host, second.host) || mayBeAlias(second.host, first.host);
+  return isSameHost && first.location === second.location;
 }
 
 /** Whether a remote has a working tree. On another machine, only a path that ends in `/.git` shows that. */

@@ -23,36 +23,39 @@ export function findGitCommonDir(repository: string): string {
   return fs.existsSync(commonDirFile) ? path.resolve(gitDir, fs.readFileSync(commonDirFile, 'utf8').trim()) : gitDir;
 }
 
-/** Returns the project's root in the main worktree. A linked worktree counts as the same project. */
-export function findMainWorktreeRoot(root: string): string {
+/** Returns the main worktree. A bare repository has none, and one from `--separate-git-dir` doesn't record it. */
+export function findMainWorktree(commonDir: string): string | undefined {
+  const configFile = path.join(commonDir, 'config');
+  const config = fs.existsSync(configFile) ? fs.readFileSync(configFile, 'utf8') : '';
+  if (/^[ \t]*bare[ \t]*=[ \t]*true/im.test(config)) return undefined;
+  if (path.basename(commonDir) === '.git') return path.dirname(commonDir);
+  // A submodule's Git directory is inside that of its superproject.
+  const folder = /^[ \t]*worktree[ \t]*=(.*)/im.exec(config)?.[1]?.trim();
+  return folder === undefined ? undefined : path.resolve(commonDir, folder.replaceAll(/\\(.)|"/g, '$1'));
+}
+
+/** The names of bare repositories that say nothing about the project, as in `shop/.bare`. */
+const GENERIC_FOLDER = /^(?:\..*|(?:bare|git|repo|repository)(?:\.git)?)$/i;
+
+/** Returns the folder that a bare repository is named after. It need not exist. */
+function findBareHome(commonDir: string): string {
+  const parent = path.dirname(commonDir);
+  const isLinkedFromParent = isRepositoryRoot(parent) && findGitDir(parent) === commonDir;
+  return isLinkedFromParent || GENERIC_FOLDER.test(path.basename(commonDir)) ? parent : commonDir.replace(/\.git$/, '');
+}
+
+/**
+ * Returns the path that a project is named after: its root in the main worktree, or in the folder of a bare repository.
+ * A linked worktree's own folder is usually named after a branch.
+ */
+export function findNamingRoot(root: string): string {
   const repository = findRepositoryRoot(root);
   if (repository === undefined || isDirectory(path.join(repository, '.git'))) return root;
   try {
     const commonDir = findGitCommonDir(repository);
-    // A submodule is a separate repository, stored inside its superproject's Git directory.
-    if (path.basename(commonDir) !== '.git') return root;
-    return path.join(path.dirname(commonDir), path.relative(repository, root));
+    if (commonDir === findGitDir(repository)) return root;
+    return path.join(findMainWorktree(commonDir) ?? findBareHome(commonDir), path.relative(repository, root));
   } catch {
     return root;
-  }
-}
-
-/**
- * Like {@link findMainWorktreeRoot}, but only if the main checkout's Git directory lists this worktree. Any folder can
- * have a `.git` file that points there, such as a copy of a worktree or an unpacked archive.
- */
-export function findLinkedMainRoot(root: string): string | undefined {
-  const [repository, mainRoot] = [findRepositoryRoot(root), findMainWorktreeRoot(root)];
-  if (repository === undefined || mainRoot === root) return undefined;
-  const resolve = (...parts: string[]): string => fs.realpathSync.native(path.resolve(...parts));
-  try {
-    const gitDir = resolve(findGitDir(repository));
-    const listedFile = fs.readFileSync(path.join(gitDir, 'gitdir'), 'utf8').trim();
-    const isListed =
-      path.dirname(gitDir) === resolve(findGitCommonDir(repository), 'worktrees') &&
-      resolve(gitDir, listedFile, '..') === resolve(repository);
-    return isListed ? mainRoot : undefined;
-  } catch {
-    return undefined;
   }
 }

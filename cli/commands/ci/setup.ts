@@ -16,10 +16,10 @@ import {
 } from '../../../core/ci/workflow-files';
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
 import { guessHostKind } from '../../../core/git/code-host';
-import { findDefaultBranch, findMainRemote, readCurrentBranch } from '../../../core/git/default-branch';
+import { findDefaultBranch, readCurrentBranch, readMainRemoteUrl } from '../../../core/git/default-branch';
+import { parseRemoteUrl } from '../../../core/git/remote-url';
 import { readHeadCommit } from '../../../core/git/recent-commits';
 import { requireCheckedOut } from '../../../core/git/sparse-checkout';
-import { tryGit } from '../../../core/git/stream';
 import { findProject, projectPaths } from '../../../core/client/project/project-directory';
 import { findRepositoryRoot } from '../../../core/git/repository';
 import { readConnection } from '../../../core/client/state/connection-file';
@@ -69,9 +69,7 @@ const HOST_TOKENS: Readonly<Record<HostKind, readonly string[]>> = {
 };
 
 async function detectHostKind(repositoryRoot: string): Promise<HostKind> {
-  const remote = await findMainRemote(repositoryRoot);
-  const remoteUrl = (remote && (await tryGit(repositoryRoot, ['remote', 'get-url', '--', remote]))) ?? '';
-  const hostname = /^(?:\w+:\/\/)?(?:[^@/]*@)?([^/:]*)/.exec(remoteUrl)?.[1]?.toLowerCase() ?? '';
+  const { hostname = '' } = parseRemoteUrl((await readMainRemoteUrl(repositoryRoot)) ?? '') ?? {};
   const kind = guessHostKind(hostname, repositoryRoot);
   if (kind !== undefined) return kind;
   throw new HubError('usage', "Can't tell where this repository is hosted. Add --host github, gitea or gitlab.");

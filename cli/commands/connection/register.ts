@@ -10,8 +10,8 @@ import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../../core/client/state/hub-moves';
 import { findJoinedHub } from '../../../core/client/state/joined-hubs';
-import { projectPaths } from '../../../core/client/project/project-directory';
-import { findMainWorktreeRoot } from '../../../core/git/repository';
+import { explainWorktreeName } from '../../../core/client/project/worktree-name';
+import { findMainProject } from '../../../core/client/state/worktree-link';
 import { requireProjectName } from '../../../core/client/project/project-name';
 import {
   readPreviousConnection,
@@ -150,7 +150,7 @@ async function runRegister(
   const previousConnection = await readPreviousConnection(paths, env);
   // A linked worktree uses the same hub as its main worktree.
   const knownConnection =
-    previousConnection ?? (await readPreviousConnection(projectPaths(findMainWorktreeRoot(paths.root)), env));
+    previousConnection ?? (await readPreviousConnection(findMainProject(paths, env) ?? paths, env));
   const defaultNames = await getDefaultNames(paths, env);
   const project = flags.project === undefined ? undefined : requireProjectName(flags.project);
   const client = flags.client ?? previousConnection?.client ?? defaultNames.client;
@@ -195,6 +195,8 @@ async function runRegister(
     ? registerAsAdmin()
     : registerWithJoinedHub(paths, env, joinedHub, registrationOptions));
   printRegistration(result, flags, io);
+  const nameWarning = explainWorktreeName(paths, result.connection.project);
+  if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
   // A rebuilt container has a new key, but entries signed with the old key may still be pending.
   for (const { file, entries } of await findOrphanedOutboxes(ensureHubFolder(paths, env), result.connection.project)) {
     const pendingNotice = `${pluralize(entries.length, 'entry is', 'entries are')} pending in ${file}, which belongs to another user or a previous connection`;

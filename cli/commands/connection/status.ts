@@ -8,6 +8,7 @@ import { getClientId, requireConnection } from '../../../core/client/state/conne
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { withSession } from '../../../core/client/transport/hub-session';
 import { openProjectSession } from '../../../core/client/transport/address-failover';
+import { explainWorktreeName } from '../../../core/client/project/worktree-name';
 import { Outbox } from '../../../core/client/outbox/outbox';
 import { type ProjectStates, readProjectStates, usesRules } from '../../../core/client/changes/project-states';
 import { readCursor } from '../../../core/client/cache/project-cache';
@@ -53,6 +54,8 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   const { env, signal } = io;
   const paths = await requireReadableProject(io.cwd, env);
   const connection = await requireConnection(paths, env);
+  const nameWarning = explainWorktreeName(paths, connection.project);
+  if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
   const folder = ensureHubFolder(paths, env);
   const outbox = new Outbox(folder);
   const cursor = await readCursor(paths, env);

@@ -7,7 +7,7 @@ import { lazy } from '../../base/lazy';
 import { onHubError } from '../../base/errors';
 import type { Evidence } from '../../entry/share-state';
 import { type DefaultBranch, findDefaultBranch, readLastFetchTime } from '../../git/default-branch';
-import { hasShallowHistory, readFolderPrefix } from '../../git/file-history';
+import { hasShallowHistory } from '../../git/file-history';
 import { findRepositoryRoot } from '../../git/repository';
 import { tryGit } from '../../git/stream';
 import { listOtherWorktrees } from '../../git/worktrees';
@@ -94,7 +94,7 @@ export class MergeLocator {
   /** Whether another worktree has the newest version, without having committed it. */
   async isInOtherWorktree(item: TrackedItem): Promise<boolean> {
     const { isOlder } = this.createMatchers(item);
-    for (const root of await this.listOtherRoots()) {
+    for (const root of this.listOtherWorktrees()) {
       const text = await this.history.readFileText(item, root).catch(onHubError(() => undefined));
       if (text !== undefined && (item.content === undefined || !isOlder(text))) return true;
     }
@@ -127,12 +127,7 @@ export class MergeLocator {
     return ['--ignore-missing', '--all', ...stashes, '^HEAD'];
   });
 
-  private readonly listOtherRoots = lazy(async (): Promise<readonly string[]> => {
-    const worktrees = await listOtherWorktrees(findRepositoryRoot(this.root) ?? this.root);
-    if (worktrees.length === 0) return [];
-    const prefix = await readFolderPrefix(this.root).catch(onHubError(() => ''));
-    return worktrees.map((worktree) => path.resolve(worktree, prefix));
-  });
+  private readonly listOtherWorktrees = lazy(() => listOtherWorktrees(this.root));
 
   private createMatchers({ versions }: TrackedItem) {
     const normalize = (text: string): string => this.history.removeFormatting(removeStaleWarning(text));

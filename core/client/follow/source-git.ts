@@ -17,6 +17,8 @@ interface GitCall {
   readonly input?: string | undefined;
   /** Whether Git may use the network, which includes downloading the files that a partial clone lacks. */
   readonly isRemote?: boolean;
+  /** The hash function of a new repository, whatever the user's default is. */
+  readonly hash?: 'sha1' | 'sha256';
 }
 
 /**
@@ -25,7 +27,7 @@ interface GitCall {
  * Git's child processes.
  */
 export async function runSourceGit(
-  { cwd, args, input, isRemote = false }: GitCall,
+  { cwd, args, input, isRemote = false, hash = 'sha1' }: GitCall,
   context: FetchContext,
 ): Promise<Buffer> {
   const program = requireGit('Following a Git repository requires Git. Install it.');
@@ -40,6 +42,9 @@ export async function runSourceGit(
     ...NO_PROMPTS,
     ...protocolVariables,
     GIT_LITERAL_PATHSPECS: '1',
+    // `withTemporaryClone` recognizes one of Git's messages.
+    LANGUAGE: 'en',
+    GIT_DEFAULT_HASH: hash,
   };
   const { stopReason, hasStarted, exitCode, description, stdout, stderr } = await runGitWithLimits(
     { program, cwd, args: [...NO_MAINTENANCE, ...args], env, input, isDetached: true },

@@ -7,6 +7,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
+import { findRepositoryRoot } from '../../git/repository';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { isReachableDirectory } from '../../machine/files/folders';
 import { classifyGitAddress, isShortCommitId, validateGitRef } from '../../rules/following/git-address';
@@ -18,6 +19,7 @@ import { runSourceGit } from './source-git';
 const FETCH_DEPTH = 50;
 const REMOTE = 'ctx-source';
 const FETCH_ARGS = ['fetch', '--quiet', '--no-tags', '--no-recurse-submodules'];
+const OTHER_HASH = /mismatched algorithms|object format/;
 
 type RunGit = (args: readonly string[], input?: string) => Promise<Buffer>;
 
@@ -46,12 +48,13 @@ async function withTemporaryClone<T>(
   address: string,
   context: FetchContext,
   work: (run: RunGit) => Promise<T>,
+  hash: 'sha1' | 'sha256' = 'sha1',
 ): Promise<T> {
   const cwd = await fsp.mkdtemp(path.join(os.tmpdir(), 'ctx-rules-')).catch(rethrowFileError('create', os.tmpdir()));
   try {
     // Don't create a bare repository, because the user's `safe.bareRepository` setting could make Git reject it. The
     // working tree stays empty.
-    await runSourceGit({ cwd, args: ['init', '--quiet', '--template='] }, context);
+    await runSourceGit({ cwd, args: ['init', '--quiet', '--template='], hash }, context);
     const { settings, ignoredKeys } = await readConnectionSettings(cwd, context);
     const configFile = path.join(cwd, '.git', 'config');
     const configText = formatGitConfig([...settings, { key: `remote.${REMOTE}.url`, value: address }]);
@@ -65,6 +68,10 @@ async function withTemporaryClone<T>(
     return await work((args, input) =>
       runSourceGit({ cwd, args, input, isRemote: true }, context).catch(onHubError(explainFailure)),
     );
+  } catch (error) {
+    // Only `git clone` adopts the server's hash function.
+    if (hash === 'sha256' || !isGitFailure(error) || !OTHER_HASH.test(error.message)) throw error;
+    return await withTemporaryClone(address, context, work, 'sha256');
   } finally {
     await fsp.rm(cwd, { recursive: true, force: true, maxRetries: 3 });
   }
@@ -123,6 +130,9 @@ export async function withSourceRepository<T>(
   const cwd = path.resolve(context.paths.root, address);
   if (!isReachableDirectory(cwd))
     throw new HubError('unreachable', `The folder ${toSingleLine(address)} doesn't exist.`);
-  const run: RunGit = (args, input) => runSourceGit({ cwd, args, input }, context);
+  // `safe.bareRepository` protects against a bare repository that arrives inside a checkout, so it still applies there.
+  const isInCheckout = findRepositoryRoot(cwd) === (findRepositoryRoot(context.paths.root) ?? '');
+  const bareArgs = isInCheckout ? [] : ['-c', 'safe.bareRepository=all'];
+  const run: RunGit = (args, input) => runSourceGit({ cwd, args: [...bareArgs, ...args], input }, context);
   return work({ commit: await resolveCommit(run, ref ?? 'HEAD', ref), run, download: () => Promise.resolve() });
 }

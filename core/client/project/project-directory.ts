@@ -3,7 +3,7 @@ import path from 'node:path';
 import { mapEntryTypes, getTypeInfo } from '../../entry/entry-types';
 import { toProjectName, type EntryType } from '../../entry/entry';
 import { HubError } from '../../base/errors';
-import { findMainWorktreeRoot, findRepositoryRoot, isRepositoryRoot } from '../../git/repository';
+import { findNamingRoot, findRepositoryRoot, isRepositoryRoot } from '../../git/repository';
 import { isDirectory, walkUp } from '../../machine/files/folders';
 import { loadInstalledFile } from '../../machine/files/installed-files';
 
@@ -69,4 +69,4 @@ export function transliterate(name: string): string {
 
 /** Returns the default project name, which other projects see as an entry's origin. */
 export const getDefaultProjectName = (root: string): string =>
-  toProjectName(transliterate(path.basename(findMainWorktreeRoot(path.resolve(root)))));
+  toProjectName(transliterate(path.basename(findNamingRoot(path.resolve(root)))));

@@ -5,7 +5,7 @@ import { HubError } from '../../base/errors';
 import { MAX_PROJECT_LENGTH } from '../../base/limits';
 import { readFolderPrefix } from '../../git/file-history';
 import { readMainRemoteUrl } from '../../git/default-branch';
-import { findMainWorktreeRoot } from '../../git/repository';
+import { findNamingRoot } from '../../git/repository';
 import { getDefaultProjectName, transliterate } from './project-directory';
 
 /**
@@ -21,7 +21,7 @@ export function normalizeProjectName(text: string): string {
 /** Suggests a project name prefixed with the repository's owner, such as `acme-api`. */
 export async function suggestProjectName(root: string, takenName: string): Promise<string> {
   const prefix = await readFolderPrefix(root).catch(() => '');
-  const mainRoot = findMainWorktreeRoot(root);
+  const mainRoot = findNamingRoot(root);
   // In a monorepo, use the repository's name as the prefix.
   if (prefix !== '')
     return toProjectName(`${getDefaultProjectName(path.join(mainRoot, path.relative(prefix, '')))}-${takenName}`);

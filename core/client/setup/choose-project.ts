@@ -5,9 +5,9 @@ import { HubError, onHubError } from '../../base/errors';
 import { isProjectName } from '../../entry/entry';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { PROJECT_FILE } from '../../git/project-settings';
-import { findMainWorktreeRoot } from '../../git/repository';
+import { isSameRepository } from '../../git/remote-url';
 import type { Env } from '../../machine/files/platform';
-import { getDefaultProjectName, type ProjectPaths, projectPaths } from '../project/project-directory';
+import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
 import {
   type ProjectLocation,
   type ProjectRecord,
@@ -17,6 +17,7 @@ import {
 } from '../project/project-file';
 import { normalizeProjectName, suggestProjectName } from '../project/project-name';
 import { findPreviousFolder, readConnection, readFolderConnection } from '../state/connection-file';
+import { findMainProject } from '../state/worktree-link';
 import type { FindProjectUse } from './project-use';
 
 /** Thrown before anything is registered, when only the user can tell which project is meant. */
@@ -68,7 +69,7 @@ function describeMismatch(record: ProjectRecord, location: ProjectLocation, fold
     const root = "the repository's root";
     return `${subject} for ${describe(record.folder, root)}, but is in ${describe(location.folder, root)}.`;
   }
-  if (record.origin === location.origin) return undefined;
+  if (isSameRepository(record.origin ?? '', location.origin ?? '')) return undefined;
   // A project is often connected before it is first pushed.
   if (record.origin === undefined && [folderName, getOriginName(location)].includes(record.name)) return undefined;
   const recordedOrigin = describe(record.origin, 'a repository without a remote');
@@ -146,9 +147,8 @@ export async function chooseProject(request: ChoiceRequest): Promise<ProjectChoi
   const { paths, env, requestedName, connectedName } = request;
   if (requestedName !== undefined) return chooseRequestedName(requestedName, request, await readProjectLocation(paths));
   if (connectedName !== undefined) return { name: connectedName };
-  const mainRoot = findMainWorktreeRoot(paths.root);
-  const mainConnection =
-    mainRoot === paths.root ? undefined : await readConnection(projectPaths(mainRoot), env).catch(() => undefined);
+  const mainProject = findMainProject(paths, env);
+  const mainConnection = mainProject && (await readConnection(mainProject, env).catch(() => undefined));
   if (mainConnection !== undefined) return { name: mainConnection.project };
   const previousFolder = await findPreviousFolder(paths, env).catch(onHubError(() => undefined));
   const wasMoved = previousFolder !== undefined && !fs.existsSync(previousFolder.realRoot);

@@ -29,7 +29,7 @@ import { readJoinedHubs } from './joined-hubs';
 import { getDefaultClientName } from '../project/client-name';
 import { readGitUserName } from '../../git/query';
 import { getDefaultProjectName, type ProjectPaths, projectPaths } from '../project/project-directory';
-import { findMainWorktreeRoot } from '../../git/repository';
+import { findNamingRoot } from '../../git/repository';
 import { readUserKey } from './signed-file';
 import { findMainFolder, linkWorktree } from './worktree-link';
 
@@ -142,7 +142,7 @@ interface DefaultNames {
  * checkout's token stays valid.
  */
 export async function getDefaultNames(paths: ProjectPaths, env: Env): Promise<DefaultNames> {
-  const isWorktree = findMainWorktreeRoot(paths.root) !== paths.root;
+  const isWorktree = findNamingRoot(paths.root) !== paths.root;
   const buildClientName = (gitName?: string): string => {
     const client = getDefaultClientName(env, undefined, gitName);
     const worktreeClient = `${client}.${toProjectName(path.basename(paths.root))}`;

@@ -4,10 +4,18 @@
  */
 import fs from 'node:fs';
 import type { PublishedEntry } from '../../entry/entry';
-import { findLinkedMainRoot } from '../../git/repository';
+import { findWorktreeLayout, listOtherWorktrees } from '../../git/worktrees';
+import type { Env } from '../../machine/files/platform';
 import type { Trust } from '../../protocol/token';
-import { projectPaths } from '../project/project-directory';
-import { archiveLedger, backUpFolderFiles, createHubFolder, findHubFolder, type HubFolder } from './hub-folder';
+import { type ProjectPaths, projectPaths } from '../project/project-directory';
+import {
+  archiveLedger,
+  backUpFolderFiles,
+  createHubFolder,
+  findHubFolder,
+  getBackupPath,
+  type HubFolder,
+} from './hub-folder';
 
 /** The project that a folder's ledger and outbox belong to. */
 interface Target {
@@ -25,10 +33,30 @@ export interface WorktreeLink extends Target {
 export const isSameTarget = (a: Target, b: Target): boolean =>
   a.hub_id === b.hub_id && a.trust === b.trust && a.project === b.project;
 
+/** In a bare repository, the worktree that was connected first serves as the main checkout. */
+function findFirstConnected(folder: HubFolder): HubFolder | undefined {
+  const has = (candidate: HubFolder, name: 'connection' | 'worktreeLink'): boolean =>
+    fs.existsSync(candidate[name].file) || fs.existsSync(getBackupPath(candidate, candidate[name]));
+  const otherFolders = listOtherWorktrees(folder.realRoot)
+    .filter((root) => fs.existsSync(projectPaths(root).contextDir))
+    .flatMap((root) => findHubFolder(projectPaths(root), folder.env) ?? []);
+  const connected = [folder, ...otherFolders].filter((candidate) => has(candidate, 'connection'));
+  // A worktree that was connected later has a link, which outlives the first one.
+  const first = connected.find((candidate) => !has(candidate, 'worktreeLink')) ?? connected[0];
+  return first === folder ? undefined : first;
+}
+
 /** Returns this user's folder in the main checkout, if the project is in a linked worktree. */
-export function findMainFolder({ realRoot, env }: HubFolder): HubFolder | undefined {
-  const mainRoot = findLinkedMainRoot(realRoot);
-  return mainRoot === undefined || !fs.existsSync(mainRoot) ? undefined : findHubFolder(projectPaths(mainRoot), env);
+export function findMainFolder(folder: HubFolder): HubFolder | undefined {
+  const layout = findWorktreeLayout(folder.realRoot);
+  if (layout === undefined) return undefined;
+  if (layout.mainRoot === undefined) return findFirstConnected(folder);
+  return fs.existsSync(layout.mainRoot) ? findHubFolder(projectPaths(layout.mainRoot), folder.env) : undefined;
+}
+
+export function findMainProject(paths: ProjectPaths, env: Env): ProjectPaths | undefined {
+  const folder = findHubFolder(paths, env);
+  return folder && findMainFolder(folder)?.project;
 }
 
 export const readWorktreeLink = async ({ worktreeLink }: HubFolder): Promise<WorktreeLink | undefined> =>

@@ -7,6 +7,8 @@ import type { Pattern } from '../patterns/patterns';
 
 /** The commits that `git rebase --autosquash` folds into another one. */
 const FIXUP_SUBJECT = /^(?:fixup|squash|amend)! /;
+/** GitHub apps, and names such as `acme-sync-bot`. After a space, Bot may be a surname. */
+const BOT_NAME = /(?:\[bot\]|[-_](?:ro)?bot)$/i;
 /** GitHub apps, GitLab's access tokens and service accounts, and addresses such as `bot@…` and `renovate-bot@…`. */
 const BOT_EMAIL = /\[bot\]@|^(?:project|group)_?\d+_bot|^service_account_|(?:^|[-_])bot@/i;
 /** Trailers in which a person vouches for a commit, as they are spelled in patterns such as `[Ss]igned-[Oo]ff-by`. */
@@ -14,7 +16,7 @@ const SIGN_OFF = /igned.{0,8}ff|(?:eviewed|cked|pproved|ested).{1,6}y\b/i;
 
 /** Whether a person chose the message, and it will stay in the history. */
 const hasAuthoredMessage = ({ message, isMerge, authorName, authorEmail }: CheckedCommit): boolean =>
-  !isMerge && !FIXUP_SUBJECT.test(message) && !/\[bot\]$/i.test(authorName) && !BOT_EMAIL.test(authorEmail);
+  !isMerge && !FIXUP_SUBJECT.test(message) && !BOT_NAME.test(authorName) && !BOT_EMAIL.test(authorEmail);
 
 const createCheck = (pattern: Pattern, hasMessage: boolean): CommitCheck => ({
   subject: 'commit',

@@ -58,6 +58,24 @@ describe('following a remote Git source (needs Git and a POSIX shell)', function
     assert.ok(fs.statSync(inFolder('received')).size < 50_000);
   });
 
+  it("follows either hash function, whatever the user's default is, and a bare repository in a folder", async () => {
+    configure('global', 'safe.bareRepository', 'explicit');
+    for (const [hash, defaultHash] of [
+      ['sha1', 'sha256'],
+      ['sha256', 'sha1'],
+    ] as const) {
+      const bare = inFolder(`${hash}.git`);
+      fs.rmSync(path.join(source.dir, '.git'), { recursive: true });
+      git(source, 'init', '-q', `--object-format=${hash}`);
+      commit(source);
+      git(source, 'clone', '-q', '--bare', '.', bare);
+      shop.env['GIT_DEFAULT_HASH'] = defaultHash;
+      assert.ok((await follow('--name', hash)).includes(`${hash}/timestamptz`));
+      succeeded(await shop.ctx(['rules', 'follow', bare, '--name', `bare-${hash}`]));
+      succeeded(await shop.ctx(['rules', 'unfollow', hash]));
+    }
+  });
+
   it("downloads everything from a server that can filter, but can't send single files", async () => {
     git(source, 'config', 'uploadpack.allowFilter', 'true');
     configure('global', 'protocol.version', '0');

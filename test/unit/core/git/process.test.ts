@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import {
@@ -8,7 +9,11 @@ import {
   requireGit,
   runGitWithLimits,
 } from '../../../../core/git/process';
-import { hasGit } from '../../../support/processes';
+import { listRefFiles } from '../../../../core/git/refs-stamp';
+import { getFileStamp } from '../../../../core/machine/files/file-watch';
+import { commit, git } from '../../../support/git';
+import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
+import { projectAt } from '../../../support/projects';
 
 /** Never ends by itself, but ends once its output is closed. */
 const ENDLESS_COMMAND = ['-c', 'alias.endless=!while echo waiting; do sleep 1; done', 'endless'];
@@ -23,6 +28,7 @@ describe('running Git with limits (needs Git)', () => {
   before(function () {
     if (!hasGit) this.skip();
   });
+  after(removeTempDirs);
 
   it('returns the output, and the exit code of a failure', async () => {
     const result = await run({ args: ['stripspace'], input: 'text  \n\n' });
@@ -30,6 +36,44 @@ describe('running Git with limits (needs Git)', () => {
     const failure = await run({ args: ['stripspace', '--no-such-option'] });
     assert.deepEqual([hasGitSucceeded(failure), failure.exitCode], [false, 129]);
     assert.match(failure.stderr, /no-such-option/);
+  });
+
+  it("prints the same whatever the user's output settings are", async () => {
+    const project = projectAt(tempDir());
+    const cwd = path.join(project.dir, 'src');
+    fs.mkdirSync(cwd);
+    fs.writeFileSync(path.join(cwd, 'é.txt'), 'word\n');
+    git(project, 'init', '-q');
+    commit(project, 'Café');
+    const commands = ['grep -l word', 'log --format=%s --name-only', 'log --format= --patch'];
+    const readAll = (): Promise<string[]> =>
+      Promise.all(commands.map(async (command) => String((await run({ cwd, args: command.split(' ') })).stdout)));
+    const expected = await readAll();
+    assert.equal(expected[0], 'é.txt\n');
+    const settings = `color.ui=always color.grep=always color.diff=always grep.fullName=true diff.relative=true
+      log.showRoot=false i18n.logOutputEncoding=ISO-8859-1`;
+    for (const setting of settings.split(/\s+/)) git(project, 'config', ...setting.split('='));
+    assert.deepEqual(await readAll(), expected);
+  });
+
+  it('skips a folder named git on the PATH', () => {
+    const [folder, program, { PATH }] = [tempDir(), requireGit(''), process.env];
+    fs.mkdirSync(path.join(folder, path.basename(program)));
+    try {
+      process.env['PATH'] = `${folder}${path.delimiter}${PATH}`;
+      assert.equal(requireGit(''), program);
+    } finally {
+      process.env['PATH'] = PATH;
+    }
+  });
+
+  it('lists a file that a commit changes, in the default format for refs', () => {
+    const project = projectAt(tempDir());
+    git(project, 'init', '-q');
+    const readStamps = (): string => listRefFiles(project.dir).map(getFileStamp).join();
+    const before = readStamps();
+    git(project, 'commit', '-q', '--allow-empty', '-m', 'Start');
+    assert.notEqual(readStamps(), before);
   });
 
   it('cuts off output at the limit', async () => {

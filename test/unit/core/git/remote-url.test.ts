@@ -1,6 +1,6 @@
 /** Tests the form in which a project's `origin` remote is recorded. */
 import assert from 'node:assert/strict';
-import { normalizeRemoteUrl } from '../../../../core/git/remote-url';
+import { isSameRepository, normalizeRemoteUrl } from '../../../../core/git/remote-url';
 
 describe('normalizeRemoteUrl', () => {
   it('gives every spelling of a remote the same form, without credentials', () => {
@@ -19,5 +19,41 @@ describe('normalizeRemoteUrl', () => {
     for (const url of ['/srv/Shop.git', 'file:///srv/Shop', '/srv/Shop/.git'])
       assert.equal(normalizeRemoteUrl(url), '/srv/Shop', url);
     assert.equal(normalizeRemoteUrl(String.raw`C:\repos\shop.git`), 'C:/repos/shop');
+  });
+});
+
+describe('isSameRepository', () => {
+  const repositories = [
+    [
+      'https://github.com/acme/shop.git',
+      'ssh://git@ssh.github.com:443/acme/shop.git',
+      'git@github.com-work:acme/shop.git',
+      'git@work.github.com:Acme/Shop',
+    ],
+    ['https://github.com/ada/shop', 'git@github-work:ada/shop.git', 'personal:ada/shop'],
+    ['https://gitlab.com/acme/shop', 'ssh://git@altssh.gitlab.com:443/acme/shop.git'],
+    [
+      'https://acme@dev.azure.com/acme/My%20Web/_git/shop',
+      'git@ssh.dev.azure.com:v3/acme/My Web/shop',
+      'https://acme.visualstudio.com/DefaultCollection/My%20Web/_git/shop',
+      'acme@vs-ssh.visualstudio.com:v3/acme/My%20Web/shop',
+    ],
+    ['https://dev.azure.com/acme/_git/shop', 'git@ssh.dev.azure.com:v3/acme/shop/shop'],
+    ['https://other.visualstudio.com/_git/shop'],
+    [
+      'https://code.example.org/scm/web/shop.git',
+      'https://code.example.org:8443/bitbucket/scm/WEB/shop.git',
+      'ssh://git@code.example.org:7999/web/shop.git',
+    ],
+    ['https://code.example.org/scm/~ada/shop.git', 'ssh://git@code.example.org:7999/~ada/shop.git'],
+    ['/srv/acme/shop.git', 'file:///srv/acme/shop'],
+    [''],
+  ];
+
+  it("recognizes a code host's addresses for one repository, and no fork", () => {
+    const urls = repositories.flatMap((group) => group.map((url) => ({ url, group })));
+    for (const a of urls)
+      for (const b of urls)
+        assert.equal(isSameRepository(normalizeRemoteUrl(a.url), b.url), a.group === b.group, `${a.url} ${b.url}`);
   });
 });

@@ -141,7 +141,9 @@ describe('rules about changes and commits', () => {
     for (const commit of [
       createCommit('Fix', { isMerge: true, files: [] }),
       ...['fixup', 'squash', 'amend'].map((prefix) => createCommit(`${prefix}! Fix`)),
-      createCommit('Fix', { authorName: 'dependabot[bot]' }),
+      ...['dependabot[bot]', 'acme-sync-bot', 'Release_Bot', 'ci-robot'].map((authorName) =>
+        createCommit('Fix', { authorName }),
+      ),
       ...['bot@example.org', 'project_1_bot_2@example.org'].map((authorEmail) => createCommit('Fix', { authorEmail })),
     ]) {
       assert.deepEqual([isFlagged(required, commit), isFlagged(forbidden, commit)], [false, true]);
