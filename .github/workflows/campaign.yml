@@ -39,7 +39,7 @@ jobs:
       - uses: actions/checkout@v6
       # Git refuses to use a repository that belongs to another user.
       - run: chown --recursive root .
-      - if: matrix.part == 'real-forge'
+      - if: matrix.part == 'real-forge' || matrix.part == 'current-git'
         uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none

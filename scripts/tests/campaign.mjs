@@ -1,6 +1,7 @@
 // `npm run campaign [-- --only part,part]`: runs all scalable tests at full size, which takes hours. Run the whole
 // campaign before a release, and run the relevant parts after changing the store, the consensus code or the client.
 // Some parts require root on Linux. Test counts and measurements are written to test-output/reliability.json.
+import { testWithCurrentGit } from '../programs/current-git.mjs';
 import { installMissing, TEST_PROGRAMS } from '../programs/debian.mjs';
 import { build, checkNode, ensureTools, isStrict, root } from '../prepare.mjs';
 import { testRealAgents } from '../programs/real-agents.mjs';
@@ -25,6 +26,7 @@ const STAGES = [
     jobs: [
       tests('promises', 'unit', 'integration/cli', 'integration/agents', 'compat'),
       tests('team', 'fault-injection/team'),
+      { name: 'current-git', run: () => testWithCurrentGit('current-git') },
       tests('failure-modes', 'fault-injection/failure-modes'),
       tests('simulation', 'fault-injection/simulation', 'integration/conformance/engine'),
       node('seeds', 'test/fault-injection/simulation/run.mjs', '--seeds', '50000'),
@@ -55,6 +57,7 @@ const STAGES = [
       tests('semantic', 'integration/semantic'),
       { name: 'real-forge', run: () => testRealForge('real-forge', ['*'], env) },
       { name: 'real-services', run: () => testRealServices('real-services', ['*'], env) },
+      tests('real-proxy', 'real-proxy'),
       tests('packaging', 'packaging'),
       tests('security', 'security'),
       node('mutants', 'test/fault-injection/mutants/run.mjs'),
@@ -68,6 +71,7 @@ const PROGRAMS = {
   cc: 'gcc',
   'mkfs.ext4': 'e2fsprogs',
   'firefox-esr': 'firefox-esr',
+  tinyproxy: 'tinyproxy-bin',
 };
 
 function parseChosenParts() {

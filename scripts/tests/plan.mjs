@@ -46,6 +46,8 @@ const CAMPAIGN_ONLY = [
   'real-forge/',
   // These wait for Prometheus's real delays, and for Keycloak to start.
   'real-services/',
+  // Loads the model. `.ci/run` tests against a stand-in for the proxy.
+  'real-proxy/',
 ];
 
 const isCampaignOnly = (file) => CAMPAIGN_ONLY.some((prefix) => file.startsWith(prefix));
