@@ -160,6 +160,17 @@ const HEXADECIMAL = /^[0-9a-f-]+$|[_-][0-9a-f]{16,}$/i;
 const HASH_NAME = /^(?:sha-?\d|md5)/i;
 const HASH_OR_URL_CONTEXT = /sha-?\d|md5|hash|digest|checksum|integrity|fingerprint|:\/\//i;
 
+const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/gi;
+const PLAIN_WORD = /^(?:[A-Z]?[a-z]{2,}(?:[A-Z][a-z]{2,}){0,4}|[A-Z]{1,12}|[a-z])?\d{0,8}$/;
+/** Some services issue keys in the form `sdk-<uuid>`. */
+const KEY_WORD = /^(?:[prs]k|api|sdk|mob|pat|auth|sess(?:ion)?)$|key|token|secret|pass|pwd|cred/i;
+
+/** Whether a value is a UUID with ordinary words around it, such as `order-<uuid>`. It counts as the UUID alone does. */
+function isLabeledUuid(text: string): boolean {
+  const label = text.replaceAll(UUID, '-');
+  return label !== text && label.split(/[-_./#*!?]/).every((word) => PLAIN_WORD.test(word) && !KEY_WORD.test(word));
+}
+
 const MANY_DIGITS = /^(?:[A-Za-z+]*\d){3}[A-Za-z0-9+/]{12,}$/;
 
 /** Only this many leading characters of a value are examined. */
@@ -187,7 +198,7 @@ function classifyCandidate({ text, offset, transitionCount }: Candidate, fullTex
   if ((transitionRatio >= 0.2 ? text.length >= 12 : MANY_DIGITS.test(leadingText)) && SECRET_LABEL.test(precedingText))
     return isPlaceholder(leadingText) ? undefined : 'a secret value';
   if (transitionCount < 3) return undefined;
-  if (transitionRatio < 0.25 || HEXADECIMAL.test(leadingText)) return undefined;
+  if (transitionRatio < 0.25 || HEXADECIMAL.test(leadingText) || isLabeledUuid(leadingText)) return undefined;
   if (SECRET_MENTION.test(precedingText)) return isPlaceholder(leadingText) ? undefined : 'a secret value';
   const isToken = PREFIXED_TOKEN.test(leadingText) || (precedingText.trim() !== '' && RANDOM_TOKEN.test(text));
   if (!isToken || HASH_NAME.test(leadingText) || HASH_OR_URL_CONTEXT.test(precedingText)) return undefined;

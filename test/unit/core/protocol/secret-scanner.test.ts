@@ -27,6 +27,14 @@ describe('secrets', () => {
     for (const text of CLEAN_TEXTS) assert.equal(findSecret(inEntry(text)), undefined, text);
   });
 
+  it('do not include a UUID with ordinary words around it, unless a word suggests a key', () => {
+    const uuid = ['7c2f4a90', '3b1d', '4e6f', '8a25', '9d0c1e5b7f34'].join('-');
+    for (const text of [`order-${uuid}`, `INV_${uuid.toUpperCase()}.`, `test-run-${uuid}-retry2`, `report-${uuid}.pdf`])
+      assert.equal(findSecret(inEntry(text)), undefined, text);
+    for (const text of [`sdk-${uuid}`, `apikey-${uuid}`, `token: order-${uuid}`, `acme-${uuid}-x7Kq9Zt2Lm4P`])
+      assert.notEqual(findSecret(inEntry(text)), undefined, text);
+  });
+
   it('are detected in sentences, but AWS example keys and names are not reported', () => {
     assert.equal(findSecret(inEntry('the account. Its password is: correct-Horse7battery!'))?.kind, 'a password');
     for (const text of [
