@@ -81,7 +81,7 @@ export const OBSOLETE_WORDS = `
 export const PROPOSED_WORDS = `
   proposed, proposal, propose~, propsed, suggested, suggestion, draft*, wip, work in progress, in progress, pending, open, rfc, request for comment*,
   in review, under review, in discussion, under discussion, under consideration, under evaluation, being discussed, discussing, discussion,
-  for review, for discussion, for comment*, to be decided, to be discussed, to be confirmed, to be approved, tbd, tbc,
+  for review, for discussion, for comment*, to be decided, to be discussed, to be confirmed, to be approved, to be reviewed, needs revision, tbd, tbc,
   on hold, deferred, postponed, paused, parked, undecided, unapproved, idea, planned, needs review, needs decision, needs approval, needs discussion,
   ready for review, review, provisional, incomplete, placeholder, new, submitted, candidate, experimental, exploring, investigating, trial, needs a, feedback welcome, under construction,
   tentative, preliminary, in preparation, in the works, outline, sketch, brainstorm*, early, upcoming, under study, under vote,
@@ -119,12 +119,12 @@ export const PROPOSED_WORDS = `
  */
 export const CURRENT_WORDS = `
   accepted, accpeted, approved, adopted, agreed, active, valid, current, in force, in effect, effective, implemented, decided, ratified,
-  confirmed, final, finalized, done, merged, endorsed, enacted, used, in use, applicable, chosen, relevant, resolved, passed, reinstated, used, followed, binding, supported, needed, required, maintained, recommended,
+  confirmed, released, ready for release, shipped, deployed, completed, final, finalized, done, merged, endorsed, enacted, used, in use, applicable, chosen, relevant, resolved, passed, reinstated, used, followed, binding, supported, needed, required, maintained, recommended,
   accurate, true, correct, pursued, selected, up to date, signed off, live, official, taken, applied, enforced, ok, good, wanted, doable, viable, possible, feasible
   angenommen*, akzeptiert*, beschlossen*, genehmigt*, gültig*, aktuell, aktiv*, in kraft, umgesetzt*, entschieden*, verabschiedet*,
   freigegeben*, bestätigt*, zugestimmt, gilt, relevant, übernommen*, festgelegt*, gebilligt*, verbindlich*, abgestimmt*, abgenommen*, zulässig*, verwendet, benutzt, genutzt,
   anwendbar, notwendig, nötig, weiterverfolgt, empfohlen, unterstützt, wirksam*, zutreffend*, gewählt*, gewünscht*, machbar
-  accepte*, approuve*, adopte*, valide*, valable*, retenu*, en vigueur, decide*, acte~, actif, active, applique*, applicable, confirme*, ratifie*, utilise*, pertinent*, choisi*, autorise*, suivi*, recommande*, necessaire, a jour, d'actualite
+  accepte*, approuve*, adopte*, valide*, valable*, retenu*, en vigueur, decide(?!r)*, acte~, actif, active, applique*, applicable, confirme*, ratifie*, utilise*, pertinent*, choisi*, autorise*, suivi*, recommande*, necessaire, a jour, d'actualite
   aceptad*, aprobad*, adoptad*, vigente*, en vigor, valid*, decidid*, activ*, acordad*, confirmad*, implementad*, aplicable, ratificad*, en uso, usad*, utilizad*, necesari*, recomendad*, elegid*, autorizad*, relevante, actual, aceptable, validad*, viable
   aceit*, aprovad*, adotad*, em vigor, ativ*, homologad*, aplicavel, acordad*, usad*, utilizad*, necessari*, recomendad*, escolhid*, autorizad*, em uso, validad*, viavel, atual
   accettat*, approvat*, adottat*, in vigore, deciso, decisa, attiv*, implementat*, confermat*, applicabile, ratificat*, valid*, in uso, usat*, utilizzat*, necessari*, raccomandat*, scelt*, autorizzat*, attuale, convalidat*, accolt*, vigente

@@ -166,6 +166,46 @@ const BADGE = /!\[[^[\]]*\]\([^()\s]*\/badge\/\w+-([\w%]+)-[^()]*\)/g;
 /** Matches a link definition, and a table row that names no successor, such as `| Superseded by | N/A |`. */
 const UNRELATED_LINE = /^\[[^[\]\n]+\]: .*|^\|?[^|\n]{1,40} by[ *:]{0,9}\| *(?:(?:n\/a|none|[-–—]) *)?(?:\| *)?$/gim;
 
+/** Matches the end of a line that stops in the middle of a sentence, whatever the next line starts with. */
+const UNFINISHED_LINE = /\p{L} (?:is|are|was|were|be|been|being|not|now|the|an?|of|that|which|ist|wird|wurde)$/u;
+/** Lines that an editor wrapped are at least this long. */
+const MIN_WRAPPED_LENGTH = 50;
+
+/** Joins the lines of a wrapped sentence, so that a word isn't taken for a status because it starts a line. */
+const unwrapLines = (text: string): string =>
+  text.replaceAll(/^(.+)\n(?=[ \t>]*([\p{L}*_`]\S))/gmu, (match, line: string, nextStart: string) => {
+    const isWrapped = line.length >= MIN_WRAPPED_LENGTH && /[\p{L},`]$/u.test(line) && /^\p{Ll}/u.test(nextStart);
+    const isStep =
+      /^\P{L}*\p{L}+ (?:on|by|in) /u.test(line) && classifyWords(line.split(' ', 2).join(' ')) !== undefined;
+    return UNFINISHED_LINE.test(line) || (isWrapped && !isStep) ? `${line} ` : match;
+  });
+
+/** Matches an aside, as in "Replaces the old export (deprecated)" and "The old export, now obsolete, is removed". */
+const ASIDE = /(?<=[^\s,] )\([^()]{1,200}\)|, [^,.;]{1,80},(?= (?:is|are|was|were|ha[sd]|have|will|\w+s) )/g;
+/** Matches a sentence in which this record replaces something else, as in "The old sheet is superseded by this export". */
+const REPLACED_BY_THIS = /^(?!this |it )[a-z]+ .* by this(?: [a-z]+){0,2}$/;
+
+/** Removes the words that describe something other than the record from the sentences that follow its status. */
+function removeRemarks(lines: readonly string[]): readonly string[] {
+  let hasStatus = false;
+  const cleanSentence = (sentence: string): string => {
+    const [firstClause = ''] = sentence.split(CLAUSE_SEPARATOR, 1);
+    const isStatus = classifyClause(firstClause) !== undefined;
+    const isRemark =
+      hasStatus && !isStatus && /\p{L} \S/u.test(firstClause) && !/^(?:this|it|update) /.test(firstClause);
+    hasStatus ||= isStatus;
+    if (!isRemark) return sentence;
+    if (REPLACED_BY_THIS.test(sentence)) return '';
+    return sentence.replaceAll(ASIDE, (aside) => (/\b(?:this|it)\b/.test(aside) ? aside : ' '));
+  };
+  return lines.map((line) =>
+    line
+      .split(/(?<=\p{L}{2})\.(?: |$)/u)
+      .map(cleanSentence)
+      .join('. '),
+  );
+}
+
 function readStatus(statusText: string): EntryStatus | undefined {
   // Fast path for the status that ctx itself writes. The patterns for other status words are slow to compile.
   if (statusText === 'Accepted') return 'holds';
@@ -177,11 +217,13 @@ function readStatus(statusText: string): EntryStatus | undefined {
   const selectedText = /\[x\]/i.test(unstruckText)
     ? [...unstruckText.matchAll(/\[x\]([^[\n]*)/gi)].map(([, text = '']) => text).join('\n')
     : unstruckText;
-  const plainText = selectedText.replaceAll(/\]\([^()\s]*\)/g, ']').replaceAll(/^[ \t]*>+|[*_`]+|&\w+;/gm, ' ');
-  const statusSteps = foldText(plainText)
+  const plainText = unwrapLines(selectedText)
+    .replaceAll(/\]\([^()\s]*\)/g, ']')
+    .replaceAll(/^[ \t]*>+|[*_`]+|&\w+;/gm, ' ');
+  const lines = foldText(plainText)
     .split(/[\n;;]|<br ?\/? ?/)
-    .map((line) => line.replaceAll(/(?<=\p{L})[-_]+(?=\p{L})|\s+/gu, ' ').trim())
-    .flatMap(parseStatusStep);
+    .map((line) => line.replaceAll(/(?<=\p{L})[-_]+(?=\p{L})|\s+/gu, ' ').trim());
+  const statusSteps = removeRemarks(lines).flatMap(parseStatusStep);
   const areAllDated = statusSteps.length > 1 && statusSteps.every(({ day }) => day !== '000000');
   const orderedSteps = areAllDated ? statusSteps.toSorted((a, b) => a.day.localeCompare(b.day)) : statusSteps;
   const statuses = orderedSteps.map((step) => step.status);
@@ -218,12 +260,17 @@ function getTextBeforeOptions(text: string): string {
 
 /** Classifies an entry by its status field, or by a field such as `**Superseded by**: 12`. */
 function classifyFields(text: string): EntryStatus | undefined {
-  const fields = [...blankFencedCode(text).matchAll(FIELD)];
+  const proseText = blankFencedCode(text);
+  const fields = [...proseText.matchAll(FIELD)];
   let status: EntryStatus | undefined;
   for (const [fieldIndex, { 0: label, 1: name = '', index }] of fields.entries()) {
     const isStatusField = STATUS_FIELD_NAME.test(name);
     if (!isStatusField && !(SUCCESSOR_FIELD_NAME.test(name) && classifyWords(name) === 'past')) continue;
-    const value = text.slice(index + label.length, fields[fieldIndex + 1]?.index).trim();
+    const [prose = '', fullValue = ''] = [proseText, text].map((source) =>
+      source.slice(index + label.length, fields[fieldIndex + 1]?.index).trim(),
+    );
+    // Code is an example, unless it is all that the field has.
+    const value = prose === '' ? fullValue : prose;
     if (isStatusField) status ??= classifyStatusText(getTextBeforeOptions(value));
     else if (!EMPTY_VALUE.test((value.split('\n', 1)[0] ?? '').replaceAll(/\W/g, ''))) return 'past';
   }

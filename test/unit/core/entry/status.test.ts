@@ -33,6 +33,27 @@ describe('entry status', () => {
     assert.deepEqual(misread(oneLine.map(([wanted, status]) => [wanted, `A title\n\n**Statut:** ${status}`])), []);
   });
 
+  it('is not changed by a remark about something else, but is by a later status', () => {
+    const remarks = [
+      'The spreadsheet that we used to send by mail each week is\nsuperseded by this export.',
+      'The old sheet was\nreplaced by the export.',
+      'We talked to the vendor for a long time about the two interfaces they had\ndeprecated in 2019.',
+      'Supersedes ADR 3 (deprecated).',
+      'The old export, deprecated in 2019, is no part of it.',
+      'An example:\n\n```\nSuperseded\n```',
+    ];
+    const steps = [
+      'Superseded by 9',
+      'This decision was\nsuperseded by 9.',
+      'After the move to Kafka, this decision is superseded by 9.',
+      'Update (superseded by 9)',
+      'accepted by the whole architecture board after a long meeting\nsuperseded by 9',
+    ];
+    const cases = [...remarks.map((text) => ['holds', text] as const), ...steps.map((text) => ['past', text] as const)];
+    assert.deepEqual(misread(cases.map(([wanted, text]) => [wanted, withStatus(`Accepted\n\n${text}`)])), []);
+    assert.equal(getEntryStatus({ content: withStatus('Draft\n* Deciders:\n  * Ada') }), 'proposed');
+  });
+
   it('is unaffected by status words in the body text', () => {
     const places = [withStatus, (text: string) => text, (text: string) => `A title\n\n${text}`];
     const cases = linesOf('status-mentions.txt').flatMap((text) =>
