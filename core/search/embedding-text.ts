@@ -1,4 +1,6 @@
 /** Chooses the text that the hub's model reads, and leaves out what an English model would misjudge. No I/O. */
+import { blankFencedCode } from '../base/code-fence';
+import { getTitle } from '../entry/entry';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
 import type { Searchable } from './rank';
 import { FIELD_LABEL, METADATA_LABEL } from './snippet';
@@ -26,14 +28,64 @@ export function looksEnglish(text: string): boolean {
   return words.length > 0 && otherCount <= count((word) => ENGLISH_WORDS.has(word));
 }
 
-/** Returns an entry's title and opening text without labels, or undefined if the entry gets no vector. */
-export function toEmbeddingText(entry: Pick<Searchable, 'id' | 'type' | 'content' | 'supersedes'>): string | undefined {
-  const lines = getPreviewText(getEntryKind(entry), entry.content)
+type Embeddable = Pick<Searchable, 'id' | 'type' | 'content' | 'supersedes'>;
+
+function toPlainText(text: string): string {
+  const lines = text
     .slice(0, MAX_SCANNED_LENGTH)
     .split('\n')
     .filter((line) => !METADATA_LABEL.test(line))
     .map((line) => line.replace(FIELD_LABEL, '').trim());
   // A decision repeats its title.
-  const text = [...new Set(lines)].filter(Boolean).join('\n').slice(0, MAX_TEXT_LENGTH);
+  return [...new Set(lines)].filter(Boolean).join('\n').slice(0, MAX_TEXT_LENGTH);
+}
+
+/** Returns an entry's title and opening text without labels, or undefined if the entry gets no vector. */
+export function toEmbeddingText(entry: Embeddable): string | undefined {
+  const text = toPlainText(getPreviewText(getEntryKind(entry), entry.content));
   return looksEnglish(text) ? text : undefined;
+}
+
+/** About as much as the model reads of ordinary prose. */
+const READ_LENGTH = 500;
+const SECTION_START = /^(?=\*\*[^*\n]{1,60}(?::\*\*|\*\*:)|#{2,6} )/m;
+/** The sections that say what was concluded, most telling first. */
+const CONCLUSION_LABELS = [
+  /^[*#\d. ]+(?:(?:the|our|final|proposed) )?(?:decisions?(?: outcome)?|lesson|solution|resolution|proposal|outcome|conclusion)[*: ]*(?:[*:] |$)/im,
+  /^[*#\d. ]+(?:rationale|application|specification|detailed design)[*: ]*(?:[*:] |$)/im,
+];
+
+/** Returns the sections that hold the decision or, if no section is labeled as such, the end of the text. */
+function findConclusion(body: string): string {
+  const sections = body.split(SECTION_START);
+  const conclusions = CONCLUSION_LABELS.flatMap((label) => {
+    const start = sections.findIndex((section) => label.test(section.split('\n', 1)[0] ?? ''));
+    if (start === -1) return [];
+    // A field's text may be in its subsections.
+    const end = sections.findIndex((section, index) => index > start && !section.startsWith('#'));
+    return sections
+      .slice(start, end === -1 ? undefined : end)
+      .join('')
+      .replace(/^#.*/, '');
+  });
+  if (conclusions.length > 0) return conclusions.join('\n');
+  const text = sections
+    .filter((section) => !METADATA_LABEL.test(section) && !section.startsWith('**Source'))
+    .join('')
+    .trimEnd();
+  return text.length <= READ_LENGTH ? text : text.slice(-READ_LENGTH).replace(/^[^]*?(?:[.!?]\s|\n\n)(?=\S)/, '');
+}
+
+/**
+ * Returns the texts that get a vector each: the opening, and the decision if the model wouldn't reach it there. One
+ * vector for both would describe neither well.
+ */
+export function listEmbeddingTexts(entry: Embeddable): readonly string[] {
+  const opening = toEmbeddingText(entry);
+  if (opening === undefined || opening.length <= READ_LENGTH) return opening === undefined ? [] : [opening];
+  const content = getPreviewText(getEntryKind(entry), entry.content);
+  const title = getTitle(content);
+  const conclusion = toPlainText(`${title}\n${blankFencedCode(findConclusion(content.slice(title.length)))}`);
+  const isRead = opening.slice(0, READ_LENGTH).includes(conclusion.slice(title.length + 1, READ_LENGTH));
+  return isRead || !looksEnglish(conclusion) ? [opening] : [opening, conclusion];
 }

@@ -5,7 +5,7 @@ import { getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { SimilarEntries, SimilarEntry, SimilarFilter } from '../../core/protocol/semantic-search';
-import { toEmbeddingText } from '../../core/search/embedding-text';
+import { listEmbeddingTexts } from '../../core/search/embedding-text';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
 import { MODEL_ID } from './model-files';
 import { computeCosine, type StoredVector } from './vectors';
@@ -20,8 +20,8 @@ interface IndexedEntry {
   readonly type: EntryType;
   readonly kind: EntryKind;
   readonly day: string;
-  /** The key of the entry's vector. Undefined if the model can't read the entry's language. */
-  readonly hash: string | undefined;
+  /** The keys of the entry's vectors. Empty if the model can't read the entry's language. */
+  readonly hashes: readonly string[];
   /** All versions of the entry, oldest first. */
   readonly versions: readonly IndexedEntry[];
   isHidden: boolean;
@@ -84,7 +84,7 @@ export class VectorIndex {
 
   /** Forgets the texts and vectors that no entry has. Call it only after the whole log was added. @returns their hashes */
   prune(): readonly string[] {
-    const usedHashes = new Set(Array.from(this.entries.values(), ({ hash }) => hash));
+    const usedHashes = new Set([...this.entries.values()].flatMap(({ hashes }) => hashes));
     const unusedHashes = [...this.vectors.keys(), ...this.pendingTexts.keys()].filter((hash) => !usedHashes.has(hash));
     for (const hash of unusedHashes) {
       this.vectors.delete(hash);
@@ -113,13 +113,15 @@ export class VectorIndex {
     const rankings = filters.map((filter) => ({ filter, best: [] as ScoredEntry[] }));
     let indexing = false;
     for (const entry of this.entries.values()) {
-      if (entry.hash === undefined || !isVisible(entry) || entry.versions.findLast(isVisible) !== entry) continue;
-      const vector = this.vectors.get(entry.hash);
+      if (entry.hashes.length === 0 || !isVisible(entry) || entry.versions.findLast(isVisible) !== entry) continue;
+      const vectors = entry.hashes.map((hash) => this.vectors.get(hash)).filter((vector) => vector !== undefined);
       let scored: ScoredEntry | undefined;
       for (const { filter, best } of rankings) {
         if (!matchesFilter(entry, filter)) continue;
-        if (vector === undefined) indexing = true;
-        else addIfAmongBest(best, (scored ??= { entry, similarity: computeCosine(query, vector) }));
+        if (vectors.length < entry.hashes.length) indexing = true;
+        if (vectors.length === 0) continue;
+        scored ??= { entry, similarity: Math.max(...vectors.map((vector) => computeCosine(query, vector))) };
+        addIfAmongBest(best, scored);
       }
     }
     const best = new Set(rankings.flatMap((ranking) => ranking.best));
@@ -133,16 +135,18 @@ export class VectorIndex {
 
   private addEntry(stored: StoredEntry): void {
     const { sequence, id, origin, type } = stored;
-    const text = toEmbeddingText(stored);
-    const hash = text === undefined ? undefined : hashText(text);
+    const textsByHash = new Map(listEmbeddingTexts(stored).map((text) => [hashText(text), text]));
+    const hashes = [...textsByHash.keys()];
     const [kind, day] = [getEntryKind(stored), getUtcTimestamp(stored).slice(0, 10)];
     const versions = this.versionsByKey.get(entryKey(stored)) ?? [];
-    const entry: IndexedEntry = { sequence, id, origin, type, kind, day, hash, versions, isHidden: false };
+    const entry: IndexedEntry = { sequence, id, origin, type, kind, day, hashes, versions, isHidden: false };
     versions.push(entry);
     this.entries.set(sequence, entry);
-    if (text === undefined || hash === undefined || this.vectors.has(hash) || this.pendingTexts.has(hash)) return;
-    this.pendingTexts.set(hash, Buffer.from(text));
-    this.queue.push(hash);
+    for (const [hash, text] of textsByHash) {
+      if (this.vectors.has(hash) || this.pendingTexts.has(hash)) continue;
+      this.pendingTexts.set(hash, Buffer.from(text));
+      this.queue.push(hash);
+    }
   }
 }
 

@@ -1,4 +1,4 @@
-/** Measures semantic search with the real model: recall on short entries, and what it costs a hub and `ctx search`. */
+/** Measures semantic search with the real model: recall, and what it costs a hub and `ctx search`. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
@@ -51,10 +51,12 @@ async function createDataDir(bench: Bench, entries: readonly Known[]): Promise<s
 /** Searches as the web UI does, with and without the model. */
 async function measureRecall(
   bench: Bench,
-  { short, asked }: ReturnType<typeof readDevelopers>,
+  entries: readonly Known[],
+  { asked }: ReturnType<typeof readDevelopers>,
+  label: string,
 ): Promise<readonly Row[]> {
   const byTitle = (toQuery: (entry: Known) => string | undefined) =>
-    short.flatMap((entry) => {
+    entries.flatMap((entry) => {
       const text = toQuery(entry);
       return text === undefined ? [] : [{ text, answers: new Set([entry.id]) }];
     });
@@ -65,7 +67,7 @@ async function measureRecall(
     'technical name': byTitle((entry) => /[a-z]+[A-Z]\w+|[A-Za-z]\w*[._]\w+/.exec(getTitleOf(entry))?.[0]),
     'mistyped word': byTitle((entry) => listTitleWords(entry).map((word) => mistype(word, entry.id))[0]),
   });
-  const dataDir = await createDataDir(bench, short);
+  const dataDir = await createDataDir(bench, entries);
   const rows: Row[] = [];
   for (const args of [[], WITH_MODEL]) {
     const hub = await startHub({ dataDir, args });
@@ -80,11 +82,11 @@ async function measureRecall(
             const result = (await visitor.get(`/v1/entries?q=${encodeURIComponent(text)}`)).body as EntryList;
             return !result.incomplete && result.notice === undefined && result;
           });
-          if (list.rows.slice(0, 5).some(({ sequence }) => answers.has(short[sequence - 1]?.id ?? ''))) foundCount++;
+          if (list.rows.slice(0, 5).some(({ sequence }) => answers.has(entries[sequence - 1]?.id ?? ''))) foundCount++;
         }
         rows.push(
           row(
-            `${name} (${queries.length}), ${args.length > 0 ? 'model' : 'keywords'}, recall@5`,
+            `${label}: ${name} (${queries.length}), ${args.length > 0 ? 'model' : 'keywords'}, recall@5`,
             foundCount / queries.length,
           ),
         );
@@ -196,7 +198,12 @@ export async function semanticGroup(bench: Bench): Promise<readonly Row[]> {
     return [missingRow({ group: GROUP, name: GROUP, note: 'data set not found in $CTX_SAMPLES' })];
   if (!ensureModel()) return [missingRow({ group: GROUP, name: GROUP, note: "the model can't be downloaded" })];
   const developers = readDevelopers(dir);
-  const rows = [...(await measureRecall(bench, developers))];
+  const shortIds = new Set(developers.short.map(({ id }) => id));
+  const fullEntries = developers.entries.filter(({ id }) => shortIds.has(id));
+  const rows = [
+    ...(await measureRecall(bench, developers.short, developers, 'short')),
+    ...(await measureRecall(bench, fullEntries, developers, 'full length')),
+  ];
   for (const count of bench.quick ? [] : [3_000, 30_000])
     rows.push(...(await measureCost(bench, developers.short, count)));
   return rows;

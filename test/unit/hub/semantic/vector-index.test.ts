@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import type { StoredEntry } from '../../../../core/entry/entry';
 import type { ReadFilter } from '../../../../core/protocol/read-access';
 import type { SimilarFilter } from '../../../../core/protocol/semantic-search';
-import { VectorIndex } from '../../../../hub/semantic/vector-index';
+import { toEmbeddingText } from '../../../../core/search/embedding-text';
+import { hashText, VectorIndex } from '../../../../hub/semantic/vector-index';
 import { DIMENSIONS, toStoredVector } from '../../../../hub/semantic/vectors';
 
 const TIME = '2026-01-01T00:00:00.000Z';
@@ -37,6 +38,31 @@ const countDown = (first: number, length: number, step: number): string[] =>
   Array.from({ length }, (_, index) => `e-${first - step * index}`);
 
 describe('the vector index', () => {
+  it('adds a vector for a decision that follows a long context, and uses the old vector in the meantime', () => {
+    const context = 'We went through the open questions of the last quarter. '.repeat(30);
+    for (const rest of [
+      '**Decision**: Refund it.',
+      '### Decision\n\nRefund it.',
+      '**Rationale**: Refund it.',
+      'Refund it.',
+    ]) {
+      const content = `Spring review\n\n**Context**: ${context}\n\n${rest}\n\n**Source**: adr/1.md`;
+      const fields = { client: 'ada@laptop', timestamp: TIME, received_at: TIME, digest: `1.${'A'.repeat(22)}` };
+      const entry = { sequence: 1, id: 'a', type: 'decision', origin: 'shop', content, ...fields } as const;
+      const toVector = (values: number[]) =>
+        toStoredVector(Int8Array.from({ length: DIMENSIONS }, (_, at) => values[at] ?? 0));
+      const index = new VectorIndex(new Map([[hashText(toEmbeddingText(entry) ?? ''), toVector([0, 127])]]));
+      index.addLines([entry]);
+      const find = () => index.findSimilar(QUERY, {}, [{}]);
+      assert.deepEqual(find(), { entries: [{ sequence: 1, id: 'a', similarity: 0 }], indexing: true });
+      const { hash, text } = index.takePending() ?? assert.fail();
+      assert.match(text, /^Spring review\n[^]{0,480}Refund it\./);
+      index.setVector(hash, toVector([127]));
+      assert.deepEqual(find(), { entries: [{ sequence: 1, id: 'a', similarity: 1 }], indexing: false });
+      assert.deepEqual(index.prune(), []);
+    }
+  });
+
   const findIds = (reader: ReadFilter, filters: readonly SimilarFilter[]): string[] =>
     createIndex()
       .findSimilar(QUERY, reader, filters)
