@@ -16,6 +16,7 @@ import {
   type Searchable,
   HEADLINE_BOOST,
 } from './rank';
+import { hasRecordNumber } from './record-numbers';
 import { findBestLine } from './snippet';
 import { type Alternative, correctWords, findCompletions, listVocabulary } from './spelling';
 
@@ -26,6 +27,8 @@ import { type Alternative, correctWords, findCompletions, listVocabulary } from 
 const STRONG_MATCH_FRACTION = 0.2;
 /** Discounts a corrected word, because the typed one may have been right. */
 const CORRECTION_DISCOUNT = 0.5;
+/** More than words and similarity can score, so that a record that is asked for by number is first, even if obsolete. */
+const RECORD_NUMBER_SCORE = 1_000;
 
 /** Returns the postings of each group of terms. The terms in a group count as one. */
 function collectPostings(termGroups: readonly (readonly string[])[], entries: readonly Searchable[]): number[][] {
@@ -83,22 +86,24 @@ class Search<E extends Searchable> {
   /** Returns the strong matches, then the weak ones, then the entries that only complete the last word. */
   run(): Hit<E>[] {
     const { query, filter, typed } = this;
-    const { words = [] } = query;
+    const { words = [], numbers = [] } = query;
     const unknownWords = words.filter((word) => !this.isKnown(word));
     const corrected = this.scoreAlternatives(
       unknownWords.length === 0 ? [] : correctWords(unknownWords, this.getVocabulary()),
     );
     const { minMatchFraction = STRONG_MATCH_FRACTION } = filter;
     const [strongMatches, weakMatches, otherIndexes]: [Candidate[], Candidate[], number[]] = [[], [], []];
-    for (const entryIndex of this.entries.keys()) {
+    for (const [entryIndex, { type, content }] of this.entries.entries()) {
       const score = (typed.scores[entryIndex] ?? 0) + CORRECTION_DISCOUNT * (corrected.scores[entryIndex] ?? 0);
       const typedWeight = typed.matchedWeights[entryIndex] ?? 0;
       const weight = typedWeight + (corrected.matchedWeights[entryIndex] ?? 0);
       const isStrong =
         (typedWeight > 0 && typedWeight >= minMatchFraction * typed.queryWeight) ||
         (weight > 0 && weight >= minMatchFraction * (typed.queryWeight + corrected.queryWeight));
+      if (type === 'decision' && hasRecordNumber(content, numbers))
+        strongMatches.push({ entryIndex, score: RECORD_NUMBER_SCORE + score });
       // A phrase can match parts of words, so an entry may match even if it contains none of the terms.
-      if (isStrong || query.phrases.length > 0) strongMatches.push({ entryIndex, score: isStrong ? score : 0 });
+      else if (isStrong || query.phrases.length > 0) strongMatches.push({ entryIndex, score: isStrong ? score : 0 });
       else if (score > 0) weakMatches.push({ entryIndex, score });
       else otherIndexes.push(entryIndex);
     }

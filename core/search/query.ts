@@ -1,5 +1,6 @@
 /** Parses queries, and finds their terms in text. */
 import { createGermanMatcher, findGermanLines, looksGerman } from './german';
+import { findQueryNumbers, type RecordNumber } from './record-numbers';
 import {
   findOtherSpellings,
   splitQueryWords,
@@ -127,6 +128,8 @@ export interface Query {
   readonly words?: readonly QueryWord[];
   /** Whether all terms come from one name, such as `utf8`. Its weak matches would share only a common part of it. */
   readonly isOneName?: boolean;
+  /** What may be the numbers of records, as in `ADR 12`. Those records come first. */
+  readonly numbers?: readonly RecordNumber[];
 }
 
 /** Builds a phrase pattern that ignores case and line breaks. */
@@ -197,7 +200,7 @@ export function parseQuery(text: string): Query {
   if (query.phrases.length > 0) return query;
   // Symbols such as `@>` have no terms. A wildcard or an unfinished quotation asks for nothing in particular.
   if (query.terms.length === 0 && !/^\*?[\s"“”„«»]*$/.test(text.trim())) return parseAllWordsQuery(text);
-  return { ...query, words: listQueryWords(text), isOneName: !/\s/.test(text.trim()) };
+  return { ...query, words: listQueryWords(text), isOneName: !/\s/.test(text.trim()), numbers: findQueryNumbers(text) };
 }
 
 /** Parses a query in which every word must occur, possibly as a substring. */

@@ -32,7 +32,10 @@ export function listRespellings(word: string): ReadonlySet<string> {
     }
   }
   respellings.delete(word);
-  return respellings;
+  if (word.length >= MIN_DISTINCTIVE_LENGTH) return respellings;
+  // A short word keeps its first letter, which is all that tells `rust` from `trust`. It may only swap with the second.
+  const swappedWord = word.charAt(1) + word.charAt(0) + word.slice(2);
+  return new Set([...respellings].filter((text) => text.startsWith(word.charAt(0)) || text === swappedWord));
 }
 
 /** Lists the terms of the respellings. They are computed once, for both the index and the entries in memory. */
@@ -91,17 +94,20 @@ export const findCompletions = (word: QueryWord, vocabulary: readonly string[]):
     vocabulary.filter((spelling) => foldWord(spelling).startsWith(word.text)),
   );
 
-/** Finds the words that are one typo away or, if there are none, other forms of such words. */
+/** Finds the words that are one typo away. Stems aren't compared, because `write` would then be next to `waits`. */
 function findRespellings(word: QueryWord, vocabulary: readonly string[]): Alternative | undefined {
   if (!word.mayHaveTypo) return undefined;
   const respellings = listRespellings(word.text);
-  const exactSpellings = vocabulary.filter((spelling) => respellings.has(foldWord(spelling)));
-  if (exactSpellings.length > 0) return toAlternative(word, 'spelling', exactSpellings);
-  const terms = listRespelledTerms(word);
-  const starts = new Set(Array.from(terms, (term) => term.slice(0, MIN_STEM_LENGTH)));
-  const isOtherForm = (spelling: string): boolean =>
-    starts.has(foldWord(spelling).slice(0, MIN_STEM_LENGTH)) && terms.has(toWordTerm(spelling));
-  return toAlternative(word, 'spelling', vocabulary.filter(isOtherForm));
+  const spellings = vocabulary.filter((spelling) => respellings.has(foldWord(spelling)));
+  if (spellings.length > 0 || word.text.length < MIN_DISTINCTIVE_LENGTH)
+    return toAlternative(word, 'spelling', spellings);
+  const isOtherNumber = (text: string): boolean =>
+    respellings.has(`${text}s`) || respellings.has(text.replace(/s$/, ''));
+  return toAlternative(
+    word,
+    'spelling',
+    vocabulary.filter((spelling) => isOtherNumber(foldWord(spelling))),
+  );
 }
 
 /** Completes the words that match nothing or, failing that, respells them. */

@@ -3,11 +3,12 @@ import type { EntryType, StoredEntry } from '../../entry/entry';
 import type { EntryKind } from '../../entry/entry-kind';
 import type { Cursor } from '../../protocol/log-line';
 import type { EntryStatus } from '../../entry/status';
+import { hasRecordNumber, listPaddings } from '../../search/record-numbers';
 import type { SearchFilter, CorpusStats, Query } from '../../search/search';
 import { MAX_CORRECTED_WORDS } from '../../search/spelling';
 import type { SqlRow, Sqlite, SqlValue } from '../database/sqlite';
 import { lookUpAlternatives } from './alternative-terms';
-import { joinWithOr, buildMatchExpression, lookUpTerms, type TermLookup } from './full-text-index';
+import { joinWithOr, buildMatchExpression, lookUpTerms, quoteTerm, type TermLookup } from './full-text-index';
 import { parseStoredEntry } from './entry-cache';
 import { REPLACING_CONDITION } from './schema';
 
@@ -483,6 +484,17 @@ function addAlternativeMatches(
   return { knownTerms: new Set(knownWords.map(({ term }) => term)), alternativeFrequencies };
 }
 
+/** Selects the records that a query names by number. Many entries contain a small number, so ranking could miss them. */
+function selectNumberedRecords(sql: Sqlite, { numbers = [] }: Query, filter: SearchFilter, view: CacheView): number[] {
+  if (numbers.length === 0 || filter.types?.includes('decision') === false) return [];
+  const expression = joinWithOr(numbers.flatMap(listPaddings).map(quoteTerm));
+  const { condition, values } = buildMatchCondition(expression, { ...filter, types: ['decision'] }, view, []);
+  return sql
+    .all(`select line from entries where sequence in (select rowid from words where ${condition})`, ...values)
+    .map(({ line }) => parseStoredEntry(line))
+    .flatMap(({ sequence, content }) => (hasRecordNumber(content, numbers) ? [sequence] : []));
+}
+
 /** Selects the candidates to score for a query, along with each term's document frequency. */
 export function selectSearchCandidates(
   sql: Sqlite,
@@ -501,6 +513,7 @@ export function selectSearchCandidates(
   for (const expression of buildMatchExpressions(terms))
     if (bestSequences.size < maxCandidates)
       addBestMatches(bestSequences, sql, expression, viewFilter, view, maxCandidates);
+  for (const sequence of selectNumberedRecords(sql, searchQuery, viewFilter, view)) bestSequences.add(sequence);
   const wordStats = addAlternativeMatches(bestSequences, sql, searchQuery, terms, viewFilter, view, countOtherMatches);
   const candidates = sql
     .all(

@@ -28,6 +28,12 @@ const CONTENTS = {
   authentication: 'Authentication uses passkeys',
   russian: 'Храним пароли в хранилище',
   german: 'Überweisungen werden geprüft',
+  waits: 'Confirm payments\n\nThe shopper waits, and we trust the bank.',
+  twelve: 'Queue orders\n\n**Status**: Superseded\n\n**Source**: docs/adr/0012-queue.md',
+  mention: 'Follow ADR 12 for 12 days\n\nSee ADR-12 and RFC 7.\n\n**Source**: docs/adr/2012-12-12-follow.md',
+  seven: 'Sign releases\n\n**Source**: rfcs/007-sign/README.md',
+  logged: 'Pin images\n\n**Record**: ADR-031\n\n**Source**: docs/DECISIONS.md',
+  joined: 'Shard by tenant\n\n**Source**: adr/ADR044-shard.adoc',
   secret: 'Acquire Zanzibar\n\nThe codename is timestmaps, or timestone.',
 };
 const ENTRIES = Object.entries(CONTENTS).map(([id, content]) => ({
@@ -56,6 +62,23 @@ for (const source of ['memory', 'the index']) {
       const entries = selection.candidates.map(({ entry }) => entry);
       return searchInMemory(query, entries, filter, selection.corpusStats);
     }
+
+    it('puts a record first if the query has its number, with any padding', async () => {
+      const queries = {
+        twelve: ['ADR 12', 'adr-012', 'ADR0012', 'what did decision #12 say?', '0012'],
+        seven: ['RFC 7', 'rfc-0007'],
+        logged: ['ADR 31'],
+        joined: ['ADR 44'],
+      };
+      for (const [id, texts] of Object.entries(queries))
+        for (const text of texts) assert.equal(listIds(await search(text))[0], id, text);
+      for (const text of ['RFC 12', 'for 12 days', 'ADR 120'])
+        assert.notEqual(listIds(await search(text))[0], 'twelve', text);
+    });
+
+    it('does not turn a short word into an unrelated one', async () => {
+      for (const text of ['write', 'rust', 'crust']) assert.deepEqual(listIds(await search(text)), [], text);
+    });
 
     it('completes or respells a word that matches nothing', async () => {
       for (const [text, id, via, spelling] of [
