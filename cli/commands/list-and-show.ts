@@ -222,8 +222,8 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   const titledEntries = await resolveTitles([...new Set([newestEntry, requestedEntry])], paths, scope);
   if (io.stdoutIsTty && options.json !== true) {
     const [entry = newestEntry, olderVersion] = titledEntries;
-    const { formatForTerminal } = await import('./show-in-terminal');
-    io.stdout(await formatForTerminal(entry, olderVersion, { ...scope, paths }, io));
+    const { showInTerminal } = await import('./show-in-terminal');
+    await showInTerminal(entry, olderVersion, { ...scope, paths }, io);
   } else {
     const texts = titledEntries.map((entry) => formatEntry(entry, requestedEntry, io.cwd));
     printResult(options, io, 'entry', fields, addShareDetails(texts.join('\n'), newestEntry, id));

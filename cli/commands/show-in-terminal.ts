@@ -13,6 +13,7 @@ import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/ent
 import { formatVersionName } from '../../core/entry/share-notes';
 import { getEntryStatus } from '../../core/entry/status';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { printPaged } from '../../core/machine/terminal/pager';
 import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle, wrapParts } from '../common/terminal-markdown';
 import { getTerminalStyle, paint, type TerminalStyle } from '../common/terminal-style';
@@ -74,12 +75,12 @@ async function renderLinks(entry: ProjectEntry, reader: PathReader, cwd: string,
 }
 
 /** The newest text comes last, next to the prompt, because a long entry scrolls the rest out of view. */
-export async function formatForTerminal(
+export async function showInTerminal(
   entry: ProjectEntry,
   olderVersion: ProjectEntry | undefined,
   reader: PathReader,
   io: ProgramIo,
-): Promise<string> {
+): Promise<void> {
   const terminalStyle = getTerminalStyle(io);
   const style = { ...terminalStyle, width: Math.min(terminalStyle.width, MAX_WIDTH) };
   const { source, id, file, line, newer_version: newerVersion } = entry;
@@ -106,5 +107,5 @@ export async function formatForTerminal(
     ...(await renderLinks(entry, reader, io.cwd, style)),
     paint(footer, 'dim', style),
   ];
-  return `${lines.join('\n')}\n`;
+  await printPaged(`${lines.join('\n')}\n`, io);
 }

@@ -1,7 +1,10 @@
-/** Renders untrusted Markdown for a terminal. No text is left out, and none can control the terminal. */
+/**
+ * Renders untrusted Markdown for a terminal. No text is left out, and none can control the terminal. People paste
+ * commands from it, so Markdown's marks stay in the text, except those of field labels and links.
+ */
 import { Lexer, type Token, type Tokens } from 'marked';
 import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
-import { decodeText, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
+import { MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { escapeInvisible } from '../../core/entry/untrusted-text';
 import { type Color, measureWidth, paint, type RowPart, type TerminalStyle } from './terminal-style';
 
@@ -16,15 +19,17 @@ export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): stri
   const lines: string[] = [];
   let line = { text: '', width: 0 };
   let word = { text: '', width: 0 };
+  /** The spaces before the word, which matter in a command. */
+  let gap = '';
   const endLine = (): void => {
     lines.push(line.text);
     line = { text: '', width: 0 };
   };
   const endWord = (): void => {
     if (word.text === '') return;
-    if (line.text !== '' && line.width + 1 + word.width > style.width) endLine();
-    line = line.text === '' ? word : { text: `${line.text} ${word.text}`, width: line.width + 1 + word.width };
-    word = { text: '', width: 0 };
+    if (line.text !== '' && line.width + gap.length + word.width > style.width) endLine();
+    line = line.text === '' ? word : { text: line.text + gap + word.text, width: line.width + gap.length + word.width };
+    [word, gap] = [{ text: '', width: 0 }, ''];
   };
   for (const [text, color] of parts) {
     // Chinese and Japanese have no spaces to break at.
@@ -33,7 +38,8 @@ export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): stri
       const isFull = /^[\u3041-\u9FFF]/.test(piece) && line.width + word.width + 3 > style.width;
       if (isSpace || isFull) endWord();
       if (piece === '\n' || isFull) endLine();
-      if (!isSpace) word = { text: word.text + paint(piece, color, style), width: word.width + measureWidth(piece) };
+      if (isSpace) gap += piece;
+      else word = { text: word.text + paint(piece, color, style), width: word.width + measureWidth(piece) };
     }
   }
   endWord();
@@ -42,36 +48,46 @@ export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): stri
 
 const INLINE_COLORS: Readonly<Partial<Record<string, Color>>> = { strong: 'bold', em: 'italic' };
 
-function toParts(tokens: readonly Token[], style: TerminalStyle, depth: number, color?: Color): RowPart[] {
-  return tokens.flatMap((token): RowPart[] => {
-    if (depth > MAX_MARKDOWN_DEPTH) return [[token.raw, color]];
-    const { type, tokens: children, text } = token as Tokens.Generic & { readonly text: string };
-    const innerParts = children && toParts(children, style, depth + 1, INLINE_COLORS[type] ?? color);
-    switch (type) {
-      case 'text':
-      case 'escape':
-      case 'strong':
-      case 'em':
-        return innerParts ?? [[decodeText(token as Tokens.Text).replaceAll('\n', ' '), color]];
-      // Not every terminal can strike text through, and the meaning depends on it.
-      case 'del':
-        return [['~~'], ...(innerParts ?? []), ['~~']];
-      case 'codespan':
-        return [[style.useColor ? text : token.raw, 'cyan']];
-      case 'br':
-        return [['\n']];
-      case 'checkbox':
-        return [];
-      case 'link':
-      case 'image': {
-        const { href, title } = token as Tokens.Link;
-        const destination = escapeInvisible([href, ...(title ? [`"${title}"`] : [])].join(' '));
-        if (type === 'link' && text === destination) return [[destination, color]];
-        return [[type === 'image' ? 'Image: ' : '', 'dim'], ...(innerParts ?? []), [` (${destination})`, 'dim']];
-      }
-      default:
-        return [[token.raw, color]];
+/** `**Status**:` or `**Status:**`, at the start of a line. */
+const isFieldLabel = (source: string, offset: number): boolean =>
+  (offset === 0 || source[offset - 1] === '\n') &&
+  /^\*\*\p{L}[^*\n]{0,59}(?:\*\*:|:\*\*)/u.test(source.slice(offset, offset + 70));
+
+/** Markdown also reads `handlers[0](event)` and a bare e-mail address as links, but their characters must stay. */
+const isWrittenAsLink = ({ raw, href }: Tokens.Link, characterBefore = ''): boolean =>
+  /^!?\[/.test(raw) &&
+  (/[./:#]/.test(href) || !raw.endsWith(')')) &&
+  (/^https?:/.test(href) || !/[\w\])]/.test(characterBefore));
+
+type InlineText = { readonly text: string; readonly tokens?: readonly Token[] | undefined };
+
+function toParts({ text: source, tokens = [] }: InlineText, depth: number, color?: Color): RowPart[] {
+  const toPart = (text: string, partColor = color): RowPart => [text.replaceAll(/[ \t]?\n[ \t]*/g, ' '), partColor];
+  const shownTokens = tokens.filter(({ type }) => type !== 'checkbox');
+  // The lexer rewrites some text, and then only the source can be trusted.
+  if (depth > MAX_MARKDOWN_DEPTH || shownTokens.map(({ raw }) => raw).join('') !== source) return [toPart(source)];
+  let end = 0;
+  return shownTokens.flatMap((token): RowPart[] => {
+    const { type, raw } = token;
+    const start = end;
+    end += raw.length;
+    if (type === 'strong' || type === 'em' || type === 'del') {
+      const { text } = token as InlineText;
+      const mark = raw.slice(0, (raw.length - text.length) / 2);
+      if (mark + text + mark !== raw) return [toPart(raw)];
+      const parts = toParts(token as InlineText, depth + 1, INLINE_COLORS[type] ?? color);
+      return isFieldLabel(source, start) ? parts : [[mark, color], ...parts, [mark, color]];
     }
+    if ((type === 'link' || type === 'image') && isWrittenAsLink(token as Tokens.Link, source[start - 1])) {
+      const { href, title, text } = token as Tokens.Link;
+      const destination = escapeInvisible([href, ...(title ? [`"${title}"`] : [])].join(' '));
+      if (type === 'link' && text === destination) return [toPart(destination)];
+      const label = toParts(token as InlineText, depth + 1, color);
+      return [[type === 'image' ? 'Image: ' : '', 'dim'], ...label, [` (${destination})`, 'dim']];
+    }
+    // A backslash at the end of a line continues a shell command.
+    if (type === 'br') return [[raw, color]];
+    return [toPart(raw, type === 'codespan' ? 'cyan' : color)];
   });
 }
 
@@ -88,8 +104,8 @@ const joinWithBlankLines = (blocks: readonly (readonly string[])[]): string[] =>
 
 /** A table that doesn't fit becomes one list of `header: value` lines for each row, without the empty cells. */
 function renderTable({ header, rows }: Tokens.Table, style: TerminalStyle, depth: number): string[] {
-  const headings = header.map(({ tokens }) => toParts(tokens, style, depth, 'bold'));
-  const cellRows = rows.map((row) => row.map(({ tokens }) => toParts(tokens, style, depth)));
+  const headings = header.map((cell) => toParts(cell, depth, 'bold'));
+  const cellRows = rows.map((row) => row.map((cell) => toParts(cell, depth)));
   const measure = (parts: readonly RowPart[] = []): number => measureWidth(parts.map(([text]) => text).join(''));
   const widths = headings.map((heading, column) =>
     cellRows.reduce((width, row) => Math.max(width, measure(row[column])), measure(heading)),
@@ -97,7 +113,7 @@ function renderTable({ header, rows }: Tokens.Table, style: TerminalStyle, depth
   if (rows.length > 0 && widths.reduce((sum, width) => sum + COLUMN_GAP.length + width) > style.width) {
     // The first row lists every header, so that none is left out.
     const renderCell = (cell: readonly RowPart[], column: number, isFirstRow: boolean): string[] => {
-      if (cell.length === 0 && !isFirstRow) return [];
+      if (measure(cell) === 0 && !isFirstRow) return [];
       const heading = headings[column] ?? [];
       const parts: RowPart[] = [...heading, [measure(heading) === 0 ? '' : ': '], ...cell];
       return indentLines(wrapParts(parts, narrow(style, 2)), '', '  ');
@@ -117,7 +133,9 @@ function renderTable({ header, rows }: Tokens.Table, style: TerminalStyle, depth
 }
 
 function renderList({ ordered, start, items, loose }: Tokens.List, style: TerminalStyle, depth: number): string[] {
-  const renderedItems = items.map(({ task, checked, tokens }, index) => {
+  const renderedItems = items.map(({ raw, task, checked, tokens }, index) => {
+    // This is a cron schedule, and not a list within a list.
+    if (/^ *\* +\*[ /]/.test(raw)) return raw.trim().split('\n');
     const bullet = ordered ? `${(start === '' ? 1 : start) + index}. ` : '• ';
     const marker = bullet + (task ? `[${checked === true ? 'x' : ' '}] ` : '');
     const blocks = tokens.map((token) => renderBlock(token, narrow(style, marker.length), depth));
@@ -138,17 +156,17 @@ function renderBlock(token: Token, style: TerminalStyle, depth: number): string[
     case 'checkbox':
       return [];
     case 'heading':
-      return wrapParts([['## ', 'dim'], ...toParts(tokens, style, depth + 1, 'bold')], style);
+      return wrapParts([['## ', 'dim'], ...toParts({ text, tokens }, depth + 1, 'bold')], style);
     case 'paragraph':
     case 'text':
-      return wrapParts(toParts(tokens, style, depth + 1), style);
+      return wrapParts(toParts({ text, tokens }, depth + 1), style);
     case 'code':
       return indentLines(
         [...(lang ? [paint(lang, 'dim', style)] : []), ...renderVerbatim(text, 'cyan', style)],
         '    ',
       );
     case 'hr':
-      return [paint('─'.repeat(MIN_WIDTH), 'dim', style)];
+      return [paint(token.raw.includes('* * * *') ? token.raw.trim() : '─'.repeat(MIN_WIDTH), 'dim', style)];
     case 'blockquote':
       return indentLines(renderBlocks(tokens, narrow(style, 2), depth + 1), `${paint('│', 'dim', style)} `);
     case 'list':
@@ -165,7 +183,10 @@ const renderBlocks = (tokens: readonly Token[], style: TerminalStyle, depth: num
 
 export function renderTerminalTitle(title: string, style: TerminalStyle): string[] {
   const text = escapeInvisible(title);
-  return wrapParts(text.length > MAX_TITLE_LENGTH ? [[text]] : toParts(Lexer.lexInline(text), style, 0, 'bold'), style);
+  return wrapParts(
+    text.length > MAX_TITLE_LENGTH ? [[text]] : toParts({ text, tokens: Lexer.lexInline(text) }, 0, 'bold'),
+    style,
+  );
 }
 
 export function renderTerminalMarkdown(markdown: string, style: TerminalStyle): string[] {

@@ -11,6 +11,7 @@ export interface ProgramIo {
   readonly stdoutIsTty: boolean;
   /** The terminal's width, if standard output is one. */
   readonly stdoutColumns?: number | undefined;
+  readonly stdoutRows?: number | undefined;
   readonly stderrIsTty: boolean;
   /** A signal that is aborted on SIGINT or SIGTERM, so that the program can shut down cleanly. */
   readonly signal: AbortSignal;

@@ -21,16 +21,40 @@ function separateFieldBlocks(text: string): string {
   );
 }
 
+/** Splits a table row at the pipes that aren't escaped or inside a code span. */
+function splitRow(line: string): readonly string[] {
+  const cells = [''];
+  for (const [piece] of line.trim().matchAll(/\\.|``[^`]+``|`[^`]+`|[^\\`|]+|./g)) {
+    if (piece === '|') cells.push('');
+    else cells.push((cells.pop() ?? '') + piece);
+  }
+  return cells.slice(cells[0] === '' ? 1 : 0, cells.at(-1) === '' ? -1 : undefined);
+}
+
+/** Markdown splits a cell even inside code, and drops the cells that have no column. The last cell gets those. */
+function restoreCells({ raw, header, rows }: Tokens.Table, lexer: Lexer): void {
+  for (const [index, line] of raw.split('\n').slice(2).entries()) {
+    const texts = splitRow(line);
+    for (const [column, cell] of (rows[index] ?? []).entries()) {
+      const cellTexts = texts.slice(column, column === header.length - 1 ? undefined : column + 1);
+      const text = cellTexts.join('|').trim().replaceAll('\\|', '|');
+      if (text !== cell.text) Object.assign(cell, { text, tokens: lexer.inlineTokens(text) });
+    }
+  }
+}
+
 /**
  * Leaves out the definitions that links use, because those links show the same destination. Any other definition stays,
  * because it would otherwise be text that only agents see.
  * @throws on some input, such as a thousand nested block quotes
  */
 export function lexEntry(text: string): Token[] {
-  const tokens = Lexer.lex(separateFieldBlocks(text));
+  const lexer = new Lexer();
+  const tokens = lexer.lex(separateFieldBlocks(text));
   const toKey = ({ href, title }: Pick<Tokens.Link, 'href' | 'title'>): string => `${href} ${title ?? ''}`;
   const usedKeys = new Set<string>();
   void walkTokens(tokens, (token) => {
+    if (token.type === 'table') restoreCells(token as Tokens.Table, lexer);
     if (token.type === 'link' || token.type === 'image') usedKeys.add(toKey(token as Tokens.Link));
   });
   return tokens.filter((token) => token.type !== 'def' || !usedKeys.has(toKey(token as Tokens.Def)));

@@ -69,6 +69,9 @@ export function createProcessIo(): ProgramIo {
     get stdoutIsTty() {
       return process.stdout.isTTY;
     },
+    get stdoutRows() {
+      return process.stdout.rows;
+    },
     get stdoutColumns() {
       return process.stdout.columns;
     },
