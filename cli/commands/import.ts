@@ -58,16 +58,25 @@ async function shareImportedEntries(paths: ProjectPaths, entries: readonly Impor
   const history = new VersionHistory(folder, await readProjectName(paths, io.env, () => undefined));
   const rejections: ShareOutcome[] = [];
   const nextVersions: PublishedEntry[] = [];
-  for (const { addedEntry } of entries) {
+  const sourcesById = new Map(entries.map(({ addedEntry, source }) => [addedEntry.id, source]));
+  for (const { addedEntry, source } of entries) {
     try {
-      nextVersions.push(await history.createNextVersion(toPublishedEntry(addedEntry, now), versions));
+      const version = await history.createNextVersion(toPublishedEntry(addedEntry, now), versions);
+      nextVersions.push(version);
+      sourcesById.set(version.id, source);
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       rejections.push({ kind: 'refused', id: addedEntry.id, error });
     }
   }
   const options = { ...toShareOptions(io), timeoutMs: SHARE_TIMEOUT_MS };
-  return [...rejections, ...(nextVersions.length === 0 ? [] : await shareEntries(paths.root, nextVersions, options))];
+  const outcomes = nextVersions.length === 0 ? [] : await shareEntries(paths.root, nextVersions, options);
+  // The user knows the file, but has never seen the entry's ID.
+  return [...rejections, ...outcomes].map((outcome): ShareOutcome => {
+    if (outcome.kind !== 'refused') return outcome;
+    const { code, message } = outcome.error;
+    return { ...outcome, error: new HubError(code, `${sanitizeLine(sourcesById.get(outcome.id) ?? '')}: ${message}`) };
+  });
 }
 
 function countEntries(entries: readonly ImportedEntry[]) {

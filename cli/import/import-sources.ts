@@ -175,7 +175,8 @@ function recordImportedEntry(run: ImportRun, sourceDraft: DraftFromSource, added
   else keepRecord(run, addedEntry.id);
 }
 
-function recordFailure(run: ImportRun, { source, draft, legacyDraft = draft }: DraftFromSource, error: HubError): void {
+function recordFailure(run: ImportRun, sourceDraft: DraftFromSource, error: HubError): void {
+  const { source, draft, previousDraft = draft, legacyDraft = draft } = sourceDraft;
   const { id } = draft;
   if (error.code !== 'id_conflict') {
     run.skippedSources.push({ source, reason: error.message, isError: true });
@@ -186,6 +187,7 @@ function recordFailure(run: ImportRun, { source, draft, legacyDraft = draft }: D
   const record = run.history.get(id);
   const contentVariants = [
     content,
+    predictContent(previousDraft),
     predictContent(legacyDraft),
     removeHeadingContext(content),
     addLegacyHeading(content, draft.section),
@@ -222,8 +224,11 @@ async function importType(type: EntryType, allDrafts: readonly DraftFromSource[]
   const entries = existingEntries.map(({ entry }) => entry);
   const drafts = reuseIdsOfRenamedFiles(paths, entries, keepFormerIds(run, existingEntries, draftsOfType))
     .map((sourceDraft) => {
-      const { draft, legacyDraft = draft } = sourceDraft;
-      return { ...sourceDraft, content: predictContent(draft), legacyContent: predictContent(legacyDraft) };
+      const { draft, previousDraft = draft, legacyDraft = draft } = sourceDraft;
+      const [content = '', previousContent, legacyContent = ''] = [draft, previousDraft, legacyDraft].map(
+        predictContent,
+      );
+      return { ...sourceDraft, content, previousContent, legacyContent };
     })
     // Sort oldest first, because each entry is inserted above the previous ones.
     .sort((a, b) => compareStrings(a.draft.date, b.draft.date));

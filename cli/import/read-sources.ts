@@ -1,16 +1,15 @@
 /** Reads source files in other formats and converts their entries to drafts. */
+import fs from 'node:fs';
 import path from 'node:path';
-import { unescape } from 'node:querystring';
 import { stripVTControlCharacters } from 'node:util';
 import { readFirstCommitDates } from '../../core/git/file-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { scanBlocks } from '../../core/base/blocks';
-import { findCodeSpans } from '../../core/markdown/code-spans';
 import { checkDraftStructure, cleanDraft } from '../../core/markdown/draft';
 import { toLegacyDraft } from '../../core/markdown/legacy-draft';
 import { deriveId, type Draft } from '../../core/markdown/model';
-import { isInside } from '../../core/markdown/outline';
 import { HubError } from '../../core/base/errors';
+import { classifyStatusText } from '../../core/entry/status';
+import { getFileNumber } from '../../core/search/record-numbers';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { addHeadingContext } from '../../core/import/guideline-headings';
 import type { ParsedEntry } from '../../core/import/parsed-entries';
@@ -22,6 +21,7 @@ import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';
 import { detectBomEncoding } from '../../core/rules/base/decode';
 import { instructionEdit } from '../../core/client/agent-files/instruction-block';
+import { createLinkRewriter } from './rewrite-links';
 import { getCommittedPath, type SourceFile } from './source-files';
 
 export interface SkippedSource {
@@ -44,6 +44,8 @@ export interface DraftFromSource {
   readonly draft: Draft;
   /** What 0.4.0 and earlier imported from the same text. */
   readonly legacyDraft?: Draft | undefined;
+  /** What 0.5.0 imported. It gave every current record the status "Accepted", and dropped the number in a heading. */
+  readonly previousDraft?: Draft | undefined;
   readonly former?: ParsedEntry['former'];
 }
 
@@ -71,51 +73,6 @@ async function readSourceText(file: string): Promise<string> {
   return instructionEdit.remove(decode(bytes)) ?? '';
 }
 
-// Relative links would break in `.context` and in other projects, so they are rewritten as plain paths.
-const LINK_DEFINITION = /^ {0,3}\[(?!\^)([^[\]\n]+)\]:[ \t]*<?([^\s<>]+)>?(?:[ \t]+["'(].*)?$/gm;
-const LINK = /!?\[([^[\]]*)\](?:\(<?([^()<>"'\n]*)>?(?:["'][^()\n]*)?\)|\[([^[\]]*)\])?/g;
-
-/** Resolves a link target against the repository root. Returns '' for an anchor and `undefined` for a URL. */
-function resolveLinkTarget(target: string, source: string): string | undefined {
-  if (!/[./#]/.test(target) || /^(?:[a-z][a-z\d+.-]*:|\/\/)/i.test(target)) return undefined;
-  const [targetPath = ''] = unescape(target.trim()).split(/[?#]/, 1);
-  const folder = targetPath.startsWith('/') ? '/' : path.posix.dirname(source);
-  return targetPath === '' ? '' : path.posix.join(folder, targetPath).replace(/^\//, '');
-}
-
-/**
- * Rewrites `[Use Go](0003-go.md)` as `Use Go (docs/adr/0003-go.md)`.
- * @param fileText the full file, which may contain link definitions
- */
-function createLinkRewriter(source: string, fileText: string): (text: string) => string {
-  const targetsByLabel = new Map(
-    [...fileText.matchAll(LINK_DEFINITION)].map(([, label = '', target = '']) => [label.toLowerCase(), target]),
-  );
-  return (text) => {
-    const textWithoutDefinitions = text.replaceAll(LINK_DEFINITION, (line, _, target: string) =>
-      resolveLinkTarget(target, source) === undefined ? line : '',
-    );
-    const codeSpanLists = [
-      scanBlocks(textWithoutDefinitions).filter(({ kind }) => kind === 'code'),
-      findCodeSpans(textWithoutDefinitions),
-    ];
-    return textWithoutDefinitions.replaceAll(
-      LINK,
-      (link, label: string, target: string | undefined, referenceLabel: string | undefined, offset: number) => {
-        const file = resolveLinkTarget(
-          target ??
-            targetsByLabel.get(((referenceLabel === '' ? undefined : referenceLabel) ?? label).toLowerCase()) ??
-            '',
-          source,
-        );
-        if (file === undefined || codeSpanLists.some((spans) => isInside(offset, spans))) return link;
-        if (file === '') return label;
-        return file.endsWith(label.replaceAll('`', '')) ? file : `${label} (${file})`;
-      },
-    );
-  };
-}
-
 interface SourceEntry {
   readonly source: string;
   readonly entry: ParsedEntry;
@@ -125,7 +82,11 @@ interface SourceEntry {
 
 const quote = (text: string): string => `"${toSingleLine(text, 60)}"`;
 
-async function readSource(sourceFile: SourceFile, { skippedSources, notices }: ParsedSources): Promise<SourceEntry[]> {
+async function readSource(
+  root: string,
+  sourceFile: SourceFile,
+  { skippedSources, notices }: ParsedSources,
+): Promise<SourceEntry[]> {
   const { file, isNamed, isIgnored, source } = sourceFile;
   const skipSource = (reason: string, isError = false): number => skippedSources.push({ source, reason, isError });
   if (isIgnored === true) {
@@ -148,7 +109,13 @@ async function readSource(sourceFile: SourceFile, { skippedSources, notices }: P
     const hasReportedSkip = parsedFile.skippedTexts.some(({ isForTools }) => isForTools !== true);
     if (parsedFile.entries.length === 0 && !hasReportedSkip)
       skipSource('No decision records, learnings or conventions found.', isNamed);
-    const rewriteLinks = createLinkRewriter(source, text);
+    const rewriteLinks = createLinkRewriter(source, text, (target) => fs.existsSync(path.join(root, target)));
+    for (const { fields } of parsedFile.entries) {
+      const { status } = fields;
+      if (status === undefined || classifyStatusText(status) !== undefined) continue;
+      const warning = `the status ${quote(status)} was not recognized, so the record counts as current`;
+      notices.push({ source, text: warning, needsReview: true });
+    }
     return parsedFile.entries.map((entry) => {
       const fields = Object.fromEntries(
         Object.entries(entry.fields).map(([name, value]) => [name, rewriteLinks(value)]),
@@ -212,10 +179,15 @@ function buildDraft({ source, entry, legacyBody }: SourceEntry, date: string): D
     type === 'decision' && !isWholeText
       ? { ...otherFields, ...(ownSource !== undefined && { 'original source': ownSource }), source }
       : fields;
-  const draft = cleanDraft({ type, id, title, date, fields: fieldsWithSource, body, isWholeText, section });
+  const previousDraft = cleanDraft({ type, id, title, date, fields: fieldsWithSource, body, isWholeText, section });
+  const { currentStatus: status, number } = entry;
+  // Search reads the number from the file's name, if it is there.
+  const needsNumber = number !== undefined && Number(/\d+/.exec(number)?.[0]) !== getFileNumber(source)?.value;
+  const addedFields = { ...(status !== undefined && { status }), ...(needsNumber && { record: number }) };
+  const draft = cleanDraft({ ...previousDraft, fields: { ...addedFields, ...previousDraft.fields } });
   checkDraftStructure(draft);
-  const legacyDraft = cleanDraft({ ...draft, body: addHeadingContext({ ...entry, body: legacyBody }).body });
-  return { source, draft, legacyDraft: toLegacyDraft(legacyDraft), former: entry.former };
+  const legacyDraft = cleanDraft({ ...previousDraft, body: addHeadingContext({ ...entry, body: legacyBody }).body });
+  return { source, draft, previousDraft, legacyDraft: toLegacyDraft(legacyDraft), former: entry.former };
 }
 
 interface ReadOptions {
@@ -236,7 +208,7 @@ export async function readSources(
   const sourceEntries: SourceEntry[] = [];
   for (const sourceFile of files) {
     signal.throwIfAborted();
-    for (const sourceEntry of await readSource(sourceFile, parsedSources)) sourceEntries.push(sourceEntry);
+    for (const sourceEntry of await readSource(paths.root, sourceFile, parsedSources)) sourceEntries.push(sourceEntry);
   }
   const commitDates = skipCommitDates ? new Map<string, string>() : await readMissingDates(sourceEntries, paths.root);
   const findEntryDate = createDateFinder(sourceEntries, commitDates, now, parsedSources.notices);

@@ -18,7 +18,13 @@ import type { ParsedEntry } from './parsed-entries';
 import { findEmbeddedStatus, findLabeledParts, type LabeledPart } from './labels';
 import { isLogTitle, isNumberedName } from './source-locations';
 import { findHeadings } from './section-tree';
-import { isOnlyNumber, extractLeadingPhrase, convertFileNameToTitle, removeTitleNumber } from './titles';
+import {
+  findTitleNumber,
+  isOnlyNumber,
+  extractLeadingPhrase,
+  convertFileNameToTitle,
+  removeTitleNumber,
+} from './titles';
 
 /** Matches MADR's combined decision and rationale: `Chosen option: "X", because Y`. */
 const CHOSEN_OPTION =
@@ -178,14 +184,20 @@ function findDecisionDate({ title = '', parts, body }: RecordParts, pathNames: r
   return { date: dates.find(({ isMonthOnly }) => isMonthOnly !== true) ?? dates[0] };
 }
 
-const PROPERTY_SECTION = /^(?:meta ?dat(?:a|en)|properties)$/;
+const PROPERTY_SECTION =
+  /^(?:meta ?dat(?:a|en)|properties|preamble|header|(?:document|record) (?:info(?:rmation)?|control))$/;
+/** Other names for a status. They can also mean something else, so they keep their own field. */
+const STATUS_SYNONYM = /^(?:stage|lifecycle|maturity|(?:current|\w{2,4}|document|proposal|review) status)$/;
 
-/** A record without a status counts as accepted, so only another status needs a field of its own. */
-function findMissingStatus({ parts, body }: RecordParts): LabeledPart[] {
-  if (parts.some(({ name }) => classifyFieldName(name) === 'status')) return [];
+/** Finds the status of a record that has no status field. */
+function findMissingStatus({ parts, body }: RecordParts): string | undefined {
+  if (parts.some(({ name, text }) => classifyFieldName(name) === 'status' && text.trim() !== '')) return undefined;
   const sections = parts.filter(({ name }) => PROPERTY_SECTION.test(normalizeFieldName(name)));
-  const text = findEmbeddedStatus([body, ...sections.map((section) => section.text)].join('\n\n')) ?? '';
-  return (classifyStatusText(text) ?? 'holds') === 'holds' ? [] : [{ name: 'Status', text }];
+  const synonym = parts.find(
+    ({ name, text }) => STATUS_SYNONYM.test(normalizeFieldName(name)) && /^\S.{0,200}$/.test(text.trim()),
+  );
+  const text = findEmbeddedStatus([body, ...sections.map((section) => section.text)].join('\n\n')) ?? synonym?.text;
+  return text === undefined || text.trim() === '' ? undefined : capitalize(text.trim());
 }
 
 const Y_STATEMENT = /\bin the context of\b[\s\S]*\b(?:decided|chose|choose)\b/i;
@@ -205,8 +217,10 @@ export function convertRecordToDecision(record: RecordParts, pathNames: readonly
   // Front matter often repeats the title.
   const isTitleRepeated =
     titlePart !== undefined && (!hasTitle || normalizeFieldName(title).includes(normalizeFieldName(titlePart.text)));
+  const status = findMissingStatus(record);
+  const isCurrent = classifyStatusText(status ?? '') === 'holds';
   const fields = buildFields([
-    ...findMissingStatus(record),
+    ...(status === undefined || isCurrent ? [] : [{ name: 'Status', text: status }]),
     ...parts.filter(
       (part) => part !== datePart && !(isTitleRepeated && part === titlePart) && !isNavigationField(part),
     ),
@@ -235,6 +249,8 @@ export function convertRecordToDecision(record: RecordParts, pathNames: readonly
     key: '',
     title: hasTitle ? removeTitleNumber(title) : findFallbackTitle(),
     date: date ?? leadingDate?.date,
+    currentStatus: isCurrent ? status : undefined,
+    number: findTitleNumber(title) ?? findTitleNumber(titlePart?.text ?? ''),
     fields: isYStatement ? { ...fields, decision: body } : fields,
     body: body === '' || isYStatement ? undefined : body,
   };

@@ -93,7 +93,8 @@ function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
     findTableStart(lines) === 0 &&
     columnNames.some((name) => classifyFieldName(name) !== undefined);
   // A decision log can also have just one row.
-  const isDecisionLog = columnNames.some((name) => classifyFieldName(name) === 'decision') || /\]\([^):]*\)/.test(row);
+  const isDecisionLog =
+    columnNames.some((name) => classifyFieldName(name) === 'decision') || /\]\([^):]{0,400}\)/.test(row);
   if (!isSingleRowTable || isDecisionLog || classifyFieldName(cells[0] ?? '') !== undefined) return [];
   // In `| Status | Rejected |`, the header is the first property.
   if (findStatusCell(columnNames) === 1 && classifyStatusText(cells[0] ?? '') === undefined) return [];
@@ -193,17 +194,40 @@ function findWideTableStatus({ lines }: Paragraph): string | undefined {
   const tableStart = findTableStart(lines);
   const rows = tableStart < 0 ? [] : lines.slice(tableStart).map(splitTableRow);
   const hasValueColumn = /^(?:value|wert|valeur|valor|details?)?$/.test(normalizeFieldName(rows[0]?.[1] ?? ''));
-  const cells = rows.find((row) => findStatusCell(row) !== -1) ?? [];
+  const cells = rows.find((row) => findStatusCell(row) !== -1);
+  // Below the header, a row that starts with the label holds a status, even if its word is unknown.
+  if (cells === undefined)
+    return hasValueColumn ? rows.slice(1).find(([name = '']) => classifyFieldName(name) === 'status')?.[1] : undefined;
   const [status, nextCell = ''] = cells.slice(findStatusCell(cells));
   return hasValueColumn || classifyStatusText(nextCell) === undefined ? status : undefined;
 }
 
-/** Finds a status among properties that stay in the text as they are, because they are quoted or in a wide table. */
+const HTML_ROW = /<tr\b[^<>]*>((?:(?!<\/?tr\b)[^])*)/gi;
+
+/** Finds the status in an HTML table, either next to its label or, in a table of two rows, below it. */
+function findHtmlTableStatus(text: string): string | undefined {
+  const rows = [...text.matchAll(HTML_ROW)].map(([, row = '']) =>
+    row
+      .split(/<t[dh]\b[^<>]*>/i)
+      .slice(1)
+      .map((cell) => cell.replaceAll(/<[^<>]*>/g, '').trim()),
+  );
+  const isLabel = (cell = ''): boolean => classifyFieldName(cell) === 'status';
+  const [header = [], values = []] = rows;
+  const row = rows.find(([name, value = '']) => isLabel(name) && classifyFieldName(value) === undefined);
+  return row?.[1] ?? (rows.length === 2 ? values[header.findIndex((cell) => isLabel(cell))] : undefined);
+}
+
+/** Finds a status among properties that stay in the text as they are, because they are quoted or in a table. */
 export function findEmbeddedStatus(text: string): string | undefined {
   const proseLines = splitTextLines(text).map(({ text: line, isCode }) =>
     isCode ? '' : line.replace(/^ {0,3}> ?/, ''),
   );
   const prose = proseLines.join('\n');
   const part = findLabeledParts(prose).parts.find(({ name }) => classifyFieldName(name) === 'status');
-  return part?.text ?? splitParagraphs(prose).flatMap((paragraph) => findWideTableStatus(paragraph) ?? [])[0];
+  return (
+    part?.text ??
+    splitParagraphs(prose).flatMap((paragraph) => findWideTableStatus(paragraph) ?? [])[0] ??
+    findHtmlTableStatus(prose)
+  );
 }

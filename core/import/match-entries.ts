@@ -10,6 +10,8 @@ export interface SourceDraft {
   readonly draft: Draft;
   /** The content that the parser will read back once the draft has been written. */
   readonly content: string;
+  /** The content that 0.5.0 wrote for the same text. */
+  readonly previousContent?: string | undefined;
   /** The content that 0.4.0 and earlier wrote for the same text. */
   readonly legacyContent: string;
 }
@@ -92,9 +94,10 @@ export function matchDrafts<E extends ExistingEntry>(
   const findByText = (content: string): readonly E[] | undefined =>
     entriesByText.get(toExactKey({ content }))?.map(({ entry }) => entry);
   for (const sourceDraft of drafts) {
-    const { content, legacyContent, draft } = sourceDraft;
+    const { content, previousContent = content, legacyContent, draft } = sourceDraft;
     const sameTextEntries =
       findByText(content) ??
+      findByText(previousContent) ??
       findByText(legacyContent) ??
       findByText(addLegacyHeading(legacyContent, draft.section)) ??
       [];

@@ -13,6 +13,7 @@ import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';
 import { isScopeField, readFrontMatter } from './front-matter-fields';
 import { readGuidelines } from './guidelines';
 import type { LabeledPart } from './labels';
+import { toSkippedText } from './markdown-writer';
 import { convertToMarkdown } from './markup-to-markdown';
 import { addFieldHeadings } from './inferred-headings';
 import { isGuidelineFile, isInThemeFolder, isIndexFile, isNumberedName, isDecisionsName } from './source-locations';
@@ -26,9 +27,6 @@ import {
 } from './decision-record';
 
 const NO_ENTRIES: ParsedEntries = { entries: [], skippedTexts: [] };
-
-const toSkippedComments = (comments: readonly string[]): readonly SkippedText[] =>
-  comments.length === 0 ? [] : [{ description: 'comments', text: comments.join('\n'), isForTools: true }];
 
 /** Reads entries in the `## [date] Title` format that `ctx` writes. */
 function readContextEntries(type: EntryType, text: string, isThemeFile: boolean): ParsedEntries {
@@ -50,7 +48,7 @@ function readContextEntries(type: EntryType, text: string, isThemeFile: boolean)
   const { text: visibleText, comments } = removeHtmlComments(textOutsideEntries, true);
   const leftoverText = visibleText.replaceAll(/^# .*$|^[-* \t]+$|^\[[^[\]]+\]: .*$/gm, '').trim();
   const skippedTexts = leftoverText === '' ? [] : [{ description: 'the text between entries', text: leftoverText }];
-  return { entries, skippedTexts: [...skippedTexts, ...toSkippedComments(comments)] };
+  return { entries, skippedTexts: [...skippedTexts, ...toSkippedText('comments', comments)] };
 }
 
 /** Gives the list items of a theme file their ID and text as ctx reads them, including comments and link definitions. */
@@ -141,12 +139,16 @@ export function parseImportFile(file: string, text: string): ParsedEntries {
     .split('/')
     .map((part) => part.replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, ''))
     .reverse();
-  const markdown = convertToMarkdown(fileName, normalizeText(isGuidelineFile(file) ? stripAgentBlock(text) : text));
+  const { markdown, skippedTexts: hiddenTexts } = convertToMarkdown(
+    fileName,
+    normalizeText(isGuidelineFile(file) ? stripAgentBlock(text) : text),
+  );
   const isThemeFile = isInThemeFolder(file);
   // A theme's name says nothing about the type, as in `decisions/machine-learning.md`.
   const type = /learning/i.test(isThemeFile ? folder : `${folder}/${fileName}`) ? 'learning' : 'decision';
   const contextFile = readContextEntries(type, markdown, isThemeFile);
-  if (contextFile.entries.length > 0) return contextFile;
+  if (contextFile.entries.length > 0)
+    return { ...contextFile, skippedTexts: [...contextFile.skippedTexts, ...hiddenTexts] };
   const { settings, text: body } = readFrontMatter(markdown);
   const { text: visibleText, comments } = removeHtmlComments(body, true);
   const { entries, skippedTexts } = isGuidelineFile(file)
@@ -157,6 +159,6 @@ export function parseImportFile(file: string, text: string): ParsedEntries {
     : [];
   return {
     entries: makeKeysUnique(isThemeFile ? restoreConventions(entries, markdown) : entries),
-    skippedTexts: [...skippedTexts, ...skippedSettings, ...toSkippedComments(comments)],
+    skippedTexts: [...skippedTexts, ...skippedSettings, ...toSkippedText('comments', comments), ...hiddenTexts],
   };
 }

@@ -11,6 +11,10 @@ export interface ParsedEntry extends Pick<Draft, 'type' | 'title' | 'fields' | '
   /** For a guideline, the headings above it that aren't part of its title, outermost first. */
   readonly headings?: readonly string[];
   readonly date?: FoundDate | undefined;
+  /** A status that means "current" and isn't among the fields, such as the one in `stage: released`. */
+  readonly currentStatus?: string | undefined;
+  /** The number that was removed from the title, such as `ADR-012`. */
+  readonly number?: string | undefined;
   /** Whether it is in ctx's own format. Its body is then its whole text. */
   readonly isContextFormat?: boolean;
   /** For an entry that was moved to a theme folder, what identified it before. It may have been shared with that ID. */

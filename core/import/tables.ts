@@ -42,7 +42,8 @@ const classifyColumn = (name: string): string | undefined =>
 export function isLogTable({ columnNames, rows }: Table): boolean {
   const columnFields = new Set(columnNames.map(classifyColumn));
   const isIndex =
-    rows.length > 0 && rows.every((cells) => cells.some((cell) => /\]\([^):]*\.(?:md|adoc|rst)[^)]*\)/.test(cell)));
+    rows.length > 0 &&
+    rows.every((cells) => cells.some((cell) => /\]\([^):]{0,400}\.(?:md|adoc|rst)[^)]{0,400}\)/.test(cell)));
   return !isIndex && (columnFields.has('decision') || columnFields.has('title')) && columnFields.size > 2;
 }
 

@@ -13,6 +13,13 @@ export function removeTitleNumber(title: string): string {
   return title.replace(TEAM_PREFIX, '$1').replace(MARKED_NUMBER, '$1').replace(numberPrefix, '') || title;
 }
 
+/** Returns the number that a heading such as `[ADR 12] Title` starts with, in the form `ADR-12`. */
+export function findTitleNumber(title: string): string | undefined {
+  const [, series, digits] =
+    /^\W{0,2}(ADR|RFC|TEP|KEP)[-_ #]*(\d{1,5})(?!\d)/i.exec(title.replace(TEAM_PREFIX, '$1')) ?? [];
+  return series && `${series.toUpperCase()}-${digits ?? ''}`;
+}
+
 /** Whether a heading is only a number, such as `ADR-001`. */
 export const isOnlyNumber = (title: string): boolean =>
   /^[^\p{L}\p{N}]*[a-z]{0,8}[-_ #]?\d+[^\p{L}\p{N}]*$/iu.test(title);

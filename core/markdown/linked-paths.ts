@@ -38,9 +38,18 @@ function toLinkedPath(text: string): LinkedPath | undefined {
   return { path, line: Number(/\d{1,9}/.exec(suffix)?.[0]) || undefined };
 }
 
-/** A link in an entry's file starts at `.context/`, or at `.context/entries/<type>/`. */
+/** Matches a link's destination, which may contain escapes and pairs of parentheses. */
+export const LINK_DESTINATION = String.raw`(?:[^\s()<>\\]|\\.|\([^\s()<>]{0,200}\)){1,400}`;
+export const HTML_LINK =
+  /(<(?:a|img|source|video)\s(?:[^<>]{0,400}?\s)?(?:href|src|srcset)=)(["']?)((?<=["'])[^"'<>\n]{1,400}|[^\s"'<>]{1,400})\2/gi;
+
+export const unescapeDestination = (text: string): string => text.replaceAll(/\\([()_*[\]#])/g, '$1');
+
+/** A link in an entry's file starts at `.context/`, or at `.context/entries/<type>/` or any folder below it. */
 function parseHref(href: string): LinkedPath | undefined {
-  const text = href.replace(/^(?:\.\.\/(?:\.\.\/\.\.\/)?)/, '').replace(/\?.*|#(?!L\d).*/, '');
+  const text = unescapeDestination(href)
+    .replace(/^(?:(?:\.\.\/){3,}|\.\.\/)/, '')
+    .replace(/\?.*|#(?!L\d).*/, '');
   try {
     return toLinkedPath(decodeURIComponent(text));
   } catch {
@@ -49,8 +58,10 @@ function parseHref(href: string): LinkedPath | undefined {
 }
 
 /** A footnote isn't a link definition, and neither is a line with more than a destination and a title. */
-const HREF =
-  /(?:\]\(|^ {0,3}\[(?!\^)[^[\]\n]{1,200}\]:[ \t]{0,9}(?=<|\S{1,400}(?:[ \t]{0,9}$|[ \t]{1,9}["'(])))(?:<([^<>\n]{1,400})>|([^\s()<>]{1,400}))/gm;
+const HREF = new RegExp(
+  String.raw`(?:\]\(|^ {0,3}\[(?!\^)[^[\]\n]{1,200}\]:[ \t]{0,9}(?=<|\S{1,400}(?:[ \t]{0,9}$|[ \t]{1,9}["'(])))(?:<([^<>\n]{1,400})>|(${LINK_DESTINATION}))`,
+  'gm',
+);
 /** Rules out `and/or`, `Node.js/React.js` and `example.org/index.html`. */
 const FILE_IN_FOLDER = /^(?:\.\/)?\.?[^./]+\/.*[^/]\.[a-z][a-z\d]{0,7}$/;
 const DOCUMENT = /^[^/]+\.(?:md|adoc|rst|png|svg|jpe?g|gif|pdf)$/;
@@ -79,10 +90,14 @@ export function findLinkedPaths(content: string): ReadonlyMap<string, LinkedPath
   for (const item of listAboutItems(text)) for (const part of /\.\w+ /.test(item) ? item.split(' ') : [item]) add(part);
   const markdown = blankFencedCode(text);
   const prose = markdown.replaceAll(CODE_SPAN, ' ');
-  for (const [, bracketedHref, href = bracketedHref ?? ''] of prose.matchAll(HREF)) add(href, parseHref);
-  for (const { 0: word, index } of prose.matchAll(PATH_WORD)) {
+  for (const [, bracketedHref, href = bracketedHref ?? ''] of prose.matchAll(HREF))
+    add(unescapeDestination(href), parseHref);
+  for (const [, , , href = ''] of prose.matchAll(HTML_LINK)) add(href, parseHref);
+  // A part of a link's destination isn't a path of its own.
+  const words = prose.replaceAll(HREF, ' ').replaceAll(HTML_LINK, ' ');
+  for (const { 0: word, index } of words.matchAll(PATH_WORD)) {
     const file = word.replace(LINE_SUFFIX, '');
-    if (FILE_IN_FOLDER.test(file) || (prose[index - 1] === '(' && DOCUMENT.test(file))) add(word);
+    if (FILE_IN_FOLDER.test(file) || (words[index - 1] === '(' && DOCUMENT.test(file))) add(word);
   }
   for (const [, code = ''] of markdown.matchAll(CODE_SPAN)) add(code, parseCodeSpan);
   return paths;

@@ -1,0 +1,104 @@
+/** Rewrites relative links as repository paths, because they would break in `.context` and in other projects. */
+import path from 'node:path';
+import { unescape } from 'node:querystring';
+import { scanBlocks } from '../../core/base/blocks';
+import { blankFencedCode } from '../../core/base/code-fence';
+import { PATH_WORD } from '../../core/entry/path-words';
+import { writeLink } from '../../core/import/markdown-writer';
+import { findCodeSpans } from '../../core/markdown/code-spans';
+import { HTML_LINK, LINK_DESTINATION, unescapeDestination } from '../../core/markdown/linked-paths';
+import { isInside } from '../../core/markdown/outline';
+
+const LINK_DEFINITION = /^ {0,3}\[(?!\^)([^[\]\n]+)\]:[ \t]*(?:<([^<>\n]+)>|([^\s<>]+))(?:[ \t]+["'(].*)?$/gm;
+const LINK_TITLE = String.raw`(?:\s+(?:"[^"\n]{0,400}"|'[^'\n]{0,400}'))?`;
+/** People also write spaces in a destination, although Markdown doesn't allow them. */
+const LINK = new RegExp(
+  String.raw`!?\[((?:[^[\]]|\[[^[\]]{0,1000}\]){0,1000})\](?:\( ?(?:<([^<>\n]{0,400})>|(${LINK_DESTINATION}|[^()<>"'\n]{0,400}))${LINK_TITLE} ?\)|\[([^[\]]*)\])?`,
+  'g',
+);
+
+const encodePath = (file: string): string => file.replaceAll(/[\s%#?]/g, encodeURIComponent);
+
+/** Returns a function that tells whether an offset is in a code block or a code span. */
+function createCodeTest(text: string): (offset: number) => boolean {
+  const spanLists = [scanBlocks(text).filter(({ kind }) => kind === 'code'), findCodeSpans(blankFencedCode(text))];
+  return (offset) => spanLists.some((spans) => isInside(offset, spans));
+}
+
+/**
+ * Rewrites `[Use Go](0003-go.md)` as `Use Go (docs/adr/0003-go.md)`.
+ * @param fileText the full file, which may contain link definitions
+ * @param exists whether the repository has a file or folder
+ */
+export function createLinkRewriter(
+  source: string,
+  fileText: string,
+  exists: (file: string) => boolean,
+): (text: string) => string {
+  const targetsByLabel = new Map(
+    [...fileText.matchAll(LINK_DEFINITION)].map(([, label = '', bracketed, target = bracketed ?? '']) => [
+      label.toLowerCase(),
+      target,
+    ]),
+  );
+
+  /** Returns '' for an anchor and `undefined` for a URL. */
+  function resolve(target: string): string | undefined {
+    if (target === '' || /^(?:[a-z][a-z\d+.-]*:|\/\/|[^?#]*:\/\/)/i.test(target)) return undefined;
+    const targetPath = unescape(unescapeDestination(target.trim()).split(/[?#]/, 1)[0] ?? '');
+    const folder = targetPath.startsWith('/') ? '/' : path.posix.dirname(source);
+    const file = targetPath === '' ? '' : path.posix.join(folder, targetPath).replace(/^\//, '');
+    // `[license](LICENSE)` is a link, but `handlers[0](event)` is code.
+    return /[./#]/.test(target) || exists(file) ? file : undefined;
+  }
+
+  function formatLink(label: string, file: string): string {
+    const text = file.endsWith(label.replaceAll('`', '')) ? file : `${label} (${file})`;
+    // Readers couldn't tell where a path with spaces or parentheses ends, so it stays a link.
+    const isRecognized = text.match(PATH_WORD)?.at(-1) === file;
+    return isRecognized ? text : writeLink(label === '' ? file : label, `/${encodePath(file)}`);
+  }
+
+  function rewriteLinks(text: string, canNest: boolean): string {
+    const isCode = createCodeTest(text);
+    const rewrite = (
+      link: string,
+      label: string,
+      bracketed?: string,
+      plain?: string,
+      reference?: string,
+      offset = 0,
+    ): string => {
+      if (isCode(offset)) return link;
+      const target =
+        bracketed ??
+        plain ??
+        targetsByLabel.get((reference === undefined || reference === '' ? label : reference).toLowerCase());
+      // The label may be an image.
+      const newLabel = canNest && label.includes('[') ? rewriteLinks(label, false) : label;
+      const file = resolve(target ?? '');
+      if (file === undefined) return link.replace(label, () => newLabel);
+      return file === '' ? newLabel : formatLink(newLabel, file);
+    };
+    return text.replaceAll(LINK, rewrite);
+  }
+
+  function rewriteTags(text: string): string {
+    const isCode = createCodeTest(text);
+    return text.replaceAll(HTML_LINK, (tag, start: string, quote: string, target: string, offset: number) => {
+      const file = isCode(offset) ? '' : (resolve(target) ?? '');
+      return file === '' ? tag : `${start}${quote}${encodePath(file)}${quote}`;
+    });
+  }
+
+  return (text) => {
+    if (!/[[<]/.test(text)) return text;
+    const isCode = createCodeTest(text);
+    const textWithoutDefinitions = text.replaceAll(
+      LINK_DEFINITION,
+      (line, _, bracketed: string | undefined, target: string | undefined, offset: number) =>
+        isCode(offset) || resolve(bracketed ?? target ?? '') === undefined ? line : '',
+    );
+    return rewriteTags(rewriteLinks(textWithoutDefinitions, true));
+  };
+}

@@ -1,0 +1,90 @@
+/** Splits reStructuredText's grid tables and simple tables into cells. No I/O. */
+import { checkTableSize, findLine, isBlank } from './markdown-writer';
+
+export interface RstTable {
+  /** Each cell is a list of lines. */
+  readonly rows: string[][][];
+  readonly hasHeader: boolean;
+  /** The index of the line after the table. */
+  readonly end: number;
+}
+
+const GRID_BORDER = /^\+[-=][-=+]*\+$/;
+const SIMPLE_BORDER = /^=+ [ =]*$/;
+
+/** Wide characters take two columns, so a filler follows each one while the line is cut. */
+const WIDE_CHARACTER = /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFF00-\uFF60]/g;
+const widen = (line: string): string => line.replaceAll(WIDE_CHARACTER, '$&\0');
+const cut = (line: string, start: number, end?: number): string =>
+  line.slice(start, end).replaceAll('\0', '').trimEnd();
+
+function findColumnStarts(border: string, pattern: RegExp): readonly number[] {
+  const starts = [...border.matchAll(pattern)].map(({ index }) => index);
+  checkTableSize(starts.length - 1);
+  return starts;
+}
+
+/** The text of a cell that spans rows or columns goes to the first of them. */
+function readGridTable(lines: readonly string[], start: number): RstTable {
+  const end = findLine(lines, start, (line) => !/^[+|]/.test(line));
+  const tableLines = lines.slice(start, end).map(widen);
+  const edgeSet = new Set(tableLines.flatMap((line) => (GRID_BORDER.test(line) ? findColumnStarts(line, /\+/g) : [])));
+  checkTableSize(edgeSet.size - 1, tableLines.length);
+  const edges = [...edgeSet].sort((a, b) => a - b);
+  const rows: string[][][] = [];
+  let openCells: (string[] | undefined)[] = [];
+  let row: string[][] | undefined;
+  for (const line of tableLines) {
+    const columns = edges.flatMap((edge, column) => (/[+|]/.test(line.charAt(edge)) ? [column] : []));
+    // In a row that isn't aligned with the borders, the bars still separate the cells.
+    const isAligned = edges[columns.at(-1) ?? 0] === line.length - 1;
+    const pieces = isAligned
+      ? columns.slice(1).map((next, index) => {
+          const column = columns[index] ?? 0;
+          return { column, text: cut(line, (edges[column] ?? 0) + 1, edges[next]) };
+        })
+      : line
+          .replaceAll(/^\||\|$/g, '')
+          .split('|')
+          .map((text, column) => ({ column, text: cut(text, 0) }));
+    if (GRID_BORDER.test(line)) [openCells, row] = [[], undefined];
+    else
+      for (const { column, text } of pieces) {
+        if (/^[-=]{2,}$/.test(text)) [openCells[column], row] = [undefined, undefined];
+        else if (openCells[column] === undefined) {
+          row ??= rows[rows.push(edges.slice(1).map(() => [])) - 1] ?? [];
+          openCells[column] = row[column] = [text];
+        } else openCells[column].push(text);
+      }
+  }
+  return { rows, hasHeader: tableLines.slice(1, -1).some((line) => line.startsWith('+=')), end };
+}
+
+function readSimpleTable(lines: readonly string[], start: number): RstTable {
+  const starts = findColumnStarts(lines[start] ?? '', /=+/g);
+  const findBorder = (after: number): number => findLine(lines, after + 1, (line) => SIMPLE_BORDER.test(line));
+  const secondBorder = findBorder(start);
+  const lastBorder = isBlank(lines[secondBorder + 1]) ? secondBorder : findBorder(secondBorder);
+  // Without a closing border, the table ends at the first blank line.
+  const end = lastBorder < lines.length ? lastBorder + 1 : findLine(lines, start, isBlank);
+  checkTableSize(starts.length, end - start);
+  const tableLines = lines.slice(start + 1, end).map(widen);
+  const rows: string[][][] = [];
+  for (const line of tableLines.filter((text) => !/^[-=]{2}[-= ]*$/.test(text))) {
+    // Text that runs across a gap spans the columns.
+    const cutStarts = starts.filter((offset) => isBlank(line.charAt(offset - 1)));
+    const cells = starts.map((offset) =>
+      cutStarts.includes(offset) ? cut(line, offset, cutStarts[cutStarts.indexOf(offset) + 1]) : '',
+    );
+    const previousRow = isBlank(cells[0]) ? rows.at(-1) : undefined;
+    if (previousRow === undefined) rows.push(cells.map((cell) => [cell]));
+    else for (const [column, cell] of cells.entries()) previousRow[column]?.push(cell);
+  }
+  return { rows, hasHeader: tableLines.slice(0, -1).some((line) => SIMPLE_BORDER.test(line)), end };
+}
+
+export function readRstTable(lines: readonly string[], start: number): RstTable | undefined {
+  const line = lines[start] ?? '';
+  if (GRID_BORDER.test(line)) return readGridTable(lines, start);
+  return SIMPLE_BORDER.test(line) ? readSimpleTable(lines, start) : undefined;
+}
