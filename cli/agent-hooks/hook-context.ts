@@ -4,7 +4,7 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { type ProjectEntry, queryEntries } from '../../core/client/query/load-entries';
 import type { EntryType } from '../../core/entry/entry';
 import { isLeftBehind } from '../../core/entry/share-notes';
-import { getEntryStatus } from '../../core/entry/status';
+import { getStage } from '../../core/entry/stage';
 import type { HookInput } from './hook-input';
 import type { ConversationState } from './hook-state';
 
@@ -37,6 +37,6 @@ export async function loadCurrentEntries(
   };
   const { localEntries } = await queryEntries(paths, scope, () => []);
   return localEntries.filter(
-    (entry) => entry.flag === undefined && getEntryStatus(entry) === 'holds' && !isLeftBehind(entry),
+    (entry) => entry.flag === undefined && getStage(entry) === 'current' && !isLeftBehind(entry),
   );
 }

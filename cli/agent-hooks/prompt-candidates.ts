@@ -11,7 +11,7 @@ import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { readProjectName } from '../../core/client/state/connection-file';
 import { ENTRY_TYPES, entryKey, getTitle } from '../../core/entry/entry';
 import { formatNewerVersionTag } from '../../core/entry/share-notes';
-import { getEntryStatus } from '../../core/entry/status';
+import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { selectFlags } from '../../core/machine/cache-db/flag-queries';
 import { selectSearchCandidates } from '../../core/machine/cache-db/queries';
@@ -78,16 +78,16 @@ export async function findPromptCandidates(
       .toSorted((a, b) => Number(b.isQuestion) - Number(a.isQuestion))
       .slice(0, MAX_SEARCHED_SENTENCES)
       .flatMap((sentence) => select(sentence).candidates);
-    const matches = [
-      ...new Map([...candidates, ...sentenceCandidates].map((match) => [match.entry.sequence, match])).values(),
-    ];
+    const source = new CachedVersions(sql);
     const flags = selectFlags(sql);
-    const entries = matches.flatMap(({ entry, newestId, status }) => {
-      const { sequence, origin, type, content } = entry;
+    const entries = source.addDraftEdits([...candidates, ...sentenceCandidates]).flatMap((match) => {
+      const { entry, newestId } = match;
+      const { origin, type } = entry;
+      const { stage, number = entry.sequence, content = entry.content } = source.describe(match);
       const key = entryKey(entry);
-      const isCurrent = newestId === undefined && getEntryStatus({ ...entry, standing: status }) === 'holds';
+      const isCurrent = newestId === undefined && stage === 'current';
       if (!isCurrent || flags[key] !== undefined || isRuleCopy(entry)) return [];
-      const location = `${sequence}  ${type}  ${isOtherProjectConvention(entry) ? formatPractice(origin) : origin}`;
+      const location = `${number}  ${type}  ${isOtherProjectConvention(entry) ? formatPractice(origin) : origin}`;
       const isImported = [entry.id, entry.supersedes ?? ''].some(isDerivedId);
       return [{ key, location, type, origin, title: getTitle(content), content, isImported }];
     });

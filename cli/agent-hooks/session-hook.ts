@@ -20,6 +20,8 @@ import {
   writeHookState,
 } from './hook-state';
 import { startTurn } from './stop-hook';
+import { CachedVersions } from '../../core/machine/cache-db/version-source';
+import { toReaderFields } from '../../core/review/lifecycle';
 
 /** The sync timeout. It is short because the agent's session is blocked until the hook exits. */
 const SYNC_TIMEOUT_MS = 400;
@@ -55,16 +57,19 @@ async function describeSession(context: HookContext, isCompacted: boolean): Prom
   const startCursor = (isRepeat ? lastSession?.from : lastSession?.to) ?? undefined;
   const project = await readProjectName(paths, io.env, warn);
   const readerPaths = await syncBeforeRead(paths, io, SYNC_TIMEOUT_MS);
-  const cacheResult = await readProjectCache(readerPaths, io.env, warn, (sql, view) => ({
-    recentEntries: selectEntriesSince(
-      sql,
-      { ...view, types: view.types.filter((type) => NEWS_TYPES.includes(type)) },
-      startCursor,
-      MAX_NEWS_CANDIDATES,
-    ),
-    flags: selectFlags(sql),
-    head: selectSyncProgress(sql)?.cursor,
-  }));
+  const cacheResult = await readProjectCache(readerPaths, io.env, warn, (sql, view) => {
+    const newsView = { ...view, types: view.types.filter((type) => NEWS_TYPES.includes(type)) };
+    const { lifecycles } = new CachedVersions(sql);
+    const flags = selectFlags(sql);
+    const entries = selectEntriesSince(sql, newsView, startCursor, MAX_NEWS_CANDIDATES).entries.flatMap((entry) => {
+      const lifecycle = lifecycles.find(entry);
+      if (lifecycle === undefined || flags[entryKey(entry)] !== undefined) return [];
+      // A draft edit is no news, but the text that counts may be.
+      const isOldText = lifecycle.shown.id !== entry.id && lifecycle.shown.sequence <= (startCursor?.sequence ?? 0);
+      return isOldText ? [] : { ...entry, ...toReaderFields(lifecycle) };
+    });
+    return { entries, head: selectSyncProgress(sql)?.cursor };
+  });
   const endCursor = cacheResult?.head;
   if (endCursor !== undefined && !isCompacted)
     await writeHookState(stateFile, { from: startCursor ?? null, to: endCursor, at: now.toISOString() }, io.env).catch(
@@ -74,8 +79,7 @@ async function describeSession(context: HookContext, isCompacted: boolean): Prom
     project,
     decisions: await loadCurrentEntries(context, ['decision'], project),
     ruleUpdates: await findRuleUpdates(context, readerPaths),
-    receivedEntries:
-      cacheResult?.recentEntries.entries.filter((entry) => cacheResult.flags[entryKey(entry)] === undefined) ?? [],
+    receivedEntries: cacheResult?.entries ?? [],
     nowMs: now.getTime(),
     isFirst: startCursor === undefined,
   });

@@ -26,6 +26,7 @@ import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read
 import { printResult, type JsonFlag, createNoticePrinter, sanitizeLine } from '../common/output';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveProjectName } from './entry-lookup';
+import { getStage, pickLifecycleFields, toReleasedText } from '../../core/entry/stage';
 
 export interface PacketOptions extends JsonFlag {
   readonly budget: string;
@@ -44,29 +45,19 @@ function packetToJson({
   titles,
   leftOut,
 }: Packet): object {
-  const entryToJson = ({
-    id,
-    type,
-    title,
-    content,
-    date,
-    origin,
-    client,
-    sequence,
-    flag,
-    share_state,
-    newer_version,
-  }: PacketEntry): object => ({
-    id,
-    type,
-    title,
-    date: date ?? null,
-    content,
-    ...(origin === undefined ? {} : { origin, client, sequence }),
-    ...(flag === undefined ? {} : { flag }),
-    share_state,
-    newer_version,
-  });
+  const entryToJson = (entry: PacketEntry): object => {
+    const { id, type, date, origin, client, sequence, flag, share_state, newer_version } = entry;
+    const { title, content, counted } = toReleasedText(entry);
+    return {
+      ...{ id, type, title, date: date ?? null, content, counted },
+      ...(origin === undefined ? {} : { origin, client, sequence }),
+      ...(flag === undefined ? {} : { flag }),
+      share_state,
+      newer_version,
+      ...pickLifecycleFields(entry),
+      stage: getStage(entry),
+    };
+  };
   return {
     tokens: Math.ceil(utf8Length(text) / BYTES_PER_TOKEN),
     local: localPacketEntries.filter(({ rule }) => rule === undefined).map(entryToJson),
@@ -79,7 +70,7 @@ function packetToJson({
     shared: sharedPacketEntries.map(({ entry, score }) => ({ ...entryToJson(entry), score: Number(score.toFixed(4)) })),
     titles: titles.map(({ entry }) => {
       const { id, type, title, date = null, origin } = entry;
-      return { id, type, title, date, origin };
+      return { id, type, title, date, origin, stage: getStage(entry) };
     }),
     left_out: leftOut,
   };

@@ -8,7 +8,7 @@ import { findProject, type ProjectPaths } from '../../core/client/project/projec
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { userHome } from '../../core/machine/files/platform';
 import type { ListFilter } from '../../core/machine/cache-db/queries';
-import { parseEntryLink } from '../../core/protocol/entry-link';
+import { describeRenumberedLink, parseEntryLink } from '../../core/protocol/entry-link';
 import { HubError } from '../../core/base/errors';
 import type { BrowseOptions } from '../common/entry-options';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
@@ -108,6 +108,9 @@ export async function resolveEntryOrLink(reference: string, { io }: IoContext) {
   const currentProject = findProject(io.cwd, userHome(io.env));
   const { root } = await findLinkedProject(link, currentProject ? [currentProject] : [], io.env);
   const versions = await resolveEntryVersions(String(link.sequence), { io: { ...io, cwd: root } });
+  const { id, first_id: firstId } = versions.requestedEntry;
+  if (link.id !== undefined && link.id !== id && link.id !== firstId)
+    throw new HubError('bad_data', describeRenumberedLink(link.sequence), { advice: `Try: ctx show ${link.id}` });
   return { ...versions, requestedEntry: versions.newestEntry };
 }
 

@@ -1,13 +1,15 @@
 /** Formats the feed for a terminal, and as a Markdown digest. No I/O. */
-import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
+import { DAY_MS } from '../../core/base/units';
 import { groupBy } from '../../core/base/group-by';
 import { defuseForHost, quoteForHost } from '../../core/ci/host-markdown';
 import { describeFlagAnswer } from '../../core/client/feed/flag-answer';
 import type { FeedItem, FeedPage } from '../../core/client/feed/load-feed';
 import { CLOCK_SKEW_LABEL } from '../../core/entry/clock-skew';
 import { getTitle } from '../../core/entry/entry';
-import { getKindInfo } from '../../core/entry/entry-kind';
-import { getStatusLabel } from '../../core/entry/entry-warnings';
+import { getKindInfo, getPreviewText } from '../../core/entry/entry-kind';
+import { listLabels as listStageLabels } from '../../core/entry/entry-warnings';
+import { getStage } from '../../core/entry/stage';
+import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import type { Backlog } from '../../core/machine/cache-db/feed-queries';
 import type { FlagAnswer } from '../../core/machine/cache-db/flag-queries';
@@ -18,13 +20,7 @@ import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../comm
 /** Leaves out the retirement of an entry whose replacement is in the list, because one row tells both. */
 export function foldReplacedItems(items: readonly FeedItem[]): readonly FeedItem[] {
   const replacedSequences = new Set(items.flatMap(({ replaces }) => replaces));
-  return items.filter(({ status, sequence }) => status !== 'past' || !replacedSequences.has(sequence));
-}
-
-export function formatTimeAgo(time: string, now: Date): string {
-  const ageMs = now.getTime() - Date.parse(time);
-  if (ageMs >= DAY_MS) return `${pluralize(Math.round(ageMs / DAY_MS), 'day')} ago`;
-  return ageMs >= HOUR_MS ? `${pluralize(Math.round(ageMs / HOUR_MS), 'hour')} ago` : 'less than an hour ago';
+  return items.filter((item) => getStage(item) !== 'obsolete' || !replacedSequences.has(item.sequence));
 }
 
 function formatDay(time: string, now: Date): string {
@@ -34,11 +30,18 @@ function formatDay(time: string, now: Date): string {
   return ['Today', 'Yesterday'][daysAgo] ?? (daysAgo < 7 ? (WEEKDAYS[date.getDay()] ?? day) : day);
 }
 
-function listLabels({ status, type, supersedes, flag, needsUpdate, clock_skew_ms }: FeedItem): string[] {
-  const obsoleteLabel = type === 'task' ? 'closed' : getStatusLabel(status);
-  const currentLabels = supersedes === undefined || needsUpdate ? [] : ['updated'];
+function listChangeLabels(item: FeedItem): string[] {
+  const { type, supersedes, merged, needsUpdate } = item;
+  if (type === 'task' && getStage(item) === 'obsolete') return ['closed'];
+  const stageLabels = listStageLabels(item, getStageNotes(item));
+  if (merged === true) return ['merged', ...stageLabels];
+  return stageLabels.length > 0 || supersedes === undefined || needsUpdate ? stageLabels : ['updated'];
+}
+
+function listLabels(item: FeedItem): string[] {
+  const { flag, clock_skew_ms } = item;
   return [
-    ...(status === 'holds' ? currentLabels : [status === 'past' ? obsoleteLabel : status]),
+    ...listChangeLabels(item),
     ...(flag === undefined ? [] : [flag.kind]),
     ...(clock_skew_ms === undefined ? [] : [CLOCK_SKEW_LABEL]),
   ];
@@ -46,9 +49,12 @@ function listLabels({ status, type, supersedes, flag, needsUpdate, clock_skew_ms
 
 const MAX_REPLACED_NUMBERS = 3;
 
-function formatNote({ needsUpdate, replaces }: FeedItem): string {
+const getNumber = ({ number, sequence }: FeedItem): number => number ?? sequence;
+
+function formatNote({ needsUpdate, replacedNumbers, successor }: FeedItem): string {
   if (needsUpdate) return ' (run "ctx rules update")';
-  const numbers = replaces.slice(0, MAX_REPLACED_NUMBERS).map((sequence) => `#${sequence}`);
+  if (successor?.number !== undefined) return ` (replaced by #${successor.number})`;
+  const numbers = replacedNumbers.slice(0, MAX_REPLACED_NUMBERS).map((number) => `#${number}`);
   return numbers.length === 0 ? '' : ` (replaces ${numbers.join(', ')})`;
 }
 
@@ -72,10 +78,10 @@ const MIN_TITLE_WIDTH = 16;
 export function formatFeedRows(items: readonly FeedItem[], now: Date, style: TerminalStyle): string {
   const getWidth = (getText: (item: FeedItem) => string): number =>
     items.reduce((width, item) => Math.max(width, getText(item).length), 0);
-  const numberWidth = getWidth(({ sequence }) => `#${sequence}`);
+  const numberWidth = getWidth((item) => `#${getNumber(item)}`);
   const [kindWidth, originWidth] = [getWidth(({ kind }) => kind), getWidth(({ origin }) => origin)];
   const formatItem = (item: FeedItem): string => {
-    const number = `  ${`#${item.sequence}`.padEnd(numberWidth)}  `;
+    const number = `  ${`#${getNumber(item)}`.padEnd(numberWidth)}  `;
     const [kind, origin] = [`${item.kind.padEnd(kindWidth)}  `, `${item.origin.padEnd(originWidth)}  `];
     const labels = listLabels(item)
       .map((label) => `[${label}] `)
@@ -95,6 +101,23 @@ export function formatFeedRows(items: readonly FeedItem[], now: Date, style: Ter
 /** Slack reads `<!channel>` and `<address|text>` even inside a code span. */
 const quoteForChat = (text: string): string => defuseForHost(quoteForHost(text)).replaceAll('<', '<\u200B');
 
+const MAX_SENTENCE_LENGTH = 200;
+const METADATA_LINE =
+  /^\*\*(?:Status|Replaces|Source|Questions|About|Confirmed|Not confirmed|Copied from)\*\*:|^(?:#|<!--|\||---)/i;
+
+/** Returns the first sentence of an entry's prose. */
+function getFirstSentence({ kind, content }: FeedItem): string {
+  const [, ...lines] = getPreviewText(kind, content)
+    .slice(0, 50 * MAX_SENTENCE_LENGTH)
+    .split('\n');
+  const prose = lines.map((line) => (METADATA_LINE.test(line) ? '' : line.replace(/^\*\*[^*]+\*\*: */, '')));
+  const [paragraph = ''] = prose
+    .join('\n')
+    .trim()
+    .split(/\n\s*\n/, 1);
+  return toPlainTitle(paragraph.split(/(?<=[.!?])\s+(?!\p{Ll})|(?<=。)/u, 1)[0] ?? '', MAX_SENTENCE_LENGTH);
+}
+
 /** Formats a digest, in which other people's text can't become a link, a mention or markup. */
 export function formatFeedDigest(
   { items, imports, hasMore }: Pick<FeedPage, 'items' | 'imports' | 'hasMore'>,
@@ -104,7 +127,14 @@ export function formatFeedDigest(
     const labels = listLabels(item)
       .map((label) => ` (${label})`)
       .join('');
-    return `- ${getKindInfo(item.kind).name}${labels}: ${quoteForChat(toPlainTitle(item.title))} · \`ctx show ${item.sequence}\`\n`;
+    const details = [
+      quoteForChat(toPlainTitle(item.title)),
+      ...listCredits(item).map(quoteForChat),
+      `\`ctx show ${getNumber(item)}\``,
+    ];
+    const sentence = getFirstSentence(item);
+    const summary = sentence === '' ? '' : `  ${quoteForChat(sentence)}\n`;
+    return `- ${getKindInfo(item.kind).name}${labels}: ${details.join(' · ')}\n${summary}`;
   };
   const lines = [
     ...items.map((item) => ({ origin: item.origin, text: formatItem(item) })),

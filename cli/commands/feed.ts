@@ -26,15 +26,10 @@ import { addCommand, createNoticePrinter, formatJsonOutput, type JsonFlag } from
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatRow, getTerminalStyle, TERMINAL_ROWS } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
-import {
-  foldReplacedItems,
-  formatAnswers,
-  formatFeedDigest,
-  formatFeedRows,
-  formatImports,
-  formatTimeAgo,
-} from './feed-text';
+import { foldReplacedItems, formatAnswers, formatFeedDigest, formatFeedRows, formatImports } from './feed-text';
 import { SUMMARIES } from './summaries';
+import { pickLifecycleFields, toReleasedText } from '../../core/entry/stage';
+import { formatTimeAgo } from '../../core/entry/stage-notes';
 
 interface FeedOptions extends JsonFlag, FilterOptions {
   readonly markdown?: boolean;
@@ -47,15 +42,15 @@ const LATEST_ROWS = 5;
 const SYNC_TIMEOUT_MS = 3_000;
 
 function toItemJson(item: FeedItem): object {
-  const { id, type, kind, origin, client, sequence, title, content, supersedes, replaces, flag } = item;
+  const { id, type, kind, origin, client, sequence, supersedes, replaces, flag } = item;
   const state = {
     received_at: item.receivedAt,
     clock_skew_ms: item.clock_skew_ms,
-    standing: item.status,
     unread: item.isUnread,
     needs_update: item.needsUpdate,
   };
-  return { id, type, kind, origin, client, sequence, title, content, supersedes, replaces, flag, ...state };
+  const version = { id, type, kind, origin, client, sequence, ...toReleasedText(item), supersedes, replaces, flag };
+  return { ...version, ...state, ...pickLifecycleFields(item) };
 }
 
 const toImportJson = ({ origin, client, receivedAt, sequences }: FeedPage['imports'][number]): object => ({
@@ -102,7 +97,7 @@ function printFeed(page: FeedPage, latestItems: readonly FeedItem[], filter: Ent
       io.stderr(`${describeEmptyFilter(filter)}\n`);
     return;
   }
-  if (io.stdoutIsTty) io.stderr(`\nTo read an entry: ctx show ${firstItem.sequence}\n`);
+  if (io.stdoutIsTty) io.stderr(`\nTo read an entry: ctx show ${firstItem.number ?? firstItem.sequence}\n`);
   const canContinue = io.stdoutIsTty && filter.since === undefined;
   if (hasMore)
     io.stderr(`There are more. ${canContinue ? 'Run this command again, or raise' : 'Raise'} --limit to see them.\n`);

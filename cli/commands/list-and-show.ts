@@ -15,12 +15,13 @@ import { formatLocalDay } from '../../core/markdown/draft';
 import { onHubError } from '../../core/base/errors';
 import { ENTRY_TYPES, isEntryType } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind, toEntryType } from '../../core/entry/entry-kind';
-import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
-import { formatFlag, renderUntrustedEntry, toPlainTitle } from '../../core/entry/untrusted-text';
+import { formatWarning, getWarnings, renderSharedEntry } from '../../core/entry/entry-warnings';
+import { formatFlag, toPlainTitle } from '../../core/entry/untrusted-text';
 import { buildEntryLink, formatEntryLink } from '../../core/protocol/entry-link';
 import {
   addFilterOptions,
   addSourceOptions,
+  addStageOptions,
   type BrowseOptions,
   type FilterOptions,
   IDENTIFIER_HELP,
@@ -28,7 +29,13 @@ import {
   parseKindArgument,
   toKindFilter,
 } from '../common/entry-options';
-import { describeEmptyFilter, formatEntryRows, toEntryJson, withInferredDate } from '../common/entry-output';
+import {
+  createEntryTest,
+  describeEmptyFilter,
+  formatEntryRows,
+  toEntryJson,
+  withInferredDate,
+} from '../common/entry-output';
 import { formatFlagAnswers } from '../common/flag-report';
 import { TERMINAL_ROWS } from '../common/terminal-style';
 import {
@@ -45,6 +52,7 @@ import { collectListing, requireEntryNumber, resolveEntryOrLink } from './entry-
 import { warnIfNeverConnected } from '../common/sync-before-read';
 import { warnAboutThemes } from '../import/unimported-themes';
 import { SUMMARIES } from './summaries';
+import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
@@ -95,7 +103,8 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
   };
   const context = { io: { ...io, stderr } };
   const types = kind === undefined ? ENTRY_TYPES : [toEntryType(kind)];
-  const isFiltered = (project ?? since) !== undefined;
+  const isSelected = createEntryTest(filter);
+  const isFiltered = (project ?? since ?? isSelected) !== undefined;
   // The archive can be very large, so only `--all` reads all of it.
   const listing = await collectListing(types, options, options.all === true || isFiltered, context, { project, since });
   const { entries, isPartial, paths, scope } = listing;
@@ -106,6 +115,7 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
     rules ? withUnlistedRules(entriesOfKind, rules, options.local === true) : entriesOfKind
   ).filter(
     (entry) =>
+      isSelected?.(entry) !== false &&
       (project === undefined || project === (entry.origin ?? scope.project)) &&
       (since === undefined || entry.source === 'hub' || (withInferredDate(entry).date ?? '') >= since),
   );
@@ -140,7 +150,6 @@ function formatFieldLines(fields: Readonly<Record<string, string | undefined>>):
 
 function formatEntry(entry: ProjectEntry, requestedEntry: ProjectEntry, cwd: string): string {
   const {
-    type,
     kind,
     id,
     date,
@@ -160,11 +169,13 @@ function formatEntry(entry: ProjectEntry, requestedEntry: ProjectEntry, cwd: str
     const fields = {
       type: kind,
       id,
+      number: entry.number === undefined ? undefined : `#${entry.number}`,
+      author: listCredits(entry).join(', '),
       date,
       section,
       state,
       flag: flag && formatFlag(flag),
-      note,
+      note: [...getStageNotes(entry).map(formatWarning), ...(note === '' ? [] : [note])].join('; '),
       tags: tagList,
       file: location,
     };
@@ -175,14 +186,11 @@ function formatEntry(entry: ProjectEntry, requestedEntry: ProjectEntry, cwd: str
     id,
     replaces: supersedes,
     replaced: newerId && `by ${newerId}`,
-    asked: requestedEntry.id === id ? undefined : `for ${requestedEntry.id}, an older version that is shown below`,
+    asked: requestedEntry.id === id ? undefined : `for ${requestedEntry.id}, an earlier version that is shown below`,
     note,
     file: entry.line === 0 ? undefined : location,
   };
-  return (
-    renderUntrustedEntry({ type, kind, content, timestamp: date ?? '', origin, client, sequence, flag }) +
-    formatFieldLines(fields)
-  );
+  return renderSharedEntry({ ...entry, timestamp: date ?? '', origin, client, sequence }) + formatFieldLines(fields);
 }
 
 /**
@@ -209,8 +217,9 @@ async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Pr
   const sequence = requireEntryNumber(newestEntry);
   const { loadLinkedHub } = await import('../../core/client/query/entry-links');
   const hub = await loadLinkedHub(scope.reader, io.env);
-  const text = formatEntryLink(hub, sequence, toPlainTitle(newestEntry.newer_version?.title ?? newestEntry.title));
-  printResult(options, io, 'entry_link', { sequence, link: buildEntryLink(hub, sequence), text }, `${text}\n`);
+  const { number = sequence, first_id: firstId, newer_version: newerVersion, title } = newestEntry;
+  const text = formatEntryLink(hub, number, toPlainTitle(newerVersion?.title ?? title), firstId);
+  printResult(options, io, 'entry_link', { sequence, number, link: buildEntryLink(hub, sequence), text }, `${text}\n`);
 }
 
 async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
@@ -219,19 +228,22 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
     entry: toEntryJson(newestEntry),
     ...(requestedEntry === newestEntry ? {} : { asked: toEntryJson(requestedEntry) }),
   };
-  const titledEntries = await resolveTitles([...new Set([newestEntry, requestedEntry])], paths, scope);
+  // An entry's number stands for the entry. Its first version is still available by its ID.
+  const askedEntry = parseIdentifier(id).id === String(newestEntry.number) ? newestEntry : requestedEntry;
+  const titledEntries = await resolveTitles([...new Set([newestEntry, askedEntry])], paths, scope);
   if (io.stdoutIsTty && options.json !== true) {
     const [entry = newestEntry, olderVersion] = titledEntries;
     const { showInTerminal } = await import('./show-in-terminal');
     await showInTerminal(entry, olderVersion, { ...scope, paths }, io);
   } else {
-    const texts = titledEntries.map((entry) => formatEntry(entry, requestedEntry, io.cwd));
+    const texts = titledEntries.map((entry) => formatEntry(entry, askedEntry, io.cwd));
     printResult(options, io, 'entry', fields, addShareDetails(texts.join('\n'), newestEntry, id));
   }
   if (options.json === true) return;
   const { kind, flag, origin = scope.project, id: newestId, sequence, shared_as } = newestEntry;
   const number = sequence ?? shared_as?.at(-1);
-  if (flag !== undefined && origin === scope.project) io.stderr(`${formatFlagAnswers(kind, number ?? newestId)}\n`);
+  if (flag !== undefined && origin === scope.project)
+    io.stderr(`${formatFlagAnswers(kind, newestEntry.number ?? number ?? newestId)}\n`);
   if (!io.stdoutIsTty || number === undefined || !showsNewestVersion(newestEntry)) return;
   const { markVersionRead } = await import('../../core/client/feed/load-feed');
   await markVersionRead(scope.reader, io.env, number).catch(
@@ -239,10 +251,12 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   );
 }
 
+const addListOptions = (command: Command): Command => addStageOptions(addFilterOptions(addSourceOptions(command)));
+
 export function addTo(program: Command, context: CommandContext): void {
   const help =
-    '\nExamples:\n  $ ctx list\n  $ ctx list rule\n  $ ctx list --project web --since 30d\n  $ ctx list decision --json';
-  addFilterOptions(addSourceOptions(addCommand(program, 'list', 'List entries from this project and others', help)))
+    '\nExamples:\n  $ ctx list\n  $ ctx list rule\n  $ ctx list decision --status current\n  $ ctx list --project web --since 30d\n  $ ctx list decision --json';
+  addListOptions(addCommand(program, 'list', 'List entries from this project and others', help))
     .argument('[type]', ENTRY_KINDS.join(', '))
     .action((type: string | undefined, options: ListOptions) =>
       runList(parseKindArgument(type, 'list'), options, context),
@@ -251,7 +265,7 @@ export function addTo(program: Command, context: CommandContext): void {
     const type = typeCommand.name();
     if (!isEntryType(type)) continue;
     const listCommand = addCommand(typeCommand, 'list', `List ${type}s`, `\nExample:\n  $ ctx ${type} list --json`);
-    addFilterOptions(addSourceOptions(listCommand)).action((options: ListOptions) => runList(type, options, context));
+    addListOptions(listCommand).action((options: ListOptions) => runList(type, options, context));
   }
   const examples =
     '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/0198a2c4\n  $ ctx show web/no-console\n  $ ctx show 12 --link';

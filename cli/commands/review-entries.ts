@@ -53,6 +53,7 @@ import { readFileOrStdin } from './add-input';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntry, collectEntries, resolveProjectName } from './entry-lookup';
 import { reportShares } from './share-report';
+import { addUnmergedWork } from '../../core/client/query/unmerged-work';
 
 export interface ReviewOptions extends JsonFlag {
   readonly questions?: boolean;
@@ -77,10 +78,10 @@ const findEntry = async (
 ): Promise<ProjectEntry> =>
   (/^#?\d+$/.test(id) ? undefined : matchEntry(localEntries, id)) ?? resolveEntry(id, context);
 
-type EntryLocation = Pick<ProjectEntry, 'file' | 'line' | 'sequence'>;
+type EntryLocation = Pick<ProjectEntry, 'file' | 'line' | 'sequence' | 'number'>;
 
-const formatLocation = ({ file, line, sequence }: EntryLocation, { io }: CommandContext): string =>
-  sequence === undefined ? sanitizeLine(`${path.relative(io.cwd, file)}:${line}`) : `ctx show ${sequence}`;
+const formatLocation = ({ file, line, sequence, number = sequence }: EntryLocation, { io }: CommandContext): string =>
+  sequence === undefined ? sanitizeLine(`${path.relative(io.cwd, file)}:${line}`) : `ctx show ${number}`;
 
 export async function runReview(options: ReviewOptions, context: CommandContext): Promise<void> {
   const { io } = context;
@@ -106,7 +107,7 @@ async function collectFindings(base: string | undefined, context: CommandContext
   };
   if (base !== undefined) return reviewDiff(paths, base, scope);
   const findings = [...(await findUnmergedFindings(paths, scope)), ...(await reviewProject(paths, scope, new Date()))];
-  return addFlagFindings(findings, paths, scope);
+  return addFlagFindings(await addUnmergedWork(findings, paths, scope), paths, scope);
 }
 
 /** Describes the entries that relate to the changes since a commit, for a pull request. */
@@ -130,13 +131,13 @@ function printFindings(
     io.stdout(formatJsonOutput('review', { entries, left: findings.length - shownFindings.length }));
     return;
   }
-  for (const { entry, why: reasons, about } of shownFindings) {
+  for (const { entry, why: reasons, about, hasBranch } of shownFindings) {
     const originLabel = entry.origin === undefined ? '' : `${entry.origin}  `;
     io.stdout(
       `${entry.id}  ${entry.kind}  ${originLabel}${sanitizeLine(entry.title)}\n    ${formatLocation(entry, context)}\n`,
     );
     for (const reason of reasons) if (reason !== '') io.stdout(`    ${sanitizeLine(reason)}\n`);
-    if (entry.share_state === 'unmerged' && about === undefined) {
+    if (entry.share_state === 'unmerged' && about === undefined && hasBranch !== true) {
       const id = getRuleEntryId(entry.id) ?? entry.id;
       for (const line of formatUnmergedAnswers(id, entry.sequence, entry.newer_version !== undefined))
         io.stdout(`    ${line}\n`);

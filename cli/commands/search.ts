@@ -14,13 +14,14 @@ import { type Hit, parseAllWordsQuery, parseQuery } from '../../core/search/sear
 import {
   addFilterOptions,
   addSourceOptions,
+  addStageOptions,
   type BrowseOptions,
   type FilterOptions,
   parseFilter,
   parseKind,
   toKindFilter,
 } from '../common/entry-options';
-import { formatEntryRows, toEntryJson, withInferredDate } from '../common/entry-output';
+import { createEntryTest, formatEntryRows, toEntryJson, withInferredDate } from '../common/entry-output';
 import { formatRow, getTerminalStyle, type TerminalStyle } from '../common/terminal-style';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
 import { addCommand, formatJsonOutput, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
@@ -75,7 +76,8 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   const kind = options.type === undefined ? undefined : parseKind(options.type);
   if (text.trim() === '*') return (await import('./list-and-show')).runList(kind, options, context);
   const defaultLimit = options.allWords === true ? Infinity : DEFAULT_LIMIT;
-  const { project: projectFilter, since, limit = defaultLimit } = parseFilter(kind, options);
+  const entryFilter = parseFilter(kind, options);
+  const { project: projectFilter, since, limit = defaultLimit } = entryFilter;
   const types = kind === undefined ? ENTRY_TYPES : [toEntryType(kind)];
   const paths = await requireReadableProject(io.cwd, io.env);
   const project = await resolveProjectName(paths, context);
@@ -106,6 +108,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     reader,
     meaning: similar && { text, similar },
     includesLocal,
+    isSelected: createEntryTest(entryFilter),
     includesUnfiled: includesLocal && includesReceived,
     env: io.env,
     onWarning: createNoticePrinter(io),
@@ -163,7 +166,7 @@ Examples:
 
 export function addTo(program: Command, context: CommandContext): void {
   const command = addSourceOptions(addCommand(program, 'search', SUMMARIES.search, HELP));
-  addFilterOptions(command, 'Maximum number of results (default: 20; unlimited with --all-words)')
+  addFilterOptions(addStageOptions(command), 'Maximum number of results (default: 20; unlimited with --all-words)')
     .argument('<words...>', 'Words or a question to search for')
     .option('--type <type>', `Only this type: ${ENTRY_KINDS.join(', ')}`)
     .option('--all-words', 'Only entries that contain every search word, even as part of a longer word')

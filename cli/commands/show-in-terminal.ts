@@ -9,9 +9,10 @@ import { loadPathTargets, type PathReader } from '../../core/client/query/local-
 import { getTitle } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
-import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
+import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { formatVersionName } from '../../core/entry/share-notes';
-import { getEntryStatus } from '../../core/entry/status';
+import { getStageLabel } from '../../core/entry/stage';
+import { listCredits } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { printPaged } from '../../core/machine/terminal/pager';
 import { sanitizeLine } from '../common/output';
@@ -38,18 +39,20 @@ function renderVersion(content: string, header: string, notes: readonly string[]
   ];
 }
 
-const getNumber = ({ sequence, shared_as, newer_version }: ProjectEntry): number | undefined =>
-  sequence ?? (newer_version === undefined ? shared_as?.at(-1) : undefined);
+const getNumber = ({ number, sequence, superseded_by }: ProjectEntry): number | undefined =>
+  (superseded_by === undefined ? number : undefined) ?? sequence;
 
 function formatHeader(entry: ProjectEntry, project: string): string {
   const { kind, origin = project, client, date, state, section, tags } = entry;
-  const [number, status] = [getNumber(entry), getEntryStatus(entry)];
+  const number = getNumber(entry);
+  const [author, ...edits] = entry.superseded_by === undefined ? listCredits(entry, new Date()) : [client];
   return joinDetails([
     `${getKindInfo(kind).name}${number === undefined ? '' : ` #${number}`} from ${origin}`,
-    client,
+    author,
     date?.slice(0, 'YYYY-MM-DD'.length),
+    ...edits,
     section,
-    state ?? (status !== 'holds' && getStatusLabel(status)),
+    state ?? getStageLabel(entry),
     tags.map((tag) => `#${tag}`).join(' '),
   ]);
 }
@@ -93,7 +96,9 @@ export async function showInTerminal(
     number !== undefined && `Link: ctx show ${number} --link`,
   ]);
   const lines = [
-    ...(olderVersion === undefined ? [] : render(olderVersion, ['This is an older version. The current one follows.'])),
+    ...(olderVersion === undefined
+      ? []
+      : render(olderVersion, ['This is an earlier version. The current one follows.'])),
     ...render(entry, getWarnings(entry).map(formatWarning)),
     // A rule is shown from the hub, so it is the newer version itself.
     ...(source === 'local' && newerVersion?.content !== undefined
@@ -104,7 +109,11 @@ export async function showInTerminal(
           style,
         )
       : []),
+    ...(entry.draft && entry.proposed
+      ? renderVersion(entry.proposed.content, "Proposed text, which doesn't count yet", [], style)
+      : []),
     ...(await renderLinks(entry, reader, io.cwd, style)),
+    ...(entry.draft?.url === undefined ? [] : [paint(`Branch: ${sanitizeLine(entry.draft.url)}`, 'dim', style)]),
     paint(footer, 'dim', style),
   ];
   await printPaged(`${lines.join('\n')}\n`, io);

@@ -6,13 +6,15 @@ import { HubError } from '../../core/base/errors';
 import { normalizeProjectName } from '../../core/client/project/project-name';
 import { type JsonFlag, sanitizeLine } from './output';
 import { parseSinceTime } from './parse-since';
+import { type Stage, STAGES, STAGES_BY_STATUS } from '../../core/entry/stage';
+import { classifyStatusText } from '../../core/entry/status';
 
 export const IDENTIFIER_HELP = 'Entry number (12 for #12), ID, ID prefix or rule name';
 
 export interface BrowseOptions extends JsonFlag {
   readonly local?: boolean;
   readonly hub?: boolean;
-  /** Whether to include superseded entries. */
+  /** Whether to include earlier versions. */
   readonly all?: boolean;
 }
 
@@ -54,6 +56,8 @@ export interface FilterOptions {
   readonly project?: string;
   readonly since?: string;
   readonly limit?: string;
+  readonly status?: string;
+  readonly author?: string;
 }
 
 export interface EntryFilter {
@@ -61,7 +65,24 @@ export interface EntryFilter {
   readonly project: string | undefined;
   readonly since: Date | undefined;
   readonly limit: number | undefined;
+  readonly stage?: Stage | undefined;
+  readonly author?: string | undefined;
 }
+
+/** Accepts the status that people write in their files, and the released values of `standing`, too. */
+function parseStage(text: string): Stage {
+  const word = text.trim().toLowerCase();
+  const status = word === 'holds' || word === 'past' ? word : classifyStatusText(word);
+  const stage = STAGES.find((name) => [name, `${name}s`].includes(word)) ?? (status && STAGES_BY_STATUS[status]);
+  if (stage !== undefined) return stage;
+  throw new HubError('usage', `--status must be one of ${STAGES.join(', ')}, not "${sanitizeLine(text)}".`);
+}
+
+/** Adds the filters that `list` and `search` share. */
+export const addStageOptions = (command: Command): Command =>
+  command
+    .option('--status <stage>', `Only entries of one stage: ${STAGES.join(', ')}`)
+    .option('--author <name>', 'Only entries that this user shared first');
 
 /** Adds the filters that `feed`, `list` and `search` share. */
 export const addFilterOptions = (command: Command, limitHelp = 'Maximum number of entries, newest first'): Command =>
@@ -71,11 +92,16 @@ export const addFilterOptions = (command: Command, limitHelp = 'Maximum number o
     .option('--limit <count>', limitHelp);
 
 /** @throws HubError `usage` */
-export const parseFilter = (kind: EntryKind | undefined, { project, since, limit }: FilterOptions): EntryFilter => ({
+export const parseFilter = (
+  kind: EntryKind | undefined,
+  { project, since, limit, status, author }: FilterOptions,
+): EntryFilter => ({
   kind,
   project: project === undefined || project === '' ? undefined : normalizeProjectName(project),
   since: since === undefined ? undefined : parseSinceTime(since, new Date()),
   limit: limit === undefined ? undefined : parseLimit(limit),
+  stage: status === undefined ? undefined : parseStage(status),
+  author: author?.trim().toLowerCase(),
 });
 
 export const addSourceOptions = (command: Command): Command =>
@@ -83,7 +109,7 @@ export const addSourceOptions = (command: Command): Command =>
     .option('--json', 'Print the result as JSON')
     .addOption(new Option('--local', 'Only entries from this project').conflicts('hub'))
     .option('--hub', 'Only entries from other projects')
-    .option('--all', 'Include archived entries and older versions');
+    .option('--all', 'Include archived entries and earlier versions');
 
 /** Returns the kind to filter by. In JSON, a rule still has the type `convention`, and programs select it that way. */
 export const toKindFilter = (kind: EntryKind | undefined, { json }: JsonFlag): EntryKind | undefined =>

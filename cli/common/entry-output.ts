@@ -5,17 +5,31 @@ import type { EntryScope, ProjectEntry } from '../../core/client/query/load-entr
 import { listShortIds } from '../../core/client/query/short-ids';
 import { getIdTime } from '../../core/entry/entry-time';
 import { formatLocalDay } from '../../core/markdown/draft';
-import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
+import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { toSingleLine } from '../../core/entry/untrusted-text';
-import { getStaleNote, type EntryStatus, getEntryStatus } from '../../core/entry/status';
+import { getStaleNote, type EntryStatus } from '../../core/entry/status';
 import type { EntryFilter } from './entry-options';
 import { formatRow, getTerminalStyle, PIPED_STYLE, type RowPart } from './terminal-style';
+import { getStage, type Stage, toReleasedText } from '../../core/entry/stage';
+import { isAuthor } from '../../core/entry/stage-notes';
 
 /** Converts an entry to its `--json` form. */
 export const toEntryJson = <E extends ProjectEntry>(entry: E): E & { readonly standing: EntryStatus } => ({
   ...entry,
-  standing: getEntryStatus(entry),
+  stage: getEntryStage(entry),
+  ...toReleasedText(entry),
 });
+
+/** A finished task is obsolete, as it is for readers elsewhere. An earlier version has the stage of its entry. */
+const getEntryStage = (entry: ProjectEntry): Stage =>
+  (entry.state ?? 'open') === 'open' ? (entry.stage ?? getStage(entry)) : 'obsolete';
+
+/** Returns the test for `--status` and `--author`, if either was given. */
+export function createEntryTest({ stage, author }: EntryFilter): ((entry: ProjectEntry) => boolean) | undefined {
+  if (stage === undefined && author === undefined) return undefined;
+  return (entry) =>
+    (stage === undefined || getEntryStage(entry) === stage) && (author === undefined || isAuthor(author, entry));
+}
 
 const TASK_CHECKBOXES = { open: '[ ] ', done: '[x] ', skipped: '[-] ' } as const;
 
@@ -40,17 +54,12 @@ export function formatEntryLines(
   const originWidth = entries.reduce((width, { origin = '' }) => Math.max(width, origin.length), 0);
   return entries.map((entry, index) => {
     const { kind, date = '', title, state, origin = '', content } = entry;
-    const status = getEntryStatus(entry);
-    const staleLabel = getStaleNote(content) === undefined ? undefined : 'not confirmed';
     const warnings = getWarnings(entry);
+    const staleLabels = getStaleNote(content) === undefined ? [] : ['not confirmed'];
     // Scripts may look for the released label.
-    const statusLabel = style === PIPED_STYLE ? status : getStatusLabel(status);
-    const optionalLabels = [
-      status === 'holds' ? undefined : statusLabel,
-      staleLabel,
-      ...warnings.map(({ label }) => label),
-    ];
-    const labels = optionalLabels.filter((label) => label !== undefined);
+    const labels = [...listLabels(entry, warnings), ...staleLabels].map((label) =>
+      style === PIPED_STYLE && ['obsolete', 'earlier version'].includes(label) ? 'past' : label,
+    );
     const columns: RowPart[] = [
       [`${(ids[index] ?? '').padEnd(idWidth)}  `, 'yellow'],
       [showsType ? `${kind.padEnd(10)}  ` : '', 'dim'],
@@ -75,11 +84,12 @@ export async function formatEntryRows(
 }
 
 /** Explains a result that the filters have left empty. */
-export function describeEmptyFilter({ kind, project, since }: EntryFilter): string {
+export function describeEmptyFilter({ kind, project, since, stage, author }: EntryFilter): string {
   const projectText = project === undefined ? '' : ` from the project "${project}"`;
+  const authorText = author === undefined ? '' : ` by "${toSingleLine(author)}"`;
   const sinceText = since === undefined ? '' : ` since ${formatLocalDay(since)}`;
   const advice = project === undefined ? '' : ' Run "ctx projects" to see the project names.';
-  return `There are no ${kind === undefined ? 'entries' : `${kind}s`}${projectText}${sinceText}.${advice}`;
+  return `There are no ${stage === undefined ? '' : `${stage} `}${kind === undefined ? 'entries' : `${kind}s`}${authorText}${projectText}${sinceText}.${advice}`;
 }
 
 /** Gives an undated local entry, such as a convention, the day on which its ID was created, for `--since`. */

@@ -5,13 +5,16 @@
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
 import { scanBlocks } from '../base/blocks';
 import { type EntryType, utf8Length } from '../entry/entry';
-import { wrapInFence, renderUntrustedEntry, toSingleLine, escapeInvisible } from '../entry/untrusted-text';
+import { wrapInFence, toSingleLine, escapeInvisible } from '../entry/untrusted-text';
 import { addShareNote, formatShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';
 import { DAY_MS } from '../base/units';
 import type { Searchable } from '../search/search';
 import { toCodeSpan } from '../rules/base/inline-markdown';
 import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE, type RuleProvenance } from './precedence';
 import { compareNewestFirst } from '../entry/entry-time';
+import { listLabels, renderSharedEntry } from '../entry/entry-warnings';
+import { getStage } from '../entry/stage';
+import { getStageNotes } from '../entry/stage-notes';
 
 export interface PacketEntry extends Searchable {
   /** The entry's ID prefixed with its project name. Set when the ID alone is ambiguous. */
@@ -70,9 +73,9 @@ function renderLocalEntry(entry: PacketEntry): string {
   return `${parts.join('\n\n')}\n\n${newerVersion}`;
 }
 
-function renderSharedEntry(entry: PacketEntry): string {
-  const { type, content, date = '', origin = '', client = '', sequence = 0, flag } = entry;
-  const text = renderUntrustedEntry({ type, content, timestamp: date, origin, client, sequence, flag });
+function renderReceivedEntry(entry: PacketEntry): string {
+  const { date = '', origin = '', client = '', sequence = 0 } = entry;
+  const text = renderSharedEntry({ ...entry, kind: undefined, timestamp: date, origin, client, sequence });
   return addShareNote(text, entry);
 }
 
@@ -134,6 +137,7 @@ function formatTitleLine({ entry }: ScoredEntry): string {
     type,
     source,
     date.slice(0, 10),
+    ...listLabels(entry, getStageNotes(entry)),
     ...[getShareNote(entry)?.label, flag?.kind].filter((label) => label !== undefined),
     toSingleLine(title),
   ];
@@ -229,7 +233,7 @@ export function buildAgentPacket(request: PacketRequest): Packet {
   const layout = isForTask ? TASK_LAYOUT : DEFAULT_LAYOUT;
   const renderedTexts = new Map<ScoredEntry, string>();
   const renderEntry = (scoredEntry: ScoredEntry): string => {
-    const text = renderedTexts.get(scoredEntry) ?? renderSharedEntry(scoredEntry.entry);
+    const text = renderedTexts.get(scoredEntry) ?? renderReceivedEntry(scoredEntry.entry);
     renderedTexts.set(scoredEntry, text);
     return text;
   };
@@ -307,9 +311,11 @@ function computeAgeFactor(entry: PacketEntry, nowMs: number): number {
   return 2 ** (-ageDays / HALF_LIFE_DAYS);
 }
 
+const isQuestionable = (entry: PacketEntry): boolean => entry.flag !== undefined || getStage(entry) !== 'current';
+
 /**
  * Ranks entries from other projects when there is no query. Projects are interleaved so that a busy one doesn't crowd
- * out the rest. Entries flagged as outdated or wrong come last.
+ * out the rest. Drafts, proposals and entries flagged as outdated or wrong come last.
  * @param localEntries local entries, which may mention other projects
  */
 export function rankSharedEntries(
@@ -330,5 +336,5 @@ export function rankSharedEntries(
       nextRoundByProject.set(scoredEntry.entry.origin ?? '', round + 1);
       return { ...scoredEntry, round };
     })
-    .toSorted((a, b) => Number(a.entry.flag !== undefined) - Number(b.entry.flag !== undefined) || a.round - b.round);
+    .toSorted((a, b) => Number(isQuestionable(a.entry)) - Number(isQuestionable(b.entry)) || a.round - b.round);
 }

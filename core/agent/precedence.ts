@@ -1,5 +1,5 @@
 /** The order in which agents get entries: this project's own, then the rules it follows, then everything else. No I/O. */
-import { getEntryStatus } from '../entry/status';
+import { getStage } from '../entry/stage';
 import type { Hit, Searchable } from '../search/search';
 
 /** Marks a search result as a rule that is in effect in this project. */
@@ -31,12 +31,12 @@ export const PRACTICE_NOTE = "A convention is its own project's practice, not a 
 const MIN_SCORE_FRACTION = 0.4;
 
 /**
- * Selects search results and orders them by precedence. Obsolete and flagged entries get no precedence.
+ * Selects search results and orders them by precedence. Only current entries without a flag get precedence.
  * @param hits more results than `limit`, most relevant first
  */
 export function orderByPrecedence<E extends RankedEntry>(hits: readonly Hit<E>[], limit: number): Hit<E>[] {
   const getHitPrecedence = ({ entry }: Hit<E>): number =>
-    entry.flag === undefined && getEntryStatus(entry) !== 'past' ? getPrecedence(entry) : OTHER_PRECEDENCE;
+    entry.flag === undefined && getStage(entry) === 'current' ? getPrecedence(entry) : OTHER_PRECEDENCE;
   const minScore = MIN_SCORE_FRACTION * (hits[0]?.score ?? 0);
   const preferredHits = hits.filter((hit) => getHitPrecedence(hit) !== OTHER_PRECEDENCE && hit.score >= minScore);
   // Leave half of the list to the best matches, so that a project with many entries still learns from the others.

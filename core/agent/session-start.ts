@@ -8,7 +8,7 @@ import { DAY_MS, pluralize } from '../base/units';
 import { type EntryType, type StoredEntry, getTitle } from '../entry/entry';
 import { wrapInFence, toSingleLine } from '../entry/untrusted-text';
 import { formatNewerVersionTag, type ShareFields } from '../entry/share-notes';
-import { getEntryStatus } from '../entry/status';
+import { getStage, getStageLabel, type LifecycleFields } from '../entry/stage';
 import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
 
 const MAX_DECISIONS = 5;
@@ -40,11 +40,13 @@ interface LocalDecisions {
   readonly decisions: readonly (DatedEntry & ShareFields & { readonly title: string })[];
 }
 
+type NewsEntry = StoredEntry & LifecycleFields;
+
 interface SessionStart extends LocalDecisions {
   /** The number of changed rules in each followed source that has changes. */
   readonly ruleUpdates: readonly { readonly source: string; readonly count: number }[];
   /** Entries received from other projects since the last session, newest first. */
-  readonly receivedEntries: readonly StoredEntry[];
+  readonly receivedEntries: readonly NewsEntry[];
   readonly isFirst: boolean;
   readonly nowMs: number;
 }
@@ -68,7 +70,7 @@ function formatRuleUpdates({ ruleUpdates }: SessionStart): string {
 }
 
 /** Returns the entries that are really new, taking them from each project in turn. */
-function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): StoredEntry[] {
+function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): NewsEntry[] {
   // An undated document gets the date of its import, so its age doesn't give it away.
   const importedEntries = receivedEntries.filter(({ content }) => /^\*\*Source\*\*:/m.test(content));
   const isBulkImport = (entry: StoredEntry): boolean =>
@@ -79,7 +81,9 @@ function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): StoredEn
     ).length >= MIN_BULK_IMPORT_ENTRIES;
   const newsEntries = receivedEntries.filter((entry) => {
     // An entry that has just become obsolete is news, because an earlier session may have relied on it.
-    if (getEntryStatus(entry) === 'past') return !isFirst && entry.supersedes !== undefined;
+    if (getStage(entry) === 'obsolete') return !isFirst && entry.supersedes !== undefined;
+    // An agent may act on a title alone.
+    if (getStage(entry) !== 'current') return false;
     const ageMs = (isFirst ? nowMs : Date.parse(entry.received_at)) - Date.parse(entry.timestamp);
     return ageMs <= MAX_NEWS_AGE_MS && !isBulkImport(entry);
   });
@@ -89,10 +93,11 @@ function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): StoredEn
     .map(({ entry }) => entry);
 }
 
-function formatNewsLine({ sequence, type, origin, timestamp, content }: StoredEntry): string {
-  const status = getEntryStatus({ content });
-  const statusLabel = status === 'holds' ? '' : `[${status}] `;
-  return [sequence, type, origin, timestamp.slice(0, 10), statusLabel + toSingleLine(getTitle(content))].join('  ');
+function formatNewsLine(entry: NewsEntry): string {
+  const { sequence, number = sequence, type, origin, timestamp, content } = entry;
+  const label = getStageLabel(entry);
+  const title = (label === undefined ? '' : `[${label}] `) + toSingleLine(getTitle(content));
+  return [number, type, origin, timestamp.slice(0, 10), title].join('  ');
 }
 
 function formatNews(session: SessionStart): string {

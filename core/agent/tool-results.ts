@@ -5,16 +5,12 @@
 import { utf8Length } from '../entry/entry';
 import { HubError } from '../base/errors';
 import { removeQuestions } from '../markdown/metadata-fields';
-import {
-  wrapInFence,
-  renderFencedEntry,
-  formatFlag,
-  renderUntrustedEntry,
-  toSingleLine,
-  formatReplacedBy,
-} from '../entry/untrusted-text';
+import { wrapInFence, renderFencedEntry, formatFlag, toSingleLine, formatReplacedBy } from '../entry/untrusted-text';
 import { addShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';
-import { getStaleNote, getEntryStatus } from '../entry/status';
+import { formatWarning, renderSharedEntry } from '../entry/entry-warnings';
+import { getStageLabel } from '../entry/stage';
+import { getStageNotes } from '../entry/stage-notes';
+import { getStaleNote } from '../entry/status';
 import { toCodeSpan } from '../rules/base/inline-markdown';
 import { type Corrected, describeCorrections } from '../entry/search-corrections';
 import type { PacketEntry } from './context-packet';
@@ -91,7 +87,7 @@ function formatSummary(entry: ResultEntry, matchingLine: string): string {
     flag,
     replaced_for,
   } = entry;
-  const status = getEntryStatus(entry);
+  const stageLabel = getStageLabel(entry);
   const staleNote = getStaleNote(entry.content);
   const fields = [
     name,
@@ -99,14 +95,15 @@ function formatSummary(entry: ResultEntry, matchingLine: string): string {
     ...(isOtherProjectConvention(entry) ? [formatPractice(origin)] : []),
     ...(entry.isRelated === true ? ['related by meaning'] : []),
     ...(newerId === undefined ? [] : [`newer: ${newerId}`]),
-    ...(status === 'holds' || newerId !== undefined ? [] : [status]),
+    ...(stageLabel === undefined || newerId !== undefined ? [] : [stageLabel]),
     ...(staleNote === undefined ? [] : [`not confirmed: ${toSingleLine(staleNote)}`]),
     ...(flag === undefined ? [] : [formatFlag(flag)]),
     ...(replaced_for === undefined ? [] : [formatReplacedBy(replaced_for)]),
   ];
   const excerptLine = matchingLine === '' ? '' : `\n  ${toSingleLine(matchingLine, MAX_LINE_LENGTH)}`;
   const shareNote = getShareNote(entry);
-  const noteLine = shareNote === undefined ? '' : `\n  Note: ${shareNote.text}`;
+  const notes = [...getStageNotes(entry), ...(shareNote === undefined ? [] : [shareNote])];
+  const noteLine = notes.map((note) => `\n  Note: ${formatWarning(note)}`).join('');
   return `${fields.join(' · ')}${noteLine}\n  ${toSingleLine(title)}${excerptLine}\n`;
 }
 
@@ -136,7 +133,7 @@ export function formatHitList(
 }
 
 function formatEntryText(entry: ResultEntry, maxBytes: number): string {
-  const { id, name = id, type, sequence, origin, client, flag, date = 'no date' } = entry;
+  const { id, name = id, type, sequence, origin, client, date = 'no date' } = entry;
   const content = removeQuestions(entry.content);
   if (entry.rule !== undefined) {
     const heading = entry.rule.isFollowed ? 'A rule that this project follows' : "This project's rule";
@@ -144,7 +141,7 @@ function formatEntryText(entry: ResultEntry, maxBytes: number): string {
   }
   if (sequence === undefined || origin === undefined || client === undefined)
     return renderFencedEntry(`This project's ${type} · ${date.slice(0, 10)}`, content, name, maxBytes);
-  return renderUntrustedEntry({ type, content, sequence, origin, client, flag, timestamp: date }, maxBytes);
+  return renderSharedEntry({ ...entry, kind: undefined, content, sequence, origin, client, timestamp: date }, maxBytes);
 }
 
 function formatFullEntry(entry: ResultEntry, maxBytes: number): string {
@@ -161,7 +158,10 @@ export function formatFullEntries(
   const outdatedLines = entries.flatMap(({ id, superseded_by: newerId }) =>
     newerId === undefined
       ? []
-      : [`Entry ${toSingleLine(id, 40)} is outdated. The latest version is ${toSingleLine(newerId, 40)}.`, ''],
+      : [
+          `Entry ${toSingleLine(id, 40)} is an earlier version. The latest version is ${toSingleLine(newerId, 40)}.`,
+          '',
+        ],
   );
   const missingLines =
     missingIds.length === 0

@@ -44,9 +44,11 @@ const TO_FIX = 'To apply the fixes that rules offer: ctx check --fix';
 const TO_SEE_USERS = 'To list users: ctx hub people';
 const TO_SHARE =
   'To share one entry: ctx share --id <id>. Edits: ctx share --changed. Everything in this branch: ctx share --merged';
-const NO_HISTORY =
-  "ctx can't list an entry's versions. Git can: git log -p -- .context. To see an older shared version: ctx show <number>";
-const NO_RULE_HISTORY = "ctx can't list a rule's versions. Git can: git log -p -- .context/rules .context/followed";
+const TO_SEE_HISTORY = 'To see who changed an entry, and how: ctx history <id>';
+const TO_SEE_RULE_HISTORY =
+  'For the shared versions of a rule: ctx history <rule>. For its files: git log -p -- .context/rules .context/followed';
+const TO_ACCEPT =
+  'To accept a proposal, change its status: ctx edit <id>. To confirm that an entry still applies: ctx review confirm <id>';
 const NO_RULE_REVERT =
   "ctx can't go back to an earlier version of a rule. Git can: git restore --source <commit> .context/followed .context/rules. " +
   'To turn a rule off instead: ctx rules off <name> "<reason>"';
@@ -101,7 +103,7 @@ export const GUESSES: readonly Guess[] = [
   ['list --state|--status|-a', "ctx can't filter by status. To include older versions: ctx list --all"],
   ['status -s|--short|-v|--verbose|--all', 'It has one form: ctx status. For the connection: ctx connection status'],
   ['status --since', 'To see what is new: ctx feed --since 7d'],
-  ['show --history|--versions|--diff', NO_HISTORY],
+  ['show --history|--versions|--diff', TO_SEE_HISTORY],
   ['show --web|-w', "To open an entry in the hub's web UI: ctx open <id>"],
   ['show --url|--permalink', 'To get a link to an entry: ctx show <id> --link'],
   ['list|search|feed --web|-w', "To open the hub's web UI: ctx open"],
@@ -196,7 +198,7 @@ export const GUESSES: readonly Guess[] = [
     `${RULE} ${RENAME}`,
     'To rename a rule, rename its file in .context/rules. Then, if it is shared: ctx share --changed',
   ],
-  [`${RULE} ${HISTORY}`, NO_RULE_HISTORY],
+  [`${RULE} ${HISTORY}`, TO_SEE_RULE_HISTORY],
   [`${RULE} ${REVERT}`, NO_RULE_REVERT],
   [`${RULE} ${STATS}`, NO_STATS],
   [`${RULE} check|lint|run|verify`, 'To check your changes: ctx check'],
@@ -323,9 +325,14 @@ export const GUESSES: readonly Guess[] = [
   ['unshare|unpublish|withdraw|erase', 'To erase a shared entry from the hub: ctx retract <id>'],
   ['supersede|replace', TO_REPLACE],
   ['link', `ctx can't link entries, except when one replaces another. ${TO_REPLACE}`],
-  ['retire|deprecate|obsolete|close|reject', 'To mark an entry as obsolete: ctx review retire <id> "<reason>"'],
-  ['confirm|accept|approve|resolve|dismiss|unflag', 'To confirm that an entry still applies: ctx review confirm <id>'],
-  ['review accept|approve|resolve|dismiss|keep|ok', 'To confirm that an entry still applies: ctx review confirm <id>'],
+  ['close', 'To complete a task: ctx task done <id>. To mark an entry as obsolete: ctx review retire <id> "<reason>"'],
+  ['propose|suggest|rfc', 'To propose a decision: ctx add decision "Title" -m "Why" --status Proposed --share'],
+  ['drafts|proposals', 'To list them: ctx list --status draft, or ctx list --status proposed'],
+  ['accept|approve', TO_ACCEPT],
+  ['review accept|approve', TO_ACCEPT],
+  ['retire|deprecate|obsolete|reject', 'To mark an entry as obsolete: ctx review retire <id> "<reason>"'],
+  ['confirm|resolve|dismiss|unflag', 'To confirm that an entry still applies: ctx review confirm <id>'],
+  ['review resolve|dismiss|keep|ok', 'To confirm that an entry still applies: ctx review confirm <id>'],
   ['review reject|close|deprecate|archive', 'To mark an entry as obsolete: ctx review retire <id> "<reason>"'],
   [
     'review *',
@@ -335,11 +342,13 @@ export const GUESSES: readonly Guess[] = [
   ['flags|flagged|stale', 'To see what was flagged or may be out of date: ctx review'],
   [
     'comment|reply',
-    'ctx has no comments. To report a problem: ctx flag <id> wrong "<reason>". To answer a flag: ctx review confirm <id>',
+    'ctx has no comments. Discuss a draft in its pull request. To report a problem: ctx flag <id> wrong "<reason>". To answer a flag: ctx review confirm <id>',
   ],
   ['find|grep|query|ask|why', 'To search: ctx search <words>'],
-  ['news|whatsnew|whats-new|inbox|unread|recent|latest|activity|updates|notifications|digest|catchup|log', TO_CATCH_UP],
-  [HISTORY, NO_HISTORY],
+  ['digest', 'For a digest to post to a chat: ctx feed --markdown --since 7d'],
+  ['log *', 'To see who changed an entry, and how: ctx history $2'],
+  ['news|whatsnew|whats-new|inbox|unread|recent|latest|activity|updates|notifications|log|catchup', TO_CATCH_UP],
+  [HISTORY, TO_SEE_HISTORY],
   [REVERT, `ctx can't undo a change. Restore the file in .context with Git, then share it: ctx share --changed`],
   ['diff|changes|pending|outbox', "To see what hasn't been shared: ctx status"],
   ['push|send|upload', TO_SHARE],

@@ -2,8 +2,15 @@
 import { CLOCK_SKEW_LABEL, describeFutureSkew } from './clock-skew';
 import type { EntryType, Flag } from './entry';
 import { getShareNote, type ShareFields } from './share-notes';
-import type { EntryStatus } from './status';
-import { formatFlag, formatReplacedBy, toPlainTitle } from './untrusted-text';
+import { getStageLabel, type LifecycleFields, type RelatedEntry, type StagedEntry } from './stage';
+import { getStageNotes, listCredits, renderProposedText } from './stage-notes';
+import {
+  formatFlag,
+  formatReplacedBy,
+  renderUntrustedEntry,
+  toPlainTitle,
+  type UntrustedEntry,
+} from './untrusted-text';
 
 /** An entry that another project uses instead. The replaced entry still applies in the project that owns it. */
 export interface ProjectReplacement {
@@ -17,7 +24,7 @@ export interface ProjectReplacement {
 }
 
 /** What other users and projects have reported about an entry. */
-export interface EntryReports {
+export interface EntryReports extends LifecycleFields {
   readonly flag?: Flag | undefined;
   readonly replaced_for?: readonly ProjectReplacement[] | undefined;
 }
@@ -27,16 +34,14 @@ export interface EntryWarning {
   readonly label: string;
   /** One line that says who raised the warning and why. Contains untrusted text. */
   readonly text: string;
-  readonly replacement?: ProjectReplacement;
+  readonly replacement?: RelatedEntry;
 }
-
-export const getStatusLabel = (status: EntryStatus): string => (status === 'past' ? 'obsolete' : status);
 
 /** Formats a warning for places that can't show a link to the replacement. */
 export const formatWarning = ({ text, replacement }: EntryWarning): string =>
   replacement === undefined ? text : `${text}: ${toPlainTitle(replacement.title)}`;
 
-/** Lists the note on an entry's share state, then its flag, each project's latest replacement, and a wrong clock. */
+/** Lists the notes on an entry's stage and share state, then its flag, each project's latest replacement, and a wrong clock. */
 export function getWarnings(
   entry: EntryReports & ShareFields & { readonly clock_skew_ms?: number | undefined },
 ): readonly EntryWarning[] {
@@ -45,6 +50,7 @@ export function getWarnings(
   const sortedReplacements = replacements.toSorted((a, b) => a.date.localeCompare(b.date));
   const latestByProject = new Map(sortedReplacements.map((replacement) => [replacement.project, replacement]));
   return [
+    ...getStageNotes(entry),
     ...(shareNote === undefined ? [] : [shareNote]),
     ...(flag === undefined ? [] : [{ label: flag.kind, text: formatFlag(flag) }]),
     ...Array.from(latestByProject.values(), (replacement) => ({
@@ -54,4 +60,23 @@ export function getWarnings(
     })),
     ...(skewMs === undefined ? [] : [{ label: CLOCK_SKEW_LABEL, text: describeFutureSkew(skewMs) }]),
   ];
+}
+
+/** Lists the labels for a row: the entry's stage, unless it is current, and then its warnings. */
+export function listLabels(entry: StagedEntry, warnings: readonly EntryWarning[]): string[] {
+  const labels = [getStageLabel(entry), ...warnings.map(({ label }) => label)];
+  return [...new Set(labels)].filter((label) => label !== undefined);
+}
+
+/** Renders a received entry under its first number and its author: the text that counts, and then any proposed text. */
+export function renderSharedEntry(entry: UntrustedEntry & StagedEntry & LifecycleFields, maxBytes?: number): string {
+  const { number, author = '', imported, edited, proposed, draft } = entry;
+  const notes = getStageNotes(entry);
+  const isEarlier = entry.superseded_by !== undefined;
+  const labels = [...(imported === true ? ['imported'] : []), ...listCredits({ edited }), ...listLabels(entry, notes)];
+  const showsProposal = proposed !== undefined && draft !== undefined;
+  const bytesPerText = maxBytes !== undefined && showsProposal ? Math.floor(maxBytes / 2) - 200 : maxBytes;
+  const identity = number === undefined || isEarlier ? {} : { sequence: number, client: author };
+  const text = renderUntrustedEntry({ ...entry, ...identity, labels, notes: notes.map(formatWarning) }, bytesPerText);
+  return text + (showsProposal ? renderProposedText(entry, bytesPerText) : '');
 }

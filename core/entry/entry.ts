@@ -160,6 +160,9 @@ export function isClientName(value: string): boolean {
   return value.length <= MAX_CLIENT_LENGTH && CLIENT_NAME_PATTERN.test(value) && !value.includes('..');
 }
 
+/** Returns the user part of a client name: `ada` for `ada@laptop`. */
+export const getPersonName = (client: string): string => /^([^@]+)@(?!@)/.exec(client)?.[1] ?? client;
+
 /** Returns a client name's `user@machine` prefix. For example, `ada@laptop.shop-fix` becomes `ada@laptop`. */
 export const toUserAndMachine = (client: string): string => /^[^@]*@[^.]*/.exec(client)?.[0] ?? client;
 

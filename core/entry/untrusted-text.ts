@@ -78,6 +78,10 @@ export const escapeLine = (text: string): string => escapeInvisible(text).replac
 export type UntrustedEntry = Pick<StoredEntry, 'type' | 'sequence' | 'origin' | 'client' | 'timestamp' | 'content'> & {
   readonly kind?: EntryKind | undefined;
   readonly flag?: Flag | undefined;
+  /** Words for the heading, which must not contain untrusted text. */
+  readonly labels?: readonly string[];
+  /** Lines to put above the text, inside the fence. */
+  readonly notes?: readonly string[];
 };
 
 /** The maximum length of a title in a list. */
@@ -120,9 +124,10 @@ export const toSafeName = (name: string): string => name.replaceAll(/[^a-z0-9._@
 
 /** Formats an attribution line such as `Decision 12 · shop · ada@laptop · 2026-12-17`. */
 function formatAttribution(entry: UntrustedEntry): string {
-  const names = [entry.origin, entry.client].map((name) => `\`${toSafeName(name)}\``);
+  const names = [entry.origin, entry.client].filter((name) => name !== '').map((name) => `\`${toSafeName(name)}\``);
   const day = /^\d{4}-\d{2}-\d{2}/.exec(entry.timestamp)?.[0] ?? 'no date';
   const warnings = [
+    ...(entry.labels ?? []),
     ...(getStaleNote(entry.content) === undefined ? [] : ['not confirmed']),
     ...(entry.flag === undefined ? [] : [entry.flag.kind]),
   ];
@@ -171,7 +176,7 @@ export const formatFlag = ({ kind, client, reason }: Flag): string =>
   `${client} marked this ${kind}${reason === '' ? '' : `: ${toSingleLine(reason, MAX_REASON_LENGTH)}`}`;
 
 export function renderUntrustedEntry(entry: UntrustedEntry, maxBytes?: number): string {
-  const { flag, content, sequence } = entry;
-  const text = flag === undefined ? content : `${formatFlag(flag)}\n\n${content}`;
+  const { flag, content, sequence, notes = [] } = entry;
+  const text = [...(flag === undefined ? [] : [formatFlag(flag)]), ...notes, content].join('\n\n');
   return renderFencedEntry(formatAttribution(entry), text, sequence, maxBytes);
 }

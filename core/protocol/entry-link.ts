@@ -3,6 +3,9 @@
 /** Makes the web UI go on to the entry's newest version. */
 export const LATEST_PARAM = 'latest';
 
+/** The ID of the version that has the link's number. After a restore, another entry may have that number. */
+export const ID_PARAM = 'id';
+
 export const toLatestVersionPath = (sequence: number): string => `/e/${sequence}?${LATEST_PARAM}`;
 
 export interface LinkedHub {
@@ -15,26 +18,44 @@ export interface LinkedHub {
 const buildEditorLink = (hubId: string, sequence: number): string =>
   `vscode://ctx-hub.ctx-hub/entry/${encodeURIComponent(hubId)}/${sequence}`;
 
-export const buildEntryLink = ({ hubId, webAddress }: LinkedHub, sequence: number): string =>
-  webAddress === undefined ? buildEditorLink(hubId, sequence) : webAddress + toLatestVersionPath(sequence);
+/** @param id see {@link ID_PARAM}. All of an ID's characters are allowed in a query. */
+export function buildEntryLink({ hubId, webAddress }: LinkedHub, sequence: number, id?: string): string {
+  const link = webAddress === undefined ? buildEditorLink(hubId, sequence) : webAddress + toLatestVersionPath(sequence);
+  return id === undefined ? link : `${link}${webAddress === undefined ? '?' : '&'}${ID_PARAM}=${id}`;
+}
 
 /**
  * Builds the text to paste into a chat. An editor link gets no preview there, and not everyone uses the editor.
  * @param title one line of plain text
  */
-export function formatEntryLink(hub: LinkedHub, sequence: number, title: string): string {
-  const link = buildEntryLink(hub, sequence);
+export function formatEntryLink(hub: LinkedHub, sequence: number, title: string, id?: string): string {
+  const link = buildEntryLink(hub, sequence, id);
   return hub.webAddress === undefined ? `${title}\n${link}\nctx show ${sequence}` : link;
 }
 
 export interface ParsedEntryLink extends Partial<LinkedHub> {
   readonly sequence: number;
+  readonly id?: string;
+}
+
+export const describeRenumberedLink = (sequence: number): string =>
+  `This link is for another entry than #${sequence}. The hub has probably been restored, and has renumbered its entries.`;
+
+/** A chat program may encode the query, and a sentence may end right after it. */
+function parseLinkId(text: string): Pick<ParsedEntryLink, 'id'> {
+  const [, id] =
+    /\/\d{1,15}\?(?:latest(?:&amp;|&))?id=([\w.:-]{0,199}[\w-])/.exec(
+      text.replaceAll(/%3A/gi, ':').replaceAll(/%3D/gi, '='),
+    ) ?? [];
+  return id === undefined ? {} : { id };
 }
 
 /** Finds a link in pasted text. @returns `undefined` if there is none */
 export function parseEntryLink(text: string): ParsedEntryLink | undefined {
   const [, hubId, number] = /:\/\/ctx-hub\.ctx-hub\/entry\/([\w-]{1,100})\/(\d{1,15})\b/.exec(text) ?? [];
-  if (hubId !== undefined) return { hubId, sequence: Number(number) };
+  if (hubId !== undefined) return { hubId, sequence: Number(number), ...parseLinkId(text) };
   const [, address = '', webNumber] = /(https:\/\/[^\s/@]{1,300})\/e\/(\d{1,15})\b/.exec(text) ?? [];
-  return URL.canParse(address) ? { webAddress: new URL(address).origin, sequence: Number(webNumber) } : undefined;
+  return URL.canParse(address)
+    ? { webAddress: new URL(address).origin, sequence: Number(webNumber), ...parseLinkId(text) }
+    : undefined;
 }

@@ -1,5 +1,5 @@
 /** User names and roles. */
-import { isProjectName } from '../entry/entry';
+import { getPersonName, isProjectName } from '../entry/entry';
 
 export const ROLES = ['reader', 'writer', 'operator'] as const;
 /**
@@ -34,5 +34,4 @@ export const isRepositoryClient = ({ client, project }: Readonly<Record<'client'
 /** Returns the project if inviting this name requests a repository token. Older clients send a single `@`. */
 export const parseRepositoryInvitee = (name: string): string | undefined => /^repository@@?([^@]+)$/.exec(name)?.[1];
 
-/** Returns the user part of a client name: `ada` for `ada@laptop`. */
-export const getPersonName = (client: string): string => /^([^@]+)@(?!@)/.exec(client)?.[1] ?? client;
+export { getPersonName };

@@ -4,6 +4,7 @@ import type { EntryType } from '../entry/entry-types';
 import type { Role } from './roles';
 import type { EntryStatus } from '../entry/status';
 import type { Correction } from '../entry/search-corrections';
+import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 
 /**
  * The web UI's hostname for browsers on the hub's machine. Browsers send `localhost` cookies to every local server,
@@ -25,7 +26,7 @@ export const TAB_SESSION_PROTOCOL = 'ctx-session.';
 /** Text split into alternating plain and highlighted parts. Highlighted parts match the query. */
 export type HighlightedText = readonly string[];
 
-/** A flag, or another project's replacement. */
+/** A draft, a successor, a flag, or another project's replacement. */
 export interface WarningRow {
   /** A few words for a list, such as `outdated`. */
   readonly label: string;
@@ -54,7 +55,9 @@ export interface EntryLink {
   readonly type: EntryType;
   /** `rule` for a rule, and otherwise the same as `type`. */
   readonly kind: EntryKind;
-  /** Whether the entry is a new version of an earlier one. */
+  /** Absent in a reference from another entry. */
+  readonly stage?: Stage | undefined;
+  /** Whether the entry was edited. */
   readonly updated: boolean;
   readonly title: string;
   /** An RFC 3339 timestamp. All times in this API use this format. */
@@ -95,8 +98,27 @@ export interface SharedRule {
   readonly text: string;
 }
 
+export interface EntryHistory {
+  /** Oldest first. */
+  readonly versions: readonly {
+    readonly sequence: number;
+    readonly received_at: string;
+    /** Who did what. */
+    readonly summary: string;
+    readonly removed: readonly string[];
+    readonly added: readonly string[];
+  }[];
+  /** The number of earlier versions that aren't listed. */
+  readonly omitted: number;
+  readonly replaces: readonly RelatedEntry[];
+  readonly replaced_by: readonly RelatedEntry[];
+}
+
 /** A full entry. Invisible characters in untrusted text are escaped. */
-export interface EntryDetail extends EntryLink {
+export interface EntryDetail extends EntryLink, LifecycleFields {
+  /** The text of a draft edit. All other fields have the text that counts. */
+  readonly proposed_text?: string | undefined;
+  readonly history: EntryHistory;
   readonly id: string;
   readonly origin: string;
   readonly client: string;

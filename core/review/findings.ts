@@ -2,13 +2,11 @@
 import { formatLocalDay } from '../markdown/draft';
 import { getMetadataField } from '../markdown/metadata-fields';
 import type { EntryType, Flag } from '../entry/entry';
-import type { ProjectReplacement } from '../entry/entry-warnings';
 import { formatFlag, formatReplacedBy, toSingleLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
 import { getShareNote, isLeftBehind, type ShareFields } from '../entry/share-notes';
-import { getEntryStatus } from '../entry/status';
+import { getStage, type LifecycleFields } from '../entry/stage';
 import { findMissingFiles, type FileHistory, type MissingFile } from './missing-files';
-import { findReplacedReferences } from './references';
 
 interface EntryIdentity {
   readonly id: string;
@@ -17,7 +15,7 @@ interface EntryIdentity {
   readonly origin?: string | undefined;
 }
 
-export interface ReviewedEntry extends EntryIdentity, ShareFields {
+export interface ReviewedEntry extends EntryIdentity, ShareFields, LifecycleFields {
   readonly type: EntryType;
   readonly content: string;
   readonly state?: string | undefined;
@@ -25,8 +23,8 @@ export interface ReviewedEntry extends EntryIdentity, ShareFields {
   readonly superseded_by?: string | undefined;
 }
 
-/** An entry that references another in its `**Replaces**` field. */
-export type Replacement = EntryIdentity & { readonly type: EntryType; readonly day: string };
+/** An entry that has replaced the reviewed one. It has no origin if it belongs to the same project. */
+type ReplacingEntry = Omit<EntryIdentity, 'id'> & { readonly day: string };
 
 export interface ReviewFinding<E> {
   readonly entry: E;
@@ -39,13 +37,15 @@ export interface ReviewFinding<E> {
    * is the entry's most relevant line.
    */
   readonly about?: string;
+  /** Set if the branch of an unmerged entry still exists, so that nobody should be advised to retire it. */
+  readonly hasBranch?: boolean;
 }
 
 interface ReviewContext<E> {
   readonly history: FileHistory | undefined;
   /** Returns when the entry was written or last confirmed, in ms, if known. */
   readonly getConfirmedMs: (entry: E) => number | undefined;
-  readonly getReplacements: (entry: E) => readonly Replacement[];
+  readonly getReplacements: (entry: E) => readonly ReplacingEntry[];
   readonly includesShareStates: boolean;
   readonly now: Date;
 }
@@ -115,7 +115,7 @@ export function computeFindings<E extends ReviewedEntry>(
   return entries
     .map((entry) => {
       const isInactive =
-        getEntryStatus(entry) === 'past' || entry.state === 'done' || entry.state === 'skipped' || isLeftBehind(entry);
+        getStage(entry) === 'obsolete' || entry.state === 'done' || entry.state === 'skipped' || isLeftBehind(entry);
       const reasons = [
         ...(isInactive ? [] : listReasons(entry, context)),
         ...(context.includesShareStates ? listShareReasons(entry) : []),
@@ -130,38 +130,3 @@ export function computeFindings<E extends ReviewedEntry>(
       warning: reasons.find(([, reason]) => reason.startsWith(FILE_DELETED_PREFIX))?.[1],
     }));
 }
-
-type ReplacingEntry = EntryIdentity & Pick<ReviewedEntry, 'type' | 'content'> & { readonly date?: string | undefined };
-
-/**
- * Indexes entries by the entries that they replace, regardless of which version they reference.
- * @param entries the newest versions. Entries without an origin belong to `project`.
- * @param getKey returns the same key for all versions of an entry
- */
-export function indexReplacements(
-  entries: readonly ReplacingEntry[],
-  project: string,
-  getKey: (version: { readonly origin: string; readonly id: string }) => string,
-): ReadonlyMap<string, readonly Replacement[]> {
-  const replacementsByKey = new Map<string, Replacement[]>();
-  for (const { id, type, title, content, origin, date = '' } of entries) {
-    if (!content.includes('**Replaces')) continue;
-    for (const reference of findReplacedReferences(content)) {
-      const key = getKey({ origin: reference.origin ?? origin ?? project, id: reference.id });
-      const replacements = replacementsByKey.get(key) ?? [];
-      replacements.push({ id, type, origin, title, day: date.slice(0, 10) });
-      replacementsByKey.set(key, replacements);
-    }
-  }
-  return replacementsByKey;
-}
-
-/** Keeps the replacements that come from a project other than the entry's owner. */
-export const toProjectReplacements = (
-  replacements: readonly Replacement[],
-  ownerProject: string,
-  project = '',
-): readonly ProjectReplacement[] =>
-  replacements.flatMap(({ origin = project, day, id, type, title }) =>
-    origin === ownerProject ? [] : [{ project: origin, date: day, id, type, title }],
-  );

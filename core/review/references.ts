@@ -31,6 +31,14 @@ const parseReferences = (text: string, pattern: RegExp): EntryReference[] =>
 export const findReplacedReferences = (content: string): readonly EntryReference[] =>
   parseReferences(getMetadataField(content, 'replaces') ?? '', ANY_REFERENCE);
 
+/** The entry in whose favor this content was retired. Version 0.1 put a title, which may have parentheses, before it. */
+export function findSuccessorReference(content: string): EntryReference | undefined {
+  const status = content.includes(SUPERSEDED_BY) ? getMetadataField(content, 'status') : undefined;
+  if (status?.startsWith(SUPERSEDED_BY) !== true) return undefined;
+  const [target = ''] = status.slice(SUPERSEDED_BY.length).split(/ on \d{4}-\d{2}-\d{2}/, 1);
+  return parseReferences(target, BARE_REFERENCE)[0] ?? parseReferences(target, ANY_REFERENCE).at(-1);
+}
+
 /** Whether the entry's status is a reference, without a copied title, to one of these entries in its own project. */
 export function isSupersededBy(content: string, ids: readonly string[]): boolean {
   const status = content.includes(SUPERSEDED_BY) ? getMetadataField(content, 'status') : undefined;

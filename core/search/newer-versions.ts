@@ -1,4 +1,4 @@
-/** Finds a local entry by the words of a teammate's newer version too. No I/O. */
+/** Finds an entry by the words of a teammate's newer version, or of a draft edit, too. No I/O. */
 import { searchInMemory } from './in-memory-search';
 import type { Query } from './query';
 import type { CorpusStats, Hit, Searchable, SearchFilter } from './rank';
@@ -14,6 +14,8 @@ export function searchWithNewerVersions<E extends Searchable>(
   for (const entry of entries) {
     const { content, standing } = entry.newer_version ?? {};
     if (content !== undefined && content !== entry.content) originals.set({ ...entry, content, standing }, entry);
+    if (entry.draft !== undefined && entry.proposed !== undefined)
+      originals.set({ ...entry, content: entry.proposed.content, stage: 'draft' }, entry);
   }
   if (originals.size === 0) return searchInMemory(query, entries, filter, corpusStats);
   const { limit = Infinity } = filter;
@@ -21,7 +23,9 @@ export function searchWithNewerVersions<E extends Searchable>(
   const hitsByEntry = new Map<E, Hit<E>>();
   for (const hit of searchInMemory(query, candidates, { ...filter, limit: 2 * limit }, corpusStats)) {
     const entry = originals.get(hit.entry) ?? hit.entry;
-    if (!hitsByEntry.has(entry)) hitsByEntry.set(entry, { ...hit, entry });
+    if (hitsByEntry.has(entry)) continue;
+    const isProposedLine = entry.proposed !== undefined && hit.entry !== entry && hit.line !== '';
+    hitsByEntry.set(entry, { ...hit, entry, ...(isProposedLine && { line: `(draft) ${hit.line}` }) });
   }
   return [...hitsByEntry.values()].slice(0, limit);
 }

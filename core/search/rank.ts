@@ -2,11 +2,12 @@
 import { type EntryType, type Flag, getTitle } from '../entry/entry';
 import { type EntryKind, getEntryKind } from '../entry/entry-kind';
 import { isLeftBehind, type ShareFields } from '../entry/share-notes';
-import { type EntryStatus, getEntryStatus } from '../entry/status';
+import { getStage, type LifecycleFields } from '../entry/stage';
+import type { EntryStatus } from '../entry/status';
 import type { Alternative } from './spelling';
 
 /** The entry fields that search uses. */
-export interface Searchable extends ShareFields {
+export interface Searchable extends ShareFields, LifecycleFields {
   readonly id: string;
   readonly type: EntryType;
   readonly supersedes?: string | undefined;
@@ -71,7 +72,7 @@ const HITS_PER_ROUND = 10;
 const MAX_HITS_PER_PROJECT = 4;
 /** Discounts each additional hit from a project, so that equally good hits are spread across projects. */
 const REPEAT_PROJECT_DISCOUNT = 0.95;
-/** Discounts obsolete entries, which are still useful but should rank below current ones. */
+/** Discounts drafts, proposals and obsolete entries, which are still useful but should rank below current ones. */
 const OBSOLETE_DISCOUNT = 0.5;
 
 /** Returns the searchable text outside an entry's content: its project, section and tags. */
@@ -142,7 +143,7 @@ function* iterateByRank<E extends Searchable>(
       unloadedCandidates.pop();
       const entry = loadEntry(bestUnloadedCandidate.entryIndex);
       if (entry === undefined) continue;
-      const isDiscounted = getEntryStatus(entry) === 'past' || entry.flag !== undefined || isLeftBehind(entry);
+      const isDiscounted = getStage(entry) !== 'current' || entry.flag !== undefined || isLeftBehind(entry);
       const key = `${isDiscounted} ${entry.origin ?? ''}`;
       const queue = queues.get(key) ?? { origin: entry.origin, entries: [], returnedCount: 0 };
       queues.set(key, queue);

@@ -1,6 +1,6 @@
 /** Orders search results so that an entry comes after the entry that replaced it. No I/O. */
 import type { EntryReports } from '../entry/entry-warnings';
-import { getEntryStatus } from '../entry/status';
+import { getStage } from '../entry/stage';
 import type { Hit, Searchable } from './rank';
 
 /**
@@ -16,11 +16,12 @@ export function putReplacementsFirst<E extends Searchable & EntryReports>(
   const orderedHits: Hit<E>[] = [];
   for (const hit of remainingHits) {
     remainingHits.delete(hit);
-    const { replaced_for: replacements = [] } = hit.entry;
+    const { replaced_for: otherReplacements = [], successor } = hit.entry;
+    const replacements = successor === undefined ? otherReplacements : [successor, ...otherReplacements];
     const replacesHit = ({ entry }: Hit<E>): boolean =>
       replacements.some(({ project: origin, id }) => id === entry.id && origin === (entry.origin ?? project)) &&
       entry.flag === undefined &&
-      getEntryStatus(entry) === 'holds';
+      getStage(entry) === 'current';
     const replacement = replacements.length === 0 ? undefined : [...remainingHits].find(replacesHit);
     if (replacement !== undefined) {
       remainingHits.delete(replacement);

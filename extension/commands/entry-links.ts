@@ -8,7 +8,7 @@ import { findLinkedProject, loadLinkedHub } from '../../core/client/query/entry-
 import type { StoredEntry } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { selectEntriesByReference } from '../../core/machine/cache-db/queries';
-import { formatEntryLink, parseEntryLink } from '../../core/protocol/entry-link';
+import { describeRenumberedLink, formatEntryLink, parseEntryLink } from '../../core/protocol/entry-link';
 import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { entryUri, showEntry } from '../feed/entry-document-provider';
 import { toFeedEntry } from '../feed/feed-model';
@@ -19,11 +19,14 @@ import type { SelectedRow } from './feed-commands';
 const { env } = process;
 const SYNC_TIMEOUT_MS = 5_000;
 
-export async function copyLink(_: App, { source, entry: { sequence, title } }: SelectedRow): Promise<void> {
+export async function copyLink(app: App, { source, entry }: SelectedRow): Promise<void> {
+  const { sequence } = entry;
   if (sequence === 0) return showInfo("This entry isn't on the hub yet, so it has no link.");
   if (!(await requireTrust())) return;
   const hub = await loadLinkedHub(projectPaths(source), env);
-  await vscode.env.clipboard.writeText(formatEntryLink(hub, sequence, toPlainTitle(title)));
+  const reports = app.projects.byId(source)?.getReports(entry) ?? {};
+  const { number = sequence, first_id: firstId = entry.id, title = entry.title } = reports;
+  await vscode.env.clipboard.writeText(formatEntryLink(hub, number, toPlainTitle(title), firstId));
   showSuccess('Link copied');
 }
 
@@ -32,8 +35,7 @@ async function findByNumber(paths: ProjectPaths, sequence: number): Promise<Stor
   const matches = await readProjectCache(paths, env, ignore, (sql, { types }) =>
     selectEntriesByReference(sql, { types, localSequences: [] }, String(sequence)),
   );
-  const version = matches?.find(({ entry }) => entry.sequence === sequence)?.entry;
-  return version && findNewestVersion(paths, version, ignore);
+  return matches?.find(({ entry }) => entry.sequence === sequence)?.entry;
 }
 
 export async function openEntryLink(app: App, uri: vscode.Uri): Promise<void> {
@@ -50,7 +52,10 @@ export async function openEntryLink(app: App, uri: vscode.Uri): Promise<void> {
         .then(() => undefined)
         .catch(getErrorMessage),
   );
-  const entry = await findByNumber(paths, link.sequence);
+  const version = await findByNumber(paths, link.sequence);
+  if (version !== undefined && version.id !== (link.id ?? version.id))
+    return showWarning(describeRenumberedLink(link.sequence));
+  const entry = version && (await findNewestVersion(paths, version, () => undefined));
   if (syncProblem !== undefined) {
     const result = entry === undefined ? `Couldn't get entry #${link.sequence}.` : 'This version may be out of date.';
     void showWarning(`${result} ${syncProblem}`);

@@ -3,8 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { entryKey } from '../../core/entry/entry';
-import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
-import { getEntryStatus } from '../../core/entry/status';
+import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { type Corrected, describeCorrections } from '../../core/entry/search-corrections';
 import type { Meaning } from '../../core/search/meaning';
@@ -41,8 +40,8 @@ const describeResults = (items: readonly HitItem[]): string | undefined =>
 
 function toHitItem({ project, hit: { entry, line, via, corrections } }: ProjectHit): HitItem {
   const { kind, title, origin, date, file } = entry;
-  const [status, warnings] = [getEntryStatus(entry), getWarnings(entry)];
-  const labels = [...(status === 'holds' ? [] : [getStatusLabel(status)]), ...warnings.map(({ label }) => label)];
+  const warnings = getWarnings(entry);
+  const labels = listLabels(entry, warnings);
   if (via === 'meaning') labels.unshift('related');
   const excerpt =
     warnings.length === 0 ? toExcerpt(line, title) : withoutIcons(warnings.map(formatWarning).join(' · '));

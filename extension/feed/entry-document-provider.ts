@@ -102,10 +102,23 @@ async function renderEntry(
   const receivedName = { ...name, id: share?.newest?.id ?? id };
   const fullEntry = (isReceived ? await project.findReceived(receivedName) : undefined) ?? localEntry;
   if (fullEntry === undefined) return undefined;
+  const reports = project.getReports({ origin, id: fullEntry.id });
+  const { flag, replaced_for, draft, proposed } = reports;
   const excerpt = {
     origin,
-    content: getExcerpt(fullEntry.content),
-    ...project.getReports({ origin, id: fullEntry.id }),
+    // In its own checkout, the file's text and status apply.
+    ...('digest' in fullEntry
+      ? {
+          ...reports,
+          content: getExcerpt(reports.content ?? fullEntry.content),
+          proposed: proposed && { ...proposed, content: getExcerpt(proposed.content) },
+        }
+      : {
+          flag,
+          replaced_for,
+          draft: draft?.branch === undefined ? undefined : draft,
+          content: getExcerpt(fullEntry.content),
+        }),
     ...getShareFields(project, { origin, id: fullEntry.id }),
   };
   const links = {

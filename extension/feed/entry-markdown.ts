@@ -5,15 +5,16 @@
  */
 import { Lexer, type Token, type Tokens } from 'marked';
 import { type EntryName, type StoredEntry, getTitle } from '../../core/entry/entry';
-import { type EntryReports, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
+import { type EntryReports, getWarnings } from '../../core/entry/entry-warnings';
 import { type EntryKind, getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody, lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
 import { splitAtPaths } from '../../core/entry/path-words';
 import { decodeText, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { wrapInFence, escapeLine, escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
-import { getPersonName } from '../../core/protocol/roles';
 import type { ShareFields } from '../../core/entry/share-notes';
-import { getEntryStatus } from '../../core/entry/status';
+import { getStageLabel } from '../../core/entry/stage';
+import { listCredits } from '../../core/entry/stage-notes';
+import { describeVersion } from '../../core/review/lifecycle';
 import { type EntryReference, splitAtReferences } from '../../core/review/references';
 
 /** An entry that the rendered entry refers to. */
@@ -325,32 +326,43 @@ export function renderEntryMarkdown(
   links = NO_LINKS,
 ): string {
   const { type, kind = type, origin, content } = entry;
-  const status = getEntryStatus(entry);
+  const [stageLabel, branchUrl] = [getStageLabel(entry), entry.draft?.url];
   const title = getTitle(content);
   const headerParts = [
     `${getKindInfo(kind).name} from **${escapeMarkdown(escapeLine(origin))}**`,
     ...metadata,
-    ...(status === 'holds' ? [] : [getStatusLabel(status)]),
+    ...(stageLabel === undefined ? [] : [stageLabel]),
   ];
   const body = sanitizeMarkdown(escapeInvisible(getDisplayedBody(content, title)), links);
   const parts = [
     headerParts.join(' · '),
     `# ${sanitizeInlineMarkdown(escapeLine(title))}`,
     ...renderWarnings(entry, links),
+    ...(branchUrl === undefined
+      ? []
+      : [`${toLink('Open the branch', branchUrl, branchUrl)} on ${toCodeSpan(new URL(branchUrl).host)}`]),
     // The title is already underlined.
     ...(body === '' ? [] : [body, '---']),
+    ...(entry.draft && entry.proposed
+      ? ['### Proposed text', sanitizeMarkdown(escapeInvisible(entry.proposed.content), links), '---']
+      : []),
     note,
   ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
 
 /** Renders a received entry, always identifying the project and client that shared it. */
-export function renderEntryDocument(entry: StoredEntry & EntryReports, links?: EntryLinks, isOwn = false): string {
-  const { client, timestamp, received_at: receivedAt, sequence } = entry;
-  const source = `From ${isOwn ? 'this' : 'another'} project · #${sequence} · Shared by ${escapeMarkdown(escapeLine(client))} on ${formatDay(receivedAt)}.`;
+export function renderEntryDocument(version: StoredEntry & EntryReports, links?: EntryLinks, isOwn = false): string {
+  const entry = version.stage === undefined ? { ...version, ...describeVersion(version).fields } : version;
+  const { client, timestamp, received_at: receivedAt, sequence, number = sequence, author, imported, edited } = entry;
+  const source = `From ${isOwn ? 'this' : 'another'} project · #${number} · ${number === sequence ? 'Shared' : 'Last shared'} by ${escapeMarkdown(escapeLine(client))} on ${formatDay(receivedAt)}.`;
   return renderEntryMarkdown(
     { ...entry, kind: getEntryKind(entry) },
-    [escapeMarkdown(escapeLine(getPersonName(client))), formatDay(timestamp)],
+    [
+      ...listCredits({ author, imported }).map(escapeMarkdown),
+      formatDay(timestamp),
+      ...listCredits({ edited }, new Date()).map(escapeMarkdown),
+    ],
     source + describeClockSkew(entry),
     links,
   );

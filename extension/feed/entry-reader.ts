@@ -2,7 +2,7 @@
 import * as vscode from 'vscode';
 import { onHubError } from '../../core/base/errors';
 import { projectPaths } from '../../core/client/project/project-directory';
-import { loadReports } from '../../core/client/query/load-entries';
+import { loadReports } from '../../core/client/query/load-reports';
 import { readConnection } from '../../core/client/state/connection-file';
 import { findNewestVersion, type Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';

@@ -29,15 +29,17 @@ function findWarnings(projects: WorkspaceProjects, document: vscode.TextDocument
   if (file === undefined || file.role === 'mirror' || project === undefined) return [];
   return parseContext(file.type, document.getText()).entries.flatMap((localEntry) => {
     const entry = { origin: project.origin, type: localEntry.type, id: getLocalId(localEntry, project.origin) };
-    const warnings = getWarnings(project.getReports(entry));
-    if (warnings.length === 0) return [];
+    const { flag, replaced_for: replacements = [] } = project.getReports(entry);
+    if (flag === undefined && replacements.length === 0) return [];
     const { range } = document.lineAt(document.positionAt(localEntry.span.start));
     // As in `ctx review`, confirming or retiring an entry dismisses earlier replacements.
     const confirmedDate = getMetadataField(localEntry.content, 'confirmed') ?? '';
     const isObsolete = getEntryStatus(localEntry) === 'past';
-    return warnings
-      .filter(({ replacement }) => replacement === undefined || (!isObsolete && replacement.date > confirmedDate))
-      .map((warning) => ({ ...warning, source: project.id, entry, range }));
+    const warnings = getWarnings({
+      flag,
+      replaced_for: replacements.filter(({ date }) => !isObsolete && date > confirmedDate),
+    });
+    return warnings.map((warning) => ({ ...warning, source: project.id, entry, range }));
   });
 }
 

@@ -20,6 +20,8 @@ import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
 import type { EntryFlags } from '../../core/sync/entry-flags';
 import type { SavedShare } from '../language/share-states';
 import { MAX_FEED_ENTRIES } from '../project/connection-status';
+import type { LifecycleFields } from '../../core/entry/stage';
+import { describeVersion } from '../../core/review/lifecycle';
 
 /** An entry without its content. The content is left on disk to save memory. */
 export interface FeedEntry extends ArrivedEntry {
@@ -27,6 +29,8 @@ export interface FeedEntry extends ArrivedEntry {
   readonly title: string;
   readonly status: EntryStatus;
   readonly isUpdated: boolean;
+  /** What this version tells by itself. The project's reports take precedence, because they know all versions. */
+  readonly lifecycle?: LifecycleFields;
   /** Present only if the entry is local to one of the workspace's projects. */
   readonly own?: LocalEntryInfo;
   /** Whether the project shared this rule itself. It arrives like another project's entry. */
@@ -115,7 +119,14 @@ const getLatestSequence = (entries: readonly FeedEntry[]): number =>
 export function toFeedEntry(entry: StoredEntry): FeedEntry {
   const { type, content, supersedes } = entry;
   const [title, status] = [getTitle(content), getEntryStatus(entry)];
-  return { ...toArrivedEntry(entry), type, title, status, isUpdated: supersedes !== undefined };
+  return {
+    ...toArrivedEntry(entry),
+    type,
+    title,
+    status,
+    isUpdated: supersedes !== undefined,
+    lifecycle: describeVersion(entry).fields,
+  };
 }
 
 /** @param project the hub name of the project that received the entries */

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { entryKey } from '../../core/entry/entry';
-import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
+import { formatWarning, listLabels, getWarnings } from '../../core/entry/entry-warnings';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import type { ShareState } from '../../core/entry/share-state';
 import { toSingleLine, toPlainTitle, escapeLine } from '../../core/entry/untrusted-text';
@@ -34,6 +34,8 @@ import {
   type UnsharedGroup,
   type UnsharedRow,
 } from './unshared-items';
+import { type Stage, STAGES_BY_STATUS } from '../../core/entry/stage';
+import { getStageNotes } from '../../core/entry/stage-notes';
 
 /** The minimum interval between redraws. VS Code itself redraws a tree at most every 200 ms. */
 const REDRAW_THROTTLE_MS = 300;
@@ -74,7 +76,7 @@ function provideUnreadDecorations(): vscode.Disposable {
   });
 }
 
-const STATUS_ICONS = { holds: undefined, proposed: 'question', past: 'archive' };
+const STATUS_ICONS = { draft: 'git-pull-request-draft', proposed: 'question', current: undefined, obsolete: 'archive' };
 const STATE_ICONS: Readonly<Partial<Record<ShareState, string>>> = { pending: 'clock', rejected: 'error' };
 /** An edit is listed under "Not shared yet", so its row here stands for the shared version. */
 const STATE_LABELS: Readonly<Partial<Record<ShareState, string>>> = {
@@ -117,12 +119,16 @@ function getRuleContext({ entry, source }: EntryNode, projects: WorkspaceProject
 }
 
 /** Shows the most important state, and otherwise the kind of entry. */
-function createEntryIcon({ entry, unread, needsUpdate }: EntryNode, hasWarnings: boolean): vscode.ThemeIcon {
-  const { kind, own, status } = entry;
-  const stateIcon = needsUpdate === true ? 'sync' : (STATE_ICONS[own?.share.state ?? 'shared'] ?? STATUS_ICONS[status]);
+function createEntryIcon(
+  { entry, unread, needsUpdate }: EntryNode,
+  stage: Stage,
+  hasWarnings: boolean,
+): vscode.ThemeIcon {
+  const { kind, own } = entry;
+  const stateIcon = needsUpdate === true ? 'sync' : (STATE_ICONS[own?.share.state ?? 'shared'] ?? STATUS_ICONS[stage]);
   const icon = hasWarnings ? 'warning' : stateIcon;
   if (unread) return new vscode.ThemeIcon(icon ?? 'circle-filled', UNREAD_COLOR);
-  const color = status === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
+  const color = stage === 'obsolete' ? new vscode.ThemeColor('disabledForeground') : undefined;
   return new vscode.ThemeIcon(icon ?? getKindInfo(kind).icon, color);
 }
 
@@ -132,16 +138,21 @@ function createEntryItem(node: EntryNode, by: Arrangement['by'], projects: Works
   const { kind, own, origin, status } = entry;
   const project = projects.byId(source);
   const language = vscode.env.language;
-  const title = toPlainTitle(entry.title);
-  const reportedWarnings = getWarnings(project?.getReports(entry) ?? {});
+  const reports = project?.getReports(entry) ?? {};
+  const lifecycle = reports.stage === undefined ? (entry.lifecycle ?? {}) : reports;
+  const stage = lifecycle.stage ?? STAGES_BY_STATUS[status];
+  const title = toPlainTitle(reports.title ?? entry.title);
+  const reportedWarnings = getWarnings({ flag: reports.flag, replaced_for: reports.replaced_for });
+  const stageLabels = listLabels({ stage, content: '' }, getStageNotes(lifecycle));
   const warnings = [
     ...(node.needsUpdate === true ? ['update available'] : []),
-    ...(status === 'holds' ? [] : [getStatusLabel(status)]),
+    ...stageLabels,
     ...reportedWarnings.map(formatWarning),
   ];
   const timestamp = entry.writtenAt;
   // Without "written", an age of three days would contradict the heading "Today".
-  const prefix = entry.isUpdated ? 'updated ' : isListedByArrival(node, by, new Date()) ? 'written ' : '';
+  const updatePrefix = lifecycle.merged === true ? 'merged ' : 'updated ';
+  const prefix = entry.isUpdated ? updatePrefix : isListedByArrival(node, by, new Date()) ? 'written ' : '';
   const stateLabel = own && STATE_LABELS[own.share.state];
   const details = [
     ...warnings,
@@ -159,7 +170,7 @@ function createEntryItem(node: EntryNode, by: Arrangement['by'], projects: Works
     id: `${source}#${entryKey(entry)}`,
     resourceUri: unread ? UNREAD_URI : undefined,
     description: details.join(' · '),
-    iconPath: createEntryIcon(node, reportedWarnings.length > 0),
+    iconPath: createEntryIcon(node, stage, reportedWarnings.length > 0),
     contextValue: `${own !== undefined ? 'own' : unread ? 'entry.unread' : 'entry.read'}${node.local === undefined ? '' : '.editable'}${canClearFlag(project, entry) ? '.clearable' : ''}${getRuleContext(node, projects)}`,
     accessibilityInformation: { label: `${kind} from ${escapeLine(origin)}, ${ariaDetails.join(', ')}: ${title}` },
     command: { command: 'ctxHub.feed.openEntry', title: 'Open', arguments: [node] },

@@ -7,7 +7,8 @@ import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { ENTRY_TYPES, type EntryName, getTitle } from '../../core/entry/entry';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { getTypeInfo } from '../../core/entry/entry-types';
-import { getEntryStatus } from '../../core/entry/status';
+import { getStage } from '../../core/entry/stage';
+import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { selectNewestEntries } from '../../core/machine/cache-db/queries';
 import { toRelativePath } from '../../core/machine/files/relative-path';
@@ -32,17 +33,20 @@ interface EntryAboutFiles extends EntryName {
 async function loadEntriesAboutFiles({ id: source, paths, origin, shares }: Project): Promise<EntryAboutFiles[]> {
   const ignore = (): void => undefined;
   const localEntries = await Promise.all(ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, ignore)));
-  const cachedEntries = await readProjectCache(paths, process.env, ignore, (sql, view) =>
-    selectNewestEntries(sql, view, true, { project: origin }),
-  );
+  const cachedEntries = await readProjectCache(paths, process.env, ignore, (sql, view) => {
+    const versions = new CachedVersions(sql);
+    return selectNewestEntries(sql, view, true, { project: origin }).flatMap((cachedEntry) =>
+      cachedEntry.newestId === undefined ? { ...cachedEntry.entry, ...versions.describe(cachedEntry) } : [],
+    );
+  });
   const entries = [
     ...localEntries.flat().map((entry) => ({ ...entry, ...shares.states[entry.id]?.newerVersion, id: entry.id })),
-    ...(cachedEntries ?? []).flatMap(({ entry, newestId }) => (newestId === undefined ? entry : [])),
+    ...(cachedEntries ?? []).filter(({ stage }) => stage !== 'draft'),
   ];
   return entries.flatMap((entry) => {
     const { type, id, content } = entry;
     const about = listAboutPaths(content);
-    const isListed = about.length > 0 && getEntryKind(entry) !== 'rule' && getEntryStatus(entry) !== 'past';
+    const isListed = about.length > 0 && getEntryKind(entry) !== 'rule' && getStage(entry) !== 'obsolete';
     return isListed ? { source, origin, type, id, about, title: getTitle(content) } : [];
   });
 }

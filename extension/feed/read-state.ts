@@ -8,6 +8,7 @@ import { getTitle } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { MAX_FEED_ENTRIES } from '../project/connection-status';
 import { type FeedEntry, type FeedReadState, toFeedEntry } from './feed-model';
+import { pickLifecycleFields } from '../../core/entry/stage';
 
 export interface LoadedReadState extends FeedReadState {
   /** The file that changes when the user reads an entry in another window or a terminal. */
@@ -18,9 +19,9 @@ export interface LoadedReadState extends FeedReadState {
 
 /** Leaves out the content. */
 function toUnreadEntry(item: FeedItem): FeedEntry {
-  const { id, type, kind, origin, client, sequence, supersedes, writtenAt, receivedAt, title, status } = item;
-  const isUpdated = supersedes !== undefined;
-  return { id, type, kind, origin, client, sequence, supersedes, writtenAt, receivedAt, title, status, isUpdated };
+  const { id, type, kind, origin, client, sequence, supersedes, writtenAt, receivedAt, title } = item;
+  const state = { status: item.standing, isUpdated: supersedes !== undefined, lifecycle: pickLifecycleFields(item) };
+  return { id, type, kind, origin, client, sequence, supersedes, writtenAt, receivedAt, title, ...state };
 }
 
 /** @returns `undefined` if the project isn't connected, or hasn't synced yet */

@@ -16,7 +16,7 @@ import { listRefFiles } from '../../core/git/refs-stamp';
 import { getFileStamp, watchFiles } from '../../core/machine/files/file-watch';
 import { findHubFolder, ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import { userKeyPath } from '../../core/client/state/signed-file';
-import { loadReports, type ReportIndex } from '../../core/client/query/load-entries';
+import { loadReports, type ReportIndex } from '../../core/client/query/load-reports';
 import { KnowledgeBase } from '../../core/client/query/knowledge-base';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { readProjectCache } from '../../core/client/cache/project-cache';

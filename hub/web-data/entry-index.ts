@@ -40,21 +40,22 @@ import {
 import { listCorrections } from '../../core/entry/search-corrections';
 import { createTermFinder } from '../../core/search/query';
 import { putReplacementsFirst } from '../../core/search/replacements-first';
-import {
-  type Hit,
-  highlightTerms,
-  parseQuery,
-  type Query,
-  type SearchFilter,
-  searchInMemory,
-} from '../../core/search/search';
+import { type Hit, highlightTerms, parseQuery, type Query, type SearchFilter } from '../../core/search/search';
 import { type Meaning, searchWithMeaning } from '../../core/search/meaning';
 import { addSimilarCandidates } from '../../core/machine/cache-db/similar-candidates';
 import { describeUnknownProject } from '../../core/search/unknown-project';
 import { getEntryStatus } from '../../core/entry/status';
 import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
-import { createReportLookup, type ReportLookup, toLinkedParts, toPathLinks, toWarningRows } from './entry-reports';
+import {
+  createReportLookup,
+  findLifecycle,
+  type ReportLookup,
+  toLinkedParts,
+  toPageHistory,
+  toPathLinks,
+  toWarningRows,
+} from './entry-reports';
 import { extractSummary, parseEntryFields, extractPassage } from './excerpts';
 import {
   sumByKind,
@@ -79,6 +80,10 @@ import {
   addReferenceTitles,
 } from './index-queries';
 import { readSharedRule } from './rule-details';
+import { CachedVersions } from '../../core/machine/cache-db/version-source';
+import { searchWithNewerVersions } from '../../core/search/newer-versions';
+import { getStage, pickLifecycleFields } from '../../core/entry/stage';
+import { buildVersionHistory } from '../../core/review/version-history';
 
 const MAX_OTHER_ENTRIES = 3;
 
@@ -112,16 +117,18 @@ export interface AgentResult {
 interface ReaderView {
   readonly sql: Sqlite;
   readonly reader: ReadFilter;
+  readonly source: CachedVersions;
   readonly getReports: ReportLookup;
   readonly meaning: Meaning | undefined;
 }
 
-const createReaderView = (sql: Sqlite, reader: ReadFilter, meaning?: Meaning): ReaderView => ({
-  sql,
-  meaning,
-  reader,
-  getReports: createReportLookup(sql, reader),
-});
+function createReaderView(sql: Sqlite, reader: ReadFilter, meaning?: Meaning): ReaderView {
+  const source = new CachedVersions(sql, { canRead: (entry) => canRead(reader, entry) });
+  return { sql, meaning, reader, source, getReports: createReportLookup(sql, source) };
+}
+
+/** Gives an entry's newest version the text that counts. */
+const toShownEntry = ({ getReports }: ReaderView, entry: StoredEntry) => ({ ...entry, ...getReports(entry) });
 
 /** Returns the ID of the newest version that is visible to the reader. */
 function getVisibleNewestId(
@@ -137,7 +144,7 @@ function getVisibleNewestId(
 
 /** Searches the index and returns the most relevant entries first. */
 function search(
-  { sql, reader, getReports, meaning }: ReaderView,
+  { sql, reader, source, getReports, meaning }: ReaderView,
   searchQuery: Query,
   entryFilter: EntryFilter,
   limit = entryFilter.after + MAX_SEARCH_RESULTS,
@@ -152,23 +159,23 @@ function search(
   const filter = { types, kind, project, origins: reader.origins, since, until, limit };
   const cacheView = { localSequences: [], types };
   const { candidates, corpusStats } = selectSearchCandidates(sql, searchQuery, filter, cacheView);
-  const entries = addSimilarCandidates(sql, candidates, meaning?.similar, cacheView).flatMap(
-    ({ entry, newestId: newestVersionId, status }) => {
+  const entries = source
+    .addDraftEdits(addSimilarCandidates(sql, candidates, meaning?.similar, cacheView))
+    .flatMap(({ entry, newestId: newestVersionId, status }) => {
       const timestamp = getUtcTimestamp(entry);
       if (!isWithinDays(timestamp.slice(0, 10), entryFilter)) return [];
       return [
         {
           ...entry,
-          ...getReports(entry),
           standing: status,
+          ...getReports(entry),
           date: timestamp,
           superseded_by: getVisibleNewestId(sql, entry, newestVersionId, reader),
         },
       ];
-    },
-  );
+    });
   const searchKeywords = (keywordFilter: SearchFilter) =>
-    searchInMemory(searchQuery, entries, keywordFilter, corpusStats);
+    searchWithNewerVersions(searchQuery, entries, keywordFilter, corpusStats);
   const hits = searchWithMeaning(searchKeywords, entries, filter, meaning);
   return putReplacementsFirst(hits.filter(({ entry }) => canRead(reader, entry)));
 }
@@ -202,20 +209,22 @@ function createRowBuilder(
   ]);
   const findTerms = searchQuery && createTermFinder([...terms]);
   const highlight = (text: string): readonly string[] => highlightTerms(text, terms);
-  return (entry) => {
-    const { origin } = entry;
+  return (version) => {
+    const entry = { ...version, ...getReports(version) };
+    const { origin, proposed } = entry;
     const link = toEntryLink(entry);
     const content = getPreviewText(link.kind, entry.content);
-    const hit = hits.find((candidate) => candidate.entry === entry);
+    const hit = hits.find((candidate) => candidate.entry === version);
     const isRelated = hit?.via === 'meaning';
     const passage =
       findTerms === undefined || isRelated ? extractSummary(content) : extractPassage(content, findTerms, highlight);
-    const [status, warnings] = [getEntryStatus(entry), toWarningRows(sql, getReports(entry), reader)];
+    const [status, warnings] = [proposed?.standing ?? getEntryStatus(entry), toWarningRows(sql, entry, reader)];
     const corrections = listCorrections(hit === undefined ? [] : [hit]);
     return {
       ...link,
       origin,
       standing: status,
+      stage: getStage(entry),
       warnings,
       title: highlight(link.title),
       passage: highlight(passage),
@@ -314,7 +323,10 @@ export class EntryIndex {
   }
 
   overview(nowMs: number, reader: ReadFilter): Promise<Overview> {
-    return this.read((sql) => buildOverview(sql, this.getEntryCounts(sql, reader), nowMs, reader));
+    return this.read((sql) => {
+      const view = createReaderView(sql, reader);
+      return buildOverview(sql, this.getEntryCounts(sql, reader), nowMs, reader, (entry) => toShownEntry(view, entry));
+    });
   }
 
   /** Runs an agent's search and returns the same text as `ctx mcp`. */
@@ -352,12 +364,16 @@ export class EntryIndex {
     return this.read((sql) => {
       const view = createReaderView(sql, reader);
       const matchesById = ids.map((id) => resolveReference(sql, id, reader));
-      const entries = matchesById.flat().map(({ entry, newestId: newestVersionId }) => {
-        const content = addReferenceTitles(sql, entry, reader);
+      const entries = matchesById.flat().map(({ entry: version, newestId: newestVersionId }) => {
+        // An entry's number stands for the entry, and not for its first version.
+        const { number } = view.getReports(version);
+        const isEntryNumber = number === version.sequence && ids.includes(String(number));
+        const newestVersion = isEntryNumber ? selectNewestVersion(sql, version, reader) : undefined;
+        const entry = toAgentEntry(view, newestVersion ?? version);
         return {
-          ...toAgentEntry(view, entry),
-          content,
-          superseded_by: getVisibleNewestId(sql, entry, newestVersionId, reader),
+          ...entry,
+          content: addReferenceTitles(sql, entry, reader),
+          superseded_by: newestVersion ? undefined : getVisibleNewestId(sql, entry, newestVersionId, reader),
         };
       });
       if (entries.length === 0) throw new HubError('bad_data', NO_SUCH_ENTRY);
@@ -386,13 +402,16 @@ export class EntryIndex {
     return counts;
   }
 
-  private buildEntryDetail({ sql, reader, getReports }: ReaderView, entry: StoredEntry, isHidden = false): EntryDetail {
+  private buildEntryDetail(view: ReaderView, version: StoredEntry, isHidden = false): EntryDetail {
+    const { sql, reader, source } = view;
+    const entry = toShownEntry(view, version);
     const { id, origin, client, timestamp, digest, sequence, supersedes, content } = entry;
     const selectLinks = (condition: string, value: SqlValue): readonly EntryLink[] =>
-      selectEntriesWhere(sql, reader, `origin = ? and ${condition}`, origin, value).map(toEntryLink);
+      selectEntriesWhere(sql, reader, `origin = ? and ${condition}`, origin, value).map((other) =>
+        toEntryLink(toShownEntry(view, other)),
+      );
     const newestVersion = selectNewestVersion(sql, entry, reader);
-    const reports = getReports(entry);
-    const flags = reports.flag === undefined ? [] : [reports.flag.kind];
+    const flags = entry.flag === undefined ? [] : [entry.flag.kind];
     const originalFields = parseEntryFields(escapeInvisible(content)).fields;
     const { status, fields } = parseEntryFields(escapeInvisible(addReferenceTitles(sql, entry, reader)));
     const link = toEntryLink(entry);
@@ -414,9 +433,12 @@ export class EntryIndex {
           : field;
       }),
       paths: toPathLinks(sql, entry, reader),
-      warnings: toWarningRows(sql, reports, reader),
+      warnings: toWarningRows(sql, entry, reader),
       last: selectSyncProgress(sql)?.cursor?.sequence ?? sequence,
-      standing: getEntryStatus(entry),
+      standing: entry.proposed?.standing ?? getEntryStatus(entry),
+      ...pickLifecycleFields(entry),
+      proposed_text: entry.draft && entry.proposed && escapeInvisible(entry.proposed.content),
+      history: toPageHistory(buildVersionHistory(source.lifecycles, findLifecycle(source, version))),
       flags: [...(isHidden ? (['hidden'] as const) : []), ...flags],
       replaces: supersedes === undefined ? undefined : selectLinks(`id = ? and ${READABLE_CONDITION}`, supersedes)[0],
       replaced_by: newestVersion && toEntryLink(newestVersion),

@@ -1,36 +1,41 @@
-/** Looks up the flags, replacements and references of indexed entries, limited to what one reader may see. */
+/** Looks up the stages, flags, replacements and references of indexed entries, limited to what one reader may see. */
 import { lazy } from '../../core/base/lazy';
-import { ENTRY_TYPES, entryKey, getTitle, type StoredEntry } from '../../core/entry/entry';
+import { entryKey, type StoredEntry } from '../../core/entry/entry';
 import { type EntryReports, getWarnings } from '../../core/entry/entry-warnings';
-import { getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
 import { selectFlags } from '../../core/machine/cache-db/flag-queries';
 import { resolvePathTargets } from '../../core/machine/cache-db/path-targets';
-import { selectNewestId, selectReplacingEntries } from '../../core/machine/cache-db/queries';
+import type { CachedVersions } from '../../core/machine/cache-db/version-source';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { EntryDetail, EntryField, WarningRow } from '../../core/protocol/web-api';
-import { indexReplacements, toProjectReplacements } from '../../core/review/findings';
+import {
+  describeVersion,
+  type Lifecycle,
+  type ReaderFields,
+  toProjectReplacements,
+  toVersionFields,
+} from '../../core/review/lifecycle';
 import { splitAtReferences } from '../../core/review/references';
 import { selectReferencedEntry, toEntryLink } from './index-queries';
+import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
+import type { RelatedEntry } from '../../core/entry/stage';
+import { describeVersionChange, type VersionHistory } from '../../core/review/version-history';
 
-export type ReportLookup = (entry: StoredEntry) => EntryReports;
+export type ReportLookup = (entry: StoredEntry) => EntryReports & ReaderFields;
+
+/** An operator can open a hidden entry, which isn't in the index. */
+export const findLifecycle = ({ lifecycles }: CachedVersions, entry: StoredEntry): Lifecycle =>
+  lifecycles.find(entry) ?? describeVersion(entry);
 
 /** Creates a lookup that is valid for one query. It loads nothing until it is first used. */
-export function createReportLookup(sql: Sqlite, reader: ReadFilter): ReportLookup {
-  const getNewestKey = (version: Pick<StoredEntry, 'origin' | 'id'>): string =>
-    entryKey({ origin: version.origin, id: selectNewestId(sql, version) });
+export function createReportLookup(sql: Sqlite, source: CachedVersions): ReportLookup {
   const getFlags = lazy(() => selectFlags(sql));
-  const getReplacements = lazy(() => {
-    const replacingEntries = selectReplacingEntries(sql, { localSequences: [], types: ENTRY_TYPES })
-      .filter(({ entry }) => canRead(reader, entry))
-      .map(({ entry }) => ({ ...entry, title: getTitle(entry.content), date: getUtcTimestamp(entry) }));
-    return indexReplacements(replacingEntries, '', getNewestKey);
-  });
   return (entry) => {
-    const flag = getFlags()[entryKey(entry)];
-    const allReplacements = getReplacements().size === 0 ? [] : (getReplacements().get(getNewestKey(entry)) ?? []);
-    const projectReplacements = toProjectReplacements(allReplacements, entry.origin);
-    return { ...(flag && { flag }), ...(projectReplacements.length > 0 && { replaced_for: projectReplacements }) };
+    const lifecycle = findLifecycle(source, entry);
+    const fields = toVersionFields(lifecycle, entry);
+    const flag = getFlags()[entryKey(entry)] ?? (fields.proposed && getFlags()[entryKey(lifecycle.shown)]);
+    const replacements = toProjectReplacements(lifecycle);
+    return { ...fields, ...(flag && { flag }), ...(replacements.length > 0 && { replaced_for: replacements }) };
   };
 }
 
@@ -38,7 +43,11 @@ export const toWarningRows = (sql: Sqlite, reports: EntryReports, reader: ReadFi
   getWarnings(reports).map(({ label, text, replacement }) => {
     const referencedEntry =
       replacement && selectReferencedEntry(sql, { origin: replacement.project, id: replacement.id }, reader);
-    return { label, text, link: referencedEntry && toEntryLink(referencedEntry) };
+    return {
+      label,
+      text,
+      link: referencedEntry && { ...toEntryLink(referencedEntry), title: toPlainTitle(replacement.title) },
+    };
   });
 
 /** Splits a field that refers to other entries into text and links. @param origin the project of the field's entry */
@@ -62,3 +71,25 @@ export const toPathLinks = (sql: Sqlite, entry: StoredEntry, reader: ReadFilter)
     const target = record !== undefined && canRead(reader, record) ? toEntryLink(record) : url;
     return target === undefined ? [] : [[text, target] as const];
   });
+
+const MAX_HISTORY_VERSIONS = 50;
+const MAX_CHANGED_LINES = 20;
+const MAX_CHANGED_LINE_LENGTH = 1_000;
+
+/** Escapes a history, and limits it to what a page can show. */
+export function toPageHistory({ versions, replaces, replaced_by }: VersionHistory): EntryDetail['history'] {
+  const toLines = (lines: readonly string[]): string[] => [
+    ...lines.slice(0, MAX_CHANGED_LINES).map((line) => toSingleLine(line, MAX_CHANGED_LINE_LENGTH)),
+    ...(lines.length > MAX_CHANGED_LINES ? [`… and ${lines.length - MAX_CHANGED_LINES} more`] : []),
+  ];
+  const toLink = (entry: RelatedEntry): RelatedEntry => ({ ...entry, title: toPlainTitle(entry.title) });
+  return {
+    versions: versions.slice(-MAX_HISTORY_VERSIONS).map(({ sequence, received_at, removed, added, ...version }) => ({
+      ...{ sequence, received_at, summary: describeVersionChange(version) },
+      ...{ removed: toLines(removed), added: toLines(added) },
+    })),
+    omitted: Math.max(0, versions.length - MAX_HISTORY_VERSIONS),
+    replaces: replaces.map(toLink),
+    replaced_by: replaced_by.map(toLink),
+  };
+}

@@ -22,7 +22,7 @@ import {
 import { DAY_MS } from '../../core/base/units';
 import { computeFindings } from '../../core/review/findings';
 import { insertReferenceTitles } from '../../core/review/references';
-import { getEntryStatus } from '../../core/entry/status';
+import type { LifecycleFields } from '../../core/entry/stage';
 import { groupBy } from '../../core/base/group-by';
 
 /** Covering indexes, so that lists and counts never read entry text. */
@@ -58,13 +58,14 @@ export const selectEntriesWhere = (
     .all(`${READER_CTE} select line from entries where ${condition}`, ...toLimitParams(reader), ...values)
     .map(({ line }) => parseStoredEntry(line));
 
-export function toEntryLink(entry: StoredEntry): EntryLink {
-  const { sequence, type, content, received_at, supersedes } = entry;
+export function toEntryLink(entry: StoredEntry & LifecycleFields): EntryLink {
+  const { sequence, type, content, received_at, supersedes, stage, edited } = entry;
   return {
     sequence,
+    stage,
     type,
     kind: getEntryKind(entry),
-    updated: supersedes !== undefined,
+    updated: stage === undefined ? supersedes !== undefined : edited !== undefined,
     received_at,
     written_at: getUtcTimestamp(entry),
     title: toPlainTitle(getTitle(content)),
@@ -190,6 +191,7 @@ export function buildOverview(
   allCounts: readonly EntryCount[],
   nowMs: number,
   reader: ReadFilter,
+  toShown: (entry: StoredEntry) => StoredEntry & LifecycleFields,
 ): Overview {
   const firstWeek = toWeekNumber(nowMs) - OVERVIEW_WEEKS + 1;
   const weeks = Array.from({ length: OVERVIEW_WEEKS }, (_, index) => ({
@@ -208,9 +210,8 @@ export function buildOverview(
   const reviewRows = findEntriesToReview(sql, nowMs, reader);
   const recentDecisions = (['decision', 'convention'] as const)
     .flatMap((kind) => selectRecentEntries(sql, { kind, after: 0 }, reader))
-    .filter(
-      (entry) => getEntryStatus(entry) === 'holds' && !reviewRows.some(({ sequence }) => sequence === entry.sequence),
-    )
+    .map(toShown)
+    .filter((entry) => entry.stage === 'current' && !reviewRows.some(({ sequence }) => sequence === entry.sequence))
     .sort((a, b) => (getUtcTimestamp(a) < getUtcTimestamp(b) ? 1 : -1))
     .slice(0, MAX_RECENT_DECISIONS)
     .map((entry) => ({ ...toEntryLink(entry), origin: entry.origin, note: describeReplacedEntry(sql, entry, reader) }));

@@ -12,10 +12,16 @@ import {
   type EntryDetail,
   type EntryField,
 } from '../../core/protocol/web-api';
-import { buildEntryLink, formatEntryLink, type LinkedHub } from '../../core/protocol/entry-link';
-import { getPersonName } from '../../core/protocol/roles';
+import {
+  buildEntryLink,
+  describeRenumberedLink,
+  formatEntryLink,
+  type LinkedHub,
+} from '../../core/protocol/entry-link';
+import { listCredits } from '../../core/entry/stage-notes';
 import { OperatorActions } from './dialogs';
 import { FacetMenu } from './facets';
+import { History } from './history';
 import type { Markdown } from './markdown';
 import {
   EntryBrief,
@@ -59,7 +65,7 @@ function SearchField(): JSX.Element {
 }
 
 function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
-  const { sequence, kind, origin, written_at, received_at, updated, standing, title, passage, warnings } = row;
+  const { sequence, kind, origin, written_at, received_at, updated, stage = 'current', title, passage, warnings } = row;
   const emphasis = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
   const time = formatTime(written_at);
   // Omit the time for date-only entries, such as imported ones.
@@ -68,7 +74,7 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
     <li>
       <Link
         href={state.entryHref(sequence)}
-        class={`row ${emphasis} ${standing}`}
+        class={`row ${emphasis} ${stage === 'obsolete' ? 'past' : stage}`}
         current={sequence === state.selectedEntry.value?.sequence}
       >
         <KindIcon kind={kind} />
@@ -77,8 +83,7 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
         </span>
         <time dateTime={written_at}>{dateLabel}</time>
         <span class="passage">
-          <b>{origin}</b> {standing === 'holds' ? null : <i>{standing === 'past' ? 'obsolete' : standing}</i>}{' '}
-          {row.via === 'meaning' ? <i>related</i> : null}{' '}
+          <b>{origin}</b> {stage === 'current' ? null : <i>{stage}</i>} {row.via === 'meaning' ? <i>related</i> : null}{' '}
           {updated ? <i>updated {formatShortDate(received_at)}</i> : null} <Highlighted text={passage} />
         </span>
         {warnings.map(({ text }) => (
@@ -241,15 +246,16 @@ function getLinkedHub(): LinkedHub {
 
 export function copyLink(): void {
   const entry = state.selectedEntry.peek();
-  if (entry) void copy('link', formatEntryLink(getLinkedHub(), entry.sequence, entry.title));
+  if (entry)
+    void copy('link', formatEntryLink(getLinkedHub(), entry.number ?? entry.sequence, entry.title, entry.first_id));
 }
 
 function toMarkdown(entry: EntryDetail): string {
-  const { title, origin, client, written_at, sequence, status, fields } = entry;
+  const { title, origin, written_at, sequence, number = sequence, first_id, status, fields } = entry;
   const allFields = [...(status === undefined ? [] : [{ name: 'Status', text: status }]), ...fields];
   const body = allFields.map(({ name, text }) => (name === '' ? text : `**${name}**: ${text}`));
-  const source = `${origin} #${sequence} (${getPersonName(client)}, ${written_at.slice(0, 10)})`;
-  return `${[`## ${title}`, ...body, `**Source**: ${source}, ${buildEntryLink(getLinkedHub(), sequence)}`].join('\n\n')}\n`;
+  const source = `${origin} #${number} (${[...listCredits({ author: entry.author }), written_at.slice(0, 10)].join(', ')})`;
+  return `${[`## ${title}`, ...body, `**Source**: ${source}, ${buildEntryLink(getLinkedHub(), number, first_id)}`].join('\n\n')}\n`;
 }
 
 /**
@@ -293,7 +299,7 @@ const TitleLink = ({ entry }: { readonly entry: EntryLink }): JSX.Element => (
 );
 
 function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { standing, flags, warnings, replaced_by: newerVersion } = entry;
+  const { stage, flags, warnings, replaced_by: newerVersion } = entry;
   return (
     <>
       {newerVersion === undefined ? null : (
@@ -301,7 +307,7 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
           There is a newer version: <TitleLink entry={newerVersion} />
         </p>
       )}
-      {standing === 'past' && newerVersion === undefined ? <p class="notice">This entry is obsolete.</p> : null}
+      {stage === 'obsolete' && newerVersion === undefined ? <p class="notice">This entry is obsolete.</p> : null}
       {flags.includes('hidden') ? <p class="notice">Hidden: only operators can see this entry.</p> : null}
       {warnings.map(({ text, link }) => (
         <p key={text} class="notice warning">
@@ -336,8 +342,8 @@ const FieldValue = ({
   );
 
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { sequence, title, origin, client, written_at, status, fields, replaces, others, rule } = entry;
-  const updatedOn = formatFullDay(entry.received_at);
+  const { sequence, title, origin, written_at, status, fields, replaces, others, rule, stage } = entry;
+  const isEarlier = entry.replaced_by !== undefined;
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
   return (
     <article key={sequence}>
@@ -349,13 +355,22 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
       </h1>
       <p class="facts">
         <Link href={state.listHref({ q: '', type: undefined, project: origin })}>{origin}</Link>
-        <span>{getPersonName(client)}</span>
+        {listCredits({ ...entry, edited: undefined }).map((author) => (
+          <span key={author}>{author}</span>
+        ))}
         <time dateTime={written_at}>{formatFullDay(written_at)}</time>
-        {entry.updated && updatedOn !== formatFullDay(written_at) ? <span>Updated {updatedOn}</span> : null}
-        {status === undefined ? null : <span>{status}</span>}
+        {listCredits({ edited: entry.edited }, new Date()).map((edit) => (
+          <span key={edit}>{edit}</span>
+        ))}
+        {stage === 'draft' && !isEarlier ? <span>Draft</span> : status === undefined ? null : <span>{status}</span>}
+        {entry.draft?.url === undefined ? null : (
+          <a href={entry.draft.url} target="_blank" rel="noopener noreferrer">
+            Branch on {new URL(entry.draft.url).host}
+          </a>
+        )}
         {isEdit ? <Link href={state.entryHref(replaces.sequence)}>Previous version</Link> : null}
       </p>
-      {replaces === undefined || isEdit ? null : (
+      {replaces === undefined || isEdit || entry.proposed_text !== undefined ? null : (
         <p class="replaces">
           Replaces <TitleLink entry={replaces} />
         </p>
@@ -373,7 +388,16 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
           ))}
         </div>
       )}
+      {entry.proposed_text === undefined ? null : (
+        <div class="fields">
+          <section>
+            <h2>Proposed text</h2>
+            <MarkdownText text={entry.proposed_text} entry={entry} />
+          </section>
+        </div>
+      )}
       <Details entry={entry} />
+      <History history={entry.history} />
       {others.length === 0 ? null : (
         <section class="others">
           <h2>More from {origin}</h2>
@@ -389,7 +413,7 @@ function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
     <>
       <span class="kind">
         <Icon name={entry.kind} />
-        {getKindInfo(entry.kind).name} #{entry.sequence}
+        {getKindInfo(entry.kind).name} #{entry.number ?? entry.sequence}
       </span>
       <button type="button" onClick={copyLink} aria-keyshortcuts="c">
         <Icon name="link" />
@@ -422,7 +446,11 @@ function EntryPane(): JSX.Element {
         {entry === null ? null : <Actions entry={entry} />}
       </header>
       {entry === null ? (
-        <p class="nothing">Entry #{state.selectedSequence.value} doesn’t exist, or you don’t have access to it.</p>
+        <p class="nothing">
+          {state.isLinkRenumbered.value
+            ? describeRenumberedLink(state.selectedSequence.value)
+            : `Entry #${state.selectedSequence.value} doesn’t exist, or you don’t have access to it.`}
+        </p>
       ) : (
         <EntryArticle entry={entry} />
       )}

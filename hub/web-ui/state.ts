@@ -5,7 +5,7 @@ import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
 import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoption-api';
 import type * as page from '../../core/protocol/web-api';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
-import { LATEST_PARAM } from '../../core/protocol/entry-link';
+import { ID_PARAM, LATEST_PARAM } from '../../core/protocol/entry-link';
 import type { Request } from '../../core/protocol/requests';
 import type { HubResponse } from '../../core/protocol/responses';
 
@@ -88,10 +88,15 @@ export const adoptionReport = computed(() =>
   latestAdoption.value?.query === adoptionQuery.value ? latestAdoption.value.report : undefined,
 );
 /** The open entry: the one in the URL, or the top search result. */
-export const selectedEntry = computed(() => {
+const requestedEntry = computed(() => {
   const sequence = selectedSequence.value || (entryList.value?.first?.sequence ?? 0);
   return responses.value.get(getEntryPath(sequence)) as page.EntryDetail | null | undefined;
 });
+export const isLinkRenumbered = computed(() => {
+  const [linkedId, id] = [currentUrl.value.searchParams.get(ID_PARAM), requestedEntry.value?.id];
+  return linkedId !== null && id !== undefined && id !== linkedId;
+});
+export const selectedEntry = computed(() => (isLinkRenumbered.value ? null : requestedEntry.value));
 /** Whether the hub needs an operator's attention. */
 export const hasProblems = computed(
   () =>

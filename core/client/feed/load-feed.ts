@@ -22,13 +22,12 @@ import {
   selectBacklogs,
   selectEntryAfter,
   selectEntryUpTo,
-  selectVersion,
 } from '../../machine/cache-db/feed-queries';
 import { type FlagAnswer, selectFlagAnswers, selectFlags } from '../../machine/cache-db/flag-queries';
 import type { CachedEntry } from '../../machine/cache-db/queries';
-import type { Sqlite } from '../../machine/database/sqlite';
 import type { Env } from '../../machine/files/platform';
-import { findReplacedReferences } from '../../review/references';
+import { CachedVersions } from '../../machine/cache-db/version-source';
+import type { LifecycleFields } from '../../entry/stage';
 import { findProjectCache } from '../cache/project-cache';
 import { loadReadMark, updateReadMark } from '../cache/read-marks';
 import type { ProjectPaths } from '../project/project-directory';
@@ -36,16 +35,17 @@ import { type OpenFlag, selectOpenFlags } from '../query/open-flags';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import { readConnection } from '../state/connection-file';
 
-export interface FeedItem extends ArrivedEntry, Pick<StoredEntry, 'type' | 'content'> {
+export interface FeedItem extends ArrivedEntry, LifecycleFields, Pick<StoredEntry, 'type' | 'content'> {
   readonly client: string;
   readonly title: string;
-  readonly status: EntryStatus;
+  readonly standing: EntryStatus;
   readonly isUnread: boolean;
   readonly clock_skew_ms?: number;
   /** Whether this is a followed rule that `ctx rules update` would change. */
   readonly needsUpdate: boolean;
   /** The sequence numbers of the newest versions of the entries that this one replaces. */
   readonly replaces: readonly number[];
+  readonly replacedNumbers: readonly number[];
   readonly flag: Flag | undefined;
 }
 
@@ -89,14 +89,14 @@ export function toArrivedEntry(entry: StoredEntry): ArrivedEntry {
   return { id, kind: getEntryKind(entry), origin, client, sequence, supersedes, writtenAt, receivedAt };
 }
 
-function selectReplacedSequences(sql: Sqlite, { content, origin: project }: StoredEntry): number[] {
-  if (!content.includes('**Replaces')) return [];
-  return findReplacedReferences(content).flatMap(({ origin = project, id }) => {
-    const version = selectVersion(sql, { origin, id });
-    const newestVersion =
-      version?.newestId === undefined ? version : selectVersion(sql, { origin, id: version.newestId });
-    return newestVersion?.entry.sequence ?? [];
-  });
+function describeItem(source: CachedVersions, cachedEntry: CachedEntry) {
+  const versions = source.loadVersions(cachedEntry);
+  const predecessors = versions ? source.lifecycles.listPredecessors(source.lifecycles.describe(versions)) : [];
+  return {
+    ...source.describe(cachedEntry),
+    replaces: predecessors.flatMap((predecessor) => predecessor.versions.at(-1)?.sequence ?? []),
+    replacedNumbers: predecessors.flatMap(({ fields }) => fields.number ?? []),
+  };
 }
 
 /**
@@ -154,19 +154,23 @@ export async function loadFeed(
       : (entry: ArrivedEntry) => includesBacklog || isNews(entry, { ...reader, client: '' });
   return cache?.entries.read((sql) => {
     const flags = selectFlags(sql);
-    const toItem = ({ entry, status }: CachedEntry, arrivedEntry: ArrivedEntry): FeedItem => ({
-      ...arrivedEntry,
-      ...findFutureSkew(entry),
-      type: entry.type,
-      client: entry.client,
-      content: entry.content,
-      title: getTitle(entry.content),
-      status: getEntryStatus({ ...entry, standing: status }),
-      isUnread: isUnread(arrivedEntry),
-      needsUpdate: isChangedRule(arrivedEntry, reader),
-      replaces: selectReplacedSequences(sql, entry),
-      flag: flags[entryKey(entry)],
-    });
+    const source = new CachedVersions(sql);
+    const toItem = (cachedEntry: CachedEntry, arrivedEntry: ArrivedEntry): FeedItem => {
+      const { entry, status } = cachedEntry;
+      return {
+        ...arrivedEntry,
+        ...findFutureSkew(entry),
+        type: entry.type,
+        client: entry.client,
+        content: entry.content,
+        title: getTitle(entry.content),
+        standing: getEntryStatus({ ...entry, standing: status }),
+        isUnread: isUnread(arrivedEntry),
+        needsUpdate: isChangedRule(arrivedEntry, reader),
+        flag: flags[entryKey(entry)],
+        ...describeItem(source, cachedEntry),
+      };
+    };
     const items: FeedItem[] = [];
     // An import can add thousands of old entries, which the query skips much faster than `isSelected` would.
     const startMs = sinceMs ?? Date.parse(selectEntryAfter(sql, mark.upTo)?.received_at ?? '');

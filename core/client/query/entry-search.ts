@@ -21,6 +21,7 @@ import { queryEntries, type ProjectEntry, type EntryScope } from './load-entries
 import { addRuleShareFields } from './share-fields';
 import type { ProjectPaths } from '../project/project-directory';
 import { findProjectCache, readProjectCache } from '../cache/project-cache';
+import { addLocalCredits } from './local-credits';
 
 /** @throws HubError if the project has a cache that cannot be opened */
 async function requireUsableCache(readerProject: ProjectPaths, env: EntryScope['env']): Promise<void> {
@@ -36,6 +37,8 @@ export interface SearchScope extends EntryScope {
   readonly includesLocal: boolean;
   readonly includesReceived: boolean;
   readonly meaning?: Meaning | undefined;
+  /** Keeps only the entries of one stage or author. */
+  readonly isSelected?: ((entry: ProjectEntry) => boolean) | undefined;
   /** Adds or removes candidates before they are ranked. */
   readonly adjustCandidates?:
     | ((entries: readonly ProjectEntry[], isLocalOnly: boolean) => readonly ProjectEntry[])
@@ -57,18 +60,23 @@ function countMatches(entries: readonly ProjectEntry[], term: string, limit: num
 export async function prepareSearch(paths: ProjectPaths, query: Query, scope: SearchScope, filter: SearchFilter) {
   // Local entries have no origin, and the cache has already applied the filter to the others.
   const entryFilter = filter.project === scope.project ? { ...filter, project: undefined } : filter;
+  const { isSelected, reader = paths } = scope;
+  // The index knows neither stages nor authors, so any match may be among the best that remain.
+  const candidateFilter = isSelected === undefined ? filter : { ...filter, limit: undefined };
   let corpusStats: CorpusStats = EMPTY_CORPUS_STATS;
-  const { localEntries, receivedEntries } = await queryEntries(paths, scope, (sql, view, fileEntries) => {
+  const { localEntries, receivedEntries } = await queryEntries(paths, scope, (sql, view, context) => {
     if (!scope.includesReceived) return [];
-    const possibleHits = fileEntries.filter((entry) => matchesFilter(entry, query.phrases, entryFilter));
-    const selection = selectSearchCandidates(sql, query, filter, view, (term, limit) =>
+    const possibleHits = context.localEntries.filter((entry) => matchesFilter(entry, query.phrases, entryFilter));
+    const selection = selectSearchCandidates(sql, query, candidateFilter, view, (term, limit) =>
       countMatches(possibleHits, term, limit),
     );
     ({ corpusStats } = selection);
-    return addSimilarCandidates(sql, selection.candidates, scope.meaning?.similar, view);
+    return context.source.addDraftEdits(addSimilarCandidates(sql, selection.candidates, scope.meaning?.similar, view));
   });
   const loadedEntries = [...localEntries, ...receivedEntries];
-  const entries = scope.adjustCandidates?.(loadedEntries, !scope.includesReceived) ?? loadedEntries;
+  const candidates = scope.adjustCandidates?.(loadedEntries, !scope.includesReceived) ?? loadedEntries;
+  const entries =
+    isSelected === undefined ? candidates : (await addLocalCredits(candidates, reader, scope)).filter(isSelected);
   return async ({ isAsTyped = false } = {}): Promise<Hit<ProjectEntry>[]> => {
     const searchKeywords = (keywordFilter: SearchFilter) =>
       searchWithNewerVersions(isAsTyped ? { ...query, words: [] } : query, entries, keywordFilter, corpusStats);
@@ -80,7 +88,11 @@ export async function prepareSearch(paths: ProjectPaths, query: Query, scope: Se
     if (hits.length === 0 && scope.includesReceived && !wasCacheSearched)
       await requireUsableCache(scope.reader ?? paths, scope.env);
     const hitEntries = await addRuleShareFields(
-      hits.map(({ entry }) => entry),
+      await addLocalCredits(
+        hits.map(({ entry }) => entry),
+        reader,
+        scope,
+      ),
       paths,
       scope,
     );

@@ -4,8 +4,8 @@ import { createLineCounter, getLineNumberAt } from '../../base/blocks';
 import type { TaskState } from '../../markdown/model';
 import { entryKey, type EntryType, type Flag, type StoredEntry, getTitle } from '../../entry/entry';
 import { type EntryKind, getEntryKind } from '../../entry/entry-kind';
-import type { EntryReports, ProjectReplacement } from '../../entry/entry-warnings';
-import { ENTRY_TYPES, mapEntryTypes } from '../../entry/entry-types';
+import type { ProjectReplacement } from '../../entry/entry-warnings';
+import { mapEntryTypes } from '../../entry/entry-types';
 import { findHiddenTextProblems } from '../../markdown/diagnose';
 import { HubError, onHubError } from '../../base/errors';
 import { escapeLine } from '../../entry/untrusted-text';
@@ -21,13 +21,13 @@ import {
   selectEntriesByReference,
   type CachedEntry,
   selectNewestEntries,
-  selectNewestId,
-  selectReplacingEntries,
   type CacheView,
   type ListFilter,
 } from '../../machine/cache-db/queries';
 import { selectFlags } from '../../machine/cache-db/flag-queries';
-import { indexReplacements, type Replacement, toProjectReplacements } from '../../review/findings';
+import { CachedVersions } from '../../machine/cache-db/version-source';
+import { type Lifecycle, type Replacement, toProjectReplacements } from '../../review/lifecycle';
+import type { LifecycleFields } from '../../entry/stage';
 import type { EntryStatus } from '../../entry/status';
 import type { EntryFlags } from '../../sync/entry-flags';
 import { REMOVED_STATUS } from '../../review/verdicts';
@@ -41,9 +41,11 @@ import { hasHeadingEntries } from '../../markdown/parse';
 import type { ShareFields } from '../../entry/share-notes';
 import { readEntryStates } from '../changes/entry-states';
 import type { ItemState } from '../changes/state-resolver';
+import { createCheckoutEntries } from './checkout-entries';
+import { addLocalCredits } from './local-credits';
 import { toShareFields } from './share-fields';
 
-export interface ProjectEntry extends ShareFields {
+export interface ProjectEntry extends ShareFields, LifecycleFields {
   readonly source: 'local' | 'hub';
   /**
    * The ID stored in the file, or an ID derived from the project, type and heading. IDs are unique only within a
@@ -60,6 +62,7 @@ export interface ProjectEntry extends ShareFields {
   readonly file: string;
   /** The 1-based line number, or 0 if the entry is too old to be in the export. */
   readonly line: number;
+  /** For a received entry, the text that counts. The text of a draft edit is in `proposed`. */
   readonly content: string;
   readonly tags: readonly string[];
 
@@ -131,12 +134,21 @@ export async function loadLocalEntries(
   return [...singleFileEntries, ...entries.filter(({ file }) => file === paths.files[type])];
 }
 
+function toReplacedFor(lifecycle: Lifecycle | undefined): Pick<ProjectEntry, 'replaced_for'> {
+  const replacements = lifecycle === undefined ? [] : toProjectReplacements(lifecycle);
+  return replacements.length === 0 ? {} : { replaced_for: replacements };
+}
+
 function toProjectEntry(
-  { entry, newestId, status }: CachedEntry,
+  cachedEntry: CachedEntry,
+  source: CachedVersions,
   exportPaths: Readonly<Record<EntryType, string>>,
   flags: EntryFlags,
   getLineNumber: (entry: StoredEntry) => number,
 ): ProjectEntry {
+  const { entry, newestId, status } = cachedEntry;
+  const versions = source.loadVersions(cachedEntry);
+  const lifecycle = versions && source.lifecycles.describe(versions);
   const { id, type, content, timestamp, origin, client, sequence, received_at, supersedes } = entry;
   const entryFields = {
     id,
@@ -156,7 +168,11 @@ function toProjectEntry(
     line: getLineNumber(entry),
     ...hubFields,
     ...findFutureSkew(entry),
-    flag: flags[entryKey(entry)],
+    // A draft edit doesn't answer a flag on the text that counts.
+    flag:
+      flags[entryKey(entry)] ?? (newestId === undefined && lifecycle ? flags[entryKey(lifecycle.shown)] : undefined),
+    ...source.describe(cachedEntry),
+    ...toReplacedFor(lifecycle),
   };
 }
 
@@ -178,7 +194,9 @@ function addHubMetadata(
     const flag = id === undefined ? undefined : flags[entryKey({ origin: project, id })];
     const sequences = sharedVersions.flatMap(({ sequence = 0 }) => sequence);
     const hubFields = { ...(id === undefined ? {} : { shared_as: sequences }), ...(flag && { flag }) };
-    return { ...entry, ...hubFields, ...toShareFields(state) };
+    const first = sharedVersions.find(({ redacted }) => redacted !== true);
+    const numberFields = first && { number: first.sequence, first_id: first.id };
+    return { ...entry, ...hubFields, ...numberFields, ...toShareFields(state) };
   });
 }
 
@@ -213,34 +231,30 @@ function dropForkCopies(entries: readonly ProjectEntry[]): readonly ProjectEntry
   );
 }
 
-/** Identifies a version of an entry. Local entries have no origin. */
-type VersionIdentity = Pick<ProjectEntry, 'origin' | 'id' | 'superseded_by'>;
-
-/**
- * Creates a function that lists the entries that replace an entry.
- * @param findNewestId looks up the newest version of a received entry
- */
-function createReplacementLookup(
-  replacingEntries: readonly ProjectEntry[],
-  project: string,
-  versions: VersionIndex | undefined,
-  findNewestId: (version: Pick<StoredEntry, 'origin' | 'id'>) => string = ({ id }) => id,
-): (entry: VersionIdentity) => readonly Replacement[] {
-  // A local file has the first version's ID, while another project refers to whichever version it read.
-  const findLocalId = (origin: string, id: string): string | undefined =>
-    origin === project ? versions?.get(id)?.[0]?.id : undefined;
-  const replacementsByKey = indexReplacements(replacingEntries, project, ({ origin, id }) =>
-    entryKey({ origin, id: findLocalId(origin, id) ?? findNewestId({ origin, id }) }),
+/** Describes the local entries that replace or are replaced by others. The rest have the stage that their status says. */
+function describeLocalEntries(source: CachedVersions, entries: readonly ProjectEntry[], origin: string) {
+  const retired = entries
+    .filter(({ content }) => content.includes('Superseded by'))
+    .flatMap(({ id }) => source.lifecycles.find({ origin, id }) ?? []);
+  const claimed = source.listClaimed([origin]).map((versions) => source.lifecycles.describe(versions));
+  return new Map(
+    [...retired, ...claimed].flatMap((lifecycle) =>
+      lifecycle.shown.isInFile ? [[lifecycle.shown.id, lifecycle]] : [],
+    ),
   );
-  return ({ origin = project, id, superseded_by: newestId = id }) =>
-    replacementsByKey.get(entryKey({ origin, id: findLocalId(origin, id) ?? newestId })) ?? [];
+}
+
+/** What a query can use besides the cache's rows. */
+interface QueryContext {
+  readonly localEntries: readonly ProjectEntry[];
+  readonly source: CachedVersions;
 }
 
 /** Loads local entries and the cached entries that `selectEntries` returns, along with their flags and replacements. */
 export async function queryEntries(
   paths: ProjectPaths,
   scope: EntryScope & { readonly includesLocal?: boolean },
-  selectEntries: (sql: Sqlite, view: CacheView, localEntries: readonly ProjectEntry[]) => readonly CachedEntry[],
+  selectEntries: (sql: Sqlite, view: CacheView, context: QueryContext) => readonly CachedEntry[],
 ) {
   const { types, project, onWarning, env, reader = paths } = scope;
   const includesLocal = scope.includesLocal !== false;
@@ -259,6 +273,7 @@ export async function queryEntries(
   const missingStates = states.slice(localEntries.length).filter(({ state }) => state !== 'pending');
   const missingById = new Map(missingStates.map((state) => [state.id, state]));
   const missingSequences = new Set(missingStates.flatMap((state) => state.versions.map(({ sequence }) => sequence)));
+  const checkout = createCheckoutEntries(localEntries, project, versions);
   const readReceived = (sql: Sqlite, view: CacheView) => {
     const unfiledSequences = new Set(view.unfiledSequences);
     const isInFiles = (sequence: number): boolean => !unfiledSequences.has(sequence) && !missingSequences.has(sequence);
@@ -272,74 +287,48 @@ export async function queryEntries(
     const flags = selectFlags(sql);
     const getLineNumber = scope.needsLineNumbers === false ? () => 0 : createExportLineLookup(sql, view);
     const exportPaths = mapEntryTypes((type) => getExportPath(reader, type));
-    const entries = selectEntries(sql, filteredView, includesLocal ? localEntries : [])
+    const source = new CachedVersions(sql, { checkout });
+    const entries = selectEntries(sql, filteredView, { localEntries: includesLocal ? localEntries : [], source })
       .filter((cachedEntry) => !wasDeleted(cachedEntry))
-      .map((cachedEntry) => toProjectEntry(cachedEntry, exportPaths, flags, getLineNumber));
-    const replacingEntries = dropForkCopies(
-      selectReplacingEntries(sql, view).map((cachedEntry) =>
-        toProjectEntry(cachedEntry, exportPaths, flags, getLineNumber),
-      ),
-    );
-    const findReplacements = createReplacementLookup(
-      [...localEntries, ...replacingEntries],
-      project,
-      versions,
-      (version) => selectNewestId(sql, version),
-    );
+      .map((cachedEntry) => toProjectEntry(cachedEntry, source, exportPaths, flags, getLineNumber));
     return {
       entries,
       flags,
-      findReplacements,
+      localLifecycles: describeLocalEntries(source, localEntries, project),
       ambiguousIds: selectAmbiguousIds(sql, view, localEntries, entries),
     };
   };
   const cacheResult = await readProjectCache(reader, env, onWarning, readReceived, scope.includesUnfiled);
-  const { flags = {}, findReplacements = createReplacementLookup(localEntries, project, versions) } = cacheResult ?? {};
-  const annotate = (entry: ProjectEntry): ProjectEntry => {
+  const {
+    flags = {},
+    localLifecycles = describeLocalEntries(new CachedVersions(undefined, { checkout }), localEntries, project),
+  } = cacheResult ?? {};
+  const qualify = (entry: ProjectEntry): ProjectEntry => {
     const { origin = project, id } = entry;
-    const replacements = toProjectReplacements(findReplacements(entry), origin, project);
-    const qualifiedEntry =
-      cacheResult?.ambiguousIds.has(id) === true ? { ...entry, name: entryKey({ origin, id }) } : entry;
-    return replacements.length === 0 ? qualifiedEntry : { ...qualifiedEntry, replaced_for: replacements };
+    return cacheResult?.ambiguousIds.has(id) === true ? { ...entry, name: entryKey({ origin, id }) } : entry;
   };
+  const addSuccessor = (entry: ProjectEntry): ProjectEntry => {
+    const lifecycle = localLifecycles.get(entry.id);
+    return lifecycle === undefined
+      ? entry
+      : { ...entry, successor: lifecycle.fields.successor, ...toReplacedFor(lifecycle) };
+  };
+  const findReplacements = ({ id }: ProjectEntry): readonly Replacement[] =>
+    localLifecycles.get(id)?.replacements ?? [];
   const addMissingState = (entry: ProjectEntry): ProjectEntry => {
     const state = entry.origin === project ? missingById.get(entry.id) : undefined;
     return state === undefined ? entry : { ...entry, ...toShareFields(state) };
   };
   return {
-    localEntries: includesLocal ? addHubMetadata(localEntries, flags, project, states).map(annotate) : [],
+    localEntries: includesLocal
+      ? addHubMetadata(localEntries, flags, project, states).map(addSuccessor).map(qualify)
+      : [],
     receivedEntries: dropForkCopies(cacheResult?.entries ?? [])
       .map(addMissingState)
-      .map(annotate),
+      .map(qualify),
     versions,
     flags,
     findReplacements,
-  };
-}
-
-export interface ReportIndex {
-  readonly flags: EntryFlags;
-  readonly getReports: (entry: Pick<StoredEntry, 'origin' | 'id'>) => EntryReports;
-}
-
-/** Loads the flags and replacements of all local and received entries, for a process that displays them repeatedly. */
-export async function loadReports(paths: ProjectPaths, project: string, env: Env): Promise<ReportIndex> {
-  const scope = {
-    types: ENTRY_TYPES,
-    project,
-    env,
-    includesArchived: false,
-    needsLineNumbers: false,
-    includesLocal: false,
-    onWarning: () => undefined,
-  };
-  const { flags, findReplacements } = await queryEntries(paths, scope, () => []);
-  return {
-    flags,
-    getReports: (entry) => ({
-      flag: flags[entryKey(entry)],
-      replaced_for: toProjectReplacements(findReplacements(entry), entry.origin, project),
-    }),
   };
 }
 
@@ -360,7 +349,18 @@ export async function loadEntriesWithReplacements(paths: ProjectPaths, scope: En
       return [...new Map(matches.map((cachedEntry) => [cachedEntry.entry.sequence, cachedEntry])).values()];
     },
   );
-  return { entries: [...localEntries, ...receivedEntries], findReplacements, versions, isPartial };
+  const references = ids.map((id) => id.replace(/^.*[/*]/, ''));
+  const isRequested = ({ id, shared_as = [] }: ProjectEntry): boolean =>
+    references.length === 0 ||
+    references.some(
+      (reference) =>
+        id.startsWith(reference) ||
+        id.endsWith(reference) ||
+        shared_as.includes(Number(reference)) ||
+        versions?.get(reference)?.[0]?.id === id,
+    );
+  const creditedEntries = await addLocalCredits(localEntries, scope.reader ?? paths, scope, isRequested);
+  return { entries: [...creditedEntries, ...receivedEntries], findReplacements, versions, isPartial };
 }
 
 export const loadEntries = async (paths: ProjectPaths, scope: EntryScope): Promise<ProjectEntry[]> =>
@@ -405,9 +405,20 @@ export async function findEntriesByReference(
 ) {
   const bareReferences = references.map((reference) => reference.replace(/^#/, ''));
   const { entries, versions } = await loadEntriesWithReplacements(paths, scope, bareReferences);
-  return bareReferences.map((reference) => {
+  const matches = bareReferences.map((reference) => {
     const [id = '', project] = reference.split('/').reverse();
     const candidates = entries.filter(({ origin = scope.project }) => project === undefined || project === origin);
     return matchEntry(candidates, id, versions, requiresFullId);
   });
+  // An entry's number stands for the entry, and not for its first version.
+  const newestKeys = matches.map((match, index) =>
+    match?.superseded_by !== undefined && String(match.number) === bareReferences[index]
+      ? entryKey({ origin: match.origin ?? scope.project, id: match.superseded_by })
+      : undefined,
+  );
+  const keys = newestKeys.filter((key) => key !== undefined);
+  const newestEntries = keys.length === 0 ? [] : (await loadEntriesWithReplacements(paths, scope, keys)).entries;
+  const findNewest = (key: string | undefined) =>
+    newestEntries.find(({ origin = '', id }) => entryKey({ origin, id }) === key);
+  return matches.map((match, index) => findNewest(newestKeys[index]) ?? match);
 }

@@ -12,7 +12,7 @@ import { findRelatedEntries, extractDiffTopic } from '../../review/diff-relevanc
 import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../review/missing-files';
 import { type ReviewFinding, computeFindings } from '../../review/findings';
 import { EMPTY_CORPUS_STATS } from '../../search/search';
-import { getEntryStatus } from '../../entry/status';
+import { getStage } from '../../entry/stage';
 import {
   queryEntries,
   loadEntriesWithReplacements,
@@ -34,7 +34,7 @@ import { readReviewDates } from './review-dates';
 
 /** Whether the entry is neither obsolete nor a finished task. */
 export const isActiveEntry = (entry: ProjectEntry): boolean =>
-  getEntryStatus(entry) !== 'past' && (entry.state ?? 'open') === 'open';
+  getStage(entry) !== 'obsolete' && (entry.state ?? 'open') === 'open';
 
 /** Ignores Git errors. Without Git, the checks that rely on history are skipped, but the other checks still run. */
 const ignoreGitError = <T>(gitQuery: Promise<T>): Promise<T | undefined> => gitQuery.catch(onHubError(() => undefined));
@@ -65,7 +65,12 @@ export async function reviewProject(
   return computeFindings(localEntries, {
     history,
     getConfirmedMs: getReviewTimeMs,
-    getReplacements: findReplacements,
+    getReplacements: (entry) =>
+      findReplacements(entry).map(({ project, title, date: day }) => ({
+        origin: project === scope.project ? undefined : project,
+        title,
+        day,
+      })),
     includesShareStates,
     now,
   });
@@ -207,14 +212,15 @@ export async function reviewDiff(
   const { receivedEntries } = await queryEntries(
     paths,
     { ...scope, types, includesArchived: true, includesLocal: false },
-    (sql, view) => {
+    (sql, view, { source }) => {
       const selection = selectSearchCandidates(sql, topic, { limit: 100 }, view);
       ({ corpusStats } = selection);
-      return selection.candidates;
+      return source.addDraftEdits(selection.candidates);
     },
   );
   const otherProjectEntries = receivedEntries.filter(
-    (entry) => entry.origin !== scope.project && entry.flag === undefined && isActiveEntry(entry),
+    (entry) =>
+      entry.origin !== scope.project && entry.flag === undefined && isActiveEntry(entry) && entry.stage !== 'draft',
   );
   const hits = findRelatedEntries(topic, otherProjectEntries, corpusStats).slice(0, MAX_FROM_OTHER_PROJECTS);
   return [...localFindings, ...hits.map(({ entry, line }) => ({ entry, about: line, why: [line] }))];

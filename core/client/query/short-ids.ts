@@ -7,7 +7,8 @@ import { type EntryScope, loadEntriesWithReplacements, type ProjectEntry } from 
 /** Shorter prefixes would soon stop being unique, because IDs start with the time. */
 export const MIN_PREFIX_LENGTH = 8;
 
-const getNumber = ({ sequence, shared_as }: ProjectEntry): number | undefined => sequence ?? shared_as?.at(-1);
+const getNumber = ({ number, sequence, shared_as, superseded_by }: ProjectEntry): number | undefined =>
+  (superseded_by === undefined ? number : undefined) ?? sequence ?? shared_as?.at(-1);
 
 function findUniquePrefix(id: string, ids: readonly string[]): string {
   const otherIds = ids.filter((otherId) => otherId !== id && otherId.startsWith(id.slice(0, MIN_PREFIX_LENGTH)));

@@ -91,14 +91,6 @@ export function hasArchivedEntries(sql: Sqlite, view: CacheView): boolean {
   return sql.all(query, ...getViewValues(view)).length > 0;
 }
 
-/** Selects the newest version of each entry that replaces another entry. */
-export function selectReplacingEntries(sql: Sqlite, view: CacheView): CachedEntry[] {
-  const query = `select ${CACHED_ENTRY_COLUMNS} from entries indexed by replacing where ${REPLACING_CONDITION} and newest is null`;
-  return sql
-    .all(`${query} and ${buildViewCondition(view)} order by sequence`, ...getViewValues(view))
-    .map(toCachedEntry);
-}
-
 /** Looks up the ID of an entry's newest version, given the ID of any version. */
 export function selectNewestId(sql: Sqlite, { origin, id }: Pick<StoredEntry, 'origin' | 'id'>): string {
   const [row] = sql.all('select newest from entries where id = ? and +origin = ?', id, origin);

@@ -667,7 +667,7 @@ export const mutants = [
   {
     name: 'finds nothing instead of reporting a cache that cannot be opened',
     tests: ['test/integration/cli/sqlite-fallback.test.ts'],
-    edits: [['searchEntries', '!wasCacheSearched', 'false']],
+    edits: [['prepareSearch', '!wasCacheSearched', 'false']],
   },
   ...[
     ['reopens a hub that nobody was invited to', 'stays private', ['chooseHost', '|| isNeeded', '|| true']],

@@ -89,7 +89,7 @@ describe('changed entries', () => {
       [ids[3], ids[3], ids[3], undefined],
     );
     const { stdout: both } = succeeded(await reader.ctx(['show', String(2)]));
-    assert.match(both, /^## Decision 4 [^]*First words[^]*^## Decision 2 [^]*Second words/m);
+    assert.match(both, /^## Decision 1 [^]*First words[^]*^## Decision 2 [^]*Second words/m);
     assert.match(
       both,
       new RegExp(`^id: +${ids[3] ?? ''}$[^]*^asked: +for ${ids[1] ?? ''}, [^]*^replaced: +by ${ids[3]}$`, 'm'),
@@ -100,7 +100,7 @@ describe('changed entries', () => {
     // In the project that owns the entry, every reference resolves to the local entry.
     for (const name of ['#2', '3', ids[1] ?? '', ids[3] ?? ''])
       assert.match(succeeded(await ada.ctx(['show', name])).stdout, /^id: +first-id$[^]*First words/m, name);
-    assert.match(succeeded(await reader.ctx(['show', '#4'])).stdout, /^## Decision 4 /);
+    assert.match(succeeded(await reader.ctx(['show', '#4'])).stdout, /^## Decision 1 /);
     const found = JSON.parse(succeeded(await reader.ctx(['search', 'words', '--json'])).stdout) as {
       entries: { id: string }[];
     };

@@ -166,6 +166,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   'convention list': { kind: 'entries', run: inProject('convention', 'list') },
   'task list': { kind: 'entries', run: inProject('task', 'list') },
   show: { kind: 'entry', run: inProject('show', 'of-their-own'), wrong: ['nothing'] },
+  history: { kind: 'history', run: inProject('history', 'of-others'), wrong: ['nothing'] },
   feed: { kind: 'feed', run: inProject('feed') },
   search: { kind: 'entries', run: inProject('search', 'words'), wrong: ['words'] },
   flag: { kind: 'flagged', run: inProject('flag', '1', 'outdated'), wrong: ['1', 'outdated'] },

@@ -86,7 +86,7 @@ describe('/mcp on a hub', () => {
     assert.match(await search('cents'), /^1 entry/);
     const agent = await connectAgent(hub.address, tokenOf(invited));
     const found = await agent.call('get_team_entries', { ids: [first?.id] });
-    assert.ok(found.includes(`Entry ${first?.id} is outdated. The latest version is ${last?.id}.`), found);
+    assert.ok(found.includes(`Entry ${first?.id} is an earlier version. The latest version is ${last?.id}.`), found);
     await agent.close();
   });
 

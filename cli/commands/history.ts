@@ -1,0 +1,84 @@
+/** `ctx history`: lists an entry's shared versions, what it replaced, and what replaced it. */
+import type { Command } from 'commander';
+import { HubError } from '../../core/base/errors';
+import { findProjectCache } from '../../core/client/cache/project-cache';
+import { getTitle } from '../../core/entry/entry';
+import { getKindInfo } from '../../core/entry/entry-kind';
+import { pickLifecycleFields, type RelatedEntry } from '../../core/entry/stage';
+import { listCredits } from '../../core/entry/stage-notes';
+import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
+import { CachedVersions } from '../../core/machine/cache-db/version-source';
+import { formatLocalDay } from '../../core/markdown/draft';
+import { buildVersionHistory, describeVersionChange, type VersionChange } from '../../core/review/version-history';
+import { IDENTIFIER_HELP } from '../common/entry-options';
+import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../common/output';
+import { formatRow, getTerminalStyle, type TerminalStyle } from '../common/terminal-style';
+import type { CommandContext } from './command-context';
+import { resolveEntryOrLink } from './entry-lookup';
+
+const MAX_LINES = 20;
+const MAX_LINE_LENGTH = 1_000;
+
+/** The lines are indented and never cut to the terminal's width, because the change may be at the end of one. */
+function formatLines(lines: readonly string[], sign: string): string {
+  const shownLines = lines.slice(0, MAX_LINES).map((line) => `    ${sign} ${toSingleLine(line, MAX_LINE_LENGTH)}\n`);
+  const omittedCount = lines.length - shownLines.length;
+  return shownLines.join('') + (omittedCount === 0 ? '' : `    … and ${omittedCount} more. Add --json to see all.\n`);
+}
+
+function formatChange(version: VersionChange, style: TerminalStyle): string {
+  const { sequence, received_at: receivedAt, removed, added } = version;
+  const day = formatLocalDay(new Date(receivedAt));
+  const row = formatRow([[`#${sequence}  `, 'yellow'], [`${day}  `, 'dim'], [describeVersionChange(version)]], style);
+  return row + formatLines(removed, '-') + formatLines(added, '+');
+}
+
+const formatRelated = (label: string, entries: readonly RelatedEntry[]): string =>
+  entries
+    .map(({ number, project, title }) => `${label} #${number ?? ''} from ${project}: ${toPlainTitle(title)}\n`)
+    .join('');
+
+async function runHistory(reference: string, options: JsonFlag, { io }: CommandContext): Promise<void> {
+  const { newestEntry, scope } = await resolveEntryOrLink(reference, { io });
+  const { origin = scope.project, id, first_id: firstId = id, kind } = newestEntry;
+  const cache = await findProjectCache(scope.reader, io.env, scope.onWarning);
+  const result = await cache?.entries.read((sql) => {
+    const { lifecycles } = new CachedVersions(sql);
+    const lifecycle = lifecycles.find({ origin, id: firstId });
+    return lifecycle && { lifecycle, history: buildVersionHistory(lifecycles, lifecycle) };
+  });
+  if (result === undefined) {
+    const advice = 'For the history of its file, run: git log -p -- .context';
+    throw new HubError('bad_data', `This machine has no shared version of "${sanitizeLine(reference)}".`, { advice });
+  }
+  const { lifecycle, history } = result;
+  const { fields, shown } = lifecycle;
+  const [title, style] = [getTitle(shown.content), getTerminalStyle(io)];
+  const heading = [
+    `${getKindInfo(kind).name} #${fields.number ?? ''} from ${origin}`,
+    fields.stage,
+    ...listCredits(fields),
+  ];
+  const sections = [
+    formatRow([[heading.join(' · '), 'dim']], style) + formatRow([[`  ${toPlainTitle(title)}`, 'bold']], style),
+    history.versions.map((version) => formatChange(version, style)).join(''),
+    formatRelated('Replaces', history.replaces) + formatRelated('Replaced by', history.replaced_by),
+  ];
+  const json = { origin, type: shown.type, title, ...pickLifecycleFields(fields), ...history };
+  printResult(options, io, 'history', json, sections.filter((section) => section !== '').join('\n'));
+}
+
+const HELP = `
+Lists the shared versions, oldest first, with who shared each one and the lines
+that it changed. Retracted and hidden versions are left out.
+
+Examples:
+  $ ctx history 12
+  $ ctx history web/no-console`;
+
+export function addTo(program: Command, context: CommandContext): void {
+  addCommand(program, 'history', 'Show how an entry has changed', HELP)
+    .argument('<id>', IDENTIFIER_HELP)
+    .option('--json', 'Print the result as JSON')
+    .action((id: string, options: JsonFlag) => runHistory(id, options, context));
+}

@@ -1,0 +1,81 @@
+/** Where an entry stands in its life. `core/review/lifecycle.ts` computes these fields, and every surface shows them. No I/O. */
+import type { EntryType } from './entry-types';
+import { type EntryStatus, getEntryStatus } from './status';
+
+export const STAGES = ['draft', 'proposed', 'current', 'obsolete'] as const;
+export type Stage = (typeof STAGES)[number];
+
+export interface RelatedEntry {
+  readonly project: string;
+  readonly id: string;
+  readonly type: EntryType;
+  /** Absent if the entry isn't shared. */
+  readonly number?: number | undefined;
+  /** Untrusted text. */
+  readonly title: string;
+}
+
+/** One version's text, which is untrusted. */
+export interface VersionText {
+  readonly title: string;
+  readonly content: string;
+  readonly standing: EntryStatus;
+}
+
+/** The field names are those of `--json`. */
+export interface LifecycleFields {
+  readonly stage?: Stage | undefined;
+  /** The sequence number of the earliest known version. */
+  readonly number?: number | undefined;
+  /** The ID of that version. Unlike the number, it stays the same if the hub is restored. */
+  readonly first_id?: string | undefined;
+  /** The client that shared the first version. Absent if the reader doesn't have that version. */
+  readonly author?: string | undefined;
+  readonly imported?: true | undefined;
+  /** Who wrote the text that counts, unless that is the first version's text. */
+  readonly edited?: { readonly client: string; readonly at: string } | undefined;
+  /** Set if the newest version does nothing but make a draft count. */
+  readonly merged?: true | undefined;
+  /** Set if the newest version doesn't count yet. It has no branch if it waits only for the successor that it names. */
+  readonly draft?:
+    | { readonly client: string; readonly branch?: string | undefined; readonly url?: string | undefined }
+    | undefined;
+  /** The text of that version, if the entry has an earlier text that counts. In JSON, see {@link toReleasedText}. */
+  readonly proposed?: VersionText | undefined;
+  /** For an obsolete entry, the end of its chain of successors. */
+  readonly successor?: RelatedEntry | undefined;
+  /** For a restored entry, the entry that had replaced it, if that is still current too. */
+  readonly conflicts_with?: RelatedEntry | undefined;
+}
+
+export type StagedEntry = Parameters<typeof getEntryStatus>[0] & Pick<LifecycleFields, 'stage'>;
+
+export const STAGES_BY_STATUS = { holds: 'current', proposed: 'proposed', past: 'obsolete' } as const;
+
+/** Returns the stage of a version. An earlier version is obsolete, whatever the stage of its entry. */
+export const getStage = (entry: StagedEntry): Stage =>
+  (entry.superseded_by === undefined ? entry.stage : undefined) ?? STAGES_BY_STATUS[getEntryStatus(entry)];
+
+/** Returns the words that people and agents read for a stage, or nothing for a current entry. */
+export function getStageLabel(entry: StagedEntry): string | undefined {
+  if (entry.superseded_by !== undefined) return 'earlier version';
+  const stage = getStage(entry);
+  return stage === 'current' ? undefined : stage;
+}
+
+/** Copies only the lifecycle fields that JSON output lists. */
+export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
+  const { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with } = entry;
+  return { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with };
+}
+
+/**
+ * Returns the text fields of JSON output. Inside ctx, an entry has the text that counts. Released fields hold the newest
+ * version's text, so the text that counts gets a field of its own.
+ */
+export function toReleasedText(
+  entry: StagedEntry & Pick<LifecycleFields, 'proposed'> & { readonly title: string },
+): VersionText & { readonly counted?: VersionText; readonly proposed?: undefined } {
+  const text = { title: entry.title, content: entry.content, standing: getEntryStatus(entry) };
+  return entry.proposed === undefined ? text : { ...entry.proposed, counted: text, proposed: undefined };
+}

@@ -1,0 +1,163 @@
+/** Reads the versions and replacements of cached entries for `Lifecycles`, only as far as it asks for them. */
+import { lazy } from '../../base/lazy';
+import { entryKey, type StoredEntry } from '../../entry/entry';
+import {
+  isDraft,
+  Lifecycles,
+  type ReaderFields,
+  toVersionFields,
+  type Version,
+  type VersionName,
+  type Versions,
+  type VersionSource,
+} from '../../review/lifecycle';
+import { findReplacedReferences } from '../../review/references';
+import type { Sqlite, SqlValue } from '../database/sqlite';
+import { getUtcTimestamp } from './entry-cache';
+import { selectVersion } from './feed-queries';
+import { CACHED_ENTRY_COLUMNS, type CachedEntry, toCachedEntry } from './queries';
+import { REPLACING_CONDITION } from './schema';
+
+/** The entries in the reader's own checkout, which take the place of their shared versions. */
+export interface CheckoutEntries {
+  readonly find: (name: VersionName) => Versions | undefined;
+  /** The entries that may have a `Replaces` field. */
+  readonly claimants: readonly Version[];
+  readonly listIds: (versions: Versions) => readonly string[];
+}
+
+interface SourceOptions {
+  readonly canRead?: (entry: StoredEntry) => boolean;
+  readonly checkout?: CheckoutEntries;
+}
+
+const toVersion = ({ entry, status }: CachedEntry): Version => ({
+  ...entry,
+  timestamp: getUtcTimestamp(entry),
+  standing: status,
+});
+
+/** Valid for one transaction. */
+export class CachedVersions implements VersionSource {
+  readonly lifecycles = new Lifecycles(this);
+  private readonly versionsByKey = new Map<string, Versions | undefined>();
+
+  /** @param sql undefined if the project has no cache */
+  constructor(
+    private readonly sql: Sqlite | undefined,
+    private readonly options: SourceOptions = {},
+  ) {}
+
+  findVersions(name: VersionName): Versions | undefined {
+    const key = entryKey(name);
+    const fileVersions = this.options.checkout?.find(name);
+    if (fileVersions !== undefined || this.versionsByKey.has(key)) return fileVersions ?? this.versionsByKey.get(key);
+    const cachedEntry = this.sql && selectVersion(this.sql, name);
+    return cachedEntry && this.loadVersions(cachedEntry);
+  }
+
+  /** Like {@link findVersions}, but needs no query for an entry that has only one version. */
+  loadVersions(cachedEntry: CachedEntry): Versions | undefined {
+    const { entry, newestId } = cachedEntry;
+    if (this.versionsByKey.has(entryKey(entry))) return this.versionsByKey.get(entryKey(entry));
+    const rows =
+      (newestId ?? entry.supersedes) === undefined
+        ? [cachedEntry]
+        : this.selectChain(entry.origin, newestId ?? entry.id);
+    const { canRead = () => true } = this.options;
+    const [first, ...later] = rows.filter((row) => canRead(row.entry)).map(toVersion);
+    const versions: Versions | undefined = first && [first, ...later];
+    for (const row of rows) this.versionsByKey.set(entryKey(row.entry), versions);
+    return versions;
+  }
+
+  listClaimants(versions: Versions): readonly Versions[] {
+    const claimants = this.indexClaimants();
+    if (claimants.size === 0) return [];
+    const [{ origin }] = versions;
+    const names = this.listIds(versions).flatMap((id) => claimants.get(entryKey({ origin, id })) ?? []);
+    return [...new Set(names.map((name) => this.findVersions(name)))].filter((found) => found !== undefined);
+  }
+
+  /** Lists every ID by which other entries may refer to an entry. */
+  listIds(versions: Versions): readonly string[] {
+    const fileIds = versions[0].isInFile === true ? this.options.checkout?.listIds(versions) : undefined;
+    return fileIds ?? versions.map(({ id }) => id);
+  }
+
+  /** Returns the fields that readers get for a version. */
+  describe(cachedEntry: CachedEntry): ReaderFields {
+    const versions = this.loadVersions(cachedEntry);
+    return versions === undefined ? {} : toVersionFields(this.lifecycles.describe(versions), cachedEntry.entry);
+  }
+
+  /** Loads many entries with one query. */
+  loadBySequence(sequences: readonly number[]): readonly Versions[] {
+    return this.loadAll('where sequence in (select value from json_each(?))', JSON.stringify(sequences));
+  }
+
+  listEdited(): readonly Versions[] {
+    return this.loadAll('indexed by replaced where newest is not null');
+  }
+
+  listDrafts(origin: string): readonly Versions[] {
+    return this.loadAll(`where origin = ? and newest is null and instr(line, '"draft":')`, origin).filter((versions) =>
+      versions.slice(-1).some(isDraft),
+    );
+  }
+
+  /** Lists the entries that a `Replaces` field names. */
+  listClaimed(origins?: readonly string[]): readonly Versions[] {
+    const claimed = [...this.indexClaimants().keys()].map((key) => {
+      const [origin = '', id = ''] = key.split('/');
+      return origins?.includes(origin) === false ? undefined : this.findVersions({ origin, id });
+    });
+    return [...new Set(claimed)].filter((versions) => versions !== undefined);
+  }
+
+  /**
+   * Adds the newest version of each search candidate that is an earlier version, but still has the text that counts.
+   * The index finds a draft edit only by the words that it proposes.
+   */
+  addDraftEdits(candidates: readonly CachedEntry[]): readonly CachedEntry[] {
+    const rows = new Map(candidates.map((candidate) => [entryKey(candidate.entry), candidate]));
+    for (const candidate of candidates) {
+      const { origin, id } = candidate.entry;
+      const newest = { origin, id: candidate.newestId ?? id };
+      const versions = rows.has(entryKey(newest)) ? undefined : this.loadVersions(candidate);
+      const isCounted = versions !== undefined && this.lifecycles.describe(versions).shown.id === id;
+      const newestRow = isCounted ? this.sql && selectVersion(this.sql, newest) : undefined;
+      if (newestRow !== undefined) rows.set(entryKey(newest), newestRow);
+    }
+    return [...rows.values()];
+  }
+
+  private select(clauses: string, ...values: readonly SqlValue[]): CachedEntry[] {
+    return this.sql?.all(`select ${CACHED_ENTRY_COLUMNS} from entries ${clauses}`, ...values).map(toCachedEntry) ?? [];
+  }
+
+  private loadAll(clauses: string, ...values: readonly SqlValue[]): Versions[] {
+    const loaded = this.select(clauses, ...values).map((row) => this.loadVersions(row));
+    return [...new Set(loaded)].filter((versions) => versions !== undefined);
+  }
+
+  private selectChain(origin: string, newestId: string): CachedEntry[] {
+    const sequences = `select sequence from entries where id = ? and +origin = ?
+      union all select sequence from entries indexed by replaced where origin = ? and newest = ?`;
+    return this.select(`where sequence in (${sequences}) order by sequence`, newestId, origin, origin, newestId);
+  }
+
+  /** Maps the key of each version that a `Replaces` field names to the versions that have the field. */
+  private readonly indexClaimants = lazy(() => {
+    const rows = this.select(`indexed by replacing where ${REPLACING_CONDITION} and instr(line, '**Replaces')`);
+    const claimants = new Map<string, VersionName[]>();
+    for (const claimant of [...(this.options.checkout?.claimants ?? []), ...rows.map(({ entry }) => entry)]) {
+      for (const { origin = claimant.origin, id } of findReplacedReferences(claimant.content)) {
+        const names = claimants.get(entryKey({ origin, id })) ?? [];
+        names.push({ origin: claimant.origin, id: claimant.id });
+        claimants.set(entryKey({ origin, id }), names);
+      }
+    }
+    return claimants;
+  });
+}

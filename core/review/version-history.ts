@@ -1,0 +1,103 @@
+/** Lists an entry's versions with what each of them changed, for `ctx history` and the web UI. No I/O. */
+import type { RelatedEntry } from '../entry/stage';
+import { getEntryStatus } from '../entry/status';
+import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
+import { getPersonName } from '../entry/entry';
+import { formatBranch } from '../entry/stage-notes';
+import { toSafeName } from '../entry/untrusted-text';
+
+type Change =
+  | 'shared'
+  | 'imported'
+  | 'edited'
+  | 'merged'
+  | 'repeated'
+  | 'proposed'
+  | 'accepted'
+  | 'retired'
+  | 'restored';
+
+/** The field names are those of `--json`. The branch and the lines are untrusted text. */
+export interface VersionChange {
+  readonly sequence: number;
+  readonly id: string;
+  readonly client: string;
+  readonly received_at: string;
+  readonly change: Change;
+  /** Set for a draft. */
+  readonly branch?: string | undefined;
+  readonly removed: readonly string[];
+  readonly added: readonly string[];
+}
+
+export interface VersionHistory {
+  /** Oldest first. */
+  readonly versions: readonly VersionChange[];
+  readonly replaces: readonly RelatedEntry[];
+  readonly replaced_by: readonly RelatedEntry[];
+}
+
+const splitLines = (text: string): string[] => text.split('\n').filter((line) => line.trim() !== '');
+
+/** Lists the lines that the other text lacks. Unlike a diff, this ignores moved lines, and takes linear time. */
+function listExtraLines(text: string, otherText: string): string[] {
+  const counts = new Map<string, number>();
+  for (const line of splitLines(otherText)) counts.set(line, (counts.get(line) ?? 0) + 1);
+  return splitLines(text).filter((line) => {
+    const count = counts.get(line) ?? 0;
+    counts.set(line, count - 1);
+    return count <= 0;
+  });
+}
+
+function classifyEdit(version: Version, base: Version): Change {
+  const [status, baseStatus] = [getEntryStatus(version), getEntryStatus(base)];
+  if (status === baseStatus) return 'edited';
+  if (status !== 'holds') return status === 'past' ? 'retired' : 'proposed';
+  return baseStatus === 'past' ? 'restored' : 'accepted';
+}
+
+function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
+  let lastFinal: Version | undefined;
+  return versions.map((version, index) => {
+    const { sequence, id, client = '', received_at = '', content, meta } = version;
+    const previous = versions[index - 1];
+    // A draft that another text overtakes never counted, so that text didn't remove it.
+    const base = isDraft(version) || previous === undefined ? previous : (lastFinal ?? previous);
+    if (!isDraft(version)) lastFinal = version;
+    const header = { sequence, id, client, received_at, branch: meta?.draft };
+    if (base === undefined) {
+      const firstChange = fields.imported === true ? 'imported' : 'shared';
+      const change = version.supersedes === undefined ? firstChange : 'edited';
+      return { ...header, change, removed: [], added: splitLines(content) };
+    }
+    if (!isDraft(version) && findWritingVersion(versions, version) !== version)
+      return { ...header, change: isMerge(versions, version) ? 'merged' : 'repeated', removed: [], added: [] };
+    const lines = { removed: listExtraLines(base.content, content), added: listExtraLines(content, base.content) };
+    return { ...header, change: classifyEdit(version, base), ...lines };
+  });
+}
+
+export function buildVersionHistory(lifecycles: Lifecycles, lifecycle: Lifecycle): VersionHistory {
+  const { replacements, fields } = lifecycle;
+  const { successor } = fields;
+  const isListed = replacements.some(({ project, id }) => project === successor?.project && id === successor.id);
+  return {
+    versions: listChanges(lifecycle),
+    replaces: lifecycles.listPredecessors(lifecycle).map(({ versions }) => lifecycles.toRelated(versions)),
+    replaced_by: successor === undefined || isListed ? replacements : [...replacements, successor],
+  };
+}
+
+/** Says who did what, such as `bob edited, as a draft on the branch try-air`. */
+export function describeVersionChange({
+  client,
+  change,
+  branch,
+}: Pick<VersionChange, 'client' | 'change' | 'branch'>): string {
+  // Whichever clone first sees a merge reports it, so its user is of no interest.
+  if (change === 'merged') return change;
+  const action = change === 'repeated' ? 'went back to the text that counts' : change;
+  const draftNote = branch === undefined ? '' : `, as a draft on ${formatBranch(branch)}`;
+  return `${toSafeName(getPersonName(client))} ${action}${draftNote}`;
+}

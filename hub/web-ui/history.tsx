@@ -1,0 +1,54 @@
+/** An entry's versions, what it replaced, and what replaced it. */
+import type { JSX } from 'preact';
+import type { RelatedEntry } from '../../core/entry/stage';
+import { toLatestVersionPath } from '../../core/protocol/entry-link';
+import type { EntryHistory } from '../../core/protocol/web-api';
+import { formatFullDay, Link } from './components';
+import * as state from './state';
+
+const Related = ({
+  label,
+  entries,
+}: {
+  readonly label: string;
+  readonly entries: readonly RelatedEntry[];
+}): JSX.Element => (
+  <>
+    {entries.map(({ number = 0, project, title }) => (
+      <p key={number}>
+        {label} #{number} from {project}:{' '}
+        <Link href={toLatestVersionPath(number)}>
+          <bdi>{title}</bdi>
+        </Link>
+      </p>
+    ))}
+  </>
+);
+
+export function History({ history }: { readonly history: EntryHistory }): JSX.Element {
+  const { versions, omitted, replaces, replaced_by: successors } = history;
+  if (versions.length + replaces.length + successors.length < 2) return <></>;
+  return (
+    <details class="history">
+      <summary>History</summary>
+      <div class="text">
+        {omitted === 0 ? null : <p>The first {omitted} versions aren’t shown. To see all, run “ctx history”.</p>}
+        {versions.map(({ sequence, received_at, summary, removed, added }) => (
+          <div key={sequence}>
+            <p>
+              <Link href={state.entryHref(sequence)}>#{sequence}</Link> · {formatFullDay(received_at)} ·{' '}
+              <bdi>{summary}</bdi>
+            </p>
+            {removed.length + added.length === 0 ? null : (
+              <pre tabIndex={0}>
+                {[...removed.map((line) => `- ${line}`), ...added.map((line) => `+ ${line}`)].join('\n')}
+              </pre>
+            )}
+          </div>
+        ))}
+        <Related label="Replaces" entries={replaces} />
+        <Related label="Replaced by" entries={successors} />
+      </div>
+    </details>
+  );
+}
