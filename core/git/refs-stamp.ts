@@ -11,7 +11,9 @@ export async function readRefsStamp(cwd: string): Promise<string> {
   const refs = repository && (await tryGit(cwd, ['show-ref', '--head']));
   if (repository === undefined || refs === undefined) return '';
   // Dropping an older stash and deepening a shallow clone change no ref.
-  const files = ['logs/refs/stash', 'shallow'].map((name) => path.join(findGitCommonDir(repository), name));
+  const files = ['logs/refs/stash', 'reftable/tables.list', 'shallow'].map((name) =>
+    path.join(findGitCommonDir(repository), name),
+  );
   return sha256Hex([refs, ...files.map(getFileStamp)].join('\n'));
 }
 

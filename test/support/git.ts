@@ -10,6 +10,8 @@ const PERSON = [
   ...['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', '-c', 'init.defaultBranch=main'],
   // Otherwise, each commit and fetch starts another Git process.
   ...['-c', 'maintenance.auto=false'],
+  // Some tests act as the server.
+  ...['-c', 'safe.bareRepository=all'],
   // Allow submodules and clones from local folders.
   ...['-c', 'protocol.file.allow=always', '-c', 'advice.detachedHead=false'],
 ];

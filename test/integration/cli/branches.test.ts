@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { findGit } from '../../../core/git/process';
 import { ctxHome } from '../../../core/machine/files/platform';
 import { git as readGit } from '../../support/git';
 import { logEntries } from '../../support/hub-log';
@@ -106,6 +107,7 @@ describe('branches (needs Git)', () => {
   });
 
   describe('after an update has removed the ctx that set up the merge driver', () => {
+    const pathWithoutCtx = `${path.dirname(findGit() ?? '')}:/usr/bin:/bin`;
     const setDriver = (command: string): unknown => git(shop, 'config', 'merge.ctx.driver', command);
     const readDriver = (): string => readGit(shop, 'config', 'merge.ctx.driver').trim();
     const merge = (): number | null => git(shop, 'merge', '-q', 'one', '-m', 'both');
@@ -123,7 +125,7 @@ describe('branches (needs Git)', () => {
       const bin = tempDir();
       const launcher = `#!/bin/sh\nexec '${process.execPath}' '${CTX}' "$@"\n`;
       fs.writeFileSync(path.join(bin, 'ctx'), '#!/bin/sh\n', { mode: 0o755 });
-      shop = { ...shop, env: { ...shop.env, PATH: `${bin}:/usr/bin:/bin` } };
+      shop = { ...shop, env: { ...shop.env, PATH: `${bin}:${pathWithoutCtx}` } };
       assert.equal(merge(), 1);
       for (const file of [ctxHome(shop.env, 'bin', 'ctx'), path.join(bin, 'ctx-hub')]) {
         git(shop, 'reset', '-q', '--hard', 'ORIG_HEAD');
@@ -140,7 +142,7 @@ describe('branches (needs Git)', () => {
         const launcher = path.resolve(shop.dir, CTX_HOME, 'bin/ctx');
         fs.mkdirSync(path.dirname(launcher), { recursive: true });
         fs.writeFileSync(launcher, '#!/bin/sh\n', { mode: 0o755 });
-        shop = { ...shop, env: { ...shop.env, CTX_HOME, PATH: '/usr/bin:/bin' } };
+        shop = { ...shop, env: { ...shop.env, CTX_HOME, PATH: pathWithoutCtx } };
         merge();
         assert.match(shop.read('TASKS.md'), /One/, CTX_HOME);
         git(shop, 'reset', '-q', '--hard', 'ORIG_HEAD');

@@ -49,7 +49,7 @@ async function mergeOnHost(project: CliProject, branches: number): Promise<numbe
   git(host, 'clone', '-q', '--bare', project.dir, '.');
   let conflicts = 0;
   for (let at = 0; at < branches; at++) {
-    const merge = ['merge-tree', '--write-tree', 'main', `branch-${at}`];
+    const merge = ['--git-dir=.', 'merge-tree', '--write-tree', 'main', `branch-${at}`];
     const { status, stdout } = spawnSync('git', merge, { cwd: host.dir, encoding: 'utf8' });
     if (status !== 0) conflicts++;
     else {

@@ -182,7 +182,9 @@ export class FakeHost {
 
   createRepository(name: string): FakeRepository {
     const repository = new FakeRepository(name, path.join(this.dir, `${name}.git`), 100 + this.repositories.size);
-    execFileSync('git', ['init', '--quiet', '--bare', '--template=', '--initial-branch=main', repository.dir]);
+    // `readBranch` reads loose refs.
+    const env = { ...process.env, GIT_DEFAULT_REF_FORMAT: 'files' };
+    execFileSync('git', ['init', '--quiet', '--bare', '--template=', '--initial-branch=main', repository.dir], { env });
     this.repositories.set(name, repository);
     return repository;
   }

@@ -25,7 +25,7 @@ class History {
   }
 
   write(dir: string): void {
-    execFileSync('git', ['fast-import', '--quiet'], { cwd: dir, input: this.text });
+    execFileSync('git', ['--git-dir=.', 'fast-import', '--quiet'], { cwd: dir, input: this.text });
   }
 }
 

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { checkGit } from '../../../../cli/doctor/local-checks';
+import { projectPaths } from '../../../../core/client/project/project-directory';
 import { findDefaultBranch } from '../../../../core/git/default-branch';
 import { clone, commit, git } from '../../../support/git';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
@@ -106,6 +108,10 @@ describe('findDefaultBranch (needs Git)', () => {
   it('uses the branch that project.yml names, from any folder, and no other if it is missing', async () => {
     const ada = createRepository({ 'api/.context/project.yml': '\uFEFFname: api\r\ndefaultBranch: "1.10" # next\r\n' });
     assert.equal(await findDefaultBranch(path.join(ada.dir, 'api')), undefined);
+    assert.match(
+      (await checkGit(projectPaths(path.join(ada.dir, 'api')))).message,
+      /1\.10, which this clone doesn't have/,
+    );
     git(ada, 'branch', '1.10');
     const bob = clone(ada);
     for (const folder of [bob.dir, path.join(bob.dir, 'api'), path.join(bob.dir, 'api/.context')])
