@@ -54,12 +54,16 @@ spec:
     - |
       ctx_dir=$(mktemp -d)
       trap 'rm -rf "$ctx_dir"' EXIT
-      git init --quiet "$ctx_dir"
       # The helper reads the job token from its environment, and only for this GitLab server.
       # shellcheck disable=SC2016
       helper='!f() { echo username=gitlab-ci-token; echo "password=$CI_JOB_TOKEN"; }; f'
-      git -C "$ctx_dir" -c credential.helper= -c "credential.$CI_SERVER_URL.helper=$helper" \
-        fetch --quiet --depth=1 -- "$CTX_REPOSITORY" "$CTX_REF"
+      ctx_git() { git -C "$ctx_dir" -c credential.helper= -c "credential.$CI_SERVER_URL.helper=$helper" "$@"; }
+      # The new repository needs the server's hash function, whatever Git's default is.
+      ctx_refs=$(ctx_git ls-remote -- "$CTX_REPOSITORY" HEAD "$CTX_REF")
+      ctx_id=${ctx_refs%%[!0-9a-f]*}
+      if [ "${#ctx_id}" = 64 ]; then ctx_hash=sha256; else ctx_hash=sha1; fi
+      GIT_DEFAULT_HASH=$ctx_hash git init --quiet "$ctx_dir"
+      ctx_git fetch --quiet --depth=1 -- "$CTX_REPOSITORY" "$CTX_REF"
       git -C "$ctx_dir" checkout --quiet FETCH_HEAD
       # A release contains the built CLI. Any other version is built from source, which requires npm.
       test -f "$ctx_dir/dist/ctx.js" || env -u CTX_ID_TOKEN node "$ctx_dir/scripts/bundle.mjs"
