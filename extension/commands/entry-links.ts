@@ -24,8 +24,10 @@ export async function copyLink(app: App, { source, entry }: SelectedRow): Promis
   if (sequence === 0) return showInfo("This entry isn't on the hub yet, so it has no link.");
   if (!(await requireTrust())) return;
   const hub = await loadLinkedHub(projectPaths(source), env);
-  const reports = app.projects.byId(source)?.getReports(entry) ?? {};
-  const { number = sequence, first_id: firstId = entry.id, title = entry.title } = reports;
+  // The ID in a file needn't be that of the version with this number.
+  const id = entry.own?.share.newest?.id ?? entry.id;
+  const reports = app.projects.byId(source)?.getReports({ origin: entry.origin, id }) ?? {};
+  const { number = sequence, first_id: firstId = id, title = entry.title } = reports;
   await vscode.env.clipboard.writeText(formatEntryLink(hub, number, toPlainTitle(title), firstId));
   showSuccess('Link copied');
 }

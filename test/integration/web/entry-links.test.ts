@@ -59,7 +59,10 @@ describe('links to and in an entry', () => {
 
   it('sends the code host without credentials, and copies a link without an address', () => {
     assert.deepEqual(new Set(logOf(hub).map(({ meta }) => meta?.via)), new Set([`file at ${FILES_URL}`]));
-    assert.match(message, /^Retry failed orders\nvscode:\/\/ctx-hub\.ctx-hub\/entry\/[\w-]{36}\/2\nctx show 2\n$/);
+    assert.match(
+      message,
+      /^Retry failed orders\nvscode:\/\/ctx-hub\.ctx-hub\/entry\/[\w-]{36}\/2\?id=[\w-]+\nctx show 2\n$/,
+    );
   });
 
   it("shows and opens the current version, even from a project that isn't on the link's hub", async () => {
@@ -89,7 +92,7 @@ describe('links to and in an entry', () => {
       await connect(owner, proxied);
       await output(owner, 'add', 'task', 'Write the manual', '--share');
       const link = await output(owner, 'show', '1', '--link');
-      assert.equal(link, 'https://hub.invalid/e/1?latest\n');
+      assert.match(link, /^https:\/\/hub\.invalid\/e\/1\?latest&id=[\w-]+\n$/);
       assert.match(await output(owner, 'show', link), /Write the manual/);
     } finally {
       await proxied.kill9();
@@ -103,7 +106,7 @@ describe('links to and in an entry', () => {
     const text = await show(reader);
     assert.doesNotMatch(text, /```|\*\*|received/);
     for (const part of [
-      'Decision #4 from orders',
+      'Decision #2 from orders · imported by ',
       '  Status: Accepted',
       'ctx show 1  # Queue every order',
       `${FILES_URL}docs/adr/flow.svg`,
@@ -134,7 +137,9 @@ describe('links to and in an entry', () => {
       ]);
       await page.getByRole('button', { name: 'Copy link' }).click();
       await page.getByRole('button', { name: 'Copied' }).waitFor();
-      assert.equal(await page.evaluate('navigator.clipboard.readText()'), message.trim().replaceAll(/2$/gm, '4'));
+      assert.equal(await page.evaluate('navigator.clipboard.readText()'), message.trim());
+      await page.getByText('History', { exact: true }).click();
+      await page.locator('.history pre', { hasText: /- .*four times.*\n\+ .*five times/ }).waitFor();
       await page.getByRole('link', { name: 'Previous version' }).click();
       await page.locator('article', { hasText: 'four times' }).getByRole('link', { name: '0001-queue.md' }).click();
       await page.getByRole('heading', { name: 'Queue every order' }).waitFor();
@@ -147,6 +152,12 @@ describe('links to and in an entry', () => {
       await page.getByRole('heading', { name: /^Sign in/ }).waitFor();
     });
 
+    it('opens no entry whose ID differs from that in the link', async () => {
+      const page = await visit(reader, '/e/2?latest&id=another');
+      await page.getByText('This link is for another entry than #2.').waitFor();
+      assert.equal(await page.locator('article').count(), 0);
+    });
+
     it('opens an HTTPS link from a chat after two edits, and signs in only once', async () => {
       const [owner, teammate] = await Promise.all([newProject('docs'), newProject('blog')]);
       const authority = await makeAuthority(owner.dir, 'company');
@@ -157,7 +168,7 @@ describe('links to and in an entry', () => {
         for (const project of [owner, teammate]) await connect(project, team);
         await output(owner, 'add', 'decision', 'Publish on a schedule', '-m', 'Every day.', '--share');
         const link = (await output(owner, 'show', '1', '--link')).trim();
-        assert.equal(link, `https://hub.test:${team.port}/e/1?latest`);
+        assert.ok(link.startsWith(`https://hub.test:${team.port}/e/1?latest&id=`), link);
         await shareEdit(owner, 'Every day', 'Every week');
         const context = await chrome.newContext({ ignoreHTTPSErrors: true });
         await context.route('https://chat.test/', (route) =>

@@ -94,7 +94,7 @@ story('reading an entry', function () {
   });
 
   it("opens a link for another project's hub, and reveals nothing for a missing entry or an unknown hub", async () => {
-    await openLink(link.replace(/\d+$/, '99'));
+    await openLink(link.replace(/\d+(?=\?)/, '99'));
     await window.toasts("Entry #99 doesn't exist").waitFor();
     await openLink('vscode://ctx-hub.ctx-hub/entry/another-hub/2');
     await window.toasts('none of your projects').waitFor();
