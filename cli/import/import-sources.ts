@@ -225,10 +225,13 @@ async function importType(type: EntryType, allDrafts: readonly DraftFromSource[]
   const drafts = reuseIdsOfRenamedFiles(paths, entries, keepFormerIds(run, existingEntries, draftsOfType))
     .map((sourceDraft) => {
       const { draft, previousDraft = draft, legacyDraft = draft } = sourceDraft;
-      const [content = '', previousContent, legacyContent = ''] = [draft, previousDraft, legacyDraft].map(
-        predictContent,
-      );
-      return { ...sourceDraft, content, previousContent, legacyContent };
+      const previousContent = previousDraft === draft ? undefined : predictContent(previousDraft);
+      return {
+        ...sourceDraft,
+        content: predictContent(draft),
+        previousContent,
+        legacyContent: predictContent(legacyDraft),
+      };
     })
     // Sort oldest first, because each entry is inserted above the previous ones.
     .sort((a, b) => compareStrings(a.draft.date, b.draft.date));

@@ -184,7 +184,10 @@ function buildDraft({ source, entry, legacyBody }: SourceEntry, date: string): D
   // Search reads the number from the file's name, if it is there.
   const needsNumber = number !== undefined && Number(/\d+/.exec(number)?.[0]) !== getFileNumber(source)?.value;
   const addedFields = { ...(status !== undefined && { status }), ...(needsNumber && { record: number }) };
-  const draft = cleanDraft({ ...previousDraft, fields: { ...addedFields, ...previousDraft.fields } });
+  const isSame = Object.keys(addedFields).length === 0;
+  const draft = isSame
+    ? previousDraft
+    : cleanDraft({ ...previousDraft, fields: { ...addedFields, ...previousDraft.fields } });
   checkDraftStructure(draft);
   const legacyDraft = cleanDraft({ ...previousDraft, body: addHeadingContext({ ...entry, body: legacyBody }).body });
   return { source, draft, previousDraft, legacyDraft: toLegacyDraft(legacyDraft), former: entry.former };

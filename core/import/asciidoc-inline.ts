@@ -50,7 +50,7 @@ export type FindTitle = (id: string) => string | undefined;
 
 function convertReference(target: string, label: string, findTitle: FindTitle): string {
   const [file = '', fragment] = target.split('#', 2);
-  if (file === '' || (fragment === undefined && !/\.(?:adoc|asciidoc|asc|md)$/.test(file)))
+  if (file === '' || (fragment === undefined && !/\.(?:adoc|asciidoc|asc|md|rst|html|pdf|txt)$/.test(file)))
     return label === '' ? (findTitle(fragment ?? file) ?? fragment ?? file) : label;
   // A colon marks another module of an Antora site, whose folder isn't known here.
   if (file.includes(':')) return label === '' ? file : `${label} (${file})`;
@@ -120,7 +120,9 @@ export function convertAsciiDocInline(source: string, findTitle: FindTitle, dept
     const text = marked ?? styled;
     if (text !== undefined) return /line-through|strike/.test(role) ? `~~${convert(text)}~~` : convert(text);
     if (word !== undefined) return word.includes('://') ? undefined : protectWord(word);
-    return (groups['anchor'] ?? groups['lineBreak']) === undefined ? escaped : '';
+    // Markdown's marks for a line break would be visible in a terminal, so the next line starts a paragraph.
+    if (groups['lineBreak'] !== undefined) return '\n';
+    return groups['anchor'] === undefined ? escaped : '';
   };
   let [markdown, offset] = ['', 0];
   for (const match of source.matchAll(INLINE)) {

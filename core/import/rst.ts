@@ -207,7 +207,17 @@ class RstConverter {
       if (firstLine.startsWith('>')) return [writeCode(blockLines), end];
       // A Markdown table isn't valid here, but its author meant a table.
       if (/^\|[-:| ]{3,}$/.test(blockLines[1] ?? '')) return [this.inline.convert(blockLines.join('\n')), end];
-      return [writeParagraph(this.inline.convert(blockLines.map((line) => line.slice(1).trim()).join('\n'))), end];
+      return [
+        writeParagraph(
+          this.inline.convert(
+            blockLines
+              .map((line) => line.replace(/^\|? */, line.startsWith('|') ? '\n' : ''))
+              .join('\n')
+              .trim(),
+          ),
+        ),
+        end,
+      ];
     }
     // Comments and titles that lack a blank line above them are still meant as such.
     const end = findLine(
@@ -265,11 +275,12 @@ class RstConverter {
       return writeCode(skipBlankLines([...argumentLines, ...content]), name.replace('parsed-literal', ''));
     if (ADMONITION.test(name)) return writeAdmonition(name.replace('seealso', 'see also'), convertAll());
     if (VERSION_NOTE.test(name)) return writeAdmonition(name.replace(/^version-?(.*)/, '$1 in version'), convertAll());
-    if (WRAPPER_DIRECTIVE.test(name)) return this.convert(content);
-    if (SETTING_DIRECTIVE.test(name) || (name === 'raw' && argument !== 'html')) {
+    const isForOtherOutput = (name === 'raw' || name === 'only') && !/(?<!not )\bhtml|^not (?!html)/.test(argument);
+    if (SETTING_DIRECTIVE.test(name) || isForOtherOutput) {
       this.settings.push(`${name}:: ${lines.join('\n')}`);
       return '';
     }
+    if (WRAPPER_DIRECTIVE.test(name)) return this.convert(content);
     switch (name) {
       case 'admonition':
         return writeAdmonition(this.inline.convert(argument), this.convert(content));

@@ -10,6 +10,7 @@ export const MAX_CORRECTED_WORDS = 4;
 const MIN_REPLACEABLE_LENGTH = 5;
 /** More unknown words suggest an unknown topic, and a short word is often one letter away from an unrelated one. */
 const MAX_LIKELY_TYPOS = 2;
+const MAX_SHORT_LENGTH = 5;
 const MIN_DISTINCTIVE_LENGTH = 7;
 const MIN_STEM_LENGTH = 3;
 /** The most letters that stemming removes from an unfinished word: `organizatio` has the stem `organ`. */
@@ -32,10 +33,9 @@ export function listRespellings(word: string): ReadonlySet<string> {
     }
   }
   respellings.delete(word);
-  if (word.length >= MIN_DISTINCTIVE_LENGTH) return respellings;
-  // A short word keeps its first letter, which is all that tells `rust` from `trust`. It may only swap with the second.
-  const swappedWord = word.charAt(1) + word.charAt(0) + word.slice(2);
-  return new Set([...respellings].filter((text) => text.startsWith(word.charAt(0)) || text === swappedWord));
+  // A short word keeps its first letter, which is all that tells `rust` from `trust`.
+  const start = word.length > MAX_SHORT_LENGTH ? '' : word.charAt(0);
+  return new Set([...respellings].filter((text) => text.startsWith(start)));
 }
 
 /** Lists the terms of the respellings. They are computed once, for both the index and the entries in memory. */

@@ -25,6 +25,16 @@ export const mutants = [
   ...operationsMutants,
   ...teamMutants,
   {
+    name: 'shares the comments of an AsciiDoc record',
+    tests: ['test/unit/core/import/markup.test.ts'],
+    edits: [['Preprocessor.readText', 'this.hiddenLines.push(line)', 'this.lines.push(line)']],
+  },
+  {
+    name: 'drops the asterisks of a command in a terminal',
+    tests: ['test/unit/cli/terminal-markdown.test.ts'],
+    edits: [['toParts', 'isFieldLabel(source, start)', 'true']],
+  },
+  {
     name: 'shares a commented-out entry along with its neighbor',
     tests: ['test/unit/core/markdown/entry-bounds.test.ts'],
     edits: [

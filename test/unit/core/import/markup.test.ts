@@ -17,6 +17,7 @@ const CASES: Record<string, readonly (readonly [source: string, markdown: string
       '* a\n** b\n+\n----\nc\n----\n* d\n\n//\n\ntext\n\n. e\n. f',
       '* a\n  * b\n\n    ```\n    c\n    ```\n\n* d\n\ntext\n\n1. e\n2. f',
     ],
+    ['a +\nb', 'a\n\nb'],
     ['Status:: Draft\nOwner::\n  Ada', '- Status: Draft\n- Owner: Ada'],
     ['[WARNING]\n====\nSlow.\n====\n\nNOTE: Fast.', '> **WARNING:** Slow.\n\n> NOTE: Fast.'],
     [
@@ -48,6 +49,7 @@ const CASES: Record<string, readonly (readonly [source: string, markdown: string
     ['|v| [#]_\n\n.. |v| replace:: *2*\n.. [#] Note', '*2* [1]\n\n[1] Note'],
     ['.. figure:: a.png\n   :alt: Flow\n\n   Caption', '![Flow](a.png)\n\nCaption'],
     ['``*a*`` __init__.py (8*1024*1024) snake_case', '``*a*`` `__init__.py` (`8*1024*1024`) snake_case'],
+    ['| a\n  b\n| c\n\n.. only:: internal\n\n   no\n\n.. only:: html\n\n   d', 'a\nb\n\nc\n\nd'],
     ['#. a\n#. b\n\nB. c', '1. a\n2. b\n\n- B. c'],
     [
       '+---+----+\n| A | 名 |\n+===+====+\n| b | c  |\n|   | d  |\n+---+----+',
