@@ -91,20 +91,27 @@ async function withRemoteRepository<T>(
   context: FetchContext,
   work: (repository: SourceRepository) => Promise<T>,
 ): Promise<T> {
+  // A SHA-1 repository would take such an ID for a branch name.
+  const hash = /^[0-9a-f]{64}$/i.test(ref ?? '') ? 'sha256' : 'sha1';
   const fetchState = { hasCommit: false };
   const fetchAndRun = (filterArgs: readonly string[]): Promise<T> =>
-    withTemporaryClone(address, context, async (run) => {
-      await run([...FETCH_ARGS, ...filterArgs, `--depth=${FETCH_DEPTH}`, '--', REMOTE, ref ?? 'HEAD']);
-      const commit = await resolveCommit(run, 'FETCH_HEAD', ref);
-      fetchState.hasCommit = true;
-      const download = async (blobs: readonly string[]): Promise<void> => {
-        if (filterArgs.length === 0 || blobs.length === 0) return;
-        // Without negotiation, the server can't conclude from our commits that we already have their files.
-        const args = ['-c', 'fetch.negotiationAlgorithm=noop', ...FETCH_ARGS, ...filterArgs, '--stdin', REMOTE];
-        await run(args, `${blobs.join('\n')}\n`);
-      };
-      return work({ commit, run, download });
-    });
+    withTemporaryClone(
+      address,
+      context,
+      async (run) => {
+        await run([...FETCH_ARGS, ...filterArgs, `--depth=${FETCH_DEPTH}`, '--', REMOTE, ref ?? 'HEAD']);
+        const commit = await resolveCommit(run, 'FETCH_HEAD', ref);
+        fetchState.hasCommit = true;
+        const download = async (blobs: readonly string[]): Promise<void> => {
+          if (filterArgs.length === 0 || blobs.length === 0) return;
+          // Without negotiation, the server can't conclude from our commits that we already have their files.
+          const args = ['-c', 'fetch.negotiationAlgorithm=noop', ...FETCH_ARGS, ...filterArgs, '--stdin', REMOTE];
+          await run(args, `${blobs.join('\n')}\n`);
+        };
+        return work({ commit, run, download });
+      },
+      hash,
+    );
   try {
     // A server that doesn't support filters sends every file.
     return await fetchAndRun(['--filter=blob:none']);

@@ -70,7 +70,11 @@ describe('following a remote Git source (needs Git and a POSIX shell)', function
       commit(source);
       git(source, 'clone', '-q', '--bare', '.', bare);
       shop.env['GIT_DEFAULT_HASH'] = defaultHash;
-      assert.ok((await follow('--name', hash)).includes(`${hash}/timestamptz`));
+      assert.ok(
+        (await follow('--name', hash, '--ref', git(source, 'rev-parse', '--short', 'HEAD').trim())).includes(
+          `${hash}/timestamptz`,
+        ),
+      );
       succeeded(await shop.ctx(['rules', 'follow', bare, '--name', `bare-${hash}`]));
       succeeded(await shop.ctx(['rules', 'unfollow', hash]));
     }
