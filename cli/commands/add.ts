@@ -1,7 +1,9 @@
 /** `ctx add`: writes an entry to its file and optionally shares it. The local write is never rolled back. */
 import path from 'node:path';
 import { Option, type Command } from 'commander';
-import { type CreatedEntry, createEntry, type NewEntry } from '../../core/client/publish/create-entry';
+import { type ChangeResult, type NewEntry, requireAddedEntry } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
+import type { EntryReference } from '../../core/review/references';
 import { findSimilarEntries } from '../../core/client/query/entry-search';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
@@ -17,28 +19,35 @@ import { ERROR_CODE_INFO, getErrorMessage } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
 import { getEntryStatus } from '../../core/entry/status';
-import { supersedeLocalEntries } from '../common/edit-local-entry';
 import { addCommand, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { createPrompter } from '../common/prompts';
-import { toShareOptions } from '../common/share-options';
 import { type AddFlags, readEntryInput } from './add-input';
 import { addInEditor, addWithPrompts, type EntryText } from './add-interactive';
-import { type CommandContext, requireCurrentProject } from './command-context';
-import { resolveEntry, resolveProjectName } from './entry-lookup';
-import { reportShares, shareOutcomeToJson } from './share-report';
+import { type CommandContext } from './command-context';
+import { openCurrentCheckout, requireReference } from './own-item';
+import { reportHeld, reportShares, shareOutcomeToJson } from './share-report';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { SUMMARIES } from './summaries';
 
 /**
- * Shares the new entry. A failure is only a warning, because the entry is already saved.
+ * Shares the new entry, and the retirement of those that it replaces. A failure is only a warning, because the entry is
+ * already saved.
  * @returns the exit code and JSON result
  */
-async function shareNewEntry({ id, published }: CreatedEntry, paths: ProjectPaths, options: AddFlags, io: ProgramIo) {
+async function shareNewEntry(id: string, checkout: Checkout, options: AddFlags, io: ProgramIo) {
   try {
-    const { shareLocalEntry } = await import('../../core/client/publish/share');
-    const entry = options.allowSecret === true ? { ...published, allow_secret: true as const } : published;
-    const outcome = await shareLocalEntry(paths, entry, toShareOptions(io));
-    return { exitCode: reportShares([outcome], io, options.json), json: shareOutcomeToJson(outcome) };
+    const ask = (question: string) => (question === 'secret' ? options.allowSecret : undefined);
+    const result = await checkout.change({ kind: 'share', ids: [id], isAddition: true }, { ask });
+    const [outcome, ...retirements] = result.outcomes;
+    const exitCodes = [
+      reportShares(outcome === undefined ? [] : [outcome], io, options.json),
+      reportShares(
+        retirements.filter(({ kind }) => kind === 'refused'),
+        io,
+      ),
+    ];
+    reportHeld(result, io);
+    return { exitCode: Math.max(...exitCodes), json: outcome && shareOutcomeToJson(outcome) };
   } catch (error) {
     const reason = getErrorMessage(error);
     const advice = `Run "ctx share --id ${id}" later.`;
@@ -47,22 +56,15 @@ async function shareNewEntry({ id, published }: CreatedEntry, paths: ProjectPath
   }
 }
 
-/**
- * Marks any local entries that the new entry replaces as superseded.
- * @returns other entries that are similar to the new one
- */
-async function supersedeAndFindSimilar(
+/** Finds entries that the new one may replace, apart from those that it does. */
+async function findSimilar(
   { id, entry: { title, content } }: AddedEntry,
-  replacedEntries: readonly ProjectEntry[],
-  paths: ProjectPaths,
-  { io, exit }: CommandContext,
+  replacedEntries: readonly EntryReference[],
+  { paths, project }: Checkout,
+  { env }: ProgramIo,
 ): Promise<readonly ProjectEntry[]> {
-  const project = await resolveProjectName(paths, { io });
-  exit.code = reportShares(await supersedeLocalEntries({ paths, project }, replacedEntries, { id }, io), io);
-  const similarEntries = await findSimilarEntries(paths, { id, title, content }, { project, env: io.env });
-  return similarEntries.filter(
-    (similarEntry) => !replacedEntries.some((replacedEntry) => replacedEntry.id === similarEntry.id),
-  );
+  const similarEntries = await findSimilarEntries(paths, { id, title, content }, { project, env });
+  return similarEntries.filter((similarEntry) => !replacedEntries.some((replaced) => replaced.id === similarEntry.id));
 }
 
 function formatSimilarEntries(similarEntries: readonly ProjectEntry[]): string {
@@ -86,23 +88,21 @@ const formatTemplateField = (field: string): string => (field === 'body' ? 'a pa
  * Creates the entry from the options. Opens the editor with `--edit`, and prompts if there is only a title.
  * @returns the entry, and the prompter if the user has been asked for anything
  */
-async function createFromInput(input: NewEntry & EntryText, paths: ProjectPaths, options: AddFlags, io: ProgramIo) {
+async function createFromInput(input: NewEntry & EntryText, checkout: Checkout, options: AddFlags, io: ProgramIo) {
   const formatLabel = options.edit === true ? formatTemplateField : formatOption;
-  const save = (text: EntryText): Promise<CreatedEntry> =>
-    createEntry(paths, { ...input, ...text }, { signal: io.signal, formatLabel });
+  const save = (text: EntryText): Promise<ChangeResult> => {
+    // The user may have taken a while.
+    checkout.reload();
+    return checkout.change({ kind: 'add', entry: { ...input, ...text }, formatLabel });
+  };
   const isTitleOnly = !isPlaceholder(input.title) && !hasExplanation(readDraftParts(input));
   const prompter = options.edit === true || isTitleOnly ? createPrompter(options, io) : undefined;
-  if (options.edit === true) return { addedEntry: await addInEditor(input, save, options, io, prompter), prompter };
-  if (prompter === undefined) return { addedEntry: await save(input), prompter };
-  return { addedEntry: await addWithPrompts(input, save, io, prompter), prompter };
+  if (options.edit === true) return { result: await addInEditor(input, save, options, io, prompter), prompter };
+  if (prompter === undefined) return { result: await save(input), prompter };
+  return { result: await addWithPrompts(input, save, io, prompter), prompter };
 }
 
-async function askToShare(
-  { id }: CreatedEntry,
-  paths: ProjectPaths,
-  io: ProgramIo,
-  prompter: Prompter,
-): Promise<boolean> {
+async function askToShare(id: string, paths: ProjectPaths, io: ProgramIo, prompter: Prompter): Promise<boolean> {
   if ((await readConnection(paths, io.env).catch(() => undefined)) === undefined) return false;
   if (await prompter.confirm('Share it with other projects?')) return true;
   io.stderr(`Not shared. To share it later: ctx share --id ${id}\n`);
@@ -111,21 +111,25 @@ async function askToShare(
 
 async function runAdd(type: EntryType, titleArgument: string | undefined, options: AddFlags, context: CommandContext) {
   const { io } = context;
-  const paths = requireCurrentProject(context);
+  const checkout = await openCurrentCheckout(context);
+  const { paths } = checkout;
   const input = await readEntryInput(type, titleArgument, options, io);
-  const replacedEntries = await Promise.all(input.replaces.map((reference) => resolveEntry(reference, context)));
-  const { addedEntry, prompter } = await createFromInput({ ...input, replaces: replacedEntries }, paths, options, io);
+  const replaces: EntryReference[] = [];
+  for (const reference of input.replaces) replaces.push(await requireReference(checkout, reference));
+  const { result, prompter } = await createFromInput({ ...input, replaces }, checkout, options, io);
+  const addedEntry = requireAddedEntry(result);
   const { id, file, line, added: isAdded } = addedEntry;
   const title = sanitizeTitle(addedEntry.entry.title);
   const printText = (text: string): void => (options.json === true ? undefined : io.stdout(text));
   const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
   printText(`${isAdded ? `Added ${type} to ${location}` : `Already in ${location}`}: ${title} (${id})\n`);
   await warnIfIgnored(paths, [file], io);
-  const similarEntries = isAdded ? await supersedeAndFindSimilar(addedEntry, replacedEntries, paths, context) : [];
+  const similarEntries = isAdded ? await findSimilar(addedEntry, replaces, checkout, io) : [];
   printText(formatSimilarEntries(similarEntries));
-  const shouldShare = options.share ?? (prompter !== undefined && (await askToShare(addedEntry, paths, io, prompter)));
-  const shareResult = shouldShare ? await shareNewEntry(addedEntry, paths, options, io) : undefined;
-  if (shareResult !== undefined) context.exit.code = Math.max(context.exit.code, shareResult.exitCode);
+  const shouldShare = options.share ?? (prompter !== undefined && (await askToShare(id, paths, io, prompter)));
+  const shareResult = shouldShare ? await shareNewEntry(id, checkout, options, io) : undefined;
+  if (shareResult === undefined) reportHeld(result, io);
+  else context.exit.code = shareResult.exitCode;
   if (options.json !== true) return;
   const similarJson = similarEntries.map((similarEntry) => ({
     id: similarEntry.id,

@@ -3,16 +3,14 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { readItemState } from '../../core/client/changes/project-states';
+import type { ProjectItem } from '../../core/client/changes/project-item';
 import { toShareFields } from '../../core/client/query/share-fields';
 import { getShareNote } from '../../core/entry/share-notes';
 import { removeDeletedRuleExceptions } from '../../core/client/follow/edit-rules';
 import { withRulesLock } from '../../core/client/follow/update-sources';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { deleteLocalItem, planDeletion, planRetirement } from '../../core/client/publish/delete-entry';
-import type { LocalItem } from '../../core/client/publish/local-item';
-import { shareEntry, type ShareOutcome } from '../../core/client/publish/share';
-import { withdrawDeleted } from '../../core/client/publish/withdraw-queued';
+import type { ShareOutcome } from '../../core/client/operations/change';
+import { getEntryKind } from '../../core/entry/entry-kind';
 import { getRuleKey } from '../../core/entry/rule-id';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
@@ -20,9 +18,8 @@ import { refreshRuleIndex } from '../agent-setup/rule-index';
 import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { createPrompter, type InputFlags } from '../common/prompts';
 import { offerToRestore } from '../common/restore-offer';
-import { toShareOptions } from '../common/share-options';
 import type { CommandContext } from './command-context';
-import { type OwnItem, resolveOwnItem } from './own-item';
+import { openCurrentCheckout, requireOwnId } from './own-item';
 import { reportShares, shareOutcomeToJson } from './share-report';
 
 interface DeleteFlags extends InputFlags {
@@ -31,14 +28,14 @@ interface DeleteFlags extends InputFlags {
 }
 
 /** @throws HubError `usage` unless the user agrees */
-async function confirmLoss({ kind, title }: LocalItem, prompter: Prompter | undefined): Promise<void> {
-  const warning = `Git doesn't have the latest text of the ${kind} "${sanitizeTitle(title)}", so it can't be restored.`;
+async function confirmLoss(item: ProjectItem, prompter: Prompter | undefined): Promise<void> {
+  const warning = `Git doesn't have the latest text of the ${getEntryKind(item)} "${sanitizeTitle(item.title)}", so it can't be restored.`;
   if (prompter === undefined) throw new HubError('usage', warning, { advice: 'To delete it anyway, add --yes.' });
   if (!(await prompter.confirm(`${warning} Delete it?`))) throw new HubError('usage', 'Nothing was deleted.');
 }
 
 /** Removes a deleted rule's exceptions and its line in the index. @returns the changed files */
-async function forgetRule(paths: ProjectPaths, { id }: LocalItem, io: ProgramIo): Promise<readonly string[]> {
+async function forgetRule(paths: ProjectPaths, { id }: ProjectItem, io: ProgramIo): Promise<readonly string[]> {
   const hadExceptions = await withRulesLock(paths, () => removeDeletedRuleExceptions(paths.root, getRuleKey(id))).catch(
     onHubError(({ message }) => createNoticePrinter(io)(message)),
   );
@@ -46,39 +43,30 @@ async function forgetRule(paths: ProjectPaths, { id }: LocalItem, io: ProgramIo)
 }
 
 /** Retiring applies to the newest version, which the user may not have seen. */
-async function warnAboutNewerVersion({ folder, project }: OwnItem, { id }: LocalItem, io: ProgramIo): Promise<void> {
-  const item = await readItemState(folder, project, id);
-  const { summary } = (item && getShareNote({ type: item.type, ...toShareFields(item) })) ?? {};
+function warnAboutNewerVersion(item: ProjectItem, io: ProgramIo): void {
+  const { summary } = getShareNote({ type: item.type, ...toShareFields(item) }) ?? {};
   if (summary !== undefined)
     createNoticePrinter(io)(`${summary}. Your file doesn't have it, but retiring the entry retires that version too.`);
 }
 
-async function retire({ folder, project, id }: OwnItem, io: ProgramIo): Promise<ShareOutcome | undefined> {
-  const retirement = await planRetirement(folder, project, id);
-  return retirement && shareEntry(folder.project.root, retirement, toShareOptions(io));
-}
-
 async function runDelete(reference: string, flags: DeleteFlags, context: CommandContext): Promise<void> {
   const { io } = context;
-  const ownItem = await resolveOwnItem(reference, 'delete', context);
-  const { folder, project } = ownItem;
-  const { item, isInGit, isShared, isQueued, canRetire, replacementIds } = await planDeletion(
-    folder,
-    project,
-    ownItem.id,
-  );
-  const id = item?.id ?? ownItem.id;
+  const checkout = await openCurrentCheckout(context);
+  await checkout.receive();
+  const plan = await checkout.plan({ kind: 'delete', id: await requireOwnId(checkout, reference, 'delete', io) });
+  const { item, isInGit, isShared, isQueued, canRetire, replacementIds } = plan;
+  const [{ id, location }, kind] = [item, getEntryKind(item)];
   const prompter = createPrompter(flags, io);
   const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
-  if (item !== undefined && canRetire) await warnAboutNewerVersion(ownItem, item, io);
-  if (item === undefined) {
+  if (location === undefined) {
     print("It isn't in this folder's files.");
-    if (isQueued || flags.share === true) await withdrawDeleted(folder, id);
+    if (isQueued || flags.share === true) await checkout.apply(plan);
   } else {
+    if (canRetire) warnAboutNewerVersion(item, io);
     if (!isInGit && flags.yes !== true) await confirmLoss(item, prompter);
-    await deleteLocalItem(folder, project, item);
-    print(`Deleted ${item.kind} from ${sanitizeLine(path.relative(io.cwd, item.file))}: ${sanitizeTitle(item.title)}`);
-    const updatedFiles = item.kind === 'rule' ? await forgetRule(folder.project, item, io) : [];
+    await checkout.apply(plan);
+    print(`Deleted ${kind} from ${sanitizeLine(path.relative(io.cwd, location.file))}: ${sanitizeTitle(item.title)}`);
+    const updatedFiles = kind === 'rule' ? await forgetRule(checkout.paths, item, io) : [];
     if (updatedFiles.length > 0) print(`Updated ${sanitizeLine(updatedFiles.join(', '))}`);
   }
   if (isQueued) print('It was waiting in the outbox, and will not be sent.');
@@ -86,21 +74,24 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   const shouldRetire =
     canRetire && (flags.share === true || (await prompter?.confirm('Retire it for other projects too?')) === true);
   const outcome = shouldRetire
-    ? await retire(ownItem, io).catch(onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })))
+    ? await checkout.change({ kind: 'share deletion', id }).then(
+        ({ outcomes }) => outcomes[0],
+        onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })),
+      )
     : undefined;
   if (outcome?.kind === 'shared')
     print(`Retired as #${outcome.sequence}: other projects see that it no longer applies.`);
   else if (outcome !== undefined) context.exit.code = reportShares([outcome], io);
   else if (canRetire) io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);
-  else if (!isQueued && (item === undefined || flags.share === true))
+  else if (!isQueued && (location === undefined || flags.share === true))
     print("Other projects don't see it as current, so there is nothing to retire.");
-  if (item === undefined && canRetire && !shouldRetire) context.exit.code = ERROR_CODE_INFO.bad_data.exit;
+  if (location === undefined && canRetire && !shouldRetire) context.exit.code = ERROR_CODE_INFO.bad_data.exit;
   if (isShared) io.stderr(`Its text stays on the hub. If it contains a secret, erase it: ctx retract ${id}\n`);
   // While readers still have the replacement, they must not get a second current entry.
   const shouldShare = !canRetire || (outcome !== undefined && outcome.kind !== 'refused');
-  const superseded = await offerToRestore(ownItem, replacementIds, { prompter, shouldShare }, io);
+  const superseded = await offerToRestore(checkout, replacementIds, { prompter, shouldShare }, io);
   if (flags.json !== true) return;
-  const fields = { id, file: item?.file ?? null, deleted: item !== undefined, superseded };
+  const fields = { id, file: location?.file ?? null, deleted: location !== undefined, superseded };
   io.stdout(formatJsonOutput('deleted', { ...fields, ...(outcome && { share: shareOutcomeToJson(outcome) }) }));
 }
 

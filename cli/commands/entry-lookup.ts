@@ -1,7 +1,7 @@
 /** Finds the local and cached entries that a command works on. */
-import { requireReadableProject, resolveReaderProject } from '../../core/client/query/reader-project';
+import { requireReadableProject } from '../../core/client/query/reader-project';
 import { readProjectName as registeredName } from '../../core/client/state/connection-file';
-import { lookUpEntry, type FoundEntry, parseIdentifier } from '../../core/client/query/find-entry';
+import { lookUpEntries, type FoundEntry } from '../../core/client/query/find-entry';
 import { loadEntriesWithReplacements, type ProjectEntry } from '../../core/client/query/load-entries';
 import { addRuleShareFields } from '../../core/client/query/share-fields';
 import { findProject, type ProjectPaths } from '../../core/client/project/project-directory';
@@ -55,10 +55,13 @@ export async function collectListing(
 export const collectEntries = async (...args: Parameters<typeof collectListing>): Promise<ProjectEntry[]> =>
   (await collectListing(...args)).entries;
 
-/** Turns `shop/0198a2` into `0198a2`, for commands that accept only local entries. */
-export function stripProjectPrefix(reference: string, project: string): string {
-  const identifier = parseIdentifier(reference);
-  return identifier.project === project ? identifier.id : reference;
+export function createUnknownIdError(id: string): HubError {
+  const isWords = /^\p{L}[\p{L} ]*$/u.test(id) && /[^a-f]/.test(id);
+  const idAdvice = /^#?\d+$/.test(id)
+    ? 'You may not have access to it, or this project\'s subscription may leave it out. See "ctx connection status".'
+    : 'Run "ctx list" to see all IDs.';
+  const advice = isWords ? `To find it by its text, run "ctx search ${id}".` : idAdvice;
+  return new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". ${advice}`);
 }
 
 /**
@@ -67,11 +70,11 @@ export function stripProjectPrefix(reference: string, project: string): string {
  * @returns the requested version, the newest version, and for a rule that is in effect here, its file
  * @throws HubError `usage` if several entries match, `bad_data` if none does
  */
-export async function resolveEntryVersions(reference: string, { io }: IoContext, { shouldSync = true } = {}) {
+export async function resolveEntryVersions(reference: string, { io }: IoContext) {
   const { env, cwd } = io;
   const paths = await requireReadableProject(cwd, env);
   const readerScope = {
-    reader: shouldSync ? await syncBeforeRead(paths, io) : await resolveReaderProject(paths, env),
+    reader: await syncBeforeRead(paths, io),
     project: await resolveProjectName(paths, { io }),
     env,
   };
@@ -83,15 +86,10 @@ export async function resolveEntryVersions(reference: string, { io }: IoContext,
     onWarning: createNoticePrinter(io),
   };
   const requireEntry = async (id: string): Promise<FoundEntry> => {
-    const match = await lookUpEntry(id, paths, scope);
+    const [match] = await lookUpEntries([id], paths, scope);
     if (match !== undefined) return match;
     await warnIfNeverConnected(paths, io);
-    const isWords = /^\p{L}[\p{L} ]*$/u.test(id) && /[^a-f]/.test(id);
-    const idAdvice = /^#?\d+$/.test(id)
-      ? 'You may not have access to it, or this project\'s subscription may leave it out. See "ctx connection status".'
-      : 'Run "ctx list" to see all IDs.';
-    const advice = isWords ? `To find it by its text, run "ctx search ${id}".` : idAdvice;
-    throw new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". ${advice}`);
+    throw createUnknownIdError(id);
   };
   const { entry: match, ruleFile } = await requireEntry(reference);
   const { superseded_by: newerId, origin = '' } = match;

@@ -1,91 +1,40 @@
 /** Implements `ctx retract` and `ctx flag`. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { describeQuotingEntries } from '../../core/client/retract/find-quoting-entries';
-import { ensureHubFolder } from '../../core/client/state/hub-folder';
-import { loadLocalEntries } from '../../core/client/query/load-entries';
-import { REMAINING_COPIES_NOTICE, retractEntry } from '../../core/client/retract/flag-and-retract';
-import { readVersions } from '../../core/client/outbox/entry-versions';
-import { ENTRY_TYPES, isFlagKind } from '../../core/entry/entry';
-import { getRuleEntryId, toRuleEntryId } from '../../core/entry/rule-id';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { sha256Hex } from '../../core/machine/files/sha256';
-import { isRuleName } from '../../core/rules/formats/model';
+import { describeQuotingEntries, REMAINING_COPIES_NOTICE } from '../../core/client/retract/find-quoting-entries';
+import { parseIdentifier } from '../../core/client/query/find-entry';
+import { isFlagKind } from '../../core/entry/entry';
+import { getRuleEntryId } from '../../core/entry/rule-id';
 import { shellQuote } from '../../core/base/shell-quote';
 import { HubError, onHubError } from '../../core/base/errors';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
-import { addCommand, printResult, type JsonFlag, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
+import { addCommand, printResult, type JsonFlag, pluralize, sanitizeLine } from '../common/output';
 import { IDENTIFIER_HELP } from '../common/entry-options';
-import { flagSharedEntry } from '../common/hub-operations';
-import { type CommandContext, requireCurrentProject } from './command-context';
-import { resolveEntry, resolveProjectName, stripProjectPrefix } from './entry-lookup';
-
-/**
- * Resolves an ID prefix or hub-assigned number to the full ID of an entry in this project. The entry may no longer be
- * in its file, because users often delete a leaked entry before retracting it. Pending entries are resolved without
- * syncing, since a sync would send them.
- * @throws HubError `bad_data` for an entry from another project
- */
-export async function resolveLocalId(
-  reference: string,
-  localIds: readonly string[],
-  project: string,
-  io: ProgramIo,
-): Promise<string> {
-  const idOrSequence = reference.replace(/^#/, '');
-  const versions = await readVersions(ensureHubFolder(requireCurrentProject({ io }), io.env));
-  const versionBySequence = [...versions.values()].flat().find(({ sequence }) => String(sequence) === idOrSequence);
-  if (versionBySequence !== undefined) return versionBySequence.id;
-  const ids = new Set([...versions.keys(), ...localIds]);
-  const [matchingId, ...otherMatches] = ids.has(idOrSequence)
-    ? [idOrSequence]
-    : [...ids].filter((id) => id.startsWith(idOrSequence));
-  if (otherMatches.length > 0)
-    throw new HubError(
-      'usage',
-      `${otherMatches.length + 1} entries match the ID "${sanitizeLine(idOrSequence)}". Use a longer prefix.`,
-    );
-  if (matchingId !== undefined) return matchingId;
-  const resolvedEntry = await resolveEntry(idOrSequence, { io }).catch(onHubError(() => undefined, 'bad_data'));
-  const { id = idOrSequence, origin = project } = resolvedEntry ?? {};
-  if (origin === project) return id;
-  const advice = `Run "ctx retract" in that project, or "ctx hub redact ${origin}/${id}" on the hub's machine.`;
-  throw new HubError('bad_data', `This entry belongs to ${origin}. ${advice}`);
-}
+import type { CommandContext } from './command-context';
+import { resolveEntry } from './entry-lookup';
+import { findOwnId, openCurrentCheckout } from './own-item';
 
 const SHARE_RESTORED_HINT = ' (not shared yet: run "ctx share --changed")';
 const FOLLOWERS_NOTICE =
   'Projects that follow this rule keep a copy until they run "ctx rules update", and it stays in their Git history.';
 
-async function findRuleFile(paths: ProjectPaths, ruleId: string, io: ProgramIo): Promise<string | undefined> {
-  const { readRuleVersions } = await import('../../core/client/changes/rule-versions');
-  const file = (await readRuleVersions(ensureHubFolder(paths, io.env))).localRules.get(ruleId)?.rule.file;
-  return file === undefined ? undefined : path.join(paths.root, file);
-}
-
 async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): Promise<void> {
-  const paths = requireCurrentProject({ io });
-  const project = await resolveProjectName(paths, { io });
-  const entryPromises = ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, project, createNoticePrinter(io)));
-  const localEntries = (await Promise.all(entryPromises)).flat();
-  const localIds = localEntries.map((entry) => entry.id);
-  const localReference = stripProjectPrefix(idArgument, project);
-  const ruleName = localReference.replace(/^rule:/, '');
-  const reference =
-    ruleName !== localReference && isRuleName(ruleName) ? toRuleEntryId(ruleName, sha256Hex) : localReference;
-  const id = await resolveLocalId(reference, localIds, project, io);
+  const checkout = await openCurrentCheckout({ io });
+  // The hub may have an entry that this machine can't read.
+  const id = (await findOwnId(checkout, idArgument, 'retract')) ?? parseIdentifier(idArgument).id;
   const ruleId = getRuleEntryId(id);
-  const ruleFile = ruleId === undefined ? undefined : await findRuleFile(paths, ruleId, io);
-  const sharedVersions = (await readVersions(ensureHubFolder(paths, io.env))).get(id);
-  const versionIds = sharedVersions?.map((version) => version.id) ?? [id];
-  const listLocations = (ids: readonly string[]): string[] => [
-    ...localEntries.flatMap((entry) =>
-      ids.includes(entry.id) ? [`${path.relative(io.cwd, entry.file)}:${entry.line}`] : [],
-    ),
-    ...(ruleFile === undefined ? [] : [`${path.relative(io.cwd, ruleFile)}:1`]),
+  // A broken file must not keep anyone from retracting a secret.
+  const { versions = [], location } = (await checkout.findItem(id).catch(onHubError(() => undefined))) ?? {};
+  const localEntries = [
+    ...(await checkout.listEntries()),
+    ...(ruleId !== undefined && location ? [{ id, location }] : []),
   ];
-  const [firstLocation] = listLocations(versionIds);
+  const listLocations = (ids: readonly string[]): string[] =>
+    localEntries
+      .filter((entry) => ids.includes(entry.id))
+      .map(({ location: { file, line } }) => `${path.relative(io.cwd, file)}:${line}`);
+  const [firstLocation] = listLocations([id, ...versions.map((version) => version.id)]);
   if (firstLocation !== undefined && io.stdinIsTty && io.stderrIsTty && flags.json !== true) {
     const question = `The entry is still in your file: ${sanitizeLine(firstLocation)}. Retract it from all readers? [y/N] `;
     if (!(await promptConfirm(question, io.signal, '--json'))) {
@@ -101,10 +50,10 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     files: unerasedFiles,
     copies: quotingEntries,
     restored: restoredEntries,
-  } = await retractEntry(paths.root, id, io).catch(
+  } = await checkout.retract(id).catch(
     onHubError(
       (cause) => {
-        if (firstLocation === undefined || sharedVersions !== undefined) throw cause;
+        if (firstLocation === undefined || versions.length > 0) throw cause;
         const advice = `To delete it from your file, run "ctx delete ${id}".`;
         throw new HubError(cause.code, `${cause.message}\n${advice}`, { cause });
       },
@@ -164,9 +113,9 @@ async function runFlag(
   const kind = kindArgument.toLowerCase();
   const flagChange = kind === 'none' ? 'unflagged' : kind;
   if (flagChange !== 'unflagged' && !isFlagKind(flagChange)) throw createFlagKindError(idArgument, kindArgument);
-  const paths = requireCurrentProject({ io });
+  const checkout = await openCurrentCheckout({ io });
   const entry = await resolveEntry(idArgument, { io });
-  const { id, type, origin = await resolveProjectName(paths, { io }) } = entry;
+  const { id, type, origin = checkout.project } = entry;
   // The hub may have a followed rule that this project doesn't subscribe to, so only the hub can tell.
   const explainMissingRule = (cause: HubError): never => {
     if (entry.kind !== 'rule' || entry.source !== 'local' || cause.subcode !== 'unknown_entry') throw cause;
@@ -174,9 +123,7 @@ async function runFlag(
       entry.origin === undefined ? `Run "ctx edit ${id}" to change it.` : 'Report it in its Git repository.';
     throw new HubError(cause.code, "This rule isn't on the hub, so it can't be flagged.", { cause, advice });
   };
-  await flagSharedEntry(paths.root, { origin, type, id }, flagChange, reason, io).catch(
-    onHubError(explainMissingRule, 'invalid'),
-  );
+  await checkout.flag({ origin, type, id }, flagChange, reason).catch(onHubError(explainMissingRule, 'invalid'));
   const text = `${kind === 'none' ? 'Cleared the flag:' : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}\n`;
   printResult(flags, io, 'flagged', { id, type, origin, flag: kind }, text);
 }

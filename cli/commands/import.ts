@@ -1,9 +1,7 @@
 /** `ctx import`: previews existing ADRs and agent rules, writes them to `.context/`, and optionally shares them. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import { type ImportHistory, readImportHistory } from '../../core/client/project/import-history';
-import { toPublishedEntry } from '../../core/client/project/local-entries';
 import {
   chooseProjectRoot,
   findProject,
@@ -11,13 +9,12 @@ import {
   type ProjectPaths,
 } from '../../core/client/project/project-directory';
 import { userHome } from '../../core/machine/files/platform';
-import { shareEntries, type ShareOutcome } from '../../core/client/publish/share';
+import type { ShareOutcome } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
 import { readProjectName } from '../../core/client/state/connection-file';
-import { VersionHistory } from '../../core/client/changes/version-base';
-import { readVersions } from '../../core/client/outbox/entry-versions';
 import { formatLocalDate } from '../../core/markdown/draft';
 import { renderDraft } from '../../core/markdown/render';
-import { ENTRY_TYPES, type PublishedEntry } from '../../core/entry/entry';
+import { ENTRY_TYPES } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
@@ -35,9 +32,9 @@ import {
   sanitizeBlock,
   sanitizeTitle,
 } from '../common/output';
-import { toShareOptions } from '../common/share-options';
+import { openCommandCheckout } from '../common/open-checkout';
 import { type CommandContext, requireCurrentProject } from './command-context';
-import { printShareHint, reportShares, shareOutcomeToJson } from './share-report';
+import { printShareHint, reportHeld, reportShares, shareOutcomeToJson } from './share-report';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 
 interface ImportFlags extends JsonFlag {
@@ -51,31 +48,18 @@ interface ImportFlags extends JsonFlag {
 const SHARE_TIMEOUT_MS = 60_000;
 
 /** Shares the imported entries. An entry that has changed since it was last shared becomes a new version. */
-async function shareImportedEntries(paths: ProjectPaths, entries: readonly ImportedEntry[], io: ProgramIo) {
-  const now = new Date();
-  const folder = ensureHubFolder(paths, io.env);
-  const versions = await readVersions(folder);
-  const history = new VersionHistory(folder, await readProjectName(paths, io.env, () => undefined));
-  const rejections: ShareOutcome[] = [];
-  const nextVersions: PublishedEntry[] = [];
+async function shareImportedEntries(checkout: Checkout, entries: readonly ImportedEntry[], io: ProgramIo) {
   const sourcesById = new Map(entries.map(({ addedEntry, source }) => [addedEntry.id, source]));
-  for (const { addedEntry, source } of entries) {
-    try {
-      const version = await history.createNextVersion(toPublishedEntry(addedEntry, now), versions);
-      nextVersions.push(version);
-      sourcesById.set(version.id, source);
-    } catch (error) {
-      if (!(error instanceof HubError)) throw error;
-      rejections.push({ kind: 'refused', id: addedEntry.id, error });
-    }
-  }
-  const options = { ...toShareOptions(io), timeoutMs: SHARE_TIMEOUT_MS };
-  const outcomes = nextVersions.length === 0 ? [] : await shareEntries(paths.root, nextVersions, options);
-  // The user knows the file, but has never seen the entry's ID.
-  return [...rejections, ...outcomes].map((outcome): ShareOutcome => {
-    if (outcome.kind !== 'refused') return outcome;
-    const { code, message } = outcome.error;
-    return { ...outcome, error: new HubError(code, `${sanitizeLine(sourcesById.get(outcome.id) ?? '')}: ${message}`) };
+  const result = await checkout.change(
+    { kind: 'share', ids: [...sourcesById.keys()] },
+    { timeoutMs: SHARE_TIMEOUT_MS },
+  );
+  reportHeld(result, io);
+  return result.steps.flatMap(({ id, outcome }): ShareOutcome | [] => {
+    const source = sourcesById.get(id);
+    if (outcome?.kind !== 'refused' || source === undefined) return outcome ?? [];
+    // The user knows the file, but has never seen the entry's ID.
+    return { ...outcome, error: new HubError(outcome.error.code, `${sanitizeLine(source)}: ${outcome.error.message}`) };
   });
 }
 
@@ -301,7 +285,8 @@ async function runImport(
   if (flags.json !== true) printImportedEntries(result.entries, dryRun, io);
   const writtenFiles = dryRun ? [] : result.entries.map(({ addedEntry }) => addedEntry.file);
   await warnIfIgnored(paths, writtenFiles, io);
-  const outcomes = flags.share === true ? await shareImportedEntries(paths, result.entries, io) : [];
+  const checkout = await openCommandCheckout(paths, io);
+  const outcomes = flags.share === true ? await shareImportedEntries(checkout, result.entries, io) : [];
   const shareFields = flags.share === true ? { shares: outcomes.map(shareOutcomeToJson) } : {};
   if (flags.json === true) io.stdout(formatJsonResult(result, dryRun, shareFields));
   const isDuplicate = (outcome: ShareOutcome): boolean => outcome.kind === 'shared' && outcome.duplicate;
@@ -311,7 +296,7 @@ async function runImport(
   const newOutcomes = outcomes.filter((outcome) => !isDuplicate(outcome));
   const shareExitCode = reportShares(newOutcomes, io, flags.json);
   const updatedIds = result.entries.flatMap(({ addedEntry }) => (addedEntry.updated ? [addedEntry.id] : []));
-  if (flags.share !== true && !dryRun) await printShareHint(paths, updatedIds, io);
+  if (flags.share !== true && !dryRun) await printShareHint(checkout, updatedIds, io);
   exit.code = result.skippedSources.some(({ isError }) => isError) ? ERROR_CODE_INFO.bad_data.exit : shareExitCode;
 }
 

@@ -1,102 +1,80 @@
-/** Finds the entry or rule that `ctx edit` or `ctx delete` works on. */
-import { HubError, onHubError } from '../../core/base/errors';
-import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
+/** Finds the entry or rule that a command changes, and explains why it can't if that belongs to another project. */
+import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { type EntryVersion, readVersions } from '../../core/client/outbox/entry-versions';
 import { shellQuote } from '../../core/base/shell-quote';
-import { findOwnCheckout } from '../../core/client/publish/own-checkout';
-import { findLocalItem } from '../../core/client/publish/local-item';
-import { parseIdentifier } from '../../core/client/query/find-entry';
+import type { Checkout } from '../../core/client/operations/checkout';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
-import { MIN_PREFIX_LENGTH } from '../../core/client/query/short-ids';
-import { readConnection } from '../../core/client/state/connection-file';
-import { ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
-import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX } from '../../core/entry/rule-id';
+import { getRuleEntryId, getRuleKey } from '../../core/entry/rule-id';
 import { formatCommandInFolder } from '../common/folder-command';
+import { openCommandCheckout } from '../common/open-checkout';
 import { sanitizeLine, sanitizeTitle } from '../common/output';
+import { warnIfNeverConnected } from '../common/sync-before-read';
 import { type CommandContext, requireCurrentProject } from './command-context';
-import { resolveEntryVersions, resolveProjectName } from './entry-lookup';
+import { createUnknownIdError } from './entry-lookup';
+import type { EntryReference } from '../../core/review/references';
 
-export interface OwnItem {
-  readonly folder: HubFolder;
-  readonly project: string;
-  readonly id: string;
-}
+export const openCurrentCheckout = (context: Pick<CommandContext, 'io'>): Promise<Checkout> =>
+  openCommandCheckout(requireCurrentProject(context), context.io);
 
-/**
- * Fetches teammates' versions and retractions. Sends nothing, because the entry may be queued and about to be deleted.
- * @returns whether this machine is now up to date
- */
-export async function receiveNewVersions({ project: paths }: HubFolder, io: ProgramIo, timeoutMs = REQUEST_TIMEOUT_MS) {
-  if ((await readConnection(paths, io.env).catch(() => undefined)) === undefined) return false;
-  const { trySync } = await import('../common/hub-operations');
-  return (await trySync(paths.root, io, timeoutMs, true)).failure === undefined;
-}
+/** The words of the command, before the identifier. */
+type OwnCommand = 'edit' | 'delete' | 'retract' | 'share --id' | 'review confirm' | 'review retire' | `task ${string}`;
 
-/** Whether the text matches only as a prefix that no list prints, as a mistyped number or the word "rule" can. */
-function isLooseMatch({ id, sequence, shared_as: sequences = [] }: ProjectEntry, text: string): boolean {
+async function createOwnerError(checkout: Checkout, entry: ProjectEntry, command: OwnCommand): Promise<HubError> {
+  const { id, kind, origin = '', sequence } = entry;
+  // These commands were released with this exit code.
+  const code = /^(?:retract|share|task)/.test(command) ? 'bad_data' : 'usage';
+  const verb = /^(?:review|task)/.test(command) ? 'edit' : command.replace(/ .*/, '');
+  const problem = `This ${kind === 'rule' || /^(?:edit|delete)$/.test(command) ? kind : 'entry'} belongs to ${sanitizeLine(origin)}, so you can't ${verb} it`;
   const ruleId = getRuleEntryId(id);
-  const names = [id, sequence, ...sequences, ...(ruleId === undefined ? [] : [ruleId, getRuleKey(ruleId)])];
-  if (!id.startsWith(text) || names.some((name) => String(name) === text)) return false;
-  return ruleId !== undefined || text.length < MIN_PREFIX_LENGTH;
-}
-
-/** Resolves the number or short ID of an entry that was shared from this folder, even if it has been deleted since. */
-async function findSharedId(folder: HubFolder, text: string): Promise<string> {
-  const isMatch = ({ id, sequence }: EntryVersion): boolean =>
-    String(sequence) === text || (text.length >= MIN_PREFIX_LENGTH && (id.startsWith(text) || id.endsWith(text)));
-  const histories = new Set((await readVersions(folder)).values());
-  const [match, otherMatch] = [...histories].flatMap((versions) => versions.find(isMatch) ?? []);
-  return match === undefined || otherMatch !== undefined ? text : match.id;
-}
-
-/** Short, because the user is waiting for the editor or the first question. */
-const LOOKUP_SYNC_TIMEOUT_MS = 1_000;
-
-/** @throws HubError `usage` if it belongs to another project, `bad_data` if nothing matches */
-export async function resolveOwnItem(
-  reference: string,
-  verb: 'edit' | 'delete',
-  context: CommandContext,
-): Promise<OwnItem> {
-  const { io } = context;
-  const paths = requireCurrentProject(context);
-  const project = await resolveProjectName(paths, context);
-  const folder = ensureHubFolder(paths, io.env);
-  await receiveNewVersions(folder, io, LOOKUP_SYNC_TIMEOUT_MS);
-  const { project: namedProject = project, id: bareId } = parseIdentifier(reference);
-  const lookUp = (text: string) => resolveEntryVersions(text, context, { shouldSync: false });
-  const match = await lookUp(reference)
-    // If entries in several projects match, only this project's can be meant.
-    .catch(onHubError(() => lookUp(`${namedProject}/${bareId}`), 'usage'))
-    .catch(onHubError((error) => error, 'bad_data'));
-  const entry = match instanceof HubError ? match : match.requestedEntry;
-  if (!(entry instanceof HubError) && (entry.origin ?? project) === project) {
-    // An editor shows which entry was found, but a deletion may not ask.
-    if (verb === 'edit' || !isLooseMatch(entry, bareId)) return { folder, project, id: entry.id };
-    const problem = `"${sanitizeLine(bareId)}" is only the start of the ID of "${sanitizeTitle(entry.title)}".`;
-    throw new HubError('usage', problem, { advice: `To delete that ${entry.kind}: ctx delete ${entry.id}` });
-  }
-
-  // No list has an invalid rule, or an entry that was deleted from the files.
-  const ids =
-    namedProject === project ? [await findSharedId(folder, bareId), `${RULE_ID_PREFIX}${bareId.toLowerCase()}`] : [];
-  for (const id of ids) {
-    const { item, versions } = await findLocalItem(folder, project, id);
-    if (item !== undefined || versions.length > 0) return { folder, project, id };
-  }
-  if (entry instanceof HubError) throw entry;
-  const problem = `This ${entry.kind} belongs to ${sanitizeLine(entry.origin ?? '')}, so you can't ${verb} it`;
-  const otherRoot = await findOwnCheckout(paths, io.env, entry);
+  const name = sanitizeLine(String(sequence ?? shellQuote(`${origin}/${ruleId ?? id}`)));
+  const redaction =
+    command === 'retract' ? ` An operator can run "ctx hub redact ${sanitizeLine(`${origin}/${id}`)}".` : '';
+  const otherRoot = await checkout.findOwnerFolder(entry);
   if (otherRoot !== undefined) {
-    const command = `ctx ${verb} ${entry.sequence ?? shellQuote(entry.id)}`;
-    const advice = sanitizeLine(`Run: ${formatCommandInFolder(otherRoot, command)}`);
-    throw new HubError('usage', `${problem} here.`, { advice });
+    const advice = sanitizeLine(`Run: ${formatCommandInFolder(otherRoot, `ctx ${command} ${name}`)}`);
+    return new HubError(code, `${problem} here.${redaction}`, { advice });
   }
-  const name = sanitizeLine(shellQuote(reference.replace(/^#/, '')));
   const advice =
-    entry.kind === 'rule'
-      ? `To stop applying it here: ctx rules off ${getRuleKey(entry.id).replace(/:.*/, '')} "<reason>". To tell its owner: ctx flag ${name} wrong "<reason>"`
-      : `To tell its owner: ctx flag ${name} outdated "<reason>"`;
-  throw new HubError('usage', `${problem}.`, { advice });
+    ruleId === undefined
+      ? `To tell its owner: ctx flag ${name} outdated "<reason>"`
+      : `To stop applying it here: ctx rules off ${getRuleKey(ruleId)} "<reason>". To tell its owner: ctx flag ${name} wrong "<reason>"`;
+  return new HubError(code, `${problem}.${redaction}`, { advice });
+}
+
+/** @returns undefined if nothing matches @throws HubError if it belongs to another project, or several entries match */
+export async function findOwnId(
+  checkout: Checkout,
+  reference: string,
+  command: OwnCommand,
+): Promise<string | undefined> {
+  const identity = await checkout.identify(reference);
+  if (identity?.owner === 'another project') throw await createOwnerError(checkout, identity.entry, command);
+  // The other commands show what they have found, and can be undone.
+  if (identity?.isLoose !== true || command !== 'delete') return identity?.id;
+  const { id, title } = await checkout.findItemToEdit(identity.id);
+  const problem = `"${sanitizeLine(reference)}" is only the start of the ID of "${sanitizeTitle(title)}".`;
+  throw new HubError('usage', problem, { advice: `To delete it: ctx delete ${id}` });
+}
+
+/** Like {@link findOwnId}. @throws HubError `bad_data` if nothing matches */
+export async function requireOwnId(
+  checkout: Checkout,
+  reference: string,
+  command: OwnCommand,
+  io: ProgramIo,
+): Promise<string> {
+  const id = await findOwnId(checkout, reference, command);
+  if (id !== undefined) return id;
+  await warnIfNeverConnected(checkout.paths, io);
+  throw createUnknownIdError(reference);
+}
+
+/** Resolves an identifier of an entry in any project. @throws HubError `bad_data` if nothing matches */
+export async function requireReference(
+  checkout: Checkout,
+  ...args: Parameters<Checkout['findReference']>
+): Promise<EntryReference> {
+  const reference = await checkout.findReference(...args);
+  if (reference === undefined) throw createUnknownIdError(args[0]);
+  return reference;
 }

@@ -46,7 +46,7 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
     .argument('<id...>', 'Entry numbers, IDs, ID prefixes or rule names')
     .option('--json', 'Print the result as JSON')
     .action(async (ids: readonly string[], _options: object, command: Command) => {
-      const { recordVerdicts } = await import('./review-entries');
+      const { recordVerdicts } = await import('./review-verdicts');
       await recordVerdicts(ids, undefined, getJsonFlag(command), context);
     });
   const retireHelp = '\nExample:\n  $ ctx review retire 0198a2 "The API has a new version" --by 0199c1';
@@ -56,7 +56,7 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
     .option('--by <id>', 'The entry that replaces the retired one')
     .option('--json', 'Print the result as JSON')
     .action(async (id: string, reason: string | undefined, options: { readonly by?: string }, command: Command) => {
-      const { recordVerdicts } = await import('./review-entries');
+      const { recordVerdicts } = await import('./review-verdicts');
       await recordVerdicts([id], { reason, ...options }, getJsonFlag(command), context);
     });
 }

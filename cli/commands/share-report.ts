@@ -2,15 +2,10 @@
  * Reports the outcome of sharing as text, JSON and an exit code. Exit code 75 means that an entry was saved but hasn't
  * been shared yet.
  */
-import { readProjectName } from '../../core/client/state/connection-file';
-import { findHubFolder } from '../../core/client/state/hub-folder';
-import { type LocalEntry, readLocalEntries } from '../../core/client/project/local-entries';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
-import type { ShareOutcome } from '../../core/client/publish/share';
-import { readVersions } from '../../core/client/outbox/entry-versions';
-import { getTextForms, listForms } from '../../core/client/project/legacy-text';
+import type { ChangeResult, ShareOutcome } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
 import { ERROR_CODE_INFO } from '../../core/base/errors';
-import { sha256Hex } from '../../core/machine/files/sha256';
+import { createNoticePrinter } from '../common/output';
 import type { ProgramIo } from '../../core/base/program-io';
 
 export function shareOutcomeToJson(outcome: ShareOutcome): object {
@@ -21,20 +16,17 @@ export function shareOutcomeToJson(outcome: ShareOutcome): object {
 }
 
 /** Prints a reminder to share the given entries if they now differ from their shared versions. */
-export async function printShareHint(paths: ProjectPaths, changedIds: readonly string[], io: ProgramIo): Promise<void> {
-  const folder = findHubFolder(paths, io.env);
-  const versions = folder && (await readVersions(folder));
-  const differsFromShared = ({ id, entry }: LocalEntry): boolean => {
-    const newestVersion = versions?.get(id)?.at(-1);
-    return (
-      newestVersion !== undefined &&
-      newestVersion.redacted !== true &&
-      !listForms(getTextForms(entry)).map(sha256Hex).includes(newestVersion.sha256)
-    );
-  };
-  const localEntries = await readLocalEntries(paths, await readProjectName(paths, io.env, () => undefined));
-  if (!localEntries.some((localEntry) => changedIds.includes(localEntry.id) && differsFromShared(localEntry))) return;
-  io.stderr('Other projects still have the previous version. To share your changes: ctx share --changed\n');
+export async function printShareHint(checkout: Checkout, changedIds: readonly string[], io: ProgramIo): Promise<void> {
+  for (const id of changedIds) {
+    const { versions = [], state = 'local' } = (await checkout.findItem(id)) ?? {};
+    if (versions.length === 0 || ['shared', 'pending', 'retracted'].includes(state)) continue;
+    return io.stderr('Other projects still have the previous version. To share your changes: ctx share --changed\n');
+  }
+}
+
+/** Says which changes readers don't get yet. */
+export function reportHeld({ steps }: ChangeResult, io: ProgramIo): void {
+  for (const { held } of steps) if (held !== undefined) createNoticePrinter(io)(held);
 }
 
 /** Matches a user-chosen ID, as opposed to a hash or UUID. */

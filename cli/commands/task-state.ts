@@ -1,11 +1,13 @@
 /** Implements `ctx task done`, `ctx task skip` and `ctx task reopen`. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { setLocalTaskState } from '../../core/client/project/local-entries';
+import { HubError, onHubError } from '../../core/base/errors';
+import type { Checkout } from '../../core/client/operations/checkout';
+import { findTask } from '../../core/markdown/insert';
 import type { TaskState } from '../../core/markdown/model';
 import { printResult, type JsonFlag, sanitizeLine } from '../common/output';
-import { type CommandContext, requireCurrentProject } from './command-context';
-import { collectEntries, resolveProjectName, stripProjectPrefix } from './entry-lookup';
+import type { CommandContext } from './command-context';
+import { findOwnId, openCurrentCheckout } from './own-item';
 import { printShareHint } from './share-report';
 
 const HELP = `
@@ -23,6 +25,25 @@ const SUBCOMMANDS: readonly (readonly [verb: string, state: TaskState, descripti
   ['reopen', 'open', 'Reopen a task', 'Reopened'],
 ];
 
+/** Accepts words from the title, in addition to any identifier. @throws HubError unless exactly one task matches */
+async function findTaskId(checkout: Checkout, text: string, verb: string, state: TaskState): Promise<string> {
+  const listTasks = async () => (await checkout.listEntries()).filter(({ entry }) => entry.type === 'task');
+  const findByIdentifier = async (): Promise<string | undefined> => {
+    const id = await findOwnId(checkout, text, `task ${verb}`);
+    return (await listTasks()).find((task) => task.id === id)?.id;
+  };
+  // Looking up an identifier may sync, which words don't need. A number may also be a word in another task's title.
+  const isNumber = /^#?\d+$/.test(text.trim());
+  const numberedId = isNumber ? await findByIdentifier().catch(onHubError(() => undefined)) : undefined;
+  try {
+    return numberedId ?? findTask(await listTasks(), text, state).id;
+  } catch (error) {
+    const id = error instanceof HubError && error.code === 'bad_data' ? await findByIdentifier() : undefined;
+    if (id === undefined) throw error;
+    return id;
+  }
+}
+
 /** Adds the subcommands to `task`, which `add.ts` has already created. */
 export function addTo(program: Command, context: CommandContext): void {
   const { io } = context;
@@ -36,18 +57,15 @@ export function addTo(program: Command, context: CommandContext): void {
       .option('--json', 'Print the result as JSON')
       .addHelpText('after', `${HELP}\n\nExample:\n  $ ctx task ${verb} "signing key"`)
       .action(async (words: readonly string[], flags: JsonFlag) => {
-        const paths = requireCurrentProject(context);
-        const options = { project: await resolveProjectName(paths, context), signal: io.signal };
-        const reference = stripProjectPrefix(words.join(' '), options.project);
-        const sequenceText = /^#?(\d{1,15})$/.exec(reference.trim())?.[1];
-        const tasks = sequenceText === undefined ? [] : await collectEntries(['task'], {}, false, context);
-        const taskBySequence = tasks.find(({ shared_as = [] }) => shared_as.includes(Number(sequenceText)));
-        const task = await setLocalTaskState(paths, taskBySequence ? taskBySequence.id : reference, state, options);
-        const { id, title, file, line, changed: isChanged } = task;
+        const checkout = await openCurrentCheckout(context);
+        const update = { id: await findTaskId(checkout, words.join(' '), verb, state), state };
+        const [step] = (await checkout.change({ kind: 'update', updates: [update] })).steps;
+        if (step?.location === undefined) throw new Error('expected a task in a file');
+        const [{ id, title, isChanged }, { file, line }] = [step, step.location];
         const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
         const text = `${isChanged ? successLabel : `Already ${state}`}: ${sanitizeLine(title)} (${location})\n`;
         printResult(flags, io, 'task_state', { id, title, state, file, line, changed: isChanged }, text);
-        if (isChanged) await printShareHint(paths, [id], io);
+        if (isChanged) await printShareHint(checkout, [id], io);
       });
   }
 }

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { Outbox } from '../../core/client/outbox/outbox';
+import { viewOutbox } from '../../core/client/outbox/outbox-view';
 import {
   chooseProjectRoot,
   findProject,
@@ -24,7 +24,7 @@ interface UninstallFlags extends JsonFlag {
 
 async function countPendingEntries(paths: ProjectPaths, { env }: ProgramIo): Promise<number> {
   const folder = findHubFolder(paths, env);
-  return folder === undefined ? 0 : new Outbox(folder).count();
+  return folder === undefined ? 0 : viewOutbox(folder).count();
 }
 
 async function confirmRemoval({ yes, json }: UninstallFlags, io: ProgramIo): Promise<boolean> {

@@ -1,11 +1,9 @@
 /** After a replacement is deleted or retired, offers to make the entries that it replaced current again. */
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
-import { findSuperseded } from '../../core/client/publish/superseded-entries';
-import type { HubFolder } from '../../core/client/state/hub-folder';
+import type { Checkout } from '../../core/client/operations/checkout';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { sanitizeTitle } from './output';
-import { toShareOptions } from './share-options';
 
 interface OfferOptions {
   /** Without one, the offer is a command to run. */
@@ -15,12 +13,12 @@ interface OfferOptions {
 
 /** @returns the IDs of the entries that stay superseded */
 export async function offerToRestore(
-  { folder, project }: { readonly folder: HubFolder; readonly project: string },
+  checkout: Checkout,
   replacementIds: readonly string[],
   { prompter, shouldShare }: OfferOptions,
   io: ProgramIo,
 ): Promise<readonly string[]> {
-  const replacedEntries = await findSuperseded(folder.project, project, replacementIds);
+  const replacedEntries = await checkout.listSuperseded(replacementIds);
   if (replacedEntries.length === 0) return [];
   const titles = replacedEntries.map(({ entry }) => `"${sanitizeTitle(entry.title)}"`);
   const question = `It replaced ${titles.join(' and ')}. Make ${titles.length === 1 ? 'that' : 'those'} current again?`;
@@ -31,11 +29,7 @@ export async function offerToRestore(
       );
     return replacedEntries.map(({ id }) => id);
   }
-  const { restoreSuperseded } = await import('../../core/client/retract/restore-superseded');
-  for (const { id, title, unshared } of await restoreSuperseded(folder, replacementIds, {
-    ...toShareOptions(io),
-    shouldShare,
-  }))
+  for (const { id, title, unshared } of await checkout.restore(replacementIds, !shouldShare))
     io.stdout(
       `Current again: ${sanitizeTitle(title)}${unshared ? ` (to share it: ${shellCommand`ctx share --id ${id}`})` : ''}\n`,
     );

@@ -10,7 +10,7 @@ import { describeMissingConnection, resolveReaderProject } from '../../core/clie
 import { type Connection, readConnection } from '../../core/client/state/connection-file';
 import { CONNECTION_FILE, findHubFolder, ensureHubFolder, listOtherFolders } from '../../core/client/state/hub-folder';
 import { loadLastSync } from '../../core/client/cache/not-modified-check';
-import { Outbox } from '../../core/client/outbox/outbox';
+import { viewOutbox } from '../../core/client/outbox/outbox-view';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import {
   LIVE_MARKER_INTERVAL_MS,
@@ -61,7 +61,11 @@ function isListenerAlive(markerFile: string): boolean {
 async function isSyncedByAnotherProcess(paths: ProjectPaths, env: Env, connection: Connection): Promise<boolean> {
   if (!isListenerAlive(getLiveMarkerPath(env, connection)) || !fs.existsSync(getCachePath(env, connection)))
     return false;
-  return (await new Outbox(ensureHubFolder(paths, env)).count().catch(() => 1)) === 0;
+  return (
+    (await viewOutbox(ensureHubFolder(paths, env))
+      .count()
+      .catch(() => 1)) === 0
+  );
 }
 
 /** Whether the project was connected by another user, in a container or at another location. */

@@ -6,7 +6,7 @@ import { findTrackedFile } from '../../core/client/project/hub-directory';
 import { readProjectName } from '../../core/client/state/connection-file';
 import { findHubFolder } from '../../core/client/state/hub-folder';
 import { KEY_BYTES, userKeyPath } from '../../core/client/state/signed-file';
-import { Outbox } from '../../core/client/outbox/outbox';
+import { viewOutbox } from '../../core/client/outbox/outbox-view';
 import { readProjectEntryStates } from '../../core/client/changes/project-states';
 import { listContextFiles, readContextFiles } from '../../core/client/project/context-file';
 import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
@@ -202,7 +202,7 @@ export async function checkImports(paths: ProjectPaths, { signal }: ProgramIo): 
 export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Promise<CheckResult> {
   const folder = findHubFolder(paths, env);
   if (folder === undefined) return okResult('empty');
-  const outbox = new Outbox(folder);
+  const outbox = viewOutbox(folder);
   const pendingCount = await outbox.count();
   const rejections = await outbox.listRejected();
   const [firstRejection] = rejections;

@@ -1,10 +1,10 @@
 /** The part of `ctx share --merged` that shares changes to imported files, even if nobody has imported them again. */
 import { onHubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
-import type { ImportEvidence } from '../../core/client/publish/plan-merge';
+import type { ImportEvidence } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
 import { isCommittedAfter } from '../../core/client/changes/version-base';
 import { readLastCommit } from '../../core/git/file-history';
-import { setLocalMetadata } from '../../core/client/project/local-entries';
 import { readVersions, type VersionIndex } from '../../core/client/outbox/entry-versions';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import type { ImportedEntry, ImportResult } from './import-sources';
@@ -14,13 +14,18 @@ import { reimport } from './stale-imports';
  * Updates the working tree from the imported files. An entry that is gone from its source gets a warning for readers
  * instead of being retired, because it is still in `.context`, which is the source of truth.
  */
-export async function refreshImports(folder: HubFolder, project: string, signal: AbortSignal): Promise<ImportResult> {
-  const result = await reimport(folder.project, false, signal, project);
+export async function refreshImports(
+  checkout: Checkout,
+  folder: HubFolder,
+  signal: AbortSignal,
+): Promise<ImportResult> {
+  const result = await reimport(checkout.paths, false, signal, checkout.project);
+  checkout.reload();
   const versions = await readVersions(folder);
-  for (const entry of result.removedEntries.filter(({ id }) => versions.has(id))) {
-    const warning = { 'not confirmed': `Removed from ${entry.source}.` };
-    await setLocalMetadata(folder.project, entry, warning, { project, signal });
-  }
+  const updates = result.removedEntries
+    .filter(({ id }) => versions.has(id))
+    .map(({ id, source }) => ({ id, fields: { 'not confirmed': `Removed from ${source}.` } }));
+  await checkout.change({ kind: 'update', updates, isLocal: true });
   return result;
 }
 

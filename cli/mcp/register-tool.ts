@@ -5,7 +5,9 @@ import { toToolResult } from '../../core/agent/tool-results';
 import { toInputSchema } from '../../core/agent/tool-definitions';
 import { HubError } from '../../core/base/errors';
 import type { KnowledgeBase } from '../../core/client/query/knowledge-base';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
+import { AGENT_POLICY } from '../../core/client/operations/change';
+import { type Checkout, openCheckout } from '../../core/client/operations/checkout';
+import { toCheckoutOptions } from '../common/open-checkout';
 import type { ProgramIo } from '../../core/base/program-io';
 
 /** A tool's arguments, plus the optional project folder. */
@@ -39,14 +41,17 @@ export function createToolRegistrar(
   };
 }
 
-/** Looks up an entry by ID. @throws HubError `bad_data` if there is none */
-export async function requireEntry(
+export async function openAgentCheckout(
   knowledgeBase: KnowledgeBase,
-  id: string,
   folder: string | undefined,
-): Promise<ProjectEntry> {
-  const [entry] = await knowledgeBase.findEntries([id], folder);
-  if (entry !== undefined) return entry;
+  io: ProgramIo,
+): Promise<Checkout> {
+  return openCheckout(knowledgeBase.requireWritableProject(folder), toCheckoutOptions(io, 'mcp'), AGENT_POLICY);
+}
+
+/** @throws HubError `bad_data` if an identifier has matched nothing */
+export function requireMatch<T>(match: T | undefined): T {
+  if (match !== undefined) return match;
   throw new HubError(
     'bad_data',
     'No entry has this ID. Use search_team_knowledge or review_team_knowledge to find IDs.',

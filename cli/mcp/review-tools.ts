@@ -1,30 +1,21 @@
 /** MCP tools for reviewing and updating local entries. */
 import * as z from 'zod';
-import { getMetadataField, type MetadataFields, removeQuestions } from '../../core/markdown/metadata-fields';
-import { getSharedContent } from '../../core/markdown/parse';
+import { getMetadataField, removeQuestions } from '../../core/markdown/metadata-fields';
 import { utf8Length } from '../../core/entry/entry';
-import { findSuperseded, isRetiredWithoutSuccessor } from '../../core/client/publish/superseded-entries';
+import type { EntryUpdate, StepResult, Verdict } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
+import { isRetiredWithoutSuccessor } from '../../core/client/operations/superseded-entries';
 import { HubError } from '../../core/base/errors';
-import { wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
-import { requireLocalEntry, readLocalEntries } from '../../core/client/project/local-entries';
+import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
 import type { KnowledgeBase } from '../../core/client/query/knowledge-base';
 import { isActiveEntry, reviewProject } from '../../core/client/query/review';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { getShareNote } from '../../core/entry/share-notes';
 import { getEntryStatus } from '../../core/entry/status';
-import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
-import {
-  editLocalEntry,
-  type LocalEditResult,
-  type LocalEdit,
-  type TargetProject,
-  getToday,
-} from '../common/edit-local-entry';
 import { formatLineDiff } from '../common/output';
 import { READ_ONLY } from '../../core/agent/tool-definitions';
-import { type ToolArgs, requireEntry } from './register-tool';
+import { openAgentCheckout, requireMatch, type ToolArgs } from './register-tool';
 import { compareNewestFirst } from '../../core/entry/entry-time';
 
 /** The maximum size of a tool result. The limit leaves enough of the agent's context window free for reading code. */
@@ -51,7 +42,7 @@ export async function runReviewTool(
   knowledgeBase: KnowledgeBase,
   io: ProgramIo,
 ): Promise<string> {
-  const { paths, project } = await knowledgeBase.resolveWritableProject(folder);
+  const { paths, project } = await openAgentCheckout(knowledgeBase, folder, io);
   const { entries } = await knowledgeBase.loadRecentEntries(folder);
   const scope = { project, env: io.env, onWarning: () => undefined };
   const findings = await reviewProject(paths, scope, new Date());
@@ -116,47 +107,47 @@ export const UPDATE_INPUT = {
 };
 type UpdateArgs = ToolArgs<typeof UPDATE_INPUT>;
 
-async function buildEdit(args: UpdateArgs, entry: ProjectEntry, knowledgeBase: KnowledgeBase): Promise<LocalEdit> {
-  const { state, old_text: oldText, new_text: newText, questions = [] } = args;
+async function buildUpdate(args: UpdateArgs, checkout: Checkout): Promise<Omit<EntryUpdate, 'id'>> {
+  const { state, old_text: oldText, new_text: newText, questions = [], holds, reason } = args;
   const replacement =
-    args.replaced_by === undefined ? undefined : await requireEntry(knowledgeBase, args.replaced_by, args.folder);
-  if (args.holds === true && replacement !== undefined) {
+    args.replaced_by === undefined ? undefined : requireMatch(await checkout.findReference(args.replaced_by));
+  if (holds === true && replacement !== undefined) {
     throw new HubError('bad_data', 'A replaced entry cannot be confirmed. Omit either holds or replaced_by.');
   }
-  if (state !== undefined && entry.type !== 'task') throw new HubError('bad_data', 'Only tasks have a state.');
   if ((oldText === undefined) !== (newText === undefined)) {
     throw new HubError('bad_data', 'A correction needs both old_text and new_text.');
   }
-  const isRetired = args.holds === false || replacement !== undefined;
-  const metadata: MetadataFields = {
-    ...(questions.length === 0 ? {} : { questions: questions.join(' ') }),
-    ...(isRetired
-      ? buildRetiredFields(getToday(), args.reason, replacement)
-      : args.holds === true
-        ? buildConfirmedFields(getToday())
-        : {}),
-  };
-  if (Object.keys(metadata).length === 0 && state === undefined && oldText === undefined) {
-    throw new HubError(
-      'bad_data',
-      'Nothing to update. Pass holds, replaced_by, state, questions, or old_text and new_text.',
-    );
-  }
-  return {
-    metadata,
+  const retirement: Verdict | undefined =
+    holds === false || replacement !== undefined ? { kind: 'retire', reason, by: replacement } : undefined;
+  const update = {
     state,
-    ...(oldText === undefined || newText === undefined ? {} : { correction: { oldText, newText } }),
+    verdict: holds === true ? ({ kind: 'confirm' } as const) : retirement,
+    correction: oldText === undefined || newText === undefined ? undefined : { oldText, newText },
+    fields: questions.length === 0 ? undefined : { questions: questions.join(' ') },
   };
+  if (Object.values(update).some((part) => part !== undefined)) return update;
+  throw new HubError(
+    'bad_data',
+    'Nothing to update. Pass holds, replaced_by, state, questions, or old_text and new_text.',
+  );
 }
 
 const STILL_FLAGGED_NOTICE =
   'The entry is still flagged. If this edit fixes the problem, call this again with holds = true.';
 
 export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBase, io: ProgramIo): Promise<string> {
-  const targetProject = await knowledgeBase.resolveWritableProject(args.folder);
-  const entry = await requireEntry(knowledgeBase, args.id, args.folder);
-  const edit = await buildEdit(args, entry, knowledgeBase);
-  const result = await describeUpdate(entry, await editLocalEntry(targetProject, entry, edit, io), targetProject);
+  // This also waits for the sync.
+  const entry = requireMatch((await knowledgeBase.findEntries([args.id], args.folder))[0]);
+  const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
+  if ((entry.origin ?? checkout.project) !== checkout.project) {
+    const otherRoot = await checkout.findOwnerFolder(entry);
+    const advice =
+      otherRoot === undefined
+        ? 'Use "ctx flag" to report it as outdated or wrong.'
+        : `That project is in ${escapeLine(otherRoot)}, so edit it there.`;
+    throw new HubError('usage', `This entry belongs to ${entry.origin ?? ''}, so you can't edit it.`, { advice });
+  }
+  const result = await updateAndDescribe(checkout, { id: entry.id, ...(await buildUpdate(args, checkout)) });
   const resolvesFlag = args.holds !== undefined || args.replaced_by !== undefined || (args.state ?? 'open') !== 'open';
   return entry.flag === undefined || resolvesFlag ? result : `${result}\n\n${STILL_FLAGGED_NOTICE}`;
 }
@@ -165,29 +156,35 @@ export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBa
  * Explains to an agent why an entry was rejected. Omits the `--allow-secret` hint, because an agent might use that
  * option without asking the user.
  */
-export function describeRejection({ code, message }: HubError, { content }: Pick<ProjectEntry, 'content'>): string {
-  if (code === 'id_conflict') return `${message} (overwrite another version only if the user asks for that)`;
-  if (code !== 'secret_found') return message;
+export function describeRejection({ code, message }: HubError, content = ''): string {
+  if (code !== 'secret_found')
+    return message.includes('--replace') ? `${message} (use --replace only if the user asks for that)` : message;
   const kind = findSecret(content)?.kind ?? 'an unknown kind';
   return `it seems to contain a secret (${kind}). Tell the user and let them decide what to do.`;
 }
 
-/** Describes an update: what changed, where the entry is, and whether the change was shared. */
-export async function describeUpdate(
-  oldEntry: ProjectEntry,
-  { id, file, line, changed: isChanged, outcome }: LocalEditResult,
-  { paths, project }: TargetProject,
-): Promise<string> {
-  const newEntry = requireLocalEntry(id, await readLocalEntries(paths, project), file).entry;
-  const diff = formatLineDiff(`${getSharedContent(oldEntry)}\n`, `${getSharedContent(newEntry)}\n`).trimEnd();
-  const successNote = outcome === undefined ? '' : ' Readers will receive the change.';
-  const sharingNote =
-    outcome?.kind === 'refused' ? ` Not shared: ${describeRejection(outcome.error, newEntry)}` : successNote;
-  if (!isChanged) return `${file}:${line} is already up to date.${sharingNote}`;
-  const replacedEntries = isRetiredWithoutSuccessor(newEntry) ? await findSuperseded(paths, project, [id]) : [];
+/** Tells an agent about a change that readers won't get. It must not share a private edit on its own. */
+export function describeUnsent({ outcome, held, version }: StepResult): string {
+  if (outcome?.kind === 'refused') return ` Not shared: ${describeRejection(outcome.error, version?.content)}`;
+  return held === undefined ? '' : ` ${held} (tell the user, and run no command unless they ask)`;
+}
+
+/** Updates an entry, and says what changed, where the entry is, and whether the change was shared. */
+export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate): Promise<string> {
+  const step = requireMatch((await checkout.change({ kind: 'update', updates: [update] })).steps[0]);
+  const { id, type, location, contents, isChanged, outcome } = step;
+  const sharingNote = describeUnsent(step) || (outcome === undefined ? '' : ' Readers will receive the change.');
+  if (location === undefined || contents === undefined)
+    return `Entry ${id} has no file here.${sharingNote || (step.clearsFlag === undefined ? ' Nothing was changed.' : ' Its flag is cleared.')}`;
+  const place = `${location.file}:${location.line}`;
+  if (!isChanged) return `${place} is already up to date.${sharingNote}`;
+  const diff = formatLineDiff(`${contents.before}\n`, `${contents.after}\n`).trimEnd();
+  const replacedEntries = isRetiredWithoutSuccessor({ type, content: contents.after })
+    ? await checkout.listSuperseded([id])
+    : [];
   const restoreNotes = replacedEntries.map(
     (replaced) =>
       `\n\nIt replaced entry ${replaced.id}, which is still superseded. If that applies again, update it with holds = true.`,
   );
-  return `Updated: ${file}:${line}, id ${id}.${sharingNote}\n\n${wrapInFence(diff, 'diff')}${restoreNotes.join('')}`;
+  return `Updated: ${place}, id ${id}.${sharingNote}\n\n${wrapInFence(diff, 'diff')}${restoreNotes.join('')}`;
 }

@@ -13,7 +13,9 @@ import { getTypeInfo } from '../../core/entry/entry-types';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
 import { formatFullEntries, formatHitList, formatNothingFound, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
 import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
-import { createEntry } from '../../core/client/publish/create-entry';
+import { type ChangeResult, requireAddedEntry } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
+import type { EntryReference } from '../../core/review/references';
 import { KnowledgeBase } from '../../core/client/query/knowledge-base';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { loadRuleEntries, type RuleEntries, withoutRuleCopies } from '../../core/client/query/rule-entries';
@@ -24,25 +26,22 @@ import { userHome } from '../../core/machine/files/platform';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
 import { findSimilarEntries } from '../../core/client/query/entry-search';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
 import { parseQuery } from '../../core/search/search';
-import { editLocalEntry, type TargetProject, supersedeLocalEntries, getToday } from '../common/edit-local-entry';
-import { toShareOptions } from '../common/share-options';
 import { createBackgroundSync, describeCacheAge } from '../common/sync-before-read';
 import { createProjectResolver } from './project-folder';
 import { DAY_MS } from '../../core/base/units';
 import {
   QUESTIONS_INPUT,
-  describeRejection,
+  describeUnsent,
   runReviewTool,
   REVIEW_INPUT,
   REVIEW_TOOL,
-  describeUpdate,
+  updateAndDescribe,
   runUpdateTool,
   UPDATE_INPUT,
   UPDATE_TOOL,
 } from './review-tools';
-import { type ToolArgs, requireEntry, createToolRegistrar } from './register-tool';
+import { type ToolArgs, createToolRegistrar, openAgentCheckout, requireMatch } from './register-tool';
 import { compareNewestFirst } from '../../core/entry/entry-time';
 import { findIgnoredFiles } from '../../core/client/project/ignored-files';
 import { isRuleReference } from '../../core/entry/rule-id';
@@ -170,7 +169,7 @@ const ADD_INPUT = {
 /** Lists the most similar local entries, since the new entry may replace one of them. */
 async function describeSimilarEntries(
   { id, entry: { title, content } }: AddedEntry,
-  { paths, project }: TargetProject,
+  { paths, project }: Checkout,
   io: ProgramIo,
 ): Promise<string> {
   const similarEntries = await findSimilarEntries(paths, { id, title, content }, { project, env: io.env });
@@ -180,44 +179,50 @@ async function describeSimilarEntries(
   return ` Similar: ${entryList}. If the new entry replaces one of them, call update_team_entry on it (replaced_by: ${id}).`;
 }
 
+/** Says what readers get of a new entry, and of the entries that it replaces. */
+function describeSharing({ steps: [step, ...retirements] }: ChangeResult): string {
+  const notes = retirements.map((retirement) => {
+    const note = describeUnsent(retirement);
+    return note === '' ? '' : ` Readers of ${retirement.id} were not notified of the replacement.${note}`;
+  });
+  const describeNewEntry = (): string => {
+    if (step?.outcome?.kind === 'shared') return ' Shared with the team.';
+    if (step?.outcome?.kind !== 'pending') return step === undefined ? '' : describeUnsent(step);
+    const { codeInfo, message } = step.outcome.reason;
+    return codeInfo.retry ? ' The hub is unreachable, so ctx will share it later.' : ` Not shared yet: ${message}`;
+  };
+  return notes.join('') + describeNewEntry();
+}
+
 /** Adds an entry. It is saved locally first, so a sharing failure can't lose it. */
 async function runAddTool(
   args: ToolArgs<typeof ADD_INPUT>,
   knowledgeBase: KnowledgeBase,
   io: ProgramIo,
 ): Promise<string> {
-  const targetProject = await knowledgeBase.resolveWritableProject(args.folder);
-  const fields = Object.entries(args).filter(([name]) => ENTRY_FIELDS.includes(name)) as [string, string][];
+  const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
+  const fields = Object.fromEntries(
+    Object.entries(args).filter(([name]) => ENTRY_FIELDS.includes(name)) as [string, string][],
+  );
   const { type, title, body, section, questions, about } = args;
-  const replacedEntries = await Promise.all(args.replaces.map((id) => requireEntry(knowledgeBase, id, args.folder)));
-  const addedEntry = await createEntry(
-    targetProject.paths,
-    { type, title, body, section, questions, about, fields: Object.fromEntries(fields), replaces: replacedEntries },
-    { signal: io.signal },
-  );
-  const rejectionNotes = (await supersedeLocalEntries(targetProject, replacedEntries, { id: addedEntry.id }, io)).map(
-    ({ error, entry }) =>
-      ` Readers of ${entry.id} were not notified of the replacement: ${describeRejection(error, entry)}`,
-  );
-  const ignoreWarning = await findIgnoredFiles(targetProject.paths, [addedEntry.file]);
+  const replaces: EntryReference[] = [];
+  for (const id of args.replaces) replaces.push(requireMatch(await checkout.findReference(id)));
+  const result = await checkout.change({
+    kind: 'add',
+    entry: { type, title, body, section, questions, about, fields, replaces },
+  });
+  const addedEntry = requireAddedEntry(result);
+  const { id, file, line } = addedEntry;
+  const ignoreWarning = await findIgnoredFiles(checkout.paths, [file]);
   const warning = ignoreWarning === undefined ? '' : ` ${ignoreWarning.problem}. Tell the user.`;
-  const locationNote = `Written to ${addedEntry.file}:${addedEntry.line} as ${addedEntry.id}.${warning}${rejectionNotes.join('')}`;
-  const savedMessage =
-    replacedEntries.length > 0
-      ? locationNote
-      : locationNote + (await describeSimilarEntries(addedEntry, targetProject, io));
-  if (!args.share) return `${savedMessage} Not shared with other projects.`;
-  const entry = addedEntry.published;
-  const { shareLocalEntry } = await import('../../core/client/publish/share');
-  const outcome = await shareLocalEntry(targetProject.paths, entry, toShareOptions(io, 'mcp'))
-    // Report that the entry was saved even if sharing fails. Otherwise, the agent would add the entry again.
-    .catch((error: unknown) => ({ kind: 'refused', error: asHubError(error) }) as const);
-  if (outcome.kind === 'shared') return `${savedMessage} Shared with the team.`;
-  if (outcome.kind === 'pending') {
-    const { codeInfo, message } = outcome.reason;
-    return `${savedMessage} ${codeInfo.retry ? 'The hub is unreachable, so ctx will share it later.' : `Not shared yet: ${message}`}`;
-  }
-  return `${savedMessage} Not shared: ${describeRejection(outcome.error, entry)}`;
+  const similarNote = replaces.length > 0 ? '' : await describeSimilarEntries(addedEntry, checkout, io);
+  const savedMessage = `Written to ${file}:${line} as ${id}.${warning}${similarNote}`;
+  if (!args.share) return `${savedMessage} Not shared with other projects.${result.steps.map(describeUnsent).join('')}`;
+  // Report that the entry was saved even if sharing fails. Otherwise, the agent would add the entry again.
+  const sharingNote = await checkout
+    .change({ kind: 'share', ids: [id], isAddition: true })
+    .then(describeSharing, (error: unknown) => ` Not shared: ${asHubError(error).message}`);
+  return savedMessage + sharingNote;
 }
 
 const FLAG_TOOL = {
@@ -239,17 +244,16 @@ async function runFlagTool(
   knowledgeBase: KnowledgeBase,
   io: ProgramIo,
 ): Promise<string> {
-  const entry = await requireEntry(knowledgeBase, args.id, args.folder);
-  const { origin, type, id } = entry;
-  const targetProject = await knowledgeBase.resolveWritableProject(args.folder);
+  const { origin, type, id } = requireMatch((await knowledgeBase.findEntries([args.id], args.folder))[0]);
+  const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
   const reason = args.flag === 'harmful' ? `harmful: ${args.reason}` : args.reason;
-  if (origin === undefined) {
-    const metadata = args.flag === 'none' ? buildConfirmedFields(getToday()) : buildRetiredFields(getToday(), reason);
-    return describeUpdate(entry, await editLocalEntry(targetProject, entry, { metadata }, io), targetProject);
-  }
+  if (origin === undefined)
+    return updateAndDescribe(checkout, {
+      id,
+      verdict: args.flag === 'none' ? { kind: 'confirm' } : { kind: 'retire', reason },
+    });
   const kind = args.flag === 'none' ? 'unflagged' : args.flag === 'harmful' ? 'wrong' : args.flag;
-  const { flagSharedEntry } = await import('../common/hub-operations');
-  await flagSharedEntry(targetProject.paths.root, { origin, type, id }, kind, reason, io);
+  await checkout.flag({ origin, type, id }, kind, reason);
   if (args.flag === 'none') return 'Flag cleared for all readers.';
   return `Marked as ${kind} for all readers.`;
 }

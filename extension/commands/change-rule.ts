@@ -10,6 +10,8 @@ import { closeRulePages, openRuleMatch } from '../rules/rule-pages';
 import type { RuleDetails } from '../rules/rule-info';
 import { type App, requireTrust } from './app';
 import { getRuleTarget } from './rule-files';
+import { toRuleEntryId } from '../../core/entry/rule-id';
+import { sha256Hex } from '../../core/machine/files/sha256';
 
 async function requireRule({ rules }: App, argument: unknown): Promise<RuleDetails> {
   const { root, ruleId } = getRuleTarget(argument) ?? {};
@@ -50,12 +52,17 @@ export async function deleteRule(app: App, argument: unknown): Promise<void> {
   const { operations, workspace } = app.rules;
   const state = workspace.byRoot(root);
   if (state === undefined) throw new HubError('config', "To delete a rule, open its project's folder.");
-  const { origin } = state.project;
-  const { item, isInGit, canRetire } = await operations.call('planDeletion', root, origin, name);
-  if (item === undefined) throw new HubError('bad_data', `The rule ${name} no longer exists.`);
+  const id = toRuleEntryId(name, sha256Hex);
+  const plan = await app.rules.plan(root, { kind: 'delete', id });
+  const {
+    item: { location },
+    isInGit,
+    canRetire,
+  } = plan;
+  if (location === undefined) throw new HubError('bad_data', `The rule ${name} no longer exists.`);
   const project = canRetire && state.project.connection !== undefined ? app.projects.byId(root) : undefined;
   const detail = [
-    `This deletes ${toMessageText(vscode.workspace.asRelativePath(item.file))}.`,
+    `This deletes ${toMessageText(vscode.workspace.asRelativePath(location.file))}.`,
     isInGit ? 'You can restore it from Git.' : "Its text isn't in Git, so you can't undo this.",
     ...(project === undefined ? [] : ['Projects that follow the rule keep it until you tell them, and they accept.']),
   ].join(' ');
@@ -65,10 +72,9 @@ export async function deleteRule(app: App, argument: unknown): Promise<void> {
     ...(project === undefined ? [DELETE] : [DELETE_AND_SHARE, DELETE_HERE]),
   );
   if (choice === undefined) return;
-  for (const warning of await operations.call('delete', root, origin, name, item)) void showWarning(warning);
+  for (const warning of await operations.call('delete', root, name, plan)) void showWarning(warning);
   await Promise.all([closeRulePages(rule), state.reload()]);
   showSuccess(`Deleted ${name}`);
-  const retirement =
-    choice === DELETE_AND_SHARE ? await operations.call('planRetirement', root, origin, name) : undefined;
-  if (project !== undefined && retirement !== undefined) await app.sharing.share(project, retirement);
+  if (project !== undefined && choice === DELETE_AND_SHARE)
+    await app.sharing.share(project, await app.rules.plan(root, { kind: 'share deletion', id }));
 }

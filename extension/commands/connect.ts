@@ -8,7 +8,6 @@ import { PROJECT_FILE } from '../../core/git/project-settings';
 import { ProjectChoiceError } from '../../core/client/setup/choose-project';
 import { describeInvitation, joinWithInvitation } from '../../core/client/setup/join';
 import { type JoinedHub, readJoinedHubs } from '../../core/client/state/joined-hubs';
-import { Outbox } from '../../core/client/outbox/outbox';
 import {
   readPreviousConnection,
   registerWithAdminToken,
@@ -32,6 +31,7 @@ import { type DepartedHub, explainDepartedHub } from '../../core/client/state/hu
 import { signInToHub } from './sign-in';
 import { listAddresses } from '../../core/client/transport/address-failover';
 import { findRenewalFailure } from '../../core/client/transport/sign-in-renewal';
+import { openEditorCheckout } from '../project/open-checkout';
 
 const { env } = process;
 
@@ -139,7 +139,10 @@ async function offerOrphanedEntries(project: Project, origin: string): Promise<v
   const pickedItems =
     (await vscode.window.showQuickPick(items, { title, canPickMany: true, ignoreFocusOut: true })) ?? [];
   if (pickedItems.length === 0) return;
-  await new Outbox(project.folder).add(pickedItems.map(({ entry }) => entry));
+  const checkout = await openEditorCheckout(project.paths);
+  const { outcomes } = await checkout.change({ kind: 'resend', entries: pickedItems.map(({ entry }) => entry) });
+  for (const outcome of outcomes)
+    if (outcome.kind === 'refused') void showInfo(toMessageText(`Not shared: ${outcome.error.message}`));
   project.syncNow();
 }
 

@@ -1,7 +1,7 @@
 /** Commands for the feed view and its rows. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { flagEntry, retractEntry } from '../../core/client/retract/flag-and-retract';
+import type { Checkout } from '../../core/client/operations/checkout';
 import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { type EntryName, type StoredEntry } from '../../core/entry/entry';
 import { pluralize } from '../../core/base/units';
@@ -26,6 +26,7 @@ import { copyLocally } from '../share/local-entry';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
 import { openRule } from './rule-files';
+import { openEditorCheckout } from '../project/open-checkout';
 
 export type SelectedRow = EntryNode;
 
@@ -123,7 +124,7 @@ export async function retractFromFeed(app: App, { local, entry }: SelectedRow): 
   if (!(await showConfirmation(`Retract "${toPlainTitle(entry.title)}"?`, detail, 'Retract'))) return;
   const localEntries = await loadLocalEntries(project.paths, entry.type, project.origin, () => undefined);
   const hasSecret = findSecret(localEntries.find(({ id }) => id === local.id)?.content ?? '') !== undefined;
-  const report = await retractEntry(project.paths.root, local.id, { env: process.env });
+  const report = await (await openEditorCheckout(project.paths)).retract(local.id);
   await project.refreshShares();
   const message = describeRetraction(report);
   if (!hasSecret) {
@@ -137,7 +138,7 @@ export async function retractFromFeed(app: App, { local, entry }: SelectedRow): 
   });
 }
 
-function describeRetraction({ others, files, copies, restored }: Awaited<ReturnType<typeof retractEntry>>): string {
+function describeRetraction({ others, files, copies, restored }: Awaited<ReturnType<Checkout['retract']>>): string {
   const copyLocations = copies.map(
     ({ origin, id, sequence, place }) => place ?? `${origin}/${id}${sequence === undefined ? '' : ` (#${sequence})`}`,
   );
@@ -167,7 +168,7 @@ export async function markOutdated(app: App, { source, entry }: SelectedRow): Pr
     ignoreFocusOut: true,
   });
   if (reason === undefined) return;
-  await flagEntry(project.paths.root, entry, 'outdated', reason.trim(), { env: process.env });
+  await (await openEditorCheckout(project.paths)).flag(entry, 'outdated', reason.trim());
   showSuccess('Marked as outdated');
 }
 
@@ -188,7 +189,7 @@ export async function clearFlag(app: App, { source, entry }: FlagTarget): Promis
     );
     return;
   }
-  await flagEntry(project.paths.root, entry, 'unflagged', '', { env: process.env });
+  await (await openEditorCheckout(project.paths)).flag(entry, 'unflagged');
   showSuccess('Flag cleared');
 }
 

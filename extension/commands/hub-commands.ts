@@ -7,7 +7,6 @@ import * as vscode from 'vscode';
 import { replaceConnection } from '../../core/client/cache/cache-lifecycle';
 import { requireConnection } from '../../core/client/state/connection-file';
 import { createWebUiLink, buildSignInLink } from '../../core/client/setup/web-ui-link';
-import { shareEntries } from '../../core/client/publish/share';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { WEB_UI_HOST } from '../../core/protocol/web-api';
@@ -17,6 +16,7 @@ import type { Project } from '../project/project';
 import { describeConnection } from '../project/status-bar';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { type App, requireTrust } from './app';
+import { openEditorCheckout } from '../project/open-checkout';
 
 const { env } = process;
 
@@ -84,8 +84,7 @@ export async function publishPending({ log }: App, project: Project): Promise<vo
     showSuccess('No pending entries');
     return;
   }
-  // Sharing an empty list sends only the entries that are already in the outbox.
-  await shareEntries(project.paths.root, [], { env });
+  await (await openEditorCheckout(project.paths)).apply({ steps: [] }, { sendsQueued: true });
   // If the hub is reachable again, reconnect the feed too.
   project.syncNow();
   await project.refresh();

@@ -55,9 +55,9 @@ function toHeading({ kind, state }: UnsharedEntry): string {
 function toItems(choices: readonly Choice[]): readonly ChecklistItem[] {
   const hasSeveralProjects = new Set(choices.map(({ project }) => project)).size > 1;
   const toItem = (choice: Choice): ChecklistItem => {
-    const { kind, title, nextVersion, state } = choice.entry;
-    const body = getPreviewText(kind, nextVersion.content)
-      .slice(getTitle(nextVersion.content).length)
+    const { kind, title, content = '', state } = choice.entry;
+    const body = getPreviewText(kind, content)
+      .slice(getTitle(content).length)
       .replace(/^\s*\*\*Status\*\*: Accepted\n/, '');
     const description = hasSeveralProjects ? choice.project.name : '';
     const detail = state === 'deleted' ? 'Sharing removes this rule for its followers.' : toExcerpt(body, title);
@@ -130,8 +130,10 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
 /** Asks again about an entry that changed while the checklist was open, because an agent or Git may have changed it. */
 async function sharePicked(app: App, project: Project, picked: readonly UnsharedEntry[]): Promise<void> {
   const { unchanged, changed } = matchPickedEntries(picked, (await loadShareable(app, project)).entries);
-  const entriesToShare = unchanged.map(({ nextVersion }) => nextVersion);
-  await app.sharing.shareAll(project, entriesToShare);
+  await app.sharing.share(
+    project,
+    await app.rules.plan(project.id, { kind: 'share', ids: unchanged.map(({ id }) => id) }),
+  );
   if (changed.length === 0) return;
   const ids = new Set(changed.map(({ id }) => id));
   await showShareChecklist(app, [project], {

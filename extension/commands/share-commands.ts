@@ -4,39 +4,36 @@ import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { findSimilarEntries } from '../../core/client/query/entry-search';
 import { prepareFileForDraft } from '../../core/client/project/context-file';
-import {
-  getLocalId,
-  readLocalEntries,
-  requireShareable,
-  setLocalMetadata,
-} from '../../core/client/project/local-entries';
-import { checkDraftStructure, cleanDraft, formatLocalDate, formatLocalDay } from '../../core/markdown/draft';
+import { getLocalId } from '../../core/client/project/local-entries';
+import type { EntryUpdate } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
+import { checkDraftStructure, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
 import type { ContextEntry, Span, Splice } from '../../core/markdown/model';
-import { hasHeadingEntries, getSharedContent, parseContext } from '../../core/markdown/parse';
-import { ENTRY_TYPES, type EntryType, type PublishedEntry, getTitle } from '../../core/entry/entry';
+import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
+import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { HubError } from '../../core/base/errors';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { formatReference } from '../../core/review/references';
-import { buildRetiredFields } from '../../core/review/verdicts';
 import { getEntryStatus } from '../../core/entry/status';
 import { belongsToProject, classifyContextFile } from '../language/context-file';
 import { createEmptyDraft } from '../language/snippets';
+import { openEditorCheckout } from '../project/open-checkout';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import { addCodeSelection, type CodeSelection } from '../share/code-selection';
-import { addLocally, toPublishable, saveAndFindEntry, saveContextFiles } from '../share/local-entry';
+import { addLocally, saveAndFindEntry, saveContextFiles } from '../share/local-entry';
 import type { Sharing } from '../share/sharing';
 import { catchEarlyTyping } from '../share/early-typing';
 import { insertTemplate, resumeTemplate } from '../share/insert-template';
 import { findGap, listTabStops, removeUnfilledFields } from '../share/unfinished-entry';
-import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
+import { DISMISS_ACTION, showInfo, showSuccess } from '../common/vscode-helpers';
 import { FIELD_STEPS } from '../common/field-prompts';
 import { toQuickPickText } from '../common/safe-text';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
 import { type ConnectOptions, ensureConnected } from './connect';
 import { toRelativePath } from '../../core/machine/files/relative-path';
+import type { ProjectItem } from '../../core/client/changes/project-item';
 
 type FieldValues = Readonly<Record<string, string>>;
 
@@ -55,11 +52,10 @@ export async function newEntry(app: App, type: EntryType, values: FieldValues): 
   const title = isComplete ? values['title'] : await askTitle(type, workspaceState.get(`title.${type}`, ''), saveDraft);
   if (title === undefined) return undefined;
   await ensureContextFolder(project);
-  const entry = await addLocally(project, type, { ...values, title });
+  const id = await addLocally(project, type, { ...values, title });
   saveDraft();
   // Skip the prompts when a keybinding or another extension provides every value.
-  const entryToShare = isComplete ? entry : await promptForReplacedEntries(project, entry, app.sharing);
-  return entryToShare && app.sharing.share(project, entryToShare);
+  return shareLocalEntry(app.sharing, project, id, !isComplete);
 }
 
 const projectsInSetup = new Set<Project>();
@@ -216,8 +212,7 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
     showSuccess('Saved in .context, not shared');
     return undefined;
   }
-  await requireShareable(project.paths, project.origin, getLocalId(entry, project.origin));
-  return shareLocalEntry(app.sharing, project, entry);
+  return shareLocalEntry(app.sharing, project, getLocalId(entry, project.origin), true);
 }
 
 /** A cursor on the blank lines below an entry still counts as being in it. */
@@ -239,48 +234,27 @@ async function applySplices(document: vscode.TextDocument, splices: readonly Spl
     throw new HubError('io_failed', 'The entry changed while it was being shared. Share it again.');
 }
 
-/**
- * Shares an entry. If the entry isn't based on the newest shared version, asks before overwriting that version.
- * @param originalText the entry's previous text, if the extension made the edit itself
- */
-async function shareLocalEntry(
-  sharing: Sharing,
-  project: Project,
-  entry: ContextEntry,
-  originalText?: string,
-): Promise<unknown> {
-  try {
-    const publishedEntry = await toPublishable(project, entry, { originalText });
-    const isNew = project.shares.states[publishedEntry.id] === undefined && publishedEntry.supersedes === undefined;
-    const entryToShare = isNew ? await promptForReplacedEntries(project, publishedEntry, sharing) : publishedEntry;
-    return entryToShare && (await sharing.share(project, entryToShare));
-  } catch (error) {
-    if (!(error instanceof HubError) || error.code !== 'id_conflict') throw error;
-  }
-  const question = `"${toPlainTitle(entry.title)}" isn't based on the newest shared version.`;
-  const detail =
-    'That version came from another branch or machine. Your text is saved locally. Merge or rebase before you share it, or overwrite the newer version for all readers.';
-  if (!(await showConfirmation(question, detail, 'Overwrite with My Version'))) return undefined;
-  return sharing.share(project, await toPublishable(project, entry, { shouldReplace: true }));
+/** @param mayPrompt whether to ask which entries a new one replaces */
+async function shareLocalEntry(sharing: Sharing, project: Project, id: string, mayPrompt: boolean): Promise<unknown> {
+  const checkout = await openEditorCheckout(project.paths);
+  const item = await checkout.findItem(id);
+  const isNew = item?.versions.length === 0 && item.blocker === undefined;
+  if (isNew && mayPrompt && !(await promptForReplacedEntries(project, checkout, item))) return undefined;
+  return sharing.share(project, await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true }));
 }
 
-/**
- * Lists similar local entries and asks which ones the new entry replaces.
- * @returns the entry to share, or undefined if the user canceled
- */
+/** Lists similar local entries, and marks those that the new entry replaces. @returns false if the user canceled */
 async function promptForReplacedEntries(
   project: Project,
-  entry: PublishedEntry,
-  sharing: Sharing,
-): Promise<PublishedEntry | undefined> {
+  checkout: Checkout,
+  { id, title, content = '' }: ProjectItem,
+): Promise<boolean> {
   const { paths, origin } = project;
-  const { id, content } = entry;
-  const title = getTitle(content);
   const similarEntries = await findSimilarEntries(paths, { id, title, content }, { project: origin, env: process.env });
   const candidates = similarEntries.filter(
     (candidate) => candidate.source === 'local' && getEntryStatus(candidate) !== 'past',
   );
-  if (candidates.length === 0) return entry;
+  if (candidates.length === 0) return true;
   const items = candidates.map((candidate) => ({
     label: toQuickPickText(candidate.title),
     description: candidate.type,
@@ -294,21 +268,16 @@ async function promptForReplacedEntries(
   });
   if (pickedItems === undefined) {
     showSuccess('Saved in .context, not shared');
-    return undefined;
+    return false;
   }
-  if (pickedItems.length === 0) return entry;
+  if (pickedItems.length === 0) return true;
   await saveContextFiles(project);
+  checkout.reload();
   const replaces = pickedItems.map(({ candidate }) => formatReference(candidate)).join('; ');
-  await setLocalMetadata(paths, entry, { replaces }, { project: origin });
-  const today = formatLocalDay(new Date());
-  for (const { candidate } of pickedItems)
-    await setLocalMetadata(paths, candidate, buildRetiredFields(today, '', { id }), { project: origin });
-  const savedEntries = new Map((await readLocalEntries(paths, origin)).map((local) => [local.id, local.entry]));
-  for (const { candidate } of pickedItems) {
-    const replacedEntry = savedEntries.get(candidate.id);
-    if (replacedEntry === undefined || project.shares.states[candidate.id] === undefined) continue;
-    await shareLocalEntry(sharing, project, replacedEntry, getSharedContent(candidate));
-  }
-  const savedEntry = savedEntries.get(id);
-  return savedEntry === undefined ? entry : toPublishable(project, savedEntry);
+  const retirements = pickedItems.map(({ candidate }): EntryUpdate => ({
+    id: candidate.id,
+    verdict: { kind: 'retire', by: { id } },
+  }));
+  await checkout.change({ kind: 'update', updates: [{ id, fields: { replaces } }, ...retirements], isLocal: true });
+  return true;
 }

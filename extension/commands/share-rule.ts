@@ -1,15 +1,14 @@
 /** Shares one of the project's rules, after showing what the hub will receive. */
 import * as vscode from 'vscode';
-import { onHubError } from '../../core/base/errors';
+import { type Question, toError } from '../../core/client/operations/change';
 import { getTitle } from '../../core/entry/entry';
 import { formatVersionName } from '../../core/entry/share-notes';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { saveDocument } from '../common/save-document';
-import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
+import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { getCurrentState } from '../language/share-states';
 import type { Project } from '../project/project';
 import { confirmChanges, confirmRule } from '../rules/confirm-rule-page';
-import { createConnectActions } from '../share/sharing';
+import { confirmStep, createConnectActions } from '../share/sharing';
 import { type App, requireTrust } from './app';
 import { getRuleTarget } from './rule-files';
 
@@ -32,13 +31,23 @@ async function confirmShare(
 }
 
 /** Shows what the hub will receive, and sends it unless the rule has changed in the meantime. */
-async function reviewAndShare(app: App, project: Project, name: string, replace: boolean): Promise<void> {
+async function reviewAndShare(app: App, project: Project, name: string, answered?: Question): Promise<void> {
   const { operations } = app.rules;
-  const { entry, previous } = await operations.call('prepareShare', project.id, name, replace);
-  if (!(await confirmShare(app, project, name, { content: entry.content, previous }))) return;
-  const latestShare = await operations.call('prepareShare', project.id, name, replace);
-  if (latestShare.entry.content === entry.content) await app.sharing.share(project, latestShare.entry);
-  else await reviewAndShare(app, project, name, replace);
+  const { plan, previous } = await operations.call('planShare', project.id, name);
+  const [step] = plan.steps;
+  if (step?.version === undefined)
+    throw step?.refusal === undefined ? new Error('expected a version') : toError(step.refusal);
+  const {
+    question,
+    version: { content },
+  } = step;
+  if (question !== undefined && question !== answered && !(await confirmStep(question, step))) return;
+  if (!(await confirmShare(app, project, name, { content, previous }))) return;
+  const [latestStep] = (await operations.call('planShare', project.id, name)).plan.steps;
+  const isUnchanged = latestStep?.version?.content === content && [undefined, question].includes(latestStep.question);
+  if (isUnchanged)
+    await app.sharing.share(project, { steps: [{ ...latestStep, question: undefined, refusal: undefined }] });
+  else await reviewAndShare(app, project, name, question);
 }
 
 function offerWorkspaceFolder(root: string): Promise<void> {
@@ -80,13 +89,5 @@ export async function shareRule(app: App, argument: unknown): Promise<void> {
     showSuccess(`Already shared as ${formatVersionName(share?.newest ?? {})}`);
     return;
   }
-  const { name, title } = rule;
-  const overwrite = async (): Promise<void> => {
-    const question = `"${toPlainTitle(title)}" isn't based on the newest shared version.`;
-    const detail =
-      'That version came from another branch or machine. Merge or rebase before you share the rule, or overwrite that version for all followers.';
-    if (await showConfirmation(question, detail, 'Overwrite with My Version'))
-      await reviewAndShare(app, project, name, true);
-  };
-  await reviewAndShare(app, project, name, false).catch(onHubError(overwrite, 'id_conflict'));
+  await reviewAndShare(app, project, rule.name);
 }

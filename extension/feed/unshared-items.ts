@@ -4,10 +4,14 @@ import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import type { ShareState } from '../../core/entry/share-state';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { pluralize } from '../../core/base/units';
-import type { ListedItem } from '../share/unshared-entries';
+import type { UnsharedEntry } from '../share/unshared-entries';
 import type { LocalAddress, SourceId } from './feed-model';
 
-export interface UnsharedRow extends Omit<ListedItem, 'kind'> {
+export interface UnsharedRow extends Pick<UnsharedEntry, 'id' | 'type' | 'title' | 'state' | 'isDraft'> {
+  /** Absent if no file has it. */
+  readonly location: { readonly file: string; readonly line: number } | undefined;
+  /** The newest shared version. */
+  readonly version: { readonly id: string; readonly sequence?: number | undefined } | undefined;
   /** Not named `kind`, which tells the tree's nodes apart. */
   readonly entryKind: EntryKind;
   readonly source: SourceId;

@@ -1,14 +1,14 @@
 /** Reads the share state of the entries in a project's files. Does not import `vscode`. */
 import { readEntryStates } from '../../core/client/changes/entry-states';
-import type { ItemState } from '../../core/client/changes/state-resolver';
 import { readVersions } from '../../core/client/outbox/entry-versions';
-import { Outbox } from '../../core/client/outbox/outbox';
+import { viewOutbox } from '../../core/client/outbox/outbox-view';
 import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { readProjectName } from '../../core/client/state/connection-file';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { SavedShare, SavedShares } from '../language/share-states';
+import type { ProjectItem } from '../../core/client/changes/project-item';
 
 export interface Shares {
   readonly pending: number;
@@ -18,7 +18,7 @@ export interface Shares {
 
 export const NO_SHARES: Shares = { pending: 0, states: {} };
 
-function toSavedShare({ type, state, content = '', versions, newerVersion, rejection }: ItemState): SavedShare {
+function toSavedShare({ type, state, content = '', versions, newerVersion, rejection }: ProjectItem): SavedShare {
   const newest = versions.at(-1);
   const { content: _content, ...version } = newerVersion ?? { id: '' };
   return {
@@ -31,7 +31,7 @@ function toSavedShare({ type, state, content = '', versions, newerVersion, rejec
   };
 }
 
-export const toSavedShares = (items: readonly ItemState[]): SavedShares =>
+export const toSavedShares = (items: readonly ProjectItem[]): SavedShares =>
   Object.fromEntries(
     items
       .filter(({ state, content }) => state !== 'local' && content !== undefined)
@@ -43,5 +43,5 @@ export async function readShares(folder: HubFolder): Promise<Shares> {
   const loads = ENTRY_TYPES.map((type) => loadLocalEntries(folder.project, type, project, () => undefined));
   const [entries, versions] = [(await Promise.all(loads)).flat(), await readVersions(folder)];
   const items = await readEntryStates({ folder, project, versions, entries, types: ENTRY_TYPES });
-  return { pending: await new Outbox(folder).count(), states: toSavedShares(items) };
+  return { pending: await viewOutbox(folder).count(), states: toSavedShares(items) };
 }

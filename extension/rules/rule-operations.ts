@@ -8,7 +8,7 @@ import type { CancellationToken } from 'vscode-languageserver';
 import { formatDraftProcedure } from '../../core/agent/draft-procedure';
 import { HubError } from '../../core/base/errors';
 import { syncRuleIndex } from '../../core/client/agent-files/write-rule-index';
-import { readRuleStates, resolveRuleEntry } from '../../core/client/changes/rule-states';
+import { readRuleStates } from '../../core/client/changes/rule-states';
 import { removeDeletedRuleExceptions, removeRuleExceptions, removeSource } from '../../core/client/follow/edit-rules';
 import {
   listRuleOffers,
@@ -27,13 +27,11 @@ import {
 import { readRetractedRules } from '../../core/client/follow/withdrawn-rules';
 import { findGuidelineSources } from '../../core/client/project/guideline-sources';
 import { projectPaths } from '../../core/client/project/project-directory';
-import { readVersions } from '../../core/client/outbox/entry-versions';
-import { type Deletion, deleteLocalItem, planDeletion, planRetirement } from '../../core/client/publish/delete-entry';
-import type { LocalItem } from '../../core/client/publish/local-item';
+import type { Change, ChangeKind, Plan } from '../../core/client/operations/change';
+import type { PlanOf } from '../../core/client/operations/checkout';
 import { buildRuleFile, writeRuleFile } from '../../core/client/rules/create-rule';
 import type { ProjectRules } from '../../core/client/rules/load-rules';
 import { ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
-import type { PublishedEntry } from '../../core/entry/entry';
 import { toRuleEntryId } from '../../core/entry/rule-id';
 import type { Env } from '../../core/machine/files/platform';
 import { listDirectory } from '../../core/machine/files/regular-file';
@@ -54,6 +52,7 @@ import { findEnclosingProjects } from '../language/rules/document-projects';
 import { findRuleMatches, type MatchList } from '../language/rules/rule-matches';
 import type { WatchedProjects } from '../language/rules/watched-projects';
 import type { SavedShares } from '../language/share-states';
+import { openEditorCheckout } from '../project/open-checkout';
 import { toSavedShares } from '../project/read-share-states';
 import { findUnsharedEntries, type UnsharedEntry } from '../share/unshared-entries';
 import type {
@@ -297,21 +296,17 @@ export class RuleOperations {
     return changeRules(this.getContext(root), () => removeRuleExceptions(root, id));
   }
 
-  planDeletion(root: string, project: string, name: string): Promise<Deletion> {
-    return planDeletion(this.getHubFolder(root), project, `rule:${name}`);
+  /** Plans a change that involves rules. The extension applies the plan, unless it deletes a rule. */
+  async plan<K extends ChangeKind>(root: string, change: Change<K>): Promise<PlanOf<K>> {
+    return (await openEditorCheckout(projectPaths(root), this.context.env)).plan(change);
   }
 
-  /** Deletes the file that {@link planDeletion} found, and the rule's exceptions. @returns warnings for the user */
-  delete(root: string, project: string, name: string, item: LocalItem): Promise<string[]> {
+  /** Applies the plan to delete a rule, and deletes the rule's exceptions. @returns warnings for the user */
+  delete(root: string, name: string, plan: Plan): Promise<string[]> {
     return changeRules(this.getContext(root), async () => {
-      await deleteLocalItem(this.getHubFolder(root), project, item);
+      await (await openEditorCheckout(projectPaths(root), this.context.env)).apply(plan);
       await removeDeletedRuleExceptions(root, name);
     });
-  }
-
-  /** Builds the entry that tells followers that a rule was deleted. */
-  planRetirement(root: string, project: string, name: string): Promise<PublishedEntry | undefined> {
-    return planRetirement(this.getHubFolder(root), project, `rule:${name}`);
   }
 
   /** @returns warnings for the user */
@@ -325,22 +320,19 @@ export class RuleOperations {
   }
 
   /**
-   * Builds the entry that sharing a rule would send.
-   * @param replace overwrite a newer version from another branch or machine
-   * @returns the entry, and the text of the last shared version if this machine has it
+   * Plans sharing a rule.
+   * @returns the plan, and the text of the last shared version if this machine has it
    */
-  async prepareShare(
-    root: string,
-    name: string,
-    replace: boolean,
-  ): Promise<{ readonly entry: PublishedEntry; readonly previous: string | undefined }> {
+  async planShare(root: string, name: string): Promise<{ readonly plan: Plan; readonly previous: string | undefined }> {
     if (!this.getRules(root).localRules.some((rule) => rule.name === name)) {
       throw new HubError('bad_data', `"${name}" is no longer a valid rule. Fix its file, then share it again.`);
     }
-    const folder = this.getHubFolder(root);
-    const entry = await resolveRuleEntry(folder, `rule:${name}`, replace);
-    const newestVersion = (await readVersions(folder)).get(toRuleEntryId(name, sha256Hex))?.at(-1);
-    return { entry, previous: newestVersion?.redacted === true ? undefined : newestVersion?.entry?.content };
+    const [checkout, id] = [
+      await openEditorCheckout(projectPaths(root), this.context.env),
+      toRuleEntryId(name, sha256Hex),
+    ];
+    const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true });
+    return { plan, previous: (await checkout.findItem(id))?.versions.at(-1)?.entry?.content };
   }
 
   /** Tells the hub which versions the project has pinned. @returns notices for the user */

@@ -17,6 +17,10 @@ import { provideShareLens, trackActiveRuleFile } from './share-lens';
 import { ThisFile } from './this-file';
 import { UpdateNotices } from './update-notices';
 import { WorkspaceRules } from './workspace-rules';
+import type { Change, ChangeKind } from '../../core/client/operations/change';
+import type { PlanOf } from '../../core/client/operations/checkout';
+import { projectPaths } from '../../core/client/project/project-directory';
+import { openEditorCheckout } from '../project/open-checkout';
 
 export interface RulesFeature {
   readonly workspace: WorkspaceRules;
@@ -26,6 +30,8 @@ export interface RulesFeature {
   readonly view: RulesView;
   /** Lists a project's unshared entries. If that involves compiling rules, the language server does it. */
   readonly findUnshared: (project: Project) => ReturnType<typeof findUnsharedEntries>;
+  /** Plans a change. If that may involve compiling rules, the language server does it. */
+  readonly plan: <K extends ChangeKind>(root: string, change: Change<K>) => Promise<PlanOf<K>>;
   /** Loads what is unread. If that may involve followed rules, the language server does it. */
   readonly loadReadState: (project: Project) => ReturnType<typeof loadReadState>;
 }
@@ -58,7 +64,11 @@ export function createRulesFeature(
   );
   const findUnshared: RulesFeature['findUnshared'] = ({ id, folder, origin }) =>
     hasRuleFiles(id) ? operations.call('findUnshared', id, origin) : findUnsharedEntries(folder, origin);
+  const plan = async <K extends ChangeKind>(root: string, change: Change<K>): Promise<PlanOf<K>> =>
+    hasRuleFiles(root)
+      ? (operations.call('plan', root, change as Change) as Promise<PlanOf<K>>)
+      : (await openEditorCheckout(projectPaths(root))).plan(change);
   const loadProjectReadState: RulesFeature['loadReadState'] = ({ id }) =>
     hasRuleFiles(id) ? operations.call('loadReadState', id) : loadReadState(id);
-  return { workspace, operations, promptPage, thisFile, view, findUnshared, loadReadState: loadProjectReadState };
+  return { workspace, operations, promptPage, thisFile, view, findUnshared, plan, loadReadState: loadProjectReadState };
 }

@@ -1,19 +1,18 @@
-/** Adds entries to `.context` files, looks them up in those files, and prepares them for sharing. */
+/** Adds entries to `.context` files, and looks them up in those files. */
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { addEntry, getLayout } from '../../core/client/project/context-file';
-import { describeConflict, getLocalId } from '../../core/client/project/local-entries';
-import { createEntry } from '../../core/client/publish/create-entry';
-import { planEntryShare, type VersionOptions } from '../../core/client/publish/plan-share';
+import { describeConflict } from '../../core/client/project/local-entries';
+import { requireAddedEntry } from '../../core/client/operations/change';
 import { copyEntryToDraft, formatLocalDate } from '../../core/markdown/draft';
 import type { ContextEntry } from '../../core/markdown/model';
-import { parseContext, getSharedContent } from '../../core/markdown/parse';
+import { parseContext } from '../../core/markdown/parse';
 import { renderDraft } from '../../core/markdown/render';
-import type { EntryType, PublishedEntry, StoredEntry } from '../../core/entry/entry';
-import { toEntryTimestamp } from '../../core/entry/entry-time';
+import type { EntryType, StoredEntry } from '../../core/entry/entry';
 import { saveDocument } from '../common/save-document';
 import { showIgnoredWarning } from '../project/ignored-warning';
+import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 
 /** Saves the unsaved edits in a project's `.context` folder. */
@@ -25,18 +24,21 @@ export async function saveContextFiles({ paths }: Project): Promise<void> {
 
 /**
  * Writes a new entry to its file.
- * @returns the entry to share
+ * @returns the entry's ID
  */
 export async function addLocally(
   project: Project,
   type: EntryType,
   { title = '', body, section, priority, ...fields }: Readonly<Record<string, string>>,
-): Promise<PublishedEntry> {
+): Promise<string> {
   await saveTypeFile(project, type);
   const input = { type, title, body, fields, section, priority: priority === '' ? undefined : priority };
-  const { file, published } = await createEntry(project.paths, input, { formatLabel: (field) => field });
+  const checkout = await openEditorCheckout(project.paths);
+  const { id, file } = requireAddedEntry(
+    await checkout.change({ kind: 'add', entry: input, formatLabel: (field) => field }),
+  );
   void showIgnoredWarning(project.paths, [file]);
-  return published;
+  return id;
 }
 
 /** Saves any unsaved edits to the file that a new entry goes into, to avoid a conflict. */
@@ -81,23 +83,4 @@ export async function saveAndFindEntry(
   const conflict = describeConflict(document.fileName, document.getText());
   if (conflict !== undefined) throw conflict;
   return parseEntries()[index];
-}
-
-/**
- * Prepares an entry for sharing. If the entry was edited after it was shared, returns a new version of it.
- * @throws HubError `id_conflict` if the edit isn't based on the newest version, or another code for an invalid entry
- */
-export function toPublishable(
-  project: Project,
-  entry: ContextEntry,
-  options?: VersionOptions,
-): Promise<PublishedEntry> {
-  const id = getLocalId(entry, project.origin);
-  const publishedEntry = {
-    id,
-    type: entry.type,
-    content: getSharedContent(entry),
-    timestamp: toEntryTimestamp(entry, new Date()),
-  };
-  return planEntryShare(project.folder, publishedEntry, options);
 }

@@ -4,13 +4,14 @@
  */
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { shareEntries, type ShareOutcome } from '../../core/client/publish/share';
+import type { ChangeResult, Plan, Question, ShareOutcome, Step } from '../../core/client/operations/change';
 import { pluralize } from '../../core/base/units';
-import { getTitle, type PublishedEntry } from '../../core/entry/entry';
+import { isRuleEntryId } from '../../core/entry/rule-id';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { identifyHub } from '../../core/protocol/token';
 import type { HubService } from '../hub/hub-service';
+import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { showFollowUpOffers } from './follow-up-offers';
 import type { WorkspaceProjects } from '../project/projects';
@@ -25,6 +26,7 @@ import {
   showSuccess,
   showWarning,
 } from '../common/vscode-helpers';
+import { toMessageText } from '../common/safe-text';
 
 const TRUSTED_HUBS_KEY = 'namedHubs';
 const WARN_SETTING = 'ctxHub.connection.warnWhenUnreachable';
@@ -41,16 +43,40 @@ export const createConnectActions = (project?: Project): readonly MessageAction[
 export const CONNECT_ACTIONS = createConnectActions();
 
 /** @param isOneOfMany names the entry in the prompt */
-async function confirmSecret(entry: PublishedEntry, isOneOfMany: boolean): Promise<boolean | undefined> {
-  const secret = findSecret(entry.content);
-  // Don't prompt if the secret is a ctx token, because `shareEntries` always rejects entries that contain one.
-  if (secret === undefined || secret.isCtxToken) return undefined;
-  const subject = isOneOfMany ? `"${toPlainTitle(getTitle(entry.content), 60)}"` : 'This entry';
+function confirmSecret({ title, version }: Step, isOneOfMany: boolean): Promise<boolean> {
+  const { line = 1, kind = 'a secret' } = findSecret(version?.content ?? '') ?? {};
   return showConfirmation(
-    `${subject} appears to contain a secret. Share it anyway?`,
-    `Line ${secret.line} looks like ${secret.kind}. The entry is saved in .context. If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
+    `${isOneOfMany ? `"${toPlainTitle(title, 60)}"` : 'This entry'} appears to contain a secret. Share it anyway?`,
+    `Line ${line} looks like ${kind}. The entry is saved in .context. If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
     'Share Anyway',
   );
+}
+
+/** Puts one of a plan's questions to the user. */
+export function confirmStep(question: Question, step: Step, isOneOfMany = false): Promise<boolean> {
+  const name = `"${toPlainTitle(step.title)}"`;
+  switch (question) {
+    case 'secret':
+      return confirmSecret(step, isOneOfMany);
+    case 'reshare':
+      return showConfirmation(
+        `${name} was retracted. Share it again?`,
+        'It may have contained a secret. Make sure that your text is safe for everyone on the hub to read.',
+        'Share Again',
+      );
+    case 'overwrite':
+      return showConfirmation(
+        `${name} isn't based on the newest shared version.`,
+        `That version came from another branch or machine. Your text is saved locally. Merge or rebase before you share it, or overwrite the newer version for all ${isRuleEntryId(step.id) ? 'followers' : 'readers'}.`,
+        'Overwrite with My Version',
+      );
+    case 'unshared edits':
+      return showConfirmation(
+        `${name} has edits that you haven't shared.`,
+        'Sharing this change shares them too.',
+        'Share',
+      );
+  }
 }
 
 export class Sharing {
@@ -75,37 +101,32 @@ export class Sharing {
     });
   }
 
-  /** @returns `undefined` if the project isn't connected or the user canceled */
-  async share(project: Project, entry: PublishedEntry): Promise<ShareOutcome | undefined> {
-    return (await this.shareAll(project, [entry]))[0];
-  }
-
-  /** Shares entries in one request, and reports the result in one message. @returns the outcomes of those it sent */
-  async shareAll(project: Project, entries: readonly PublishedEntry[]): Promise<readonly ShareOutcome[]> {
+  /**
+   * Applies a plan that only sends, in one request, and reports the result in one message.
+   * @returns the outcome of the first step, or `undefined` if the project isn't connected or the user canceled
+   */
+  async share(project: Project, plan: Plan): Promise<ShareOutcome | undefined> {
     const { connection, name } = project;
     if (connection === undefined) {
       const explanation = `${name} is not connected to a hub, so other projects can't see this entry yet.`;
       void showInfo(`Saved in .context. ${explanation}`, ...createConnectActions(project));
-      return [];
+      return undefined;
     }
-    if (entries.length === 0 || !(await this.confirmHub(project, connection))) return [];
-    const allowedEntries: PublishedEntry[] = [];
-    for (const entry of entries) {
-      const isAllowed = await confirmSecret(entry, entries.length > 1);
-      if (isAllowed !== false) allowedEntries.push(isAllowed === true ? { ...entry, allow_secret: true } : entry);
-    }
-    if (allowedEntries.length === 0) return [];
-    const timeoutMs = allowedEntries.length > 1 ? BULK_TIMEOUT_MS : undefined;
-    const progress = { location: vscode.ProgressLocation.Window, title: 'Sharing' };
-    const outcomes = await vscode.window.withProgress(progress, () =>
-      shareEntries(project.paths.root, allowedEntries, { env: process.env, tool: 'vscode', timeoutMs }),
+    if (plan.steps.length === 0 || !(await this.confirmHub(project, connection))) return undefined;
+    const isBulk = plan.steps.length > 1;
+    const ask = (question: Question, step: Step): Promise<boolean> => confirmStep(question, step, isBulk);
+    const checkout = await openEditorCheckout(project.paths);
+    const result = await vscode.window.withProgress(
+      { location: vscode.ProgressLocation.Window, title: 'Sharing' },
+      () => checkout.apply(plan, { ask, timeoutMs: isBulk ? BULK_TIMEOUT_MS : undefined }),
     );
+    const { outcomes } = result;
     const pendingOutcome = outcomes.find((outcome) => outcome.kind === 'pending');
     const wasRestarted = pendingOutcome !== undefined && connection.isLocal && (await this.hub.restartIfCrashed());
     // Notify the running connection that the outbox changed.
     project.syncNow();
     await project.refreshShares();
-    this.reportOutcomes(allowedEntries, outcomes);
+    this.reportOutcomes(result);
     if (outcomes.some(({ kind }) => kind === 'shared')) this.shareEmitter.fire(project);
     if (pendingOutcome !== undefined && !wasRestarted) {
       const reason = isLocalHubStopped(project.status) ? 'The local hub is stopped.' : pendingOutcome.reason.message;
@@ -115,14 +136,15 @@ export class Sharing {
         void showInfo('Saved in .context. It will be shared when you sign in again.', signIn);
       } else this.warnAboutOutage(project, connection, reason);
     }
-    void showFollowUpOffers(project, outcomes).catch((error: unknown) =>
+    void showFollowUpOffers(project, result).catch((error: unknown) =>
       this.log.warn(`${name}: ${getErrorMessage(error)}`),
     );
-    return outcomes;
+    return result.steps[0]?.outcome;
   }
 
-  private reportOutcomes(entries: readonly PublishedEntry[], outcomes: readonly ShareOutcome[]): void {
-    const titles = new Map(entries.map(({ id, content }) => [id, toPlainTitle(getTitle(content))]));
+  private reportOutcomes({ steps, outcomes }: ChangeResult): void {
+    for (const { held } of steps) if (held !== undefined && outcomes.length > 0) void showInfo(toMessageText(held));
+    const titles = new Map(steps.map(({ id, outcome, title }) => [outcome?.id ?? id, toPlainTitle(title)]));
     const sharedOutcomes = outcomes.filter((outcome) => outcome.kind === 'shared');
     const rejections = outcomes.filter((outcome) => outcome.kind === 'refused');
     const [firstShared, firstRejection] = [sharedOutcomes[0], rejections[0]];
@@ -133,7 +155,7 @@ export class Sharing {
     if (firstRejection === undefined) return;
     for (const { id, error } of rejections) this.log.warn(`not shared: ${titles.get(id) ?? id}: ${error.message}`);
     const summary =
-      entries.length === 1
+      outcomes.length === 1
         ? 'Saved in .context, but not shared'
         : `${pluralize(rejections.length, 'entry was', 'entries were')} not shared. "${titles.get(firstRejection.id) ?? ''}"`;
     void showError(`${summary}: ${firstRejection.error.message}`, this.showLogAction);

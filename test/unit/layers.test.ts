@@ -82,6 +82,14 @@ function crossesRuntime(file: string, target: string): boolean {
   return inside(file, 'hub') && !inside(file, 'hub/commands') && inside(target, 'core/client');
 }
 
+/** What queues, sends or builds a version, or marks an entry on the hub. */
+const WRITE_PATH =
+  /^core\/client\/(?:publish\/|retract\/flag-and-retract|outbox\/(?!(?:outbox-view|entry-versions|share-ledger)$)|operations\/(?:plan-|share-rules|edit-files|withdraw-))/;
+
+/** Whether the CLI, the MCP server or the editor would go around `Checkout`. */
+const bypassesOperations = (file: string, target: string): boolean =>
+  (inside(file, 'cli') || inside(file, 'extension')) && WRITE_PATH.test(target);
+
 function violations(file: string, code: string): string[] {
   const rule = RULES.find((layer) => inside(file, layer.folder));
   const folder = path.posix.dirname(file);
@@ -92,7 +100,9 @@ function violations(file: string, code: string): string[] {
     const into = path.posix.dirname(target);
     const isBelow = LAYERS.includes(into) && LAYERS.indexOf(into) <= LAYERS.indexOf(folder);
     const isOwn = into === folder || (rule.alone !== true && ['core', productOf(folder)].includes(productOf(into)));
-    return isBelow && isOwn && !crossesRuntime(file, target) ? [] : [`${file} imports ${target}`];
+    return isBelow && isOwn && !crossesRuntime(file, target) && !bypassesOperations(file, target)
+      ? []
+      : [`${file} imports ${target}`];
   });
   const word = rule.forbidden?.exec(code.replaceAll(/\/\*[\s\S]*?\*\/|\/\/.*/g, ''))?.[0];
   return word === undefined ? wrong : [...wrong, `${file} uses ${word}`];
@@ -161,6 +171,17 @@ describe('layers', () => {
     assert.equal(findCircle(betweenFolders(files))?.join(' → '), undefined);
   });
 
+  it('only the operation layer changes an entry, and only one module derives the IDs of versions', () => {
+    const listUsers = (pattern: RegExp): string[] =>
+      listSourceFiles().filter((file) => !inside(file, 'hub') && pattern.test(read(file)));
+    assert.deepEqual(listUsers(/\b(?:deriveRevisionId|toRuleVersionId)\(/), ['core/client/outbox/build-version.ts']);
+    assert.deepEqual(listUsers(/\bupdateLocalEntry\(.*,/), ['core/client/operations/edit-files.ts']);
+    assert.deepEqual(
+      listUsers(/\.(?:publish|mark)\(/).filter((file) => !inside(file, 'core')),
+      [],
+    );
+  });
+
   it('scripts import only built-ins, because they run before packages are installed', () => {
     const wrong = fs
       .readdirSync(path.join(root, 'scripts'), { encoding: 'utf8', recursive: true })
@@ -196,6 +217,9 @@ describe('layers', () => {
     ['hub/server/example.ts', '../../core/client/publish/outbox'],
     ['hub/web-ui/example.ts', '../state/people'],
     ['cli/example.ts', '../hub/main'],
+    ['cli/mcp/example.ts', '../../core/client/publish/share'],
+    ['cli/commands/example.ts', '../../core/client/outbox/build-version'],
+    ['extension/share/example.ts', '../../core/client/outbox/outbox'],
   ] as const) {
     it(`the check rejects an import of ${specifier} in ${path.posix.dirname(file)}`, () => {
       const target = path.posix.join(path.posix.dirname(file), specifier);

@@ -1,10 +1,6 @@
 /** Formats the share states that need attention, for `ctx status` and `ctx share`. */
 import { shellCommand } from '../../../core/base/shell-quote';
-import {
-  isCorrectedAfterRetraction,
-  type ProjectItem,
-  type ProjectStates,
-} from '../../../core/client/changes/project-states';
+import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/client/changes/project-states';
 import { describeOversharedEntry } from '../../../core/client/changes/overshared-text';
 import { getComparedText } from '../../../core/client/changes/state-resolver';
 import { removeStaleWarning } from '../../../core/client/changes/version-base';
@@ -16,6 +12,7 @@ import { formatStaleSource, type StaleSource } from '../../../core/import/stale-
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers } from '../../common/unmerged-answers';
 import { isOwnRetraction } from '../../../core/client/outbox/entry-versions';
+import type { ProjectItem } from '../../../core/client/changes/project-item';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID_LENGTH = 13;
@@ -87,15 +84,18 @@ function withAnswers(item: ProjectItem): ListedEntry {
 const lacksOnlyWarning = (item: ProjectItem): boolean =>
   removeStaleWarning(item.newerVersion?.content ?? '') === getComparedText(item);
 
-/** Formats one section for each state. Each section suggests the command to run next. */
-export function formatChangeLines({
-  items,
-  conflicts,
-  overshared = [],
-}: Pick<ProjectStates, 'items' | 'conflicts' | 'overshared'>): string[] {
+/**
+ * Formats one section for each state. Each section suggests the command to run next.
+ * @param isCurrent false if the hub may have entries that this machine hasn't received
+ */
+export function formatChangeLines(
+  { items, conflicts, overshared = [] }: Pick<ProjectStates, 'items' | 'conflicts' | 'overshared'>,
+  isCurrent = true,
+): string[] {
   const select = (state: ProjectItem['state']): ProjectItem[] => items.filter((item) => item.state === state);
   const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
   const [diverged, corrected] = [select('diverged'), items.filter(isCorrectedAfterRetraction)];
+  const waiting = items.filter(({ awaitedId, newerVersion }) => awaitedId !== undefined && newerVersion === undefined);
   const ownCorrected = corrected.filter(({ versions }) => isOwnRetraction(versions));
   const otherCorrected = corrected.filter(({ versions }) => !isOwnRetraction(versions));
   const deleted = select('deleted').filter(({ hasUnsharedEdit }) => !hasUnsharedEdit);
@@ -110,6 +110,10 @@ export function formatChangeLines({
     ...conflicts.flatMap((conflict) => ['', sanitizeLine(conflict)]),
     ...overshared.flatMap((entry) => ['', sanitizeLine(describeOversharedEntry(entry))]),
     ...formatSection(formatHeading('Changed since they were shared:', 'ctx share --changed'), edits.map(toEditRow)),
+    ...formatSection(
+      'Replaced here, but still current for readers. To share both, share the replacement:',
+      waiting.map((item) => ({ ...item, details: [shellCommand`ctx share --id ${item.awaitedId ?? ''}`] })),
+    ),
     ...formatSection(
       `Not shared, because a newer version exists. Merge or rebase first, or overwrite: ctx share --id ${formatId(diverged)} --replace`,
       diverged.map(withNewerVersion),
@@ -140,7 +144,7 @@ export function formatChangeLines({
       unmergedYet.map(withNewerVersion),
     ),
     ...formatSection(
-      `${pluralize(neverShared.length, 'entry was', 'entries were')} never shared. To share one: ctx share --id <id>`,
+      `${pluralize(neverShared.length, 'entry was', 'entries were')} never shared${isCurrent ? '' : ', as of the last sync'}. To share one: ctx share --id <id>`,
       neverShared,
     ),
   ];
@@ -164,7 +168,7 @@ const toNames = (items: readonly ProjectItem[]): object[] => items.map(({ id, ty
  */
 export function changesToJson(
   items: readonly ProjectItem[],
-  sentItems = items.filter(({ hasUnsharedEdit }) => hasUnsharedEdit),
+  sentItems: readonly ProjectItem[] = items.filter(({ hasUnsharedEdit }) => hasUnsharedEdit),
 ): object {
   const otherItems = items.filter(({ hasUnsharedEdit }) => !hasUnsharedEdit);
   const behind = otherItems.filter(({ state, newerVersion }) => newerVersion !== undefined && state !== 'diverged');

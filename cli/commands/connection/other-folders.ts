@@ -1,7 +1,7 @@
 /** The part of `ctx status` and `ctx sync` that reports pending entries and open flags in the user's other folders. */
 import { onHubError } from '../../../core/base/errors';
 import { createProjectCache } from '../../../core/client/cache/project-cache';
-import { Outbox } from '../../../core/client/outbox/outbox';
+import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { selectOpenFlags } from '../../../core/client/query/open-flags';
 import { listConnectedProjects } from '../../../core/client/state/connected-projects';
@@ -40,7 +40,9 @@ export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise
     const isCounted = countedProjects.has(getProjectKey(connection));
     countedProjects.add(getProjectKey(connection));
     // Another project's broken files are reported there, and must not fail a command here.
-    const pendingCount = await new Outbox(backup).count().catch(onHubError(() => 0));
+    const pendingCount = await viewOutbox(backup)
+      .count()
+      .catch(onHubError(() => 0));
     const flagCount = isCounted ? 0 : await countOpenFlags(env, connection).catch(onHubError(() => 0));
     if (pendingCount + flagCount === 0) continue;
     const { waiting = 0, flags = 0 } = waitingByRoot.get(root) ?? {};

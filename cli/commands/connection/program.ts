@@ -21,7 +21,7 @@ import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { LEADERLESS_WARNING, type SyncSnapshot } from '../../../core/sync/sync-state';
 import { parseToken } from '../../../core/protocol/token';
 import { addCommand, printResult, formatJsonOutput, type JsonFlag, sanitizeLine } from '../../common/output';
-import { sendFromWorktrees, syncOnce, trySync } from '../../common/hub-operations';
+import { syncOnce, trySync } from '../../common/hub-operations';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { findWaitingFolders, formatWaitingFolders } from './other-folders';
 import { findDroppedEntries, formatDroppedEntries } from './dropped-entries';
@@ -31,6 +31,7 @@ import { addConnectionStatusCommand, addStatusCommand } from './status';
 import { addSemanticSearchCommand } from './semantic-search';
 import { addSubscribeCommands } from './subscription';
 import { summarizeUnshared } from './unshared-summary';
+import { openCommandCheckout, sendFromWorktrees } from '../../common/open-checkout';
 
 /** Syncs once: sends pending entries and receives new ones. */
 async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> {
@@ -41,7 +42,7 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   if (readerPaths !== paths && (await trySync(readerPaths.root, io)).failure === undefined)
     io.stderr("Received the hub's entries, but nothing can be sent from here.\n");
   await requireConnection(paths, io.env);
-  const worktrees = await sendFromWorktrees(paths, io);
+  const worktrees = await sendFromWorktrees(await openCommandCheckout(paths, io), io);
   const { received: receivedCount, shared: ownSharedCount, snapshot } = await syncOnce(paths.root, io);
   const sharedCount = ownSharedCount + worktrees.sharedCount;
   // The sync has already sent the pending entries and explained why this client can't receive entries yet.

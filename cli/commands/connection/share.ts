@@ -1,33 +1,21 @@
-/**
- * `ctx share`: plans what to share (`core/client/publish/plan-share.ts`), sends it (`core/client/publish/share.ts`) and
- * prints the result. It is idempotent, because the hub deduplicates entries by ID.
- */
+/** `ctx share`. It is idempotent, because the hub deduplicates entries by ID. */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { Command } from 'commander';
-import { v7 as uuid } from 'uuid';
 import { ERROR_CODE_INFO, HubError } from '../../../core/base/errors';
 import { MAX_BATCH_ENTRIES, REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { ProgramIo } from '../../../core/base/program-io';
-import type { ProjectItem, ProjectStates } from '../../../core/client/changes/project-states';
-import { VIA_NO_FILE } from '../../../core/client/history/provenance';
-import { planMergeShare } from '../../../core/client/publish/plan-merge';
-import { startBackfill } from '../../../core/client/outbox/backfill-marker';
-import { Outbox } from '../../../core/client/outbox/outbox';
-import { projectPaths } from '../../../core/client/project/project-directory';
-import { type PlanContext, planEditShare, planShareById } from '../../../core/client/publish/plan-share';
-import { share, type ShareResult } from '../../../core/client/publish/share';
+import { describeHiddenEntries } from '../../../core/client/changes/overshared-text';
+import type { ProjectItem } from '../../../core/client/changes/project-item';
+import type { ProjectStates } from '../../../core/client/changes/project-states';
+import { type ChangeResult, type Plan, toError } from '../../../core/client/operations/change';
+import type { Checkout } from '../../../core/client/operations/checkout';
+import type { SendOptions } from '../../../core/client/operations/send-steps';
+import { viewOutbox } from '../../../core/client/outbox/outbox-view';
+import { parseIdentifier } from '../../../core/client/query/find-entry';
 import { requireConnection } from '../../../core/client/state/connection-file';
-import { ensureHubFolder } from '../../../core/client/state/hub-folder';
-import {
-  checkPublishedEntry,
-  parseEntryLines,
-  isEntryId,
-  isEntryType,
-  normalizeContent,
-  type PublishedEntry,
-  getTitle,
-} from '../../../core/entry/entry';
+import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-folder';
+import { parseEntryLines, isEntryId, isEntryType, type PublishedEntry, getTitle } from '../../../core/entry/entry';
 import type { EntryKind } from '../../../core/entry/entry-kind';
 import { isRuleEntryId, RULE_ID_PREFIX } from '../../../core/entry/rule-id';
 import { getEntryStatus } from '../../../core/entry/status';
@@ -36,29 +24,35 @@ import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { parseKind, parseType } from '../../common/entry-options';
 import { offerToClearFlags } from '../../common/flag-offer';
-import { sendFromWorktrees, trySync } from '../../common/hub-operations';
+import { trySync } from '../../common/hub-operations';
+import { sendFromWorktrees } from '../../common/open-checkout';
 import {
   addCommand,
   printResult,
   formatJsonOutput,
-  type JsonFlag,
   createNoticePrinter,
   pluralize,
   sanitizeLine,
+  sanitizeTitle,
 } from '../../common/output';
-import { toShareOptions } from '../../common/share-options';
+import { createPrompter, type InputFlags } from '../../common/prompts';
 import { readImportEvidence, refreshImports } from '../../import/merged-imports';
 import { findStaleSources, listStaleSources } from '../../import/stale-imports';
-import { type CommandContext, requireCurrentProject } from '../command-context';
-import { stripProjectPrefix } from '../entry-lookup';
-import { resolveLocalId } from '../flag-and-retract';
-import { reportShares, getShareExitCode, shareOutcomeToJson } from '../share-report';
-import { describeHiddenEntries } from '../../../core/client/changes/overshared-text';
-import { changesToJson, formatChangeLines, formatEntryList, formatEntryState, toEditRow } from './change-report';
+import type { CommandContext } from '../command-context';
+import { findOwnId, openCurrentCheckout } from '../own-item';
+import { reportHeld, reportShares, getShareExitCode, shareOutcomeToJson } from '../share-report';
+import {
+  changesToJson,
+  formatChangeLines,
+  formatEntryList,
+  formatEntryState,
+  formatSection,
+  toEditRow,
+} from './change-report';
 import { summarizeUnshared, type UnsharedSummary } from './unshared-summary';
 import { SUMMARIES } from '../summaries';
 
-interface ShareFlags extends JsonFlag {
+interface ShareFlags extends InputFlags {
   readonly pending?: boolean;
   readonly changed?: boolean;
   readonly rules?: boolean;
@@ -71,16 +65,15 @@ interface ShareFlags extends JsonFlag {
   readonly allowSecret?: boolean;
 }
 
-interface SendContext {
-  readonly projectDir: string;
+interface ShareContext {
+  readonly checkout: Checkout;
+  readonly folder: HubFolder;
   readonly flags: ShareFlags;
   readonly io: ProgramIo;
 }
 
-type ShareContext = SendContext & PlanContext;
-
 /** CI jobs start with an empty cache and must download the project's history. */
-const CI_SYNC_TIMEOUT_MS = 60_000;
+const FULL_SYNC_TIMEOUT_MS = 60_000;
 
 /** @returns the exit code, like every function that it calls to share something */
 export async function runShare(
@@ -90,39 +83,27 @@ export async function runShare(
   { io }: CommandContext,
 ): Promise<number> {
   checkFlags(type, flags);
-  const { id, from: sourceFile, changed, rules, merged, replace, dryRun } = flags;
-  const paths = requireCurrentProject({ io });
-  const sendContext = { projectDir: paths.root, flags, io };
-  if ((type ?? id ?? sourceFile ?? changed ?? rules ?? merged ?? flags.type) === undefined) {
-    // With queued entries, the error also says how many are pending.
-    if ((await new Outbox(ensureHubFolder(paths, io.env)).count()) === 0) await requireConnection(paths, io.env);
-    const worktrees = await sendFromWorktrees(paths, io);
-    if (worktrees.sharedCount > 0)
-      io.stderr(`Shared ${pluralize(worktrees.sharedCount, 'entry', 'entries')} from worktrees.\n`);
-    const exitCode = await sendAndPrintTotals([], sendContext, () => summarizeUnshared(paths, io, true));
-    return exitCode === 0 && worktrees.pendingCount > 0 ? ERROR_CODE_INFO.not_shared.exit : exitCode;
-  }
-
-  const { project } = await requireConnection(paths, io.env);
-  const printWarningPreview = (title: string, warning: string): void =>
-    io.stderr(`Would add a warning to "${sanitizeLine(title)}": ${sanitizeLine(warning)}\n`);
-  const context: ShareContext = {
-    ...sendContext,
-    folder: ensureHubFolder(paths, io.env),
-    project,
-    signal: io.signal,
-    previewWarning: dryRun === true ? printWarningPreview : undefined,
-  };
+  const { id, from: sourceFile, changed, rules, merged } = flags;
+  const checkout = await openCurrentCheckout({ io });
+  const context = { checkout, folder: ensureHubFolder(checkout.paths, io.env), flags, io };
+  if ((type ?? id ?? sourceFile ?? changed ?? rules ?? merged ?? flags.type) === undefined) return shareQueued(context);
+  await requireConnection(checkout.paths, io.env);
   if (rules === true) return shareEdits(context, ['rule']);
   if ((changed ?? flags.type) !== undefined) return shareEdits(context, flags.type && parseKinds(flags.type));
   if (merged === true) return shareMergedBranch(context);
   if (sourceFile !== undefined) return shareFile(sourceFile, context);
-  // Sync first, so that the replacement supersedes the hub's latest version.
-  if (replace === true) await trySync(paths.root, io, REQUEST_TIMEOUT_MS, true);
-  const entry = id === undefined ? await createEntry(type ?? '', content, io) : await findEntryToShare(id, context);
-  if (id === undefined && flags.json !== true)
-    io.stderr(`This form writes no file. To also keep an entry in .context, use: ctx add ${entry.type} "…" --share\n`);
-  return sendAndPrintOutcomes([entry], context);
+  return id === undefined ? shareText(type ?? '', content, context) : shareById(id, context);
+}
+
+async function shareQueued(context: ShareContext): Promise<number> {
+  const { checkout, folder, io } = context;
+  // With queued entries, the error also says how many are pending.
+  if ((await viewOutbox(folder).count()) === 0) await requireConnection(checkout.paths, io.env);
+  const worktrees = await sendFromWorktrees(checkout, io);
+  if (worktrees.sharedCount > 0)
+    io.stderr(`Shared ${pluralize(worktrees.sharedCount, 'entry', 'entries')} from worktrees.\n`);
+  const exitCode = await sendAndPrintTotals({ steps: [] }, context, () => summarizeUnshared(checkout.paths, io, true));
+  return exitCode === 0 && worktrees.pendingCount > 0 ? ERROR_CODE_INFO.not_shared.exit : exitCode;
 }
 
 /** @throws HubError `usage` if the options conflict */
@@ -155,51 +136,82 @@ async function warnAboutUncommittedRules(items: readonly ProjectItem[], { folder
     createNoticePrinter(io)(`${file} has never been committed, so followers get a rule that isn't in your repository.`);
 }
 
+/** Adds a warning for other projects to each shared entry that mentions deleted code. A dry run only lists them. */
+async function addWarnings({ checkout, flags, io }: ShareContext): Promise<void> {
+  const plan = await checkout.plan({ kind: 'warn' });
+  if (flags.dryRun !== true && plan.steps.length > 0) await checkout.apply(plan);
+  for (const { title, edit } of flags.dryRun === true ? plan.steps : []) {
+    const warning = edit?.kind === 'update' ? edit.fields['not confirmed'] : undefined;
+    io.stderr(`Would add a warning to "${sanitizeLine(title)}": ${sanitizeLine(warning ?? '')}\n`);
+  }
+}
+
+/** Says why `--type` leaves out entries that `ctx status` lists as never shared. */
+function explainLeftOut(items: readonly ProjectItem[], io: ProgramIo): void {
+  const guidelineCount = items.filter(({ isLocalGuideline }) => isLocalGuideline).length;
+  const obsoleteItems = items.filter(({ isLocalGuideline }) => isLocalGuideline !== true);
+  const lines = [
+    ...formatSection(
+      'Left out, because they are obsolete or finished. To share one: ctx share --id <id>',
+      obsoleteItems,
+    ).slice(1),
+    ...(guidelineCount === 0
+      ? []
+      : [`Left out ${pluralize(guidelineCount, 'imported guideline')}. To share one: ctx share --id <id>`]),
+  ];
+  if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
+}
+
 /**
  * Runs `--changed`, `--type` or `--rules`. Syncs first, because another machine may have shared a newer version. If the
  * hub is unreachable, the edits are queued.
  * @param kinds shares only these kinds, including entries that were never shared
  */
 async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | undefined): Promise<number> {
-  const { projectDir, flags, io } = context;
-  // Only receive, because an edit takes the place of its queued text.
-  await trySync(projectDir, io, undefined, true);
-  const { shares, states } = await planEditShare(context, kinds);
-  const [sentItems, entries] = [shares.map(({ item }) => item), shares.map(({ nextVersion }) => nextVersion)];
+  const { checkout, flags, io } = context;
+  await checkout.receive(FULL_SYNC_TIMEOUT_MS);
+  if (kinds?.every((kind) => kind === 'rule') !== true) await addWarnings(context);
+  const plan = await checkout.plan({ kind: 'share edits', kinds });
+  const { items: sentItems, leftOutItems, states } = plan;
   if (kinds !== undefined) await warnAboutUncommittedRules(sentItems, context);
   const entryList = `${formatEntryList(sentItems.map(toEditRow)).join('\n')}\n`;
   const reportedItems = states.items.filter(({ versions }) => kinds === undefined || versions.length > 0);
   const jsonFields = { changes: changesToJson(reportedItems, sentItems) };
-  const shouldSend = flags.dryRun !== true && entries.length > 0;
+  const shouldSend = flags.dryRun !== true && sentItems.length > 0;
   if (!shouldSend) {
     const emptyMessage = `No ${kinds?.map((kind) => `${kind}s`).join(' or ') ?? 'changes'} to share\n`;
-    const text = entries.length === 0 ? emptyMessage : `Would share:\n${entryList}`;
+    const text = sentItems.length === 0 ? emptyMessage : `Would share:\n${entryList}`;
     printResult(flags, io, 'shared', { entries: [], ...jsonFields }, text);
   }
-  const isSkippedChange = ({ state, hasUnsharedEdit }: ProjectItem): boolean =>
-    !hasUnsharedEdit && (state === 'diverged' || state === 'deleted' || state === 'retracted');
+  const isSkippedChange = ({ id, state, hasUnsharedEdit, awaitedId }: ProjectItem): boolean =>
+    awaitedId === undefined
+      ? !hasUnsharedEdit && (state === 'diverged' || state === 'deleted' || state === 'retracted')
+      : !plan.steps.some((step) => step.id === id);
   printSkipped({ conflicts: states.conflicts, items: states.items.filter(isSkippedChange) }, io);
+  explainLeftOut(leftOutItems, io);
   describeHiddenEntries(states).forEach(createNoticePrinter(io));
-  if (!shouldSend && flags.dryRun !== true && (await new Outbox(context.folder).count()) > 0)
-    await trySync(projectDir, io);
+  if (!shouldSend && flags.dryRun !== true && (await viewOutbox(context.folder).count()) > 0)
+    await trySync(checkout.paths.root, io);
   if (!shouldSend) return 0;
   if (flags.json !== true) io.stdout(entryList);
-  return sendAndPrintOutcomes(entries, context, jsonFields);
+  return sendAndPrintOutcomes(plan, context, jsonFields);
 }
 
 /** Runs `--merged`, which is the CI job. */
 async function shareMergedBranch(context: ShareContext): Promise<number> {
-  const { projectDir, flags, io } = context;
-  const { failure } = await trySync(projectDir, io, CI_SYNC_TIMEOUT_MS);
+  const { checkout, folder, flags, io } = context;
+  const { failure } = await trySync(checkout.paths.root, io, FULL_SYNC_TIMEOUT_MS);
   if (failure !== undefined) throw new HubError('unreachable', failure);
   const importResult = await importChangedSources(context);
-  const imports = importResult && (await readImportEvidence(context.folder, importResult));
-  const { entries, skipped, notices } = await planMergeShare(context, imports);
-  printSkipped(skipped, io);
-  for (const notice of notices) createNoticePrinter(io)(notice);
+  const imports = importResult && (await readImportEvidence(folder, importResult));
+  await addWarnings(context);
+  const plan = await checkout.plan({ kind: 'share merged', imports });
+  printSkipped(plan.skipped, io);
+  for (const notice of plan.notices) createNoticePrinter(io)(notice);
   // Fail the job on conflicts, because people rarely read the log of a passing job.
-  const exitCode = skipped.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
-  if (flags.dryRun !== true) return (await sendAndPrintTotals(entries, context)) || exitCode;
+  const exitCode = plan.skipped.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
+  if (flags.dryRun !== true) return (await sendAndPrintTotals(plan, context)) || exitCode;
+  const entries = plan.steps.flatMap(({ version }) => version ?? []);
   const jsonEntries = entries.map((entry) => ({ id: entry.id, type: entry.type, standing: getEntryStatus(entry) }));
   const lines = entries.map((entry) => `${formatPreviewLine(entry)}${formatEntryState(entry)}\n`);
   printResult(flags, io, 'shared', { entries: jsonEntries }, lines.join(''));
@@ -207,13 +219,13 @@ async function shareMergedBranch(context: ShareContext): Promise<number> {
 }
 
 /** Imports the files that have changed since their last import. A dry run only lists them. */
-async function importChangedSources({ folder, project, signal, flags, io }: ShareContext) {
+async function importChangedSources({ checkout, folder, flags, io }: ShareContext) {
   if (flags.dryRun === true) {
-    for (const source of await findStaleSources(folder.project, signal))
+    for (const source of await findStaleSources(checkout.paths, io.signal))
       io.stderr(`Would import ${sanitizeLine(formatStaleSource(source))}\n`);
     return undefined;
   }
-  const importResult = await refreshImports(folder, project, signal);
+  const importResult = await refreshImports(checkout, folder, io.signal);
   for (const source of listStaleSources(importResult))
     io.stderr(`Imported ${sanitizeLine(formatStaleSource(source))}\n`);
   return importResult;
@@ -221,10 +233,10 @@ async function importChangedSources({ folder, project, signal, flags, io }: Shar
 
 /** Runs `--from`, which reads a JSON Lines file. */
 async function shareFile(file: string, context: ShareContext): Promise<number> {
-  const { folder, project, flags, io } = context;
+  const { checkout, flags, io } = context;
   const absolutePath = path.resolve(io.cwd, file);
   const text = await fsp.readFile(absolutePath, 'utf8').catch(rethrowFileError('read', absolutePath));
-  const allLines = parseEntryLines(text, absolutePath, project);
+  const allLines = parseEntryLines(text, absolutePath, checkout.project);
   const projectLines = allLines.filter((line) => line !== 'foreign');
   const skippedCount = allLines.length - projectLines.length;
   if (skippedCount > 0) io.stderr(`Skipped ${pluralize(skippedCount, 'entry', 'entries')} from other projects.\n`);
@@ -237,80 +249,84 @@ async function shareFile(file: string, context: ShareContext): Promise<number> {
     if (line instanceof HubError) throw line;
     return line;
   });
-  if (entries.length > 0) await startBackfill(folder);
-  return sendAndPrintTotals(entries, context);
+  return sendAndPrintTotals(await checkout.plan({ kind: 'resend', entries }), context);
 }
 
-/** Builds an entry from the `<type> <content>` arguments. If the content is `-`, it is read from standard input. */
-async function createEntry(type: string, content: string | undefined, io: ProgramIo): Promise<PublishedEntry> {
+/** Runs the form `<type> <content>`. If the content is `-`, it is read from standard input. */
+async function shareText(typeName: string, content: string | undefined, context: ShareContext): Promise<number> {
+  const { checkout, flags, io } = context;
   if (content === undefined) {
-    const advice = isEntryType(type)
-      ? `To share this project's ${type}s, run: ctx share --type ${type}. To write one: ctx add ${type} "…" --share`
-      : `To share an existing entry, run: ctx share --id ${sanitizeLine(type)}`;
+    const advice = isEntryType(typeName)
+      ? `To share this project's ${typeName}s, run: ctx share --type ${typeName}. To write one: ctx add ${typeName} "…" --share`
+      : `To share an existing entry, run: ctx share --id ${sanitizeLine(typeName)}`;
     throw new HubError('usage', `The content is missing. ${advice}`);
   }
-  const text = content === '-' ? await io.readStdin() : content;
-  const entry = {
-    id: uuid(),
-    type: parseType(type),
-    content: normalizeContent(text),
-    timestamp: new Date().toISOString(),
-    meta: { via: VIA_NO_FILE },
-  };
-  checkPublishedEntry(entry);
-  return entry;
+  const [text, type] = [content === '-' ? await io.readStdin() : content, parseType(typeName)];
+  const plan = await checkout.plan({ kind: 'publish', type, content: text });
+  if (flags.json !== true)
+    io.stderr(`This form writes no file. To also keep an entry in .context, use: ctx add ${type} "…" --share\n`);
+  return sendAndPrintOutcomes(plan, context);
 }
 
-function findEntryToShare(idArgument: string, context: ShareContext): Promise<PublishedEntry> {
-  const { project, flags, io } = context;
-  const reference = stripProjectPrefix(idArgument, project);
-  if (!reference.startsWith(RULE_ID_PREFIX) && !isEntryId(reference.replace(/^#/, '')))
+async function shareById(reference: string, context: ShareContext): Promise<number> {
+  const { checkout, flags, io } = context;
+  const shouldReplace = flags.replace === true;
+  // Sync first, so that the replacement supersedes the hub's latest version.
+  if (shouldReplace) await checkout.receive(REQUEST_TIMEOUT_MS);
+  const id = (await findOwnId(checkout, reference, 'share --id')) ?? parseIdentifier(reference).id;
+  if (!id.startsWith(RULE_ID_PREFIX) && !isEntryId(id))
     throw new HubError(
       'usage',
-      `"${reference}" is not a valid entry ID. Use up to 128 characters from A-Z a-z 0-9 . _ : -`,
+      `"${sanitizeLine(reference)}" is not a valid entry ID. Use up to 128 characters from A-Z a-z 0-9 . _ : -`,
     );
-  return planShareById(context, reference, {
-    shouldReplace: flags.replace === true,
-    resolveId: (localIds) => resolveLocalId(reference, localIds, project, io),
-  });
+  const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, shouldReplace });
+  const [{ title = '', question, refusal } = {}] = plan.steps;
+  const prompt = `"${sanitizeTitle(title)}" was retracted, maybe because of a secret. Is your text safe to share?`;
+  const isAgreed = question === 'reshare' && (await createPrompter(flags, io)?.confirm(prompt)) === true;
+  if (refusal !== undefined && !isAgreed) throw toError(refusal);
+  return sendAndPrintOutcomes(plan, context);
 }
 
+/** The command has already asked whether to share a retracted entry again. */
+const createAnswers =
+  ({ allowSecret }: ShareFlags): SendOptions['ask'] =>
+  (question) =>
+    question === 'secret' ? allowSecret : question === 'reshare' || undefined;
+
 /** Sends with no overall timeout, and shows the progress. */
-function sendInBulk(entries: readonly PublishedEntry[], { projectDir, flags, io }: SendContext): Promise<ShareResult> {
+function sendInBulk(plan: Plan, { checkout, flags, io }: ShareContext): Promise<ChangeResult> {
   const progress = showProgress(io, 'Publishing');
   const onRateLimit = (sharedCount: number): void => {
     progress.end();
     io.stderr(`The hub asked to slow down. ${sharedCount} shared so far.\n`);
   };
-  // A file's entries keep the tool that wrote them.
-  const options = { ...toShareOptions(io), ...(flags.from !== undefined && { tool: undefined }) };
   const bulk = { onProgress: progress.update, onRateLimit };
-  return share(projectDir, applyAllowSecret(entries, flags), { ...options, bulk }).finally(progress.end);
+  return checkout.apply(plan, { ask: createAnswers(flags), bulk, sendsQueued: true }).finally(progress.end);
 }
 
-async function sendAndPrintOutcomes(
-  entries: readonly PublishedEntry[],
-  context: SendContext,
-  jsonFields = {},
-): Promise<number> {
-  const { projectDir, flags, io } = context;
-  const { outcomes } = await (entries.length > MAX_BATCH_ENTRIES
-    ? sendInBulk(entries, context)
-    : share(projectDir, applyAllowSecret(entries, flags), toShareOptions(io)));
+async function sendAndPrintOutcomes(plan: Plan, context: ShareContext, jsonFields = {}): Promise<number> {
+  const { checkout, flags, io } = context;
+  const result = await (plan.steps.length > MAX_BATCH_ENTRIES
+    ? sendInBulk(plan, context)
+    : checkout.apply(plan, { ask: createAnswers(flags) }));
+  const { outcomes } = result;
   if (flags.json !== true) reportShares(outcomes, io);
   else io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...jsonFields }));
-  await offerToClearFlags(projectPaths(projectDir), outcomes, flags, io);
+  reportHeld(result, io);
+  await offerToClearFlags(checkout, outcomes, flags, io);
   return getShareExitCode(outcomes);
 }
 
 /** @param summarize describes what the command leaves unshared */
 async function sendAndPrintTotals(
-  entries: readonly PublishedEntry[],
-  context: SendContext,
+  plan: Plan,
+  context: ShareContext,
   summarize?: () => Promise<UnsharedSummary>,
 ): Promise<number> {
   const { flags, io } = context;
-  const { sharedCount, pendingCount, rejections, sendError } = await sendInBulk(entries, context);
+  const result = await sendInBulk(plan, context);
+  const { sharedCount = 0, pendingCount = 0, rejections = [], sendError } = result.totals ?? {};
+  reportHeld(result, io);
   if (sendError !== undefined) {
     const subject = pluralize(pendingCount, 'entry is', 'entries are');
     io.stderr(`ctx: ${subject} still pending (${sendError.code}): ${sendError.message}\n`);
@@ -321,7 +337,7 @@ async function sendAndPrintTotals(
     code: error.code,
     reason: error.message,
   }));
-  const isIdle = entries.length + sharedCount + rejections.length === 0;
+  const isIdle = plan.steps.length + sharedCount + rejections.length === 0;
   const text = isIdle ? 'The outbox is empty\n' : `Shared ${pluralize(sharedCount, 'entry', 'entries')}\n`;
   const summary = await summarize?.();
   const fields = {
@@ -334,9 +350,6 @@ async function sendAndPrintTotals(
   for (const { id, code, reason } of jsonRejections) io.stderr(`ctx: entry ${id} was rejected (${code}): ${reason}\n`);
   return rejections[0]?.error.codeInfo.exit ?? 0;
 }
-
-const applyAllowSecret = (entries: readonly PublishedEntry[], { allowSecret }: ShareFlags): readonly PublishedEntry[] =>
-  allowSecret === true ? entries.map((entry) => ({ ...entry, allow_secret: true })) : entries;
 
 function printSkipped(skipped: Pick<ProjectStates, 'items' | 'conflicts'>, io: ProgramIo): void {
   const lines = formatChangeLines(skipped).slice(1);

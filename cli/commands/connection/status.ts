@@ -9,7 +9,7 @@ import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { withSession } from '../../../core/client/transport/hub-session';
 import { openProjectSession } from '../../../core/client/transport/address-failover';
 import { explainWorktreeName } from '../../../core/client/project/worktree-name';
-import { Outbox } from '../../../core/client/outbox/outbox';
+import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { type ProjectStates, readProjectStates, usesRules } from '../../../core/client/changes/project-states';
 import { readCursor } from '../../../core/client/cache/project-cache';
 import { requireReadableProject } from '../../../core/client/query/reader-project';
@@ -57,7 +57,7 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   const nameWarning = explainWorktreeName(paths, connection.project);
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
   const folder = ensureHubFolder(paths, env);
-  const outbox = new Outbox(folder);
+  const outbox = viewOutbox(folder);
   const cursor = await readCursor(paths, env);
   const sessionPromise = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
   const probeResult = await withSession(sessionPromise, (session) => probeHub(session, cursor)).catch(
@@ -183,7 +183,7 @@ function formatDetails(status: ProjectStatus): string[] {
     `Outbox:   ${pendingEntries.length === 0 ? 'empty' : `${pendingEntries.length} pending`}${unverifiedNote}`,
     ...rejections.map(({ entry, error }) => `Rejected: ${entry.id} (${error.code}): ${error.message}`),
     ...formatStaleImports(status.staleImports),
-    ...formatChangeLines(states),
+    ...formatChangeLines(states, !(status.hub instanceof HubError) && getLag(status.hub, cursor) === 0),
   ];
 }
 
@@ -218,7 +218,7 @@ function formatSummary({
     isSyncIncomplete || isLeaderless ? 'connected, but not synced' : needsAttention ? 'connected' : 'up to date';
   const connectionLabel = isOffline ? 'not connected' : isRestored(hub) ? 'connected' : syncLabel;
   const explanationLines = isOffline
-    ? [sanitizeLine(hub.message)]
+    ? [sanitizeLine(hub.message), ...(needsAttention ? ['The states below are as of the last sync.'] : [])]
     : isRestored(hub)
       ? ['The hub was restored. Run "ctx sync".']
       : [];
@@ -228,7 +228,7 @@ function formatSummary({
     ...explanationLines,
     ...(isLeaderless ? [LEADERLESS_WARNING] : []),
     ...formatStaleImports(staleImports),
-    ...formatChangeLines(states),
+    ...formatChangeLines(states, !isOffline && !isSyncIncomplete),
     ...formatSection(formatHeading('Pending:', 'ctx sync'), pendingRows),
     ...rejections.flatMap(({ entry, error }) => ['', `Rejected: ${entry.id}: ${error.message}`]),
     ...formatNews(news, project),

@@ -2,8 +2,7 @@
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { describeHiddenEntries } from '../../../core/client/changes/overshared-text';
-import { type ProjectStates, readProjectStates } from '../../../core/client/changes/project-states';
-import { isNewAndCurrent } from '../../../core/client/publish/plan-share';
+import { isNewAndCurrent, type ProjectStates, readProjectStates } from '../../../core/client/changes/project-states';
 import { readVersions } from '../../../core/client/outbox/entry-versions';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { requireConnection } from '../../../core/client/state/connection-file';
@@ -49,7 +48,8 @@ export async function summarizeUnshared(
   const { items, conflicts } = states;
   const changed = items.filter(({ hasUnsharedEdit }) => hasUnsharedEdit);
   const otherCount = items.filter(
-    ({ state, hasUnsharedEdit }) => !hasUnsharedEdit && (state === 'diverged' || state === 'deleted'),
+    ({ state, hasUnsharedEdit, awaitedId }) =>
+      !hasUnsharedEdit && (state === 'diverged' || state === 'deleted' || awaitedId !== undefined),
   ).length;
   const lines = [
     ...(changed.length === 0

@@ -1,16 +1,20 @@
 /** Shares the new rule for `ctx add rule --share`. */
 import { HubError, onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { resolveRuleEntry } from '../../../core/client/changes/rule-states';
+import { type ShareOutcome, toError } from '../../../core/client/operations/change';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
-import { shareEntry, type ShareOutcome } from '../../../core/client/publish/share';
 import { requireConnection } from '../../../core/client/state/connection-file';
-import { ensureHubFolder } from '../../../core/client/state/hub-folder';
-import { trySync } from '../../common/hub-operations';
-import { toShareOptions } from '../../common/share-options';
+import { toRuleEntryId } from '../../../core/entry/rule-id';
+import { sha256Hex } from '../../../core/machine/files/sha256';
+import { openCommandCheckout } from '../../common/open-checkout';
+import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 
 /** @throws HubError `not_shared` if the project isn't connected */
-export async function shareAddedRule(paths: ProjectPaths, name: string, io: ProgramIo): Promise<ShareOutcome> {
+export async function shareAddedRule(
+  paths: ProjectPaths,
+  name: string,
+  io: ProgramIo,
+): Promise<ShareOutcome | undefined> {
   const id = `rule:${name}`;
   await requireConnection(paths, io.env).catch(
     onHubError((cause) => {
@@ -18,8 +22,11 @@ export async function shareAddedRule(paths: ProjectPaths, name: string, io: Prog
       throw new HubError('not_shared', `The rule is saved, but wasn't shared. ${cause.message}`, { cause, advice });
     }),
   );
+  const checkout = await openCommandCheckout(paths, io);
   // A teammate may have shared a rule with this name.
-  await trySync(paths.root, io);
-  const entry = await resolveRuleEntry(ensureHubFolder(paths, io.env), id, false);
-  return shareEntry(paths.root, entry, toShareOptions(io));
+  await checkout.receive(REQUEST_TIMEOUT_MS);
+  const plan = await checkout.plan({ kind: 'share', ids: [toRuleEntryId(name, sha256Hex)], isDeliberate: true });
+  const [{ refusal } = {}] = plan.steps;
+  if (refusal !== undefined) throw toError(refusal);
+  return (await checkout.apply(plan)).outcomes[0];
 }

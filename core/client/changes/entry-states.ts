@@ -9,15 +9,16 @@ import { REMOVED_STATUS } from '../../review/verdicts';
 import { computeSimilarity } from '../../search/query';
 import { isDeletedInCommits, readBranchIds, readBranchTip } from '../history/entry-history';
 import { getProvenance } from '../history/provenance';
-import { comesFromRuleFiles, listUnseenIds, toVersionedEntry, type VersionIndex } from '../outbox/entry-versions';
-import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
+import { comesFromRuleFiles, listUnseenIds, type VersionIndex } from '../outbox/entry-versions';
+import { getTextAsShared, getTextForms } from '../project/legacy-text';
 import { readLocalEntries } from '../project/local-entries';
 import { projectPaths } from '../project/project-directory';
 import type { HubFolder } from '../state/hub-folder';
 import { SharedTexts } from './shared-texts';
-import { isUnchanged, type ItemComparer, type ItemState, StateResolver } from './state-resolver';
-import type { TrackedItem } from './tracked-item';
+import { isUnchanged, type ItemComparer, StateResolver } from './state-resolver';
+import type { ProjectItem, ItemFacts } from './project-item';
 import { listVersionIds, VersionHistory } from './version-base';
+import { isWithheldText } from '../outbox/build-version';
 
 interface FileEntry {
   readonly id: string;
@@ -47,14 +48,14 @@ function createComparer({ folder, project, versions, entries }: StateQuery, hist
     const texts = await SharedTexts.load(folder, knownVersions);
     return new Set([texts.ownClient, ...knownVersions.map((version) => texts.get(version)?.client)]);
   });
-  const wasCommitted = async (item: TrackedItem): Promise<boolean> => {
+  const wasCommitted = async (item: ItemFacts): Promise<boolean> => {
     const [branchIds, ids] = [await readIds(), listVersionIds(item, item.versions)];
     if (ids.some((id) => branchIds?.has(id) === true)) return true;
     // A shallow clone has no such list, and it comes from patches, which may show only part of a derived ID's heading.
     const mayBeUnlisted = branchIds === undefined || ids.some(isDerivedId);
     return mayBeUnlisted && (await history.listCommits(item, item.versions)).length > 0;
   };
-  const wasDeleted = async (item: TrackedItem): Promise<boolean> => {
+  const wasDeleted = async (item: ItemFacts): Promise<boolean> => {
     if (await wasCommitted(item)) return true;
     // Without Git history, the only evidence that an entry was once in a file is that this folder shared it.
     const sentEntry = item.versions.at(-1)?.entry;
@@ -70,10 +71,7 @@ function createComparer({ folder, project, versions, entries }: StateQuery, hist
       content === undefined
         ? wasDeleted({ ...item, content })
         : (await history.findBase({ ...item, content }, item.versions)) !== 'older',
-    isWithheld: ({ id, type, ...forms }) =>
-      listForms(forms).some((content) =>
-        versions.has(toVersionedEntry({ id, type, content, timestamp: '' }, versions, true).id),
-      ),
+    isWithheld: (item) => isWithheldText(item, versions),
     async listTexts(item, refs) {
       if ((await history.readHistory(item.type, refs)) === undefined) return undefined;
       return (await history.listCommits(item, item.versions, refs)).map(({ content }) => content);
@@ -103,7 +101,7 @@ function createComparer({ folder, project, versions, entries }: StateQuery, hist
  */
 const MIN_RENAME_SIMILARITY = 0.5;
 
-function listMissingItems({ versions, types }: StateQuery, fileItems: readonly TrackedItem[]): TrackedItem[] {
+function listMissingItems({ versions, types }: StateQuery, fileItems: readonly ItemFacts[]): ItemFacts[] {
   const presentChains = new Set(fileItems.map((item) => item.versions));
   return [...new Set(versions.values())].flatMap((chain) => {
     const newest = chain.at(-1);
@@ -118,9 +116,9 @@ function listMissingItems({ versions, types }: StateQuery, fileItems: readonly T
  * @returns the state of each of the given entries, in order, followed by the entries that are in no file and are
  * deleted, unmerged or pending
  */
-export async function readEntryStates(query: StateQuery): Promise<readonly ItemState[]> {
+export async function readEntryStates(query: StateQuery): Promise<readonly ProjectItem[]> {
   const history = new VersionHistory(query.folder, query.project);
-  const fileItems: TrackedItem[] = [];
+  const fileItems: ItemFacts[] = [];
   for (const entry of query.entries) {
     const { id, type, title, date } = entry;
     const item = { id, type, title, date, content: getSharedContent(entry), versions: query.versions.get(id) ?? [] };
@@ -136,17 +134,17 @@ export async function readEntryStates(query: StateQuery): Promise<readonly ItemS
     createComparer(query, history),
     'states.jsonl',
   );
-  const states = new Map<TrackedItem, ItemState>();
+  const states = new Map<ItemFacts, ProjectItem>();
   for (const item of differingItems) states.set(item, await resolver.resolve(item));
 
   const neverSharedItems = new Set(fileItems.filter(({ versions }) => versions.length === 0));
-  const missingStates: ItemState[] = [];
+  const missingStates: ProjectItem[] = [];
   for (const { versions, ...item } of missingItems) {
     const contents = versions.map((version) => resolver.texts.getContent(version));
     const content = contents.at(-1);
     const title = content === undefined ? item.title : getTitle(content);
     // This branch may have had any of the versions.
-    const isSuccessor = (candidate: TrackedItem): boolean =>
+    const isSuccessor = (candidate: ItemFacts): boolean =>
       candidate.type === item.type &&
       contents.some((text = '') => computeSimilarity(candidate.title, getTitle(text)) >= MIN_RENAME_SIMILARITY);
     const mayBeRenamed =

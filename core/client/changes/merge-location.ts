@@ -17,20 +17,20 @@ import { listStashCommits } from '../history/entry-history';
 import { getProvenance, readCachedRepositoryId } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
 import type { SharedTexts } from './shared-texts';
-import type { TrackedItem } from './tracked-item';
+import type { ItemFacts } from './project-item';
 import { removeStaleWarning } from './version-base';
 
 /** Reads an entry's or rule's text from Git. Each function returns text in the form that would be shared. */
 export interface ItemHistory {
   /** @param refs revisions in `git log` syntax @returns the committed texts, or undefined if Git fails */
-  readonly listTexts: (item: TrackedItem, refs: readonly string[]) => Promise<readonly string[] | undefined>;
+  readonly listTexts: (item: ItemFacts, refs: readonly string[]) => Promise<readonly string[] | undefined>;
   /** Whether `listTexts` may have left out older commits. */
-  readonly isTruncated?: (item: TrackedItem, refs: readonly string[]) => Promise<boolean>;
-  readonly isDeletedIn: (item: TrackedItem, refs: readonly string[]) => Promise<boolean>;
+  readonly isTruncated?: (item: ItemFacts, refs: readonly string[]) => Promise<boolean>;
+  readonly isDeletedIn: (item: ItemFacts, refs: readonly string[]) => Promise<boolean>;
   /** @returns `deleted` if the branch doesn't have the item, or undefined if Git fails */
-  readonly readTipText: (item: TrackedItem, ref: string) => Promise<{ text: string } | 'deleted' | undefined>;
+  readonly readTipText: (item: ItemFacts, ref: string) => Promise<{ text: string } | 'deleted' | undefined>;
   /** Reads the item in another checkout of the project. */
-  readonly readFileText: (item: TrackedItem, root: string) => Promise<string | undefined>;
+  readonly readFileText: (item: ItemFacts, root: string) => Promise<string | undefined>;
   readonly removeFormatting: (text: string) => string;
   /** Whether a client has shared a version of something that is in this checkout. */
   readonly isKnownClient: (client: string) => Promise<boolean>;
@@ -50,7 +50,7 @@ export class MergeLocator {
   }
 
   /** Locates an item that this branch has never had. */
-  async locateEntry(item: TrackedItem): Promise<Location> {
+  async locateEntry(item: ItemFacts): Promise<Location> {
     const branch = await this.findBranch();
     const mergedTexts = branch && (await this.history.listTexts(item, [branch.ref, '^HEAD']));
     if (mergedTexts === undefined) return undefined;
@@ -63,7 +63,7 @@ export class MergeLocator {
   }
 
   /** Locates the newest version of an item whose file has other text. */
-  async locateEdit(item: TrackedItem): Promise<Location> {
+  async locateEdit(item: ItemFacts): Promise<Location> {
     const { isNewest, isOlder, isRemoval } = this.createMatchers(item);
     const branch = await this.findBranch();
     const tip = branch && (await this.history.readTipText(item, branch.ref));
@@ -87,12 +87,12 @@ export class MergeLocator {
   }
 
   /** A version that wasn't found on any other branch may be in a commit that was too old to read. */
-  private async locateUnseen(item: TrackedItem): Promise<Location> {
+  private async locateUnseen(item: ItemFacts): Promise<Location> {
     return (await this.history.isTruncated?.(item, await this.listOtherRefs())) === true ? 'elsewhere' : 'nowhere';
   }
 
   /** Whether another worktree has the newest version, without having committed it. */
-  async isInOtherWorktree(item: TrackedItem): Promise<boolean> {
+  async isInOtherWorktree(item: ItemFacts): Promise<boolean> {
     const { isOlder } = this.createMatchers(item);
     for (const root of this.listOtherWorktrees()) {
       const text = await this.history.readFileText(item, root).catch(onHubError(() => undefined));
@@ -129,7 +129,7 @@ export class MergeLocator {
 
   private readonly listOtherWorktrees = lazy(() => listOtherWorktrees(this.root));
 
-  private createMatchers({ versions }: TrackedItem) {
+  private createMatchers({ versions }: ItemFacts) {
     const normalize = (text: string): string => this.history.removeFormatting(removeStaleWarning(text));
     const contents = versions.map((version) => this.texts.getContent(version));
     const [newestText, ...olderTexts] = contents.map((text) => text && normalize(text)).toReversed();
@@ -145,7 +145,7 @@ export class MergeLocator {
    * Whether the newest version was shared from a file in this repository, and not by the job that runs after a merge.
    * @param isInRepository whether Git has any version of the item
    */
-  private async isFromBranch({ versions }: TrackedItem, isInRepository: boolean): Promise<boolean> {
+  private async isFromBranch({ versions }: ItemFacts, isInRepository: boolean): Promise<boolean> {
     const [first, newest] = [versions[0], versions.at(-1)].map((version) => version && this.texts.get(version));
     if (newest?.client === undefined || newest.client === repositoryClientName(newest.origin ?? '')) return false;
     const { source, repository } = getProvenance(newest);

@@ -5,8 +5,7 @@
  */
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { PublishedEntry, StoredEntry } from '../../entry/entry';
-import { groupRuleVersions, toRuleVersionId } from '../../entry/rule-id';
-import { sha256Hex } from '../../machine/files/sha256';
+import { groupRuleVersions } from '../../entry/rule-id';
 import { repositoryClientName } from '../../protocol/roles';
 import { isReviewedVersion, type ProjectRuleLog } from '../../rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
@@ -19,10 +18,12 @@ import type { HubFolder } from '../state/hub-folder';
 import { openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession } from '../transport/hub-session';
 import { planAdoption } from './adoption-changes';
-import type { ProjectItem, ProjectStates } from './project-states';
+import type { ProjectStates } from './project-states';
 import { readRuleHistory } from './rule-history';
 import { readRuleStates } from './rule-states';
-import { createRuleVersion, readRuleVersions } from './rule-versions';
+import { isWithheldRule, readRuleVersions, toRuleText } from './rule-versions';
+import { buildVersion, deriveVersionId } from '../outbox/build-version';
+import type { ProjectItem } from './project-item';
 
 export interface MergedRules {
   /** Rule versions, followed by adoption entries. */
@@ -49,7 +50,8 @@ async function isWithdrawnRuleText(
   { ruleId, content, chain }: RuleText,
 ): Promise<boolean> {
   // A later version's ID is derived from its text and its predecessor.
-  if (chain.some(({ id }) => withdrawnVersions.has(toRuleVersionId(ruleId, id, content, sha256Hex)))) return true;
+  if (chain.some(({ id }) => withdrawnVersions.has(deriveVersionId({ id: ruleId, type: 'convention', content }, id))))
+    return true;
   if (!withdrawnVersions.has(ruleId)) return false;
   // The first version's ID reveals nothing. The hub stores nothing under an ID that is taken, but it does report whether
   // the text is the same. A placeholder stands for text that can't be compared, so it blocks any text.
@@ -115,7 +117,9 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
       isWithdrawn &&
       (!isRepository ||
         (await withSession(connect(), (session) => isWithdrawnRuleText(session, log, { ruleId, content, chain }))));
-    const nextVersion = isBlocked ? undefined : createRuleVersion(ruleId, content, chain);
+    const text = toRuleText({ id: ruleId, content, versions: chain });
+    const nextVersion =
+      isBlocked || isWithheldRule(text) ? undefined : buildVersion(text, new Date(), { restates: true });
     const item = items.find(({ id }) => id === ruleId);
     const skippedRule = {
       id: ruleId,

@@ -3,28 +3,26 @@
  * rule engine is loaded only if the project uses rules.
  */
 import { ENTRY_TYPES } from '../../entry/entry';
-import { isRuleEntryId } from '../../entry/rule-id';
+import { getEntryStatus } from '../../entry/status';
+import { findUntitledReferences, isSupersededBy } from '../../review/references';
 import { sha256Hex } from '../../machine/files/sha256';
-import { comesFromRuleFiles, readVersions, wasRetracted } from '../outbox/entry-versions';
+import { comesFromRuleFiles, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { readImportHistory } from '../project/import-history';
-import { readLocalEntries } from '../project/local-entries';
+import { type LocalEntry, readLocalEntries } from '../project/local-entries';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import type { HubFolder } from '../state/hub-folder';
 import { readEntryStates } from './entry-states';
 import { findMovedEntries } from './moved-entries';
 import { findOversharedEntries, type OversharedEntry } from './overshared-text';
-import { getComparedText, type ItemState } from './state-resolver';
+import { getComparedText } from './state-resolver';
 import { listVersionIds } from './version-base';
-
-export interface ProjectItem extends ItemState {
-  /** Set for an unshared guideline from a file such as `AGENTS.md`. Most are of no use to other projects. */
-  readonly isLocalGuideline?: boolean;
-}
+import type { ProjectItem } from './project-item';
+import { wasRetracted } from '../outbox/share-ledger';
 
 export interface ProjectStates {
   readonly items: readonly ProjectItem[];
   /** The entries that `conflicts` are about. */
-  readonly blockedItems: readonly ItemState[];
+  readonly blockedItems: readonly ProjectItem[];
   /** One message for each merge conflict, duplicate ID, moved entry or invalid rule that blocks sharing. */
   readonly conflicts: readonly string[];
   readonly overshared?: readonly OversharedEntry[] | undefined;
@@ -37,15 +35,50 @@ export async function usesRules(folder: HubFolder): Promise<boolean> {
 }
 
 /** Whether a retracted entry has new text, which is shared only if the user asks for it by the entry's ID. */
-export const isCorrectedAfterRetraction = (item: ItemState): boolean =>
+export const isCorrectedAfterRetraction = (item: ProjectItem): boolean =>
   item.state === 'retracted' && !wasRetracted(item.versions, sha256Hex(getComparedText(item) ?? ''));
 
-/** Like {@link readProjectStates}, but without the rules. */
-export async function readProjectEntryStates(folder: HubFolder, project: string): Promise<ProjectStates> {
-  const localEntries = await readLocalEntries(folder.project, project);
+/** Whether an entry has never been shared, and is neither obsolete nor a finished task. */
+export const isNewAndCurrent = ({ type, content, versions }: ProjectItem): boolean =>
+  versions.length === 0 && content !== undefined && getEntryStatus({ type, content }) !== 'past';
+
+/** Finds the unshared entry at the end of an entry's replacements. */
+function findAwaitedId(item: ProjectItem, itemsById: ReadonlyMap<string, ProjectItem>): string | undefined {
+  const successors = new Set([item]);
+  // The set grows during this loop, and ends a cycle.
+  for (const { content = '' } of successors) {
+    const { id = '' } =
+      findUntitledReferences(content).find((reference) => isSupersededBy(content, [reference.id])) ?? {};
+    const successor = itemsById.get(id);
+    if (successor === undefined || successor.versions.length > 0) return undefined;
+    if (isNewAndCurrent(successor)) return successor.id;
+    successors.add(successor);
+  }
+  return undefined;
+}
+
+/** Adds what only the files show. @param states the state of each of the entries, in order, and then of missing ones */
+function addFileFacts(states: readonly ProjectItem[], localEntries: readonly LocalEntry[]): ProjectItem[] {
+  const itemsById = new Map(states.map((item) => [item.id, item]));
+  return states.map((item, index) => {
+    const { location, blocker } = localEntries[index] ?? {};
+    const isUnsent = item.versions.length > 0 && !['shared', 'pending', 'retracted'].includes(item.state);
+    const awaitedId = isUnsent ? findAwaitedId(item, itemsById) : undefined;
+    return { ...item, location, blocker: blocker?.message, ...(awaitedId && { awaitedId, hasUnsharedEdit: false }) };
+  });
+}
+
+/** Like {@link readProjectStates}, but without the rules. @param known what the caller has already read */
+export async function readProjectEntryStates(
+  folder: HubFolder,
+  project: string,
+  known?: { readonly localEntries: readonly LocalEntry[]; readonly versions: VersionIndex },
+): Promise<ProjectStates> {
+  const localEntries = known?.localEntries ?? (await readLocalEntries(folder.project, project));
   const entries = localEntries.map(({ entry, id }) => ({ ...entry, id }));
-  const versions = await readVersions(folder);
-  const states = await readEntryStates({ folder, project, versions, entries, types: ENTRY_TYPES });
+  const versions = known?.versions ?? (await readVersions(folder));
+  const entryStates = await readEntryStates({ folder, project, versions, entries, types: ENTRY_TYPES });
+  const states = addFileFacts(entryStates, localEntries);
   const blockedEntries = localEntries.filter(({ blocker }) => blocker !== undefined);
   // Deleted entries can't be detected reliably while a file has a merge conflict or a duplicate ID.
   const blockedTypes = new Set(blockedEntries.map(({ entry }) => entry.type));
@@ -54,10 +87,10 @@ export async function readProjectEntryStates(folder: HubFolder, project: string)
     .map((item) => ({ ...item, ids: listVersionIds(item, item.versions) }));
   const moveMessages = await findMovedEntries(folder.project, project, missingEntries);
   const blockedIds = new Set([...blockedEntries, ...moveMessages.keys()].map(({ id }) => id));
-  const isBlocked = ({ id, type, content }: ItemState): boolean =>
+  const isBlocked = ({ id, type, content }: ProjectItem): boolean =>
     blockedIds.has(id) || (content === undefined && blockedTypes.has(type));
   const importHistory = await readImportHistory(folder.project);
-  const isLocalGuideline = ({ id, type, versions: chain }: ItemState): boolean =>
+  const isLocalGuideline = ({ id, type, versions: chain }: ProjectItem): boolean =>
     chain.length === 0 && type === 'convention' && importHistory.has(id);
   return {
     items: states
@@ -81,11 +114,3 @@ export async function addRuleStates(folder: HubFolder, entryStates: ProjectState
 
 export const readProjectStates = async (folder: HubFolder, project: string): Promise<ProjectStates> =>
   addRuleStates(folder, await readProjectEntryStates(folder, project));
-
-/** @param id the ID in the file */
-export async function readItemState(folder: HubFolder, project: string, id: string): Promise<ItemState | undefined> {
-  const { items, blockedItems } = isRuleEntryId(id)
-    ? await addRuleStates(folder, { items: [], blockedItems: [], conflicts: [] })
-    : await readProjectEntryStates(folder, project);
-  return [...items, ...blockedItems].find((item) => item.id === id);
-}

@@ -1,9 +1,7 @@
 /** Determines the share state of a project's rules, by comparing its rule files with the versions that followers get. */
-import { HubError } from '../../base/errors';
-import { getTitle, type PublishedEntry } from '../../entry/entry';
+import { getTitle } from '../../entry/entry';
 import { getPreviewText } from '../../entry/entry-kind';
-import { getRuleKey, getRuleEntryId, toRuleEntryId } from '../../entry/rule-id';
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
 import { removeFormatting } from '../../markdown/formatting';
 import type { Rule } from '../../rules/formats/model';
@@ -11,16 +9,15 @@ import { formatDeletedRuleEntry, formatRuleEntry, parseRuleEntry } from '../../r
 import { parseRuleFile } from '../../rules/formats/rule-file';
 import { isRenameOf } from '../../rules/following/source-update';
 import { listStashCommits } from '../history/entry-history';
-import { type EntryVersion, formatOverwriteAdvice, isOwnRetraction, listUnseenIds } from '../outbox/entry-versions';
+import { type EntryVersion, listUnseenIds } from '../outbox/entry-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
 import { type CommittedRule, readRuleHistory } from './rule-history';
-import { createRuleVersion, readRuleVersions, requireRuleVersion, type RuleVersions } from './rule-versions';
+import { isWithheldRule, locateRule, readRuleVersions, type RuleVersions } from './rule-versions';
 import { SharedTexts } from './shared-texts';
-import { isUnchanged, type ItemComparer, type ItemState, StateResolver } from './state-resolver';
-import type { TrackedItem } from './tracked-item';
+import { isUnchanged, type ItemComparer, StateResolver } from './state-resolver';
+import type { ProjectItem, ItemFacts } from './project-item';
 import { containsNewestVersion, containsReformatted, isFromOwnFile, listThroughUndoneVersion } from './version-base';
-import { findFetchCommand } from '../history/missing-history';
 
 const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
@@ -41,7 +38,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
     const history = await pendingHistory;
     return history && (history.get(id) ?? []);
   };
-  const listTexts = async ({ id }: Pick<TrackedItem, 'id'>, refs: readonly string[]): Promise<string[] | undefined> =>
+  const listTexts = async ({ id }: Pick<ItemFacts, 'id'>, refs: readonly string[]): Promise<string[] | undefined> =>
     (await listCommits(id, refs.length === 0 ? ['HEAD'] : refs))?.map(({ rule }) =>
       rule === undefined ? formatDeletedRuleEntry(id) : formatRuleEntry(rule),
     );
@@ -50,7 +47,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
     unseenIds: listUnseenIds([...chains.values()]),
     removeFormatting: removeRuleFormatting,
     wasCommitted: async ({ id }) => (await listCommits(id, ['HEAD']))?.length !== 0,
-    isWithheld: ({ id, content, versions }) => createRuleVersion(id, content, versions) === undefined,
+    isWithheld: isWithheldRule,
     async isBasedOnNewest({ id, content, versions }, isOlderVersion) {
       const isEdit = content !== undefined && !isOlderVersion;
       const newest = versions.at(-1);
@@ -99,8 +96,14 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
   };
 }
 
-function listRuleItems({ localRules, chains, errors }: RuleVersions): TrackedItem[] {
-  return [...new Set([...chains.keys(), ...localRules.keys()])].flatMap((id): TrackedItem[] => {
+/** Only the rules that a user may be about to change are worth reading again. */
+function addLocation(item: ProjectItem, { root, localRules }: RuleVersions): ProjectItem {
+  const file = item.state === 'shared' ? undefined : localRules.get(item.id)?.rule.file;
+  return file === undefined ? item : { ...item, location: locateRule(root, file) };
+}
+
+function listRuleItems({ localRules, chains, errors }: RuleVersions): ItemFacts[] {
+  return [...new Set([...chains.keys(), ...localRules.keys()])].flatMap((id): ItemFacts[] => {
     const { rule, content } = localRules.get(id) ?? {};
     const versions = chains.get(id) ?? [];
     const newest = versions.at(-1);
@@ -119,20 +122,20 @@ function parseSharedRule(content: string): Rule | undefined {
 export async function readRuleStates(
   folder: HubFolder,
   knownRules?: RuleVersions,
-): Promise<{ readonly items: readonly ItemState[]; readonly conflicts: readonly string[] }> {
+): Promise<{ readonly items: readonly ProjectItem[]; readonly conflicts: readonly string[] }> {
   const rules = knownRules ?? (await readRuleVersions(folder));
   const items = listRuleItems(rules);
   const differingItems = items.filter((item) => !isUnchanged(item));
   const comparer = createComparer(folder, rules, new Set(differingItems.map(({ id }) => id)));
   const resolver = await StateResolver.open(folder, differingItems, comparer, 'rule-states.jsonl');
-  const states = new Map<string, ItemState>();
+  const states = new Map<string, ProjectItem>();
   for (const item of items) states.set(item.id, await resolver.resolve(item));
   await resolver.close();
 
   for (const item of [...states.values()].filter(({ content }) => content === undefined)) {
     const { id, state, versions, hasUnsharedEdit } = item;
     const [sharedText] = versions.slice(-1).map((version) => resolver.texts.getContent(version));
-    const isDeletion = hasUnsharedEdit && createRuleVersion(id, formatDeletedRuleEntry(id), versions) !== undefined;
+    const isDeletion = hasUnsharedEdit && !isWithheldRule(item);
     // The rule was deleted here, but sharing that would discard a teammate's newer version.
     const isContested = state === 'shared' && ((await comparer.listTexts(item, [])) ?? []).length > 0;
     const title = getTitle(sharedText ?? id);
@@ -147,37 +150,5 @@ export async function readRuleStates(
     if (renamedItem !== undefined)
       states.set(renamedItem.id, { ...renamedItem, state: 'edited', hasUnsharedEdit: true });
   }
-  return { items: [...states.values()], conflicts: rules.errors };
-}
-
-/**
- * Prepares one rule, or its deletion, for the hub.
- * @param reference an entry ID, or `rule:` and the rule's name
- * @param shouldReplace overwrite a newer version from another branch or machine
- */
-export async function resolveRuleEntry(
-  folder: HubFolder,
-  reference: string,
-  shouldReplace: boolean,
-): Promise<PublishedEntry> {
-  const ruleId = getRuleEntryId(reference) ?? toRuleEntryId(getRuleKey(reference), sha256Hex);
-  const versions = await readRuleVersions(folder);
-  const { localRules, chains, errors } = versions;
-  const chain = chains.get(ruleId) ?? [];
-  if (!localRules.has(ruleId) && (chain.length === 0 || errors.length > 0)) {
-    const advice = errors[0] ?? 'Run "ctx rules" to list the rules.';
-    throw new HubError('bad_data', `This project has no valid rule with the ID ${toSingleLine(reference)}.`, {
-      advice,
-    });
-  }
-  const entry = requireRuleVersion(ruleId, localRules.get(ruleId)?.content ?? formatDeletedRuleEntry(ruleId), chain);
-  const newestVersion = chain.at(-1);
-  if (shouldReplace || newestVersion === undefined || newestVersion.id === entry.id) return entry;
-  const advice = formatOverwriteAdvice(ruleId, await findFetchCommand(versions.root));
-  if (newestVersion.redacted === true && !isOwnRetraction(chain))
-    throw new HubError('id_conflict', `${ruleId} was retracted on another machine.`, { advice });
-  const item = (await readRuleStates(folder, versions)).items.find(({ id }) => id === ruleId);
-  if (item !== undefined && (item.hasUnsharedEdit || (item.content !== undefined && !item.newerVersion))) return entry;
-  const problem = `A newer version of ${ruleId} was shared from another branch or machine, and yours isn't based on it.`;
-  throw new HubError('id_conflict', problem, { advice });
+  return { items: [...states.values()].map((item) => addLocation(item, rules)), conflicts: rules.errors };
 }

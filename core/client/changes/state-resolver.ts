@@ -4,49 +4,31 @@
  */
 import { onHubError } from '../../base/errors';
 import { getTitle, type PublishedEntry, type StoredEntry } from '../../entry/entry';
-import {
-  type Evidence,
-  getShareState,
-  MERGE_WAIT_MS,
-  type NewerVersion,
-  type ShareState,
-} from '../../entry/share-state';
+import { type Evidence, getShareState, MERGE_WAIT_MS, type NewerVersion } from '../../entry/share-state';
 import { getEntryStatus } from '../../entry/status';
 import { sha256Hex } from '../../machine/files/sha256';
-import { type EntryVersion, wasRetracted } from '../outbox/entry-versions';
+import type { EntryVersion } from '../outbox/entry-versions';
 import { getTextAsShared, listForms } from '../project/legacy-text';
 import { Outbox } from '../outbox/outbox';
 import type { HubFolder } from '../state/hub-folder';
 import { EvidenceCache } from './evidence-cache';
 import { type ItemHistory, MergeLocator } from './merge-location';
 import { SharedTexts } from './shared-texts';
-import type { TrackedItem } from './tracked-item';
+import type { ItemFacts, ProjectItem } from './project-item';
 import { isFromOwnFile, removeStaleWarning } from './version-base';
-import { deriveVersionId } from '../outbox/replace-queued';
-
-export interface ItemState extends TrackedItem {
-  readonly state: ShareState;
-  /**
-   * Whether `ctx share --changed` sends it, which overwrites nobody else's version. That is true if it is `edited`, and
-   * also for a rejected edit, a deleted rule, and text that undoes this folder's own unmerged change.
-   */
-  readonly hasUnsharedEdit: boolean;
-  /** Set if the item is `behind` or `diverged`, or is in a file and `unmerged`. */
-  readonly newerVersion?: NewerVersion | undefined;
-  /** The hub's reason, if the item is `rejected`. */
-  readonly rejection?: string | undefined;
-}
+import { deriveVersionId } from '../outbox/build-version';
+import { wasRetracted } from '../outbox/share-ledger';
 
 /** The part of the comparison that differs between entries and rules. */
 export interface ItemComparer extends ItemHistory {
   /** See `listUnseenIds`. */
   readonly unseenIds: ReadonlySet<string>;
   /** Whether this branch has ever had the item. */
-  readonly wasCommitted: (item: TrackedItem) => Promise<boolean>;
+  readonly wasCommitted: (item: ItemFacts) => Promise<boolean>;
   /** For an item that is in no file, whether it was deleted here, as opposed to never having been here. */
-  readonly isBasedOnNewest: (item: TrackedItem, isOlderVersion: boolean) => Promise<boolean>;
+  readonly isBasedOnNewest: (item: ItemFacts, isOlderVersion: boolean) => Promise<boolean>;
   /** Whether the hub already has the version that sharing would create, and withholds it from readers. */
-  readonly isWithheld: (item: TrackedItem & { readonly content: string }) => boolean;
+  readonly isWithheld: (item: ItemFacts & { readonly content: string }) => boolean;
 }
 
 const IDENTICAL: Evidence = { match: 'newest', isBasedOnNewest: true };
@@ -56,11 +38,11 @@ export const getComparedText = ({
   content,
   legacyContent,
   versions,
-}: Pick<TrackedItem, 'content' | 'legacyContent' | 'versions'>): string | undefined =>
+}: Pick<ItemFacts, 'content' | 'legacyContent' | 'versions'>): string | undefined =>
   content === undefined ? undefined : getTextAsShared({ content, legacyContent }, versions);
 
 /** Whether the item's text is exactly that of its newest version, or there is no such text to compare it with. */
-export function isUnchanged(item: Pick<TrackedItem, 'content' | 'legacyContent' | 'versions'>): boolean {
+export function isUnchanged(item: Pick<ItemFacts, 'content' | 'legacyContent' | 'versions'>): boolean {
   const [content, newest] = [getComparedText(item), item.versions.at(-1)];
   if (newest === undefined || newest.redacted === true) return true;
   return content !== undefined && (newest.entry?.content === content || newest.sha256 === sha256Hex(content));
@@ -85,7 +67,7 @@ export class StateResolver {
   /** @param differingItems the items for which {@link isUnchanged} is false */
   static async open(
     folder: HubFolder,
-    differingItems: readonly TrackedItem[],
+    differingItems: readonly ItemFacts[],
     comparer: ItemComparer,
     cacheName: string,
   ): Promise<StateResolver> {
@@ -95,11 +77,11 @@ export class StateResolver {
   }
 
   /** Returns the state of an item for which {@link isUnchanged} is true. */
-  resolveUnchanged(item: TrackedItem): ItemState {
+  resolveUnchanged(item: ItemFacts): ProjectItem {
     return this.toItemState(item, IDENTICAL, 0);
   }
 
-  async resolve(item: TrackedItem): Promise<ItemState> {
+  async resolve(item: ItemFacts): Promise<ProjectItem> {
     const { id, legacyContent, versions } = item;
     const [content, newest] = [getComparedText(item), versions.at(-1)];
     if (newest === undefined || isUnchanged(item)) return this.resolveUnchanged(item);
@@ -130,7 +112,7 @@ export class StateResolver {
     return this.cache.save();
   }
 
-  private async gatherEvidence(item: TrackedItem, mayBeOverdue: boolean): Promise<Evidence> {
+  private async gatherEvidence(item: ItemFacts, mayBeOverdue: boolean): Promise<Evidence> {
     const { content, versions } = item;
     if (content === undefined) {
       const isBasedOnNewest = await this.comparer.isBasedOnNewest(item, false);
@@ -158,7 +140,7 @@ export class StateResolver {
   }
 
   /** Whether this branch has had a later version, which was withheld before this folder could receive it. */
-  private async hasUnseenBase(item: TrackedItem): Promise<boolean> {
+  private async hasUnseenBase(item: ItemFacts): Promise<boolean> {
     const [{ unseenIds, listTexts }, { id, type, versions }] = [this.comparer, item];
     const texts = unseenIds.size === 0 ? [] : ((await listTexts(item, [])) ?? []);
     return [...new Set(texts)].some((content) =>
@@ -166,7 +148,7 @@ export class StateResolver {
     );
   }
 
-  private toItemState(item: TrackedItem, evidence: Evidence, waitedMs: number, isWithheld = false): ItemState {
+  private toItemState(item: ItemFacts, evidence: Evidence, waitedMs: number, isWithheld = false): ProjectItem {
     const { id, content, versions } = item;
     const newest = versions.at(-1);
     const rejection = this.rejections.findLast(

@@ -6,7 +6,7 @@
 import { removeFormatting } from '../../markdown/formatting';
 import { removeMetadataField } from '../../markdown/metadata-fields';
 import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
-import { HubError, onHubError } from '../../base/errors';
+import { onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { sha256Hex } from '../../machine/files/sha256';
 import { REMOVED_STATUS } from '../../review/verdicts';
@@ -21,23 +21,14 @@ import {
 } from '../history/entry-history';
 import { VIA_NO_FILE } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
-import {
-  toVersionedEntry,
-  formatOverwriteAdvice,
-  type EntryVersion,
-  type VersionIndex,
-  wasRetracted,
-} from '../outbox/entry-versions';
+import type { EntryVersion } from '../outbox/entry-versions';
 import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
 import { readLocalEntries } from '../project/local-entries';
 import { SharedTexts } from './shared-texts';
-import { findFetchCommand } from '../history/missing-history';
+import { isDerivedId } from '../../markdown/model';
 
-/**
- * Which shared version the local text is based on. The value is `unknown` if there is no Git history and a text
- * comparison is inconclusive.
- */
-type VersionBase = 'newest' | 'older' | 'unknown';
+/** Which shared version the local text is based on. */
+type VersionBase = 'newest' | 'older';
 
 type LocalText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
 
@@ -196,9 +187,9 @@ export class VersionHistory {
     const resemblesOlderVersion =
       newestText !== undefined &&
       baseTexts.some((base) => countDifferingTerms(base, text) < countDifferingTerms(newestText, text));
-    if (isOlderVersion) return 'older';
-    if (branch === undefined) return resemblesOlderVersion ? 'older' : 'unknown';
-    return 'older';
+    // Without Git, the same ID shows that the text came from the first version, unless that ID is derived from a heading.
+    const isCopyOfNewest = branch === undefined && newestVersion.id === localText.id && !isDerivedId(localText.id);
+    return isCopyOfNewest && !isOlderVersion && !resemblesOlderVersion ? 'newest' : 'older';
   }
 
   /**
@@ -211,36 +202,6 @@ export class VersionHistory {
     if (newestVersion.entry !== undefined) return newestVersion.entry.content;
     const commits = await this.listCommits(localEntry ?? newestVersion, chain);
     return (await this.readVersionTexts(chain, commits)).get(newestVersion.sha256);
-  }
-
-  /**
-   * Prepares a local entry for the hub. Returns the entry as it was last sent, or a new version if the entry has
-   * changed since then.
-   * @param originalText see {@link findBase}
-   * @throws HubError `id_conflict` if the entry isn't based on the newest version
-   */
-  async createNextVersion(
-    entry: PublishedEntry,
-    versions: VersionIndex,
-    originalText?: string,
-  ): Promise<PublishedEntry> {
-    const chain = versions.get(entry.supersedes ?? entry.id) ?? [];
-    const newestVersion = chain.at(-1);
-    if (newestVersion === undefined) return entry;
-    const legacyContent = await this.findLegacyContent(entry);
-    const content = getTextAsShared({ content: entry.content, legacyContent }, chain);
-    const sha256 = sha256Hex(content);
-    if (newestVersion.redacted === true || newestVersion.sha256 === sha256 || wasRetracted(chain, sha256))
-      return toVersionedEntry(entry, versions, false, legacyContent);
-    const base = await this.findBase({ ...entry, content }, chain, originalText);
-    if (base !== 'older') return toVersionedEntry(entry, versions, base === 'newest', legacyContent);
-    const problem =
-      newestVersion.entry === undefined
-        ? `Another machine has shared entry ${entry.id} with different text, and your text isn't based on it.`
-        : `A newer version of entry ${entry.id} was shared from another branch or is in a stash, and your text isn't based on it.`;
-    throw new HubError('id_conflict', `${problem} Your text is saved locally but wasn't shared.`, {
-      advice: formatOverwriteAdvice(entry.id, await findFetchCommand(this.folder.project.root)),
-    });
   }
 
   /** Whether the newest version is on another branch or in a stash, and wasn't rebased or squashed into this branch. */

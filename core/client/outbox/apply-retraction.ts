@@ -11,7 +11,7 @@ import { readBranchHistory } from '../history/entry-history';
 import { readProjectName } from '../state/connection-file';
 import { formatRetractionAdvice, readVersions } from './entry-versions';
 import type { Outbox } from './outbox';
-import { deriveVersionId } from './replace-queued';
+import { deriveVersionId } from './build-version';
 
 /**
  * Finds the queued edits of retracted versions that this folder never received. Their text can have arrived through

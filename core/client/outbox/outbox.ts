@@ -116,12 +116,14 @@ export class Outbox {
   /**
    * Queues entries, replacing any with the same ID. An edit of unsent text takes that text's place. The entries are
    * safely on disk by the time the promise resolves.
+   * @param assertCurrent runs while no other process can change the outbox or the ledger, and throws to queue nothing
    * @returns the entries as they were queued
    */
-  add(entries: readonly PublishedEntry[]): Promise<readonly PublishedEntry[]> {
+  add(entries: readonly PublishedEntry[], assertCurrent?: () => Promise<void>): Promise<readonly PublishedEntry[]> {
     const { maxEntries = MAX_OUTBOX_ENTRIES, maxBytes = MAX_OUTBOX_BYTES } = this.options;
     const { outbox } = this.folder;
     return this.withOutboxLock(async (contents) => {
+      await assertCurrent?.();
       const { pendingById } = contents;
       const newEntries = entries.filter((entry) => !isSameEntry(pendingById.get(entry.id), entry));
       const fileBytes = fs.statSync(outbox.file, { throwIfNoEntry: false })?.size ?? 0;

@@ -2,13 +2,12 @@
  * Checks queued entries against the hub just before they are sent. An entry may have been queued for days, and another
  * machine may have shared a newer version since the last sync.
  */
-import { deriveRevisionId } from '../../markdown/model';
 import { isEntryType, type PublishedEntry } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
 import { MAX_SYNC_IDS } from '../../base/limits';
 import type { Cursor } from '../../protocol/log-line';
 import { groupBy } from '../../base/group-by';
-import { sha256, sha256Hex } from '../../machine/files/sha256';
+import { sha256Hex } from '../../machine/files/sha256';
 import { DAY_MS } from '../../base/units';
 import { findSecret } from '../../protocol/secret-scanner';
 import type { RejectedResult } from '../../sync/outbox-batches';
@@ -22,6 +21,7 @@ import { type Ledger, readLedger } from './share-ledger';
 import { rebaseVersion } from './replace-queued';
 import { formatOverwriteAdvice } from './entry-versions';
 import { applyRetraction } from './apply-retraction';
+import { buildSuccessor } from './build-version';
 
 function createRejection(entry: PublishedEntry, newerVersion: HubVersion, id: string): RejectedResult {
   const problem = `Another machine has shared a newer version of entry ${id} (#${newerVersion.sequence}), and your text isn't based on it.`;
@@ -124,12 +124,10 @@ export class OutdatedVersions {
       createRejection(entry, newerVersion, rootId),
     );
     for (const { entries, newerVersion } of gaps) {
-      const { id: supersedes, type, content, timestamp } = newerVersion;
-      const id = deriveRevisionId({ supersedes, type, content }, sha256);
       // Only the author may approve sharing a secret, so don't resend another machine's text if it contains a secret.
-      if (findSecret(content) !== undefined)
+      if (findSecret(newerVersion.content) !== undefined)
         rejections.push(...entries.map((entry) => createRejection(entry, newerVersion, entry.id)));
-      else await this.outbox.add([{ id, type, content, timestamp, supersedes }]);
+      else await this.outbox.add([buildSuccessor(newerVersion, newerVersion.id, newerVersion.timestamp)]);
     }
     return rejections;
   }

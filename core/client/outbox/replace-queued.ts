@@ -4,9 +4,7 @@
  * the edit back into a new version if the hub has a version with that hash. No I/O.
  */
 import type { PublishedEntry } from '../../entry/entry';
-import { getRuleEntryId, toRuleVersionId } from '../../entry/rule-id';
-import { sha256, sha256Hex } from '../../machine/files/sha256';
-import { deriveRevisionId } from '../../markdown/model';
+import { deriveVersionId } from './build-version';
 
 /** The tombstone of a queued version that an edit has replaced. */
 export interface ReplacedVersion {
@@ -14,16 +12,6 @@ export interface ReplacedVersion {
   readonly sha256: string;
   /** The ID of the queued entry that took its place, which can be the same ID. */
   readonly replacement: string;
-}
-
-export function deriveVersionId(
-  { id, type, content }: Pick<PublishedEntry, 'id' | 'type' | 'content'>,
-  supersedes: string,
-): string {
-  const ruleId = getRuleEntryId(id);
-  return ruleId === undefined
-    ? deriveRevisionId({ supersedes, type, content }, sha256)
-    : toRuleVersionId(ruleId, supersedes, content, sha256Hex);
 }
 
 /** Makes an entry the version after `supersedes`. */

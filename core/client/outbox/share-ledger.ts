@@ -63,3 +63,7 @@ export function buildLedger(lines: readonly object[]): Ledger {
 }
 
 export const readLedger = async ({ ledger }: HubFolder): Promise<Ledger> => buildLedger((await ledger.read()).values);
+
+/** Whether this text was retracted. Retracted text is never sent again, even if newer versions exist. */
+export const wasRetracted = (chain: readonly Pick<SharedRecord, 'redacted' | 'sha256'>[], sha256: string): boolean =>
+  chain.some((version) => version.redacted === true && version.sha256 === sha256);

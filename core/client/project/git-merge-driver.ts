@@ -3,7 +3,9 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { mergeContext, type MergeLines } from '../../markdown/merge';
-import { ENTRY_TYPES } from '../../entry/entry';
+import { parseContext } from '../../markdown/parse';
+import { findDuplicateIds } from './duplicate-ids';
+import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { getTypeInfo } from '../../entry/entry-types';
 import { HubError } from '../../base/errors';
 import { requireGit, runGitSync } from '../../git/process';
@@ -31,7 +33,21 @@ function mergeByLines(
   }
 }
 
-/** Runs the `merge=ctx` driver. If Git's line merge is clean, its result is used unchanged. @returns the exit code */
+const readText = (file: string): string => fs.readFileSync(file, 'utf8');
+
+function listRepeatedIds(type: EntryType, text: string): readonly string[] {
+  const ids = parseContext(type, text).entries.flatMap(({ id }) => (id === undefined ? [] : { id, file: '' }));
+  return findDuplicateIds(ids).flatMap(([first]) => first?.id ?? []);
+}
+
+/** If both sides add an entry in different places, merging their lines keeps both copies. */
+function repeatsEntry(type: EntryType, mergedText: string, sideFiles: readonly string[]): boolean {
+  const repeatedIds = listRepeatedIds(type, mergedText);
+  const earlierIds = repeatedIds.length === 0 ? [] : sideFiles.flatMap((file) => listRepeatedIds(type, readText(file)));
+  return repeatedIds.some((id) => !earlierIds.includes(id));
+}
+
+/** Runs the `merge=ctx` driver. If Git's line merge is sound, its result is used unchanged. @returns the exit code */
 export function runMergeDriver(args: readonly string[], cwd: string): number {
   const [oursFile, baseFile, theirsFile, targetPath] = args.map((arg) => path.resolve(cwd, arg));
   if (oursFile === undefined || baseFile === undefined || theirsFile === undefined || targetPath === undefined) {
@@ -41,7 +57,7 @@ export function runMergeDriver(args: readonly string[], cwd: string): number {
   const lineMerge = mergeByLines(gitProgram, oursFile, baseFile, theirsFile);
   const type = ENTRY_TYPES.find((entryType) => getTypeInfo(entryType).file === path.basename(targetPath));
   let result = lineMerge;
-  if (!lineMerge.isClean && type !== undefined) {
+  if (type !== undefined && (!lineMerge.isClean || repeatsEntry(type, lineMerge.text, [oursFile, theirsFile]))) {
     const tempFolder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-merge-'));
     const mergeLines: MergeLines = (...texts) => {
       const files = texts.map((text, index) => {
@@ -53,7 +69,6 @@ export function runMergeDriver(args: readonly string[], cwd: string): number {
       return { ...mergeResult, text: mergeResult.text.replace(/\n$/, '') };
     };
     try {
-      const readText = (file: string): string => fs.readFileSync(file, 'utf8');
       result =
         mergeContext(
           type,

@@ -1,23 +1,22 @@
 /** Reads and updates local entries in `.context` files, and converts them for sharing. */
-import { getLineNumberAt } from '../../base/blocks';
+import { createLineCounter, getLineNumberAt } from '../../base/blocks';
 import { findConflicts } from '../../markdown/conflict-markers';
-import { HubError } from '../../base/errors';
-import { type ContextEntry, deriveId, type TaskState } from '../../markdown/model';
-import { applySplice, applySplices, findTask, setTaskState } from '../../markdown/insert';
-import { type MetadataFields, setMetadataFields } from '../../markdown/metadata-fields';
+import { HubError, onHubError } from '../../base/errors';
+import { type ContextEntry, deriveId } from '../../markdown/model';
 import { getEntryHeading, getSharedContent } from '../../markdown/parse';
-import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../entry/entry';
+import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { sha256 } from '../../machine/files/sha256';
 import { type ContextFile, readContextFiles, updateContextFiles } from './context-file';
 import { describeDuplicateId, findDuplicateIds } from './duplicate-ids';
 import type { ProjectPaths } from './project-directory';
-import { toEntryTimestamp } from '../../entry/entry-time';
 
 export interface LocalEntry {
   readonly entry: ContextEntry;
   /** The ID stored in the file or, if there is none, an ID derived from the project, type and heading. */
   readonly id: string;
   readonly file: string;
+  readonly source: ContextFile;
+  readonly location: { readonly file: string; readonly line: number; readonly text: string };
   /** The error that currently prevents sharing this entry: a merge conflict in its file, or a duplicate ID. */
   readonly blocker?: HubError | undefined;
 }
@@ -36,12 +35,27 @@ export function describeConflict(file: string, text: string, conflicts = findCon
 export const getLocalId = (entry: ContextEntry, project: string): string =>
   entry.id ?? deriveId(project, entry.type, getEntryHeading(entry), sha256);
 
-export async function readLocalEntries(paths: ProjectPaths, project: string): Promise<LocalEntry[]> {
+/** @param skipsUnreadable leaves out a type if one of its files isn't UTF-8, instead of failing */
+export async function readLocalEntries(
+  paths: ProjectPaths,
+  project: string,
+  { skipsUnreadable = false } = {},
+): Promise<LocalEntry[]> {
   const localEntries: LocalEntry[] = [];
   for (const type of ENTRY_TYPES) {
-    for (const { file, text, document } of await readContextFiles(paths, type)) {
+    const files = readContextFiles(paths, type);
+    for (const source of await (skipsUnreadable ? files.catch(onHubError(() => [], 'bad_data')) : files)) {
+      const { file, text, document } = source;
       const blocker = describeConflict(file, text, document.conflicts);
-      for (const entry of document.entries) localEntries.push({ entry, id: getLocalId(entry, project), file, blocker });
+      const getLineNumber = createLineCounter(text);
+      for (const entry of document.entries) {
+        const location = {
+          file,
+          line: getLineNumber(entry.span.start),
+          text: text.slice(entry.span.start, entry.span.end),
+        };
+        localEntries.push({ entry, id: getLocalId(entry, project), file, source, location, blocker });
+      }
     }
   }
   return blockDuplicates(localEntries);
@@ -61,19 +75,7 @@ function blockDuplicates(entries: readonly LocalEntry[]): LocalEntry[] {
   });
 }
 
-/** @throws HubError `bad_data` if the entry with this ID has a {@link LocalEntry.blocker} */
-export async function requireShareable(paths: ProjectPaths, project: string, id: string): Promise<void> {
-  const { blocker } = (await readLocalEntries(paths, project)).find((localEntry) => localEntry.id === id) ?? {};
-  if (blocker !== undefined) throw blocker;
-}
-
-/** @throws HubError `bad_data` if the entry has a {@link LocalEntry.blocker} */
-export function toPublishedEntry({ entry, id, blocker }: LocalEntry, now: Date): PublishedEntry {
-  if (blocker !== undefined) throw blocker;
-  return { id, type: entry.type, content: getSharedContent(entry), timestamp: toEntryTimestamp(entry, now) };
-}
-
-export interface ChangedEntry {
+interface ChangedEntry {
   readonly id: string;
   readonly title: string;
   readonly file: string;
@@ -82,21 +84,7 @@ export interface ChangedEntry {
   readonly changed: boolean;
 }
 
-/** @throws HubError `bad_data` */
-export function requireLocalEntry<E extends { readonly id: string }>(
-  id: string,
-  entries: readonly E[],
-  location: string,
-): E {
-  const match = entries.find((entry) => entry.id === id);
-  if (match === undefined) throw new HubError('bad_data', `${location} has no entry with ID ${id}.`);
-  return match;
-}
-
-/** An entry along with the file that it was parsed from. */
-export interface EntryInFile extends Pick<LocalEntry, 'entry' | 'id'> {
-  readonly source: ContextFile;
-}
+export type EntryInFile = Pick<LocalEntry, 'entry' | 'id' | 'source'>;
 
 /**
  * Edits one entry.
@@ -121,34 +109,3 @@ export function updateLocalEntry(
     };
   });
 }
-
-/**
- * Sets a task's state.
- * @param query all or part of the task's ID or title
- * @throws HubError `bad_data` or `usage` unless exactly one task matches
- */
-export const setLocalTaskState = (
-  paths: ProjectPaths,
-  query: string,
-  state: TaskState,
-  options: { readonly project: string; readonly signal: AbortSignal },
-): Promise<ChangedEntry> =>
-  updateLocalEntry(paths, 'task', options, (tasks) => {
-    const task = findTask(tasks, query, state);
-    const { text } = task.source;
-    const isChanged = task.entry.state !== state;
-    return { ...task, newText: isChanged ? applySplice(text, setTaskState(text, task.entry, state)) : text };
-  });
-
-/** Sets a metadata field, such as the status. @throws HubError `bad_data` if there is no such entry */
-export const setLocalMetadata = (
-  paths: ProjectPaths,
-  { id, type }: { readonly id: string; readonly type: EntryType },
-  metadata: MetadataFields,
-  options: { readonly project: string; readonly signal?: AbortSignal },
-): Promise<ChangedEntry> =>
-  updateLocalEntry(paths, type, options, (entries) => {
-    const localEntry = requireLocalEntry(id, entries, paths.contextDir);
-    const { text } = localEntry.source;
-    return { ...localEntry, newText: applySplices(text, setMetadataFields(text, localEntry.entry, metadata)) };
-  });

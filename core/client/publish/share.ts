@@ -22,7 +22,6 @@ import { sendOutbox } from '../outbox/send-outbox';
 import { readLedger } from '../outbox/share-ledger';
 import { readContextFile } from '../project/context-file';
 import { type ProjectPaths, projectPaths } from '../project/project-directory';
-import { planEntryShare, type VersionOptions } from './plan-share';
 import { readFolderConnection } from '../state/connection-file';
 import { readHubFile } from '../../machine/local-hub/hub-file';
 import { defaultDataDir, localAddress } from '../../machine/local-hub/control-client';
@@ -47,7 +46,7 @@ export type ShareOutcome =
    */
   | { readonly kind: 'refused'; readonly id: string; readonly error: HubError };
 
-export interface ShareOptions {
+interface ShareOptions {
   readonly env: Env;
   /** The program that wrote the entries, which is recorded with them. */
   readonly tool?: 'ctx' | 'mcp' | 'vscode' | undefined;
@@ -55,10 +54,13 @@ export interface ShareOptions {
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onNotice?: ((message: string) => void) | undefined;
+  readonly bulk?: BulkOptions | undefined;
+  /** See `Outbox.add`. */
+  readonly assertCurrent?: () => Promise<void>;
 }
 
 /** For any number of entries: sharing has no overall timeout, and waits out rate limits. */
-interface BulkOptions {
+export interface BulkOptions {
   readonly onProgress: (sentCount: number, totalCount: number) => void;
   /** Called before each pause that the hub asks for. */
   readonly onRateLimit: (sharedCount: number) => void;
@@ -79,12 +81,12 @@ export interface ShareResult {
 export async function share(
   projectDir: string,
   entries: readonly PublishedEntry[],
-  { env, tool, timeoutMs = REQUEST_TIMEOUT_MS, signal, onNotice, bulk }: ShareOptions & { readonly bulk?: BulkOptions },
+  { env, tool, timeoutMs = REQUEST_TIMEOUT_MS, signal, onNotice, bulk, assertCurrent }: ShareOptions,
 ): Promise<ShareResult> {
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), env), { onNotice });
   const meta = tool !== undefined && entries.length > 0 && { tool, via: await describeFileProvenance(outbox.folder) };
   const stampedEntries = meta ? entries.map((entry) => ({ ...entry, meta: { ...meta, ...entry.meta } })) : entries;
-  const { queuedEntries, rejections } = await queueEntries(outbox, stampedEntries);
+  const { queuedEntries, rejections } = await queueEntries(outbox, stampedEntries, assertCurrent);
   if (onNotice !== undefined)
     (await describeOmittedFooters(outbox.folder.project, entries)).forEach((text) => onNotice(text));
   const secretCount = rejections.length;
@@ -175,32 +177,16 @@ async function listOutcomes(
     for (const { id, sequence } of [...(await readLedger(outbox.folder)).values()].filter(wasSettledEarlier))
       outcomes.set(id, { kind: 'shared', id, sequence, duplicate: false });
     (await outbox.listRejected()).filter(({ entry }) => wasSettledEarlier(entry)).forEach(recordRejection);
+    // Another process has dropped these, after a retraction or for a later edit.
+    const error = new HubError(
+      'invalid',
+      "The entry was retracted or changed in the meantime, so this text wasn't shared.",
+    );
+    for (const entry of entries.filter(wasSettledEarlier)) recordRejection({ entry, error });
   }
   const reason =
     sendError ?? new HubError('unreachable', "The hub hasn't acknowledged the entry yet.", { outcome: 'unknown' });
   return entries.map(({ id }) => outcomes.get(id) ?? { kind: 'pending', id, reason });
-}
-
-/** Like {@link share}, for callers that report only on their own entries. */
-export const shareEntries = async (
-  projectDir: string,
-  entries: readonly PublishedEntry[],
-  options: ShareOptions,
-): Promise<readonly ShareOutcome[]> => (await share(projectDir, entries, options)).outcomes;
-
-export async function shareEntry(projectDir: string, entry: PublishedEntry, options: ShareOptions) {
-  const [outcome] = await shareEntries(projectDir, [entry], options);
-  if (outcome === undefined) throw new Error('expected one outcome per entry');
-  return outcome;
-}
-
-/** Shares an entry that is in its file. If it was edited after it was shared, shares a new version of it. */
-export async function shareLocalEntry(
-  paths: ProjectPaths,
-  entry: PublishedEntry,
-  options: ShareOptions & VersionOptions,
-): Promise<ShareOutcome> {
-  return shareEntry(paths.root, await planEntryShare(ensureHubFolder(paths, options.env), entry, options), options);
 }
 
 /**
@@ -208,7 +194,11 @@ export async function shareLocalEntry(
  * @returns each entry as it was queued, and the entries that contain a secret. These aren't queued, since they would
  * stay on disk and be sent later.
  */
-async function queueEntries(outbox: Outbox, entries: readonly PublishedEntry[]) {
+async function queueEntries(
+  outbox: Outbox,
+  entries: readonly PublishedEntry[],
+  assertCurrent: ShareOptions['assertCurrent'],
+) {
   const safeEntries: PublishedEntry[] = [];
   const rejections: RejectedResult[] = [];
   for (const entry of entries) {
@@ -219,7 +209,7 @@ async function queueEntries(outbox: Outbox, entries: readonly PublishedEntry[]) 
       rejections.push({ entry, error: asHubError(error) });
     }
   }
-  const addedEntries = safeEntries.length === 0 ? [] : await outbox.add(safeEntries);
+  const addedEntries = safeEntries.length === 0 ? [] : await outbox.add(safeEntries, assertCurrent);
   const queuedByEntry = new Map(safeEntries.map((entry, index) => [entry, addedEntries[index]]));
   return { queuedEntries: entries.map((entry) => queuedByEntry.get(entry) ?? entry), rejections };
 }

@@ -7,11 +7,12 @@ import { type Env, userHome } from '../../machine/files/platform';
 import { describeMissingConnection, requireReadableProject, resolveReaderProject } from './reader-project';
 import { readProjectName } from '../state/connection-file';
 import { checkProjectFilter, searchEntries, type SearchScope } from './entry-search';
-import { findEntriesByReference, loadEntriesWithReplacements, type ProjectEntry } from './load-entries';
+import { loadEntriesWithReplacements, type ProjectEntry } from './load-entries';
 import { findProject, type ProjectPaths, requireProject } from '../project/project-directory';
 import { resolveTitles } from './reference-titles';
 import { addRuleShareFields } from './share-fields';
 import { readSyncProgress } from '../cache/project-cache';
+import { lookUpEntries, parseIdentifier } from './find-entry';
 
 export interface CacheFreshness {
   readonly isCurrent: boolean;
@@ -45,12 +46,11 @@ export class KnowledgeBase {
    * Returns the project to write to.
    * @param directory the project's folder, needed if this process was started outside a project
    */
-  async resolveWritableProject(directory = this.options.cwd) {
-    const paths = requireProject(directory, userHome(this.options.env));
-    return { paths, project: await readProjectName(paths, this.options.env, () => undefined) };
+  requireWritableProject(directory = this.options.cwd): ProjectPaths {
+    return requireProject(directory, userHome(this.options.env));
   }
 
-  /** Returns the project to read from. Unlike {@link resolveWritableProject}, this also works for a user who has only joined a hub. */
+  /** Returns the project to read from. Unlike {@link requireWritableProject}, this also works for a user who has only joined a hub. */
   async resolveReadableProject(
     directory = this.options.cwd,
   ): Promise<{ readonly paths: ProjectPaths; readonly project: string }> {
@@ -90,10 +90,19 @@ export class KnowledgeBase {
     return loadEntriesWithReplacements(paths, scope);
   }
 
-  /** See {@link findEntriesByReference}. */
+  /** See {@link lookUpEntries}. */
   async findEntries(ids: readonly string[], directory?: string): Promise<readonly (ProjectEntry | undefined)[]> {
     const { paths, scope } = await this.syncAndResolveScope(directory);
-    return findEntriesByReference(ids, paths, scope, true);
+    const lookUp = async (texts: readonly string[]) =>
+      (await lookUpEntries(texts, paths, scope, { requiresFullId: true })).map((found) => found?.entry);
+    const entries = await lookUp(ids);
+    // An entry's number stands for the entry, and not for its first version.
+    const newestIds = entries.map((entry, index) =>
+      entry?.superseded_by !== undefined && String(entry.number) === parseIdentifier(ids[index] ?? '').id
+        ? `${entry.origin ?? scope.project}/${entry.superseded_by}`
+        : '',
+    );
+    return (await lookUp(newestIds)).map((newest, index) => newest ?? entries[index]);
   }
 
   /** See {@link addRuleShareFields}. */

@@ -7,8 +7,7 @@ import { type EntryKind, getEntryKind } from '../../entry/entry-kind';
 import type { ProjectReplacement } from '../../entry/entry-warnings';
 import { mapEntryTypes } from '../../entry/entry-types';
 import { findHiddenTextProblems } from '../../markdown/diagnose';
-import { HubError, onHubError } from '../../base/errors';
-import { escapeLine } from '../../entry/untrusted-text';
+import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { findHubFolder } from '../state/hub-folder';
 import { listContextFiles, readContextFile } from '../project/context-file';
@@ -35,15 +34,15 @@ import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import { getExportPath } from '../cache/markdown-export';
 import { readProjectCache } from '../cache/project-cache';
-import { readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { readVersions } from '../outbox/entry-versions';
 import { compareNewestFirst, getIdTime } from '../../entry/entry-time';
 import { hasHeadingEntries } from '../../markdown/parse';
 import type { ShareFields } from '../../entry/share-notes';
 import { readEntryStates } from '../changes/entry-states';
-import type { ItemState } from '../changes/state-resolver';
 import { createCheckoutEntries } from './checkout-entries';
 import { addLocalCredits } from './local-credits';
 import { toShareFields } from './share-fields';
+import type { ProjectItem } from '../changes/project-item';
 
 export interface ProjectEntry extends ShareFields, LifecycleFields {
   readonly source: 'local' | 'hub';
@@ -184,7 +183,7 @@ function addHubMetadata(
   localEntries: readonly ProjectEntry[],
   flags: EntryFlags,
   project: string,
-  states: readonly ItemState[],
+  states: readonly ProjectItem[],
 ): readonly ProjectEntry[] {
   return localEntries.map((entry, index) => {
     const state = states[index];
@@ -365,60 +364,3 @@ export async function loadEntriesWithReplacements(paths: ProjectPaths, scope: En
 
 export const loadEntries = async (paths: ProjectPaths, scope: EntryScope): Promise<ProjectEntry[]> =>
   (await loadEntriesWithReplacements(paths, scope)).entries;
-
-/**
- * Resolves a reference to an entry. Numbers take precedence over IDs, so that an entry can't hijack another entry's
- * number by using that number as its ID.
- * @param reference a number, an ID or an ID prefix
- * @param versions the versions of local entries. The file has the first version's ID, but readers may cite a later one.
- * @param requiresFullId whether to disable prefix matching. Agents never shorten IDs, but they do mistype them.
- * @throws HubError `usage` if several entries match
- */
-export function matchEntry(
-  entries: readonly ProjectEntry[],
-  reference: string,
-  versions?: VersionIndex,
-  requiresFullId = false,
-): ProjectEntry | undefined {
-  const versionIds = new Set(versions?.get(reference)?.map((version) => version.id));
-  const matchers: readonly ((entry: ProjectEntry) => boolean)[] = [
-    ({ sequence, shared_as = [] }) => [...shared_as, sequence].some((number) => String(number) === reference),
-    (entry) => entry.id === reference || (entry.source === 'local' && versionIds.has(entry.id)),
-    (entry) => !requiresFullId && entry.id.startsWith(reference),
-  ];
-  const matches = matchers.map((matcher) => entries.filter(matcher)).find(({ length }) => length > 0) ?? [];
-  const names = [...new Set(matches.map((entry) => entry.name ?? entry.id))];
-  if (names.length < 2) return matches[0];
-  const sampleNames = [...names.slice(0, 5), ...(names.length > 5 ? ['…'] : [])].join(', ');
-  throw new HubError(
-    'usage',
-    `${names.length} entries match the ID "${escapeLine(reference)}". Use one of these: ${sampleNames}`,
-  );
-}
-
-/** @param references a reference that {@link matchEntry} accepts, `#12`, or a qualified ID such as `shop/0198a2` */
-export async function findEntriesByReference(
-  references: readonly string[],
-  paths: ProjectPaths,
-  scope: EntryScope,
-  requiresFullId = false,
-) {
-  const bareReferences = references.map((reference) => reference.replace(/^#/, ''));
-  const { entries, versions } = await loadEntriesWithReplacements(paths, scope, bareReferences);
-  const matches = bareReferences.map((reference) => {
-    const [id = '', project] = reference.split('/').reverse();
-    const candidates = entries.filter(({ origin = scope.project }) => project === undefined || project === origin);
-    return matchEntry(candidates, id, versions, requiresFullId);
-  });
-  // An entry's number stands for the entry, and not for its first version.
-  const newestKeys = matches.map((match, index) =>
-    match?.superseded_by !== undefined && String(match.number) === bareReferences[index]
-      ? entryKey({ origin: match.origin ?? scope.project, id: match.superseded_by })
-      : undefined,
-  );
-  const keys = newestKeys.filter((key) => key !== undefined);
-  const newestEntries = keys.length === 0 ? [] : (await loadEntriesWithReplacements(paths, scope, keys)).entries;
-  const findNewest = (key: string | undefined) =>
-    newestEntries.find(({ origin = '', id }) => entryKey({ origin, id }) === key);
-  return matches.map((match, index) => findNewest(newestKeys[index]) ?? match);
-}

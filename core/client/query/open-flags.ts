@@ -9,6 +9,7 @@ import type { Sqlite } from '../../machine/database/sqlite';
 import type { Env } from '../../machine/files/platform';
 import { findProjectCache } from '../cache/project-cache';
 import type { ProjectPaths } from '../project/project-directory';
+import type { EntryFlags } from '../../sync/entry-flags';
 
 export interface OpenFlag {
   /** The newest version of the flagged entry. */
@@ -43,4 +44,9 @@ export function selectOpenFlags(
 export async function loadOpenFlags(paths: ProjectPaths, env: Env): Promise<readonly OpenFlag[]> {
   const cache = await findProjectCache(paths, env, () => undefined);
   return (await cache?.entries.read((sql) => selectOpenFlags(sql, cache.connection))) ?? [];
+}
+
+/** Loads all flags, including those on obsolete entries. @throws HubError if the connection or the cache is unusable */
+export async function loadFlags(paths: ProjectPaths, env: Env): Promise<EntryFlags | undefined> {
+  return (await findProjectCache(paths, env, () => undefined))?.entries.read(selectFlags);
 }

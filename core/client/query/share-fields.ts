@@ -4,9 +4,9 @@ import type { EntryKind } from '../../entry/entry-kind';
 import { getRuleEntryId } from '../../entry/rule-id';
 import type { ShareFields } from '../../entry/share-notes';
 import type { Env } from '../../machine/files/platform';
-import type { ItemState } from '../changes/state-resolver';
 import type { ProjectPaths } from '../project/project-directory';
 import { findHubFolder } from '../state/hub-folder';
+import type { ProjectItem } from '../changes/project-item';
 
 interface LoadedEntry {
   readonly id: string;
@@ -15,7 +15,7 @@ interface LoadedEntry {
   readonly superseded_by?: string | undefined;
 }
 
-export const toShareFields = ({ state, newerVersion }: ItemState): ShareFields =>
+export const toShareFields = ({ state, newerVersion }: ProjectItem): ShareFields =>
   newerVersion === undefined ? { share_state: state } : { share_state: state, newer_version: newerVersion };
 
 /**

@@ -78,3 +78,18 @@ export function describeQuotingEntries(copies: readonly QuotingEntry[]): string 
     'An operator can remove it with "ctx hub redact PROJECT/ID".\n';
   return `These entries still contain a copy of its title or text:\n${lines.join('')}${advice}`;
 }
+
+/**
+ * A notice listing the copies that a retraction or redaction can't erase. Every command that retracts or redacts an
+ * entry prints this notice.
+ */
+export const REMAINING_COPIES_NOTICE = `If the text contained a secret, rotate it first: it may already have been read.
+Copies may remain in:
+  - .context files, Git history, journals and AI agent notes
+  - Machines that haven't synced yet
+  - Hub backups. An operator can run: ctx hub redact <project>/<id> --in <backup>
+  - The hub's "before-…" folders, after a restore or recovery
+  - PostgreSQL's write-ahead log, backups and old rows (until VACUUM FULL)
+  - Files left by "ctx hub move"
+To remove them, see "Removing a leaked secret" in the manual (docs/secret-shared.md).
+`;

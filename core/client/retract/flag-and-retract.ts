@@ -10,21 +10,23 @@ import { type HubFolder, ensureHubFolder } from '../state/hub-folder';
 import { projectPaths } from '../project/project-directory';
 import { requireConnection } from '../state/connection-file';
 import { describeQuotingEntries, findQuotingEntries } from './find-quoting-entries';
-import { type RestoredEntry, restoreSuperseded } from './restore-superseded';
 import { withSession } from '../transport/hub-session';
 import { openProjectSession } from '../transport/address-failover';
 import { Outbox } from '../outbox/outbox';
 import { eraseRetracted, findRemainingCopies } from '../cache/erase-retracted';
-import type { ShareOptions } from '../publish/share';
+import type { Env } from '../../machine/files/platform';
 import { readVersions } from '../outbox/entry-versions';
 
-type MarkOptions = Omit<ShareOptions, 'onNotice'>;
+interface MarkOptions {
+  readonly env: Env;
+  readonly signal?: AbortSignal | undefined;
+}
 
 async function sendMark(projectDir: string, request: MarkRequest, options: MarkOptions): Promise<MarkReport> {
-  const { env, timeoutMs = REQUEST_TIMEOUT_MS, signal } = options;
+  const { env, signal } = options;
   const paths = projectPaths(projectDir);
   const connection = await requireConnection(paths, env);
-  return withSession(openProjectSession({ paths, env }, connection, timeoutMs, signal), (session) =>
+  return withSession(openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal), (session) =>
     session.mark({ ...request, of: { origin: connection.project, ...request.of } }),
   );
 }
@@ -58,25 +60,11 @@ export async function flagEntry(
 const SEND_LOCK_TIMEOUT_MS = 10_000;
 
 /**
- * Retracts all versions of an entry that this user shared. The operation is idempotent. The entry stays in its local
- * file, and any entries that it superseded become current again.
+ * Retracts all versions of an entry that this user shared. The operation is idempotent. The entry stays in its file.
  * @returns the hub's report, plus `waited` (whether a queued or rejected version was dropped), `copies` (entries that
- * quote it), `files` (paths that still contain the text) and `restored` (entries that are current again)
+ * quote it) and `files` (paths that still contain the text)
  */
-export async function retractEntry(projectDir: string, id: string, options: MarkOptions) {
-  const folder = ensureHubFolder(projectPaths(projectDir), options.env);
-  const ids = [id, ...((await readVersions(folder)).get(id) ?? []).map((version) => version.id)];
-  const report = await retractVersions(projectDir, id, options);
-  // Readers still have the entry if another user shared a version of it.
-  if (report.others.length > 0) return { ...report, restored: [] };
-  // An unreadable .context file must not make a completed retraction look like a failure.
-  const restoredEntries = await restoreSuperseded(folder, ids, options).catch(
-    onHubError((): readonly RestoredEntry[] => []),
-  );
-  return { ...report, restored: restoredEntries };
-}
-
-async function retractVersions(projectDir: string, id: string, options: MarkOptions) {
+export async function retractVersions(projectDir: string, id: string, options: MarkOptions) {
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), options.env));
   const lockOptions = { timeoutMs: SEND_LOCK_TIMEOUT_MS, resourceName: 'the outbox' };
   const wasQueued = await withLock(outbox.folder.sendLock, lockOptions, () => outbox.removeQueuedVersions(id));
@@ -125,18 +113,3 @@ async function eraseLocally(folder: HubFolder, env: MarkOptions['env'], ids: rea
   const failures = await eraseRetracted(env, connection, [retraction]);
   return [...new Set([...failures.map(({ path }) => path), ...(await findRemainingCopies(folder, env, retraction))])];
 }
-
-/**
- * A notice listing the copies that a retraction or redaction can't erase. Every command that retracts or redacts an
- * entry prints this notice.
- */
-export const REMAINING_COPIES_NOTICE = `If the text contained a secret, rotate it first: it may already have been read.
-Copies may remain in:
-  - .context files, Git history, journals and AI agent notes
-  - Machines that haven't synced yet
-  - Hub backups. An operator can run: ctx hub redact <project>/<id> --in <backup>
-  - The hub's "before-…" folders, after a restore or recovery
-  - PostgreSQL's write-ahead log, backups and old rows (until VACUUM FULL)
-  - Files left by "ctx hub move"
-To remove them, see "Removing a leaked secret" in the manual (docs/secret-shared.md).
-`;

@@ -8,17 +8,18 @@ import { HubError } from '../../base/errors';
 import { isAdoptionEntry } from '../../entry/adoption-id';
 import { type EntryType, isMark } from '../../entry/entry';
 import { getRuleEntryId } from '../../entry/rule-id';
-import { sha256, sha256Hex } from '../../machine/files/sha256';
-import { deriveRevisionId, isDerivedId, isRevisionId } from '../../markdown/model';
+import { sha256Hex } from '../../machine/files/sha256';
+import { isDerivedId, isRevisionId } from '../../markdown/model';
 import { getTextForms, listForms } from '../project/legacy-text';
 import { fromWireError } from '../../protocol/responses';
 import { createPlaceholder, PLACEHOLDER_TEXT } from '../outbox/retraction-placeholder';
-import { type VersionIndex, wasRetracted } from '../outbox/entry-versions';
-import { createWithheldRecord, type SharedRecord } from '../outbox/share-ledger';
+import type { VersionIndex } from '../outbox/entry-versions';
+import { wasRetracted, createWithheldRecord, type SharedRecord } from '../outbox/share-ledger';
 import { getLocalId, readLocalEntries } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
+import { deriveVersionId } from '../outbox/build-version';
 
 export interface ProjectIds {
   /** The IDs of the readable entries, and of the versions that they supersede. */
@@ -62,7 +63,7 @@ async function listRetractedRecords(paths: ProjectPaths, former: FormerProject, 
   }
   for (const { entry, id } of await readLocalEntries(paths, former.name)) {
     const isRetractedText = (content: string): boolean =>
-      former.retractedTypes.has(deriveRevisionId({ supersedes: id, type: entry.type, content }, sha256)) ||
+      former.retractedTypes.has(deriveVersionId({ id, type: entry.type, content }, id)) ||
       wasRetracted(former.versions.get(id) ?? [], sha256Hex(content));
     const isRetracted = former.retractedTypes.has(id) || listForms(getTextForms(entry)).some(isRetractedText);
     if (isRetracted) addRecord(getLocalId(entry, project), entry.type, id);

@@ -67,8 +67,14 @@ export const readWorktreeLink = async ({ worktreeLink }: HubFolder): Promise<Wor
  * from this folder, and the worktree's older text would then pass for an edit of it.
  */
 async function seedLedger(folder: HubFolder, mainFolder: HubFolder): Promise<void> {
-  const records = (await mainFolder.ledger.read()).values as readonly { readonly entry?: PublishedEntry }[];
-  await folder.ledger.append(records.map(({ entry, ...record }) => ({ received_at: entry?.timestamp, ...record })));
+  const records = (await mainFolder.ledger.read()).values as readonly {
+    readonly entry?: PublishedEntry;
+    readonly redacted?: boolean;
+  }[];
+  // The time of receipt marks a version as another folder's. An erased one has lost its own time.
+  const getTime = ({ entry, redacted }: (typeof records)[number]) =>
+    entry?.timestamp ?? (redacted === true ? new Date(0).toISOString() : undefined);
+  await folder.ledger.append(records.map((record) => ({ received_at: getTime(record), ...record, entry: undefined })));
 }
 
 /** Creates or updates the record. @param isBorrowing whether the worktree uses the main checkout's connection */

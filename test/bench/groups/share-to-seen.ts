@@ -4,7 +4,7 @@
  */
 import path from 'node:path';
 import { randomUUID } from 'node:crypto';
-import { shareEntry } from '../../../core/client/publish/share';
+import { shareEntry } from '../../support/send-entries';
 import { pause, startChild, type Child } from '../children';
 import { Closer, type Bench } from '../bench';
 import { CTX, startHub, type Hub } from '../hub';

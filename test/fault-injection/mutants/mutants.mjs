@@ -348,11 +348,7 @@ export const mutants = [
     name: 'sends an edited entry under its old ID',
     tests: ['test/integration/cli/changed-entries.test.ts'],
     edits: [
-      [
-        'toVersionedEntry',
-        'if (newestVersion === undefined) return entry;',
-        'if (newestVersion !== null) return entry;',
-      ],
+      ['buildVersion', 'if (newest === undefined) return firstVersion;', 'if (newest !== null) return firstVersion;'],
     ],
   },
   {
@@ -764,8 +760,8 @@ export const mutants = [
       'a retracted draft blocks a merged rule',
       'retracted draft',
       'planMergedRules',
-      'isBlocked ? undefined',
-      'isWithdrawn ? undefined',
+      'isBlocked || isWithheldRule',
+      'isWithdrawn || isWithheldRule',
     ],
     [
       'a job publishes retracted text',
@@ -789,7 +785,7 @@ export const mutants = [
   })),
   ...[
     ['a copy replaces the original', 'by a copy', 'readLocalEntries', 'blockDuplicates(localEntries)', 'localEntries'],
-    ['the editor shares a copy', 'by a copy', 'planEntryShare', 'versions.has(entry.id)', 'false'],
+    ['the editor shares a copy', 'by a copy', 'planWholeText', 'blocker !== undefined &&', 'false &&'],
     ['a moved entry is retired', 'when moved, with an', 'readProjectEntryStates', ', ...moveMessages.keys()', ''],
   ].map(([name, grep, ...edit]) => ({
     name: `entry files: ${name}`,

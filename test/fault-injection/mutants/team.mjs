@@ -22,13 +22,7 @@ const MUTANTS = [
   },
   {
     name: "an edit overwrites a teammate's newer version",
-    edits: [
-      [
-        'createNextVersion',
-        "if (base !== 'older') return toVersionedEntry(entry, versions, base === 'newest', legacyContent);",
-        'if (base) return toVersionedEntry(entry, versions, true, legacyContent);',
-      ],
-    ],
+    edits: [['planWholeText', 'if (shouldReplace || !isOutdated) return step;', 'if (step) return step;']],
   },
 ];
 

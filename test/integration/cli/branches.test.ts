@@ -10,6 +10,7 @@ import { logEntries } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
 import { CTX, hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
+import { renderIdComment } from '../../../core/markdown/comments';
 
 const PERSON = ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', '-c', 'init.defaultBranch=main'];
 
@@ -181,6 +182,21 @@ describe('branches (needs Git)', () => {
       succeeded(await shop.ctx(['list']));
       assert.equal(readDriver(), released);
     });
+  });
+
+  it('reports a conflict instead of repeating an entry that both sides add in different places', async () => {
+    const lines = ['- One', '- Two', '- Three', '- Four', '- Five'];
+    const added = (text: string): string => `- ${text} ${renderIdComment('same')}`;
+    const versions = { ours: [added('Use tabs'), ...lines], base: lines, theirs: [...lines, added('Use spaces')] };
+    for (const [name, items] of Object.entries(versions))
+      fs.writeFileSync(shop.file(name), `# Conventions\n\n## General\n\n${items.join('\n')}\n`);
+    const { code } = await shop.ctx([
+      'merge-file',
+      ...Object.keys(versions).map(shop.file),
+      shop.file('CONVENTIONS.md'),
+    ]);
+    assert.notEqual(code, 0);
+    assert.match(shop.read('ours'), /^<{7} [^]*tabs[^]*spaces[^]*^>{7} /m);
   });
 
   it('shares nothing from a file with an unresolved conflict, and adds nothing between the markers', async () => {

@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { planEntryShare } from '../../../core/client/publish/plan-share';
+import { openEditorCheckout } from '../../../extension/project/open-checkout';
 import { projectPaths } from '../../../core/client/project/project-directory';
-import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { clone, commit, git } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { type Finished, removeTempDirs } from '../../support/processes';
@@ -57,7 +56,7 @@ describe('a shared entry file', () => {
     const { project, file, merge, readVersions, shared } = await setUp();
     await connect(project, hub);
     const text = fs.readFileSync(file, 'utf8').replace(TITLE, 'Send mail from a queue');
-    const { id = '', timestamp = '' } = shared.find(({ content }) => content.includes(TITLE)) ?? {};
+    const { id = '' } = shared.find(({ content }) => content.includes(TITLE)) ?? {};
     for (const name of ['entries/learnings/mail.md', 'entries/decisions/mail.md']) {
       const copy = write(project, `.context/${name}`, text);
       for (const words of [
@@ -70,10 +69,10 @@ describe('a shared entry file', () => {
         const { stdout, stderr } = await project.ctx(words);
         assert.match(stdout + stderr, /mail\.md.* the same ID/, words.join(' '));
       }
-      // The editor shares the entry at the cursor through this function.
-      const entry = { id, type: 'decision', content: 'Send mail from a queue', timestamp } as const;
-      const folder = ensureHubFolder(projectPaths(project.dir), project.env);
-      await assert.rejects(planEntryShare(folder, entry, { shouldReplace: true }), /the same ID/);
+      // The editor shares the entry at the cursor this way.
+      const checkout = await openEditorCheckout(projectPaths(project.dir), project.env);
+      const { outcomes } = await checkout.change({ kind: 'share', ids: [id], isDeliberate: true }, { ask: () => true });
+      assert.match(outcomes[0]?.kind === 'refused' ? outcomes[0].error.message : '', /the same ID/);
       const { code, stderr } = await merge();
       assert.deepEqual([code, readVersions()], [65, shared]);
       assert.match(stderr, /mail\.md.* the same ID/);

@@ -258,10 +258,9 @@ describe('rules in the editor', function () {
     assert.match(readProjectFile(shop, 'AGENTS.md'), /\*\.sql/);
     const operations = operationsFor(shop);
     const deleteRule = async (editMeanwhile: () => void): Promise<string[]> => {
-      const { item } = await operations.planDeletion(shop.dir, 'shop', 'no-drop');
-      assert.ok(item);
+      const plan = await operations.plan(shop.dir, { kind: 'delete', id: 'rule:no-drop' });
       editMeanwhile();
-      return operations.delete(shop.dir, 'shop', 'no-drop', item);
+      return operations.delete(shop.dir, 'no-drop', plan);
     };
     await assert.rejects(
       deleteRule(() => writeRule(shop, 'no-drop', `${NO_DROP}\nData is lost.\n`)),

@@ -77,6 +77,9 @@ describe('references between entries', () => {
   it('does not share the title of a local entry that replaces a shared one', async () => {
     await add(shop, 'public', 'Public rule', '--share');
     await add(shop, 'private', 'Aardvark rule', '--replaces', 'public');
+    succeeded(await shop.ctx(['share', '--changed']));
+    assert.doesNotMatch(log(), /Superseded by \(private\)/);
+    succeeded(await shop.ctx(['share', '--id', 'public']));
     assert.match(logOf(hub).at(-1)?.content ?? '', /Superseded by \(private\)/);
     assert.doesNotMatch(log(), /Aardvark/);
   });

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import { Outbox } from '../../../core/client/outbox/outbox';
-import { shareEntries } from '../../../core/client/publish/share';
+import { shareEntries } from '../../support/send-entries';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { startHub, type HubProcess } from '../../support/hub-process';

@@ -88,8 +88,8 @@ describe('outdated versions (needs Git)', () => {
     assert.match(await run(shop, 'publish', '--merged'), HELD);
     await rejected(shop, ['publish', '--id', 'size']);
     await rejected(shop, ['review', 'retire', 'size']);
-    await rejected(shop, ['add', 'convention', 'No limit', '--replaces', 'size']);
-    assert.equal(newest(), CORRECTED);
+    await rejected(shop, ['add', 'convention', 'No limit', '--replaces', 'size', '--share']);
+    assert.equal(logOf(hub).findLast(({ content }) => content.startsWith('Uplo'))?.content, CORRECTED);
     await run(shop, 'publish', '--id', 'size', '--replace');
     assert.match(newest(), /^Uploads may have 5 MB/);
   });

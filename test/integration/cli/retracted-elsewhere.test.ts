@@ -5,7 +5,7 @@ import { filesWith } from '../../support/files-with';
 import { commit, edit, git } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { ctx, hasGit, removeTempDirs, tempDir } from '../../support/processes';
-import { type CliProject, logOf } from '../../support/projects';
+import { type CliProject, logOf, projectAt } from '../../support/projects';
 import { createTwoClones, output } from '../../support/two-clones';
 
 describe('an entry that was retracted on another machine (needs Git)', () => {
@@ -76,6 +76,16 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
     const { code, stderr } = await runWithClock(ada, -2, 'share', '--id', id);
     assert.equal(code, 0, stderr);
     assert.match(readTexts(), /Stop after thirty/);
+  });
+
+  it('is not shared again from a worktree that was created afterward', async () => {
+    const { ada, id } = await setUp();
+    await output(ada, 'retract', id);
+    const task = projectAt(`${tempDir()}/task`, ada.env['HOME']);
+    git(ada, 'worktree', 'add', '-q', '-b', 'task', task.dir);
+    edit(task, 'DECISIONS.md', 'Give up', 'Stop');
+    assert.match((await task.ctx(['share', '--id', id])).stderr, /was retracted.*--replace/);
+    assert.doesNotMatch(readTexts(), /thirty/);
   });
 
   for (const order of ['before', 'after'] as const) {

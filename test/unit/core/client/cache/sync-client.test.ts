@@ -10,7 +10,7 @@ import { getExportPath, renderMarkdownExport } from '../../../../../core/client/
 import { readProjectCache, getCachePath } from '../../../../../core/client/cache/project-cache';
 import { acquireLock } from '../../../../../core/machine/files/file-lock';
 import { selectNewestEntries } from '../../../../../core/machine/cache-db/queries';
-import { shareEntry } from '../../../../../core/client/publish/share';
+import { shareEntry } from '../../../../support/send-entries';
 import { readLedger } from '../../../../../core/client/outbox/share-ledger';
 import { SyncClient } from '../../../../../core/client/cache/sync-client';
 import type { SyncOptions } from '../../../../../core/client/cache/sync-connector';

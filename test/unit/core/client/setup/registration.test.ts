@@ -8,7 +8,7 @@ import { ensureHubFolder } from '../../../../../core/client/state/hub-folder';
 import { openSession } from '../../../../../core/client/transport/hub-session';
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
 import { registerWithAdminToken, type Registration } from '../../../../../core/client/setup/registration';
-import { shareEntry } from '../../../../../core/client/publish/share';
+import { shareEntry } from '../../../../support/send-entries';
 import { readLedger } from '../../../../../core/client/outbox/share-ledger';
 import { registerClient, startHub, type HubProcess } from '../../../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../../../support/processes';

@@ -8,34 +8,32 @@ import { isBehindDefaultBranch } from '../../git/default-branch';
 import { sha256Hex } from '../../machine/files/sha256';
 import { setStatusField } from '../../markdown/metadata-fields';
 import { REMOVED_STATUS } from '../../review/verdicts';
-import { isCorrectedAfterRetraction, type ProjectItem, type ProjectStates, usesRules } from '../changes/project-states';
+import { isCorrectedAfterRetraction, isNewAndCurrent, type ProjectStates, usesRules } from '../changes/project-states';
 import { describeHiddenEntries } from '../changes/overshared-text';
 import { getComparedText } from '../changes/state-resolver';
-import { isCommittedAfter, VersionHistory } from '../changes/version-base';
-import { wasRetracted } from '../outbox/entry-versions';
+import { isCommittedAfter } from '../changes/version-base';
 import { listForms } from '../project/legacy-text';
 import { describeUnreadEntryFiles } from '../project/entry-files';
-import { buildNextVersion, isNewAndCurrent, type PlanContext, readStatesWithWarnings } from './plan-share';
+import { buildVersion } from '../outbox/build-version';
+import type { Change, ImportEvidence, Plan, Step } from './change';
+import type { LoadedProject } from './loaded-project';
+import { toSendingStep, toVersionStep } from './share-rules';
+import type { ProjectItem } from '../changes/project-item';
+import { wasRetracted } from '../outbox/share-ledger';
 
-/** What the history of imported files shows. It says more than that of `.context`, to which the job commits nothing. */
-export interface ImportEvidence {
-  /** Whether an entry's source was changed after its newest version was shared. */
-  readonly isSourceNewer: (item: ProjectItem) => Promise<boolean>;
-  /** New guidelines that are meant for other projects too. */
-  readonly sharedGuidelineIds: ReadonlySet<string>;
-}
-
-interface MergePlan {
-  readonly entries: readonly PublishedEntry[];
+export interface MergePlan extends Plan {
   /** What won't be shared and needs a person's attention. */
   readonly skipped: Pick<ProjectStates, 'items' | 'conflicts'>;
   readonly notices: readonly string[];
 }
 
+const buildNextVersion = (item: ProjectItem, content = item.content ?? ''): PublishedEntry =>
+  buildVersion({ ...item, content, legacyContent: undefined }, new Date());
+
 /** Creates a function that returns the version to send for an entry, if any. */
-function createPlanner({ folder, project }: PlanContext, imports: ImportEvidence | undefined) {
-  const history = new VersionHistory(folder, project);
-  const isOldCheckout = lazy(() => isBehindDefaultBranch(folder.project.root));
+function createPlanner(loaded: LoadedProject, imports: ImportEvidence | undefined) {
+  const history = loaded.getHistory();
+  const isOldCheckout = lazy(() => isBehindDefaultBranch(loaded.paths.root));
   const isBranchNewer = async ({ type, versions }: ProjectItem): Promise<boolean> => {
     const [newest, branch] = [versions.at(-1), await history.readHistory(type)];
     return newest !== undefined && isCommittedAfter(newest, branch?.lastCommitMs);
@@ -50,9 +48,7 @@ function createPlanner({ folder, project }: PlanContext, imports: ImportEvidence
     const { content, sendableContent } = lastCommit;
     const isAllowed =
       (await history.findBase({ ...item, content }, item.versions)) !== 'older' || (await mayOverride(item));
-    return isAllowed
-      ? buildNextVersion({ ...item, content: setStatusField(sendableContent, REMOVED_STATUS) })
-      : undefined;
+    return isAllowed ? buildNextVersion(item, setStatusField(sendableContent, REMOVED_STATUS)) : undefined;
   };
 
   const shouldOverride = async (item: ProjectItem): Promise<boolean> => {
@@ -71,6 +67,7 @@ function createPlanner({ folder, project }: PlanContext, imports: ImportEvidence
     const isMeantForOthers = item.isLocalGuideline !== true || imports?.sharedGuidelineIds.has(item.id) === true;
     const shouldShare =
       item.hasUnsharedEdit ||
+      (item.awaitedId !== undefined && item.newerVersion === undefined) ||
       (isNewAndCurrent(item) && isMeantForOthers) ||
       (item.newerVersion !== undefined && (await shouldOverride(item)));
     return shouldShare ? buildNextVersion(item) : undefined;
@@ -83,22 +80,22 @@ const needsAttention = (item: ProjectItem): boolean =>
   item.state === 'unmerged' ||
   isCorrectedAfterRetraction(item);
 
-export async function planMergeShare(context: PlanContext, imports: ImportEvidence | undefined): Promise<MergePlan> {
-  const { folder, signal } = context;
-  const { items, conflicts, overshared } = await readStatesWithWarnings(context);
-  const planVersion = createPlanner(context, imports);
-  const entries: PublishedEntry[] = [];
+export async function planMergeShare(loaded: LoadedProject, { imports }: Change<'share merged'>): Promise<MergePlan> {
+  const [folder, { signal = new AbortController().signal }] = [loaded.getFolder(), loaded.options];
+  const { items, conflicts, overshared } = await loaded.readEntryStates();
+  const planVersion = createPlanner(loaded, imports);
+  const steps: Step[] = [];
   const skippedItems: ProjectItem[] = [];
   for (const item of items) {
     const version = await planVersion(item);
-    if (version !== undefined) entries.push(version);
+    if (version !== undefined) steps.push({ ...toSendingStep(item, version), awaitedId: item.awaitedId });
     else if (needsAttention(item)) skippedItems.push(item);
   }
   const rulePlan = (await usesRules(folder))
     ? await (await import('../changes/merged-rules')).planMergedRules(folder, signal)
     : undefined;
   return {
-    entries: [...entries, ...(rulePlan?.entries ?? [])],
+    steps: [...steps, ...(rulePlan?.entries ?? []).map(toVersionStep)],
     skipped: {
       items: [...skippedItems, ...(rulePlan?.skipped.items ?? [])],
       conflicts: [...conflicts, ...(rulePlan?.skipped.conflicts ?? [])],

@@ -5,25 +5,18 @@ import { getMetadataField } from '../../markdown/metadata-fields';
 import { findUntitledReferences, isSupersededBy } from '../../review/references';
 import { SharedTexts } from '../changes/shared-texts';
 import type { EntryVersion } from '../outbox/entry-versions';
-import { type LocalEntry, readLocalEntries } from '../project/local-entries';
-import type { ProjectPaths } from '../project/project-directory';
+import type { LocalEntry } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';
 
 /** @param ids the IDs of the replacement's versions */
-export async function findSuperseded(
-  paths: ProjectPaths,
-  project: string,
-  ids: readonly string[],
-): Promise<LocalEntry[]> {
-  const localEntries = await readLocalEntries(paths, project);
-  return localEntries.filter(({ entry, blocker }) => blocker === undefined && isSupersededBy(entry.content, ids));
-}
+export const selectSuperseded = (entries: readonly LocalEntry[], ids: readonly string[]): LocalEntry[] =>
+  entries.filter(({ entry, blocker }) => blocker === undefined && isSupersededBy(entry.content, ids));
 
 /** Whether the text is superseded by an entry of this project that has been deleted or retired since. */
-export async function hasLostReplacement(paths: ProjectPaths, project: string, content: string): Promise<boolean> {
+export function hasLostReplacement(entries: readonly LocalEntry[], content: string): boolean {
   const replacement = findUntitledReferences(content).find(({ id }) => isSupersededBy(content, [id]));
   if (replacement === undefined) return false;
-  const { entry } = (await readLocalEntries(paths, project)).find(({ id }) => id === replacement.id) ?? {};
+  const { entry } = entries.find(({ id }) => id === replacement.id) ?? {};
   return entry === undefined || isRetiredWithoutSuccessor(entry);
 }
 

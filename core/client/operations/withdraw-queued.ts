@@ -8,8 +8,8 @@ import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
 import { removeMetadataField } from '../../markdown/metadata-fields';
 import { isSupersededBy } from '../../review/references';
-import { readItemState } from '../changes/project-states';
-import { readVersions, toVersionedEntry, type VersionIndex } from '../outbox/entry-versions';
+import { buildVersion } from '../outbox/build-version';
+import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import type { HubFolder } from '../state/hub-folder';
 import { findPreviousStatus, isSuperseded } from './superseded-entries';
@@ -28,13 +28,6 @@ async function withUnsent<T>(
 
 const selectVersionsOf = (id: string, entries: readonly PublishedEntry[], versions: VersionIndex): PublishedEntry[] =>
   entries.filter((entry) => versions.get(entry.id) === versions.get(id));
-
-/** Whether the queued version isn't the one in the file, because it came from another branch or a stash. */
-export async function isQueuedFromElsewhere(folder: HubFolder, project: string, id: string): Promise<boolean> {
-  if ((await new Outbox(folder).count()) === 0) return false;
-  const { newerVersion } = (await readItemState(folder, project, id)) ?? {};
-  return newerVersion !== undefined && newerVersion.sequence === undefined;
-}
 
 /** Drops the queued versions of an entry or rule. @returns whether there were any */
 export async function withdrawQueued(folder: HubFolder, id: string): Promise<boolean> {
@@ -68,7 +61,7 @@ export async function withdrawDeleted(folder: HubFolder, id: string): Promise<vo
       const baseHash = retiredVersions.find((version) => version.id === supersedes)?.sha256;
       // The retirement may have taken the place of other queued text, which is still to be sent.
       if ([content, bareContent].some((text) => sha256Hex(text) === baseHash)) await outbox.withdraw([retirement]);
-      else await outbox.add([toVersionedEntry({ ...retirement, content }, versions, true)]);
+      else await outbox.add([buildVersion({ id: retiredId, type, content, versions: retiredVersions }, new Date())]);
     }
   });
 }

@@ -1,0 +1,79 @@
+/** Implements `ctx review confirm` and `ctx review retire`. */
+import path from 'node:path';
+import type { ProgramIo } from '../../core/base/program-io';
+import type { EntryUpdate, Question, Step, StepResult, Verdict } from '../../core/client/operations/change';
+import { type JsonFlag, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
+import { createPrompter } from '../common/prompts';
+import { offerToRestore } from '../common/restore-offer';
+import type { CommandContext } from './command-context';
+import { openCurrentCheckout, requireOwnId, requireReference } from './own-item';
+import { reportHeld, reportShares } from './share-report';
+
+const SHARING_NOTES = {
+  shared: ' The change was shared.',
+  pending: ' The change will be shared when the hub is reachable.',
+  refused: ' The change was not shared.',
+};
+
+function formatStep(
+  label: string,
+  { title, location, outcome, question, clearsFlag }: StepResult,
+  io: ProgramIo,
+): string {
+  const place =
+    location === undefined ? '' : ` (${sanitizeLine(`${path.relative(io.cwd, location.file)}:${location.line}`)})`;
+  const hasSentEdits = question === 'unshared edits' && outcome !== undefined && outcome.kind !== 'refused';
+  const notes = [
+    outcome === undefined ? '' : SHARING_NOTES[outcome.kind],
+    hasSentEdits ? " It includes your earlier edits, which weren't shared yet." : '',
+    clearsFlag === undefined ? '' : ' The flag is cleared.',
+  ];
+  return `${label}: ${sanitizeLine(title)}${place}.${notes.join('')}\n`;
+}
+
+function toJson({ id, type, title, location, isChanged, outcome, clearsFlag }: StepResult): object {
+  const isDone = location === undefined ? (outcome ?? clearsFlag) !== undefined : isChanged;
+  const place = location === undefined ? { type, file: '', line: 0 } : { file: location.file, line: location.line };
+  return { id, title, ...place, changed: isDone, shared: outcome?.kind };
+}
+
+/** Confirms local entries, or retires them if `retirement` is set. */
+export async function recordVerdicts(
+  references: readonly string[],
+  retirement: { readonly reason: string | undefined; readonly by?: string } | undefined,
+  flags: JsonFlag,
+  context: CommandContext,
+): Promise<void> {
+  const { io } = context;
+  const checkout = await openCurrentCheckout(context);
+  await checkout.receive();
+  const replacement =
+    retirement?.by === undefined ? undefined : await requireReference(checkout, retirement.by, { prefersOwn: true });
+  const verdict: Verdict = retirement
+    ? { kind: 'retire', reason: retirement.reason, by: replacement }
+    : { kind: 'confirm' };
+  const updates: EntryUpdate[] = [];
+  for (const reference of references)
+    updates.push({ id: await requireOwnId(checkout, reference, `review ${verdict.kind}`, io), verdict });
+  const prompter = createPrompter(flags, io);
+  const ask = (question: Question, { title }: Step) =>
+    question === 'unshared edits'
+      ? prompter?.confirm(`"${sanitizeTitle(title)}" has edits that you haven't shared. Share them too?`)
+      : undefined;
+  const result = await checkout.change({ kind: 'update', updates }, { ask });
+  context.exit.code = reportShares(
+    result.outcomes.filter(({ kind }) => kind === 'refused'),
+    io,
+  );
+  reportHeld(result, io);
+  const text = result.steps.map((step) => formatStep(retirement ? 'Retired' : 'Confirmed', step, io)).join('');
+  printResult(flags, io, 'reviewed', { entries: result.steps.map(toJson) }, text);
+  if (retirement === undefined || replacement !== undefined) return;
+  for (const { id, outcome, held } of result.steps)
+    await offerToRestore(
+      checkout,
+      [id],
+      { prompter, shouldShare: outcome?.kind !== 'refused' && held === undefined },
+      io,
+    );
+}

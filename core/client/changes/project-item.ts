@@ -1,0 +1,52 @@
+import type { EntryType } from '../../entry/entry';
+import type { NewerVersion, ShareState } from '../../entry/share-state';
+import type { EntryVersion } from '../outbox/entry-versions';
+
+/** What the files and the ledger say about an entry or rule, before they are compared. */
+export interface ItemFacts {
+  /** The ID in the file, or that of a rule's first version. If no file has an entry, that of its newest version. */
+  readonly id: string;
+  readonly type: EntryType;
+  readonly title: string;
+  /** The file's text, in the form that would be shared. Undefined if no file has the item, or the rule is invalid. */
+  readonly content: string | undefined;
+  /** See `TextForms`. */
+  readonly legacyContent?: string | undefined;
+  readonly date?: string | undefined;
+  /** The shared and queued versions, oldest first. */
+  readonly versions: readonly EntryVersion[];
+}
+
+export interface ItemLocation {
+  /** An absolute path. */
+  readonly file: string;
+  readonly line: number;
+  /** The entry's Markdown, or the rule's whole file. */
+  readonly text: string;
+}
+
+/** An entry or rule of this project, and how it relates to what the team has shared. */
+export interface ProjectItem extends ItemFacts {
+  readonly state: ShareState;
+  /**
+   * Whether `ctx share --changed` sends it, which overwrites nobody else's version. That is true if it is `edited`, and
+   * also for a rejected edit, a deleted rule, and text that undoes this folder's own unmerged change.
+   */
+  readonly hasUnsharedEdit: boolean;
+  /** Set if the item is `behind` or `diverged`, or is in a file and `unmerged`. */
+  readonly newerVersion?: NewerVersion | undefined;
+  /** The hub's reason, if the item is `rejected`. */
+  readonly rejection?: string | undefined;
+  /** Undefined if no file has the item. */
+  readonly location?: ItemLocation | undefined;
+  /** Why it can't be shared: its file has a merge conflict, or another entry has its ID. */
+  readonly blocker?: string | undefined;
+  /** The entry that replaces this one, if that was never shared. The retirement is sent with it, and not before. */
+  readonly awaitedId?: string | undefined;
+  /** Set for an unshared guideline from a file such as `AGENTS.md`. Most are of no use to other projects. */
+  readonly isLocalGuideline?: boolean;
+}
+
+/** Whether the queued version isn't the one in the file, because it came from another branch or a stash. */
+export const isQueuedFromElsewhere = ({ newerVersion }: ProjectItem): boolean =>
+  newerVersion !== undefined && newerVersion.sequence === undefined;

@@ -1,0 +1,254 @@
+/**
+ * The one path for every change to a project's entries and rules. The CLI, the MCP server and the editor only parse,
+ * ask and print:
+ *
+ *     const checkout = await openCheckout(paths, { env, tool: 'ctx' }, PERSON_POLICY);
+ *     const identity = await checkout.identify('#12');
+ *     const plan = await checkout.plan({ kind: 'share', ids: [identity.id] });
+ *     const result = await checkout.apply(plan, { ask });
+ *
+ * Modules are loaded on demand, because most commands need neither the rule engine nor a connection.
+ */
+import { type HubError, onHubError } from '../../base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import type { EntryName, FlagChange } from '../../entry/entry';
+import type { ProjectItem } from '../changes/project-item';
+import type { LocalEntry } from '../project/local-entries';
+import type { ProjectPaths } from '../project/project-directory';
+import type { ProjectEntry } from '../query/load-entries';
+import { readProjectName } from '../state/connection-file';
+import type { Change, ChangeKind, ChangeResult, Plan, Policy, ShareOutcome, StepResult } from './change';
+import { assertUnambiguous, editFiles } from './edit-files';
+import type { Identity } from './identify';
+import { type CheckoutOptions, LoadedProject } from './loaded-project';
+import type { SendOptions } from './send-steps';
+import type { EntryReference } from '../../review/references';
+
+type Planner<K extends ChangeKind> = (loaded: LoadedProject, change: Change<K>, policy: Policy) => Promise<Plan>;
+
+const PLANNERS = {
+  add: async (...args) => (await import('./plan-add')).planAddition(...args),
+  edit: (_, { item: { id, type, title, location }, text }): Promise<Plan> =>
+    Promise.resolve({ steps: [{ id, type, title, location, edit: { kind: 'replace', text } }] }),
+  update: async (...args) => (await import('./plan-update')).planUpdates(...args),
+  restore: async (...args) => (await import('./plan-update')).planRestore(...args),
+  warn: async (loaded, _, policy) => (await import('./plan-update')).planWarnings(loaded, policy),
+  delete: async (loaded, change) => (await import('./plan-unfiled')).planDeletion(loaded, change),
+  withdraw: async (loaded, { id }): Promise<Plan> => {
+    const { type, title } = await loaded.requireItem(id);
+    return { steps: [{ id, type, title, withdrawal: 'edited' }] };
+  },
+  share: async (loaded, change) => (await import('./plan-share')).planShare(loaded, change),
+  'share edits': async (loaded, change) => (await import('./plan-share')).planEditShare(loaded, change),
+  'share merged': async (loaded, change) => (await import('./plan-merge')).planMergeShare(loaded, change),
+  'share deletion': async (loaded, change) => (await import('./plan-unfiled')).planDeletionShare(loaded, change),
+  publish: async (_, change) => (await import('./plan-share')).planPublication(change),
+  resend: async (_, change) => (await import('./plan-share')).planResend(change),
+} satisfies { readonly [K in ChangeKind]: Planner<K> };
+
+export type PlanOf<K extends ChangeKind> = Awaited<ReturnType<(typeof PLANNERS)[K]>>;
+
+/** Short, because the user is waiting for the editor or the first question. */
+const LOOKUP_TIMEOUT_MS = 1_000;
+const MAX_ATTEMPTS = 5;
+
+export class Checkout {
+  private hasReceived = false;
+
+  constructor(
+    private loaded: LoadedProject,
+    private readonly policy: Policy,
+  ) {}
+
+  get paths(): ProjectPaths {
+    return this.loaded.paths;
+  }
+
+  /** The project's name on the hub. */
+  get project(): string {
+    return this.loaded.project;
+  }
+
+  /** Fetches teammates' versions and retractions if the hub responds in time. Sends nothing. */
+  async receive(timeoutMs = LOOKUP_TIMEOUT_MS): Promise<void> {
+    this.loaded = await this.loaded.receive(timeoutMs);
+    this.hasReceived = true;
+  }
+
+  /** Call this after something else has changed the files. */
+  reload(): void {
+    this.loaded = this.loaded.reload();
+  }
+
+  /** Finds what any identifier that ctx prints refers to. @throws HubError `usage` if several entries match */
+  async identify(reference: string): Promise<Identity | undefined> {
+    return (await import('./identify')).identify(this.loaded, reference, this.policy, async () => {
+      if (!this.hasReceived) await this.receive();
+      return this.loaded;
+    });
+  }
+
+  /**
+   * Resolves an identifier for the field `Replaces`, or for the status `Superseded by`.
+   * @param prefersOwn takes this project's entry if another project's matches too, instead of failing
+   */
+  async findReference(reference: string, { prefersOwn = false } = {}): Promise<EntryReference | undefined> {
+    const identity = await this.identify(reference);
+    if (identity?.owner === 'another project') {
+      const { origin, id, superseded_by: newestId = id } = identity.entry;
+      return { origin, id: newestId };
+    }
+    if (!prefersOwn) await (await import('./identify')).lookUpAnywhere(this.loaded, reference, this.policy);
+    return identity && { id: identity.id };
+  }
+
+  /** Finds the folder on this machine in which the user can change another project's entry. */
+  async findOwnerFolder(entry: ProjectEntry): Promise<string | undefined> {
+    return (await import('./identify')).findOwnerFolder(this.loaded, entry);
+  }
+
+  /** Returns an entry or rule with its state and versions. @param id the ID of any version */
+  findItem(id: string): Promise<ProjectItem | undefined> {
+    return this.loaded.findItem(id);
+  }
+
+  /** Like {@link findItem}, for text that the user is about to edit. @throws HubError `bad_data` if it has copies */
+  async findItemToEdit(id: string): Promise<ProjectItem> {
+    const item = await this.loaded.requireItem(id);
+    await assertUnambiguous(this.loaded, item.id);
+    return item;
+  }
+
+  /** Lists the entries in the files, without comparing them with anything. */
+  listEntries(): Promise<readonly LocalEntry[]> {
+    return this.loaded.readEntries();
+  }
+
+  /** Lists the entries that are marked as superseded by one of these versions. */
+  async listSuperseded(replacementIds: readonly string[]): Promise<readonly LocalEntry[]> {
+    return (await import('./superseded-entries')).selectSuperseded(await this.listEntries(), replacementIds);
+  }
+
+  /** Lists the entries that are still flagged after these versions. An edit alone doesn't clear a flag. */
+  async listFlaggedEdits(outcomes: readonly ShareOutcome[]) {
+    const { findFlaggedEdits } = await import('./flagged-edits');
+    return findFlaggedEdits(this.paths, this.loaded.options.env, outcomes, () => this.receive());
+  }
+
+  /** Decides what a change would do. Writes and sends nothing. */
+  plan<K extends ChangeKind>(change: Change<K>): Promise<PlanOf<K>> {
+    const planner = PLANNERS[change.kind] as Planner<K>;
+    return planner(this.loaded, change, this.policy) as Promise<PlanOf<K>>;
+  }
+
+  /**
+   * Writes the files, and then queues and sends. Once a file is written, a failure to share is an outcome.
+   * @throws HubError `locked` if an item has changed since the plan was made
+   */
+  async apply(plan: Plan, options: SendOptions = {}): Promise<ChangeResult> {
+    try {
+      const savedSteps: StepResult[] = [];
+      for (const step of plan.steps) savedSteps.push(await this.withdraw(await editFiles(this.loaded, step)));
+      const { steps, totals } = await this.send(plan, savedSteps, options);
+      const finishedSteps: StepResult[] = [];
+      for (const step of steps) finishedSteps.push(await this.clearFlag(step));
+      return { steps: finishedSteps, outcomes: finishedSteps.flatMap(({ outcome }) => outcome ?? []), totals };
+    } finally {
+      this.reload();
+    }
+  }
+
+  /** Plans and applies a change that needs no preview. */
+  async change<K extends ChangeKind>(change: Change<K>, options?: SendOptions): Promise<ChangeResult> {
+    for (let attempt = 1; ; attempt++) {
+      const plan: Plan = await this.plan(change);
+      // Another process may change the entry first. With one step, nothing has been written then.
+      const mayRetry = attempt < MAX_ATTEMPTS && plan.steps.length === 1 && plan.steps[0]?.edit?.kind === 'update';
+      const result = await this.apply(plan, options).catch(
+        onHubError((error) => (mayRetry ? undefined : Promise.reject(error)), 'locked'),
+      );
+      if (result !== undefined) return result;
+    }
+  }
+
+  /** Sends what the project's linked worktrees have queued. Call it before a sync, which then receives those entries. */
+  async sendFromWorktrees(log: (message: string) => void) {
+    const { signal = new AbortController().signal } = this.loaded.options;
+    return (await import('../outbox/worktree-outboxes')).sendWorktreeOutboxes(this.loaded.getFolder(), { signal, log });
+  }
+
+  /** Sets or clears any project's flag, and then receives it, so that it shows at once. */
+  async flag(entry: EntryName, flag: FlagChange, reason = ''): Promise<void> {
+    const { flagEntry } = await import('../retract/flag-and-retract');
+    await flagEntry(this.paths.root, entry, flag, reason, this.loaded.options);
+    await this.receive(REQUEST_TIMEOUT_MS);
+  }
+
+  /**
+   * Erases the versions of an entry that this user shared, and makes the entries that it superseded current again.
+   * @returns the hub's report, and those entries. `unshared` says that readers still see one as superseded.
+   */
+  async retract(id: string) {
+    const ids = [id, ...((await this.loaded.readVersions()).get(id) ?? []).map((version) => version.id)];
+    const { retractVersions } = await import('../retract/flag-and-retract');
+    const report = await retractVersions(this.paths.root, id, this.loaded.options).finally(() => this.reload());
+    // Readers still have the entry if another user shared a version of it. An unreadable file must not make a completed
+    // retraction look like a failure.
+    const restored = report.others.length > 0 ? [] : await this.restore(ids).catch(onHubError(() => []));
+    return { ...report, restored };
+  }
+
+  /** Makes the entries that another one superseded current again. See {@link retract} for the result. */
+  async restore(replacementIds: readonly string[], isLocal = false) {
+    const { steps } = await this.change({ kind: 'restore', replacementIds, isLocal });
+    const restored: { readonly id: string; readonly title: string; readonly unshared: boolean }[] = [];
+    for (const { id, title } of steps) {
+      const { state = 'local' } = (await this.findItem(id)) ?? {};
+      restored.push({ id, title, unshared: !['local', 'shared', 'pending', 'retracted'].includes(state) });
+    }
+    return restored;
+  }
+
+  private async withdraw(step: StepResult): Promise<StepResult> {
+    if (step.withdrawal === undefined) return step;
+    const { withdrawDeleted, withdrawQueued } = await import('./withdraw-queued');
+    if (step.withdrawal === 'edited')
+      return { ...step, wasWithdrawn: await withdrawQueued(this.loaded.getFolder(), step.id) };
+    await withdrawDeleted(this.loaded.getFolder(), step.id);
+    return step;
+  }
+
+  private async send(
+    plan: Plan,
+    steps: readonly StepResult[],
+    options: SendOptions,
+  ): Promise<Omit<ChangeResult, 'outcomes'>> {
+    if (options.sendsQueued !== true && steps.every(({ version, refusal }) => (version ?? refusal) === undefined))
+      return { steps };
+    const sending = (await import('./send-steps')).sendSteps(this.loaded, plan, steps, options);
+    if (!steps.some(({ isChanged }) => isChanged)) return sending;
+    const refuse = (step: StepResult, error: HubError): StepResult =>
+      (step.version ?? step.refusal) === undefined
+        ? step
+        : { ...step, outcome: { kind: 'refused', id: step.id, error } };
+    return sending.catch(onHubError((error) => ({ steps: steps.map((step) => refuse(step, error)) })));
+  }
+
+  private async clearFlag(step: StepResult): Promise<StepResult> {
+    const { id, type, clearsFlag, outcome } = step;
+    if (clearsFlag === undefined) return step;
+    if (outcome?.kind === 'refused' || (clearsFlag === 'version' && outcome?.kind !== 'shared'))
+      return { ...step, clearsFlag: undefined };
+    if (clearsFlag === 'version') return step;
+    const clearing = this.flag({ origin: this.project, type, id }, 'unflagged').then(() => step);
+    if (step.edit === undefined) return clearing;
+    return clearing.catch(
+      onHubError((error): StepResult => ({ ...step, clearsFlag: undefined, outcome: { kind: 'refused', id, error } })),
+    );
+  }
+}
+
+export async function openCheckout(paths: ProjectPaths, options: CheckoutOptions, policy: Policy): Promise<Checkout> {
+  const project = await readProjectName(paths, options.env, options.onNotice ?? (() => undefined));
+  return new Checkout(new LoadedProject(paths, project, options), policy);
+}

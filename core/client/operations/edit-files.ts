@@ -1,0 +1,88 @@
+/** Makes a step's edit to the project's files, unless the item's text has changed since the step was planned. */
+import fs from 'node:fs';
+import fsp from 'node:fs/promises';
+import { HubError } from '../../base/errors';
+import { isRuleEntryId } from '../../entry/rule-id';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { rethrowFileError } from '../../machine/files/file-errors';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { getLineNumberAt } from '../../base/blocks';
+import { detectLineEnding } from '../../markdown/insert';
+import { removeEntry } from '../../markdown/remove-entry';
+import { replaceEntry } from '../../markdown/replace-entry';
+import { updateEntry } from '../../markdown/update-entry';
+import type { ItemLocation } from '../changes/project-item';
+import { addEntry } from '../project/context-file';
+import { type EntryInFile, getLocalId, updateLocalEntry } from '../project/local-entries';
+import type { FileEdit, Step, StepResult } from './change';
+import type { LoadedProject } from './loaded-project';
+
+export const createChangedError = (subject: string): HubError =>
+  new HubError('locked', `${subject} was changed in the meantime, so ctx left it as it is. Try again.`);
+
+function selectUnchanged(entries: readonly EntryInFile[], { id, location }: Step): EntryInFile {
+  const match = entries.find(
+    ({ id: entryId, entry: { span }, source }) =>
+      entryId === id && source.text.slice(span.start, span.end) === location?.text,
+  );
+  if (match === undefined) throw createChangedError(location?.file ?? `Entry ${id}`);
+  return match;
+}
+
+/** @throws HubError `bad_data` if it is unclear which text the user means */
+export async function assertUnambiguous(loaded: LoadedProject, id: string): Promise<void> {
+  const matches = (await loaded.readEntries()).filter((entry) => entry.id === id);
+  const { file } = matches.find(({ source }) => source.document.conflicts.length > 0) ?? {};
+  if (file !== undefined) throw new HubError('bad_data', `${file} has a merge conflict. Resolve it first.`);
+  if (matches.length < 2) return;
+  const places = matches.map(({ location }) => `${location.file}:${location.line}`);
+  throw new HubError('bad_data', `${places.join(' and ')} have the same ID. Remove the copy in your editor first.`);
+}
+
+async function editRule(
+  { paths, options }: LoadedProject,
+  { file, text }: ItemLocation,
+  edit: FileEdit,
+): Promise<void> {
+  const [{ checkRuleText }, { locateRule }] = [await import('./rule-files'), await import('../changes/rule-versions')];
+  const relativePath = toRelativePath(paths.root, file);
+  const warnings = edit.kind === 'replace' ? checkRuleText(relativePath, edit.text) : [];
+  if (!fs.existsSync(file) || locateRule(paths.root, relativePath).text !== text) throw createChangedError(file);
+  if (edit.kind !== 'replace') return fsp.unlink(file).catch(rethrowFileError('delete', file));
+  // Projects use links to share a rule between agents.
+  await writeFileAtomic(fs.realpathSync(file), edit.text.replaceAll('\n', detectLineEnding(text)));
+  for (const warning of warnings) options.onNotice?.(warning);
+}
+
+/** @throws HubError `invalid` if the new text is, or `locked` if the item has changed */
+export async function editFiles(loaded: LoadedProject, step: Step): Promise<StepResult> {
+  const { paths, project, options } = loaded;
+  const { edit, location } = step;
+  const writeOptions = options.signal === undefined ? {} : { signal: options.signal };
+  if (edit?.kind === 'add') {
+    const added = await addEntry(paths, edit.draft, writeOptions);
+    return { ...step, title: added.entry.title, added, isChanged: added.added };
+  }
+  if (edit === undefined || location === undefined) return { ...step, isChanged: false };
+  if (isRuleEntryId(step.id)) {
+    await editRule(loaded, location, edit);
+    return { ...step, isChanged: true };
+  }
+  let saved = { id: step.id, location };
+  const { changed } = await updateLocalEntry(paths, step.type, { project, ...writeOptions }, (entries) => {
+    const match = selectUnchanged(entries, step);
+    if (edit.kind === 'delete') return { ...match, newText: removeEntry(match.source, match.entry) };
+    if (edit.kind === 'replace')
+      return { ...match, newText: replaceEntry(match.source, match.entry, match.id, edit.text) };
+    const { entry, source } = updateEntry(match, edit);
+    const { start, end } = entry.span;
+    const place = {
+      file: match.source.file,
+      line: getLineNumberAt(source.text, start),
+      text: source.text.slice(start, end),
+    };
+    saved = { id: getLocalId(entry, project), location: place };
+    return { ...match, newText: source.text };
+  });
+  return { ...step, ...saved, isChanged: changed };
+}

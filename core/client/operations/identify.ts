@@ -1,0 +1,135 @@
+/** Finds which of a project's own entries and rules an identifier means, even if only the hub or the outbox has it. */
+import { onHubError } from '../../base/errors';
+import { ENTRY_TYPES } from '../../entry/entry';
+import { getRuleEntryId, isRuleEntryId } from '../../entry/rule-id';
+import { viewOutbox } from '../outbox/outbox-view';
+import { type LookupPolicy, lookUpEntries, matchEntry, parseIdentifier, toRuleId } from '../query/find-entry';
+import type { ProjectEntry } from '../query/load-entries';
+import { MIN_PREFIX_LENGTH } from '../query/short-ids';
+import { hasRuleFiles } from '../rules/has-rule-files';
+import { listConnectedProjects } from '../state/connected-projects';
+import { readConnection } from '../state/connection-file';
+import { findHubFolder } from '../state/hub-folder';
+import { LoadedProject } from './loaded-project';
+
+export type Identity =
+  | {
+      readonly owner: 'this project';
+      readonly id: string;
+      /** Whether the text is only a prefix that no list prints, as a mistyped number or the word "rule" can be. */
+      readonly isLoose: boolean;
+    }
+  | { readonly owner: 'another project'; readonly entry: ProjectEntry };
+
+async function listCandidates(loaded: LoadedProject) {
+  const versions = await loaded.readVersions();
+  const fileIds = (await loaded.readEntries()).map(({ id }) => id);
+  const chainsInFiles = new Set(fileIds.map((id) => versions.get(id)));
+  const otherChains = [...new Set(versions.values())].filter((chain) => !chainsInFiles.has(chain));
+  const folder = findHubFolder(loaded.paths, loaded.options.env);
+  const rejections = folder === undefined ? [] : await viewOutbox(folder).listRejected();
+  const ids = [
+    ...fileIds,
+    ...otherChains.flatMap((chain) => chain[0]?.id ?? []),
+    ...rejections.flatMap(({ entry }) => (entry.supersedes === undefined ? entry.id : [])),
+  ];
+  return ids.map((id) => ({
+    id,
+    name: getRuleEntryId(id) ?? id,
+    // A withheld version that this folder never received has the number 0.
+    shared_as: (versions.get(id) ?? []).flatMap(({ sequence = 0 }) => (sequence > 0 ? sequence : [])),
+  }));
+}
+
+/** Looks only at this folder, and only for a match that no other project's entry could take precedence over. */
+async function matchOwn(loaded: LoadedProject, text: string, policy: LookupPolicy, isLast: boolean) {
+  const [candidates, versions] = [await listCandidates(loaded), await loaded.readVersions()];
+  const exactMatch = matchEntry(candidates, text, ['number', 'id'], versions);
+  if (exactMatch !== undefined) return { id: exactMatch.id, isLoose: false };
+  const ruleId = toRuleId(text);
+  const isRule =
+    ruleId !== undefined &&
+    (candidates.some(({ name }) => name === ruleId) ||
+      (hasRuleFiles(loaded.paths.root) && (await loaded.readRuleFiles()).has(ruleId)));
+  if (isRule) return { id: ruleId, isLoose: false };
+  const isShort = text.length < MIN_PREFIX_LENGTH;
+  if (policy.requiresFullId === true || (isShort && !isLast)) return undefined;
+  const partMatch = matchEntry(candidates, text, ['prefix', 'suffix'], versions);
+  return (
+    partMatch && {
+      id: partMatch.id,
+      isLoose: partMatch.id.startsWith(text) && (isShort || isRuleEntryId(partMatch.id)),
+    }
+  );
+}
+
+/** @throws HubError `usage` if several entries match, even if only one is this project's */
+export async function lookUpAnywhere(
+  { paths, project, options: { env } }: LoadedProject,
+  reference: string,
+  policy: LookupPolicy,
+): Promise<ProjectEntry | undefined> {
+  const scope = {
+    types: ENTRY_TYPES,
+    project,
+    env,
+    includesArchived: true,
+    includesUnfiled: true,
+    needsLineNumbers: false,
+    onWarning: () => undefined,
+  };
+  return (await lookUpEntries([reference], paths, scope, policy))[0]?.entry;
+}
+
+/**
+ * @param receive syncs, which is needed only if this folder doesn't know the identifier
+ * @throws HubError `usage` if several entries match
+ */
+export async function identify(
+  initial: LoadedProject,
+  reference: string,
+  policy: LookupPolicy,
+  receive: () => Promise<LoadedProject>,
+): Promise<Identity | undefined> {
+  const { project = initial.project, id: text } = parseIdentifier(reference);
+  if (text === '') return undefined;
+  const findOwn = async (loaded: LoadedProject, isLast: boolean): Promise<Identity | undefined> => {
+    const match = project === loaded.project ? await matchOwn(loaded, text, policy, isLast) : undefined;
+    return match && { owner: 'this project', ...match };
+  };
+  const knownMatch = await findOwn(initial, false);
+  if (knownMatch !== undefined) return knownMatch;
+  const loaded = await receive();
+  const findAnywhere = async (requiresFullId: boolean): Promise<Identity | undefined> => {
+    const entry = await lookUpAnywhere(loaded, reference, { requiresFullId });
+    if (entry === undefined) return undefined;
+    if ((entry.origin ?? loaded.project) !== loaded.project) return { owner: 'another project', entry };
+    return { owner: 'this project', id: entry.id, isLoose: !requiresFullId };
+  };
+  return (
+    (await findOwn(loaded, false)) ??
+    (await findAnywhere(true)) ??
+    (await findOwn(loaded, true)) ??
+    (policy.requiresFullId === true ? undefined : await findAnywhere(false))
+  );
+}
+
+/** Finds the folder on this machine in which the user can change another project's entry. Prefers one that has it. */
+export async function findOwnerFolder({ paths, options }: LoadedProject, { origin = '', id }: ProjectEntry) {
+  const { env } = options;
+  const currentConnection = await readConnection(paths, env).catch(onHubError(() => undefined));
+  const folders = (await listConnectedProjects(env))
+    .filter(
+      ({ connection: { hub_id, project } }) => project === origin && hub_id === (currentConnection?.hub_id ?? hub_id),
+    )
+    // A main checkout comes before its worktrees.
+    .sort((a, b) => Number(a.link !== undefined) - Number(b.link !== undefined))
+    .flatMap(({ folder }) => folder ?? []);
+  for (const folder of folders) {
+    const item = await new LoadedProject(folder.project, origin, options)
+      .findItem(id)
+      .catch(onHubError(() => undefined));
+    if (item?.location !== undefined) return folder.realRoot;
+  }
+  return folders[0]?.realRoot;
+}

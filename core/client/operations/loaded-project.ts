@@ -1,0 +1,171 @@
+/** Loads what a change needs to know about a project: each thing once, and only when it is needed. */
+import { HubError, onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
+import { getTitle } from '../../entry/entry';
+import { getRuleEntryId, getRuleKey } from '../../entry/rule-id';
+import type { Env } from '../../machine/files/platform';
+import type { ItemFacts, ProjectItem } from '../changes/project-item';
+import { addRuleStates, type ProjectStates, readProjectEntryStates } from '../changes/project-states';
+import { SharedTexts } from '../changes/shared-texts';
+import { VersionHistory } from '../changes/version-base';
+import { readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { getTextForms } from '../project/legacy-text';
+import { type LocalEntry, readLocalEntries } from '../project/local-entries';
+import type { ProjectPaths } from '../project/project-directory';
+import { readConnection } from '../state/connection-file';
+import { ensureHubFolder, findHubFolder, type HubFolder } from '../state/hub-folder';
+
+export interface CheckoutOptions {
+  readonly env: Env;
+  /** The program that makes the changes, which is recorded with each version. */
+  readonly tool: 'ctx' | 'mcp' | 'vscode';
+  readonly signal?: AbortSignal | undefined;
+  /** Receives warnings for the user. */
+  readonly onNotice?: ((message: string) => void) | undefined;
+  /** Receives the messages of a sync. */
+  readonly log?: ((message: string) => void) | undefined;
+}
+
+const NO_STATES: ProjectStates = { items: [], blockedItems: [], conflicts: [] };
+
+/** The state of an item that needs no comparison, because either the files or the hub lack it. */
+function withOneSidedState(item: ItemFacts): ProjectItem {
+  const newest = item.versions.at(-1);
+  const sentState = newest?.sequence === undefined ? 'pending' : 'shared';
+  const state = newest === undefined ? 'local' : newest.redacted === true ? 'retracted' : sentState;
+  return { ...item, state, hasUnsharedEdit: false };
+}
+
+/** A snapshot. After a file, the outbox or the ledger has changed, call {@link reload}. */
+export class LoadedProject {
+  constructor(
+    readonly paths: ProjectPaths,
+    /** The project's name on the hub. */
+    readonly project: string,
+    readonly options: CheckoutOptions,
+    /** The versions that this folder knew to be retracted before the command received anything. */
+    private readonly earlierVersions?: VersionIndex,
+  ) {}
+
+  reload(): LoadedProject {
+    return new LoadedProject(this.paths, this.project, this.options, this.earlierVersions);
+  }
+
+  /** Creates the user's key if it is missing, so a purely local change doesn't use it. */
+  readonly getFolder = lazy((): HubFolder => ensureHubFolder(this.paths, this.options.env));
+
+  readonly getHistory = lazy(() => new VersionHistory(this.getFolder(), this.project));
+
+  readonly readVersions = lazy((): Promise<VersionIndex> => {
+    const folder = findHubFolder(this.paths, this.options.env);
+    return folder === undefined ? Promise.resolve(new Map()) : readVersions(folder);
+  });
+
+  private readonly readAllEntries = lazy(() => readLocalEntries(this.paths, this.project));
+
+  /** Leaves out the files that can't be read. Reading the states reports those. */
+  readonly readEntries = lazy(() =>
+    this.readAllEntries().catch(
+      onHubError(() => readLocalEntries(this.paths, this.project, { skipsUnreadable: true }), 'bad_data'),
+    ),
+  );
+
+  readonly readEntryStates = lazy(async () =>
+    readProjectEntryStates(this.getFolder(), this.project, {
+      localEntries: await this.readAllEntries(),
+      versions: await this.readVersions(),
+    }),
+  );
+
+  readonly readRuleStates = lazy(() => addRuleStates(this.getFolder(), NO_STATES));
+
+  /** Includes invalid rules, which most need editing. @returns each rule's file by the rule's ID */
+  readonly readRuleFiles = lazy(async () => (await import('./rule-files')).listRuleFiles(this.paths.root));
+
+  /** If two entries have the same ID, the first one counts. */
+  readonly indexEntries = lazy(async () => {
+    const entries = await this.readEntries();
+    return new Map(entries.toReversed().map((entry) => [entry.id, entry]));
+  });
+
+  private readonly indexEntryStates = lazy(async () => {
+    const { items, blockedItems } = await this.readEntryStates();
+    const listIds = (item: ProjectItem): string[] => [item.id, ...item.versions.map(({ id }) => id)];
+    const allItems = [...items, ...blockedItems].toReversed();
+    return new Map(allItems.flatMap((item) => listIds(item).map((id) => [id, item] as const)));
+  });
+
+  async readStates(): Promise<ProjectStates> {
+    const [entryStates, { items, conflicts }] = [await this.readEntryStates(), await this.readRuleStates()];
+    return {
+      ...entryStates,
+      items: [...entryStates.items, ...items],
+      conflicts: [...entryStates.conflicts, ...conflicts],
+    };
+  }
+
+  /** Whether the version was known to be retracted when the command began. */
+  async knewOfRetraction(id: string): Promise<boolean> {
+    const versions = this.earlierVersions ?? (await this.readVersions());
+    return versions.get(id)?.some((version) => version.id === id && version.redacted === true) === true;
+  }
+
+  /**
+   * Fetches teammates' versions and retractions. Sends nothing, because an entry may be queued and about to change.
+   * @returns the project as it is afterward
+   */
+  async receive(timeoutMs?: number): Promise<LoadedProject> {
+    const { env, log = () => undefined } = this.options;
+    if ((await readConnection(this.paths, env).catch(onHubError(() => undefined))) === undefined) return this;
+    const earlierVersions = this.earlierVersions ?? (await this.readVersions());
+    await (await import('../cache/try-sync')).attemptSync(this.paths.root, { env, log }, timeoutMs, true);
+    return new LoadedProject(this.paths, this.project, this.options, earlierVersions);
+  }
+
+  /**
+   * @param id the ID of any version of an entry or rule
+   * @returns undefined if the project neither has it nor has shared it
+   */
+  async findItem(id: string): Promise<ProjectItem | undefined> {
+    const localEntry = (await this.indexEntries()).get(id);
+    const ruleId = localEntry === undefined ? getRuleEntryId(id) : undefined;
+    if (ruleId !== undefined) return this.findRule(ruleId);
+    const index = await this.readVersions();
+    // Most new entries need no comparison. One without an ID comment may be a shared one with a new title.
+    if (localEntry !== undefined && (index.size === 0 || (!index.has(id) && localEntry.entry.id !== undefined)))
+      return toNewItem(localEntry);
+    const item = (await this.indexEntryStates()).get(id);
+    if (item !== undefined) return item;
+    const versions = index.get(id) ?? [];
+    const newest = versions.at(-1);
+    if (newest === undefined) return undefined;
+    const content = (await SharedTexts.load(this.getFolder(), [newest])).getContent(newest);
+    const title = getTitle(content ?? newest.id);
+    return withOneSidedState({ id: newest.id, type: newest.type, title, content: undefined, versions });
+  }
+
+  /** @throws HubError `bad_data` if the project neither has it nor has shared it */
+  async requireItem(id: string): Promise<ProjectItem> {
+    const item = await this.findItem(id);
+    if (item === undefined) throw new HubError('bad_data', `This project has no entry or rule with the ID ${id}.`);
+    return item;
+  }
+
+  private async findRule(id: string): Promise<ProjectItem | undefined> {
+    const { groupVersionsByRule, locateRule } = await import('../changes/rule-versions');
+    const file = (await this.readRuleFiles()).get(id);
+    const location = file === undefined ? undefined : locateRule(this.paths.root, file);
+    const item = (await this.readRuleStates()).items.find((candidate) => candidate.id === id);
+    if (item !== undefined) return { ...item, location };
+    const versions = groupVersionsByRule(await this.readVersions()).get(id) ?? [];
+    if (location === undefined && versions.length === 0) return undefined;
+    const facts = { id, type: 'convention', title: getRuleKey(id), content: undefined, versions } as const;
+    return { ...withOneSidedState(facts), location };
+  }
+}
+
+function toNewItem({ id, entry, location, blocker }: LocalEntry): ProjectItem {
+  const { type, title, date } = entry;
+  const facts = { id, type, title, date, ...getTextForms(entry), versions: [] };
+  return { ...withOneSidedState(facts), location, blocker: blocker?.message };
+}

@@ -1,0 +1,48 @@
+/** Plans a new entry. Sharing it is a change of its own, so that the local write never waits for the hub. */
+import { v7 as uuid } from 'uuid';
+import { overrideBodyFields } from '../../markdown/body-fields';
+import { checkDraft, cleanDraft, formatLocalDate } from '../../markdown/draft';
+import { addMetadataFields } from '../../markdown/metadata-fields';
+import type { Draft } from '../../markdown/model';
+import { isRuleEntryId } from '../../entry/rule-id';
+import { type EntryReference, formatReference } from '../../review/references';
+import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
+import type { LoadedProject } from './loaded-project';
+
+/** Cleans the input, and gives it an ID and a date. */
+function buildDraft(input: NewEntry): Draft {
+  const { id = uuid(), fields = {}, questions = [], about = [], replaces = [], ...parts } = input;
+  const metadata = {
+    questions: questions.join(' '),
+    about: about.join(', '),
+    replaces: replaces.map(formatReference).join('; '),
+  };
+  const draft = addMetadataFields({ ...parts, id, fields, date: formatLocalDate(new Date()) }, metadata);
+  return cleanDraft(overrideBodyFields(draft));
+}
+
+/** @throws HubError `invalid` if the entry is incomplete or malformed */
+export async function planAddition(
+  loaded: LoadedProject,
+  { entry, formatLabel }: Change<'add'>,
+  policy: Policy,
+): Promise<Plan> {
+  const draft = buildDraft(entry);
+  checkDraft(draft, formatLabel);
+  const { id, type, title } = draft;
+  const addition: Step = { id, type, title, edit: { kind: 'add', draft } };
+  const replacedEntries: EntryReference[] = [];
+  for (const reference of entry.replaces ?? []) {
+    // Another project's entry still applies there, and a rule or an entry that has no file here can't be marked.
+    const item = reference.origin === undefined ? await loaded.findItem(reference.id) : undefined;
+    if (item?.location !== undefined && !isRuleEntryId(item.id)) replacedEntries.push(reference);
+  }
+  // Repeating the command with the same ID has no effect.
+  if (replacedEntries.length === 0 || (await loaded.findItem(id))?.location !== undefined) return { steps: [addition] };
+  const updates = replacedEntries.map((replaced): EntryUpdate => ({
+    id: replaced.id,
+    verdict: { kind: 'retire', by: { id } },
+  }));
+  const { steps } = await (await import('./plan-update')).planUpdates(loaded, { updates }, policy);
+  return { steps: [addition, ...steps] };
+}

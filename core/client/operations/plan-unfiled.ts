@@ -1,0 +1,128 @@
+/**
+ * Plans the changes that don't send a file's text: deleting an item, and retiring or keeping one that no file has. They
+ * repeat the newest shared text, so an edit that was never shared stays private.
+ */
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { isRuleEntryId } from '../../entry/rule-id';
+import { getEntryStatus } from '../../entry/status';
+import { queryGit } from '../../git/query';
+import { sha256Hex } from '../../machine/files/sha256';
+import { toLf } from '../../markdown/fields';
+import { setStatusField } from '../../markdown/metadata-fields';
+import { REMOVED_STATUS } from '../../review/verdicts';
+import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
+import { isQueuedFromElsewhere, type ItemLocation, type ProjectItem } from '../changes/project-item';
+import { isFromOwnFile } from '../changes/version-base';
+import { VIA_NO_FILE } from '../history/provenance';
+import { buildVersion, isWithheldText } from '../outbox/build-version';
+import type { Change, Plan, Step } from './change';
+import type { LoadedProject } from './loaded-project';
+import { toSendingStep, toStep } from './share-rules';
+import { isSuperseded } from './superseded-entries';
+import { assertUnambiguous } from './edit-files';
+
+/** What the user needs to know before a deletion. */
+export interface DeletionPlan extends Plan {
+  /** Has no location if the text is already gone from the files, so that only retiring it is left. */
+  readonly item: ProjectItem;
+  /** Whether the last commit or the index has this text, so that it can be restored. */
+  readonly isInGit: boolean;
+  /** Whether it is in the outbox and was never sent. Deleting it then also drops it from there. */
+  readonly isQueued: boolean;
+  /** The IDs by which the entries that it replaced may refer to it. */
+  readonly replacementIds: readonly string[];
+  /** Whether the hub has the text. Only a retraction erases it there. */
+  readonly isShared: boolean;
+  /** Whether readers still see it as current. */
+  readonly canRetire: boolean;
+}
+
+async function hasCommittedText({ file, text }: ItemLocation): Promise<boolean> {
+  for (const revision of ['HEAD', '']) {
+    const args = ['cat-file', 'blob', `${revision}:./${path.basename(file)}`];
+    const storedText = await queryGit(path.dirname(file), args).catch(() => undefined);
+    if (storedText !== undefined && toLf(storedText).includes(toLf(text).trim())) return true;
+  }
+  return false;
+}
+
+export async function isCurrentOnHub(loaded: LoadedProject, { id, versions }: ProjectItem): Promise<boolean> {
+  const newest = versions.at(-1);
+  if (newest === undefined || newest.redacted === true) return false;
+  if (isRuleEntryId(id)) return newest.sha256 !== sha256Hex(formatDeletedRuleEntry(id));
+  const content = await loaded.getHistory().readNewestText(versions);
+  return content === undefined || getEntryStatus({ type: newest.type, content }) !== 'past';
+}
+
+export async function planDeletion(loaded: LoadedProject, { id }: Change<'delete'>): Promise<DeletionPlan> {
+  const item = await loaded.requireItem(id);
+  await assertUnambiguous(loaded, item.id);
+  const { location, content = '', versions } = item;
+  const isQueued = versions.length > 0 && versions.every(({ sequence }) => sequence === undefined);
+  const step: Step = {
+    ...toStep(item),
+    edit: location && { kind: 'delete' },
+    withdrawal: isQueuedFromElsewhere(item) ? undefined : 'deleted',
+  };
+  return {
+    steps: [step],
+    item,
+    // If it was replaced in turn, the entries before it stay obsolete.
+    replacementIds: isSuperseded(content) ? [] : [item.id, ...versions.map((version) => version.id)],
+    isQueued,
+    isInGit: location !== undefined && (await hasCommittedText(location)),
+    isShared: !isQueued && versions.some(({ redacted }) => redacted !== true),
+    canRetire: !isQueued && (await isCurrentOnHub(loaded, item)),
+  };
+}
+
+/** @throws HubError `id_conflict` if this machine lacks the newest version */
+async function requireNewestText(loaded: LoadedProject, { id, versions }: ProjectItem): Promise<string> {
+  const content = await loaded.getHistory().readNewestText(versions);
+  if (content !== undefined) return content;
+  const advice = 'Run "ctx sync", then try again.';
+  throw new HubError('id_conflict', `This machine doesn't have the newest version of entry ${id}.`, { advice });
+}
+
+/** @param hasFile false marks the version, so that no clone waits for it to be merged, or takes a pull for a restore */
+async function planSharedText(
+  loaded: LoadedProject,
+  item: ProjectItem,
+  content: string,
+  hasFile: boolean,
+): Promise<Step> {
+  const { id, versions } = item;
+  const text = { id: isRuleEntryId(id) ? id : (versions.at(-1)?.id ?? id), type: item.type, content, versions };
+  if (isWithheldText(text, await loaded.readVersions())) throw new HubError('invalid', 'This text was retracted.');
+  const version = buildVersion(text, new Date(), { restates: true });
+  return {
+    ...toSendingStep(item, { ...version, ...(!hasFile && { meta: { via: VIA_NO_FILE } }) }),
+    location: undefined,
+  };
+}
+
+/** Plans telling readers that an item no longer applies. Does nothing if they don't see it as current. */
+export async function planRetirement(loaded: LoadedProject, item: ProjectItem, status: string): Promise<Step> {
+  if (!(await isCurrentOnHub(loaded, item))) return toStep(item);
+  const { id, location, state, versions } = item;
+  // A rule's deletion has no text, so it can't undo a correction from another branch.
+  const content = isRuleEntryId(id)
+    ? formatDeletedRuleEntry(id)
+    : setStatusField(await requireNewestText(loaded, item), status);
+  return planSharedText(
+    loaded,
+    item,
+    content,
+    location !== undefined || versions.some(isFromOwnFile) || state === 'deleted',
+  );
+}
+
+/** Plans keeping an item that was never merged. The text stays the same, so it still matches if it is merged after all. */
+export const planKeeping = async (loaded: LoadedProject, item: ProjectItem): Promise<Step> =>
+  planSharedText(loaded, item, await requireNewestText(loaded, item), false);
+
+export async function planDeletionShare(loaded: LoadedProject, { id }: Change<'share deletion'>): Promise<Plan> {
+  const item = await loaded.findItem(id);
+  return { steps: item === undefined ? [] : [await planRetirement(loaded, item, REMOVED_STATUS)] };
+}

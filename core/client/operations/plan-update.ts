@@ -1,0 +1,188 @@
+/** Plans the changes to parts of entries: a task's state, a correction, a verdict, or a field that ctx maintains. */
+import { HubError, onHubError } from '../../base/errors';
+import { entryKey } from '../../entry/entry';
+import { isWrittenBy } from '../../entry/read-mark';
+import { isRuleEntryId } from '../../entry/rule-id';
+import { getEntryStatus, getStaleNote } from '../../entry/status';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { formatLocalDay } from '../../markdown/draft';
+import { getMetadataField, type MetadataFields } from '../../markdown/metadata-fields';
+import { updateEntry } from '../../markdown/update-entry';
+import { buildConfirmedFields, buildRetiredFields } from '../../review/verdicts';
+import type { ProjectItem } from '../changes/project-item';
+import { isNewAndCurrent } from '../changes/project-states';
+import { SharedTexts } from '../changes/shared-texts';
+import { getTextForms } from '../project/legacy-text';
+import { getLocalId } from '../project/local-entries';
+import { loadFlags } from '../query/open-flags';
+import { requireConnection } from '../state/connection-file';
+import type { Change, EntryUpdate, Plan, Policy, Step, Verdict } from './change';
+import type { LoadedProject } from './loaded-project';
+import { holdRetirement, type ItemWithText, planOwnChange, toStep } from './share-rules';
+import { findPreviousStatus, hasLostReplacement, selectSuperseded } from './superseded-entries';
+
+const getToday = (): string => formatLocalDay(new Date());
+
+async function isFlagged({ paths, project, options }: LoadedProject, { versions }: ProjectItem): Promise<boolean> {
+  const { id } = versions.findLast(({ sequence = 0 }) => sequence > 0) ?? {};
+  if (id === undefined) return false;
+  const flags = await loadFlags(paths, options.env).catch(onHubError(() => undefined));
+  return flags?.[entryKey({ origin: project, id })] !== undefined;
+}
+
+/**
+ * Confirming makes an entry current again if it was retired, or if its replacement is gone or obsolete. An entry that
+ * is obsolete for any other reason can't be confirmed.
+ */
+async function buildVerdictFields(
+  loaded: LoadedProject,
+  { id, type, title, content, versions }: ItemWithText,
+  { verdict, state, correction }: EntryUpdate,
+): Promise<MetadataFields> {
+  if (verdict === undefined) return {};
+  if (verdict.kind === 'retire') {
+    const { by: replacement } = verdict;
+    if (replacement?.origin === undefined && replacement?.id === id)
+      throw new HubError('bad_data', 'An entry cannot replace itself.');
+    return buildRetiredFields(getToday(), verdict.reason, replacement);
+  }
+  const fields = buildConfirmedFields(getToday());
+  if ((state ?? correction) !== undefined || getEntryStatus({ type, content }) !== 'past') return fields;
+  if (content.includes('**Status**: Retired on ') || hasLostReplacement(await loaded.readEntries(), content))
+    return { ...fields, status: await findPreviousStatus(loaded.getFolder(), type, versions) };
+  const problem = `"${toSingleLine(title)}" is marked as obsolete. If it still applies, change its status first.`;
+  throw new HubError('bad_data', problem);
+}
+
+/** Returns the ID of the unshared entry that an update's retirement would have to wait for. */
+async function findAwaitedId(loaded: LoadedProject, { verdict }: EntryUpdate): Promise<string | undefined> {
+  if (verdict?.kind !== 'retire' || verdict.by === undefined || verdict.by.origin !== undefined) return undefined;
+  const replacement = await loaded.findItem(verdict.by.id);
+  // A replacement that is about to be added doesn't exist yet.
+  return replacement === undefined || isNewAndCurrent(replacement) ? verdict.by.id : undefined;
+}
+
+async function planInFile(
+  loaded: LoadedProject,
+  item: ItemWithText,
+  update: EntryUpdate,
+  { isLocal, policy }: { readonly isLocal: boolean; readonly policy: Policy },
+): Promise<Step> {
+  const { verdict, state, correction } = update;
+  if (state !== undefined && item.type !== 'task') throw new HubError('bad_data', 'Only tasks have a state.');
+  const fields = { ...update.fields, ...(await buildVerdictFields(loaded, item, update)) };
+  const edit = { kind: 'update', fields, state, correction } as const;
+  const original = (await loaded.indexEntries()).get(item.id);
+  if (original === undefined) throw new Error('expected an entry in a file');
+  const { entry, source } = updateEntry(original, edit);
+  const after = { id: getLocalId(entry, loaded.project), ...getTextForms(entry) };
+  const isChanged = source.text !== original.source.text;
+
+  const planSharing = async (): Promise<Step> => {
+    const isTaskStateOnly = verdict === undefined && correction === undefined && update.fields === undefined;
+    if (!isChanged || isLocal || (isTaskStateOnly && !policy.sharesTaskState)) return toStep(item);
+    const awaitedId = item.versions.length === 0 ? undefined : await findAwaitedId(loaded, update);
+    if (awaitedId !== undefined && item.state !== 'retracted') return holdRetirement(item, awaitedId);
+    const names = [
+      ...(Object.keys(fields) as (keyof MetadataFields)[]),
+      ...(state === undefined ? [] : ['status' as const]),
+    ];
+    return planOwnChange(loaded, {
+      item,
+      after,
+      fields: names,
+      sendsEdits: policy.sendsEditsWithVerdict && verdict !== undefined,
+    });
+  };
+  const step = await planSharing();
+  // A version with a later date of confirmation clears a flag, but confirming twice in one day doesn't change the date.
+  const hasLaterDate = (fields.confirmed ?? '') > (getMetadataField(item.content, 'confirmed') ?? '');
+  const isClearedByVersion = step.version !== undefined && (verdict?.kind === 'retire' || hasLaterDate);
+  const clearsFlag = isClearedByVersion ? 'version' : verdict?.kind === 'confirm' ? 'request' : undefined;
+  return {
+    ...step,
+    title: entry.title,
+    edit,
+    contents: { before: item.content, after: after.content },
+    clearsFlag: verdict !== undefined && (await isFlagged(loaded, item)) ? clearsFlag : undefined,
+  };
+}
+
+/** A teammate's entry may be on a branch that this clone hasn't fetched. */
+async function assertMayRetire(loaded: LoadedProject, { state, versions }: ProjectItem): Promise<void> {
+  if (state === 'unmerged' || state === 'deleted') return;
+  const newestVersions = versions.slice(-1);
+  const texts = await SharedTexts.load(loaded.getFolder(), newestVersions);
+  const [client] = newestVersions.map((version) => texts.get(version)?.client);
+  if (isWrittenBy({ client }, await requireConnection(loaded.paths, loaded.options.env))) return;
+  const advice = 'Pull or check out the branch that has it, or use "ctx flag" to report it as outdated.';
+  throw new HubError('usage', `${client ?? 'Another user'} shared this entry, and it isn't in your files.`, { advice });
+}
+
+/** Confirms or retires a rule, or an entry that only the hub has. */
+async function planWithoutFile(loaded: LoadedProject, item: ProjectItem, verdict: Verdict | undefined): Promise<Step> {
+  const { id, state, location, newerVersion } = item;
+  const { isCurrentOnHub, planKeeping, planRetirement } = await import('./plan-unfiled');
+  const isRule = isRuleEntryId(id);
+  const hasFlag = verdict !== undefined && (await isFlagged(loaded, item));
+  if (verdict?.kind === 'confirm') {
+    if (location === undefined && !(await isCurrentOnHub(loaded, item)))
+      throw new HubError(
+        'bad_data',
+        `This ${isRule ? 'rule' : item.type} is obsolete. If it still applies, add it again.`,
+      );
+    const step = state === 'unmerged' && newerVersion === undefined ? await planKeeping(loaded, item) : toStep(item);
+    return { ...step, location: undefined, clearsFlag: hasFlag ? 'request' : undefined };
+  }
+  if (isRule) {
+    const advice = `Run "ctx edit ${id}" to change it, or "ctx delete ${id}" to retire it.`;
+    throw new HubError('usage', 'A rule applies for as long as its file exists.', { advice });
+  }
+  if (verdict === undefined) {
+    const advice = 'If it is on another branch, merge that first.';
+    throw new HubError('usage', "This project shared the entry, but it isn't in this folder's files.", { advice });
+  }
+  if (!(await isCurrentOnHub(loaded, item))) return toStep(item);
+  await assertMayRetire(loaded, item);
+  const { status = '' } = buildRetiredFields(getToday(), verdict.reason, verdict.by);
+  return { ...(await planRetirement(loaded, item, status)), clearsFlag: hasFlag ? 'version' : undefined };
+}
+
+export async function planUpdates(
+  loaded: LoadedProject,
+  { updates, isLocal = false }: Omit<Change<'update'>, 'kind'>,
+  policy: Policy,
+): Promise<Plan> {
+  const stepsById = new Map<string, Step>();
+  for (const update of updates) {
+    const item = await loaded.requireItem(update.id);
+    const { id, content } = item;
+    const step =
+      content === undefined || isRuleEntryId(id)
+        ? await planWithoutFile(loaded, item, update.verdict)
+        : await planInFile(loaded, { ...item, content }, update, { isLocal, policy });
+    stepsById.set(id, step);
+  }
+  return { steps: [...stepsById.values()] };
+}
+
+export async function planRestore(loaded: LoadedProject, change: Change<'restore'>, policy: Policy): Promise<Plan> {
+  const updates: EntryUpdate[] = [];
+  for (const { id, entry } of selectSuperseded(await loaded.readEntries(), change.replacementIds)) {
+    const versions = (await loaded.readVersions()).get(id) ?? [];
+    updates.push({ id, fields: { status: await findPreviousStatus(loaded.getFolder(), entry.type, versions) } });
+  }
+  return planUpdates(loaded, { ...change, updates }, policy);
+}
+
+export async function planWarnings(loaded: LoadedProject, policy: Policy): Promise<Plan> {
+  const { paths, project, options } = loaded;
+  const { reviewProject } = await import('../query/review');
+  const findings = await reviewProject(paths, { project, env: options.env, onWarning: () => undefined }, new Date());
+  const updates = findings.flatMap(({ entry: { id, content, shared_as: numbers }, warning }) =>
+    warning === undefined || getStaleNote(content) !== undefined || numbers === undefined
+      ? []
+      : [{ id, fields: { 'not confirmed': warning } }],
+  );
+  return planUpdates(loaded, { updates, isLocal: true }, policy);
+}

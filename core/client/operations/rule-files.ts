@@ -1,0 +1,37 @@
+/** Reads and validates a project's own rule files. The rule engine is slow to load, so import this on demand. */
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { toRuleEntryId } from '../../entry/rule-id';
+import { sha256Hex } from '../../machine/files/sha256';
+import { getRuleNameFromPath } from '../../rules/formats/rule-file';
+import { parseRuleFolders } from '../../rules/formats/rule-folder';
+import { checkRuleExamples } from '../../rules/rule-examples';
+import { loadLocalRules } from '../rules/rule-files';
+
+/** @returns each rule's path within the project, by the rule's ID */
+export function listRuleFiles(root: string): ReadonlyMap<string, string> {
+  const { rules, files } = loadLocalRules(root);
+  const namedFiles = files.map(({ file, pathInFolder }) => ({ file, name: getRuleNameFromPath(pathInFolder) ?? '' }));
+  // If two files have the same name, the one that is in effect wins.
+  return new Map(
+    [...namedFiles, ...rules].flatMap(({ name, file }) =>
+      name === '' ? [] : [[toRuleEntryId(name, sha256Hex), file]],
+    ),
+  );
+}
+
+/** @returns the rule's warnings @throws HubError `invalid` */
+export function checkRuleText(file: string, text: string): string[] {
+  const { rules, problems } = parseRuleFolders([
+    { file, pathInFolder: path.basename(file), read: () => Buffer.from(text) },
+  ]);
+  const allProblems = [...problems, ...rules.flatMap(checkRuleExamples)];
+  const listMessages = (severity: string): string[] =>
+    allProblems
+      .filter((problem) => problem.severity === severity)
+      .map(({ line, message }) => `Line ${line}: ${message}`);
+  const errors = listMessages('error');
+  if (errors.length > 0 || rules.length === 0)
+    throw new HubError('invalid', errors.join('\n') || 'The rule has no text.');
+  return listMessages('warning');
+}

@@ -1,0 +1,124 @@
+/** Sends a plan's versions: asks its questions, checks that it still holds, queues, and sends. */
+import fsp from 'node:fs/promises';
+import { HubError, onHubError } from '../../base/errors';
+import { checkPublishedEntry, type PublishedEntry } from '../../entry/entry';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { findSecret } from '../../protocol/secret-scanner';
+import { decodeTextFile } from '../../rules/base/decode';
+import { startBackfill } from '../outbox/backfill-marker';
+import { readVersions } from '../outbox/entry-versions';
+import { type BulkOptions, share, type ShareOutcome } from '../publish/share';
+import { type ChangeResult, type Plan, type Question, type Step, type StepResult, toError } from './change';
+import { createChangedError } from './edit-files';
+import type { LoadedProject } from './loaded-project';
+
+export interface SendOptions {
+  /**
+   * Puts a question to the user.
+   * @returns undefined if nobody can be asked. Unshared edits are then sent, and anything else is rejected.
+   */
+  readonly ask?: ((question: Question, step: Step) => Promise<boolean | undefined> | boolean | undefined) | undefined;
+  /** The total time to wait for the hub. */
+  readonly timeoutMs?: number | undefined;
+  readonly bulk?: BulkOptions | undefined;
+  /** Whether to send what is already queued, even if the plan has nothing to send. */
+  readonly sendsQueued?: boolean;
+}
+
+const refuse = (step: StepResult, error: HubError): StepResult => ({
+  ...step,
+  held: undefined,
+  version: undefined,
+  outcome: { kind: 'refused', id: step.id, error },
+});
+
+const hasText = async ({ file, text }: { readonly file: string; readonly text: string }): Promise<boolean> =>
+  decodeTextFile(await fsp.readFile(file).catch(() => Buffer.alloc(0)))?.includes(text) === true;
+
+/** @returns the step, which has a version only if that is to be sent */
+async function decide(step: StepResult, { ask }: SendOptions): Promise<StepResult> {
+  const { question, refusal, location } = step;
+  const answer = question === undefined ? undefined : await ask?.(question, step);
+  if (answer === false) return { ...step, version: undefined };
+  if (refusal !== undefined && answer !== true) return refuse(step, toError(refusal));
+  if (step.version === undefined) return step;
+  const secret = findSecret(step.version.content);
+  // A ctx token is always rejected.
+  const allowsSecret = secret === undefined || secret.isCtxToken ? undefined : await ask?.('secret', step);
+  if (allowsSecret === false) return { ...step, held: undefined, version: undefined };
+  if ((answer ?? allowsSecret) !== undefined && location !== undefined && !(await hasText(location)))
+    return refuse(step, createChangedError(location.file));
+  const version: PublishedEntry = allowsSecret === true ? { ...step.version, allow_secret: true } : step.version;
+  try {
+    checkPublishedEntry(version);
+  } catch (error) {
+    return onHubError((invalid) => refuse(step, invalid))(error);
+  }
+  return { ...step, held: undefined, version };
+}
+
+/** Holds back each retirement whose replacement won't arrive. */
+function holdOrphanedRetirements(steps: readonly StepResult[]): readonly StepResult[] {
+  const isBlocked = ({ version }: Step): boolean =>
+    version === undefined || (version.allow_secret !== true && findSecret(version.content) !== undefined);
+  const awaitedIds = new Set(steps.map(({ awaitedId }) => awaitedId));
+  const blockedIds = new Set(steps.filter((step) => awaitedIds.has(step.id) && isBlocked(step)).map(({ id }) => id));
+  const hold = (step: StepResult): StepResult => ({
+    ...step,
+    version: undefined,
+    held: `Readers still see "${toSingleLine(step.title)}" as current, because its replacement wasn't shared.`,
+  });
+  return steps.map((step) => (step.version !== undefined && blockedIds.has(step.awaitedId ?? '') ? hold(step) : step));
+}
+
+/**
+ * A version that is queued after its base was retracted counts as a deliberate correction, and one that follows a
+ * queued version takes its place. Neither may happen by accident. The sender checks for teammates' versions.
+ */
+async function assertSameBases(loaded: LoadedProject, steps: readonly Step[]): Promise<void> {
+  if (steps.every(({ base }) => base === undefined)) return;
+  const index = await readVersions(loaded.getFolder());
+  for (const { title, base, version } of steps) {
+    const versions = index.get(base?.id ?? '') ?? [];
+    const newest = versions.at(-1);
+    const wasRetracted = base?.isRetracted === false && versions.some(({ id, redacted }) => id === base.id && redacted);
+    const hasOtherQueued =
+      newest !== undefined && newest.sequence === undefined && ![base?.id, version?.id].includes(newest.id);
+    if (wasRetracted || hasOtherQueued) throw createChangedError(`"${toSingleLine(title)}"`);
+  }
+}
+
+export async function sendSteps(
+  loaded: LoadedProject,
+  { isResend = false }: Plan,
+  savedSteps: readonly StepResult[],
+  options: SendOptions,
+): Promise<Omit<ChangeResult, 'outcomes'>> {
+  const decidedSteps: StepResult[] = [];
+  for (const step of savedSteps) decidedSteps.push(await decide(step, options));
+  const steps = holdOrphanedRetirements(decidedSteps);
+  const sendingSteps = steps.filter(({ version }) => version !== undefined);
+  if (sendingSteps.length === 0 && options.sendsQueued !== true) return { steps };
+  if (isResend && sendingSteps.length > 0) await startBackfill(loaded.getFolder());
+  const { outcomes, ...totals } = await share(
+    loaded.paths.root,
+    sendingSteps.flatMap(({ version }) => version ?? []),
+    {
+      ...loaded.options,
+      ...(isResend && { tool: undefined }),
+      timeoutMs: options.timeoutMs,
+      bulk: options.bulk,
+      assertCurrent: () => assertSameBases(loaded, sendingSteps),
+    },
+  );
+  const outcomesByStep = new Map<Step, ShareOutcome | undefined>(
+    sendingSteps.map((step, index) => [step, outcomes[index]]),
+  );
+  const earlyRejections = steps.flatMap(({ id, outcome }) =>
+    outcome?.kind === 'refused' ? { entry: { id }, error: outcome.error } : [],
+  );
+  return {
+    steps: steps.map((step) => ({ ...step, outcome: step.outcome ?? outcomesByStep.get(step) })),
+    totals: { ...totals, rejections: [...earlyRejections, ...totals.rejections] },
+  };
+}

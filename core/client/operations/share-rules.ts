@@ -1,0 +1,150 @@
+/**
+ * Decides whether an item's text may be sent. Every change goes through these rules:
+ * - After a retraction, sharing the entry again is a deliberate act.
+ * - A change sends only itself, and not an edit that the user hasn't shared.
+ * - An edit replaces a version only if it is based on it.
+ */
+import { shellCommand } from '../../base/shell-quote';
+import { getTitle, type PublishedEntry } from '../../entry/entry';
+import { isRuleEntryId } from '../../entry/rule-id';
+import { getEntryStatus } from '../../entry/status';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { removeFormatting } from '../../markdown/formatting';
+import { type MetadataFields, removeMetadataField } from '../../markdown/metadata-fields';
+import type { ProjectItem } from '../changes/project-item';
+import { findFetchCommand } from '../history/missing-history';
+import { buildVersion, isWithheldText } from '../outbox/build-version';
+import { formatOverwriteAdvice, formatRetractionAdvice, isOwnRetraction } from '../outbox/entry-versions';
+import { listForms, type TextForms } from '../project/legacy-text';
+import type { ChangeArguments, Refusal, Step } from './change';
+import type { LoadedProject } from './loaded-project';
+
+/** An item with the text that it would send. */
+export type ItemWithText = ProjectItem & TextForms;
+type FieldName = keyof MetadataFields;
+
+export const toStep = ({ id, type, title, location }: ProjectItem): Step => ({ id, type, title, location });
+
+/** Plans sending a version, which the caller has found to follow the rules. */
+export function toSendingStep(item: ProjectItem, version: PublishedEntry): Step {
+  const newest = item.versions.at(-1);
+  return { ...toStep(item), version, base: newest && { id: newest.id, isRetracted: newest.redacted === true } };
+}
+
+export function toVersionStep(version: PublishedEntry): Step {
+  const { id, type, content } = version;
+  return { id, type, title: getTitle(content), version };
+}
+
+const sendText = (item: ItemWithText): Step => toSendingStep(item, buildVersion(item, new Date()));
+
+const quote = ({ title }: ProjectItem): string => `"${toSingleLine(title)}"`;
+
+/** Whether the newest version has text that this checkout has never had. */
+const lacksNewestVersion = ({ newerVersion, hasUnsharedEdit }: ProjectItem): boolean =>
+  newerVersion !== undefined && !hasUnsharedEdit;
+
+async function describeConflict({ paths }: LoadedProject, { id, versions }: ProjectItem): Promise<Refusal> {
+  const name = isRuleEntryId(id) ? id : `entry ${id}`;
+  const problem =
+    versions.at(-1)?.entry === undefined
+      ? `Another machine has shared ${name} with different text, and your text isn't based on it.`
+      : `A newer version of ${name} was shared from another branch or is in a stash, and your text isn't based on it.`;
+  const advice = formatOverwriteAdvice(id, await findFetchCommand(paths.root));
+  return { code: 'id_conflict', problem: `${problem} Your text is saved locally but wasn't shared.`, advice };
+}
+
+async function planAfterRetraction(
+  loaded: LoadedProject,
+  item: ItemWithText,
+  { isDeliberate = false, shouldReplace = false }: Omit<ChangeArguments['share'], 'ids'>,
+): Promise<Step> {
+  const { id, versions } = item;
+  const isOwn = isOwnRetraction(versions) && (await loaded.knewOfRetraction(versions.at(-1)?.id ?? ''));
+  if (isDeliberate && (shouldReplace || isOwn)) return sendText(item);
+  const problem = `${isRuleEntryId(id) ? id : `Entry ${id}`} was retracted, so your text wasn't shared.`;
+  const refusal = { problem, advice: formatRetractionAdvice(id, versions) };
+  return isDeliberate
+    ? { ...sendText(item), question: 'reshare', refusal: { ...refusal, code: 'id_conflict' } }
+    : { ...toStep(item), refusal: { ...refusal, code: 'invalid' } };
+}
+
+/** Plans sending an item's whole text. */
+export async function planWholeText(
+  loaded: LoadedProject,
+  item: ItemWithText,
+  options: Omit<ChangeArguments['share'], 'ids'> = {},
+): Promise<Step> {
+  const { blocker, state, versions } = item;
+  const { shouldReplace = false, originalText } = options;
+  if (blocker !== undefined && (options.isAddition !== true || versions.length > 0))
+    return { ...toStep(item), refusal: { code: 'bad_data', problem: blocker } };
+  const step = sendText(item);
+  if (state !== 'retracted' && step.version?.id === versions.at(-1)?.id) return step;
+  if (isWithheldText(item, await loaded.readVersions())) {
+    const advice = `${isRuleEntryId(item.id) ? 'Change the rule' : 'Edit the entry'} before sharing it again.`;
+    return { ...toStep(item), refusal: { code: 'invalid', problem: 'This text was retracted.', advice } };
+  }
+  if (state === 'retracted') return planAfterRetraction(loaded, item, options);
+  // A rule without a file sends its deletion, which would discard a version that this branch never had.
+  const isOutdated =
+    item.location === undefined ? versions.length > 0 && !item.hasUnsharedEdit : lacksNewestVersion(item);
+  if (shouldReplace || !isOutdated) return step;
+  const isEditOfNewest =
+    originalText !== undefined &&
+    (isRuleEntryId(item.id)
+      ? originalText === (await loaded.getHistory().readNewestText(versions))
+      : (await loaded.getHistory().findBase(item, versions, originalText)) === 'newest');
+  return isEditOfNewest ? step : { ...step, question: 'overwrite', refusal: await describeConflict(loaded, item) };
+}
+
+export interface OwnChange {
+  /** The item before the change. */
+  readonly item: ItemWithText;
+  /** The ID and the text after the change. */
+  readonly after: TextForms & Pick<ProjectItem, 'id'>;
+  /** The fields that the change sets, whatever they were before. */
+  readonly fields: readonly FieldName[];
+  /** Whether unshared edits go along, unless the user objects. */
+  readonly sendsEdits?: boolean;
+}
+
+/** Plans sending a change to a part of an entry, if the entry was shared. */
+export async function planOwnChange(
+  loaded: LoadedProject,
+  { item, after, fields, sendsEdits = false }: OwnChange,
+): Promise<Step> {
+  const { id, type, blocker, state, versions } = item;
+  const step = toStep(item);
+  if (versions.length === 0) return step;
+  if (state === 'retracted') return { ...step, held: `${quote(item)} was retracted, so this change wasn't shared.` };
+  if (blocker !== undefined) return { ...step, refusal: { code: 'bad_data', problem: blocker } };
+  const sendingStep = toSendingStep(item, buildVersion({ ...item, legacyContent: undefined, ...after }, new Date()));
+  // The change has undone one that readers never got.
+  if (sendingStep.version?.id === versions.at(-1)?.id) return step;
+  if (state === 'shared' || state === 'pending') return sendingStep;
+
+  const newestText = await loaded.getHistory().readNewestText(versions, item);
+  const differsApartFrom = (names: readonly FieldName[]): boolean => {
+    // The after-merge job adds its warning without committing it.
+    const strip = (text: string): string =>
+      removeFormatting([...names, 'not confirmed' as const].reduce(removeMetadataField, text));
+    return newestText === undefined || listForms(item).every((text) => strip(text) !== strip(newestText));
+  };
+  if (lacksNewestVersion(item)) {
+    // A retirement that waited for its replacement may be all that differs, unless the newest version is one too.
+    const isWaiting = item.awaitedId !== undefined && getEntryStatus({ type, content: newestText ?? '' }) !== 'past';
+    return differsApartFrom(isWaiting ? ['status'] : [])
+      ? { ...step, refusal: await describeConflict(loaded, item) }
+      : sendingStep;
+  }
+  if (!differsApartFrom(fields)) return sendingStep;
+  const held = `${quote(item)} has edits that aren't shared, so this change wasn't shared either. To share all of it: ${shellCommand`ctx share --id ${id}`}`;
+  return sendsEdits ? { ...sendingStep, question: 'unshared edits', held } : { ...step, held };
+}
+
+/** Plans a retirement that waits for its replacement. */
+export const holdRetirement = (item: ProjectItem, replacementId: string): Step => ({
+  ...toStep(item),
+  held: `Readers see ${quote(item)} as current until you share its replacement: ${shellCommand`ctx share --id ${replacementId}`}`,
+});

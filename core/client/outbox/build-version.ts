@@ -1,0 +1,76 @@
+/** Builds every version of an entry or rule that this project sends, with its ID and timestamp. No I/O. */
+import type { EntryType, PublishedEntry } from '../../entry/entry';
+import { toEntryTimestamp } from '../../entry/entry-time';
+import { getRuleEntryId, isRuleEntryId, toRuleVersionId } from '../../entry/rule-id';
+import { sha256, sha256Hex } from '../../machine/files/sha256';
+import { deriveRevisionId } from '../../markdown/model';
+import { VIA_NO_FILE } from '../history/provenance';
+import { getTextAsShared, listForms, type TextForms } from '../project/legacy-text';
+import { type SharedRecord, wasRetracted } from './share-ledger';
+
+type VersionText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
+
+interface VersionedText extends TextForms {
+  /** The ID in the file, or that of a rule's first version. */
+  readonly id: string;
+  readonly type: EntryType;
+  /** The date in the file, which the first version keeps. */
+  readonly date?: string | undefined;
+  /** Oldest first. */
+  readonly versions: readonly Omit<SharedRecord, 'sequence'>[];
+}
+
+/** The same change to the same version gets the same ID on every machine, so the hub stores it once. */
+export function deriveVersionId({ id, type, content }: VersionText, supersedes: string): string {
+  const ruleId = getRuleEntryId(id);
+  return ruleId === undefined
+    ? deriveRevisionId({ supersedes, type, content }, sha256)
+    : toRuleVersionId(ruleId, supersedes, content, sha256Hex);
+}
+
+/** A fresh clone never receives a retracted version, so it can't be the link to earlier ones. */
+const getBaseId = ({ id, versions }: VersionedText): string =>
+  versions.findLast(({ redacted }) => redacted !== true)?.id ?? id;
+
+/** Builds the version that follows `supersedes`, whatever the entry's newest version is. */
+export const buildSuccessor = (text: VersionText, supersedes: string, timestamp: string): PublishedEntry => ({
+  id: deriveVersionId(text, supersedes),
+  type: text.type,
+  content: text.content,
+  timestamp,
+  supersedes,
+});
+
+/**
+ * Builds the version that sends a text. If the newest version has that text, it is repeated, and the hub recognizes it
+ * as a duplicate.
+ * @param restates builds a new version even then, to say something new about the same text
+ */
+export function buildVersion(text: VersionedText, now: Date, { restates = false } = {}): PublishedEntry {
+  const { id, type, content, versions } = text;
+  const firstVersion = { id, type, content, timestamp: toEntryTimestamp(text, now) };
+  const newest = versions.at(-1);
+  if (newest === undefined) return firstVersion;
+  const sharedText = getTextAsShared(text, versions);
+  if (!restates && newest.redacted !== true && newest.type === type && newest.sha256 === sha256Hex(sharedText)) {
+    const { supersedes } = newest;
+    const repetition = { ...firstVersion, id: newest.id, content: sharedText, ...(supersedes && { supersedes }) };
+    // Another folder's version is marked, or this folder would take it for its own and might undo it.
+    return newest.entry ?? { ...repetition, meta: { via: VIA_NO_FILE } };
+  }
+  // A new title gives an entry without an ID comment a new ID, by which its file finds the version.
+  const isRenamed = !isRuleEntryId(id) && !versions.some((version) => [version.id, version.supersedes].includes(id));
+  return isRenamed
+    ? { ...firstVersion, supersedes: newest.id }
+    : buildSuccessor(text, getBaseId(text), now.toISOString());
+}
+
+/**
+ * Whether the hub withholds this very text, which is then never sent again.
+ * @param knownIds the IDs of all versions. A fresh clone knows only the ID of a retracted edit.
+ */
+export function isWithheldText(text: VersionedText, knownIds: Pick<ReadonlySet<string>, 'has'>): boolean {
+  if (text.versions.length === 0) return false;
+  if (wasRetracted(text.versions, sha256Hex(getTextAsShared(text, text.versions)))) return true;
+  return listForms(text).some((content) => knownIds.has(deriveVersionId({ ...text, content }, getBaseId(text))));
+}
