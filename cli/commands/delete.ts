@@ -21,6 +21,7 @@ import { offerToRestore } from '../common/restore-offer';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
 import { reportShares, shareOutcomeToJson } from './share-report';
+import { formatDraftNote } from '../../core/entry/stage-notes';
 
 interface DeleteFlags extends InputFlags {
   readonly share?: boolean;
@@ -80,8 +81,11 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
       )
     : undefined;
   if (outcome?.kind === 'shared')
-    print(`Retired as #${outcome.sequence}: other projects see that it no longer applies.`);
+    print(
+      `Retired as #${outcome.number ?? outcome.sequence}${outcome.draft === undefined ? ': other projects see that it no longer applies' : `, ${formatDraftNote(outcome.draft)}`}.`,
+    );
   else if (outcome !== undefined) context.exit.code = reportShares([outcome], io);
+  else if (shouldRetire) print('Its retirement is already shared, as a draft.');
   else if (canRetire) io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);
   else if (!isQueued && (location === undefined || flags.share === true))
     print("Other projects don't see it as current, so there is nothing to retire.");

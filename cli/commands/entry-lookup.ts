@@ -70,7 +70,7 @@ export function createUnknownIdError(id: string): HubError {
  * @returns the requested version, the newest version, and for a rule that is in effect here, its file
  * @throws HubError `usage` if several entries match, `bad_data` if none does
  */
-export async function resolveEntryVersions(reference: string, { io }: IoContext) {
+async function resolveEntryVersions(reference: string, { io }: IoContext) {
   const { env, cwd } = io;
   const paths = await requireReadableProject(cwd, env);
   const readerScope = {

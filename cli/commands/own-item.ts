@@ -17,7 +17,15 @@ export const openCurrentCheckout = (context: Pick<CommandContext, 'io'>): Promis
   openCommandCheckout(requireCurrentProject(context), context.io);
 
 /** The words of the command, before the identifier. */
-type OwnCommand = 'edit' | 'delete' | 'retract' | 'share --id' | 'review confirm' | 'review retire' | `task ${string}`;
+type OwnCommand =
+  | 'accept'
+  | 'edit'
+  | 'delete'
+  | 'retract'
+  | 'share --id'
+  | 'review confirm'
+  | 'review retire'
+  | `task ${string}`;
 
 async function createOwnerError(checkout: Checkout, entry: ProjectEntry, command: OwnCommand): Promise<HubError> {
   const { id, kind, origin = '', sequence } = entry;

@@ -7,13 +7,7 @@ import { createPrompter } from '../common/prompts';
 import { offerToRestore } from '../common/restore-offer';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId, requireReference } from './own-item';
-import { reportHeld, reportShares } from './share-report';
-
-const SHARING_NOTES = {
-  shared: ' The change was shared.',
-  pending: ' The change will be shared when the hub is reachable.',
-  refused: ' The change was not shared.',
-};
+import { describeOutcome, reportHeld, reportShares } from './share-report';
 
 function formatStep(
   label: string,
@@ -24,7 +18,7 @@ function formatStep(
     location === undefined ? '' : ` (${sanitizeLine(`${path.relative(io.cwd, location.file)}:${location.line}`)})`;
   const hasSentEdits = question === 'unshared edits' && outcome !== undefined && outcome.kind !== 'refused';
   const notes = [
-    outcome === undefined ? '' : SHARING_NOTES[outcome.kind],
+    describeOutcome(outcome),
     hasSentEdits ? " It includes your earlier edits, which weren't shared yet." : '',
     clearsFlag === undefined ? '' : ' The flag is cleared.',
   ];

@@ -7,10 +7,19 @@ import type { Checkout } from '../../core/client/operations/checkout';
 import { ERROR_CODE_INFO } from '../../core/base/errors';
 import { createNoticePrinter } from '../common/output';
 import type { ProgramIo } from '../../core/base/program-io';
+import { formatDraftNote } from '../../core/entry/stage-notes';
 
 export function shareOutcomeToJson(outcome: ShareOutcome): object {
   const { id, kind: state } = outcome;
-  if (state === 'shared') return { id, state, sequence: outcome.sequence, duplicate: outcome.duplicate };
+  if (state === 'shared')
+    return {
+      id,
+      state,
+      sequence: outcome.sequence,
+      duplicate: outcome.duplicate,
+      number: outcome.number,
+      draft: outcome.draft,
+    };
   const { code, message: reason } = state === 'pending' ? outcome.reason : outcome.error;
   return { id, state, code, reason };
 }
@@ -20,13 +29,15 @@ export async function printShareHint(checkout: Checkout, changedIds: readonly st
   for (const id of changedIds) {
     const { versions = [], state = 'local' } = (await checkout.findItem(id)) ?? {};
     if (versions.length === 0 || ['shared', 'pending', 'retracted'].includes(state)) continue;
-    return io.stderr('Other projects still have the previous version. To share your changes: ctx share --changed\n');
+    io.stderr('Other projects still have the previous version. To share your changes: ctx share --changed\n');
+    return;
   }
 }
 
-/** Says which changes readers don't get yet. */
+/** Says which changes readers don't get yet, or get in another way than the user may expect. */
 export function reportHeld({ steps }: ChangeResult, io: ProgramIo): void {
-  for (const { held } of steps) if (held !== undefined) createNoticePrinter(io)(held);
+  const notices = new Set(steps.map(({ held, warning, version }) => held ?? (version && warning)));
+  for (const notice of notices) if (notice !== undefined) createNoticePrinter(io)(notice);
 }
 
 /** Matches a user-chosen ID, as opposed to a hash or UUID. */
@@ -48,8 +59,11 @@ export function reportShares(outcomes: readonly ShareOutcome[], io: ProgramIo, i
   const suffix = outcomes.length === 1 ? `: ${audience}.` : '';
   for (const outcome of outcomes) {
     const { id, kind } = outcome;
-    if (kind === 'shared' && !isJson)
-      io.stdout(`Shared as #${outcome.sequence}${CUSTOM_ID_PATTERN.test(id) ? ` (${id})` : ''}${suffix}\n`);
+    if (kind === 'shared' && !isJson) {
+      const { sequence, number = sequence, draft } = outcome;
+      const ending = draft === undefined ? suffix : `, ${formatDraftNote(draft)}.`;
+      io.stdout(`Shared as #${number}${CUSTOM_ID_PATTERN.test(id) ? ` (${id})` : ''}${ending}\n`);
+    }
     if (kind === 'refused')
       io.stderr(`ctx: entry ${id} was rejected (${outcome.error.code}): ${outcome.error.message}\n`);
   }
@@ -65,4 +79,12 @@ export function reportShares(outcomes: readonly ShareOutcome[], io: ProgramIo, i
     );
   }
   return getShareExitCode(outcomes);
+}
+
+/** Returns a sentence that follows the description of a change, or an empty string if nothing was to be shared. */
+export function describeOutcome(outcome: ShareOutcome | undefined): string {
+  if (outcome === undefined) return '';
+  if (outcome.kind === 'pending') return ' The change will be shared when the hub is reachable.';
+  if (outcome.kind === 'refused') return ' The change was not shared.';
+  return ` The change was shared${outcome.draft === undefined ? '' : `, ${formatDraftNote(outcome.draft)}`}.`;
 }

@@ -25,6 +25,8 @@ import { type Env, isProcessAlive, PRIVATE_FILE_MODE } from '../../core/machine/
 import type { ProgramIo } from '../../core/base/program-io';
 import { LEADERLESS_WARNING } from '../../core/sync/sync-state';
 import { createNoticePrinter } from './output';
+import { promoteDrafts } from '../../core/client/operations/promote-drafts';
+import { toCheckoutOptions } from './checkout-options';
 
 /** The default timeout. It is short because a user or agent is waiting. */
 const TIMEOUT_MS = 1_000;
@@ -97,6 +99,10 @@ export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs
   if (connection === undefined || (await isSyncedByAnotherProcess(paths, io.env, connection))) return paths;
   const backoffFile = getBackoffPath(io.env, connection);
   let failure = isRecent(backoffFile, BACKOFF_MS) ? fs.readFileSync(backoffFile, 'utf8') : undefined;
+  const promote = async (): Promise<ProjectPaths> => {
+    await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));
+    return paths;
+  };
   if (failure === undefined) {
     // Ignore errors here, because the sync below reports them.
     const lastSync = await loadLastSync(
@@ -105,14 +111,14 @@ export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs
       connection,
       createNoticePrinter(io),
     ).catch(() => undefined);
-    if (await lastSync?.isStillCurrent(timeoutMs / 4).catch(() => false)) return paths;
+    if (await lastSync?.isStillCurrent(timeoutMs / 4).catch(() => false)) return promote();
     const startedAtMs = performance.now();
     const syncResult = await (await import('./hub-operations')).trySync(paths.root, io, timeoutMs);
     const durationMs = performance.now() - startedAtMs;
     await lastSync?.record(syncResult.snapshot, durationMs).catch(() => undefined);
     ({ failure } = syncResult);
     if (syncResult.snapshot?.isLeaderless === true) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
-    if (failure === undefined) return paths;
+    if (failure === undefined) return promote();
     // Back off only after a timeout, because a sync that fails immediately doesn't slow commands down.
     if (durationMs >= timeoutMs)
       await fsp.writeFile(backoffFile, failure, { mode: PRIVATE_FILE_MODE }).catch(() => undefined);
@@ -135,6 +141,8 @@ export function createBackgroundSync(io: Io): (paths: ProjectPaths) => Promise<C
     const { keepInSync } = await import('./hub-operations');
     const waitForSync = syncsByRoot.get(paths.root) ?? keepInSync(paths.root, io);
     syncsByRoot.set(paths.root, waitForSync);
-    return waitForSync(TIMEOUT_MS);
+    const freshness = await waitForSync(TIMEOUT_MS);
+    if (freshness.isCurrent) await promoteDrafts(paths, toCheckoutOptions(io, 'mcp'));
+    return freshness;
   };
 }

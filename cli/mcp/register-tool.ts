@@ -7,7 +7,7 @@ import { HubError } from '../../core/base/errors';
 import type { KnowledgeBase } from '../../core/client/query/knowledge-base';
 import { AGENT_POLICY } from '../../core/client/operations/change';
 import { type Checkout, openCheckout } from '../../core/client/operations/checkout';
-import { toCheckoutOptions } from '../common/open-checkout';
+import { toCheckoutOptions } from '../common/checkout-options';
 import type { ProgramIo } from '../../core/base/program-io';
 
 /** A tool's arguments, plus the optional project folder. */

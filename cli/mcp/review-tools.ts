@@ -17,6 +17,7 @@ import { formatLineDiff } from '../common/output';
 import { READ_ONLY } from '../../core/agent/tool-definitions';
 import { openAgentCheckout, requireMatch, type ToolArgs } from './register-tool';
 import { compareNewestFirst } from '../../core/entry/entry-time';
+import { formatBranch } from '../../core/entry/stage-notes';
 
 /** The maximum size of a tool result. The limit leaves enough of the agent's context window free for reading code. */
 const MAX_RESULT_BYTES = 20_000;
@@ -169,13 +170,19 @@ export function describeUnsent({ outcome, held, version }: StepResult): string {
   return held === undefined ? '' : ` ${held} (tell the user, and run no command unless they ask)`;
 }
 
+export function describeDraft({ version, warning }: StepResult): string {
+  const branch = version?.meta?.draft;
+  if (branch !== undefined) return ` It is a draft until ${formatBranch(branch)} is merged.`;
+  return warning === undefined ? '' : ` ${warning}`;
+}
+
 /** Updates an entry, and says what changed, where the entry is, and whether the change was shared. */
 export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate): Promise<string> {
   const step = requireMatch((await checkout.change({ kind: 'update', updates: [update] })).steps[0]);
   const { id, type, location, contents, isChanged, outcome } = step;
-  const sharingNote = describeUnsent(step) || (outcome === undefined ? '' : ' Readers will receive the change.');
-  if (location === undefined || contents === undefined)
-    return `Entry ${id} has no file here.${sharingNote || (step.clearsFlag === undefined ? ' Nothing was changed.' : ' Its flag is cleared.')}`;
+  const sharingNote =
+    describeUnsent(step) || (outcome === undefined ? '' : ` Readers will receive the change.${describeDraft(step)}`);
+  if (location === undefined || contents === undefined) throw new Error('expected an entry in a file');
   const place = `${location.file}:${location.line}`;
   if (!isChanged) return `${place} is already up to date.${sharingNote}`;
   const diff = formatLineDiff(`${contents.before}\n`, `${contents.after}\n`).trimEnd();

@@ -32,6 +32,7 @@ import { createProjectResolver } from './project-folder';
 import { DAY_MS } from '../../core/base/units';
 import {
   QUESTIONS_INPUT,
+  describeDraft,
   describeUnsent,
   runReviewTool,
   REVIEW_INPUT,
@@ -186,7 +187,7 @@ function describeSharing({ steps: [step, ...retirements] }: ChangeResult): strin
     return note === '' ? '' : ` Readers of ${retirement.id} were not notified of the replacement.${note}`;
   });
   const describeNewEntry = (): string => {
-    if (step?.outcome?.kind === 'shared') return ' Shared with the team.';
+    if (step?.outcome?.kind === 'shared') return ` Shared with the team.${describeDraft(step)}`;
     if (step?.outcome?.kind !== 'pending') return step === undefined ? '' : describeUnsent(step);
     const { codeInfo, message } = step.outcome.reason;
     return codeInfo.retry ? ' The hub is unreachable, so ctx will share it later.' : ` Not shared yet: ${message}`;

@@ -48,7 +48,7 @@ const TO_SEE_HISTORY = 'To see who changed an entry, and how: ctx history <id>';
 const TO_SEE_RULE_HISTORY =
   'For the shared versions of a rule: ctx history <rule>. For its files: git log -p -- .context/rules .context/followed';
 const TO_ACCEPT =
-  'To accept a proposal, change its status: ctx edit <id>. To confirm that an entry still applies: ctx review confirm <id>';
+  'To accept a proposal or a draft: ctx accept <id>. To confirm that an entry still applies: ctx review confirm <id>';
 const NO_RULE_REVERT =
   "ctx can't go back to an earlier version of a rule. Git can: git restore --source <commit> .context/followed .context/rules. " +
   'To turn a rule off instead: ctx rules off <name> "<reason>"';
@@ -328,7 +328,7 @@ export const GUESSES: readonly Guess[] = [
   ['close', 'To complete a task: ctx task done <id>. To mark an entry as obsolete: ctx review retire <id> "<reason>"'],
   ['propose|suggest|rfc', 'To propose a decision: ctx add decision "Title" -m "Why" --status Proposed --share'],
   ['drafts|proposals', 'To list them: ctx list --status draft, or ctx list --status proposed'],
-  ['accept|approve', TO_ACCEPT],
+  ['approve', TO_ACCEPT],
   ['review accept|approve', TO_ACCEPT],
   ['retire|deprecate|obsolete|reject', 'To mark an entry as obsolete: ctx review retire <id> "<reason>"'],
   ['confirm|resolve|dismiss|unflag', 'To confirm that an entry still applies: ctx review confirm <id>'],

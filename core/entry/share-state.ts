@@ -27,6 +27,8 @@ export interface NewerVersion {
   // The remaining fields are absent if this machine hasn't received the version.
   readonly client?: string | undefined;
   readonly received_at?: string | undefined;
+  /** The branch, if the version is a draft. Untrusted text. */
+  readonly draft?: string | undefined;
   readonly standing?: EntryStatus | undefined;
   /** Untrusted text, like `content`. */
   readonly title?: string | undefined;

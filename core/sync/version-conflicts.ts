@@ -64,6 +64,11 @@ export function findVersionConflicts(
     const [newerVersion] = chain
       .flatMap(({ id }) => (baseIds.has(id) ? [] : (hubVersionsById.get(id) ?? [])))
       .filter(({ sequence }) => sequence > baseSequence)
+      // Text that counts may replace a draft. A resent version must not, if that draft is its own successor.
+      .filter(
+        ({ id, meta }) =>
+          meta?.draft === undefined || entry.meta?.draft !== undefined || collectAncestorIds(id).has(entry.id),
+      )
       .sort((a, b) => b.sequence - a.sequence);
     const outdatedParent = outdatedById.get(entry.supersedes ?? '');
     if (outdatedParent !== undefined) outdatedById.set(entry.id, { ...outdatedParent, entry });

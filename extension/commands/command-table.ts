@@ -22,7 +22,7 @@ import * as hub from './hub-commands';
 import { runImport } from './import-entries';
 import { newRule, turnIntoRule, turnLocalRowIntoRule, turnRowIntoRule } from './new-rule';
 import { openRule, updateRuleIndexCommand } from './rule-files';
-import { deleteEntry, editEntry } from './own-entries';
+import { acceptEntry, deleteEntry, editEntry } from './own-entries';
 import { resolveEntry } from './resolve-entry';
 import { updateImports } from './stale-imports';
 import { showMenu } from './status-menu';
@@ -121,6 +121,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.markOutdated': withSelectedRow(feed.markOutdated),
     'ctxHub.feed.clearFlag': withSelectedRow(feed.clearFlag),
     'ctxHub.feed.editEntry': withLocalEntry(editEntry),
+    'ctxHub.feed.acceptEntry': withSelectedRow(acceptEntry),
     'ctxHub.feed.deleteEntry': withLocalEntry(deleteEntry),
     'ctxHub.feed.takeBack': withSelectedRow(feed.retractFromFeed),
     'ctxHub.feed.markRead': withSelectedRow((_, { entry }) => app.feed.markRead(entry)),

@@ -1,4 +1,4 @@
-/** Edit and Delete for the entries in a project's own files. */
+/** Edit, Accept and Delete for a project's own entries. */
 import * as vscode from 'vscode';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
@@ -7,6 +7,9 @@ import { openEditorCheckout } from '../project/open-checkout';
 import { saveContextFiles } from '../share/local-entry';
 import { showRestoreOffer } from '../share/follow-up-offers';
 import { type App, requireTrust } from './app';
+import { ACCEPTANCE_LABELS, formatDraftNote } from '../../core/entry/stage-notes';
+import { toMessageText } from '../common/safe-text';
+import type { SelectedRow } from './feed-commands';
 
 const GONE_MESSAGE = "This entry is no longer in the project's files.";
 
@@ -17,6 +20,41 @@ export async function editEntry({ projects }: App, { source, id }: LocalAddress)
   const position = new vscode.Position(location.line - 1, 0);
   const selection = new vscode.Range(position, position);
   await vscode.window.showTextDocument(vscode.Uri.file(location.file), { preview: false, selection });
+}
+
+/** Makes a proposal, a draft or an obsolete entry current, after a confirmation that names what it retires. */
+export async function acceptEntry({ projects }: App, { source, entry }: SelectedRow): Promise<void> {
+  const project = projects.byId(source);
+  if (project === undefined || !(await requireTrust())) return;
+  await saveContextFiles(project);
+  const checkout = await openEditorCheckout(project.paths);
+  const plan = await checkout.plan({ kind: 'accept', id: entry.id });
+  const [name, { id, was, steps }] = [`"${toPlainTitle(plan.title)}"`, plan];
+  if (steps.length === 0) {
+    showSuccess(`${name} is already current`);
+    return;
+  }
+  const retiredTitles = steps.flatMap((step) => (step.id === id ? [] : `"${toPlainTitle(step.title)}"`));
+  const [branch] = steps.flatMap(({ version }) => version?.meta?.draft ?? []);
+  const detail = [
+    was === 'draft' ? 'It will count for all readers, although it was not merged.' : 'It becomes current.',
+    ...(retiredTitles.length === 0 ? [] : [`This retires ${retiredTitles.join(' and ')}.`]),
+    ...(branch === undefined ? [] : [`The change is shared ${formatDraftNote(branch)}.`]),
+  ];
+  if (!(await showConfirmation(`Accept ${name}?`, detail.join(' '), 'Accept'))) return;
+  const result = await checkout.apply(plan);
+  project.syncNow();
+  await project.refreshShares();
+  const problems = result.steps.flatMap(({ held, warning, outcome }) =>
+    outcome?.kind === 'refused'
+      ? outcome.error.message
+      : outcome?.kind === 'pending'
+        ? 'It will be shared when the hub is reachable.'
+        : (held ?? warning ?? []),
+  );
+  const summary = `${ACCEPTANCE_LABELS[was]}: ${name}`;
+  if (problems.length === 0) showSuccess(summary);
+  else void showInfo(toMessageText(`${summary}. ${[...new Set(problems)].join(' ')}`), DISMISS_ACTION);
 }
 
 /** Removes an entry from its file after a confirmation. If readers see it as current, retires it for them too. */

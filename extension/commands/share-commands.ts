@@ -247,7 +247,7 @@ async function shareLocalEntry(sharing: Sharing, project: Project, id: string, m
 async function promptForReplacedEntries(
   project: Project,
   checkout: Checkout,
-  { id, title, content = '' }: ProjectItem,
+  { id, type, title, content = '' }: ProjectItem,
 ): Promise<boolean> {
   const { paths, origin } = project;
   const similarEntries = await findSimilarEntries(paths, { id, title, content }, { project: origin, env: process.env });
@@ -278,6 +278,12 @@ async function promptForReplacedEntries(
     id: candidate.id,
     verdict: { kind: 'retire', by: { id } },
   }));
-  await checkout.change({ kind: 'update', updates: [{ id, fields: { replaces } }, ...retirements], isLocal: true });
+  // A proposal replaces nothing until it is accepted.
+  const isProposal = getEntryStatus({ type, content }) === 'proposed';
+  await checkout.change({
+    kind: 'update',
+    updates: [{ id, fields: { replaces } }, ...(isProposal ? [] : retirements)],
+    isLocal: true,
+  });
   return true;
 }

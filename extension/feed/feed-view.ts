@@ -166,12 +166,13 @@ function createEntryItem(node: EntryNode, by: Arrangement['by'], projects: Works
     ...(state === undefined ? [] : [state]),
     ...warnings,
   ];
+  const isAcceptable = stage !== 'current' && origin === project?.origin && !['rule', 'task'].includes(entry.kind);
   return Object.assign(new vscode.TreeItem(isolateRtl(title)), {
     id: `${source}#${entryKey(entry)}`,
     resourceUri: unread ? UNREAD_URI : undefined,
     description: details.join(' · '),
     iconPath: createEntryIcon(node, stage, reportedWarnings.length > 0),
-    contextValue: `${own !== undefined ? 'own' : unread ? 'entry.unread' : 'entry.read'}${node.local === undefined ? '' : '.editable'}${canClearFlag(project, entry) ? '.clearable' : ''}${getRuleContext(node, projects)}`,
+    contextValue: `${own !== undefined ? 'own' : unread ? 'entry.unread' : 'entry.read'}${node.local === undefined ? '' : '.editable'}${canClearFlag(project, entry) ? '.clearable' : ''}${isAcceptable ? '.acceptable' : ''}${getRuleContext(node, projects)}`,
     accessibilityInformation: { label: `${kind} from ${escapeLine(origin)}, ${ariaDetails.join(', ')}: ${title}` },
     command: { command: 'ctxHub.feed.openEntry', title: 'Open', arguments: [node] },
   });

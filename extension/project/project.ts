@@ -35,6 +35,8 @@ import { queueNotification } from '../common/notification-queue';
 import { createAction, showInfo, showWarning, watchFolder } from '../common/vscode-helpers';
 import { NO_SHARES, readShares, type Shares } from './read-share-states';
 import { type ConnectionInfo, MAX_FEED_ENTRIES, type ProjectStatus } from './connection-status';
+import { promoteDrafts } from '../../core/client/operations/promote-drafts';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 
 const shownRenewalWarnings = new Set<string>();
 
@@ -99,6 +101,7 @@ export class OpenProject {
   private connectionWatcher: { readonly file: string; readonly stop: () => void } | undefined;
   /** Reports load in their own queue, so that a slow cache doesn't delay sharing or connecting. */
   private readonly reportQueue = new SerialQueue();
+  private readonly draftQueue = new SerialQueue();
   /** The ledger as of the last read of the share state. */
   private ledgerStamp = '';
   private isClosed = false;
@@ -149,6 +152,7 @@ export class OpenProject {
 
   /** Reloads the share state without waiting for the file watcher. */
   refreshShares(): Promise<void> {
+    this.promoteMergedDrafts();
     return this.enqueue(() => this.readShares());
   }
 
@@ -167,6 +171,18 @@ export class OpenProject {
     this.connectionWatcher?.stop();
     vscode.Disposable.from(...this.watchers.splice(0)).dispose();
     return this.enqueue(() => this.disconnect());
+  }
+
+  /** A fetch or a teammate's new version may show that a draft was merged. */
+  private promoteMergedDrafts(): void {
+    // A job that hasn't started yet will see this change too.
+    if (this.draftQueue.size > 1 || this.status.kind !== 'connected' || this.status.sync.phase !== 'live') return;
+    const promote = async (): Promise<void> => {
+      if (this.isClosed) return;
+      for (const title of await promoteDrafts(this.paths, { env, tool: 'vscode', onNotice: this.logInfo }))
+        this.logInfo(`merged, and no longer a draft: ${toSingleLine(title)}`);
+    };
+    this.draftQueue.run(promote).catch((error: unknown) => this.logInfo(getErrorMessage(error)));
   }
 
   private readReceived<T>(work: (sql: Sqlite, view: CacheView) => T): Promise<T | undefined> {
@@ -296,6 +312,7 @@ export class OpenProject {
           reportedSequence = sync.cursor?.sequence;
           this.reloadReports();
           if (getFileStamp(this.folder.ledger.file) !== this.ledgerStamp) void this.refreshShares();
+          else this.promoteMergedDrafts();
         }
         // Don't rely on the file watcher to notice that entries were sent, because it drops events under load.
         if (sync.outbox < previousOutboxSize) void this.refreshShares();

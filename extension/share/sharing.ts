@@ -27,6 +27,7 @@ import {
   showWarning,
 } from '../common/vscode-helpers';
 import { toMessageText } from '../common/safe-text';
+import { formatDraftNote } from '../../core/entry/stage-notes';
 
 const TRUSTED_HUBS_KEY = 'namedHubs';
 const WARN_SETTING = 'ctxHub.connection.warnWhenUnreachable';
@@ -143,15 +144,20 @@ export class Sharing {
   }
 
   private reportOutcomes({ steps, outcomes }: ChangeResult): void {
-    for (const { held } of steps) if (held !== undefined && outcomes.length > 0) void showInfo(toMessageText(held));
+    for (const notice of new Set(steps.map(({ held, warning, version }) => held ?? (version && warning))))
+      if (notice !== undefined) void showInfo(toMessageText(notice));
     const titles = new Map(steps.map(({ id, outcome, title }) => [outcome?.id ?? id, toPlainTitle(title)]));
     const sharedOutcomes = outcomes.filter((outcome) => outcome.kind === 'shared');
     const rejections = outcomes.filter((outcome) => outcome.kind === 'refused');
     const [firstShared, firstRejection] = [sharedOutcomes[0], rejections[0]];
-    const audience = firstShared?.isPrivate === true ? ' (only on this machine)' : '';
+    const { draft } = sharedOutcomes.find((outcome) => outcome.draft !== undefined) ?? {};
+    const privateNote = firstShared?.isPrivate === true ? ' (only on this machine)' : '';
+    const audience = draft === undefined ? privateNote : `, ${formatDraftNote(draft)}`;
     if (sharedOutcomes.length > 1) showSuccess(`Shared ${sharedOutcomes.length} entries${audience}`);
     else if (firstShared !== undefined)
-      showSuccess(`Shared as #${firstShared.sequence}: ${titles.get(firstShared.id) ?? ''}${audience}`);
+      showSuccess(
+        `Shared as #${firstShared.number ?? firstShared.sequence}: ${titles.get(firstShared.id) ?? ''}${audience}`,
+      );
     if (firstRejection === undefined) return;
     for (const { id, error } of rejections) this.log.warn(`not shared: ${titles.get(id) ?? id}: ${error.message}`);
     const summary =

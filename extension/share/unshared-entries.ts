@@ -1,5 +1,5 @@
 /** Lists the entries and rules on which a project's files and the hub differ. Does not import `vscode`. */
-import type { ProjectItem } from '../../core/client/changes/project-item';
+import { isOwnBusiness, type ProjectItem } from '../../core/client/changes/project-item';
 import { isNewAndCurrent, readProjectStates } from '../../core/client/changes/project-states';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
@@ -51,10 +51,12 @@ export async function findUnsharedEntries(folder: HubFolder, project: string): P
   const { items, conflicts } = await readProjectStates(folder, project);
   const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
   const additions = items.filter((item) => !item.hasUnsharedEdit && isNewAndCurrent(item));
-  const undecidedItems = items.filter(
-    ({ state, hasUnsharedEdit }) =>
-      state === 'unmerged' || state === 'diverged' || (state === 'deleted' && !hasUnsharedEdit),
-  );
+  const undecidedItems = items
+    .filter(isOwnBusiness)
+    .filter(
+      ({ state, hasUnsharedEdit }) =>
+        state === 'unmerged' || state === 'diverged' || (state === 'deleted' && !hasUnsharedEdit),
+    );
   return {
     entries: [...edits, ...additions].map(toUnsharedEntry),
     undecided: undecidedItems.map(toUnsharedEntry),

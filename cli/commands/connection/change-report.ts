@@ -11,14 +11,19 @@ import { getStaleNote, getEntryStatus } from '../../../core/entry/status';
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers } from '../../common/unmerged-answers';
-import { isOwnRetraction } from '../../../core/client/outbox/entry-versions';
-import type { ProjectItem } from '../../../core/client/changes/project-item';
+import { getFirstNumber, isOwnRetraction } from '../../../core/client/outbox/entry-versions';
+import { isOwnBusiness, type ProjectItem } from '../../../core/client/changes/project-item';
+import type { DraftEntry } from '../../../core/client/changes/drafts';
+import { formatBranch } from '../../../core/entry/stage-notes';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID_LENGTH = 13;
 const MAX_LISTED_ENTRIES = 10;
 
 type ListedEntry = Pick<ProjectItem, 'id' | 'type' | 'title'> & {
+  /** Shown in place of the ID. By default, it is that of the first of the versions. */
+  readonly number?: number;
+  readonly versions?: ProjectItem['versions'];
   /** Follows the title. */
   readonly suffix?: string;
   /** Lines below the title. */
@@ -36,22 +41,30 @@ export function formatEntryState(entry: Pick<PublishedEntry, 'id' | 'type' | 'co
 }
 
 /** Lists an entry with the status that sharing would give it. */
-export const toEditRow = ({ id, type, title, content }: ProjectItem): ListedEntry => ({
+export const toEditRow = ({ id, type, title, content, versions }: ProjectItem): ListedEntry => ({
   id,
+  versions,
   type,
   title,
   suffix: content === undefined ? ' (deleted)' : formatEntryState({ id, type, content }),
 });
 
 export function formatEntryList(entries: readonly ListedEntry[]): string[] {
-  const lines = entries.slice(0, MAX_LISTED_ENTRIES).flatMap(({ type, id, title, suffix = '', details = [] }) => {
-    const kind = getEntryKind({ type, id });
-    const shortId = kind === 'rule' ? id : id.slice(0, SHORT_ID_LENGTH);
-    return [
-      `  ${kind.padEnd(10)}  ${sanitizeLine(shortId)}  ${sanitizeLine(title)}${suffix}`,
-      ...details.map((detail) => `    ${detail}`),
-    ];
-  });
+  const lines = entries
+    .slice(0, MAX_LISTED_ENTRIES)
+    .flatMap(({ type, id, title, versions = [], number = getFirstNumber(versions), suffix = '', details = [] }) => {
+      const kind = getEntryKind({ type, id });
+      const shortId =
+        kind === 'rule'
+          ? id
+          : number === undefined
+            ? id.slice(0, SHORT_ID_LENGTH)
+            : `#${number}`.padEnd(SHORT_ID_LENGTH);
+      return [
+        `  ${kind.padEnd(10)}  ${sanitizeLine(shortId)}  ${sanitizeLine(title)}${suffix}`,
+        ...details.map((detail) => `    ${detail}`),
+      ];
+    });
   return entries.length > MAX_LISTED_ENTRIES ? [...lines, `  and ${entries.length - MAX_LISTED_ENTRIES} more`] : lines;
 }
 
@@ -92,7 +105,8 @@ export function formatChangeLines(
   { items, conflicts, overshared = [] }: Pick<ProjectStates, 'items' | 'conflicts' | 'overshared'>,
   isCurrent = true,
 ): string[] {
-  const select = (state: ProjectItem['state']): ProjectItem[] => items.filter((item) => item.state === state);
+  const select = (state: ProjectItem['state']): ProjectItem[] =>
+    items.filter((item) => item.state === state && isOwnBusiness(item));
   const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
   const [diverged, corrected] = [select('diverged'), items.filter(isCorrectedAfterRetraction)];
   const waiting = items.filter(({ awaitedId, newerVersion }) => awaitedId !== undefined && newerVersion === undefined);
@@ -146,6 +160,24 @@ export function formatChangeLines(
     ...formatSection(
       `${pluralize(neverShared.length, 'entry was', 'entries were')} never shared${isCurrent ? '' : ', as of the last sync'}. To share one: ctx share --id <id>`,
       neverShared,
+    ),
+  ];
+}
+
+/** Lists the user's drafts. An abandoned one does no harm, so it gets no reminder. */
+export function formatDrafts(drafts: readonly DraftEntry[]): string[] {
+  const toRow = ({ id, type, title, number, newest }: DraftEntry): ListedEntry => ({
+    ...{ id, type, title, number },
+    suffix: `${formatEntryState(newest)}, on ${sanitizeLine(formatBranch(newest.meta?.draft ?? ''))}`,
+  });
+  return [
+    ...formatSection(
+      'Your drafts, which count once they are merged:',
+      drafts.filter(({ isReworded }) => !isReworded).map(toRow),
+    ),
+    ...formatSection(
+      'Merged with other wording. To share that, pull the default branch, and there run: ctx share --changed',
+      drafts.filter(({ isReworded }) => isReworded).map(toRow),
     ),
   ];
 }

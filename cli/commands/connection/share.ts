@@ -169,7 +169,8 @@ function explainLeftOut(items: readonly ProjectItem[], io: ProgramIo): void {
  */
 async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | undefined): Promise<number> {
   const { checkout, flags, io } = context;
-  await checkout.receive(FULL_SYNC_TIMEOUT_MS);
+  const isCurrent = await checkout.receive(FULL_SYNC_TIMEOUT_MS);
+  if (isCurrent && flags.dryRun !== true) await checkout.promote();
   if (kinds?.every((kind) => kind === 'rule') !== true) await addWarnings(context);
   const plan = await checkout.plan({ kind: 'share edits', kinds });
   const { items: sentItems, leftOutItems, states } = plan;
@@ -280,7 +281,7 @@ async function shareById(reference: string, context: ShareContext): Promise<numb
       `"${sanitizeLine(reference)}" is not a valid entry ID. Use up to 128 characters from A-Z a-z 0-9 . _ : -`,
     );
   const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, shouldReplace });
-  const [{ title = '', question, refusal } = {}] = plan.steps;
+  const { title = '', question, refusal } = plan.steps[0] ?? {};
   const prompt = `"${sanitizeTitle(title)}" was retracted, maybe because of a secret. Is your text safe to share?`;
   const isAgreed = question === 'reshare' && (await createPrompter(flags, io)?.confirm(prompt)) === true;
   if (refusal !== undefined && !isAgreed) throw toError(refusal);

@@ -13,7 +13,7 @@ import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { type ProjectStates, readProjectStates, usesRules } from '../../../core/client/changes/project-states';
 import { readCursor } from '../../../core/client/cache/project-cache';
 import { requireReadableProject } from '../../../core/client/query/reader-project';
-import { getTitle } from '../../../core/entry/entry';
+import { getPersonName, getTitle } from '../../../core/entry/entry';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { Cursor } from '../../../core/protocol/log-line';
@@ -35,6 +35,7 @@ import type { CommandContext } from '../command-context';
 import {
   changesToJson,
   formatChangeLines,
+  formatDrafts,
   formatHeading,
   formatSection,
   formatStaleImports,
@@ -43,6 +44,11 @@ import {
 import { collectNews, formatNews, newsToJson } from './status-news';
 import { formatSubscription } from './subscription';
 import { SUMMARIES } from '../summaries';
+import { type DraftEntry, listDrafts } from '../../../core/client/changes/drafts';
+import { isOwnBusiness } from '../../../core/client/changes/project-item';
+import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
+import { readVersions } from '../../../core/client/outbox/entry-versions';
+import { toCheckoutOptions } from '../../common/checkout-options';
 
 const SYNC_TIMEOUT_MS = 1_000;
 
@@ -78,7 +84,12 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   if (isBrief && !(hub instanceof HubError) && (await usesRules(folder))) {
     for (const { message } of await fetchWithdrawnRules({ paths, env, signal })) createNoticePrinter(io)(message);
   }
+  const isCurrent = syncResult !== undefined && syncResult.failure === undefined;
+  if (isCurrent) await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));
+  const isOwnDraft = ({ newest }: DraftEntry): boolean =>
+    getPersonName(newest.client ?? '') === getPersonName(connection.client);
   return {
+    drafts: (await listDrafts(folder, connection.project, await readVersions(folder))).filter(isOwnDraft),
     connection,
     cursor,
     hub,
@@ -109,6 +120,7 @@ function hubToJson(hub: ProjectStatus['hub']): object {
 }
 
 function statusToJson({
+  drafts,
   connection,
   cursor,
   pendingEntries,
@@ -133,6 +145,14 @@ function statusToJson({
     outbox: pendingEntries.length,
     changes: changesToJson(states.items),
     states: statesToJson(states),
+    drafts: drafts.map(({ id, type, title, number, newest, isReworded }) => ({
+      id,
+      type,
+      title,
+      number,
+      branch: newest.meta?.draft,
+      reworded: isReworded,
+    })),
     stale_imports: staleImports,
     outbox_unreadable: unverifiedCount,
     rejected: rejections.map(({ entry, error, at: rejectedAt }) => ({
@@ -191,6 +211,7 @@ function formatDetails(status: ProjectStatus): string[] {
  * Formats a summary in the style of `git status`: the client, the connection state and the entries that need attention.
  */
 function formatSummary({
+  drafts,
   connection,
   states,
   staleImports,
@@ -202,11 +223,14 @@ function formatSummary({
 }: ProjectStatus): string[] {
   const { project, client, hub_addr } = connection;
   const isOffline = hub instanceof HubError;
-  const unsettledItems = states.items.filter(({ state }) => !['shared', 'local', 'retracted'].includes(state));
+  const unsettledItems = states.items.filter(
+    (item) => !['shared', 'local', 'retracted'].includes(item.state) && isOwnBusiness(item),
+  );
   const needsAttention = [
     pendingEntries,
     rejections,
     unsettledItems,
+    drafts.filter(({ isReworded }) => isReworded),
     states.conflicts,
     staleImports,
     news.flags,
@@ -229,6 +253,7 @@ function formatSummary({
     ...(isLeaderless ? [LEADERLESS_WARNING] : []),
     ...formatStaleImports(staleImports),
     ...formatChangeLines(states, !isOffline && !isSyncIncomplete),
+    ...formatDrafts(drafts),
     ...formatSection(formatHeading('Pending:', 'ctx sync'), pendingRows),
     ...rejections.flatMap(({ entry, error }) => ['', `Rejected: ${entry.id}: ${error.message}`]),
     ...formatNews(news, project),
@@ -252,7 +277,7 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
 }
 
 const STATUS_HELP = `
-Lists entries that are pending, rejected, edited, behind, deleted, never merged,
+Lists your drafts, entries that are pending, rejected, edited, behind, deleted,
 never shared or flagged, and followed rules that are behind, with the command to
 run for each. To read what is new, run "ctx feed". For connection details, run
 "ctx connection status".

@@ -37,6 +37,10 @@ export interface ProjectItem extends ItemFacts {
   readonly newerVersion?: NewerVersion | undefined;
   /** The hub's reason, if the item is `rejected`. */
   readonly rejection?: string | undefined;
+  /** Whether someone else shared the newest version. Known only if the file differs from it. */
+  readonly isColleagues?: boolean;
+  /** The branch, if the newest version is a draft. Known only if the file differs from it. */
+  readonly draft?: string | undefined;
   /** Undefined if no file has the item. */
   readonly location?: ItemLocation | undefined;
   /** Why it can't be shared: its file has a merge conflict, or another entry has its ID. */
@@ -50,3 +54,9 @@ export interface ProjectItem extends ItemFacts {
 /** Whether the queued version isn't the one in the file, because it came from another branch or a stash. */
 export const isQueuedFromElsewhere = ({ newerVersion }: ProjectItem): boolean =>
   newerVersion !== undefined && newerVersion.sequence === undefined;
+
+/** Whether the user has to act on an item's state. A draft needs nothing, and `ctx review` lists colleagues' unmerged work. */
+export function isOwnBusiness({ state, draft, newerVersion, isColleagues }: ProjectItem): boolean {
+  if (state === 'unmerged') return draft === undefined && isColleagues !== true;
+  return state !== 'behind' || newerVersion?.draft === undefined || newerVersion.merged === true;
+}

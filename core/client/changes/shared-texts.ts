@@ -37,6 +37,16 @@ export class SharedTexts {
     return this.entriesById.get(id) ?? (entry && { ...entry, ...(this.ownClient && { client: this.ownClient }) });
   }
 
+  /** Returns the branch that a version is a draft of, which is empty if it has no name. */
+  getDraft(version: EntryVersion | undefined): string | undefined {
+    return version && this.get(version)?.meta?.draft;
+  }
+
+  /** Returns the versions up to the last one that isn't a draft. */
+  dropLastDrafts(versions: readonly EntryVersion[]): readonly EntryVersion[] {
+    return versions.slice(0, versions.findLastIndex((version) => this.getDraft(version) === undefined) + 1);
+  }
+
   getContent(version: EntryVersion): string | undefined {
     return this.get(version)?.content;
   }

@@ -3,7 +3,7 @@
  * version needs the cache of received entries, or Git.
  */
 import { onHubError } from '../../base/errors';
-import { getTitle, type PublishedEntry, type StoredEntry } from '../../entry/entry';
+import { getPersonName, getTitle, type PublishedEntry, type StoredEntry } from '../../entry/entry';
 import { type Evidence, getShareState, MERGE_WAIT_MS, type NewerVersion } from '../../entry/share-state';
 import { getEntryStatus } from '../../entry/status';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -18,6 +18,8 @@ import type { ItemFacts, ProjectItem } from './project-item';
 import { isFromOwnFile, removeStaleWarning } from './version-base';
 import { deriveVersionId } from '../outbox/build-version';
 import { wasRetracted } from '../outbox/share-ledger';
+import { lazy } from '../../base/lazy';
+import { isOnDefaultBranch } from '../../git/default-branch';
 
 /** The part of the comparison that differs between entries and rules. */
 export interface ItemComparer extends ItemHistory {
@@ -52,6 +54,7 @@ export function isUnchanged(item: Pick<ItemFacts, 'content' | 'legacyContent' | 
 export class StateResolver {
   private readonly cache: EvidenceCache;
   private readonly locator: MergeLocator;
+  private readonly isOnDefaultBranch: () => Promise<boolean>;
 
   private constructor(
     folder: HubFolder,
@@ -61,6 +64,7 @@ export class StateResolver {
     cacheName: string,
   ) {
     this.cache = new EvidenceCache(folder, cacheName);
+    this.isOnDefaultBranch = lazy(() => isOnDefaultBranch(folder.project.root));
     this.locator = new MergeLocator(folder, texts, comparer);
   }
 
@@ -99,6 +103,8 @@ export class StateResolver {
       if (evidence.location === 'default branch') return this.toItemState(item, IDENTICAL, 0, true);
       evidence = { ...evidence, isBasedOnNewest: false };
     }
+    if (!isRetractedText && (await this.replacesDraft({ ...item, content }, evidence, inputs)))
+      evidence = { match: 'none', isBasedOnNewest: true };
     if (evidence.location === undefined || evidence.location === 'default branch' || !mayBeOverdue)
       return this.toItemState(item, evidence, 0);
     // Neither of these can be cached, because they change while all refs stay the same.
@@ -139,6 +145,33 @@ export class StateResolver {
     return { match: isOlderVersion ? 'older' : 'none', isBasedOnNewest, location };
   }
 
+  /** An edit on the default branch only has to be based on the last version that counts, so no draft can block it. */
+  private async replacesDraft(item: ItemFacts, evidence: Evidence, inputs: readonly unknown[]): Promise<boolean> {
+    const { match, isBasedOnNewest, location } = evidence;
+    if (item.content === undefined || match !== 'none' || isBasedOnNewest || location === 'default branch')
+      return false;
+    const versions = this.texts.dropLastDrafts(item.versions);
+    if (versions.length === item.versions.length || !(await this.isOnDefaultBranch())) return false;
+    const compare = async (): Promise<Evidence> => ({
+      match,
+      isBasedOnNewest: versions.length === 0 || (await this.comparer.isBasedOnNewest({ ...item, versions }, false)),
+    });
+    return (await this.cache.get(`${item.id} without drafts`, inputs, compare)).isBasedOnNewest;
+  }
+
+  /** A file that is behind the version that counts needs that version, and not a later draft. */
+  private findNewerVersion(item: ItemFacts, { match }: Evidence): EntryVersion | undefined {
+    const { versions, content = '' } = item;
+    const finalCount = this.texts.dropLastDrafts(versions).length;
+    if (match !== 'older' || finalCount === versions.length) return versions.at(-1);
+    const { removeFormatting } = this.comparer;
+    const plainTexts = listForms({ ...item, content }).map(removeFormatting);
+    const index = versions.findLastIndex((version) =>
+      plainTexts.includes(removeFormatting(this.texts.getContent(version) ?? '')),
+    );
+    return index < finalCount - 1 ? versions[finalCount - 1] : versions.at(-1);
+  }
+
   /** Whether this branch has had a later version, which was withheld before this folder could receive it. */
   private async hasUnseenBase(item: ItemFacts): Promise<boolean> {
     const [{ unseenIds, listTexts }, { id, type, versions }] = [this.comparer, item];
@@ -164,11 +197,23 @@ export class StateResolver {
     const isInFile = content !== undefined;
     const state = getShareState({ ...evidence, isInFile, isRejected: rejection !== undefined, newest: newestFacts });
     const hasNewerVersion = state === 'behind' || state === 'diverged' || (state === 'unmerged' && isInFile);
+    const newerVersion = hasNewerVersion ? this.findNewerVersion(item, evidence) : undefined;
+    const { client, meta } = (evidence === IDENTICAL ? undefined : newest && this.texts.get(newest)) ?? {};
     return {
       ...item,
+      ...(client !== undefined && {
+        isColleagues: getPersonName(client) !== getPersonName(this.texts.ownClient ?? ''),
+        draft: meta?.draft,
+      }),
       state,
       hasUnsharedEdit: evidence.match !== 'newest' && evidence.isBasedOnNewest && state !== 'behind',
-      newerVersion: newest && hasNewerVersion ? toNewerVersion(newest, this.texts.get(newest), evidence) : undefined,
+      newerVersion:
+        newerVersion &&
+        toNewerVersion(
+          newerVersion,
+          this.texts.get(newerVersion),
+          newerVersion === newest ? evidence.location : undefined,
+        ),
       rejection: state === 'rejected' ? rejection?.error.message : undefined,
     };
   }
@@ -177,10 +222,16 @@ export class StateResolver {
 function toNewerVersion(
   { id, type, sequence }: EntryVersion,
   text: Partial<StoredEntry> | undefined,
-  { location }: Evidence,
+  location: Evidence['location'],
 ): NewerVersion {
-  const { client, received_at, content } = text ?? {};
+  const { client, received_at, content, meta } = text ?? {};
   const version = { id, sequence, client, received_at, merged: location && location === 'default branch' };
   if (content === undefined) return version;
-  return { ...version, standing: getEntryStatus({ type, content }), title: getTitle(content), content };
+  return {
+    ...version,
+    ...(meta?.draft !== undefined && { draft: meta.draft }),
+    standing: getEntryStatus({ type, content }),
+    title: getTitle(content),
+    content,
+  };
 }

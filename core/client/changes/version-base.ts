@@ -19,7 +19,7 @@ import {
   listStashCommits,
   readBranchHistory,
 } from '../history/entry-history';
-import { VIA_NO_FILE } from '../history/provenance';
+import { MERGE_TOOL, VIA_NO_FILE } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
@@ -42,9 +42,9 @@ export const isCommittedAfter = ({ received_at: sharedAt }: EntryVersion, commit
 /** Strips the "not confirmed" field. A CI job adds this field without committing it, so it isn't on any branch. */
 export const removeStaleWarning = (text: string): string => removeMetadataField(text, 'not confirmed');
 
-/** Whether this folder shared the version from its file. A version that it kept or repeated may be a teammate's text. */
+/** Whether this folder shared the version from its file. A version that it kept, repeated or promoted may be a teammate's text. */
 export const isFromOwnFile = ({ entry }: EntryVersion): boolean =>
-  entry !== undefined && entry.meta?.via !== VIA_NO_FILE;
+  entry !== undefined && entry.meta?.via !== VIA_NO_FILE && entry.meta?.tool !== MERGE_TOOL;
 
 /**
  * Going back to an earlier text undoes every version since. If one of those came from another folder, the branch must

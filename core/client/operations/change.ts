@@ -56,6 +56,10 @@ export interface ChangeArguments {
   readonly edit: { readonly item: ProjectItem; readonly text: string };
   /** Changes parts of entries, and shares only those changes. */
   readonly update: { readonly updates: readonly EntryUpdate[]; readonly isLocal?: boolean };
+  /** Makes a proposal, a draft or an obsolete entry current, and retires what that leaves no room for. */
+  readonly accept: { readonly id: string };
+  /** Makes the drafts that the default branch has count. */
+  readonly promote: object;
   /** Makes the entries that another one replaced current again. @param replacementIds the IDs of its versions */
   readonly restore: { readonly replacementIds: readonly string[]; readonly isLocal?: boolean };
   /** Writes a warning for readers into each shared entry that mentions deleted code. */
@@ -97,10 +101,22 @@ export interface Policy extends LookupPolicy {
   readonly sharesTaskState: boolean;
   /** Whether confirming or retiring an entry also sends its unshared edits, unless the user objects. */
   readonly sendsEditsWithVerdict: boolean;
+  /** Whether an entry that isn't in the files can be retired, or kept, which also makes a draft count. */
+  readonly decidesWithoutFile: boolean;
 }
 
-export const PERSON_POLICY: Policy = { requiresFullId: false, sharesTaskState: false, sendsEditsWithVerdict: true };
-export const AGENT_POLICY: Policy = { requiresFullId: true, sharesTaskState: true, sendsEditsWithVerdict: false };
+export const PERSON_POLICY: Policy = {
+  requiresFullId: false,
+  sharesTaskState: false,
+  sendsEditsWithVerdict: true,
+  decidesWithoutFile: true,
+};
+export const AGENT_POLICY: Policy = {
+  requiresFullId: true,
+  sharesTaskState: true,
+  sendsEditsWithVerdict: false,
+  decidesWithoutFile: false,
+};
 
 /** A `HubError` that can travel as JSON. */
 export interface Refusal {
@@ -137,7 +153,11 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   readonly refusal?: Refusal | undefined;
   /** Tells the user why readers don't get the change yet, although nothing has failed. */
   readonly held?: string | undefined;
+  /** Something that the user should know about a version that is sent. */
+  readonly warning?: string | undefined;
   readonly version?: PublishedEntry | undefined;
+  /** Set if the version counts even if a branch is checked out. */
+  readonly countsNow?: boolean;
   /** The newest version when the step was planned. The step fails if that was retracted or replaced here since. */
   readonly base?: { readonly id: string; readonly isRetracted: boolean } | undefined;
   /** The item without which this version isn't sent. */

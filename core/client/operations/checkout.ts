@@ -31,6 +31,8 @@ const PLANNERS = {
   edit: (_, { item: { id, type, title, location }, text }): Promise<Plan> =>
     Promise.resolve({ steps: [{ id, type, title, location, edit: { kind: 'replace', text } }] }),
   update: async (...args) => (await import('./plan-update')).planUpdates(...args),
+  accept: async (...args) => (await import('./plan-accept')).planAcceptance(...args),
+  promote: async (loaded) => (await import('./plan-promotion')).planPromotions(loaded),
   restore: async (...args) => (await import('./plan-update')).planRestore(...args),
   warn: async (loaded, _, policy) => (await import('./plan-update')).planWarnings(loaded, policy),
   delete: async (loaded, change) => (await import('./plan-unfiled')).planDeletion(loaded, change),
@@ -69,10 +71,11 @@ export class Checkout {
     return this.loaded.project;
   }
 
-  /** Fetches teammates' versions and retractions if the hub responds in time. Sends nothing. */
-  async receive(timeoutMs = LOOKUP_TIMEOUT_MS): Promise<void> {
-    this.loaded = await this.loaded.receive(timeoutMs);
-    this.hasReceived = true;
+  /** Fetches teammates' versions and retractions if the hub responds in time. Sends nothing. @returns whether it did */
+  async receive(timeoutMs = LOOKUP_TIMEOUT_MS): Promise<boolean> {
+    const { loaded, isCurrent } = await this.loaded.receive(timeoutMs);
+    [this.loaded, this.hasReceived] = [loaded, true];
+    return isCurrent;
   }
 
   /** Call this after something else has changed the files. */
@@ -136,9 +139,11 @@ export class Checkout {
   }
 
   /** Decides what a change would do. Writes and sends nothing. */
-  plan<K extends ChangeKind>(change: Change<K>): Promise<PlanOf<K>> {
-    const planner = PLANNERS[change.kind] as Planner<K>;
-    return planner(this.loaded, change, this.policy) as Promise<PlanOf<K>>;
+  async plan<K extends ChangeKind>(change: Change<K>): Promise<PlanOf<K>> {
+    const { loaded } = this;
+    const plan = (await (PLANNERS[change.kind] as Planner<K>)(loaded, change, this.policy)) as PlanOf<K>;
+    const hasVersions = plan.steps.some(({ version }) => version !== undefined);
+    return hasVersions ? (await import('./mark-drafts')).markDrafts(loaded, plan) : plan;
   }
 
   /**
@@ -169,6 +174,21 @@ export class Checkout {
       );
       if (result !== undefined) return result;
     }
+  }
+
+  /**
+   * Makes merged drafts count. Nobody has asked for that, so nothing stays queued.
+   * @returns the entries' titles, and whether the hub may accept the others later
+   */
+  async promote(): Promise<{ readonly titles: readonly string[]; readonly mayRetry: boolean }> {
+    const { steps, totals } = await this.change({ kind: 'promote' });
+    const unsent = steps.flatMap(({ version, outcome }) =>
+      version !== undefined && outcome?.kind === 'pending' ? version.id : [],
+    );
+    if (unsent.length > 0) await (await import('./withdraw-queued')).withdrawVersions(this.loaded.getFolder(), unsent);
+    const titles = steps.flatMap(({ title, outcome }) => (outcome?.kind === 'shared' ? title : []));
+    if (titles.length > 0) await this.receive();
+    return { titles, mayRetry: totals?.sendError?.codeInfo.retry === true };
   }
 
   /** Sends what the project's linked worktrees have queued. Call it before a sync, which then receives those entries. */

@@ -112,14 +112,20 @@ export class LoadedProject {
 
   /**
    * Fetches teammates' versions and retractions. Sends nothing, because an entry may be queued and about to change.
-   * @returns the project as it is afterward
+   * @returns the project as it is afterward, and whether it is up to date
    */
-  async receive(timeoutMs?: number): Promise<LoadedProject> {
+  async receive(timeoutMs?: number): Promise<{ readonly loaded: LoadedProject; readonly isCurrent: boolean }> {
     const { env, log = () => undefined } = this.options;
-    if ((await readConnection(this.paths, env).catch(onHubError(() => undefined))) === undefined) return this;
+    if ((await readConnection(this.paths, env).catch(onHubError(() => undefined))) === undefined)
+      return { loaded: this, isCurrent: false };
     const earlierVersions = this.earlierVersions ?? (await this.readVersions());
-    await (await import('../cache/try-sync')).attemptSync(this.paths.root, { env, log }, timeoutMs, true);
-    return new LoadedProject(this.paths, this.project, this.options, earlierVersions);
+    const { failure } = await (
+      await import('../cache/try-sync')
+    ).attemptSync(this.paths.root, { env, log }, timeoutMs, true);
+    return {
+      loaded: new LoadedProject(this.paths, this.project, this.options, earlierVersions),
+      isCurrent: failure === undefined,
+    };
   }
 
   /**

@@ -8,6 +8,8 @@ import { isRuleEntryId } from '../../entry/rule-id';
 import { type EntryReference, formatReference } from '../../review/references';
 import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
+import { getEntryStatus } from '../../entry/status';
+import { renderDraft } from '../../markdown/render';
 
 /** Cleans the input, and gives it an ID and a date. */
 function buildDraft(input: NewEntry): Draft {
@@ -32,7 +34,9 @@ export async function planAddition(
   const { id, type, title } = draft;
   const addition: Step = { id, type, title, edit: { kind: 'add', draft } };
   const replacedEntries: EntryReference[] = [];
-  for (const reference of entry.replaces ?? []) {
+  // A proposal replaces nothing until it is accepted.
+  const isProposal = getEntryStatus({ type, content: renderDraft(draft) }) === 'proposed';
+  for (const reference of isProposal ? [] : (entry.replaces ?? [])) {
     // Another project's entry still applies there, and a rule or an entry that has no file here can't be marked.
     const item = reference.origin === undefined ? await loaded.findItem(reference.id) : undefined;
     if (item?.location !== undefined && !isRuleEntryId(item.id)) replacedEntries.push(reference);

@@ -20,6 +20,8 @@ import type { LoadedProject } from './loaded-project';
 import { toSendingStep, toVersionStep } from './share-rules';
 import type { ProjectItem } from '../changes/project-item';
 import { wasRetracted } from '../outbox/share-ledger';
+import { SharedTexts } from '../changes/shared-texts';
+import { planPromotions } from './plan-promotion';
 
 export interface MergePlan extends Plan {
   /** What won't be shared and needs a person's attention. */
@@ -42,23 +44,32 @@ function createPlanner(loaded: LoadedProject, imports: ImportEvidence | undefine
   const mayOverride = async (item: ProjectItem): Promise<boolean> =>
     (await isBranchNewer(item)) && !(await isOldCheckout());
 
+  // The default branch's text may always replace a draft.
+  const isBasedOnCounted = async (item: ProjectItem, content: string): Promise<boolean> => {
+    if (item.draft === undefined) return false;
+    const versions = (await SharedTexts.load(loaded.getFolder(), item.versions)).dropLastDrafts(item.versions);
+    return (await history.findBase({ ...item, content }, versions)) === 'newest' && !(await isOldCheckout());
+  };
+
   const planRemoval = async (item: ProjectItem): Promise<PublishedEntry | undefined> => {
     const [lastCommit] = await history.listCommits(item, item.versions);
     if (lastCommit === undefined || wasRetracted(item.versions, lastCommit.sha256)) return undefined;
     const { content, sendableContent } = lastCommit;
     const isAllowed =
-      (await history.findBase({ ...item, content }, item.versions)) !== 'older' || (await mayOverride(item));
+      (await history.findBase({ ...item, content }, item.versions)) !== 'older' ||
+      (await isBasedOnCounted(item, content)) ||
+      (await mayOverride(item));
     return isAllowed ? buildNextVersion(item, setStatusField(sendableContent, REMOVED_STATUS)) : undefined;
   };
 
   const shouldOverride = async (item: ProjectItem): Promise<boolean> => {
     const { state, content = '', versions } = item;
     if (wasRetracted(versions, sha256Hex(getComparedText(item) ?? ''))) return false;
-    if (state === 'diverged' && (await mayOverride(item))) return true;
+    if (state === 'diverged' && ((await isBasedOnCounted(item, content)) || (await mayOverride(item)))) return true;
     const wasRestored = listForms({ ...item, content }).some(
       (text) => versions.at(-1)?.sha256 === sha256Hex(setStatusField(text, REMOVED_STATUS)),
     );
-    if (wasRestored && (await isBranchNewer(item))) return true;
+    if (wasRestored && item.draft === undefined && (await isBranchNewer(item))) return true;
     return (await imports?.isSourceNewer(item)) === true && !(await isOldCheckout());
   };
 
@@ -86,7 +97,16 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
   const planVersion = createPlanner(loaded, imports);
   const steps: Step[] = [];
   const skippedItems: ProjectItem[] = [];
-  for (const item of items) {
+  const { steps: promotions } = await planPromotions(loaded, true);
+  const promotedIds = new Set(promotions.map(({ id }) => id));
+  for (const item of items.filter(({ versions }) => !promotedIds.has(versions.at(-1)?.id ?? ''))) {
+    // An open pull request's draft is none of the job's business, and an abandoned one does no harm.
+    if (
+      item.draft !== undefined &&
+      (item.state === 'behind' || item.state === 'unmerged') &&
+      (await imports?.isSourceNewer(item)) !== true
+    )
+      continue;
     const version = await planVersion(item);
     if (version !== undefined) steps.push({ ...toSendingStep(item, version), awaitedId: item.awaitedId });
     else if (needsAttention(item)) skippedItems.push(item);
@@ -95,9 +115,13 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
     ? await (await import('../changes/merged-rules')).planMergedRules(folder, signal)
     : undefined;
   return {
-    steps: [...steps, ...(rulePlan?.entries ?? []).map(toVersionStep)],
+    steps: [...promotions, ...steps, ...(rulePlan?.entries ?? []).map(toVersionStep)].map((step) => ({
+      ...step,
+      countsNow: true,
+    })),
     skipped: {
-      items: [...skippedItems, ...(rulePlan?.skipped.items ?? [])],
+      // The job's log is for the whole team.
+      items: [...skippedItems, ...(rulePlan?.skipped.items ?? [])].map((item) => ({ ...item, isColleagues: false })),
       conflicts: [...conflicts, ...(rulePlan?.skipped.conflicts ?? [])],
     },
     notices: [

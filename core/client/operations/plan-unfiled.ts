@@ -21,6 +21,7 @@ import type { LoadedProject } from './loaded-project';
 import { toSendingStep, toStep } from './share-rules';
 import { isSuperseded } from './superseded-entries';
 import { assertUnambiguous } from './edit-files';
+import { SharedTexts } from '../changes/shared-texts';
 
 /** What the user needs to know before a deletion. */
 export interface DeletionPlan extends Plan {
@@ -47,11 +48,18 @@ async function hasCommittedText({ file, text }: ItemLocation): Promise<boolean> 
   return false;
 }
 
-export async function isCurrentOnHub(loaded: LoadedProject, { id, versions }: ProjectItem): Promise<boolean> {
+/** Returns the versions up to the one whose text readers get, which is a draft only if there is no other. */
+async function listThroughShown(loaded: LoadedProject, { versions }: ProjectItem): Promise<ProjectItem['versions']> {
+  const finalVersions = (await SharedTexts.load(loaded.getFolder(), versions)).dropLastDrafts(versions);
+  return finalVersions.length === 0 || finalVersions.at(-1)?.redacted === true ? versions : finalVersions;
+}
+
+export async function isCurrentOnHub(loaded: LoadedProject, item: ProjectItem): Promise<boolean> {
+  const { id, versions } = item;
   const newest = versions.at(-1);
   if (newest === undefined || newest.redacted === true) return false;
   if (isRuleEntryId(id)) return newest.sha256 !== sha256Hex(formatDeletedRuleEntry(id));
-  const content = await loaded.getHistory().readNewestText(versions);
+  const content = await loaded.getHistory().readNewestText(await listThroughShown(loaded, item));
   return content === undefined || getEntryStatus({ type: newest.type, content }) !== 'past';
 }
 
@@ -109,7 +117,10 @@ export async function planRetirement(loaded: LoadedProject, item: ProjectItem, s
   // A rule's deletion has no text, so it can't undo a correction from another branch.
   const content = isRuleEntryId(id)
     ? formatDeletedRuleEntry(id)
-    : setStatusField(await requireNewestText(loaded, item), status);
+    : setStatusField(
+        await requireNewestText(loaded, { ...item, versions: await listThroughShown(loaded, item) }),
+        status,
+      );
   return planSharedText(
     loaded,
     item,

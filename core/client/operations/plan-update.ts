@@ -20,6 +20,7 @@ import type { Change, EntryUpdate, Plan, Policy, Step, Verdict } from './change'
 import type { LoadedProject } from './loaded-project';
 import { holdRetirement, type ItemWithText, planOwnChange, toStep } from './share-rules';
 import { findPreviousStatus, hasLostReplacement, selectSuperseded } from './superseded-entries';
+import { shellCommand } from '../../base/shell-quote';
 
 const getToday = (): string => formatLocalDay(new Date());
 
@@ -50,8 +51,10 @@ async function buildVerdictFields(
   if ((state ?? correction) !== undefined || getEntryStatus({ type, content }) !== 'past') return fields;
   if (content.includes('**Status**: Retired on ') || hasLostReplacement(await loaded.readEntries(), content))
     return { ...fields, status: await findPreviousStatus(loaded.getFolder(), type, versions) };
-  const problem = `"${toSingleLine(title)}" is marked as obsolete. If it still applies, change its status first.`;
-  throw new HubError('bad_data', problem);
+  const problem = `"${toSingleLine(title)}" is marked as obsolete.`;
+  throw new HubError('bad_data', problem, {
+    advice: shellCommand`To make it current again, and retire what replaced it: ctx accept ${id}`,
+  });
 }
 
 /** Returns the ID of the unshared entry that an update's retirement would have to wait for. */
@@ -159,7 +162,7 @@ export async function planUpdates(
     const { id, content } = item;
     const step =
       content === undefined || isRuleEntryId(id)
-        ? await planWithoutFile(loaded, item, update.verdict)
+        ? await planWithoutFile(loaded, item, policy.decidesWithoutFile ? update.verdict : undefined)
         : await planInFile(loaded, { ...item, content }, update, { isLocal, policy });
     stepsById.set(id, step);
   }

@@ -1,12 +1,12 @@
 /** Sends a plan's versions: asks its questions, checks that it still holds, queues, and sends. */
 import fsp from 'node:fs/promises';
-import { HubError, onHubError } from '../../base/errors';
+import { type HubError, onHubError } from '../../base/errors';
 import { checkPublishedEntry, type PublishedEntry } from '../../entry/entry';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { findSecret } from '../../protocol/secret-scanner';
 import { decodeTextFile } from '../../rules/base/decode';
 import { startBackfill } from '../outbox/backfill-marker';
-import { readVersions } from '../outbox/entry-versions';
+import { getFirstNumber, readVersions } from '../outbox/entry-versions';
 import { type BulkOptions, share, type ShareOutcome } from '../publish/share';
 import { type ChangeResult, type Plan, type Question, type Step, type StepResult, toError } from './change';
 import { createChangedError } from './edit-files';
@@ -99,6 +99,7 @@ export async function sendSteps(
   const steps = holdOrphanedRetirements(decidedSteps);
   const sendingSteps = steps.filter(({ version }) => version !== undefined);
   if (sendingSteps.length === 0 && options.sendsQueued !== true) return { steps };
+  const earlierVersions = await loaded.readVersions();
   if (isResend && sendingSteps.length > 0) await startBackfill(loaded.getFolder());
   const { outcomes, ...totals } = await share(
     loaded.paths.root,
@@ -111,8 +112,13 @@ export async function sendSteps(
       assertCurrent: () => assertSameBases(loaded, sendingSteps),
     },
   );
+  const describe = ({ base, version }: Step, outcome: ShareOutcome | undefined): ShareOutcome | undefined => {
+    if (outcome?.kind !== 'shared') return outcome;
+    const number = getFirstNumber(earlierVersions.get(base?.id ?? '')) ?? outcome.sequence;
+    return { ...outcome, number, draft: version?.meta?.draft };
+  };
   const outcomesByStep = new Map<Step, ShareOutcome | undefined>(
-    sendingSteps.map((step, index) => [step, outcomes[index]]),
+    sendingSteps.map((step, index) => [step, describe(step, outcomes[index])]),
   );
   const earlyRejections = steps.flatMap(({ id, outcome }) =>
     outcome?.kind === 'refused' ? { entry: { id }, error: outcome.error } : [],

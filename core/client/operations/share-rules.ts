@@ -18,6 +18,8 @@ import { formatOverwriteAdvice, formatRetractionAdvice, isOwnRetraction } from '
 import { listForms, type TextForms } from '../project/legacy-text';
 import type { ChangeArguments, Refusal, Step } from './change';
 import type { LoadedProject } from './loaded-project';
+import { isOnDefaultBranch } from '../../git/default-branch';
+import { SharedTexts } from '../changes/shared-texts';
 
 /** An item with the text that it would send. */
 export type ItemWithText = ProjectItem & TextForms;
@@ -43,6 +45,14 @@ const quote = ({ title }: ProjectItem): string => `"${toSingleLine(title)}"`;
 /** Whether the newest version has text that this checkout has never had. */
 const lacksNewestVersion = ({ newerVersion, hasUnsharedEdit }: ProjectItem): boolean =>
   newerVersion !== undefined && !hasUnsharedEdit;
+
+/** Returns the last text that counts, if only drafts follow it and this checkout may replace them. */
+async function readTextBelowDrafts(loaded: LoadedProject, { versions }: ProjectItem): Promise<string | undefined> {
+  const texts = await SharedTexts.load(loaded.getFolder(), versions);
+  const lastFinal = texts.dropLastDrafts(versions).at(-1);
+  if (lastFinal === undefined || lastFinal === versions.at(-1)) return undefined;
+  return (await isOnDefaultBranch(loaded.paths.root)) ? texts.getContent(lastFinal) : undefined;
+}
 
 async function describeConflict({ paths }: LoadedProject, { id, versions }: ProjectItem): Promise<Refusal> {
   const name = isRuleEntryId(id) ? id : `entry ${id}`;
@@ -90,6 +100,10 @@ export async function planWholeText(
   const isOutdated =
     item.location === undefined ? versions.length > 0 && !item.hasUnsharedEdit : lacksNewestVersion(item);
   if (shouldReplace || !isOutdated) return step;
+  // The default branch's text may always replace a draft.
+  if (item.state !== 'diverged' && item.newerVersion?.draft !== undefined && item.newerVersion.merged !== true) {
+    if (await isOnDefaultBranch(loaded.paths.root)) return step;
+  }
   const isEditOfNewest =
     originalText !== undefined &&
     (isRuleEntryId(item.id)
@@ -125,11 +139,13 @@ export async function planOwnChange(
   if (state === 'shared' || state === 'pending') return sendingStep;
 
   const newestText = await loaded.getHistory().readNewestText(versions, item);
+  const countedText = item.newerVersion?.merged === true ? undefined : await readTextBelowDrafts(loaded, item);
   const differsApartFrom = (names: readonly FieldName[]): boolean => {
     // The after-merge job adds its warning without committing it.
     const strip = (text: string): string =>
       removeFormatting([...names, 'not confirmed' as const].reduce(removeMetadataField, text));
-    return newestText === undefined || listForms(item).every((text) => strip(text) !== strip(newestText));
+    const baseTexts = [newestText, countedText].filter((text) => text !== undefined).map(strip);
+    return listForms(item).every((text) => !baseTexts.includes(strip(text)));
   };
   if (lacksNewestVersion(item)) {
     // A retirement that waited for its replacement may be all that differs, unless the newest version is one too.

@@ -29,6 +29,12 @@ async function withUnsent<T>(
 const selectVersionsOf = (id: string, entries: readonly PublishedEntry[], versions: VersionIndex): PublishedEntry[] =>
   entries.filter((entry) => versions.get(entry.id) === versions.get(id));
 
+export async function withdrawVersions(folder: HubFolder, ids: readonly string[]): Promise<void> {
+  await withUnsent(folder, (outbox, unsentEntries) =>
+    outbox.withdraw(unsentEntries.filter(({ id }) => ids.includes(id))),
+  );
+}
+
 /** Drops the queued versions of an entry or rule. @returns whether there were any */
 export async function withdrawQueued(folder: HubFolder, id: string): Promise<boolean> {
   const wasQueued = await withUnsent(folder, async (outbox, unsentEntries, versions) => {
@@ -52,7 +58,7 @@ export async function withdrawDeleted(folder: HubFolder, id: string): Promise<vo
     if (isSuperseded(newestEntry?.content ?? '')) return;
     const ids = [id, ...chain.map((version) => version.id)];
     for (const retirement of unsentEntries.filter(({ content }) => isSupersededBy(content, ids))) {
-      const { id: retiredId, type, supersedes } = retirement;
+      const { id: retiredId, type, supersedes, meta } = retirement;
       const retiredVersions = versions.get(retiredId) ?? [];
       const status = await findPreviousStatus(folder, type, retiredVersions);
       const bareContent = removeMetadataField(retirement.content, 'status');
@@ -61,7 +67,13 @@ export async function withdrawDeleted(folder: HubFolder, id: string): Promise<vo
       const baseHash = retiredVersions.find((version) => version.id === supersedes)?.sha256;
       // The retirement may have taken the place of other queued text, which is still to be sent.
       if ([content, bareContent].some((text) => sha256Hex(text) === baseHash)) await outbox.withdraw([retirement]);
-      else await outbox.add([buildVersion({ id: retiredId, type, content, versions: retiredVersions }, new Date())]);
+      else
+        await outbox.add([
+          {
+            ...(meta && { meta }),
+            ...buildVersion({ id: retiredId, type, content, versions: retiredVersions }, new Date()),
+          },
+        ]);
     }
   });
 }

@@ -58,3 +58,7 @@ export const listUnseenIds = (chains: Iterable<readonly EntryVersion[]>): Readon
       (chain[0]?.sequence === 0 ? chain : []).flatMap(({ id, sequence }) => (sequence === 0 ? id : [])),
     ),
   );
+
+/** Returns the number by which people know an entry, which is that of the first version that they can read. */
+export const getFirstNumber = (versions: readonly EntryVersion[] = []): number | undefined =>
+  versions.find(({ sequence = 0, redacted }) => sequence > 0 && redacted !== true)?.sequence;

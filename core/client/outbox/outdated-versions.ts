@@ -127,7 +127,12 @@ export class OutdatedVersions {
       // Only the author may approve sharing a secret, so don't resend another machine's text if it contains a secret.
       if (findSecret(newerVersion.content) !== undefined)
         rejections.push(...entries.map((entry) => createRejection(entry, newerVersion, entry.id)));
-      else await this.outbox.add([buildSuccessor(newerVersion, newerVersion.id, newerVersion.timestamp)]);
+      else {
+        const { id, timestamp, meta: { draft } = {} } = newerVersion;
+        await this.outbox.add([
+          { ...buildSuccessor(newerVersion, id, timestamp), ...(draft !== undefined && { meta: { draft } }) },
+        ]);
+      }
     }
     return rejections;
   }

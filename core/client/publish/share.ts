@@ -33,6 +33,10 @@ export type ShareOutcome =
       readonly id: string;
       readonly sequence: number;
       readonly duplicate: boolean;
+      /** The number of the entry's first version, which is the one that people read. */
+      readonly number?: number | undefined;
+      /** The branch, if the version is a draft. */
+      readonly draft?: string | undefined;
       /** Set if no other machine can reach the hub. */
       readonly isPrivate?: true;
     }

@@ -153,6 +153,17 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
       arrives: SUPERSEDED,
     },
   ],
+  accept: [
+    {
+      name: 'ctx accept of a proposed replacement',
+      run: (bob) =>
+        bob
+          .cli(...addSuccessor(bob), '--status', 'Proposed', '--share')
+          .then(() => bob.cli('accept', `new-${bob.name}`)),
+      arrives: SUPERSEDED,
+    },
+  ],
+  promote: [{ name: 'ctx sync', run: (bob) => bob.cli('sync') }],
   restore: [
     {
       name: 'ctx retract of a replacement',

@@ -216,6 +216,15 @@ const ROWS: Readonly<Record<string, Row>> = {
     },
     wrong: ['a-draft'],
   },
+  accept: {
+    kind: 'accepted',
+    run: async (place) => {
+      const proposal = ['Use queues', '-m', 'They absorb peaks', '--id', 'a-proposal', '--status', 'Proposed'];
+      succeeded(await inProject('add', 'decision', ...proposal)(place));
+      return inProject('accept', 'a-proposal')(place);
+    },
+    wrong: ['no-such-entry'],
+  },
   delete: { kind: 'deleted', run: inProject('delete', 'a-draft', '--yes'), wrong: ['a-draft'] },
   retract: {
     kind: 'retracted',

@@ -1,0 +1,55 @@
+/** `ctx accept`: makes a proposal, a draft or an earlier decision current. */
+import type { Command } from 'commander';
+import type { StepResult } from '../../core/client/operations/change';
+import { ACCEPTANCE_LABELS } from '../../core/entry/stage-notes';
+import { IDENTIFIER_HELP } from '../common/entry-options';
+import { addCommand, type JsonFlag, printResult, sanitizeTitle } from '../common/output';
+import type { CommandContext } from './command-context';
+import { openCurrentCheckout, requireOwnId } from './own-item';
+import { describeOutcome, reportHeld, reportShares, shareOutcomeToJson } from './share-report';
+
+const toJson = ({ id, title, outcome }: StepResult): object => ({
+  id,
+  title,
+  ...(outcome && { share: shareOutcomeToJson(outcome) }),
+});
+
+async function runAccept(reference: string, flags: JsonFlag, context: CommandContext): Promise<void> {
+  const { io } = context;
+  const checkout = await openCurrentCheckout(context);
+  await checkout.receive();
+  const plan = await checkout.plan({ kind: 'accept', id: await requireOwnId(checkout, reference, 'accept', io) });
+  const { id, title, was } = plan;
+  const result = await checkout.apply(plan);
+  const ownStep = result.steps.find((step) => step.id === id);
+  const retirements = result.steps.filter((step) => step !== ownStep);
+  const lines = [
+    `${ACCEPTANCE_LABELS[was]}: ${sanitizeTitle(title)}.${describeOutcome(ownStep?.outcome)}`,
+    ...retirements.map((step) => `Retired: ${sanitizeTitle(step.title)}.${describeOutcome(step.outcome)}`),
+  ];
+  const fields = { id, title, was, ...(ownStep && toJson(ownStep)), retired: retirements.map(toJson) };
+  printResult(flags, io, 'accepted', fields, `${lines.join('\n')}\n`);
+  context.exit.code = reportShares(
+    result.outcomes.filter(({ kind }) => kind !== 'shared'),
+    io,
+  );
+  reportHeld(result, io);
+}
+
+const HELP = `
+Makes one of this project's entries current, and says what else that changes:
+  - A proposal is accepted, and the entries that it replaces are retired
+  - A draft counts now, without waiting for its branch to be merged
+  - An obsolete entry is restored, and its successor is retired
+
+On a branch, accepting a proposal or restoring an entry is itself a draft.
+
+Example:
+  $ ctx accept 12`;
+
+export function addTo(program: Command, context: CommandContext): void {
+  addCommand(program, 'accept', 'Make a proposal, draft or earlier decision current', HELP)
+    .argument('<id>', IDENTIFIER_HELP)
+    .option('--json', 'Print the result as JSON')
+    .action((id: string, flags: JsonFlag) => runAccept(id, flags, context));
+}

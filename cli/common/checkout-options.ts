@@ -1,0 +1,15 @@
+/** Adapts a command's streams and environment for `core/client/operations`. */
+import type { ProgramIo } from '../../core/base/program-io';
+import type { CheckoutOptions } from '../../core/client/operations/loaded-project';
+import { createNoticePrinter } from './output';
+
+export const toCheckoutOptions = (
+  io: Pick<ProgramIo, 'env' | 'stderr'> & Partial<Pick<ProgramIo, 'signal'>>,
+  tool: CheckoutOptions['tool'],
+): CheckoutOptions => ({
+  env: io.env,
+  tool,
+  signal: io.signal,
+  onNotice: createNoticePrinter(io),
+  log: (message) => io.stderr(`${message}\n`),
+});

@@ -1,0 +1,113 @@
+/** Compares a project's drafts with its default branch, which decides what counts. */
+import { onHubError } from '../../base/errors';
+import { type EntryType, getTitle } from '../../entry/entry';
+import { findDefaultBranch } from '../../git/default-branch';
+import { CachedVersions } from '../../machine/cache-db/version-source';
+import { removeFormatting } from '../../markdown/formatting';
+import { isDraft, type Version } from '../../review/lifecycle';
+import { REMOVED_STATUS } from '../../review/verdicts';
+import { findProjectCache } from '../cache/project-cache';
+import { readBranchTip } from '../history/entry-history';
+import type { VersionIndex } from '../outbox/entry-versions';
+import { listForms, type TextForms } from '../project/legacy-text';
+import type { HubFolder } from '../state/hub-folder';
+import type { ItemFacts } from './project-item';
+import { SharedTexts } from './shared-texts';
+import { containsReformatted, listVersionIds, VersionHistory } from './version-base';
+
+type VersionedItem = Pick<ItemFacts, 'id' | 'type' | 'versions'>;
+type TipReader = (type: EntryType) => Promise<ReadonlyMap<string, TextForms> | undefined>;
+
+/** What a team has merged. Use one instance per command. */
+export class MergedTexts {
+  private readonly tips = new Map<EntryType, ReturnType<TipReader>>();
+  private readonly history: VersionHistory;
+
+  /** @param readTip returns the branch's entries by ID. By default, they are those of its last commit. */
+  constructor(
+    folder: HubFolder,
+    project: string,
+    private readonly ref: string,
+    private readonly readTip: TipReader = (type) => readBranchTip(folder.project, project, type, ref),
+  ) {
+    this.history = new VersionHistory(folder, project);
+  }
+
+  /** @returns undefined if Git can't tell what was merged. A colleague's working copy may have unreviewed commits. */
+  static async open(folder: HubFolder, project: string): Promise<MergedTexts | undefined> {
+    const branch = await findDefaultBranch(folder.project.root);
+    return branch === undefined || branch.isInWorkingCopy ? undefined : new MergedTexts(folder, project, branch.ref);
+  }
+
+  /** @returns the branch's text without formatting, no text if it lacks the entry, or undefined if Git fails */
+  async read(item: VersionedItem): Promise<readonly string[] | undefined> {
+    const tip = this.tips.get(item.type) ?? this.readTip(item.type);
+    this.tips.set(item.type, tip);
+    const entries = await tip;
+    const forms = listVersionIds(item, item.versions).flatMap((id) => entries?.get(id) ?? []);
+    return entries && forms.flatMap(listForms).map(removeFormatting);
+  }
+
+  /** Whether the branch has this text of an entry, or if it is a deletion, has deleted the entry. */
+  async has(item: VersionedItem, content: string, texts: SharedTexts): Promise<boolean> {
+    const [mergedTexts, plainText] = [await this.read(item), removeFormatting(content)];
+    const isDeletion = content.includes(REMOVED_STATUS);
+    if (isDeletion ? mergedTexts?.length !== 0 : mergedTexts?.includes(plainText) !== true) return false;
+    // A clone that hasn't fetched for a while also lacks the entry, or has the text that a draft goes back to.
+    const finalVersions = item.versions.filter((version) => texts.getDraft(version) === undefined);
+    const finalTexts = finalVersions.map((version) => texts.getContent(version));
+    const isRevert = finalTexts.slice(0, -1).some((text = '') => removeFormatting(text) === plainText);
+    if (!isDeletion && !isRevert) return true;
+    const commits = await this.history.listCommits(item, item.versions, [this.ref]);
+    return isDeletion
+      ? commits.length > 0
+      : containsReformatted(commits, finalVersions, finalTexts.at(-1), removeFormatting);
+  }
+}
+
+/** An entry whose newest version is a draft. */
+export interface DraftEntry extends VersionedItem {
+  readonly title: string;
+  readonly number: number;
+  readonly newest: Version;
+  /** The draft whose text the default branch has. */
+  readonly merged: Version | undefined;
+  /** Whether the default branch has the entry with text that was never shared, as after a reviewer's edit. */
+  readonly isReworded: boolean;
+}
+
+/**
+ * Lists a project's drafts, as of the last sync.
+ * @param openMerged is called only if there are any
+ */
+export async function listDrafts(
+  folder: HubFolder,
+  project: string,
+  index: VersionIndex,
+  openMerged = (): Promise<MergedTexts | undefined> => MergedTexts.open(folder, project),
+): Promise<readonly DraftEntry[]> {
+  const cache = await findProjectCache(folder.project, folder.env, () => undefined).catch(onHubError(() => undefined));
+  const entries = (await cache?.entries.read((sql) => new CachedVersions(sql).listDrafts(project))) ?? [];
+  if (entries.length === 0) return [];
+  const mergedTexts = await openMerged();
+  const texts = await SharedTexts.load(
+    folder,
+    entries.flatMap(([{ id }]) => index.get(id) ?? []),
+  );
+  const drafts: DraftEntry[] = [];
+  for (const received of entries) {
+    const [first] = received;
+    const newest = received.at(-1) ?? first;
+    const item = { id: first.id, type: newest.type, versions: index.get(newest.id) ?? [] };
+    // The ledger also knows of queued, hidden and retracted versions.
+    if (item.versions.at(-1)?.id !== newest.id) continue;
+    let merged: Version | undefined;
+    for (const draft of received.slice(received.findLastIndex((version) => !isDraft(version)) + 1))
+      if ((await mergedTexts?.has(item, draft.content, texts)) === true) merged = draft;
+    const branchTexts = (await mergedTexts?.read(item)) ?? [];
+    const isReworded =
+      branchTexts.length > 0 && !received.some(({ content }) => branchTexts.includes(removeFormatting(content)));
+    drafts.push({ ...item, title: getTitle(newest.content), number: first.sequence, newest, merged, isReworded });
+  }
+  return drafts;
+}

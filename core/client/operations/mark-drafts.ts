@@ -1,0 +1,74 @@
+/** Marks what is shared from a branch as a draft, so that it doesn't count for readers until it is merged. */
+import { lazy } from '../../base/lazy';
+import { type EntryType, type PublishedEntry, utf8Length } from '../../entry/entry';
+import { isRuleEntryId } from '../../entry/rule-id';
+import { formatBranch } from '../../entry/stage-notes';
+import { findDefaultBranch, readCurrentBranch } from '../../git/default-branch';
+import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../git/repository';
+import { tryGit } from '../../git/stream';
+import { findSecret } from '../../protocol/secret-scanner';
+import { REMOVED_STATUS } from '../../review/verdicts';
+import { MergedTexts } from '../changes/drafts';
+import { SharedTexts } from '../changes/shared-texts';
+import { VIA_NO_FILE } from '../history/provenance';
+import { readConnection } from '../state/connection-file';
+import type { Plan, Step } from './change';
+import type { LoadedProject } from './loaded-project';
+import { MAX_META_VALUE_BYTES } from '../../base/limits';
+
+/** Learnings and tasks count at once, and rules have a stricter review of their own. */
+const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
+
+/** @returns undefined if what is shared from here counts, and an empty string for a branch without a usable name */
+async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): Promise<string | undefined> {
+  const repository = findRepositoryRoot(root);
+  if (repository === undefined) return undefined;
+  const [branch, defaultBranch] = await Promise.all([readCurrentBranch(root), findDefaultBranch(root)]);
+  if (defaultBranch === undefined || branch === defaultBranch.name) return undefined;
+  // CI jobs check out a commit of the default branch, but agents detach the worktrees in which they try things.
+  if (branch === undefined && findGitDir(repository) === findGitCommonDir(repository)) return undefined;
+  // What Git ignores is never merged.
+  if ((await tryGit(contextDir, ['check-ignore', '--quiet', 'DECISIONS.md'])) !== undefined) return undefined;
+  return branch === undefined || utf8Length(branch) > MAX_META_VALUE_BYTES || findSecret(branch) !== undefined
+    ? ''
+    : branch;
+}
+
+const withDraft = (version: PublishedEntry, draft: string | undefined): PublishedEntry =>
+  draft === undefined ? version : { ...version, meta: { ...version.meta, draft } };
+
+export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
+  const isCandidate = ({ id, type, version, countsNow }: Step): boolean =>
+    version !== undefined && countsNow !== true && DRAFTED_TYPES.includes(type) && !isRuleEntryId(id);
+  if (plan.isResend === true || !plan.steps.some(isCandidate)) return plan;
+  const [folder, index] = [loaded.getFolder(), await loaded.readVersions()];
+  const getVersions = ({ base }: Step) => index.get(base?.id ?? '') ?? [];
+  const texts = await SharedTexts.load(folder, plan.steps.flatMap(getVersions));
+  const readBranch = lazy(() => findDraftBranch(loaded));
+  const openMerged = lazy(() => MergedTexts.open(folder, loaded.project));
+  const readHubConnection = lazy(() => readConnection(loaded.paths, loaded.options.env).catch(() => undefined));
+
+  const mark = async (step: Step, version: PublishedEntry): Promise<Step> => {
+    const versions = getVersions(step);
+    const [newest, { content }] = [versions.at(-1), version];
+    // A draft that is repeated stays one, even if the hub has lost it.
+    if (version.id === newest?.id) return { ...step, version: withDraft(version, texts.getDraft(newest)) };
+    const branch = version.meta?.via === VIA_NO_FILE ? undefined : await readBranch();
+    // Deleting an entry that has never counted takes nothing from its readers.
+    const isWithdrawal = content.includes(REMOVED_STATUS) && texts.dropLastDrafts(versions).length === 0;
+    if (branch === undefined || isWithdrawal) return step;
+    if ((await (await openMerged())?.has({ ...step, versions }, content, texts)) === true) return step;
+    const connection = await readHubConnection();
+    if (connection?.drafts !== true) {
+      const warning = `This hub has no drafts yet, so what you share from ${formatBranch(branch)} counts at once. Ask its operator to upgrade it.`;
+      return connection === undefined ? step : { ...step, warning };
+    }
+    const isRepeated =
+      newest !== undefined && texts.getDraft(newest) !== undefined && texts.getContent(newest) === content;
+    return { ...step, version: isRepeated ? undefined : withDraft(version, branch) };
+  };
+  const steps: Step[] = [];
+  for (const step of plan.steps)
+    steps.push(step.version !== undefined && isCandidate(step) ? await mark(step, step.version) : step);
+  return { ...plan, steps };
+}

@@ -1,0 +1,159 @@
+/** Plans making an entry current in one step, whether it is a proposal, a draft or an earlier decision. */
+import { HubError } from '../../base/errors';
+import type { PublishedEntry } from '../../entry/entry';
+import { isRuleEntryId } from '../../entry/rule-id';
+import { type Stage, STAGES_BY_STATUS } from '../../entry/stage';
+import { getEntryStatus } from '../../entry/status';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { setStatusField } from '../../markdown/metadata-fields';
+import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../review/references';
+import type { ProjectItem } from '../changes/project-item';
+import { SharedTexts } from '../changes/shared-texts';
+import { VIA_NO_FILE } from '../history/provenance';
+import { buildVersion, isWithheldText } from '../outbox/build-version';
+import type { LocalEntry } from '../project/local-entries';
+import { type Change, type EntryUpdate, type Plan, type Policy, type Step, toError } from './change';
+import type { LoadedProject } from './loaded-project';
+import { planUpdates } from './plan-update';
+import { toSendingStep } from './share-rules';
+
+export interface AcceptPlan extends Plan {
+  /** What the entry was. A `current` one may still have had entries to retire. */
+  readonly was: Stage;
+  /** The ID of the entry's own step. The other steps retire entries. */
+  readonly id: string;
+  readonly title: string;
+}
+
+/** Finds the entries in the files that would be current alongside this one, although one replaces the other. */
+async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectItem): Promise<readonly LocalEntry[]> {
+  const [entries, index] = [await loaded.readEntries(), await loaded.readVersions()];
+  const entriesById = await loaded.indexEntries();
+  const toFileId = (versionId: string): string =>
+    index.get(versionId)?.find((version) => entriesById.has(version.id))?.id ?? versionId;
+  const listReplaced = (text: string): string[] =>
+    findReplacedReferences(text).flatMap(({ origin = loaded.project, id: replacedId }) =>
+      origin === loaded.project ? toFileId(replacedId) : [],
+    );
+  const listSuccessors = (predecessorId: string): string[] => {
+    const { origin, id: successorId } =
+      findSuccessorReference(entriesById.get(predecessorId)?.entry.content ?? '') ?? {};
+    const claimants = entries.filter(
+      ({ entry }) => entry.content.includes('**Replaces') && listReplaced(entry.content).includes(predecessorId),
+    );
+    return [
+      ...(origin === undefined && successorId !== undefined ? [toFileId(successorId)] : []),
+      ...claimants.map((claimant) => claimant.id),
+    ];
+  };
+  const isCurrent = getEntryStatus({ type: 'decision', content }) === 'holds';
+  const chain = new Set([id, ...listReplaced(content)]);
+  // The set grows during this loop. Two entries that are already current may have split a predecessor on purpose.
+  for (const member of chain)
+    if (!isCurrent || !listReplaced(content).includes(member))
+      for (const successor of listSuccessors(member)) chain.add(successor);
+  return entries.filter((entry) => entry.id !== id && chain.has(entry.id) && getEntryStatus(entry.entry) === 'holds');
+}
+
+/** Plans making an item's newest version count, if that is a draft. It repeats the shared text, and no private edit. */
+async function planCounting(
+  loaded: LoadedProject,
+  item: ProjectItem,
+  select: (draft: PublishedEntry) => string | undefined,
+): Promise<Step | undefined> {
+  const { type, versions, state } = item;
+  const texts = await SharedTexts.load(loaded.getFolder(), versions.slice(-1));
+  const draft = versions
+    .slice(-1)
+    .flatMap((version) => (texts.getDraft(version) === undefined ? [] : (texts.get(version) ?? [])))[0];
+  const content = draft && select(draft);
+  if (draft === undefined || content === undefined) return undefined;
+  const text = { id: draft.id, type, content, versions };
+  if (isWithheldText(text, await loaded.readVersions())) throw new HubError('invalid', 'This text was retracted.');
+  const isInFile = item.location !== undefined && item.newerVersion === undefined && state !== 'deleted';
+  const version = {
+    ...buildVersion(text, new Date(), { restates: true }),
+    ...(!isInFile && { meta: { via: VIA_NO_FILE } }),
+  };
+  return { ...toSendingStep(item, version), location: isInFile ? item.location : undefined, countsNow: true };
+}
+
+/** A draft counts together with the draft retirements of the entries that it replaces. */
+async function planDraft(loaded: LoadedProject, item: ProjectItem): Promise<readonly Step[]> {
+  const step = await planCounting(loaded, item, (draft) => {
+    const status = getEntryStatus(draft);
+    return status === 'past'
+      ? undefined
+      : status === 'proposed'
+        ? setStatusField(draft.content, 'Accepted')
+        : draft.content;
+  });
+  if (step?.version === undefined) return [];
+  const ids = [item.id, ...item.versions.map(({ id }) => id)];
+  const steps = [step];
+  for (const { origin, id } of findReplacedReferences(step.version.content)) {
+    const predecessor = origin === undefined ? await loaded.findItem(id) : undefined;
+    const retirement =
+      predecessor &&
+      (await planCounting(loaded, predecessor, ({ content }) => (isSupersededBy(content, ids) ? content : undefined)));
+    if (retirement !== undefined) steps.push({ ...retirement, awaitedId: item.id });
+  }
+  return steps;
+}
+
+const createBehindError = (title: string): HubError =>
+  new HubError(
+    'id_conflict',
+    `"${toSingleLine(title)}" has a newer version than this checkout, so nothing was changed.`,
+    { advice: 'Pull or merge it first.' },
+  );
+
+/** @throws HubError if the entry can't be made current from this checkout. Nothing is written then. */
+export async function planAcceptance(
+  loaded: LoadedProject,
+  change: Change<'accept'>,
+  policy: Policy,
+): Promise<AcceptPlan> {
+  const item = await loaded.requireItem(change.id);
+  const { id, type, title, content, state, newerVersion } = item;
+  const name = `"${toSingleLine(title)}"`;
+  if (isRuleEntryId(id))
+    throw new HubError('usage', 'A rule applies for as long as its file exists, so there is nothing to accept.');
+  if (type === 'task')
+    throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });
+  const status = content === undefined ? undefined : getEntryStatus({ type, content });
+  const draftSteps = status === 'proposed' || status === 'past' ? [] : await planDraft(loaded, item);
+  if (draftSteps.length > 0) return { steps: draftSteps, was: 'draft', id, title };
+  if (status === undefined) {
+    const advice = state === 'deleted' ? 'Restore it with Git first.' : 'Pull, or check out the branch that has it.';
+    throw new HubError('bad_data', `${name} isn't in this folder's files.`, { advice });
+  }
+  if (newerVersion !== undefined && newerVersion.draft === undefined && !item.hasUnsharedEdit && state !== 'unmerged')
+    throw createBehindError(title);
+
+  const acceptance: EntryUpdate[] =
+    status === 'holds' ? [] : [{ id, fields: { status: type === 'decision' ? 'Accepted' : '' } }];
+  const retirements = (await findRivals(loaded, item)).map((rival): EntryUpdate => ({
+    id: rival.id,
+    verdict: { kind: 'retire', by: { id } },
+  }));
+  const { steps } = await planUpdates(
+    loaded,
+    { updates: [...acceptance, ...retirements] },
+    { ...policy, sendsEditsWithVerdict: false },
+  );
+  const { refusal, title: blockedTitle = '' } = steps.find((step) => step.refusal !== undefined) ?? {};
+  if (refusal !== undefined) throw refusal.code === 'id_conflict' ? createBehindError(blockedTitle) : toError(refusal);
+  const ownStep = steps.find((step) => step.id === id);
+  if (ownStep?.contents !== undefined && getEntryStatus({ type, content: ownStep.contents.after }) !== 'holds')
+    throw new HubError('bad_data', `The text of ${name} says elsewhere that it doesn't apply.`, {
+      advice: `To change that: ctx edit ${id}`,
+    });
+  const awaitedId = (ownStep?.version ?? ownStep?.held) === undefined ? undefined : id;
+  return {
+    steps: steps.map((step) => (step.id === id ? step : { ...step, awaitedId })),
+    was: STAGES_BY_STATUS[status],
+    id,
+    title,
+  };
+}

@@ -1,0 +1,43 @@
+/** Makes merged drafts count after a sync. Most syncs get by with a look at a few files' times. */
+import path from 'node:path';
+import { onHubError } from '../../base/errors';
+import { listRefFiles } from '../../git/refs-stamp';
+import { getFileStamp } from '../../machine/files/file-watch';
+import { readRegularFile } from '../../machine/files/regular-file';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import type { ProjectPaths } from '../project/project-directory';
+import { readConnection } from '../state/connection-file';
+import { ensureHubFolder } from '../state/hub-folder';
+import type { CheckoutOptions } from './loaded-project';
+
+/**
+ * Call this only when the cache is up to date. A failure is only a notice, and the next sync tries again.
+ * @param isForced looks even if neither Git's refs nor the project's shared versions seem to have changed
+ * @returns the titles of the entries that count now
+ */
+export async function promoteDrafts(
+  paths: ProjectPaths,
+  options: CheckoutOptions,
+  { isForced = false } = {},
+): Promise<readonly string[]> {
+  const promote = async (): Promise<readonly string[]> => {
+    const refFiles = listRefFiles(paths.root);
+    if (refFiles.length === 0 || (await readConnection(paths, options.env))?.drafts !== true) return [];
+    const { dir, ledger } = ensureHubFolder(paths, options.env);
+    const [stampFile, stamp] = [path.join(dir, '.drafts-checked'), [ledger.file, ...refFiles].map(getFileStamp).join()];
+    if (!isForced && (await readRegularFile(stampFile))?.bytes.toString() === stamp) return [];
+    const checkout = await (
+      await import('./checkout')
+    ).openCheckout(paths, options, (await import('./change')).PERSON_POLICY);
+    const { titles, mayRetry } = await checkout.promote();
+    // A read-only checkout must stay readable.
+    if (!mayRetry) await writeFileAtomic(stampFile, stamp).catch(() => undefined);
+    return titles;
+  };
+  return promote().catch(
+    onHubError(({ message }) => {
+      options.onNotice?.(`Couldn't check for merged drafts. ${message}`);
+      return [];
+    }),
+  );
+}
