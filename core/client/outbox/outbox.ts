@@ -335,6 +335,14 @@ export class Outbox {
 
   private async eraseIds(idsToErase: ReadonlySet<string>): Promise<void> {
     if (idsToErase.size === 0) return;
+    // The outbox comes first: what is queued once the ledger knows of a retraction counts as a deliberate correction.
+    await this.rewriteFile<OutboxLine>(this.folder.outbox, (lines) => {
+      const remainingLines = lines.filter((line) => 'settled' in line || !idsToErase.has(line.id));
+      // An older ctx process may still have the entry in memory. Tombstones stop it from writing the entry back.
+      return remainingLines.length === lines.length
+        ? undefined
+        : [...remainingLines, ...[...idsToErase].map((id) => ({ settled: id }))];
+    });
     const needsErasing = ({ id, entry, redacted }: SharedRecord): boolean =>
       idsToErase.has(id) && (entry !== undefined || redacted !== true);
     // Without its text, only the missing time of receipt shows that this folder shared a version.
@@ -349,13 +357,6 @@ export class Outbox {
       return records.map((record) => (needsErasing(record) ? erase(record) : record));
     });
     await this.dropRejections(idsToErase);
-    await this.rewriteFile<OutboxLine>(this.folder.outbox, (lines) => {
-      const remainingLines = lines.filter((line) => 'settled' in line || !idsToErase.has(line.id));
-      // An older ctx process may still have the entry in memory. Tombstones stop it from writing the entry back.
-      return remainingLines.length === lines.length
-        ? undefined
-        : [...remainingLines, ...[...idsToErase].map((id) => ({ settled: id }))];
-    });
   }
 
   /**

@@ -143,8 +143,10 @@ export async function sendBatches(
       const wasBackfilling = isBackfilling(outbox.folder);
       const rejections = await outdatedVersions.check(pendingEntries).catch(onHubError((error) => error));
       if (rejections instanceof HubError) return { sharedResults: [], rejectedResults: [], nextStep: rejections };
+      // A sync receives while it sends, so it may just have dropped an edit of retracted text.
+      const queuedIds = new Set((await outbox.listPending()).map(({ id }) => id));
       const batchOutcome: BatchOutcome =
-        rejections.length > 0
+        rejections.length > 0 || batch.some(({ id }) => !queuedIds.has(id))
           ? { sharedResults: [], rejectedResults: rejections, nextStep: 'continue' }
           : await publishBatch(session, batch, outdatedVersions);
       await outbox.settle(batchOutcome);

@@ -1,6 +1,11 @@
 /** Retracted text doesn't return to the hub through a teammate who hasn't received the retraction. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
+import { applyRetraction } from '../../../core/client/outbox/apply-retraction';
+import { Outbox } from '../../../core/client/outbox/outbox';
+import { sendOutbox } from '../../../core/client/outbox/send-outbox';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { filesWith } from '../../support/files-with';
 import { commit, edit, git } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
@@ -104,6 +109,24 @@ describe('an entry that was retracted on another machine (needs Git)', () => {
       assert.deepEqual(filesWith(bob.file('hub/.'), 'Stop after thirty'), []);
     });
   }
+
+  it('does not send an edit that was dropped while the outbox was being sent', async () => {
+    const { ada, bob, id } = await setUp();
+    edit(bob, 'DECISIONS.md', 'Give up', 'Stop');
+    await whileOffline(() => bob.ctx(['share', '--changed']));
+    await output(ada, 'retract', id);
+    const folder = ensureHubFolder(projectPaths(bob.dir), bob.env);
+    // A sync sends and receives at the same time.
+    class OvertakenOutbox extends Outbox {
+      override async listPending() {
+        const entries = await super.listPending();
+        await applyRetraction(new Outbox(folder), [id]);
+        return entries;
+      }
+    }
+    await sendOutbox(new OvertakenOutbox(folder), { signal: new AbortController().signal, onBatch: () => undefined });
+    assert.doesNotMatch(readTexts(), /thirty/);
+  });
 
   it('rejects an edit of a retracted version that arrived only through Git', async () => {
     const { ada, bob, id } = await setUp();
