@@ -4,7 +4,7 @@
  */
 import { readEditor } from './editor';
 import { listExpectedStates, type State } from './expected-states';
-import type { Model } from './model';
+import type { Model, Version } from './model';
 import { History } from './repository';
 import { type Listed, type Status, Surfaces } from './surfaces';
 import { describeText, findTopic, isSameText, KINDS, parseText, type Text, type Topic, TOPICS } from './texts';
@@ -37,8 +37,8 @@ class AnswerCheck {
   private expect(condition: boolean, kind: string, topic: Topic, seen: unknown): void {
     if (condition) return;
     const versions = this.model.getVersions(topic).map((version) => {
-      const { sequence, wish, isRetracted } = version;
-      return `#${sequence} ${describeText(version)} from ${wish.folder ?? 'a removed folder'}${isRetracted ? ', retracted' : ''}`;
+      const { sequence, wish, isDraft, isRetracted } = version;
+      return `#${sequence} ${describeText(version)} from ${wish.folder ?? 'no folder'}${isDraft ? ', draft' : ''}${isRetracted ? ', retracted' : ''}`;
     });
     const lines = [
       `Entry: ${topic}, which is ${getState(this.status, topic)} according to ctx status`,
@@ -53,6 +53,14 @@ class AnswerCheck {
     const state = getState(this.status, topic);
     if (state === 'unmerged') return this.model.getFile(this.folder.name, topic) !== undefined;
     return state === 'behind' || state === 'diverged';
+  }
+
+  /** Returns the version that a note must name. A file that is behind the one that counts needs that, and not a draft. */
+  private getNewer(topic: Topic): Version | undefined {
+    const [versions, file] = [this.model.getVersions(topic), this.model.getFile(this.folder.name, topic)];
+    const own = versions.findLast((version) => isSameText(version, file));
+    const final = versions.findLast(({ isDraft }) => !isDraft);
+    return own !== undefined && final !== undefined && own.sequence < final.sequence ? final : versions.at(-1);
   }
 
   checkStatus(): void {
@@ -72,7 +80,7 @@ class AnswerCheck {
 
   /** Checks one entry in JSON output. */
   private checkListed(surface: string, topic: Topic, entry: Listed): void {
-    const newest = this.model.getNewest(topic);
+    const newest = this.getNewer(topic);
     const text = parseText(entry.content);
     // The packet leaves out search questions.
     const hasText = (other: Text | undefined): boolean =>
@@ -153,7 +161,7 @@ class AnswerCheck {
     for (const topic of this.model.projects.keys()) {
       const file = this.model.getFile(this.folder.name, topic);
       const has = (word: string | undefined): boolean => new RegExp(`Says ${word},`).test(prose);
-      const newest = this.model.getNewest(topic);
+      const newest = this.getNewer(topic);
       if (this.needsNote(topic) && has(file?.word) && KINDS[topic] !== 'rule')
         this.expect(
           new RegExp(`#${newest?.sequence}\\b`).test(prose),
@@ -163,7 +171,7 @@ class AnswerCheck {
         );
       for (const { word } of this.model.getVersions(topic).filter((version) => version.word !== file?.word))
         this.expect(
-          !has(word) || word === this.model.getVisible(topic)?.word,
+          !has(word) || word === this.model.getVisible(topic)?.word || word === this.model.getFinal(topic)?.word,
           `2: ${surface} gives old or retracted text`,
           topic,
           prose,
@@ -201,7 +209,7 @@ class AnswerCheck {
       (getState(this.status, topic) === 'shared' ? 0 : 1_000) + (model.getNewest(topic)?.sequence ?? 0);
     for (const topic of readable.toSorted((a, b) => rank(b) - rank(a)).slice(0, MAX_SHOWN)) {
       const id = getReference(topic);
-      const newest = model.getNewest(topic);
+      const newest = this.getNewer(topic);
       if (KINDS[topic] !== 'rule') this.checkListed('show', topic, await surfaces.show(id));
       if (!this.needsNote(topic) || newest === undefined || newest.word === '') continue;
       if (KINDS[topic] !== 'rule') this.checkProse('show', await surfaces.print('show', id));

@@ -1,14 +1,15 @@
 /** What a command or a tool call allows ctx to send. Work out the choices before running it. */
 import { type FolderName, FOLDERS, type Model, type Wish } from './model';
 import { getId } from './queries';
-import { describeText, readTexts, type Topic } from './texts';
+import { History } from './repository';
+import { describeText, KINDS, readTexts, type Topic } from './texts';
 import { expectThat } from './violation';
 import type { Answer, Folder, World } from './world';
 
 const PENDING_EXIT_CODE = 75;
 
 /** What a command may send for an entry: the text in the file afterward, or the shared text with another status. */
-export interface Choice extends Pick<Wish, 'topic' | 'isOverwrite' | 'isDeliberate'> {
+export interface Choice extends Pick<Wish, 'topic' | 'isOverwrite' | 'isDeliberate' | 'mayCountNow'> {
   readonly what: 'file' | 'retirement' | 'restoration';
   /** Whether the command exists to send this, so that it must not succeed without doing so. */
   readonly isRequired?: boolean;
@@ -65,10 +66,23 @@ export async function recordSharing(
   const isAccepted = done.code === 0 || done.code === PENDING_EXIT_CODE;
   const texts = readTexts(folder.dir);
   const origin = { folder: folder.name, user: FOLDERS[folder.name].user, afterSequence: model.lastSequence };
+  const history = new History(folder);
   const wishes = choices.flatMap(({ what, isRequired = false, ...choice }): Wish[] => {
     const text = what === 'file' ? texts.get(choice.topic) : { word: undefined, isRetired: what === 'retirement' };
     if (text === undefined) return [];
-    return [{ ...origin, ...choice, word: text.word, isRetired: text.isRetired, isPromised: isRequired && isAccepted }];
+    const isOnBranch =
+      KINDS[choice.topic] === 'decision' && !model.isReleased(folder.name) && !history.isOnDefaultBranch();
+    const merged = isOnBranch ? history.readMerged(choice.topic) : undefined;
+    return [
+      {
+        ...origin,
+        ...choice,
+        word: text.word,
+        isRetired: text.isRetired,
+        merged,
+        isPromised: isRequired && isAccepted,
+      },
+    ];
   });
   // Pending text may give way to a later choice about the same entry.
   for (const wish of isAccepted ? wishes : [])

@@ -12,7 +12,7 @@ import {
 } from './choices';
 import { type FolderName, FOLDERS, type Model } from './model';
 import { canReplace, findUnusedDecision, getId, isCurrentEntry, isInFile, isOnHub } from './queries';
-import { commitAll } from './repository';
+import { commitAll, History } from './repository';
 import { formatBody, formatTitle, getFile, KINDS, isSameText, reformat, type Topic, TOPICS } from './texts';
 import { expectThat } from './violation';
 import type { Answer, Folder, World } from './world';
@@ -101,7 +101,14 @@ async function deleteEntry(world: World, folder: Folder, topic: Topic, shouldSha
   const args = ['delete', getId(model, topic), '--yes', ...(shouldShare ? ['--share'] : [])];
   // Offline, ctx can't know whether a teammate has shared the entry.
   const isRequired = isOnHub(model, topic) && !model.isOffline(folder.name);
-  await endEntry(world, folder, topic, args, shouldShare ? [{ topic, what: 'retirement', isRequired }] : []);
+  const mayCountNow = !isInFile(model, folder.name, topic) && new History(folder).list(topic, 'HEAD').length === 0;
+  await endEntry(
+    world,
+    folder,
+    topic,
+    args,
+    shouldShare ? [{ topic, what: 'retirement', isRequired, mayCountNow }] : [],
+  );
 }
 
 function share(world: World, folder: Folder, topic: Topic, isOverwrite: boolean): Promise<Answer> {

@@ -1,7 +1,8 @@
 /** The states that ctx may report for an entry, worked out from the model and from Git instead of by the product. */
+import { isMerged } from './drafts';
 import { FOLDER_NAMES, type FolderName, FOLDERS, type Model, type Version } from './model';
 import type { History } from './repository';
-import { isSameText, isSuperseded, type Text, type Topic } from './texts';
+import { isRemoval, isSameText, isSuperseded, type Text, type Topic } from './texts';
 
 /** A state of `shared` also stands for an entry that `ctx status` has no reason to list. */
 export type State =
@@ -19,8 +20,6 @@ export type State =
 /** Whether the text has the version's wording or a later one, and isn't current if the version is retired. */
 const includes = (model: Model, text: Text, version: Version): boolean =>
   model.isBasedOn(text.word, version.word) && (text.isRetired || !version.isRetired);
-
-const isRemoval = ({ verdict }: Text): boolean => verdict.includes('has removed it');
 
 /** Whether this folder shared the version, and the user has since thrown it away. */
 function isAbandoned(model: Model, folder: FolderName, history: History, version: Version): boolean {
@@ -86,6 +85,23 @@ function listWithFile(
   return isRestored || (isOwn && !isOlder) ? ['edited', staleState] : [staleState];
 }
 
+/** On the default branch, an edit only has to be based on the last version that counts, unless the draft was merged. */
+function listOverDraft(
+  model: Model,
+  folder: FolderName,
+  history: History,
+  file: Text,
+  draft: Version,
+): readonly State[] {
+  const states = listWithFile(model, folder, history, file, draft);
+  if (!states.includes('diverged') || !history.isOnDefaultBranch()) return states;
+  if (model.getVersions(file.topic).some((version) => isSameText(file, version))) return states;
+  if (isMerged(draft, history.readMerged(file.topic)) || history.has(draft, 'origin/main', '^HEAD')) return states;
+  const final = model.getVersions(file.topic).findLast(({ isDraft }) => !isDraft);
+  const finalStates = final === undefined ? (['edited'] as const) : listWithFile(model, folder, history, file, final);
+  return [...new Set([...states.filter((state) => state !== 'diverged'), ...finalStates])];
+}
+
 /** Lists the states that are right after a sync. There are several if the evidence in the folder allows several. */
 export function listExpectedStates(model: Model, folder: FolderName, history: History, topic: Topic): readonly State[] {
   const file = model.getFile(folder, topic);
@@ -95,7 +111,7 @@ export function listExpectedStates(model: Model, folder: FolderName, history: Hi
   const compare = (version: Version): readonly State[] =>
     file === undefined
       ? listWithoutFile(model, folder, history, version)
-      : listWithFile(model, folder, history, file, version);
+      : (version.isDraft ? listOverDraft : listWithFile)(model, folder, history, file, version);
   if (!newest.isRetracted) return compare(newest);
   // A folder that never received the retracted version compares its file with the one that readers get.
   const visible = newest.wish.folder === folder ? undefined : model.getVisible(topic);

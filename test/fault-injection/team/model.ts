@@ -2,7 +2,18 @@
  * What the team has written, chosen to share and received. The model imports nothing from the product: it knows only
  * what the users did, what is in their files, and what is in the hub's log.
  */
-import { describeText, isSameText, isSuperseded, KINDS, parseText, type Text, type Texts, type Topic } from './texts';
+import { isMerged, listOpenDrafts, type Merged } from './drafts';
+import {
+  describeText,
+  isRemoval,
+  isSameText,
+  isSuperseded,
+  KINDS,
+  parseText,
+  type Text,
+  type Texts,
+  type Topic,
+} from './texts';
 import { expectThat, Violation } from './violation';
 
 export const FOLDERS = {
@@ -23,6 +34,7 @@ export interface LogLine {
   readonly sequence: number;
   readonly client: string;
   readonly content: string;
+  readonly meta?: { readonly draft?: string | undefined; readonly tool?: string | undefined } | undefined;
   readonly mark?: { readonly kind: string; readonly sequences?: readonly number[] | undefined } | undefined;
 }
 
@@ -37,6 +49,10 @@ export interface Wish {
   readonly isRetired: boolean;
   /** The length of the hub's log when the user made the choice. */
   readonly afterSequence: number;
+  /** Set if the choice was made on a branch, and is about a decision. The previous release has no drafts. */
+  readonly merged?: Merged | undefined;
+  /** Whether it may count at once even on a branch, because no merge will ever bring it to the default branch. */
+  readonly mayCountNow?: boolean;
   /** Whether the user chose to share the entry again, although its newest version was retracted. */
   isDeliberate?: boolean;
   /** Whether the user chose to discard the newest version. */
@@ -48,6 +64,7 @@ export interface Wish {
 export interface Version extends Text {
   readonly sequence: number;
   readonly wish: Wish;
+  readonly isDraft: boolean;
   isRetracted: boolean;
 }
 
@@ -58,6 +75,8 @@ interface Retraction {
   /** The users whose machine has had the chance to hear of it. */
   readonly informedUsers: Set<string>;
 }
+
+type Arrival = Text & Pick<Version, 'isDraft'>;
 
 interface Fault {
   readonly kind: string;
@@ -83,7 +102,10 @@ export class Model {
   private readonly retractions = new Map<Topic, Retraction>();
 
   /** @param releasedUser the user who runs the previous release */
-  constructor(readonly releasedUser: User | undefined) {}
+  constructor(
+    readonly releasedUser: User | undefined,
+    private readonly readMerged: (folder: FolderName, topic: Topic) => Merged,
+  ) {}
 
   getFile(folder: FolderName, topic: Topic): Text | undefined {
     return this.files.get(folder)?.get(topic);
@@ -100,6 +122,17 @@ export class Model {
   /** Returns the version that readers get. Users can retract only their own versions, which uncovers an earlier one. */
   getVisible(topic: Topic): Version | undefined {
     return this.getVersions(topic).findLast(({ isRetracted }) => !isRetracted);
+  }
+
+  /** Returns the last version that readers can see and that isn't a draft. */
+  getFinal(topic: Topic): Version | undefined {
+    return this.getVersions(topic).findLast(({ isRetracted, isDraft }) => !isRetracted && !isDraft);
+  }
+
+  /** Lists the drafts that a clone may make count if it finds them merged. */
+  listOpenDrafts(topic: Topic): readonly Version[] {
+    const visible = this.getVersions(topic).filter(({ isRetracted }) => !isRetracted);
+    return this.getNewest(topic)?.isRetracted === false ? listOpenDrafts(visible) : [];
   }
 
   getWishes(folder: FolderName, topic?: Topic): readonly Wish[] {
@@ -193,7 +226,8 @@ export class Model {
 
   /** Takes in the new lines of the hub's log, and checks that each one was wanted. */
   receive(lines: readonly LogLine[]): void {
-    for (const { sequence, client, content, mark } of lines.filter((line) => line.sequence > this.lastSequence)) {
+    for (const line of lines.filter(({ sequence }) => sequence > this.lastSequence)) {
+      const { sequence, client, content, mark, meta } = line;
       this.lastSequence = sequence;
       const versions = this.log.filter((old) => mark?.sequences?.includes(old.sequence) === true);
       for (const version of versions) {
@@ -203,11 +237,32 @@ export class Model {
         this.flaggedTopics[mark?.kind === 'outdated' ? 'add' : 'delete'](version.topic);
       }
       const text = mark === undefined ? parseText(content) : undefined;
-      if (text !== undefined) this.addVersion(text, sequence, client);
+      if (text === undefined) continue;
+      if (meta?.tool === 'ctx-merge') this.addPromotion(text, line);
+      else this.addVersion({ ...text, isDraft: meta?.draft !== undefined }, line);
     }
   }
 
-  private addVersion(text: Text, sequence: number, client: string): void {
+  /** Only this needs no wish: any clone may repeat a draft that it finds on the default branch. */
+  private addPromotion(text: Text, { sequence, client, meta }: LogLine): void {
+    const { topic, word, isRetired } = text;
+    const arrival = `${client} promoted ${topic} ${describeText(text)} as #${sequence}`;
+    const isOpen = this.listOpenDrafts(topic).some((draft) => isSameText(draft, text));
+    expectThat(isOpen && meta?.draft === undefined, '3: something other than a draft was promoted', arrival);
+    const folder = FOLDER_NAMES.find((name) => client.startsWith(`${FOLDERS[name].user}@`) && this.isOwn(name, topic));
+    if (folder === undefined || !isMerged(text, this.readMerged(folder, topic)))
+      throw new Violation('5: an unmerged draft was promoted', arrival);
+    const wish = { folder: undefined, user: FOLDERS[folder].user, topic, word, isRetired, afterSequence: sequence };
+    this.append({ ...text, sequence, wish, isDraft: false, isRetracted: false });
+  }
+
+  private append(version: Version): void {
+    const { topic, verdict } = version;
+    if (KINDS[topic] === 'rule' || verdict !== this.getNewest(topic)?.verdict) this.flaggedTopics.delete(topic);
+    this.log.push(version);
+  }
+
+  private addVersion(text: Arrival, { sequence, client }: LogLine): void {
     const { topic, word, isRetired } = text;
     const isKnownWord = word === '' || this.getVersions(topic).some((old) => old.word === word);
     const matchingWishes = this.wishes.filter(
@@ -231,16 +286,25 @@ export class Model {
     const fault = this.findFault(text, wish);
     if (fault !== undefined) throw new Violation(fault.kind, `${arrival}, ${fault.detail}`);
     this.withdraw([wish]);
-    if (KINDS[topic] === 'rule' || text.verdict !== this.getNewest(topic)?.verdict) this.flaggedTopics.delete(topic);
-    this.log.push({ ...text, sequence, wish, isRetracted: false });
+    this.append({ ...text, sequence, wish, isRetracted: false });
   }
 
-  private findFault(text: Text, wish: Wish): Fault | undefined {
+  private findFault(text: Arrival, wish: Wish): Fault | undefined {
+    if (text.isDraft && wish.merged === undefined)
+      return { kind: '5: something that should count is a draft', detail: `from ${wish.folder}` };
+    if (!text.isDraft && !this.mayCount(text, wish))
+      return { kind: '5: unmerged work counts', detail: `from a branch in ${wish.folder}` };
     const retraction = this.findBypassedRetraction(text, wish);
     if (retraction !== undefined)
       return { kind: '3: an edit of retracted text arrived', detail: `after retraction #${retraction.sequence}` };
     const lost = this.findLostEdit(text, wish);
     return lost && { kind: "4: a teammate's edit was lost", detail: `over ${describeText(lost)}` };
+  }
+
+  private mayCount(text: Text, { merged, mayCountNow = false }: Wish): boolean {
+    // Deleting an entry that has never counted takes nothing from its readers.
+    const isWithdrawal = isRemoval(text) && this.getFinal(text.topic) === undefined;
+    return merged === undefined || mayCountNow || isWithdrawal || isMerged(text, merged);
   }
 
   /** An edit may still contain the secret, so only a deliberate choice made after the retraction may send one. */
@@ -256,9 +320,14 @@ export class Model {
   }
 
   /** Returns the last version from another folder, if the text's author hasn't seen it. */
-  private findLostEdit(text: Text, wish: Wish): Version | undefined {
+  private findLostEdit(text: Arrival, wish: Wish): Version | undefined {
     if (wish.isOverwrite === true || wish.user === this.releasedUser) return undefined;
-    const last = this.getVersions(text.topic).findLast(
+    // Text that counts may replace a draft, and whoever edits that text needn't have seen the draft either.
+    const openDrafts = text.isDraft ? this.listOpenDrafts(text.topic) : [];
+    const versions = this.getVersions(text.topic).filter(
+      (version) => !version.isDraft || version.isRetracted || openDrafts.includes(version),
+    );
+    const last = versions.findLast(
       (version) =>
         version.wish.folder !== wish.folder ||
         version.wish.isOverwrite === true ||
@@ -267,7 +336,7 @@ export class Model {
     if (last === undefined || last.isRetracted || last.wish.folder === wish.folder || text.word === '')
       return undefined;
     if (last.word !== '' && !this.isBasedOn(text.word, last.word)) return last;
-    const undoesRetirement = last === this.getNewest(text.topic) && last.isRetired && !text.isRetired;
+    const undoesRetirement = last === versions.at(-1) && last.isRetired && !text.isRetired;
     const wasKept = last.word === '' && this.wasKept(text);
     return undoesRetirement && !isSuperseded(last) && !wasKept ? last : undefined;
   }

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { git } from '../../support/git';
+import type { Merged } from './drafts';
 import type { Model } from './model';
 import {
   ENTRY_FILES,
@@ -89,11 +90,16 @@ function readCommit(folder: Folder, commit: string): Texts {
 /** Answers questions about a repository that isn't changing. */
 export class History {
   private readonly commits = new Map<string, readonly Texts[]>();
+  private branch: string | undefined;
 
   constructor(private readonly folder: Folder) {}
 
   /** Returns an entry's text in each commit that has it, newest first. @param revisions as for `git rev-list` */
   list(topic: Text['topic'], ...revisions: readonly string[]): readonly Text[] {
+    return this.listCommits(...revisions).flatMap((texts) => texts.get(topic) ?? []);
+  }
+
+  private listCommits(...revisions: readonly string[]): readonly Texts[] {
     const key = revisions.join(' ');
     const commits =
       this.commits.get(key) ??
@@ -102,7 +108,16 @@ export class History {
         .slice(0, -1)
         .map((commit) => readCommit(this.folder, commit));
     this.commits.set(key, commits);
-    return commits.flatMap((texts) => texts.get(topic) ?? []);
+    return commits;
+  }
+
+  readMerged(topic: Text['topic']): Merged {
+    const [tip] = this.listCommits('origin/main');
+    return { text: tip?.get(topic), history: this.list(topic, 'origin/main') };
+  }
+
+  isOnDefaultBranch(): boolean {
+    return (this.branch ??= readBranch(this.folder)) === 'main';
   }
 
   /** Whether a commit that the current branch lacks removes the entry. */

@@ -1,7 +1,10 @@
 /** A sync, followed by the checks. The third invariant is here: what a user chose to share has arrived or is reported. */
 import { checkAnswers, getState } from './check-answers';
+import { isMerged } from './drafts';
 import { FOLDER_NAMES, FOLDERS, type Model, type Wish } from './model';
+import { History } from './repository';
 import { type Status, Surfaces } from './surfaces';
+import { describeText, isRemoval, isSameText } from './texts';
 import { expectThat } from './violation';
 import type { Folder, World } from './world';
 
@@ -23,6 +26,27 @@ async function checkOtherProjects(world: World, folder: Folder): Promise<void> {
       new RegExp(`${FOLDERS[other].project}.*pending|pending.*${FOLDERS[other].project}`, 'i').test(text);
     expectThat(isMentioned, '3: an entry waits unnoticed in another project', `${describeWishes(waiting)}\n${text}`);
   }
+}
+
+/** A draft that the folder can see on the default branch must count by now. */
+function checkMergedDrafts(model: Model, folder: Folder): void {
+  const history = new History(folder);
+  for (const topic of [...model.projects.keys()].filter((name) => model.isOwn(folder.name, name)))
+    for (const draft of model.listOpenDrafts(topic)) {
+      const merged = history.readMerged(topic);
+      if (!isMerged(draft, merged)) continue;
+      // A clone that hasn't fetched for a while also has the text that a draft goes back to.
+      const finals = model.getVersions(topic).filter(({ isDraft }) => !isDraft);
+      const isRevert = !isRemoval(draft) && finals.slice(0, -1).some((final) => isSameText(final, draft));
+      const mayBeStale = isRevert && !merged.history.some((text) => isSameText(text, finals.at(-1)));
+      // Nobody sends retracted text again.
+      const isErased = model.getVersions(topic).some((old) => old.isRetracted && isSameText(old, draft));
+      expectThat(
+        mayBeStale || isErased,
+        "7: a merged draft doesn't count after a sync",
+        `${topic} #${draft.sequence} ${describeText(draft)}`,
+      );
+    }
 }
 
 /** @returns the folder's status, unless the user is offline or runs the previous release */
@@ -50,6 +74,7 @@ export async function syncAndCheck(world: World, folder: Folder): Promise<Status
   );
   if (isOffline) return undefined;
   expectThat(status.outbox === 0, '3: a sync left entries pending', stdout);
+  checkMergedDrafts(model, folder);
   await checkOtherProjects(world, folder);
   await checkAnswers(world, folder, status);
   return status;

@@ -92,6 +92,8 @@ export const isSameText = (a: Text | undefined, b: Text | undefined): boolean =>
 /** A superseded entry rightly becomes current again if its replacement goes away. */
 export const isSuperseded = ({ verdict }: Text): boolean => verdict.includes('Superseded');
 
+export const isRemoval = ({ verdict }: Text): boolean => verdict.includes('has removed it');
+
 export const describeText = (text: Text | undefined): string =>
   text === undefined
     ? 'nothing'

@@ -13,6 +13,7 @@ import { unpackReleasedProgram } from '../../support/released';
 import { runCommand } from '../../support/run-command';
 import { TcpProxy } from '../../support/tcp-proxy';
 import { FOLDER_NAMES, type FolderName, FOLDERS, Model, type User } from './model';
+import { History } from './repository';
 import { readTexts } from './texts';
 import { expectThat } from './violation';
 
@@ -58,7 +59,7 @@ export class World {
   private branchCount = 0;
 
   constructor(releasedUser: User | undefined) {
-    this.model = new Model(releasedUser);
+    this.model = new Model(releasedUser, (name, topic) => new History(this.getFolder(name)).readMerged(topic));
   }
 
   async start(): Promise<void> {
