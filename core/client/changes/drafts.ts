@@ -2,6 +2,8 @@
 import { onHubError } from '../../base/errors';
 import { type EntryType, getTitle } from '../../entry/entry';
 import { findDefaultBranch } from '../../git/default-branch';
+import { PLAIN_LOG } from '../../git/query';
+import { tryGit } from '../../git/stream';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import { removeFormatting } from '../../markdown/formatting';
 import { isDraft, type Version } from '../../review/lifecycle';
@@ -13,15 +15,20 @@ import { listForms, type TextForms } from '../project/legacy-text';
 import type { HubFolder } from '../state/hub-folder';
 import type { ItemFacts } from './project-item';
 import { SharedTexts } from './shared-texts';
-import { containsReformatted, listVersionIds, VersionHistory } from './version-base';
+import { listVersionIds, VersionHistory } from './version-base';
 
 type VersionedItem = Pick<ItemFacts, 'id' | 'type' | 'versions'>;
 type TipReader = (type: EntryType) => Promise<ReadonlyMap<string, TextForms> | undefined>;
+
+/** Counts how often a text was introduced. */
+const countRuns = (texts: readonly string[], text: string): number =>
+  texts.filter((other, index) => other === text && texts[index - 1] !== text).length;
 
 /** What a team has merged. Use one instance per command. */
 export class MergedTexts {
   private readonly tips = new Map<EntryType, ReturnType<TipReader>>();
   private readonly history: VersionHistory;
+  private readonly root: string;
 
   /** @param readTip returns the branch's entries by ID. By default, they are those of its last commit. */
   constructor(
@@ -31,6 +38,7 @@ export class MergedTexts {
     private readonly readTip: TipReader = (type) => readBranchTip(folder.project, project, type, ref),
   ) {
     this.history = new VersionHistory(folder, project);
+    this.root = folder.project.root;
   }
 
   /** @returns undefined if Git can't tell what was merged. A colleague's working copy may have unreviewed commits. */
@@ -55,13 +63,26 @@ export class MergedTexts {
     if (isDeletion ? mergedTexts?.length !== 0 : mergedTexts?.includes(plainText) !== true) return false;
     // A clone that hasn't fetched for a while also lacks the entry, or has the text that a draft goes back to.
     const finalVersions = item.versions.filter((version) => texts.getDraft(version) === undefined);
-    const finalTexts = finalVersions.map((version) => texts.getContent(version));
-    const isRevert = finalTexts.slice(0, -1).some((text = '') => removeFormatting(text) === plainText);
-    if (!isDeletion && !isRevert) return true;
+    const finalTexts = finalVersions.map((version) => removeFormatting(texts.getContent(version) ?? ''));
+    if (!isDeletion && !finalTexts.slice(0, -1).includes(plainText)) return true;
     const commits = await this.history.listCommits(item, item.versions, [this.ref]);
-    return isDeletion
-      ? commits.length > 0
-      : containsReformatted(commits, finalVersions, finalTexts.at(-1), removeFormatting);
+    if (isDeletion) return commits.length > 0;
+    const lastText = finalTexts.at(-1) ?? '';
+    const distinctTexts = new Set(commits.flatMap(listForms));
+    if (![...distinctTexts].some((text) => removeFormatting(text) === lastText)) return false;
+    if (countRuns(finalTexts, lastText) === 1) return true;
+    // After several reversals, an outdated clone has both texts too. It lacks only the last turn.
+    const line = await this.history.listCommits(item, item.versions, ['--first-parent', this.ref]);
+    const lineTexts = line.map((commit) => removeFormatting(commit.content));
+    if (countRuns(lineTexts, plainText) > countRuns(finalTexts, plainText)) return true;
+    // Some reversals were squashed or never committed, so only the time tells.
+    const introduction = line[lineTexts.findIndex((text) => text !== lineTexts[0]) - 1];
+    const [sharedAt = ''] = finalVersions.slice(-1).map((version) => texts.get(version)?.received_at);
+    return introduction !== undefined && (await this.readCommitMs(introduction.commit)) > Date.parse(sharedAt);
+  }
+
+  private async readCommitMs(commit: string): Promise<number> {
+    return 1_000 * Number(await tryGit(this.root, [...PLAIN_LOG, '-1', '--format=%ct', commit, '--']));
   }
 }
 

@@ -1,0 +1,70 @@
+/** Drafts and replacements in the less common orders, as a reader in another repository sees them. */
+import assert from 'node:assert/strict';
+import { commit, git } from '../../support/git';
+import { type HubProcess, startHub } from '../../support/hub-process';
+import { hasGit, removeTempDirs } from '../../support/processes';
+import { type CliProject, connect, newProject } from '../../support/projects';
+import { createTwoClones, json, output } from '../../support/two-clones';
+
+describe('reversals of decisions (needs Git)', () => {
+  let hub: HubProcess;
+  let reader: CliProject;
+  let count = 0;
+
+  const listCurrent = async (): Promise<string[]> => {
+    const args = ['list', 'decision', '--project', `shop${count}`, '--status', 'current'];
+    return (await json<{ entries: { title: string }[] }>(reader, ...args)).entries.map(({ title }) => title);
+  };
+  const push = (project: CliProject): void => {
+    commit(project);
+    git(project, 'push', '-q', 'origin', 'HEAD:main');
+  };
+  /** Git records whole seconds, and a review takes longer than that. */
+  const later = (project: CliProject): CliProject => ({
+    ...project,
+    env: { ...project.env, GIT_COMMITTER_DATE: new Date(Date.now() + 60_000).toISOString() },
+  });
+  const setUp = async () => {
+    const team = await createTwoClones(hub, `shop${++count}`);
+    const flags = ['-m', 'Give up after ten seconds.', '--id', 'short', '--replaces', team.id, '--share'];
+    await output(team.ada, 'add', 'decision', 'Short timeout', ...flags);
+    return team;
+  };
+
+  before(async function () {
+    if (!hasGit) this.skip();
+    hub = await startHub();
+    reader = await newProject('web');
+    await connect(reader, hub);
+  });
+  after(async () => {
+    await (hub as HubProcess | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  it('counts a merged reversal, although the default branch never had the earlier ones', async () => {
+    const { ada, id } = await setUp();
+    for (const reference of [id, 'short']) await output(ada, 'accept', reference);
+    push(ada);
+    git(ada, 'switch', '-qc', 'try');
+    await output(ada, 'accept', id);
+    assert.deepEqual(await listCurrent(), ['Short timeout']);
+    push(later(ada));
+    await output(ada, 'sync');
+    assert.deepEqual(await listCurrent(), ['Payment timeout']);
+  });
+
+  it("doesn't take an earlier reversal in an outdated clone for the merge of a draft", async () => {
+    const { ada, bob, id } = await setUp();
+    push(ada);
+    await output(ada, 'accept', id);
+    push(ada);
+    git(bob, 'pull', '-q');
+    await output(ada, 'accept', 'short');
+    push(ada);
+    git(ada, 'switch', '-qc', 'try');
+    await output(ada, 'accept', id);
+    await output(bob, 'sync');
+    assert.deepEqual(await listCurrent(), ['Short timeout']);
+  });
+});
