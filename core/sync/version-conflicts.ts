@@ -2,9 +2,9 @@
  * Detects conflicts between queued versions and versions on the hub. On the hub, the last version to arrive wins. No
  * I/O.
  */
-import type { PublishedEntry } from "../entry/entry";
-import { buildVersionChains } from "../entry/version-chains";
-import { REMOVED_STATUS } from "../review/verdicts";
+import type { PublishedEntry } from '../entry/entry';
+import { buildVersionChains } from '../entry/version-chains';
+import { REMOVED_STATUS } from '../review/verdicts';
 
 export interface KnownVersion {
   readonly id: string;
@@ -26,10 +26,7 @@ export interface VersionConflicts {
    * Queued entries that fill a gap that a hub restore left before the newest version. The newest version must be resent
    * after these entries.
    */
-  readonly gaps: readonly {
-    readonly entries: readonly PublishedEntry[];
-    readonly newerVersion: HubVersion;
-  }[];
+  readonly gaps: readonly { readonly entries: readonly PublishedEntry[]; readonly newerVersion: HubVersion }[];
 }
 
 /**
@@ -41,33 +38,20 @@ export function findVersionConflicts(
   hubVersions: readonly HubVersion[],
   ledger: readonly KnownVersion[],
 ): VersionConflicts {
-  const hubVersionsById = new Map(
-    hubVersions.map((version) => [version.id, version]),
-  );
+  const hubVersionsById = new Map(hubVersions.map((version) => [version.id, version]));
   const ledgerById = new Map(ledger.map((version) => [version.id, version]));
-  const versionsById = new Map(
-    [...ledger, ...hubVersions, ...queuedEntries].map((version) => [
-      version.id,
-      version,
-    ]),
-  );
+  const versionsById = new Map([...ledger, ...hubVersions, ...queuedEntries].map((version) => [version.id, version]));
   const chains = buildVersionChains(versionsById.values());
   const collectAncestorIds = (id: string): ReadonlySet<string> => {
     const ids = new Set([id]);
     // The set grows during this loop.
-    for (const ancestorId of ids)
-      ids.add(versionsById.get(ancestorId)?.supersedes ?? ancestorId);
+    for (const ancestorId of ids) ids.add(versionsById.get(ancestorId)?.supersedes ?? ancestorId);
     return ids;
   };
 
-  const outdatedById = new Map<
-    string,
-    VersionConflicts["outdatedEntries"][number]
-  >();
-  const gapsByChain = new Map<unknown, VersionConflicts["gaps"][number]>();
-  for (const entry of queuedEntries.filter(
-    ({ id }) => !hubVersionsById.has(id),
-  )) {
+  const outdatedById = new Map<string, VersionConflicts['outdatedEntries'][number]>();
+  const gapsByChain = new Map<unknown, VersionConflicts['gaps'][number]>();
+  for (const entry of queuedEntries.filter(({ id }) => !hubVersionsById.has(id))) {
     const chain = chains.get(entry.id) ?? [];
     const baseIds = collectAncestorIds(entry.id);
     // A version created after a retraction references the first version's ID, so retracted versions also count as valid
@@ -77,65 +61,30 @@ export function findVersionConflicts(
       const isBase = baseIds.has(id) || record?.redacted === true;
       return isBase && record !== undefined ? record.sequence : [];
     });
-    const baseSequence = Math.max(
-      0,
-      ...baseSequences,
-      hubVersionsById.get(entry.supersedes ?? "")?.sequence ?? 0,
-    );
+    const baseSequence = Math.max(0, ...baseSequences, hubVersionsById.get(entry.supersedes ?? '')?.sequence ?? 0);
     // A deletion from a branch skips the draft stage only because its sender thought that the entry had never counted.
-    const isWithdrawal =
-      entry.meta?.draft === undefined && entry.content.includes(REMOVED_STATUS);
-    const isPromotedBase = ({
-      supersedes = "",
-      content,
-      meta,
-    }: HubVersion): boolean => {
-      const base = baseIds.has(supersedes)
-        ? hubVersionsById.get(supersedes)
-        : undefined;
-      return (
-        meta?.draft === undefined &&
-        base?.meta?.draft !== undefined &&
-        base.content === content
-      );
+    const isWithdrawal = entry.meta?.draft === undefined && entry.content.includes(REMOVED_STATUS);
+    const isPromotedBase = ({ supersedes = '', content, meta }: HubVersion): boolean => {
+      const base = baseIds.has(supersedes) ? hubVersionsById.get(supersedes) : undefined;
+      return meta?.draft === undefined && base?.meta?.draft !== undefined && base.content === content;
     };
     const [newerVersion] = chain
-      .flatMap(({ id }) =>
-        baseIds.has(id) ? [] : (hubVersionsById.get(id) ?? []),
-      )
+      .flatMap(({ id }) => (baseIds.has(id) ? [] : (hubVersionsById.get(id) ?? [])))
       .filter(({ sequence }) => sequence > baseSequence)
       // Making a draft count changes no text, so an edit of that draft undoes nothing.
       .filter((version) => isWithdrawal || !isPromotedBase(version))
       // Text that counts may replace a draft. A resent version must not, if that draft is its own successor.
       .filter(
         ({ id, meta }) =>
-          meta?.draft === undefined ||
-          entry.meta?.draft !== undefined ||
-          collectAncestorIds(id).has(entry.id),
+          meta?.draft === undefined || entry.meta?.draft !== undefined || collectAncestorIds(id).has(entry.id),
       )
       .sort((a, b) => b.sequence - a.sequence);
-    const outdatedParent = outdatedById.get(entry.supersedes ?? "");
-    if (outdatedParent !== undefined)
-      outdatedById.set(entry.id, { ...outdatedParent, entry });
-    else if (
-      newerVersion === undefined ||
-      newerVersion.content === entry.content
-    )
-      gapsByChain.delete(chain);
+    const outdatedParent = outdatedById.get(entry.supersedes ?? '');
+    if (outdatedParent !== undefined) outdatedById.set(entry.id, { ...outdatedParent, entry });
+    else if (newerVersion === undefined || newerVersion.content === entry.content) gapsByChain.delete(chain);
     else if (collectAncestorIds(newerVersion.id).has(entry.id))
-      gapsByChain.set(chain, {
-        entries: [...(gapsByChain.get(chain)?.entries ?? []), entry],
-        newerVersion,
-      });
-    else
-      outdatedById.set(entry.id, {
-        entry,
-        newerVersion,
-        rootId: [...baseIds].at(-1) ?? entry.id,
-      });
+      gapsByChain.set(chain, { entries: [...(gapsByChain.get(chain)?.entries ?? []), entry], newerVersion });
+    else outdatedById.set(entry.id, { entry, newerVersion, rootId: [...baseIds].at(-1) ?? entry.id });
   }
-  return {
-    outdatedEntries: [...outdatedById.values()],
-    gaps: [...gapsByChain.values()],
-  };
+  return { outdatedEntries: [...outdatedById.values()], gaps: [...gapsByChain.values()] };
 }

@@ -1,19 +1,13 @@
 /** What is shared from a branch is a draft until it is merged, as a reader in another repository sees it. */
-import assert from "node:assert/strict";
-import fs from "node:fs";
-import path from "node:path";
-import { startAgent } from "../../support/agent-client";
-import { clone, commit, edit, git } from "../../support/git";
-import { type HubProcess, startHub } from "../../support/hub-process";
-import { hasGit, removeTempDirs, tempDir } from "../../support/processes";
-import {
-  type CliProject,
-  connect,
-  logOf,
-  newProject,
-  projectAt,
-} from "../../support/projects";
-import { createTwoClones, json, output } from "../../support/two-clones";
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { startAgent } from '../../support/agent-client';
+import { clone, commit, edit, git } from '../../support/git';
+import { type HubProcess, startHub } from '../../support/hub-process';
+import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
+import { type CliProject, connect, logOf, newProject, projectAt } from '../../support/projects';
+import { createTwoClones, json, output } from '../../support/two-clones';
 
 interface ReadEntry {
   readonly stage: string;
@@ -21,72 +15,55 @@ interface ReadEntry {
   readonly counted?: { readonly content: string };
 }
 
-describe("drafts and proposals (needs Git)", () => {
+describe('drafts and proposals (needs Git)', () => {
   let hub: HubProcess;
   let reader: CliProject;
   let count = 0;
 
-  const listLines = () =>
-    logOf(hub).filter(({ origin }) => origin === `shop${count}`);
+  const listLines = () => logOf(hub).filter(({ origin }) => origin === `shop${count}`);
   /** Returns the stage and the first sentence that counts, for each of the project's decisions. */
   const read = async (): Promise<string[]> => {
-    const { entries } = await json<{ entries: ReadEntry[] }>(
-      reader,
-      "list",
-      "decision",
-      "--project",
-      `shop${count}`,
-    );
+    const { entries } = await json<{ entries: ReadEntry[] }>(reader, 'list', 'decision', '--project', `shop${count}`);
     return entries
-      .map(
-        ({ stage, content, counted }) =>
-          `${stage}: ${(counted?.content ?? content).split("\n")[2] ?? ""}`,
-      )
+      .map(({ stage, content, counted }) => `${stage}: ${(counted?.content ?? content).split('\n')[2] ?? ''}`)
       .sort();
   };
-  const [THIRTY, TEN] = [
-    "Give up after thirty seconds.",
-    "Give up after ten seconds.",
-  ];
+  const [THIRTY, TEN] = ['Give up after thirty seconds.', 'Give up after ten seconds.'];
   const push = (project: CliProject): void => {
     commit(project);
-    git(project, "push", "-q", "origin", "HEAD");
+    git(project, 'push', '-q', 'origin', 'HEAD');
   };
   const squash = (project: CliProject, reword?: () => void): void => {
-    git(project, "fetch", "-q");
-    git(project, "merge", "-q", "--squash", "origin/try");
+    git(project, 'fetch', '-q');
+    git(project, 'merge', '-q', '--squash', 'origin/try');
     reword?.();
     push(project);
   };
-  const addRival = (
-    project: CliProject,
-    id: string,
-    ...flags: string[]
-  ): Promise<string> =>
+  const addRival = (project: CliProject, id: string, ...flags: string[]): Promise<string> =>
     output(
       project,
-      "add",
-      "decision",
-      "Short timeout",
-      "-m",
+      'add',
+      'decision',
+      'Short timeout',
+      '-m',
       TEN,
-      "--id",
-      "short",
-      "--replaces",
+      '--id',
+      'short',
+      '--replaces',
       id,
-      "--share",
+      '--share',
       ...flags,
     );
   const setUp = async () => {
     const team = await createTwoClones(hub, `shop${++count}`);
-    git(team.ada, "switch", "-qc", "try");
+    git(team.ada, 'switch', '-qc', 'try');
     return team;
   };
 
   before(async function () {
     if (!hasGit) this.skip();
     hub = await startHub();
-    reader = await newProject("web");
+    reader = await newProject('web');
     await connect(reader, hub);
   });
   after(async () => {
@@ -94,27 +71,21 @@ describe("drafts and proposals (needs Git)", () => {
     removeTempDirs();
   });
 
-  it("replaces nothing until a clone finds it merged, which takes no command of its own", async () => {
+  it('replaces nothing until a clone finds it merged, which takes no command of its own', async () => {
     const { ada, bob, id } = await setUp();
-    assert.match(
-      await addRival(ada, id),
-      /^Shared as #\d+ \(short\), as a draft until try is merged\.$/m,
-    );
+    assert.match(await addRival(ada, id), /^Shared as #\d+ \(short\), as a draft until try is merged\.$/m);
     push(ada);
     assert.deepEqual(await read(), [`current: ${THIRTY}`, `draft: ${TEN}`]);
-    assert.match(
-      await output(ada, "status"),
-      /Your drafts[^]*Short timeout, on the branch try/,
-    );
-    assert.doesNotMatch(await output(bob, "status"), /timeout/);
-    squash(bob, () => edit(bob, "DECISIONS.md", "after ten", "after\nten"));
-    await output(bob, "search", "timeout");
+    assert.match(await output(ada, 'status'), /Your drafts[^]*Short timeout, on the branch try/);
+    assert.doesNotMatch(await output(bob, 'status'), /timeout/);
+    squash(bob, () => edit(bob, 'DECISIONS.md', 'after ten', 'after\nten'));
+    await output(bob, 'search', 'timeout');
     assert.deepEqual(await read(), [`current: ${TEN}`, `obsolete: ${THIRTY}`]);
     const lineCount = listLines().length;
-    git(ada, "fetch", "-q");
-    for (const project of [ada, bob]) await output(project, "sync");
+    git(ada, 'fetch', '-q');
+    for (const project of [ada, bob]) await output(project, 'sync');
     assert.equal(listLines().length, lineCount);
-    assert.match(await output(ada, "status"), /: up to date\n/);
+    assert.match(await output(ada, 'status'), /: up to date\n/);
   });
 
   /** Bob has merged Ada's draft and made it count, and Ada has pulled that without a sync. */
@@ -123,239 +94,151 @@ describe("drafts and proposals (needs Git)", () => {
     await addRival(ada, id);
     push(ada);
     squash(bob);
-    await output(bob, "sync");
-    git(ada, "switch", "-q", "main");
-    git(ada, "pull", "-q");
+    await output(bob, 'sync');
+    git(ada, 'switch', '-q', 'main');
+    git(ada, 'pull', '-q');
     return { ada, bob };
   };
 
-  it("can be replaced by its author, who has not synced since another clone made it count", async () => {
+  it('can be replaced by its author, who has not synced since another clone made it count', async () => {
     const { ada, bob } = await setUpMerged();
-    git(ada, "switch", "-qC", "try");
-    await output(
-      ada,
-      "add",
-      "decision",
-      "No timeout",
-      "-m",
-      "Wait.",
-      "--replaces",
-      "short",
-      "--share",
-    );
-    assert.deepEqual(await read(), [
-      `current: ${TEN}`,
-      "draft: Wait.",
-      `obsolete: ${THIRTY}`,
-    ]);
+    git(ada, 'switch', '-qC', 'try');
+    await output(ada, 'add', 'decision', 'No timeout', '-m', 'Wait.', '--replaces', 'short', '--share');
+    assert.deepEqual(await read(), [`current: ${TEN}`, 'draft: Wait.', `obsolete: ${THIRTY}`]);
     commit(ada);
-    git(ada, "push", "-qf", "origin", "try");
+    git(ada, 'push', '-qf', 'origin', 'try');
     squash(bob);
-    await output(bob, "sync");
-    assert.deepEqual(await read(), [
-      "current: Wait.",
-      `obsolete: ${TEN}`,
-      `obsolete: ${THIRTY}`,
-    ]);
+    await output(bob, 'sync');
+    assert.deepEqual(await read(), ['current: Wait.', `obsolete: ${TEN}`, `obsolete: ${THIRTY}`]);
   });
 
-  it("can be edited by that author, but no longer withdrawn from a branch", async () => {
+  it('can be edited by that author, but no longer withdrawn from a branch', async () => {
     const { ada } = await setUpMerged();
-    git(ada, "switch", "-qC", "try");
-    await ada.ctx(["delete", "short", "--share"]);
+    git(ada, 'switch', '-qC', 'try');
+    await ada.ctx(['delete', 'short', '--share']);
     assert.deepEqual(await read(), [`current: ${TEN}`, `obsolete: ${THIRTY}`]);
     const { ada: editor } = await setUpMerged();
-    edit(editor, "DECISIONS.md", TEN, "Give up at once.");
-    await output(editor, "share", "--id", "short");
-    assert.deepEqual(await read(), [
-      "current: Give up at once.",
-      `obsolete: ${THIRTY}`,
-    ]);
+    edit(editor, 'DECISIONS.md', TEN, 'Give up at once.');
+    await output(editor, 'share', '--id', 'short');
+    assert.deepEqual(await read(), ['current: Give up at once.', `obsolete: ${THIRTY}`]);
   });
 
-  it("keeps the counted text while an edit is a draft, which never blocks the default branch", async () => {
+  it('keeps the counted text while an edit is a draft, which never blocks the default branch', async () => {
     const { ada, bob, id } = await setUp();
-    edit(ada, "DECISIONS.md", "thirty", "ten");
-    await output(ada, "share", "--changed");
+    edit(ada, 'DECISIONS.md', 'thirty', 'ten');
+    await output(ada, 'share', '--changed');
     push(ada);
     assert.deepEqual(await read(), [`current: ${THIRTY}`]);
-    assert.match(
-      await output(bob, "share", "--changed"),
-      /^No changes to share/,
-    );
-    assert.match(await output(bob, "show", id), /draft edit/i);
-    await output(bob, "review", "confirm", id);
-    edit(bob, "DECISIONS.md", "thirty", "forty");
-    await output(bob, "share", "--changed");
-    assert.deepEqual(await read(), ["current: Give up after forty seconds."]);
+    assert.match(await output(bob, 'share', '--changed'), /^No changes to share/);
+    assert.match(await output(bob, 'show', id), /draft edit/i);
+    await output(bob, 'review', 'confirm', id);
+    edit(bob, 'DECISIONS.md', 'thirty', 'forty');
+    await output(bob, 'share', '--changed');
+    assert.deepEqual(await read(), ['current: Give up after forty seconds.']);
   });
 
-  for (const command of ["--changed", "--merged"]) {
+  for (const command of ['--changed', '--merged']) {
     it(`leaves the team a current decision if a reviewer rewords it, until "share ${command}" sends that`, async () => {
       const { ada, bob, id } = await setUp();
       await addRival(ada, id);
       push(ada);
-      squash(bob, () => edit(bob, "DECISIONS.md", "ten", "twelve"));
-      await output(bob, "sync");
+      squash(bob, () => edit(bob, 'DECISIONS.md', 'ten', 'twelve'));
+      await output(bob, 'sync');
       assert.deepEqual(await read(), [`current: ${THIRTY}`, `draft: ${TEN}`]);
-      git(ada, "fetch", "-q");
-      assert.match(
-        await output(ada, "status"),
-        /Merged with other wording.*ctx share --changed\n.*Short timeout/,
-      );
-      await output(bob, "share", command);
-      assert.deepEqual(await read(), [
-        "current: Give up after twelve seconds.",
-        `obsolete: ${THIRTY}`,
-      ]);
+      git(ada, 'fetch', '-q');
+      assert.match(await output(ada, 'status'), /Merged with other wording.*ctx share --changed\n.*Short timeout/);
+      await output(bob, 'share', command);
+      assert.deepEqual(await read(), ['current: Give up after twelve seconds.', `obsolete: ${THIRTY}`]);
     });
   }
 
-  it("is not taken for merged by a clone that has not fetched the text that it reverts or deletes", async () => {
+  it('is not taken for merged by a clone that has not fetched the text that it reverts or deletes', async () => {
     const { ada, bob, id } = await setUp();
-    git(ada, "switch", "-q", "main");
-    edit(ada, "DECISIONS.md", "thirty", "ten");
-    await output(
-      ada,
-      "add",
-      "decision",
-      "Retries",
-      "-m",
-      "Retry twice.",
-      "--id",
-      "retries",
-    );
-    await output(ada, "share", "--type", "decision");
+    git(ada, 'switch', '-q', 'main');
+    edit(ada, 'DECISIONS.md', 'thirty', 'ten');
+    await output(ada, 'add', 'decision', 'Retries', '-m', 'Retry twice.', '--id', 'retries');
+    await output(ada, 'share', '--type', 'decision');
     push(ada);
-    git(ada, "switch", "-qC", "try");
-    edit(ada, "DECISIONS.md", "ten", "thirty");
-    await output(ada, "share", "--id", id);
-    assert.match(
-      await output(ada, "delete", "retries", "--share"),
-      /as a draft until try is merged/,
-    );
+    git(ada, 'switch', '-qC', 'try');
+    edit(ada, 'DECISIONS.md', 'ten', 'thirty');
+    await output(ada, 'share', '--id', id);
+    assert.match(await output(ada, 'delete', 'retries', '--share'), /as a draft until try is merged/);
     push(ada);
-    await output(bob, "sync");
-    assert.deepEqual(await read(), [
-      `current: ${TEN}`,
-      "current: Retry twice.",
-    ]);
-    git(bob, "pull", "-q");
+    await output(bob, 'sync');
+    assert.deepEqual(await read(), [`current: ${TEN}`, 'current: Retry twice.']);
+    git(bob, 'pull', '-q');
     squash(bob);
-    await output(bob, "sync");
-    assert.deepEqual(await read(), [
-      `current: ${THIRTY}`,
-      "obsolete: Retry twice.",
-    ]);
+    await output(bob, 'sync');
+    assert.deepEqual(await read(), [`current: ${THIRTY}`, 'obsolete: Retry twice.']);
   });
 
-  it("is never promoted after it was retracted, nor by a clone of a working copy", async () => {
+  it('is never promoted after it was retracted, nor by a clone of a working copy', async () => {
     const { ada, bob, id } = await setUp();
     await addRival(ada, id);
     push(ada);
-    git(ada, "branch", "-qf", "main", "try");
-    const copy = clone(ada, { words: ["--branch", "main"] });
-    await connect(copy, hub, [
-      "--client",
-      `copy@${count}`,
-      "--project",
-      `shop${count}`,
-    ]);
-    await output(copy, "sync");
+    git(ada, 'branch', '-qf', 'main', 'try');
+    const copy = clone(ada, { words: ['--branch', 'main'] });
+    await connect(copy, hub, ['--client', `copy@${count}`, '--project', `shop${count}`]);
+    await output(copy, 'sync');
     assert.deepEqual(await read(), [`current: ${THIRTY}`, `draft: ${TEN}`]);
-    await output(ada, "retract", "short");
+    await output(ada, 'retract', 'short');
     squash(bob);
-    await output(bob, "sync");
+    await output(bob, 'sync');
     assert.ok(listLines().every(({ content }) => !content.includes(TEN)));
     assert.deepEqual(await read(), [`current: ${THIRTY}`]);
   });
 
-  it("comes from a detached worktree and from an agent, but not from learnings or an ignored folder", async () => {
+  it('comes from a detached worktree and from an agent, but not from learnings or an ignored folder', async () => {
     const { ada, id } = await setUp();
-    const task = projectAt(path.join(tempDir(), "task"), ada.env["HOME"]);
-    git(ada, "worktree", "add", "-q", "--detach", task.dir);
+    const task = projectAt(path.join(tempDir(), 'task'), ada.env['HOME']);
+    git(ada, 'worktree', 'add', '-q', '--detach', task.dir);
     const agent = await startAgent(task);
     try {
-      const entry = {
-        type: "decision",
-        title: "Short timeout",
-        body: TEN,
-        replaces: [id],
-        share: true,
-      };
-      assert.match(
-        await agent.call("add_team_entry", entry),
-        /It is a draft until a branch is merged/,
-      );
+      const entry = { type: 'decision', title: 'Short timeout', body: TEN, replaces: [id], share: true };
+      assert.match(await agent.call('add_team_entry', entry), /It is a draft until a branch is merged/);
     } finally {
       await agent.close();
     }
     assert.deepEqual(await read(), [`current: ${THIRTY}`, `draft: ${TEN}`]);
-    assert.doesNotMatch(
-      await output(
-        ada,
-        "add",
-        "learning",
-        "Banks are slow",
-        "-m",
-        "They are.",
-        "--share",
-      ),
-      /draft/,
-    );
-    git(ada, "rm", "-rq", "--cached", ".context");
-    git(ada, "config", "core.excludesFile", ada.file("ignore"));
-    fs.writeFileSync(ada.file("ignore"), ".context\n");
-    assert.doesNotMatch(
-      await output(ada, "add", "convention", "Use tabs", "--share"),
-      /draft/,
-    );
+    assert.doesNotMatch(await output(ada, 'add', 'learning', 'Banks are slow', '-m', 'They are.', '--share'), /draft/);
+    git(ada, 'rm', '-rq', '--cached', '.context');
+    git(ada, 'config', 'core.excludesFile', ada.file('ignore'));
+    fs.writeFileSync(ada.file('ignore'), '.context\n');
+    assert.doesNotMatch(await output(ada, 'add', 'convention', 'Use tabs', '--share'), /draft/);
   });
 
   it('counts at once with "ctx accept", together with its retirement and without a private edit', async () => {
     const { ada, bob, id } = await setUp();
     await addRival(ada, id);
-    edit(ada, "DECISIONS.md", "ten seconds.", "ten seconds. The bank is rude.");
+    edit(ada, 'DECISIONS.md', 'ten seconds.', 'ten seconds. The bank is rude.');
     const agent = await startAgent(bob);
-    await agent
-      .refusal("update_team_entry", { id: "short", holds: true })
-      .finally(agent.close);
+    await agent.refusal('update_team_entry', { id: 'short', holds: true }).finally(agent.close);
     assert.match(
-      await output(ada, "accept", "short"),
+      await output(ada, 'accept', 'short'),
       /^No longer a draft: Short timeout.*\nRetired: Payment timeout/m,
     );
     assert.deepEqual(await read(), [`current: ${TEN}`, `obsolete: ${THIRTY}`]);
   });
 
-  it("accepts a proposal and reverses that twice, with one current decision at each step", async () => {
+  it('accepts a proposal and reverses that twice, with one current decision at each step', async () => {
     const { ada, id } = await setUp();
-    git(ada, "switch", "-q", "main");
-    await addRival(ada, id, "--status", "Proposed");
-    assert.doesNotMatch(ada.read("DECISIONS.md"), /Superseded/);
+    git(ada, 'switch', '-q', 'main');
+    await addRival(ada, id, '--status', 'Proposed');
+    assert.doesNotMatch(ada.read('DECISIONS.md'), /Superseded/);
     assert.deepEqual(await read(), [`current: ${THIRTY}`, `proposed: ${TEN}`]);
     for (const [reference, was] of [
-      ["short", "proposed"],
-      [id, "obsolete"],
-      ["short", "obsolete"],
-      ["short", "current"],
+      ['short', 'proposed'],
+      [id, 'obsolete'],
+      ['short', 'obsolete'],
+      ['short', 'current'],
     ] as const) {
-      assert.equal(
-        (await json<{ was: string }>(ada, "accept", reference)).was,
-        was,
-      );
-      const [winner, loser] =
-        reference === "short" ? [TEN, THIRTY] : [THIRTY, TEN];
-      assert.deepEqual(await read(), [
-        `current: ${winner}`,
-        `obsolete: ${loser}`,
-      ]);
+      assert.equal((await json<{ was: string }>(ada, 'accept', reference)).was, was);
+      const [winner, loser] = reference === 'short' ? [TEN, THIRTY] : [THIRTY, TEN];
+      assert.deepEqual(await read(), [`current: ${winner}`, `obsolete: ${loser}`]);
     }
     push(ada);
-    git(ada, "switch", "-qC", "try");
-    assert.match(
-      await output(ada, "accept", id),
-      /^Restored: Payment timeout.*as a draft until try is merged/m,
-    );
+    git(ada, 'switch', '-qC', 'try');
+    assert.match(await output(ada, 'accept', id), /^Restored: Payment timeout.*as a draft until try is merged/m);
     assert.deepEqual(await read(), [`current: ${TEN}`, `obsolete: ${THIRTY}`]);
   });
 });
