@@ -2,10 +2,9 @@
 import * as vscode from 'vscode';
 import { type Question, toError } from '../../core/client/operations/change';
 import { getTitle } from '../../core/entry/entry';
-import { formatVersionName } from '../../core/entry/share-notes';
 import { saveDocument } from '../common/save-document';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
-import { getCurrentState } from '../language/share-states';
+import { formatEntryName, getCurrentState } from '../language/share-states';
 import type { Project } from '../project/project';
 import { confirmChanges, confirmRule } from '../rules/confirm-rule-page';
 import { confirmStep, createConnectActions } from '../share/sharing';
@@ -86,7 +85,7 @@ export async function shareRule(app: App, argument: unknown): Promise<void> {
   }
   const share = workspace.byRoot(rule.root)?.shares[rule.entry.id];
   if (getCurrentState(share, rule.entry.sha256) === 'shared') {
-    showSuccess(`Already shared as ${formatVersionName(share?.newest ?? {})}`);
+    showSuccess(`Already shared as ${formatEntryName(share)}`);
     return;
   }
   await reviewAndShare(app, project, rule.name);

@@ -2,6 +2,7 @@
 import type { EntryType } from '../../core/entry/entry';
 import { formatVersionName, getShareNote } from '../../core/entry/share-notes';
 import { getUnsavedState, type NewerVersion, type ShareState } from '../../core/entry/share-state';
+import { formatDraftNote } from '../../core/entry/stage-notes';
 
 /** The state of an entry or rule as it is saved. It is plain data, so it can cross processes. */
 export interface SavedShare {
@@ -14,7 +15,11 @@ export interface SavedShare {
     readonly id: string;
     readonly sequence?: number | undefined;
     readonly sentAt?: string | undefined;
+    /** Its branch, if this folder shared it as a draft. */
+    readonly draft?: string | undefined;
   };
+  /** The number of the first version, by which people know the entry. */
+  readonly number?: number | undefined;
   readonly newerVersion?: Omit<NewerVersion, 'content'> | undefined;
   readonly rejection?: string | undefined;
 }
@@ -38,26 +43,32 @@ export function getCurrentState(share: SavedShare | undefined, sha256: string): 
   return share.sha256 === sha256 ? share.state : getUnsavedState(share.state, share.newest !== undefined);
 }
 
+export const formatEntryName = (share: SavedShare | undefined): string =>
+  formatVersionName({ sequence: share?.number ?? share?.newest?.sequence });
+
 /** Describes the state in a sentence, for a tooltip. */
 export function describeShare(share: SavedShare, state = share.state): string {
-  const { type, newest = {}, newerVersion, rejection = '' } = share;
+  const { type, newest, newerVersion, rejection = '' } = share;
   if (state === 'local') return 'Never shared';
   if (state === 'pending') return 'Pending: will be sent when the hub is reachable';
   if (state === 'rejected') return `Not shared: ${rejection}`;
   const note = getShareNote({ type, share_state: state, newer_version: state === 'edited' ? undefined : newerVersion });
-  return note?.text ?? `Shared as ${formatVersionName(newest)}`;
+  const draftNote = newest?.draft === undefined ? '' : `, ${formatDraftNote(newest.draft)}`;
+  return note?.text ?? `Shared as ${formatEntryName(share)}${draftNote}`;
 }
 
 /** @param sha256 see {@link getCurrentState} */
 export function lensTitle(share: SavedShare | undefined, sha256: string): string {
-  const name = formatVersionName(share?.newest ?? {});
-  const newerTitle = share?.newerVersion?.standing === 'past' ? `Obsolete since ${name}` : `Newer version: ${name}`;
+  const name = formatVersionName(share?.newerVersion ?? share?.newest ?? {});
+  const { draft, standing } = share?.newerVersion ?? {};
+  const finalTitle = standing === 'past' ? `Obsolete since ${name}` : `Newer version: ${name}`;
+  const newerTitle = draft === undefined ? finalTitle : `Draft ${standing === 'past' ? 'retirement' : 'edit'}: ${name}`;
   const titles: Readonly<Record<ShareState, string>> = {
     local: 'Share',
     pending: 'Pending',
     rejected: 'Share again · rejected',
-    shared: `Shared as ${name}`,
-    edited: `Share again · changed since ${name}`,
+    shared: `Shared as ${formatEntryName(share)}${share?.newest?.draft === undefined ? '' : ' · draft'}`,
+    edited: `Share again · changed since ${formatEntryName(share)}`,
     behind: `${newerTitle} · ${share?.newerVersion?.merged === true ? 'pull to update' : 'not in your files yet'}`,
     diverged: `Edited here and in ${name}`,
     deleted: 'Deleted',

@@ -9,6 +9,7 @@ import { ENTRY_TYPES } from '../../core/entry/entry';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { SavedShare, SavedShares } from '../language/share-states';
 import type { ProjectItem } from '../../core/client/changes/project-item';
+import { getFirstNumber } from '../../core/client/outbox/entry-versions';
 
 export interface Shares {
   readonly pending: number;
@@ -25,7 +26,10 @@ function toSavedShare({ type, state, content = '', versions, newerVersion, rejec
     type,
     state,
     sha256: sha256Hex(content),
-    ...(newest && { newest: { id: newest.id, sequence: newest.sequence, sentAt: newest.entry?.timestamp } }),
+    ...(newest && {
+      newest: { id: newest.id, sequence: newest.sequence, sentAt: newest.entry?.timestamp, draft: newest.entry?.meta?.draft },
+      number: getFirstNumber(versions),
+    }),
     newerVersion: newerVersion && version,
     rejection,
   };

@@ -150,6 +150,8 @@ export class StateResolver {
     const { match, isBasedOnNewest, location } = evidence;
     if (item.content === undefined || match !== 'none' || isBasedOnNewest || location === 'default branch')
       return false;
+    // An edit would take a queued draft's place, and its text would be lost.
+    if (item.versions.at(-1)?.sequence === undefined) return false;
     const versions = this.texts.dropLastDrafts(item.versions);
     if (versions.length === item.versions.length || !(await this.isOnDefaultBranch())) return false;
     const compare = async (): Promise<Evidence> => ({

@@ -65,12 +65,12 @@ describe('changed entries', () => {
     const id = 'first-id';
     succeeded(await ada.ctx(['add', 'decision', 'First words', ...DECISION_FIELDS, '--id', id, '--share']));
     edit(ada, 'First words', 'Second words');
-    assert.match(succeeded(await publish(ada, id)).stdout, /Shared as #2/);
-    assert.match(succeeded(await publish(ada, id)).stdout, /Shared as #2/);
+    assert.match(succeeded(await publish(ada, id)).stdout, /Shared as #1/);
+    assert.match(succeeded(await publish(ada, id)).stdout, /Shared as #1/);
     edit(ada, 'Second words', 'Third words');
-    assert.match(succeeded(await publish(ada, id)).stdout, /Shared as #3/);
+    assert.match(succeeded(await publish(ada, id)).stdout, /Shared as #1/);
     edit(ada, 'Third words', 'First words');
-    assert.match(succeeded(await publish(ada, id)).stdout, /Shared as #4/);
+    assert.match(succeeded(await publish(ada, id)).stdout, /Shared as #1/);
     const ids = logEntries(hub.dataDir).map((entry) => entry.id);
     assert.equal(ids[0], id);
     assert.deepEqual(chain(), [
@@ -152,7 +152,7 @@ describe('changed entries', () => {
     assert.match(succeeded(await publish(bob, id)).stdout, /#1/);
     for (const project of [ada, bob]) edit(project, '**Context**: a', '**Context**: changed');
     succeeded(await publish(ada, id));
-    assert.match(succeeded(await publish(bob, id)).stdout, /#2/);
+    assert.match(succeeded(await publish(bob, id)).stdout, /#1/);
     assert.equal(logEntries(hub.dataDir).length, 2);
   });
 

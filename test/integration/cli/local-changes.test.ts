@@ -111,11 +111,11 @@ describe('local changes to shared entries (needs Git)', () => {
   });
 
   it('treats a revert to an older version as a change, but not an older version on another branch', async () => {
-    succeeded(await shop.ctx(['add', 'convention', 'Retry three times', '--share']));
+    succeeded(await shop.ctx(['add', 'task', 'Retry three times', '--share']));
     commit(shop);
     git(shop, 'checkout', '-q', '-b', 'other');
     git(shop, 'checkout', '-q', '-b', 'new');
-    edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
+    edit(shop, 'TASKS.md', 'three times', 'twice');
     await publishChanged(shop);
     commit(shop);
     git(shop, 'checkout', '-q', 'other');
@@ -124,7 +124,7 @@ describe('local changes to shared entries (needs Git)', () => {
     assert.doesNotMatch(older, /up to date/);
     assert.match(await publishChanged(shop), /^No changes to share/);
     git(shop, 'checkout', '-q', 'new');
-    edit(shop, 'CONVENTIONS.md', 'twice', 'three times');
+    edit(shop, 'TASKS.md', 'twice', 'three times');
     assert.match(await status(shop), /^Changed since/m);
     await publishChanged(shop);
     assert.equal(shared().at(-1), 'Retry three times');

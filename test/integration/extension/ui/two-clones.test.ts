@@ -53,7 +53,7 @@ story('two clones', function () {
     await adaWindow.lens('Share again · changed since #1').waitFor();
     assert.equal(await team.stateOf(team.ada), 'edited');
     await output(team.ada, 'share', '--changed');
-    await adaWindow.lens('Shared as #2').waitFor();
+    await adaWindow.lens('Shared as #1').waitFor();
     await bobWindow.lens('Newer version: #2 · not in your files yet').waitFor();
     assert.deepEqual([await team.stateOf(team.ada), await team.stateOf(team.bob)], ['shared', 'behind']);
     assert.equal(await bobWindow.lens('Share again').count(), 0);
@@ -78,13 +78,13 @@ story('two clones', function () {
     git(team.bob, 'fetch', '-q');
     await bobWindow.lens('Obsolete since #4 · pull to update').waitFor();
     git(team.bob, 'pull', '-q');
-    await bobWindow.lens('Shared as #4').waitFor();
+    await bobWindow.lens('Shared as #1').waitFor();
     assert.equal(await team.stateOf(team.bob), 'shared');
   });
 
   it('lists an entry from an abandoned branch, and retires it on request', async () => {
     git(team.ada, 'checkout', '-qb', 'spike');
-    await output(team.ada, 'add', 'decision', 'Move to GraphQL', '-m', 'Fewer round trips.', '--share');
+    await output(team.ada, 'add', 'learning', 'Move to GraphQL', '-m', 'Fewer round trips.', '--share');
     commit(team.ada);
     await bobWindow.row('Move to GraphQL').click();
     await bobWindow.webview.getByText('Fewer round trips').waitFor();
@@ -101,6 +101,21 @@ story('two clones', function () {
     await adaWindow.clickDialog('Share');
     await adaWindow.row('Never merged').waitFor({ state: 'detached' });
     await bobWindow.webview.getByText('its project has removed it').waitFor();
+  });
+
+  it('labels a decision from a branch as a draft, until it is accepted', async () => {
+    git(team.ada, 'checkout', '-qb', 'queues');
+    await output(team.ada, 'add', 'decision', 'Queue payments', '-m', 'Queues absorb peaks.', '--share');
+    await adaWindow.lens('· draft').waitFor();
+    await bobWindow.row('Queue payments').click();
+    await bobWindow.webview.getByText('It counts once it is merged').waitFor();
+    await bobWindow.screenshot('63-draft');
+    await adaWindow.contextMenu(adaWindow.row('Queue payments'), 'Accept');
+    await adaWindow.dialog('Queue payments').waitFor();
+    await adaWindow.screenshot('64-accept');
+    await adaWindow.clickDialog('Accept');
+    await bobWindow.webview.getByText('It counts once it is merged').waitFor({ state: 'detached' });
+    await adaWindow.lens('· draft').waitFor({ state: 'detached' });
   });
 
   it('takes a retracted entry out of an open tab', async () => {

@@ -15,6 +15,14 @@ const lenses = (share: SavedShare | undefined, sha256 = 'saved'): string[] =>
   );
 
 describe('the lenses above a local entry', () => {
+  it("show an entry's first number, and tell a draft from a version that counts", () => {
+    const newest = { id: 'v2', sequence: 12, draft: 'try' };
+    assert.deepEqual(lenses(saved('shared', { number: 3, newest })), ['Shared as #3 · draft → share']);
+    assert.deepEqual(lenses(saved('behind', newer({ draft: 'try', standing: 'past' }))), [
+      'Draft retirement: #12 · not in your files yet → open',
+    ]);
+  });
+
   it('offer to share only text that would not overwrite or repeat anything', () => {
     assert.deepEqual(lenses(undefined), ['Share → share']);
     assert.deepEqual(lenses(saved('shared')), ['Shared as #12 → share']);
