@@ -2,24 +2,23 @@
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { EntryUpdate, Question, Step, StepResult, Verdict } from '../../core/client/operations/change';
-import { type JsonFlag, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
+import { createNoticePrinter, type JsonFlag, printResult, sanitizeLine, sanitizeTitle } from '../common/output';
 import { createPrompter } from '../common/prompts';
 import { offerToRestore } from '../common/restore-offer';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId, requireReference } from './own-item';
 import { describeOutcome, reportHeld, reportShares } from './share-report';
 
-function formatStep(
-  label: string,
-  { title, location, outcome, question, clearsFlag }: StepResult,
-  io: ProgramIo,
-): string {
+const hasSentEdits = ({ question, outcome }: StepResult): boolean =>
+  question === 'unshared edits' && outcome !== undefined && outcome.kind !== 'refused';
+
+function formatStep(label: string, step: StepResult, io: ProgramIo): string {
+  const { title, location, outcome, clearsFlag } = step;
   const place =
     location === undefined ? '' : ` (${sanitizeLine(`${path.relative(io.cwd, location.file)}:${location.line}`)})`;
-  const hasSentEdits = question === 'unshared edits' && outcome !== undefined && outcome.kind !== 'refused';
   const notes = [
     describeOutcome(outcome),
-    hasSentEdits ? " It includes your earlier edits, which weren't shared yet." : '',
+    hasSentEdits(step) ? " It includes your earlier edits, which weren't shared yet." : '',
     clearsFlag === undefined ? '' : ' The flag is cleared.',
   ];
   return `${label}: ${sanitizeLine(title)}${place}.${notes.join('')}\n`;
@@ -62,6 +61,8 @@ export async function recordVerdicts(
   reportHeld(result, io);
   const text = result.steps.map((step) => formatStep(retirement ? 'Retired' : 'Confirmed', step, io)).join('');
   printResult(flags, io, 'reviewed', { entries: result.steps.map(toJson) }, text);
+  for (const { title } of flags.json === true ? result.steps.filter(hasSentEdits) : [])
+    createNoticePrinter(io)(`The change to "${title}" includes your earlier edits, which weren't shared yet.`);
   if (retirement === undefined || replacement !== undefined) return;
   for (const { id, outcome, held } of result.steps)
     await offerToRestore(

@@ -5,7 +5,7 @@
 import type { ChangeResult, ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { ERROR_CODE_INFO } from '../../core/base/errors';
-import { createNoticePrinter } from '../common/output';
+import { createNoticePrinter, sanitizeTitle } from '../common/output';
 import type { ProgramIo } from '../../core/base/program-io';
 import { formatDraftNote } from '../../core/entry/stage-notes';
 
@@ -34,10 +34,9 @@ export async function printShareHint(checkout: Checkout, changedIds: readonly st
   }
 }
 
-/** Says which changes readers don't get yet, or get in another way than the user may expect. */
+/** Says which changes readers don't get yet. */
 export function reportHeld({ steps }: ChangeResult, io: ProgramIo): void {
-  const notices = new Set(steps.map(({ held, warning, version }) => held ?? (version && warning)));
-  for (const notice of notices) if (notice !== undefined) createNoticePrinter(io)(notice);
+  for (const { held } of steps) if (held !== undefined) createNoticePrinter(io)(held);
 }
 
 /** Matches a user-chosen ID, as opposed to a hash or UUID. */
@@ -88,3 +87,6 @@ export function describeOutcome(outcome: ShareOutcome | undefined): string {
   if (outcome.kind === 'refused') return ' The change was not shared.';
   return ` The change was shared${outcome.draft === undefined ? '' : `, ${formatDraftNote(outcome.draft)}`}.`;
 }
+
+export const formatMergedDrafts = (titles: readonly string[]): string =>
+  titles.map((title) => `Merged, and no longer a draft: ${sanitizeTitle(title)}\n`).join('');

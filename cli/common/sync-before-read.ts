@@ -96,13 +96,14 @@ export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs
   // Connection errors are reported later, when the entries are read.
   const connection = await readConnection(paths, io.env).catch(() => undefined);
   if (connection === undefined && isConnectedElsewhere(paths, io.env)) await printMissingConnection(paths, io);
-  if (connection === undefined || (await isSyncedByAnotherProcess(paths, io.env, connection))) return paths;
-  const backoffFile = getBackoffPath(io.env, connection);
-  let failure = isRecent(backoffFile, BACKOFF_MS) ? fs.readFileSync(backoffFile, 'utf8') : undefined;
+  if (connection === undefined) return paths;
   const promote = async (): Promise<ProjectPaths> => {
     await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));
     return paths;
   };
+  if (await isSyncedByAnotherProcess(paths, io.env, connection)) return promote();
+  const backoffFile = getBackoffPath(io.env, connection);
+  let failure = isRecent(backoffFile, BACKOFF_MS) ? fs.readFileSync(backoffFile, 'utf8') : undefined;
   if (failure === undefined) {
     // Ignore errors here, because the sync below reports them.
     const lastSync = await loadLastSync(

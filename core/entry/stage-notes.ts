@@ -93,3 +93,6 @@ export const ACCEPTANCE_LABELS: Readonly<Record<Stage, string>> = {
   obsolete: 'Restored',
   current: 'Already current',
 };
+
+export const NO_DRAFTS_NOTICE =
+  'This hub has no drafts yet, so what you share from a branch counts at once. Ask its operator to upgrade it.';

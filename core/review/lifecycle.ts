@@ -133,6 +133,16 @@ export function isMerge(versions: readonly Version[], version: Version): boolean
   return isDraft(writing) && versions.slice(versions.indexOf(writing)).find((later) => !isDraft(later)) === version;
 }
 
+/** Lists the drafts that may still be merged. Merging one leaves the drafts that were written after it open. */
+export function listOpenDrafts(versions: Versions): readonly Version[] {
+  const last = listFinal(versions).at(-1);
+  if (last === undefined) return versions;
+  const index = versions.indexOf(last);
+  const start = isMerge(versions, last) ? versions.indexOf(findWritingVersion(versions, last)) : index;
+  const overtaken = versions.slice(start, index).filter(({ content }) => content !== last.content);
+  return [...overtaken, ...versions.slice(index + 1)];
+}
+
 /** Describes the newest version, if it doesn't count yet. */
 function describePending(versions: Versions, shown: Version, stage: Stage): LifecycleFields {
   const newest = getNewest(versions);

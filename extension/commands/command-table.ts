@@ -126,8 +126,8 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.takeBack': withSelectedRow(feed.retractFromFeed),
     'ctxHub.feed.markRead': withSelectedRow((_, { entry }) => app.feed.markRead(entry)),
     'ctxHub.feed.shareEntry': (row) =>
-      isUnsharedRow(row) && row.isDraft && row.location !== undefined
-        ? share.shareDraft(app, row.location)
+      isUnsharedRow(row) && row.isUnfinished && row.location !== undefined
+        ? share.shareUnfinished(app, row.location)
         : shareUnsharedRow(app, row),
     'ctxHub.feed.resolveEntry': (row) => (isUnsharedRow(row) ? resolveEntry(app, row) : showInfo(NO_ROW_MESSAGE)),
     'ctxHub.feed.loadMore': (group) => app.view.loadMore(String(group)),

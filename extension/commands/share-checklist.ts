@@ -43,7 +43,7 @@ interface Checklist {
 async function loadShareable({ rules }: App, project: Project): ReturnType<typeof findUnsharedEntries> {
   await saveContextFiles(project);
   const { entries, ...blockers } = await rules.findUnshared(project);
-  return { entries: entries.filter(({ isDraft }) => !isDraft), ...blockers };
+  return { entries: entries.filter(({ isUnfinished }) => !isUnfinished), ...blockers };
 }
 
 function toHeading({ kind, state }: UnsharedEntry): string {

@@ -176,7 +176,7 @@ function getLocation(argument: unknown): { readonly uri: vscode.Uri; readonly of
 }
 
 /** Shares the entry of a draft's row in "Not shared yet". */
-export async function shareDraft(
+export async function shareUnfinished(
   app: App,
   { file, line }: { readonly file: string; readonly line: number },
 ): Promise<unknown> {

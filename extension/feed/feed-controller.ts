@@ -156,12 +156,14 @@ export class FeedController {
       const { entries, undecided } = await this.services.findUnshared(owner);
       // The Rules view marks unshared rules, but it has no row for a deleted one.
       const listedEntries = entries.filter(({ kind, state }) => kind !== 'rule' || state === 'deleted');
-      return [...undecided, ...listedEntries].map(({ id, type, kind, title, state, location, versions, isDraft }) => ({
-        ...{ id, type, title, state, isDraft },
-        location: location && { file: location.file, line: location.line },
-        version: versions.map((version) => ({ id: version.id, sequence: version.sequence })).at(-1),
-        ...{ entryKind: kind, source, origin, local: { source, id }, project },
-      }));
+      return [...undecided, ...listedEntries].map(
+        ({ id, type, kind, title, state, location, versions, isUnfinished }) => ({
+          ...{ id, type, title, state, isUnfinished },
+          location: location && { file: location.file, line: location.line },
+          version: versions.map((version) => ({ id: version.id, sequence: version.sequence })).at(-1),
+          ...{ entryKind: kind, source, origin, local: { source, id }, project },
+        }),
+      );
     };
     const rows = await Promise.all(connectedProjects.map((project) => listRows(project).catch(onHubError(() => []))));
     if (searchNumber === this.unsharedSearchCount) this.view.showUnshared(rows.flat());

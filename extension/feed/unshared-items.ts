@@ -7,7 +7,7 @@ import { pluralize } from '../../core/base/units';
 import type { UnsharedEntry } from '../share/unshared-entries';
 import type { LocalAddress, SourceId } from './feed-model';
 
-export interface UnsharedRow extends Pick<UnsharedEntry, 'id' | 'type' | 'title' | 'state' | 'isDraft'> {
+export interface UnsharedRow extends Pick<UnsharedEntry, 'id' | 'type' | 'title' | 'state' | 'isUnfinished'> {
   /** Absent if no file has it. */
   readonly location: { readonly file: string; readonly line: number } | undefined;
   /** The newest shared version. */
@@ -38,7 +38,7 @@ interface RowDisplay {
   readonly explanation: string;
 }
 
-const DRAFT_DISPLAY: RowDisplay = { icon: 'edit', label: 'draft', explanation: 'Not finished' };
+const UNFINISHED_DISPLAY: RowDisplay = { icon: 'edit', label: 'unfinished', explanation: 'Not finished' };
 const STATE_DISPLAY: Readonly<Partial<Record<ShareState, RowDisplay>>> = {
   rejected: { icon: 'error', label: 'rejected', explanation: 'Rejected by the hub' },
   edited: { icon: 'diff-modified', label: 'edited', explanation: 'Edited since it was shared' },
@@ -59,10 +59,10 @@ export function createUnsharedGroupItem(group: UnsharedGroup, count: number, isO
   });
 }
 
-function getContextValue({ entryKind, state, isDraft }: UnsharedRow): string {
+function getContextValue({ entryKind, state, isUnfinished }: UnsharedRow): string {
   if (state === 'unmerged' || (state === 'deleted' && entryKind !== 'rule')) return 'undecided';
   if (state === 'diverged') return entryKind === 'rule' ? 'diverged' : 'diverged.editable';
-  return entryKind === 'rule' ? 'unshared.rule' : `unshared${isDraft ? '.draft' : ''}.editable`;
+  return entryKind === 'rule' ? 'unshared.rule' : `unshared${isUnfinished ? '.draft' : ''}.editable`;
 }
 
 /** Opens the file, or the shared version if that is what the row is about. */
@@ -76,8 +76,8 @@ function createOpenCommand({ state, location, version, source, origin, type, tit
 }
 
 export function createUnsharedItem(row: UnsharedRow): vscode.TreeItem {
-  const { entryKind, title, state, isDraft, project } = row;
-  const display = isDraft ? DRAFT_DISPLAY : STATE_DISPLAY[state];
+  const { entryKind, title, state, isUnfinished, project } = row;
+  const display = isUnfinished ? UNFINISHED_DISPLAY : STATE_DISPLAY[state];
   const { icon = getKindInfo(entryKind).icon, label, explanation = 'Never shared' } = display ?? {};
   const item = new vscode.TreeItem(toPlainTitle(title));
   const summary = `${getKindInfo(entryKind).name}: ${toPlainTitle(title)}. ${explanation}.`;

@@ -27,7 +27,12 @@ function toSavedShare({ type, state, content = '', versions, newerVersion, rejec
     state,
     sha256: sha256Hex(content),
     ...(newest && {
-      newest: { id: newest.id, sequence: newest.sequence, sentAt: newest.entry?.timestamp, draft: newest.entry?.meta?.draft },
+      newest: {
+        id: newest.id,
+        sequence: newest.sequence,
+        sentAt: newest.entry?.timestamp,
+        draft: newest.entry?.meta?.draft,
+      },
       number: getFirstNumber(versions),
     }),
     newerVersion: newerVersion && version,

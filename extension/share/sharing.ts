@@ -144,7 +144,7 @@ export class Sharing {
   }
 
   private reportOutcomes({ steps, outcomes }: ChangeResult): void {
-    for (const notice of new Set(steps.map(({ held, warning, version }) => held ?? (version && warning))))
+    for (const notice of new Set(steps.map(({ held, warning }) => held ?? warning)))
       if (notice !== undefined) void showInfo(toMessageText(notice));
     const titles = new Map(steps.map(({ id, outcome, title }) => [outcome?.id ?? id, toPlainTitle(title)]));
     const sharedOutcomes = outcomes.filter((outcome) => outcome.kind === 'shared');

@@ -59,7 +59,7 @@ function listPlaceholderFields({ type, content }: EntryText): string[] {
 }
 
 /** Whether an entry can't be shared as it is. */
-export function isDraft(entry: EntryText): boolean {
+export function isUnfinished(entry: EntryText): boolean {
   const parts = { type: entry.type, ...parseContent(entry.type, entry.content) };
   return isPlaceholder(parts.title) || !hasExplanation(parts) || listPlaceholderFields(entry).length > 0;
 }

@@ -4,12 +4,12 @@ import { isNewAndCurrent, readProjectStates } from '../../core/client/changes/pr
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
 import { hasHeadingEntries } from '../../core/markdown/parse';
-import { isDraft } from './unfinished-entry';
+import { isUnfinished } from './unfinished-entry';
 
 export interface UnsharedEntry extends ProjectItem {
   readonly kind: EntryKind;
   /** A draft still has unfilled fields, so it can't be shared. */
-  readonly isDraft: boolean;
+  readonly isUnfinished: boolean;
 }
 
 interface UnsharedChanges {
@@ -43,7 +43,7 @@ export function matchPickedEntries(
 
 function toUnsharedEntry(item: ProjectItem): UnsharedEntry {
   const [kind, { type, state, content = '' }] = [getEntryKind(item), item];
-  return { ...item, kind, isDraft: state === 'local' && kind !== 'rule' && isDraft({ type, content }) };
+  return { ...item, kind, isUnfinished: state === 'local' && kind !== 'rule' && isUnfinished({ type, content }) };
 }
 
 /** Lists edited entries first. Leaves out obsolete entries and finished tasks that were never shared. Runs Git. */

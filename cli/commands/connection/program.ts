@@ -20,14 +20,7 @@ import { getClockSkewMs } from '../../../core/entry/clock-skew';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { LEADERLESS_WARNING, type SyncSnapshot } from '../../../core/sync/sync-state';
 import { parseToken } from '../../../core/protocol/token';
-import {
-  addCommand,
-  printResult,
-  formatJsonOutput,
-  type JsonFlag,
-  sanitizeLine,
-  sanitizeTitle,
-} from '../../common/output';
+import { addCommand, printResult, formatJsonOutput, type JsonFlag, sanitizeLine } from '../../common/output';
 import { syncOnce, trySync } from '../../common/hub-operations';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { findWaitingFolders, formatWaitingFolders } from './other-folders';
@@ -41,6 +34,7 @@ import { summarizeUnshared } from './unshared-summary';
 import { openCommandCheckout, sendFromWorktrees } from '../../common/open-checkout';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
 import { toCheckoutOptions } from '../../common/checkout-options';
+import { formatMergedDrafts } from '../share-report';
 
 /** Syncs once: sends pending entries and receives new ones. */
 async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> {
@@ -65,7 +59,6 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   // If entries are still pending, the sync has already printed the reason.
   if (pendingCount > 0) context.exit.code = ERROR_CODE_INFO.not_shared.exit;
   const mergedTitles = await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'), { isForced: true });
-  const mergedText = mergedTitles.map((title) => `Merged, and no longer a draft: ${sanitizeTitle(title)}\n`).join('');
   const { editCount, text: unsharedText } = await summarizeUnshared(paths, io, false);
   const dropped = await findDroppedEntries(paths, io.env);
   const droppedText = formatDroppedEntries(dropped)
@@ -73,7 +66,7 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
     .join('');
   const mayBeBehind = isLeaderless || outboxError?.code === 'no_leader';
   if (mayBeBehind) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
-  const text = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${mergedText}${unsharedText}${droppedText}`;
+  const text = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${formatMergedDrafts(mergedTitles)}${unsharedText}${droppedText}`;
   const otherFolders = await findWaitingFolders(paths, io.env);
   const counts = { received: receivedCount, shared: sharedCount, sequence, waiting: pendingCount };
   printResult(

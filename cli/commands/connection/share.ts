@@ -40,7 +40,7 @@ import { readImportEvidence, refreshImports } from '../../import/merged-imports'
 import { findStaleSources, listStaleSources } from '../../import/stale-imports';
 import type { CommandContext } from '../command-context';
 import { findOwnId, openCurrentCheckout } from '../own-item';
-import { reportHeld, reportShares, getShareExitCode, shareOutcomeToJson } from '../share-report';
+import { formatMergedDrafts, reportHeld, reportShares, getShareExitCode, shareOutcomeToJson } from '../share-report';
 import {
   changesToJson,
   formatChangeLines,
@@ -170,7 +170,15 @@ function explainLeftOut(items: readonly ProjectItem[], io: ProgramIo): void {
 async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | undefined): Promise<number> {
   const { checkout, flags, io } = context;
   const isCurrent = await checkout.receive(FULL_SYNC_TIMEOUT_MS);
-  if (isCurrent && flags.dryRun !== true) await checkout.promote();
+  const exitCode = await sendEdits(context, kinds);
+  // This sends the whole outbox, so the edits must have replaced any queued text by now.
+  const { titles = [] } = isCurrent && flags.dryRun !== true ? await checkout.promote() : {};
+  if (flags.json !== true) io.stdout(formatMergedDrafts(titles));
+  return exitCode;
+}
+
+async function sendEdits(context: ShareContext, kinds: readonly EntryKind[] | undefined): Promise<number> {
+  const { checkout, flags, io } = context;
   if (kinds?.every((kind) => kind === 'rule') !== true) await addWarnings(context);
   const plan = await checkout.plan({ kind: 'share edits', kinds });
   const { items: sentItems, leftOutItems, states } = plan;

@@ -6,7 +6,7 @@ import { PLAIN_LOG } from '../../git/query';
 import { tryGit } from '../../git/stream';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import { removeFormatting } from '../../markdown/formatting';
-import { isDraft, type Version } from '../../review/lifecycle';
+import { listOpenDrafts, type Version } from '../../review/lifecycle';
 import { REMOVED_STATUS } from '../../review/verdicts';
 import { findProjectCache } from '../cache/project-cache';
 import { readBranchTip } from '../history/entry-history';
@@ -86,10 +86,11 @@ export class MergedTexts {
   }
 }
 
-/** An entry whose newest version is a draft. */
+/** An entry that has a draft which may still be merged. */
 export interface DraftEntry extends VersionedItem {
   readonly title: string;
   readonly number: number;
+  /** The latest of its open drafts. */
   readonly newest: Version;
   /** The draft whose text the default branch has. */
   readonly merged: Version | undefined;
@@ -108,7 +109,8 @@ export async function listDrafts(
   openMerged = (): Promise<MergedTexts | undefined> => MergedTexts.open(folder, project),
 ): Promise<readonly DraftEntry[]> {
   const cache = await findProjectCache(folder.project, folder.env, () => undefined).catch(onHubError(() => undefined));
-  const entries = (await cache?.entries.read((sql) => new CachedVersions(sql).listDrafts(project))) ?? [];
+  const draftedEntries = (await cache?.entries.read((sql) => new CachedVersions(sql).listEverDrafted(project))) ?? [];
+  const entries = draftedEntries.filter((versions) => listOpenDrafts(versions).length > 0);
   if (entries.length === 0) return [];
   const mergedTexts = await openMerged();
   const texts = await SharedTexts.load(
@@ -117,14 +119,13 @@ export async function listDrafts(
   );
   const drafts: DraftEntry[] = [];
   for (const received of entries) {
-    const [first] = received;
-    const newest = received.at(-1) ?? first;
+    const [[first], last, openDrafts] = [received, received.at(-1), listOpenDrafts(received)];
+    const newest = openDrafts.at(-1) ?? first;
     const item = { id: first.id, type: newest.type, versions: index.get(newest.id) ?? [] };
     // The ledger also knows of queued, hidden and retracted versions.
-    if (item.versions.at(-1)?.id !== newest.id) continue;
+    if (item.versions.at(-1)?.id !== last?.id) continue;
     let merged: Version | undefined;
-    for (const draft of received.slice(received.findLastIndex((version) => !isDraft(version)) + 1))
-      if ((await mergedTexts?.has(item, draft.content, texts)) === true) merged = draft;
+    for (const draft of openDrafts) if ((await mergedTexts?.has(item, draft.content, texts)) === true) merged = draft;
     const branchTexts = (await mergedTexts?.read(item)) ?? [];
     const isReworded =
       branchTexts.length > 0 && !received.some(({ content }) => branchTexts.includes(removeFormatting(content)));

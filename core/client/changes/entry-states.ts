@@ -149,8 +149,13 @@ export async function readEntryStates(query: StateQuery): Promise<readonly Proje
       contents.some((text = '') => computeSimilarity(candidate.title, getTitle(text)) >= MIN_RENAME_SIMILARITY);
     const mayBeRenamed =
       neverSharedItems.size > 0 && isDerivedId(versions[0]?.id ?? '') && content?.endsWith(REMOVED_STATUS) !== true;
-    // Readers already know that an obsolete entry doesn't apply.
-    const isObsolete = content !== undefined && getEntryStatus({ type: item.type, content }) === 'past';
+    // Readers already know that an obsolete entry doesn't apply. A draft deletion only waits for its merge.
+    const [counted] = resolver.texts.dropLastDrafts(versions).slice(-1);
+    const shownContent =
+      counted && content?.includes(REMOVED_STATUS) !== true ? resolver.texts.getContent(counted) : content;
+    const isObsolete = [content, shownContent].every(
+      (text) => text !== undefined && getEntryStatus({ type: item.type, content: text }) === 'past',
+    );
     if (isObsolete && !mayBeRenamed) continue;
     const state = await resolver.resolve({ ...item, title, versions });
     const successor = mayBeRenamed && state.state === 'deleted' ? [...neverSharedItems].find(isSuccessor) : undefined;

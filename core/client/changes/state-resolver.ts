@@ -148,15 +148,17 @@ export class StateResolver {
   /** An edit on the default branch only has to be based on the last version that counts, so no draft can block it. */
   private async replacesDraft(item: ItemFacts, evidence: Evidence, inputs: readonly unknown[]): Promise<boolean> {
     const { match, isBasedOnNewest, location } = evidence;
-    if (item.content === undefined || match !== 'none' || isBasedOnNewest || location === 'default branch')
+    if (item.content === undefined || match === 'newest' || isBasedOnNewest || location === 'default branch')
       return false;
     // An edit would take a queued draft's place, and its text would be lost.
     if (item.versions.at(-1)?.sequence === undefined) return false;
     const versions = this.texts.dropLastDrafts(item.versions);
     if (versions.length === item.versions.length || !(await this.isOnDefaultBranch())) return false;
+    const isRevert = match === 'older';
+    if (isRevert && this.findNewerVersion(item, evidence) !== versions.at(-1)) return false;
     const compare = async (): Promise<Evidence> => ({
       match,
-      isBasedOnNewest: versions.length === 0 || (await this.comparer.isBasedOnNewest({ ...item, versions }, false)),
+      isBasedOnNewest: versions.length === 0 || (await this.comparer.isBasedOnNewest({ ...item, versions }, isRevert)),
     });
     return (await this.cache.get(`${item.id} without drafts`, inputs, compare)).isBasedOnNewest;
   }

@@ -153,8 +153,6 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   readonly refusal?: Refusal | undefined;
   /** Tells the user why readers don't get the change yet, although nothing has failed. */
   readonly held?: string | undefined;
-  /** Something that the user should know about a version that is sent. */
-  readonly warning?: string | undefined;
   readonly version?: PublishedEntry | undefined;
   /** Set if the version counts even if a branch is checked out. */
   readonly countsNow?: boolean;
@@ -179,6 +177,8 @@ export interface StepResult extends Step {
   readonly wasWithdrawn?: boolean;
   /** Undefined if nothing was to be sent, or the user declined. */
   readonly outcome?: ShareOutcome | undefined;
+  /** Set if a draft counts at once. `onNotice` gets the same text. */
+  readonly warning?: string | undefined;
 }
 
 interface SendTotals extends Pick<ShareResult, 'sharedCount' | 'pendingCount' | 'sendError'> {

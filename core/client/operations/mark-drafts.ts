@@ -2,7 +2,6 @@
 import { lazy } from '../../base/lazy';
 import { type EntryType, type PublishedEntry, utf8Length } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { formatBranch } from '../../entry/stage-notes';
 import { findDefaultBranch, readCurrentBranch } from '../../git/default-branch';
 import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../git/repository';
 import { tryGit } from '../../git/stream';
@@ -11,10 +10,10 @@ import { REMOVED_STATUS } from '../../review/verdicts';
 import { MergedTexts } from '../changes/drafts';
 import { SharedTexts } from '../changes/shared-texts';
 import { VIA_NO_FILE } from '../history/provenance';
-import { readConnection } from '../state/connection-file';
 import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { MAX_META_VALUE_BYTES } from '../../base/limits';
+import { buildCountingVersion } from './plan-promotion';
 
 /** Learnings and tasks count at once, and rules have a stricter review of their own. */
 const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
@@ -46,23 +45,22 @@ export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P)
   const texts = await SharedTexts.load(folder, plan.steps.flatMap(getVersions));
   const readBranch = lazy(() => findDraftBranch(loaded));
   const openMerged = lazy(() => MergedTexts.open(folder, loaded.project));
-  const readHubConnection = lazy(() => readConnection(loaded.paths, loaded.options.env).catch(() => undefined));
 
   const mark = async (step: Step, version: PublishedEntry): Promise<Step> => {
     const versions = getVersions(step);
     const [newest, { content }] = [versions.at(-1), version];
-    // A draft that is repeated stays one, even if the hub has lost it.
-    if (version.id === newest?.id) return { ...step, version: withDraft(version, texts.getDraft(newest)) };
+    const isMerged = async (): Promise<boolean> =>
+      (await (await openMerged())?.has({ ...step, versions }, content, texts)) === true;
+    if (version.id === newest?.id) {
+      const draft = texts.getDraft(newest);
+      // Until it is merged, a draft that is repeated stays one, even if the hub has lost it.
+      if (draft === undefined || !(await isMerged())) return { ...step, version: withDraft(version, draft) };
+      return { ...step, version: buildCountingVersion({ ...version, versions }) };
+    }
     const branch = version.meta?.via === VIA_NO_FILE ? undefined : await readBranch();
     // Deleting an entry that has never counted takes nothing from its readers.
     const isWithdrawal = content.includes(REMOVED_STATUS) && texts.dropLastDrafts(versions).length === 0;
-    if (branch === undefined || isWithdrawal) return step;
-    if ((await (await openMerged())?.has({ ...step, versions }, content, texts)) === true) return step;
-    const connection = await readHubConnection();
-    if (connection?.drafts !== true) {
-      const warning = `This hub has no drafts yet, so what you share from ${formatBranch(branch)} counts at once. Ask its operator to upgrade it.`;
-      return connection === undefined ? step : { ...step, warning };
-    }
+    if (branch === undefined || isWithdrawal || (await isMerged())) return step;
     const isRepeated =
       newest !== undefined && texts.getDraft(newest) !== undefined && texts.getContent(newest) === content;
     return { ...step, version: isRepeated ? undefined : withDraft(version, branch) };

@@ -10,12 +10,13 @@ import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '
 import type { ProjectItem } from '../changes/project-item';
 import { SharedTexts } from '../changes/shared-texts';
 import { VIA_NO_FILE } from '../history/provenance';
-import { buildVersion, isWithheldText } from '../outbox/build-version';
+import { isWithheldText } from '../outbox/build-version';
 import type { LocalEntry } from '../project/local-entries';
 import { type Change, type EntryUpdate, type Plan, type Policy, type Step, toError } from './change';
 import type { LoadedProject } from './loaded-project';
 import { planUpdates } from './plan-update';
 import { toSendingStep } from './share-rules';
+import { buildCountingVersion } from './plan-promotion';
 
 export interface AcceptPlan extends Plan {
   /** What the entry was. A `current` one may still have had entries to retire. */
@@ -72,7 +73,7 @@ async function planCounting(
   if (isWithheldText(text, await loaded.readVersions())) throw new HubError('invalid', 'This text was retracted.');
   const isInFile = item.location !== undefined && item.newerVersion === undefined && state !== 'deleted';
   const version = {
-    ...buildVersion(text, new Date(), { restates: true }),
+    ...buildCountingVersion(text),
     ...(!isInFile && { meta: { via: VIA_NO_FILE } }),
   };
   return { ...toSendingStep(item, version), location: isInFile ? item.location : undefined, countsNow: true };
@@ -149,7 +150,8 @@ export async function planAcceptance(
     throw new HubError('bad_data', `The text of ${name} says elsewhere that it doesn't apply.`, {
       advice: `To change that: ctx edit ${id}`,
     });
-  const awaitedId = (ownStep?.version ?? ownStep?.held) === undefined ? undefined : id;
+  const isCurrentForReaders = item.versions.length > 0 && (ownStep?.version ?? ownStep?.held) === undefined;
+  const awaitedId = isCurrentForReaders ? undefined : id;
   return {
     steps: steps.map((step) => (step.id === id ? step : { ...step, awaitedId })),
     was: STAGES_BY_STATUS[status],

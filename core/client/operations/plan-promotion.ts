@@ -7,19 +7,21 @@ import type { VersionIndex } from '../outbox/entry-versions';
 import { getTextForms } from '../project/legacy-text';
 import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
+import type { PublishedEntry } from '../../entry/entry';
 
-function toPromotion({ type, title, versions, newest, merged }: DraftEntry, index: VersionIndex): Step | [] {
-  if (merged === undefined) return [];
-  const text = { id: newest.id, type, content: merged.content, versions };
-  // Only its author may approve sharing a secret.
-  const isApproved = versions.some(({ id, entry }) => id === merged.id && entry?.allow_secret === true);
-  if (isWithheldText(text, index) || (!isApproved && findSecret(merged.content) !== undefined)) return [];
-  const version = {
-    ...buildVersion(text, new Date(), { restates: true }),
-    meta: { tool: MERGE_TOOL, via: merged.meta?.via ?? VIA_NO_FILE },
-    ...(isApproved && { allow_secret: true as const }),
-  };
-  return { id: newest.id, type, title, version, base: { id: newest.id, isRetracted: false }, countsNow: true };
+/** Builds the version that makes a draft's text count. If that looks like a secret, its author has already allowed it. */
+export const buildCountingVersion = (text: Parameters<typeof buildVersion>[0]): PublishedEntry => ({
+  ...buildVersion(text, new Date(), { restates: true }),
+  ...(findSecret(text.content) !== undefined && { allow_secret: true }),
+});
+
+function toPromotion({ type, title, versions, merged }: DraftEntry, index: VersionIndex): Step | [] {
+  const id = versions.at(-1)?.id;
+  if (merged === undefined || id === undefined) return [];
+  const text = { id, type, content: merged.content, versions };
+  if (isWithheldText(text, index)) return [];
+  const version = { ...buildCountingVersion(text), meta: { tool: MERGE_TOOL, via: merged.meta?.via ?? VIA_NO_FILE } };
+  return { id, type, title, version, base: { id, isRetracted: false }, countsNow: true };
 }
 
 /** @param isMerged whether the files themselves are the default branch's, as in the job */

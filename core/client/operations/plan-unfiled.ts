@@ -114,19 +114,15 @@ async function planSharedText(
 export async function planRetirement(loaded: LoadedProject, item: ProjectItem, status: string): Promise<Step> {
   if (!(await isCurrentOnHub(loaded, item))) return toStep(item);
   const { id, location, state, versions } = item;
+  const shownVersions = await listThroughShown(loaded, item);
   // A rule's deletion has no text, so it can't undo a correction from another branch.
   const content = isRuleEntryId(id)
     ? formatDeletedRuleEntry(id)
-    : setStatusField(
-        await requireNewestText(loaded, { ...item, versions: await listThroughShown(loaded, item) }),
-        status,
-      );
-  return planSharedText(
-    loaded,
-    item,
-    content,
-    location !== undefined || versions.some(isFromOwnFile) || state === 'deleted',
-  );
+    : setStatusField(await requireNewestText(loaded, { ...item, versions: shownVersions }), status);
+  // Only a file can have a draft.
+  const hasDraft = shownVersions.length < versions.length;
+  const hasFile = location !== undefined || versions.some(isFromOwnFile) || state === 'deleted' || hasDraft;
+  return planSharedText(loaded, item, content, hasFile);
 }
 
 /** Plans keeping an item that was never merged. The text stays the same, so it still matches if it is merged after all. */

@@ -7,10 +7,11 @@ import { findSecret } from '../../protocol/secret-scanner';
 import { decodeTextFile } from '../../rules/base/decode';
 import { startBackfill } from '../outbox/backfill-marker';
 import { getFirstNumber, readVersions } from '../outbox/entry-versions';
-import { type BulkOptions, share, type ShareOutcome } from '../publish/share';
+import { type BulkOptions, share } from '../publish/share';
 import { type ChangeResult, type Plan, type Question, type Step, type StepResult, toError } from './change';
 import { createChangedError } from './edit-files';
 import type { LoadedProject } from './loaded-project';
+import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
 
 export interface SendOptions {
   /**
@@ -112,19 +113,19 @@ export async function sendSteps(
       assertCurrent: () => assertSameBases(loaded, sendingSteps),
     },
   );
-  const describe = ({ base, version }: Step, outcome: ShareOutcome | undefined): ShareOutcome | undefined => {
-    if (outcome?.kind !== 'shared') return outcome;
-    const number = getFirstNumber(earlierVersions.get(base?.id ?? '')) ?? outcome.sequence;
-    return { ...outcome, number, draft: version?.meta?.draft };
+  const outcomesByStep = new Map(sendingSteps.map((step, index) => [step, outcomes[index]]));
+  const addOutcome = (step: StepResult): StepResult => {
+    const outcome = step.outcome ?? outcomesByStep.get(step);
+    if (outcome?.kind !== 'shared') return { ...step, outcome };
+    const number = getFirstNumber(earlierVersions.get(step.base?.id ?? '')) ?? outcome.sequence;
+    const wasUnmarked = step.version?.meta?.draft !== undefined && outcome.draft === undefined;
+    return { ...step, outcome: { ...outcome, number }, ...(wasUnmarked && { warning: NO_DRAFTS_NOTICE }) };
   };
-  const outcomesByStep = new Map<Step, ShareOutcome | undefined>(
-    sendingSteps.map((step, index) => [step, describe(step, outcomes[index])]),
-  );
   const earlyRejections = steps.flatMap(({ id, outcome }) =>
     outcome?.kind === 'refused' ? { entry: { id }, error: outcome.error } : [],
   );
   return {
-    steps: steps.map((step) => ({ ...step, outcome: step.outcome ?? outcomesByStep.get(step) })),
+    steps: steps.map(addOutcome),
     totals: { ...totals, rejections: [...earlyRejections, ...totals.rejections] },
   };
 }

@@ -192,6 +192,17 @@ export class Outbox {
     });
   }
 
+  /** Turns the queued drafts into versions that count. */
+  unmarkDrafts(): Promise<void> {
+    const unmark = (entry: PublishedEntry): PublishedEntry => {
+      const { draft, ...meta } = entry.meta ?? {};
+      return draft === undefined ? entry : { ...entry, meta };
+    };
+    return this.withOutboxLock(({ pendingById, replacedVersions }) =>
+      this.folder.outbox.replace([...replacedVersions, ...[...pendingById.values()].map(unmark)]),
+    );
+  }
+
   /** Imports the ledger, rejected list and outbox from another of this user's folders. See `migrateMovedProject`. */
   importFrom(
     sourceFolder: HubFolder,

@@ -12,6 +12,8 @@ import { type HubSession, withSession } from '../transport/hub-session';
 import { endBackfill, isBackfilling } from './backfill-marker';
 import type { Outbox } from './outbox';
 import { OutdatedVersions } from './outdated-versions';
+import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
+import { isDraft } from '../../review/lifecycle';
 
 const LOCK_TIMEOUT_MS = 6_000;
 /** Several nodes may go down in a row while entries are being sent. */
@@ -137,6 +139,11 @@ export async function sendBatches(
     const outcome = await withLock(outbox.folder.sendLock, lockOptions, async () => {
       const readError = await outdatedVersions.rebaseEdits().catch(onHubError((error) => error));
       if (readError instanceof HubError) return { sharedResults: [], rejectedResults: [], nextStep: readError };
+      // Older hubs reject drafts. Only the session can tell, because the hub may have been upgraded since the last sync.
+      if (session.hello.drafts === undefined && (await outbox.listPending()).some(isDraft)) {
+        await outbox.unmarkDrafts();
+        outbox.options.onNotice?.(NO_DRAFTS_NOTICE);
+      }
       const pendingEntries = await outbox.listPending();
       if (pendingEntries.length === 0) return undefined;
       const batch = remainingSingleSends > 0 ? pendingEntries.slice(0, 1) : selectNextBatch(pendingEntries, limits);

@@ -3,7 +3,7 @@
  * is sent, so if the hub is unreachable, the next share or sync sends it.
  */
 import path from 'node:path';
-import type { PublishedEntry } from '../../entry/entry';
+import type { EntryMeta, PublishedEntry } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
@@ -172,14 +172,15 @@ async function listOutcomes(
   const recordRejection = ({ entry: { id }, error }: RejectedResult): void =>
     void outcomes.set(id, { kind: 'refused', id, error });
   rejectedResults.forEach(recordRejection);
-  for (const { entry, sequence, duplicate } of sharedResults)
-    outcomes.set(entry.id, { kind: 'shared', id: entry.id, sequence, duplicate });
+  const recordShared = (id: string, sequence: number, duplicate: boolean, { draft }: EntryMeta = {}): void =>
+    void outcomes.set(id, { kind: 'shared', id, sequence, duplicate, ...(draft !== undefined && { draft }) });
+  for (const { entry, sequence, duplicate } of sharedResults) recordShared(entry.id, sequence, duplicate, entry.meta);
   if (entries.some(({ id }) => !outcomes.has(id))) {
     // Another process may have sent these entries in the meantime.
     const pendingIds = new Set((await outbox.listPending()).map(({ id }) => id));
     const wasSettledEarlier = ({ id }: { readonly id: string }): boolean => !pendingIds.has(id) && !outcomes.has(id);
-    for (const { id, sequence } of [...(await readLedger(outbox.folder)).values()].filter(wasSettledEarlier))
-      outcomes.set(id, { kind: 'shared', id, sequence, duplicate: false });
+    for (const { id, sequence, entry } of [...(await readLedger(outbox.folder)).values()].filter(wasSettledEarlier))
+      recordShared(id, sequence, false, entry?.meta);
     (await outbox.listRejected()).filter(({ entry }) => wasSettledEarlier(entry)).forEach(recordRejection);
     // Another process has dropped these, after a retraction or for a later edit.
     const error = new HubError(

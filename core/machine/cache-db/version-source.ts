@@ -106,6 +106,11 @@ export class CachedVersions implements VersionSource {
     );
   }
 
+  /** Lists the entries in which any version is a draft. */
+  listEverDrafted(origin: string): readonly Versions[] {
+    return this.loadAll(`where origin = ? and instr(line, '"draft":')`, origin);
+  }
+
   /** Lists the entries that a `Replaces` field names. */
   listClaimed(origins?: readonly string[]): readonly Versions[] {
     const claimed = [...this.indexClaimants().keys()].map((key) => {

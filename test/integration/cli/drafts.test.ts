@@ -2,11 +2,14 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { requireConnection, updateConnection } from '../../../core/client/state/connection-file';
 import { startAgent } from '../../support/agent-client';
 import { clone, commit, edit, git } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { type CliProject, connect, logOf, newProject, projectAt } from '../../support/projects';
+import { secretSamples } from '../../support/secret-samples';
 import { createTwoClones, json, output } from '../../support/two-clones';
 
 interface ReadEntry {
@@ -170,6 +173,79 @@ describe('drafts and proposals (needs Git)', () => {
     squash(bob);
     await output(bob, 'sync');
     assert.deepEqual(await read(), [`current: ${THIRTY}`, 'obsolete: Retry twice.']);
+  });
+
+  it('counts after its merge, although an earlier draft was merged while it was open', async () => {
+    const { ada, bob } = await setUp();
+    const draftEdit = async (from: string, to: string): Promise<void> => {
+      edit(ada, 'DECISIONS.md', from, to);
+      await output(ada, 'share', '--changed');
+      push(ada);
+    };
+    await draftEdit('thirty', 'ten');
+    git(bob, 'pull', '-q', 'origin', 'try');
+    git(bob, 'push', '-q');
+    await draftEdit('ten', 'two');
+    await output(bob, 'sync');
+    assert.deepEqual(await read(), [`current: ${TEN}`]);
+    squash(bob);
+    await output(bob, 'sync');
+    assert.deepEqual(await read(), ['current: Give up after two seconds.']);
+  });
+
+  it("neither makes a colleague's deletion count, nor blocks the default branch's", async () => {
+    const { ada, bob, id } = await setUp();
+    await addRival(ada, id);
+    git(bob, 'switch', '-qc', 'tidy');
+    assert.match(await output(bob, 'delete', id, '--yes', '--share'), /as a draft until tidy is merged/);
+    assert.deepEqual(await read(), [`current: ${THIRTY}`, `draft: ${TEN}`]);
+    await output(ada, 'share', '--id', id, '--replace');
+    git(bob, 'switch', '-q', 'main');
+    push(bob);
+    await output(bob, 'share', '--merged');
+    assert.deepEqual(await read(), [`draft: ${TEN}`, `obsolete: ${THIRTY}`]);
+  });
+
+  it('does not block a revert on the default branch', async () => {
+    const { ada, bob } = await setUp();
+    edit(bob, 'DECISIONS.md', 'thirty', 'ten');
+    await output(bob, 'share', '--changed');
+    push(bob);
+    git(ada, 'pull', '-q', 'origin', 'main');
+    edit(ada, 'DECISIONS.md', 'ten', 'two');
+    await output(ada, 'share', '--changed');
+    git(bob, 'revert', '--no-edit', 'HEAD');
+    git(bob, 'push', '-q');
+    await output(bob, 'share', '--merged');
+    assert.deepEqual(await read(), [`current: ${THIRTY}`]);
+  });
+
+  it('counts for a colleague who shares the merged entry, and if its author has allowed a secret', async () => {
+    const { ada, bob } = await setUp();
+    await output(ada, 'add', 'decision', 'Retries', '-m', 'Retry twice.', '--id', 'retries', '--share');
+    const example = `Keys look like ${secretSamples(1)[0]?.text ?? ''}`;
+    await output(ada, 'add', 'decision', 'Keys', '-m', example, '--id', 'keys');
+    await output(ada, 'share', '--id', 'keys', '--allow-secret');
+    push(ada);
+    squash(bob);
+    assert.doesNotMatch(await output(bob, 'share', '--id', 'retries'), /draft/);
+    assert.match(await output(bob, 'share', '--changed'), /no longer a draft: Keys/);
+    assert.doesNotMatch((await read()).join(), /draft:/);
+  });
+
+  it('is a draft even if it was queued before the folder knew that the hub has drafts', async () => {
+    const { ada } = await setUp();
+    const paths = projectPaths(ada.dir);
+    await updateConnection(paths, ada.env, await requireConnection(paths, ada.env), { drafts: undefined });
+    assert.match(await output(ada, 'add', 'convention', 'Use tabs', '--share'), /as a draft until try is merged/);
+  });
+
+  it('keeps the current decision if the one that is accepted again was never shared', async () => {
+    const { bob } = await setUp();
+    await output(bob, 'add', 'decision', 'Long timeout', '-m', 'Wait.', '--id', 'long');
+    await addRival(bob, 'long');
+    assert.match(await output(bob, 'accept', 'long'), /Readers still see "Short timeout" as current/);
+    assert.deepEqual(await read(), [`current: ${TEN}`, `current: ${THIRTY}`]);
   });
 
   it('is never promoted after it was retracted, nor by a clone of a working copy', async () => {

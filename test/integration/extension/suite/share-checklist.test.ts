@@ -47,7 +47,7 @@ story('capturing and sharing entries', () => {
       const all = group === undefined ? [] : feedTree.getChildren(group);
       const rows = all.filter((node) => node.kind === 'unshared').filter(({ source }) => source === paths.root);
       return (
-        rows.map(({ state, isDraft, title }) => `${isDraft ? 'draft' : state}: ${title}`).join('\n') ===
+        rows.map(({ state, isUnfinished, title }) => `${isUnfinished ? 'draft' : state}: ${title}`).join('\n') ===
           expected.join('\n') && rows
       );
     });

@@ -1,12 +1,17 @@
 import assert from 'node:assert/strict';
 import { applySplices } from '../../../../core/markdown/insert';
 import { parseContext } from '../../../../core/markdown/parse';
-import { findGap, isDraft, removeUnfilledFields } from '../../../../extension/share/unfinished-entry';
+import { findGap, isUnfinished, removeUnfilledFields } from '../../../../extension/share/unfinished-entry';
 
 const [CONTEXT, RATIONALE] = ['[Why? One sentence is enough]', '[Why this option? Optional]'];
 
 describe('an unfinished entry', () => {
-  const CASES: readonly (readonly [title: string, text: string, selected: string | undefined, isDraft: boolean])[] = [
+  const CASES: readonly (readonly [
+    title: string,
+    text: string,
+    selected: string | undefined,
+    isUnfinished: boolean,
+  ])[] = [
     ['a title and a sentence', 'Use UTC\n\nClocks disagreed.', undefined, false],
     ['a sentence and a prompt', `Use UTC\n\n**Context**: Clocks\n\n**Rationale**: ${RATIONALE}`, undefined, true],
     ['typed brackets', 'Use UTC\n\n**Context**: Clocks\n\n**Rationale**: [RFC 3339]', '[RFC 3339]', true],
@@ -32,14 +37,14 @@ describe('an unfinished entry', () => {
       false,
     ],
   ];
-  for (const [title, entryText, selected, expectedDraft] of CASES) {
+  for (const [title, entryText, selected, expectedUnfinished] of CASES) {
     it(`has ${title}`, () => {
       const text = `# Decisions\n\n## [2026-01-02-090000] ${entryText}\n`;
       const [entry] = parseContext('decision', text).entries;
       assert.ok(entry);
       const span = findGap(entry)?.span;
       assert.equal(span && text.slice(span.start, span.end), selected);
-      assert.equal(isDraft(entry), expectedDraft);
+      assert.equal(isUnfinished(entry), expectedUnfinished);
     });
   }
 });
