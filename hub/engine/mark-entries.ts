@@ -44,6 +44,9 @@ export const isClientOf = (client: string, person: string): boolean =>
 
 interface SelectedEntry extends MarkedEntry {
   readonly isRedacted: boolean;
+  readonly isDraft: boolean;
+  /** The hash of its text, which a redaction keeps. */
+  readonly hash: string;
 }
 
 /** Parses a line. @returns undefined if the line isn't an entry or doesn't match the selection (ignoring the ID) */
@@ -52,10 +55,11 @@ function parseSelectedEntry(line: LogLine, { origin, person, since, type }: Sele
   if (origin !== undefined && line.origin !== origin) return undefined;
   const storedLine = new StoredLine(line.bytes);
   const { id, sequence, bytes, parts } = storedLine;
-  const { client, received_at } = parseLineTail(storedLine);
+  const { client, received_at, meta, content_sha256: hash } = parseLineTail(storedLine);
   if (person !== undefined && !isClientOf(client, person)) return undefined;
   if (since !== undefined && Date.parse(received_at) < Date.parse(since)) return undefined;
-  return { id, origin: line.origin, type: line.type, client, sequence, isRedacted: isRedactedLine(bytes, parts) };
+  const [isRedacted, isDraft] = [isRedactedLine(bytes, parts), meta?.draft !== undefined];
+  return { id, origin: line.origin, type: line.type, client, sequence, isRedacted, isDraft, hash };
 }
 
 /** The maximum number of passes that look for entries shared while marking was in progress. */
@@ -226,6 +230,19 @@ const toMarkedEntries = (entries: readonly SelectedEntry[]): readonly MarkedEntr
     .slice(0, MAX_LISTED_ENTRIES)
     .map(({ id, type, origin, client, sequence }) => ({ id, type, origin, client, sequence }));
 
+/** A user may mark their own versions, and those that repeat one of their drafts, as any clone does after a merge. */
+function selectPermitted(entries: readonly SelectedEntry[], { ownership }: MarkAuthor): readonly SelectedEntry[] {
+  if (ownership === undefined) return entries;
+  const [seenHashes, ownHashes] = [new Set<string>(), new Set<string>()];
+  return entries.filter(({ client, isDraft, hash }) => {
+    const isOwn = ownership.isAuthor(client);
+    // Copying someone's text into a draft doesn't make it one's own.
+    if (isOwn && isDraft && !seenHashes.has(hash)) ownHashes.add(hash);
+    seenHashes.add(hash);
+    return isOwn || ownHashes.has(hash);
+  });
+}
+
 /**
  * Marks the selected entries. Entries that are already marked are skipped, so requests are idempotent.
  * @throws HubError
@@ -240,7 +257,6 @@ export async function markEntries(
   checkAuthorPermission(author, request);
   const { mark, of: selection } = request;
   if (changesFlag(mark)) return flagEntry({ engine, summary, author }, request);
-  const mayMark = ({ client }: SelectedEntry): boolean => author.ownership?.isAuthor(client) ?? true;
   const markedSequences = new Set<number>();
   const isMarked = ({ sequence, isRedacted }: SelectedEntry): boolean =>
     isRedacted ||
@@ -251,7 +267,8 @@ export async function markEntries(
   for (let round = 1; ; round++) {
     const entries = await findEntries({ engine, summary, author }, selection);
     if (entries.length === 0) throw createNoEntriesError(selection);
-    const permittedEntries = entries.filter(mayMark);
+    const permittedEntries = selectPermitted(entries, author);
+    const permitted = new Set(permittedEntries);
     if (permittedEntries.length === 0) {
       const message =
         'This entry was written by another user. Ask them to retract it, or ask an operator to run: ctx hub redact';
@@ -262,7 +279,7 @@ export async function markEntries(
       const report = {
         count: permittedEntries.length,
         entries: toMarkedEntries(permittedEntries),
-        others: toMarkedEntries(entries.filter((entry) => !mayMark(entry))),
+        others: toMarkedEntries(entries.filter((entry) => !permitted.has(entry))),
       };
       if (mark !== 'redacted') return report;
       return { ...report, copies: toMarkedEntries(await findCopiesOnHub({ engine, summary, author }, entries)) };

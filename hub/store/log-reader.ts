@@ -45,7 +45,9 @@ export class StoredLine implements LogLine {
 }
 
 /** Parses the fields that follow a line's content. */
-export function parseLineTail(line: LogLine): Pick<StoredEntry, 'client' | 'received_at' | 'supersedes'> {
+export function parseLineTail(
+  line: LogLine,
+): Pick<StoredEntry, 'client' | 'received_at' | 'supersedes' | 'meta' | 'content_sha256'> {
   const { bytes, parts } = line instanceof StoredLine ? line : new StoredLine(line.bytes);
   return JSON.parse(`{${Buffer.from(bytes.subarray(parts.tailStart, parts.tailEnd)).toString('utf8')}}`) as StoredEntry;
 }
