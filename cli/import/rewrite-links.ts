@@ -42,12 +42,18 @@ export function createLinkRewriter(
     ]),
   );
 
+  // On an Antora site, links start at the module's `pages` folder, and images at its `images` folder.
+  const [module] = /^(?:.*\/)?modules\/[^/]+(?=\/pages\/)/.exec(source) ?? [];
+  const antoraFolders =
+    module === undefined ? [] : ['pages', 'images', 'assets/images'].map((name) => `${module}/${name}`);
+
   /** Returns '' for an anchor and `undefined` for a URL. */
   function resolve(target: string): string | undefined {
     if (target === '' || /^(?:[a-z][a-z\d+.-]*:|\/\/|[^?#]*:\/\/)/i.test(target)) return undefined;
     const targetPath = unescape(unescapeDestination(target.trim()).split(/[?#]/, 1)[0] ?? '');
     const folder = targetPath.startsWith('/') ? '/' : path.posix.dirname(source);
-    const file = targetPath === '' ? '' : path.posix.join(folder, targetPath).replace(/^\//, '');
+    const candidates = [folder, ...antoraFolders].map((base) => path.posix.join(base, targetPath).replace(/^\//, ''));
+    const file = targetPath === '' ? '' : (candidates.find(exists) ?? candidates[0] ?? '');
     // `[license](LICENSE)` is a link, but `handlers[0](event)` is code.
     return /[./#]/.test(target) || exists(file) ? file : undefined;
   }

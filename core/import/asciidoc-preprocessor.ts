@@ -73,9 +73,6 @@ class Preprocessor {
     return text.replaceAll(ATTRIBUTE_REFERENCE, (match, escape: string, name: string | undefined) => {
       if (name === undefined) return match;
       if (escape !== '') return match.slice(1);
-      const propertyLine = this.propertyLines.get(name.toLowerCase());
-      if (propertyLine !== undefined && /^\W*\p{L}[\p{L} ]{0,40}\W{1,5}\{/u.test(text.slice(0, 60)))
-        this.lines[propertyLine] = '';
       return this.limit(this.attributes.get(name.toLowerCase()) ?? match);
     });
   }
@@ -148,6 +145,7 @@ class Preprocessor {
       // The author and revision lines below the title don't end the header.
       const isInHeader = this.sectionCount === 0 && this.lines.slice(-2).some((above) => above.startsWith('= '));
       this.isInParagraph = /[\p{L}\p{N}]/u.test(line) && !isHeading && !isInHeader && !BLOCK_ATTRIBUTES.test(line);
+      this.dropShownProperty(line);
       const imagesFolder = this.attributes.get('imagesdir') ?? '';
       const addFolder = (macro: string): string => `${macro}${this.limit(imagesFolder)}/`;
       const expandedText = this.expand(text);
@@ -155,6 +153,14 @@ class Preprocessor {
         imagesFolder === '' ? expandedText : expandedText.replaceAll(/\bimage::?(?![\s:/]|https?:)/g, addFolder),
       );
     }
+  }
+
+  /** A line such as `* Status: approved` takes the place of the hidden attribute, whatever that says. */
+  private dropShownProperty(line: string): void {
+    const [, label = '', reference = label] =
+      /^\W{0,9}(\p{L}[\p{L} ]{0,40})(?:\W{1,5}\{([\w-]{1,80})\}|[*_]{0,2}:[*_: ]{1,5}\p{L})/u.exec(line) ?? [];
+    const index = this.propertyLines.get(reference.trim().toLowerCase());
+    if (index !== undefined) this.lines[index] = '';
   }
 
   private readAttribute([line, unsetBefore, rawName = '', unsetAfter, firstPart = '']: RegExpExecArray): void {

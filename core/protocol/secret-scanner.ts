@@ -161,7 +161,8 @@ const HASH_NAME = /^(?:sha-?\d|md5)/i;
 const HASH_OR_URL_CONTEXT = /sha-?\d|md5|hash|digest|checksum|integrity|fingerprint|:\/\//i;
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/gi;
-const PLAIN_WORD = /^(?:[A-Z]?[a-z]{2,}(?:[A-Z][a-z]{2,}){0,4}|[A-Z]{1,12}|[a-z])?\d{0,8}$/;
+const PLAIN_WORD =
+  /^(?:[A-Z]?[a-z]{2,}(?:[A-Z][a-z]{2,}){0,4}|[A-Z]{1,12}|[a-z]|[a-z]{3,12}\d{1,4}[a-z]{2,12})?\d{0,8}$/;
 /** Some services issue keys in the form `sdk-<uuid>`. */
 const KEY_WORD = /^(?:[prs]k|api|sdk|mob|pat|auth|sess(?:ion)?)$|key|token|secret|pass|pwd|cred/i;
 

@@ -82,6 +82,22 @@ describe('importing records', () => {
     assert.match(content, /notes \(adr\/NOTES\)[^]*`\[h\]\(h\.md\)` handlers\[0\]\(event\)[^]*\*\*Record\*\*: ADR-12/);
   });
 
+  it("resolves an Antora page's links from its module's folders", async () => {
+    const files = {
+      'pages/adr/1-a.adoc': '= A\n\n== Decision\n\nSee xref:adr/2-b.adoc[] and image:c.png[].',
+      'pages/adr/2-b.adoc': '',
+      'images/c.png': '',
+    };
+    for (const [name, text] of Object.entries(files)) {
+      const file = path.join(project.dir, 'modules/m', name);
+      fs.mkdirSync(path.dirname(file), { recursive: true });
+      fs.writeFileSync(file, text);
+    }
+    succeeded(await project.ctx(['import', 'modules/m/pages/adr/1-a.adoc']));
+    const [{ content } = assert.fail()] = await list();
+    assert.match(content, /modules\/m\/pages\/adr\/2-b\.adoc and modules\/m\/images\/c\.png/);
+  });
+
   it('leaves a current record that 0.5.0 called "Accepted" unchanged', async () => {
     put({ 'a.md': `---\nstage: released\n---\n\n# ADR-7: Export${BODY}` });
     succeeded(await project.ctx(['import', 'adr']));

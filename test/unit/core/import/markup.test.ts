@@ -8,6 +8,7 @@ const convert = (extension: string, text: string): string => convertToMarkdown(`
 
 const CASES: Record<string, readonly (readonly [source: string, markdown: string])[]> = {
   adoc: [
+    ['= A\n:status: draft\n\n* Status: approved', '# A\n\n* Status: approved'],
     ['= A\n:toc: left\n:v: 2\n\n== B {v}\n\nTitle\n-----', '# A\n\n## B 2\n\n## Title'],
     ['a\n// no\nb\n\n/////\nno\n/////\n\n[comment]\nno\n\n[comment]\n--\nno\n\nno\n--\nc', 'a\nb\n\nc'],
     ['ifdef::internal[]\nno\nendif::[]\nifndef::internal[a]\nifeval::[1 > 2]\nno\nendif::[]', 'a'],

@@ -29,7 +29,13 @@ describe('secrets', () => {
 
   it('do not include a UUID with ordinary words around it, unless a word suggests a key', () => {
     const uuid = ['7c2f4a90', '3b1d', '4e6f', '8a25', '9d0c1e5b7f34'].join('-');
-    for (const text of [`order-${uuid}`, `INV_${uuid.toUpperCase()}.`, `test-run-${uuid}-retry2`, `report-${uuid}.pdf`])
+    for (const text of [
+      `order-${uuid}`,
+      `INV_${uuid.toUpperCase()}.`,
+      `test-run-${uuid}-retry2`,
+      `report-${uuid}.pdf`,
+      `test21obc-${uuid}`,
+    ])
       assert.equal(findSecret(inEntry(text)), undefined, text);
     for (const text of [`sdk-${uuid}`, `apikey-${uuid}`, `token: order-${uuid}`, `acme-${uuid}-x7Kq9Zt2Lm4P`])
       assert.notEqual(findSecret(inEntry(text)), undefined, text);
