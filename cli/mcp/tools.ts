@@ -184,7 +184,7 @@ async function describeSimilarEntries(
 function describeSharing({ steps: [step, ...retirements] }: ChangeResult): string {
   const notes = retirements.map((retirement) => {
     const note = describeUnsent(retirement);
-    return note === '' ? '' : ` Readers of ${retirement.id} were not notified of the replacement.${note}`;
+    return note === '' ? '' : ` The new status of ${retirement.id} was not shared.${note}`;
   });
   const describeNewEntry = (): string => {
     if (step?.outcome?.kind === 'shared') return ` Shared with the team.${describeDraft(step)}`;

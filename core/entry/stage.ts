@@ -5,6 +5,9 @@ import { type EntryStatus, getEntryStatus } from './status';
 export const STAGES = ['draft', 'proposed', 'current', 'obsolete'] as const;
 export type Stage = (typeof STAGES)[number];
 
+/** The `meta.tool` of a version that makes a draft count although it wasn't merged. */
+export const ACCEPT_TOOL = 'ctx-accept';
+
 export interface RelatedEntry {
   readonly project: string;
   readonly id: string;

@@ -4,6 +4,7 @@
  */
 import { type EntryMeta, type EntryType, getTitle } from '../entry/entry';
 import {
+  ACCEPT_TOOL,
   type LifecycleFields,
   type RelatedEntry,
   type Stage,
@@ -111,7 +112,7 @@ export function findWritingVersion(versions: readonly Version[], version: Versio
 const toNumber = ([{ sequence }]: Versions): number | undefined => (Number.isFinite(sequence) ? sequence : undefined);
 
 function describeAuthorship(versions: Versions, shown: Version): LifecycleFields {
-  const [first] = versions;
+  const [[first], newest] = [versions, getNewest(versions)];
   const writing = findWritingVersion(versions, shown);
   const { client, received_at: at } = writing;
   const hasFirstVersion = first.supersedes === undefined;
@@ -123,7 +124,7 @@ function describeAuthorship(versions: Versions, shown: Version): LifecycleFields
     ...(hasFirstVersion &&
       first.client !== undefined && { author: first.client, ...(isImported && { imported: true }) }),
     ...(isEdit && client !== undefined && at !== undefined && { edited: { client, at } }),
-    ...(isMerge(versions, getNewest(versions)) && { merged: true }),
+    ...(isMerge(versions, newest) && newest.meta?.tool !== ACCEPT_TOOL && { merged: true }),
   };
 }
 
@@ -144,15 +145,14 @@ export function listOpenDrafts(versions: Versions): readonly Version[] {
 }
 
 /** Describes the newest version, if it doesn't count yet. */
-function describePending(versions: Versions, shown: Version, stage: Stage): LifecycleFields {
+function describePending(versions: Versions, shown: Version, isMoot: boolean): LifecycleFields {
   const newest = getNewest(versions);
   const { client = '', content, meta } = newest;
   const draft = { client, ...(meta?.draft !== undefined && { branch: meta.draft, url: findBranchUrl(meta) }) };
   if (newest === shown) return isDraft(newest) ? { draft } : {};
   if (content === shown.content) return {};
   const proposed = { title: getTitle(content), content, standing: getEntryStatus(newest) };
-  // There is nothing left to announce about the retirement of an entry that is obsolete anyway.
-  return stage === 'obsolete' && isRetired(newest) ? { proposed } : { draft, proposed };
+  return isMoot && isRetired(newest) ? { proposed } : { draft, proposed };
 }
 
 function memoize<T>(compute: (versions: Versions) => T): (versions: Versions) => T {
@@ -183,7 +183,10 @@ export class Lifecycles {
     const shown = (hasWon ? listFinal(versions).findLast(isAccepted) : undefined) ?? counted ?? getNewest(versions);
     const stage = this.getStage(versions, shown, end !== versions, hasWon);
     const rival = stage === 'current' ? this.findRival(versions) : undefined;
-    const pending = describePending(versions, shown, stage);
+    // There is nothing to announce about a retirement if the entry is obsolete anyway, or its successor was withdrawn.
+    const successor = this.findNamedSuccessor(getNewest(versions));
+    const isAbandoned = successor !== undefined && isRetired(getNewest(successor)) && !hasEverCounted(successor);
+    const pending = describePending(versions, shown, stage === 'obsolete' || isAbandoned);
     const fields = {
       ...describeAuthorship(versions, shown),
       ...(hasWon && pending.draft?.branch === undefined ? { proposed: pending.proposed } : pending),

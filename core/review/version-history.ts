@@ -1,5 +1,5 @@
 /** Lists an entry's versions with what each of them changed, for `ctx history` and the web UI. No I/O. */
-import type { RelatedEntry } from '../entry/stage';
+import { ACCEPT_TOOL, type RelatedEntry } from '../entry/stage';
 import { getEntryStatus } from '../entry/status';
 import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
 import { getPersonName } from '../entry/entry';
@@ -71,8 +71,10 @@ function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
       const change = version.supersedes === undefined ? firstChange : 'edited';
       return { ...header, change, removed: [], added: splitLines(content) };
     }
-    if (!isDraft(version) && findWritingVersion(versions, version) !== version)
-      return { ...header, change: isMerge(versions, version) ? 'merged' : 'repeated', removed: [], added: [] };
+    if (!isDraft(version) && findWritingVersion(versions, version) !== version) {
+      const change = meta?.tool === ACCEPT_TOOL ? 'accepted' : isMerge(versions, version) ? 'merged' : 'repeated';
+      return { ...header, change, removed: [], added: [] };
+    }
     const lines = { removed: listExtraLines(base.content, content), added: listExtraLines(content, base.content) };
     return { ...header, change: classifyEdit(version, base), ...lines };
   });

@@ -2,7 +2,7 @@
 import { HubError } from '../../base/errors';
 import type { PublishedEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { type Stage, STAGES_BY_STATUS } from '../../entry/stage';
+import { ACCEPT_TOOL, type Stage, STAGES_BY_STATUS } from '../../entry/stage';
 import { getEntryStatus } from '../../entry/status';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { setStatusField } from '../../markdown/metadata-fields';
@@ -74,7 +74,7 @@ async function planCounting(
   const isInFile = item.location !== undefined && item.newerVersion === undefined && state !== 'deleted';
   const version = {
     ...buildCountingVersion(text),
-    ...(!isInFile && { meta: { via: VIA_NO_FILE } }),
+    meta: { tool: ACCEPT_TOOL, ...(!isInFile && { via: VIA_NO_FILE }) },
   };
   return { ...toSendingStep(item, version), location: isInFile ? item.location : undefined, countsNow: true };
 }

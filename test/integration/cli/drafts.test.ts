@@ -248,6 +248,17 @@ describe('drafts and proposals (needs Git)', () => {
     assert.deepEqual(await read(), [`current: ${TEN}`, `current: ${THIRTY}`]);
   });
 
+  it('can be retracted by its author after a colleague has made it count', async () => {
+    const { ada, bob, id } = await setUp();
+    await addRival(ada, id);
+    push(ada);
+    squash(bob);
+    await output(bob, 'sync');
+    await output(ada, 'retract', 'short');
+    assert.ok(listLines().every(({ content }) => !content.includes(TEN)));
+    assert.deepEqual(await read(), [`current: ${THIRTY}`]);
+  });
+
   it('is never promoted after it was retracted, nor by a clone of a working copy', async () => {
     const { ada, bob, id } = await setUp();
     await addRival(ada, id);
@@ -294,6 +305,19 @@ describe('drafts and proposals (needs Git)', () => {
       /^No longer a draft: Short timeout.*\nRetired: Payment timeout/m,
     );
     assert.deepEqual(await read(), [`current: ${TEN}`, `obsolete: ${THIRTY}`]);
+    const history = await output(reader, 'history', `shop${count}/short`);
+    assert.match(history, /ada accepted/);
+    assert.doesNotMatch(history, /merged/);
+  });
+
+  it('leaves no note on the entry that it would have replaced, once it is withdrawn', async () => {
+    const { ada, id } = await setUp();
+    await addRival(ada, id);
+    commit(ada);
+    git(ada, 'switch', '-q', 'main');
+    git(ada, 'branch', '-qD', 'try');
+    await output(ada, 'delete', 'short', '--share', '--yes');
+    assert.doesNotMatch(await output(reader, 'show', `shop${count}/${id}`), /draft/i);
   });
 
   it('accepts a proposal and reverses that twice, with one current decision at each step', async () => {
