@@ -36,7 +36,11 @@ export interface PacketOptions extends JsonFlag {
   readonly diff?: string | true;
 }
 
-const toPacketEntry = (entry: ProjectEntry): PacketEntry => ({ ...entry, content: removeQuestions(entry.content) });
+const toPacketEntry = (entry: ProjectEntry): PacketEntry => ({
+  ...entry,
+  content: removeQuestions(entry.content),
+  proposed: entry.proposed && { ...entry.proposed, content: removeQuestions(entry.proposed.content) },
+});
 
 function packetToJson({
   text,

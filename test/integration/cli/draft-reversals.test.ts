@@ -1,6 +1,6 @@
 /** Drafts and replacements in the less common orders, as a reader in another repository sees them. */
 import assert from 'node:assert/strict';
-import { commit, git } from '../../support/git';
+import { commit, edit, git } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { type CliProject, connect, newProject } from '../../support/projects';
@@ -52,6 +52,18 @@ describe('reversals of decisions (needs Git)', () => {
     push(later(ada));
     await output(ada, 'sync');
     assert.deepEqual(await listCurrent(), ['Payment timeout']);
+  });
+
+  it("leaves a draft's search questions out of the context packet, like those of any other version", async () => {
+    const { ada, id } = await setUp();
+    edit(ada, 'DECISIONS.md', 'ten seconds.', 'ten seconds.\n\n**Questions**: How long do we wait?');
+    await output(ada, 'share', '--changed');
+    push(ada);
+    git(ada, 'switch', '-qc', 'try');
+    await output(ada, 'accept', id);
+    const packet = await output(reader, 'agent', '--include-hub', '--json');
+    assert.match(packet, /"counted":/);
+    assert.doesNotMatch(packet, /How long do we wait/);
   });
 
   it("doesn't take an earlier reversal in an outdated clone for the merge of a draft", async () => {
