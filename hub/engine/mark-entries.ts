@@ -55,7 +55,7 @@ function parseSelectedEntry(line: LogLine, { origin, person, since, type }: Sele
   if (origin !== undefined && line.origin !== origin) return undefined;
   const storedLine = new StoredLine(line.bytes);
   const { id, sequence, bytes, parts } = storedLine;
-  const { client, received_at, meta, content_sha256: hash } = parseLineTail(storedLine);
+  const { client, received_at, meta, content_sha256: hash = id } = parseLineTail(storedLine);
   if (person !== undefined && !isClientOf(client, person)) return undefined;
   if (since !== undefined && Date.parse(received_at) < Date.parse(since)) return undefined;
   const [isRedacted, isDraft] = [isRedactedLine(bytes, parts), meta?.draft !== undefined];
