@@ -255,7 +255,7 @@ story('ctx review (needs Git)', () => {
     ] as const) {
       const { code, stderr } = await web.ctx(args, input);
       assert.equal(code, 64, stderr);
-      assert.match(stderr, /This decision belongs to shop.*ctx flag/);
+      assert.match(stderr, /This (?:entry|decision) belongs to shop.*ctx flag/);
     }
     assert.match((await web.ctx(['review', 'confirm', 'none'])).stderr, /No entry has the ID "none"/);
   });

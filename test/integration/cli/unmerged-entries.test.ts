@@ -20,7 +20,7 @@ describe('entries that were never merged (needs Git)', () => {
   const realNow = Date.now;
 
   const addSpike = (project = ada): Promise<string> =>
-    output(project, 'add', 'decision', SPIKE, '-m', 'Fewer round trips.', '--share');
+    output(project, 'add', 'learning', SPIKE, '-m', 'Fewer round trips.', '--share');
   const onBranch = async (work: () => Promise<unknown>): Promise<void> => {
     git(ada, 'checkout', '-qb', 'spike');
     await work();
@@ -28,10 +28,11 @@ describe('entries that were never merged (needs Git)', () => {
     git(ada, 'checkout', '-q', 'main');
   };
   const abandon = (): string => git(ada, 'branch', '-qD', 'spike');
+  /** The status lists only the user's own work. */
   const follow = async (project: CliProject, command: string): Promise<unknown> =>
     output(
       project,
-      ...findAdvice(await output(project, 'status'), command)
+      ...findAdvice(await output(project, project === ada ? 'status' : 'review'), command)
         .split(' ')
         .slice(1),
     );
