@@ -3,6 +3,7 @@ import type { Action } from './action';
 import { getState } from './check-answers';
 import { ENTRY_ACTIONS } from './entry-actions';
 import type { State } from './expected-states';
+import { findAwaited } from './queries';
 import { History, pull } from './repository';
 import { Surfaces } from './surfaces';
 import { syncAndCheck } from './sync';
@@ -19,6 +20,9 @@ interface Remedy {
 const merge: Remedy = { advice: /\b(?:pull|merge)\b/i, follow: ({ model }, folder) => pull(model, folder, 'merge') };
 
 function chooseRemedy({ model }: World, folder: Folder, topic: Topic, state: State): Remedy | undefined {
+  const awaited = findAwaited(model, folder.name, topic);
+  if (state === 'edited' && awaited !== undefined)
+    return { advice: /ctx share --id/, follow: (world) => ENTRY_ACTIONS.share.run(world, folder, awaited) };
   if (state === 'edited') return { advice: /ctx share --changed/, follow: ENTRY_ACTIONS['share-changed'].run };
   // Deleting a rule counts as changing it, unless a teammate has a newer version.
   const deletionAdvice =

@@ -5,6 +5,8 @@
 import { readEditor } from './editor';
 import { listExpectedStates, type State } from './expected-states';
 import type { Model, Version } from './model';
+import { findAwaited } from './queries';
+import { listCounted } from './reader';
 import { History } from './repository';
 import { type Listed, type Status, Surfaces } from './surfaces';
 import { describeText, findTopic, isSameText, KINDS, parseText, type Text, type Topic, TOPICS } from './texts';
@@ -36,14 +38,10 @@ class AnswerCheck {
 
   private expect(condition: boolean, kind: string, topic: Topic, seen: unknown): void {
     if (condition) return;
-    const versions = this.model.getVersions(topic).map((version) => {
-      const { sequence, wish, isDraft, isRetracted } = version;
-      return `#${sequence} ${describeText(version)} from ${wish.folder ?? 'no folder'}${isDraft ? ', draft' : ''}${isRetracted ? ', retracted' : ''}`;
-    });
     const lines = [
       `Entry: ${topic}, which is ${getState(this.status, topic)} according to ctx status`,
       `File:  ${describeText(this.model.getFile(this.folder.name, topic))}`,
-      `Hub:   ${versions.join('; ')}`,
+      `Hub:   ${this.model.describe(topic)}`,
       `Seen:  ${typeof seen === 'string' ? seen : JSON.stringify(seen)}`,
     ];
     expectThat(false, kind, lines.join('\n'));
@@ -59,8 +57,10 @@ class AnswerCheck {
   private getNewer(topic: Topic): Version | undefined {
     const [versions, file] = [this.model.getVersions(topic), this.model.getFile(this.folder.name, topic)];
     const own = versions.findLast((version) => isSameText(version, file));
-    const final = versions.findLast(({ isDraft }) => !isDraft);
-    return own !== undefined && final !== undefined && own.sequence < final.sequence ? final : versions.at(-1);
+    const final = this.model.getFinal(topic);
+    return own !== undefined && final !== undefined && own.sequence < final.sequence
+      ? final
+      : this.model.getVisible(topic);
   }
 
   checkStatus(): void {
@@ -171,7 +171,9 @@ class AnswerCheck {
         );
       for (const { word } of this.model.getVersions(topic).filter((version) => version.word !== file?.word))
         this.expect(
-          !has(word) || word === this.model.getVisible(topic)?.word || word === this.model.getFinal(topic)?.word,
+          !has(word) ||
+            word === this.model.getVisible(topic)?.word ||
+            listCounted(this.model, topic).some((counted) => counted.word === word),
           `2: ${surface} gives old or retracted text`,
           topic,
           prose,
@@ -242,7 +244,9 @@ class AnswerCheck {
       // The checklist also offers to remove a deleted rule for its followers.
       const mayBeOffered = SHAREABLE_STATES.includes(state) || (state === 'deleted' && KINDS[topic] === 'rule');
       this.expect(
-        offered.has(topic) ? mayBeOffered : state !== 'edited',
+        offered.has(topic)
+          ? mayBeOffered
+          : state !== 'edited' || offered.has(findAwaited(this.model, this.folder.name, topic)),
         `1: the editor's checklist is wrong for ${state}`,
         topic,
         [...offered],

@@ -68,7 +68,10 @@ export async function recordSharing(
   const origin = { folder: folder.name, user: FOLDERS[folder.name].user, afterSequence: model.lastSequence };
   const history = new History(folder);
   const wishes = choices.flatMap(({ what, isRequired = false, ...choice }): Wish[] => {
-    const text = what === 'file' ? texts.get(choice.topic) : { word: undefined, isRetired: what === 'retirement' };
+    const text =
+      what === 'file'
+        ? texts.get(choice.topic)
+        : { word: undefined, isRetired: what === 'retirement', isProposed: undefined };
     if (text === undefined) return [];
     const isOnBranch =
       KINDS[choice.topic] === 'decision' && !model.isReleased(folder.name) && !history.isOnDefaultBranch();
@@ -79,6 +82,7 @@ export async function recordSharing(
         ...choice,
         word: text.word,
         isRetired: text.isRetired,
+        isProposed: text.isProposed,
         merged,
         isPromised: isRequired && isAccepted,
       },

@@ -85,6 +85,8 @@ async function endEntry(
   const { code, stdout, stderr } = answer;
   const oldTopic = model.replaced.get(topic);
   if (oldTopic === undefined || !wasCurrent || code !== 0 || model.isReleased(folder.name)) return answer;
+  // A teammate's version outlasts a retraction, and still replaces the entry.
+  if (args[0] === 'retract' && model.getVisible(topic) !== undefined) return answer;
   const isLeftObsolete = model.getFile(folder.name, oldTopic)?.verdict.includes(getId(model, topic)) === true;
   const isNamed = (stdout + stderr).includes(formatTitle(oldTopic));
   expectThat(!isLeftObsolete || isNamed, '4: the team is silently left without a decision', stdout + stderr);
@@ -127,6 +129,22 @@ async function replace(world: World, folder: Folder, oldTopic: Topic, shouldShar
   model.replaced.set(topic, oldTopic);
   const flags = ['--replaces', getId(model, oldTopic), ...(shouldShare ? ['--share'] : [])];
   await add(world, folder, topic, flags, chooseForReplacement(model, folder.name, topic, oldTopic, shouldShare));
+}
+
+/** A proposal changes nothing about the entry that it would replace, except in the previous release. */
+async function propose(world: World, folder: Folder, oldTopic?: Topic): Promise<void> {
+  const { model } = world;
+  const topic = findUnusedDecision(model);
+  if (topic === undefined) return;
+  const flags = ['--status', 'Proposed', '--share'];
+  const choices: Choice[] = [{ topic, what: 'file', isRequired: true }];
+  if (oldTopic === undefined) return add(world, folder, topic, flags, choices);
+  const oldText = model.getFile(folder.name, oldTopic);
+  model.replaced.set(topic, oldTopic);
+  const retirement = model.isReleased(folder.name) ? ifShared(model, folder.name, oldTopic) : [];
+  await add(world, folder, topic, [...flags, '--replaces', getId(model, oldTopic)], [...choices, ...retirement]);
+  const isKept = isSameText(model.getFile(folder.name, oldTopic), oldText);
+  expectThat(isKept || model.isReleased(folder.name), '5: a proposal retired an entry', oldTopic);
 }
 
 /** `ctx review` also sends unshared edits. Without a terminal to ask in, it must say that it did. */
@@ -175,6 +193,12 @@ export const ENTRY_ACTIONS = {
     canRun: canReplace,
     run: (world, folder, topic) => replace(world, folder, topic, true),
   },
+  propose: {
+    weight: 1,
+    canRun: (model) => findUnusedDecision(model) !== undefined,
+    run: (world, folder) => propose(world, folder),
+  },
+  'propose-replacement': { weight: 4, hasTopic: true, canRun: canReplace, run: propose },
   'edit-file': { weight: 6, hasTopic: true, canRun: isInFile, run: editFile },
   'edit-commit': {
     weight: 5,

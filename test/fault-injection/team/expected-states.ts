@@ -98,6 +98,8 @@ function listOverDraft(
   if (model.getVersions(file.topic).some((version) => isSameText(file, version))) return states;
   if (isMerged(draft, history.readMerged(file.topic)) || history.has(draft, 'origin/main', '^HEAD')) return states;
   const final = model.getVersions(file.topic).findLast(({ isDraft }) => !isDraft);
+  // Without the erased text, ctx may be unable to tell what the file is based on.
+  if (final?.isRetracted === true) return [...states, 'edited'];
   const finalStates = final === undefined ? (['edited'] as const) : listWithFile(model, folder, history, file, final);
   return [...new Set([...states.filter((state) => state !== 'diverged'), ...finalStates])];
 }

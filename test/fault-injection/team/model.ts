@@ -34,7 +34,7 @@ export interface LogLine {
   readonly sequence: number;
   readonly client: string;
   readonly content: string;
-  readonly meta?: { readonly draft?: string | undefined; readonly tool?: string | undefined } | undefined;
+  readonly meta?: Readonly<Partial<Record<'draft' | 'tool' | 'via', string | undefined>>> | undefined;
   readonly mark?: { readonly kind: string; readonly sequences?: readonly number[] | undefined } | undefined;
 }
 
@@ -47,6 +47,8 @@ export interface Wish {
   /** Undefined if only the status is to change, so that the word must be one that readers already have. */
   readonly word: string | undefined;
   readonly isRetired: boolean;
+  /** Undefined if either will do, as for a restored entry, which gets its earlier status. */
+  readonly isProposed?: boolean | undefined;
   /** The length of the hub's log when the user made the choice. */
   readonly afterSequence: number;
   /** Set if the choice was made on a branch, and is about a decision. The previous release has no drafts. */
@@ -66,6 +68,8 @@ export interface Version extends Text {
   readonly wish: Wish;
   readonly isDraft: boolean;
   isRetracted: boolean;
+  /** The users who have run ctx online while readers could get it. */
+  readonly receivers: Set<User>;
 }
 
 /** The erasure of an entry's newest version, and possibly of earlier ones. */
@@ -135,6 +139,15 @@ export class Model {
     return this.getNewest(topic)?.isRetracted === false ? listOpenDrafts(visible) : [];
   }
 
+  describe(topic: Topic): string {
+    const versions = this.getVersions(topic).map((version) => {
+      const { sequence, wish, isDraft, isRetracted } = version;
+      const notes = [wish.folder ?? wish.user, isDraft && 'draft', isRetracted && 'retracted'].filter(Boolean);
+      return `#${sequence} ${describeText(version)} (${notes.join(', ')})`;
+    });
+    return `${topic}: ${versions.join('; ')}`;
+  }
+
   getWishes(folder: FolderName, topic?: Topic): readonly Wish[] {
     return this.wishes.filter((wish) => wish.folder === folder && (topic ?? wish.topic) === wish.topic);
   }
@@ -161,9 +174,12 @@ export class Model {
   }
 
   /** Whether the hub has what the user wanted to share, so that there was nothing to send. */
-  isFulfilled({ topic, word, isRetired }: Wish): boolean {
+  isFulfilled({ topic, word, isRetired, isProposed }: Wish): boolean {
     return this.getVersions(topic).some(
-      (version) => version.isRetired === isRetired && (word ?? version.word) === version.word,
+      (version) =>
+        version.isRetired === isRetired &&
+        (isProposed ?? version.isProposed) === version.isProposed &&
+        (word ?? version.word) === version.word,
     );
   }
 
@@ -194,6 +210,7 @@ export class Model {
   activate(folder: FolderName): void {
     this.activeFolder = folder;
     if (this.isOffline(folder)) return;
+    for (const { receivers, isRetracted } of this.log) if (!isRetracted) receivers.add(FOLDERS[folder].user);
     for (const { informedUsers } of this.retractions.values()) informedUsers.add(FOLDERS[folder].user);
   }
 
@@ -253,16 +270,16 @@ export class Model {
     if (folder === undefined || !isMerged(text, this.readMerged(folder, topic)))
       throw new Violation('5: an unmerged draft was promoted', arrival);
     const wish = { folder: undefined, user: FOLDERS[folder].user, topic, word, isRetired, afterSequence: sequence };
-    this.append({ ...text, sequence, wish, isDraft: false, isRetracted: false });
+    this.append({ ...text, sequence, wish, isDraft: false });
   }
 
-  private append(version: Version): void {
+  private append(version: Omit<Version, 'isRetracted' | 'receivers'>): void {
     const { topic, verdict } = version;
     if (KINDS[topic] === 'rule' || verdict !== this.getNewest(topic)?.verdict) this.flaggedTopics.delete(topic);
-    this.log.push(version);
+    this.log.push({ ...version, isRetracted: false, receivers: new Set([version.wish.user]) });
   }
 
-  private addVersion(text: Arrival, { sequence, client }: LogLine): void {
+  private addVersion(text: Arrival, { sequence, client, meta }: LogLine): void {
     const { topic, word, isRetired } = text;
     const isKnownWord = word === '' || this.getVersions(topic).some((old) => old.word === word);
     const matchingWishes = this.wishes.filter(
@@ -270,6 +287,7 @@ export class Model {
         client.startsWith(`${candidate.user}@`) &&
         candidate.topic === topic &&
         candidate.isRetired === isRetired &&
+        (candidate.isProposed ?? text.isProposed) === text.isProposed &&
         (candidate.word === undefined ? isKnownWord : candidate.word === word),
     );
     // If several of a user's folders wanted to share this text, the log doesn't say whose it is.
@@ -281,12 +299,16 @@ export class Model {
     expectThat(wish !== undefined || !isPrivate, '3: a private edit was published', arrival);
     expectThat(wish !== undefined, '3: something arrived that nobody chose to share', arrival);
     if (wish === undefined) return;
-    const isErased = this.getVersions(topic).some((old) => old.isRetracted && isSameText(old, text));
+    // A machine that never had the chance to receive a text can't recognize it, and only an overwrite gets that far.
+    const isKnown = (old: Version): boolean => wish.isOverwrite !== true || old.receivers.has(wish.user);
+    const isErased = this.getVersions(topic).some((old) => old.isRetracted && isSameText(old, text) && isKnown(old));
     expectThat(!isErased || word === '', '3: retracted text arrived again', arrival);
     const fault = this.findFault(text, wish);
     if (fault !== undefined) throw new Violation(fault.kind, `${arrival}, ${fault.detail}`);
     this.withdraw([wish]);
-    this.append({ ...text, sequence, wish, isRetracted: false });
+    // A draft that was accepted in a folder that lacks it is still not that folder's work.
+    if (meta?.via === 'no file' && !isRemoval(text)) wish.folder = undefined;
+    this.append({ ...text, sequence, wish });
   }
 
   private findFault(text: Arrival, wish: Wish): Fault | undefined {

@@ -1,6 +1,6 @@
 /** Questions that actions ask the model, to find out whether they can run and with what arguments. */
 import type { FolderName, Model } from './model';
-import { KINDS, type Topic, TOPICS } from './texts';
+import { isSuperseded, KINDS, type Text, type Topic, TOPICS } from './texts';
 
 export const getId = (model: Model, topic: Topic): string => model.ids.get(topic) ?? topic;
 
@@ -17,3 +17,21 @@ export const findUnusedDecision = (model: Model): Topic | undefined =>
 
 export const canReplace = (model: Model, folder: FolderName, topic: Topic): boolean =>
   isCurrentEntry(model, folder, topic) && findUnusedDecision(model) !== undefined;
+
+/** Lists the entry that this one replaces, the one that that replaces, and so on. */
+export function listPredecessors(model: Model, topic: Topic): Topic[] {
+  const oldTopic = model.replaced.get(topic);
+  return oldTopic === undefined ? [] : [oldTopic, ...listPredecessors(model, oldTopic)];
+}
+
+/** Finds the entry that a text's status names. */
+export const findSuccessor = (model: Model, text: Text): Topic | undefined =>
+  isSuperseded(text) ? [...model.ids].find(([, id]) => text.verdict.includes(id))?.[0] : undefined;
+
+/** Finds the unshared replacement that an entry's retirement waits for. They are shared together. */
+export function findAwaited(model: Model, folder: FolderName, topic: Topic): Topic | undefined {
+  const file = model.getFile(folder, topic);
+  const successor = file && findSuccessor(model, file);
+  const isUnshared = successor !== undefined && model.getNewest(successor) === undefined;
+  return isUnshared && isCurrentEntry(model, folder, successor) ? successor : undefined;
+}

@@ -113,7 +113,8 @@ export class History {
 
   readMerged(topic: Text['topic']): Merged {
     const [tip] = this.listCommits('origin/main');
-    return { text: tip?.get(topic), history: this.list(topic, 'origin/main') };
+    const [history, line] = [this.list(topic, 'origin/main'), this.list(topic, '--first-parent', 'origin/main')];
+    return { text: tip?.get(topic), history, line };
   }
 
   isOnDefaultBranch(): boolean {

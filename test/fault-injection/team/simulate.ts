@@ -1,6 +1,7 @@
 /** Runs one simulated team from its first day, and turns a failure into a short trace. */
 import fc from 'fast-check';
 import { git } from '../../support/git';
+import { fullScale } from '../../support/scale';
 import { FOLDER_NAMES } from './model';
 import { commitAll } from './repository';
 import { generateCommands, Player } from './steps';
@@ -46,7 +47,10 @@ async function runTeam(hasReleasedUser: boolean, act: (player: Player) => Promis
   return { trace: [...(hasReleasedUser ? [RELEASED_STEP] : []), ...player.trace], transcript: world.transcript, error };
 }
 
-/** Runs random steps. Then everyone goes online and syncs, so that every folder is checked at least once. */
+/** Checks take most of the time, so a quick run ends with only one of each user's folders. */
+const LAST_CHECKED = FOLDER_NAMES.filter((name) => fullScale || (name !== 'ada' && name !== 'billing'));
+
+/** Runs random steps. Then everyone goes online and syncs, so that every user is checked at least once. */
 export const simulate = (seed: number, stepCount: number, hasReleasedUser: boolean): Promise<Outcome> =>
   runTeam(hasReleasedUser, async (player) => {
     // Some commands aren't possible when their turn comes, so there are more commands than steps.
@@ -54,7 +58,7 @@ export const simulate = (seed: number, stepCount: number, hasReleasedUser: boole
       if (player.trace.length < stepCount)
         await fc.asyncModelRun(() => ({ model: player.world.model, real: player }), [command]);
     for (const action of ['online', 'sync'])
-      for (const folder of FOLDER_NAMES) await player.play(`${folder} ${action}`);
+      for (const folder of LAST_CHECKED) await player.play(`${folder} ${action}`);
   });
 
 export const replay = (trace: readonly string[]): Promise<Outcome> =>

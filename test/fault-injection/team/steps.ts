@@ -1,5 +1,6 @@
 /** The steps of a simulation, written as `folder action [topic]`, and the fast-check commands that generate them. */
 import fc from 'fast-check';
+import { ACCEPT_ACTIONS } from './accept-actions';
 import type { Action } from './action';
 import { followAdvice } from './advice';
 import { AGENT_ACTIONS } from './agent-actions';
@@ -12,6 +13,7 @@ import type { World } from './world';
 
 const ACTIONS: Readonly<Record<string, Action>> = {
   ...ENTRY_ACTIONS,
+  ...ACCEPT_ACTIONS,
   ...AGENT_ACTIONS,
   ...GIT_ACTIONS,
   offline: {
@@ -54,6 +56,7 @@ export class Player {
     this.world.transcript.push(`--- ${step}`);
     await action.run(this.world, this.world.getFolder(folder), topic);
     this.world.observe();
+    await this.world.reader.check();
   }
 }
 

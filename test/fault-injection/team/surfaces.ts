@@ -3,7 +3,7 @@ import { Client, InMemoryTransport } from '@modelcontextprotocol/client';
 import { createMcpServer } from '../../../cli/mcp/tools';
 import { succeeded } from '../../support/projects';
 import type { State } from './expected-states';
-import type { Folder, World } from './world';
+import type { Place, World } from './world';
 
 /** An entry in the JSON output of any command. */
 export interface Listed {
@@ -13,6 +13,11 @@ export interface Listed {
   /** Set if the text comes from the hub instead of a file. */
   readonly sequence?: number;
   readonly standing?: string;
+  readonly stage?: string;
+  /** The text that counts, if the newest version has other text. */
+  readonly counted?: { readonly content: string };
+  readonly successor?: { readonly title: string };
+  readonly conflicts_with?: { readonly title: string };
   readonly share_state?: State;
   readonly newer_version?: { readonly sequence: number; readonly content: string };
 }
@@ -27,7 +32,7 @@ export interface Status {
 export class Surfaces {
   constructor(
     private readonly world: World,
-    private readonly folder: Folder,
+    private readonly folder: Place,
   ) {}
 
   async print(...args: readonly string[]): Promise<string> {
@@ -43,8 +48,8 @@ export class Surfaces {
     return this.json('status');
   }
 
-  async list(): Promise<readonly Listed[]> {
-    return (await this.json<{ entries: Listed[] }>('list')).entries;
+  async list(...args: readonly string[]): Promise<readonly Listed[]> {
+    return (await this.json<{ entries: Listed[] }>('list', ...args)).entries;
   }
 
   async search(words: string): Promise<readonly Listed[]> {

@@ -1,10 +1,10 @@
 /** A sync, followed by the checks. The third invariant is here: what a user chose to share has arrived or is reported. */
 import { checkAnswers, getState } from './check-answers';
-import { isMerged } from './drafts';
+import { isMerged, mayBeStale } from './drafts';
 import { FOLDER_NAMES, FOLDERS, type Model, type Wish } from './model';
 import { History } from './repository';
 import { type Status, Surfaces } from './surfaces';
-import { describeText, isRemoval, isSameText } from './texts';
+import { describeText, isSameText } from './texts';
 import { expectThat } from './violation';
 import type { Folder, World } from './world';
 
@@ -35,14 +35,11 @@ function checkMergedDrafts(model: Model, folder: Folder): void {
     for (const draft of model.listOpenDrafts(topic)) {
       const merged = history.readMerged(topic);
       if (!isMerged(draft, merged)) continue;
-      // A clone that hasn't fetched for a while also has the text that a draft goes back to.
       const finals = model.getVersions(topic).filter(({ isDraft }) => !isDraft);
-      const isRevert = !isRemoval(draft) && finals.slice(0, -1).some((final) => isSameText(final, draft));
-      const mayBeStale = isRevert && !merged.history.some((text) => isSameText(text, finals.at(-1)));
       // Nobody sends retracted text again.
       const isErased = model.getVersions(topic).some((old) => old.isRetracted && isSameText(old, draft));
       expectThat(
-        mayBeStale || isErased,
+        mayBeStale(draft, finals, merged) || isErased,
         "7: a merged draft doesn't count after a sync",
         `${topic} #${draft.sequence} ${describeText(draft)}`,
       );

@@ -12,6 +12,8 @@ export const KINDS = {
   delta: 'decision',
   echo: 'decision',
   foxtrot: 'decision',
+  golf: 'decision',
+  hotel: 'decision',
   lima: 'learning',
   mike: 'learning',
   romeo: 'rule',
@@ -28,6 +30,7 @@ export interface Text {
   /** The lines that `ctx review` writes. */
   readonly verdict: string;
   readonly isRetired: boolean;
+  readonly isProposed: boolean;
   readonly hasQuestion: boolean;
 }
 
@@ -62,6 +65,7 @@ export function parseText(content: string): Text | undefined {
       word: WORD.exec(content)?.[0] ?? '',
       verdict,
       isRetired: /\*\*: (?:Retired|Superseded|Removed)/.test(verdict),
+      isProposed: verdict.includes('**: Proposed'),
       hasQuestion: /^\*\*Questions\*\*: /m.test(content),
     }
   );
@@ -91,6 +95,8 @@ export const isSameText = (a: Text | undefined, b: Text | undefined): boolean =>
 
 /** A superseded entry rightly becomes current again if its replacement goes away. */
 export const isSuperseded = ({ verdict }: Text): boolean => verdict.includes('Superseded');
+
+export const isAccepted = ({ isRetired, isProposed }: Text): boolean => !isRetired && !isProposed;
 
 export const isRemoval = ({ verdict }: Text): boolean => verdict.includes('has removed it');
 

@@ -1,4 +1,4 @@
-/** The real things that the simulation drives: a hub, four users with their own network links, and Git repositories. */
+/** The real things that the simulation drives: a hub, four users with their own network links, a reader, and Git repositories. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -13,6 +13,7 @@ import { unpackReleasedProgram } from '../../support/released';
 import { runCommand } from '../../support/run-command';
 import { TcpProxy } from '../../support/tcp-proxy';
 import { FOLDER_NAMES, type FolderName, FOLDERS, Model, type User } from './model';
+import { Reader } from './reader';
 import { History } from './repository';
 import { readTexts } from './texts';
 import { expectThat } from './violation';
@@ -21,6 +22,11 @@ export interface Folder {
   readonly name: FolderName;
   readonly dir: string;
   readonly env: NodeJS.ProcessEnv;
+}
+
+/** A folder in which ctx runs. The reader's has no entries of its own, so the model doesn't know it. */
+export interface Place extends Omit<Folder, 'name'> {
+  readonly name: FolderName | 'reader';
 }
 
 const USERS: readonly User[] = ['ada', 'bob', 'cy', 'dee'];
@@ -48,6 +54,7 @@ export interface Answer {
 
 export class World {
   readonly model: Model;
+  readonly reader = new Reader(this);
   /** The commands that have run, with their output, for a failure's report. */
   readonly transcript: string[] = [];
   private readonly root = tempDir('ctx-team');
@@ -78,6 +85,12 @@ export class World {
       const { line } = await operate<{ line: string }>(hub, 'invite', user, '--address', link.address);
       succeeded(await this.ctx({ ...this.getFolder(user), dir: home }, ['join', line]));
     }
+    const reader = this.getReaderFolder();
+    fs.mkdirSync(reader.dir, { recursive: true });
+    git(reader, 'init', '-q', '--template=');
+    const { line } = await operate<{ line: string }>(hub, 'invite', 'eve', '--address', `127.0.0.1:${port}`);
+    succeeded(await this.ctx({ ...reader, dir: path.dirname(reader.dir) }, ['join', line]));
+    succeeded(await this.ctx(reader, ['init', '--share']));
   }
 
   async stop(): Promise<void> {
@@ -109,6 +122,11 @@ export class World {
     const parent = this.model.isShallow(name) ? `clone-${this.shallowCloneCount}` : '';
     const dir = path.join(this.root, user, parent, name === 'task' ? `task-${this.worktreeCount}` : project);
     return { name, dir, env: this.envs.get(user) ?? {} };
+  }
+
+  getReaderFolder(): Place {
+    const home = path.join(this.root, 'eve');
+    return { name: 'reader', dir: path.join(home, 'web'), env: userEnv(home) };
   }
 
   createBranchName(): string {
@@ -162,12 +180,12 @@ export class World {
     );
   }
 
-  private getProgram(name: FolderName): string {
-    return this.model.isReleased(name) ? unpackReleasedProgram('529f3d2') : CTX;
+  private getProgram(name: Place['name']): string {
+    return name !== 'reader' && this.model.isReleased(name) ? unpackReleasedProgram('529f3d2') : CTX;
   }
 
-  async ctx({ name, dir, env }: Folder, args: readonly string[], moreEnv: NodeJS.ProcessEnv = {}): Promise<Finished> {
-    this.model.activate(name);
+  async ctx({ name, dir, env }: Place, args: readonly string[], moreEnv: NodeJS.ProcessEnv = {}): Promise<Finished> {
+    if (name !== 'reader') this.model.activate(name);
     const done = await runCommand(args, { cwd: dir, env: { ...env, ...moreEnv }, program: this.getProgram(name) });
     const record = `${name}$ ctx ${args.join(' ')}\n${done.stdout}${done.stderr}[exit code ${String(done.code)}]`;
     this.transcript.push(record);
