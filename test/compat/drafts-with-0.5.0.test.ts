@@ -13,7 +13,7 @@ import { removeTempDirs, tempDir, until } from '../support/processes';
 import { succeeded } from '../support/projects';
 import { unpackReleasedProgram } from '../support/released';
 import { story } from '../support/story';
-import { type Folder, joinTeam, startProject } from '../support/team';
+import { type Folder, joinTeam, mergeBranch, readDecisions, startBranch, startProject } from '../support/team';
 
 const DRAFT = { ...published('air', 'Ship parcels by air'), meta: { via: 'file', draft: 'try-air' } };
 
@@ -82,6 +82,23 @@ story('drafts during a rolling upgrade from 0.5.0', () => {
   it('lets a client of 0.5.0 read the draft', async () => {
     const oldReader = await startProject(await joinTeam(first().hub, 'bob', oldProgram), 'docs', oldProgram);
     assert.match(await oldReader.print('search', 'parcels'), /Ship parcels by air/);
+  });
+
+  it('makes a draft count after its merge, for a reader on another node', async () => {
+    const reader = await startProject(await joinTeam(nodes[2]?.hub ?? assert.fail(), 'cy'), 'app');
+    await web.print('add', 'decision', 'Road', '-m', 'Use trucks.', '--id', 'road', '--share');
+    startBranch(web, 'try-rail');
+    await web.print('add', 'decision', 'Rail', '-m', 'Use trains.', '--replaces', 'road', '--share');
+    const expectDecisions = async (...expected: string[]): Promise<void> => {
+      const count = (node = first()) => logEntries(node.dataDir).length;
+      await until('the nodes have the same log', () => nodes.every((node) => count(node) === count()));
+      await reader.print('sync');
+      assert.deepEqual(await readDecisions(reader, 'web'), expected);
+    };
+    await expectDecisions('current: Use trucks.', 'draft: Use trains.');
+    mergeBranch(web);
+    await web.print('sync');
+    await expectDecisions('current: Use trains.', 'obsolete: Use trucks.');
   });
 
   it('keeps the answer while a restarted node has not heard from a member', async () => {

@@ -36,6 +36,13 @@ export class ForgeRepository {
     return repository;
   }
 
+  /** Clones a repository as another user. */
+  static async clone(gitea: GiteaServer, name: string): Promise<ForgeRepository> {
+    const repository = new ForgeRepository(name);
+    await repository.git('clone', '--quiet', '--template=', gitea.getGitUrl('developer', name), '.');
+    return repository;
+  }
+
   /** @returns the program's output. A failure fails the test. */
   async run(...command: readonly string[]): Promise<string> {
     return succeeded(await runProgram(command, { cwd: this.dir, env: this.env })).stdout.trim();

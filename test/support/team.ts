@@ -1,7 +1,7 @@
 /** Users who have joined a hub, each with a home folder and Git repositories in it. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { git } from './git';
+import { commit, git } from './git';
 import type { HubProcess } from './hub-process';
 import { invited } from './people';
 import { type Finished, tempDir, userEnv } from './processes';
@@ -50,4 +50,28 @@ export async function startProject(user: Folder, name: string, program?: string)
   await folder.print('init');
   await folder.print('connection', 'register', '--project', name, '--no-input');
   return folder;
+}
+
+/** Commits everything on the default branch, and switches to a new one. */
+export function startBranch({ cwd: dir, env }: Folder, branch: string): void {
+  commit({ dir, env });
+  git({ dir, env }, 'switch', '-qc', branch);
+}
+
+/** Commits everything on the current branch, and squashes it into the default branch. */
+export function mergeBranch({ cwd: dir, env }: Folder): void {
+  commit({ dir, env });
+  git({ dir, env }, 'switch', '-q', 'main');
+  git({ dir, env }, 'merge', '-q', '--squash', '@{-1}');
+  commit({ dir, env });
+}
+
+/** Returns the stage and the first line that counts for each of a project's decisions, such as `draft: Use trains.` */
+export async function readDecisions(reader: Folder, project: string): Promise<string[]> {
+  const { entries } = await reader.json<{
+    entries: { stage: string; content: string; counted?: { content: string } }[];
+  }>('list', 'decision', '--project', project);
+  return entries
+    .map(({ stage, content, counted }) => `${stage}: ${(counted?.content ?? content).split('\n')[2] ?? ''}`)
+    .sort();
 }

@@ -12,7 +12,7 @@ import { succeeded } from '../../support/projects';
 import { CompanyProvider } from '../../support/sign-in/company-provider';
 import { joinByPasting, MovableClock } from '../../support/sign-in/joining';
 import { story } from '../../support/story';
-import { type Folder, joinTeam, openFolder, startProject } from '../../support/team';
+import { type Folder, joinTeam, openFolder, startBranch, startProject } from '../../support/team';
 
 const share = (folder: Folder, id: string) =>
   folder.print('add', 'convention', `Title of ${id}`, '--id', id, '--share');
@@ -38,6 +38,7 @@ story('a hub that moves from a laptop to a server', () => {
       await startProject(bob, 'web'),
       await startProject(bob, 'archive'),
     ];
+    startBranch(api, 'try');
     await share(adaShop, 'shop-1');
     const dataDir = path.join(tempDir('ctx-server'), 'data');
     succeeded(await hubCommand(laptop.dataDir, 'backup', dataDir));
@@ -57,6 +58,10 @@ story('a hub that moves from a laptop to a server', () => {
     for (const { cwd } of [api, web, archive]) assert.ok(stdout.includes(cwd), stdout);
     assert.ok(stderr.includes(`An old copy of the hub still runs at ${laptop.address}`), stderr);
     assert.deepEqual(idsOn(server).sort(), ['api-1', 'api-2', 'shop-1', 'web-1', 'web-2']);
+    assert.deepEqual(
+      logEntries(server.dataDir).flatMap(({ id, meta }) => (meta?.draft === 'try' ? [id] : [])),
+      ['api-1', 'api-2'],
+    );
     await share(web, 'web-3');
     await listener.says(/Title of web-3/);
     listener.process.kill('SIGTERM');

@@ -1,16 +1,19 @@
 /**
  * Hubs from release 21d5981 ignore newer token restrictions, so they must be unable to use a database that contains
- * such tokens.
+ * such tokens. Hubs from 0.5.0 don't know drafts, which must wait until the last of those hubs has stopped.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { readConnection } from '../../../core/client/state/connection-file';
 import { hubCommand } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
-import { removeTempDirs, tempDir } from '../../support/processes';
+import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { unpackReleasedProgram } from '../../support/released';
+import { joinTeam, mergeBranch, readDecisions, startBranch, startProject } from '../../support/team';
 
 describe('hubs of mixed versions over PostgreSQL (not run where there is none: install the package postgresql)', () => {
   const started: HubProcess[] = [];
@@ -61,6 +64,27 @@ describe('hubs of mixed versions over PostgreSQL (not run where there is none: i
     await assertLockedOut(urlFile);
     succeeded(await hubCommand(dataDir, 'remove', 'helper'));
     await start(urlFile, oldProgram);
+  });
+
+  it('starts drafts once the last hub of 0.5.0 is upgraded, and makes them count after a merge', async () => {
+    const [urlFile, previousProgram] = [urlFileFor('drafts'), unpackReleasedProgram('529f3d2')];
+    const previous = await start(urlFile, previousProgram);
+    const shop = await startProject(await joinTeam(await start(urlFile), 'ada'), 'shop');
+    startBranch(shop, 'try-rail');
+    const early = succeeded(await shop.run('add', 'decision', 'Road', '-m', 'Use trucks.', '--id', 'road', '--share'));
+    assert.match(early.stderr, /This hub has no drafts yet/);
+
+    await previous.stop();
+    const reader = await startProject(await joinTeam(await start(urlFile), 'bob'), 'web');
+    await until('drafts are announced', async () => {
+      await shop.print('sync');
+      return (await readConnection(projectPaths(shop.cwd), shop.env))?.drafts;
+    });
+    await shop.print('add', 'decision', 'Rail', '-m', 'Use trains.', '--replaces', 'road', '--share');
+    assert.deepEqual(await readDecisions(reader, 'shop'), ['current: Use trucks.', 'draft: Use trains.']);
+    mergeBranch(shop);
+    await shop.print('sync');
+    assert.deepEqual(await readDecisions(reader, 'shop'), ['current: Use trains.', 'obsolete: Use trucks.']);
   });
 
   it('locks old hubs out of a database in which release a40b16b issued such a token', async () => {

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
-import { backupTarget, hubCommand, logText, openHub, published } from '../../support/hub-log';
+import { backupTarget, hubCommand, logEntries, logText, openHub, published } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
 import { joined, operate } from '../../support/people';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
@@ -31,7 +31,8 @@ story('file → PostgreSQL → file (not run where there is none: install the pa
   it('preserves every byte and client, and a listener resumes from its cursor', async () => {
     const { hub, token, session } = await openHub('alpha');
     const { dataDir } = hub;
-    await session.publish([published('e-1'), published('e-2', 'Quotes " \\ \u{1F600}\n\n\ttab'), published('e-3')]);
+    const draft = { ...published('e-3'), meta: { draft: 'try-air' } };
+    await session.publish([published('e-1'), published('e-2', 'Quotes " \\ \u{1F600}\n\n\ttab'), draft]);
     const before = (await session.status()).head;
     session.terminate();
     await hub.stop();
@@ -68,6 +69,7 @@ story('file → PostgreSQL → file (not run where there is none: install the pa
     assert.equal(copied.code, 0, copied.stderr);
     await over.stop();
     assert.deepEqual(logText(target).slice(0, 3), logText(dataDir));
+    assert.deepEqual(logEntries(target)[2]?.meta, draft.meta);
     assert.ok(fs.existsSync(path.join(target, 'audit.jsonl')), 'with the audit log of this machine');
 
     const back = await openHub('beta', target);
