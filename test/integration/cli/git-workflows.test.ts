@@ -34,6 +34,8 @@ describe('everyday Git workflows (needs Git)', () => {
     succeeded(await project.ctx(['connection', 'status', '--brief'])).stdout.replace(/\n\nUnread:[^]*/, '\n');
   const settled = async (project: CliProject): Promise<void> =>
     assert.match(await status(project), /^\S+ at \S+, as \S+: up to date\n$/);
+  const hasOnlyDraft = async (project: CliProject): Promise<void> =>
+    assert.match(await status(project), /^.*: up to date\n\nYour drafts.*\n.*Retry twice.*\n$/);
   const publish = async (project: CliProject): Promise<string> => {
     const { stdout, stderr } = succeeded(await project.ctx(['connection', 'publish', '--changed']));
     return stdout + stderr;
@@ -89,7 +91,7 @@ describe('everyday Git workflows (needs Git)', () => {
     commit(shop);
     git(shop, 'checkout', '-q', 'feature');
     git(shop, 'rebase', '-q', 'main');
-    await settled(shop);
+    await hasOnlyDraft(shop);
     assert.match(await publish(shop), /^No changes to share/);
     assert.deepEqual(await read(), ['Ports start at 8000', 'Retry twice']);
   });
@@ -137,7 +139,7 @@ describe('everyday Git workflows (needs Git)', () => {
     }
     git(shop, 'checkout', '-q', 'main');
     git(shop, 'merge', '-q', '--squash', 'feature');
-    await settled(shop);
+    await hasOnlyDraft(shop);
     commit(shop);
     git(shop, 'branch', '-qD', 'feature');
     const bob = clone(shop);
