@@ -53,11 +53,11 @@ const isFieldLabel = (source: string, offset: number): boolean =>
   (offset === 0 || source[offset - 1] === '\n') &&
   /^\*\*\p{L}[^*\n]{0,59}(?:\*\*:|:\*\*)/u.test(source.slice(offset, offset + 70));
 
-/** Markdown also reads `handlers[0](event)` and a bare e-mail address as links, but their characters must stay. */
+/** Markdown also reads `handlers[0](event)`, `[a-z](\.\d*)` and a bare e-mail address as links, but their characters must stay. */
 const isWrittenAsLink = ({ raw, href }: Tokens.Link, characterBefore = ''): boolean =>
   /^!?\[/.test(raw) &&
   (/[./:#]/.test(href) || !raw.endsWith(')')) &&
-  (/^https?:/.test(href) || !/[\w\])]/.test(characterBefore));
+  (/^https?:/.test(href) || (!/[\w\])]/.test(characterBefore) && !/[*[\]^$|]/.test(href)));
 
 type InlineText = { readonly text: string; readonly tokens?: readonly Token[] | undefined };
 
@@ -112,9 +112,10 @@ function renderTable({ header, rows }: Tokens.Table, style: TerminalStyle, depth
   );
   if (rows.length > 0 && widths.reduce((sum, width) => sum + COLUMN_GAP.length + width) > style.width) {
     // The first row lists every header, so that none is left out.
+    const shortHeadings = headings.map((heading) => (measure(heading) > style.width ? [] : heading));
     const renderCell = (cell: readonly RowPart[], column: number, isFirstRow: boolean): string[] => {
       if (measure(cell) === 0 && !isFirstRow) return [];
-      const heading = headings[column] ?? [];
+      const heading = (isFirstRow ? headings : shortHeadings)[column] ?? [];
       const parts: RowPart[] = [...heading, [measure(heading) === 0 ? '' : ': '], ...cell];
       return indentLines(wrapParts(parts, narrow(style, 2)), '', '  ');
     };

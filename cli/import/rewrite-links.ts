@@ -55,7 +55,7 @@ export function createLinkRewriter(
     const candidates = [folder, ...antoraFolders].map((base) => path.posix.join(base, targetPath).replace(/^\//, ''));
     const file = targetPath === '' ? '' : (candidates.find(exists) ?? candidates[0] ?? '');
     // `[license](LICENSE)` is a link, but `handlers[0](event)` is code.
-    return /[./#]/.test(target) || exists(file) ? file : undefined;
+    return (/[./#]/.test(target) && !/[*[\]^$|]/.test(targetPath)) || exists(file) ? file : undefined;
   }
 
   function formatLink(label: string, file: string): string {

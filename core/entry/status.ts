@@ -167,7 +167,8 @@ const BADGE = /!\[[^[\]]*\]\([^()\s]*\/badge\/\w+-([\w%]+)-[^()]*\)/g;
 const UNRELATED_LINE = /^\[[^[\]\n]+\]: .*|^\|?[^|\n]{1,40} by[ *:]{0,9}\| *(?:(?:n\/a|none|[-–—]) *)?(?:\| *)?$/gim;
 
 /** Matches the end of a line that stops in the middle of a sentence, whatever the next line starts with. */
-const UNFINISHED_LINE = /\p{L} (?:is|are|was|were|be|been|being|not|now|the|an?|of|that|which|ist|wird|wurde)$/u;
+const UNFINISHED_LINE =
+  /\p{L} (?:is|are|was|were|be|been|being|not|(?<!for )now|the|an?|of|that|which|ist|wird|wurde)$/u;
 /** Lines that an editor wrapped are at least this long. */
 const MIN_WRAPPED_LENGTH = 50;
 

@@ -144,7 +144,8 @@ class Preprocessor {
       else if (/^[^.]/.test(line)) this.style = '';
       // The author and revision lines below the title don't end the header.
       const isInHeader = this.sectionCount === 0 && this.lines.slice(-2).some((above) => above.startsWith('= '));
-      this.isInParagraph = /[\p{L}\p{N}]/u.test(line) && !isHeading && !isInHeader && !BLOCK_ATTRIBUTES.test(line);
+      const isBlockLine = BLOCK_ATTRIBUTES.test(line) || /^\w+::[^[]*\[.*\]$/.test(line);
+      this.isInParagraph = /[\p{L}\p{N}]/u.test(line) && !isHeading && !isInHeader && !isBlockLine;
       this.dropShownProperty(line);
       const imagesFolder = this.attributes.get('imagesdir') ?? '';
       const addFolder = (macro: string): string => `${macro}${this.limit(imagesFolder)}/`;
@@ -157,9 +158,11 @@ class Preprocessor {
 
   /** A line such as `* Status: approved` takes the place of the hidden attribute, whatever that says. */
   private dropShownProperty(line: string): void {
-    const [, label = '', reference = label] =
+    const [, label = '', reference] =
       /^\W{0,9}(\p{L}[\p{L} ]{0,40})(?:\W{1,5}\{([\w-]{1,80})\}|[*_]{0,2}:[*_: ]{1,5}\p{L})/u.exec(line) ?? [];
-    const index = this.propertyLines.get(reference.trim().toLowerCase());
+    // Below the first section, such a line may be about something else.
+    const name = reference ?? (this.sectionCount === 0 ? label : '');
+    const index = this.propertyLines.get(name.trim().toLowerCase());
     if (index !== undefined) this.lines[index] = '';
   }
 

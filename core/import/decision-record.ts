@@ -187,7 +187,8 @@ function findDecisionDate({ title = '', parts, body }: RecordParts, pathNames: r
 const PROPERTY_SECTION =
   /^(?:meta ?dat(?:a|en)|properties|preamble|header|(?:document|record) (?:info(?:rmation)?|control))$/;
 /** Other names for a status. They can also mean something else, so they keep their own field. */
-const STATUS_SYNONYM = /^(?:stage|lifecycle|maturity|(?:current|\w{2,4}|document|proposal|review) status)$/;
+const STATUS_SYNONYM =
+  /^(?:stage|lifecycle|maturity|(?:current|adr|rfc|rfd|[a-z]{1,2}[ei]p|document|proposal|review) status)$/;
 
 /** Finds the status of a record that has no status field. */
 function findMissingStatus({ parts, body }: RecordParts): string | undefined {

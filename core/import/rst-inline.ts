@@ -5,6 +5,7 @@ const normalizeName = (name: string): string => name.replaceAll('`', '').replace
 
 const TARGET = /^(?:\.\. +_(`[^`]+`|(?:[^:\\]|\\.|:(?! |$))+):|__)(?: (.*)|$)/;
 const SUBSTITUTION = /^\.\. +\|([^|]+)\| +([\w-]+)::(.*)/;
+const COMMENT = /^\.\. +(?![ []|[\w:+.-]{1,60} ?::)/;
 export const isDefinition = (line: string): boolean => TARGET.test(line) || SUBSTITUTION.test(line);
 
 export const SECTION_RULE = /^([!-/:-@[-`{-~])\1+$/;
@@ -66,6 +67,8 @@ export class RstInline {
         const rest = lines.slice(index + 1, end).map((next) => next.trim());
         openNames = this.define(text, rest, openNames);
         index = end - 1;
+      } else if (text === '..' ? lines[index + 1] !== '' : COMMENT.test(text)) {
+        index = findLine(lines, index + 1, (next) => next !== '' && next.search(/\S/) <= line.length - text.length) - 1;
       } else if (text !== '' && !SECTION_RULE.test(text)) {
         const isTitle = SECTION_RULE.test(lines[index + 1] ?? '');
         if (isTitle && !this.targets.has(normalizeName(text))) this.targets.set(normalizeName(text), '');

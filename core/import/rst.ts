@@ -38,9 +38,9 @@ const VERBATIM_DIRECTIVE = /^(?:parsed-literal|math|graphviz|digraph|mermaid|uml
 const ADMONITION = /^(?:attention|caution|danger|error|hint|important|note|tip|warning|seealso|todo)$/;
 const VERSION_NOTE = /^(?:deprecated|version-?(?:added|changed|removed))$/;
 const SETTING_DIRECTIVE =
-  /^(?:contents|toctree|sectnum|meta|index|highlight|role|default-role|(?:rst-)?class|title|tabularcolumns|(?:current)?module|target-notes)$/;
+  /^(?:contents|toctree|sectnum|meta|index|highlight|role|default-role|ifconfig|title|tabularcolumns|(?:current)?module|target-notes)$/;
 /** These wrap their content, and their argument is only a setting. */
-const WRAPPER_DIRECTIVE = /^(?:container|only|compound|hlist|glossary|tabs|tab-set|grid)$/;
+const WRAPPER_DIRECTIVE = /^(?:container|(?:rst-)?class|only|compound|hlist|glossary|tabs|tab-set|grid)$/;
 
 const isIndented = (line = ''): boolean => line.startsWith(' ');
 
@@ -275,7 +275,8 @@ class RstConverter {
       return writeCode(skipBlankLines([...argumentLines, ...content]), name.replace('parsed-literal', ''));
     if (ADMONITION.test(name)) return writeAdmonition(name.replace('seealso', 'see also'), convertAll());
     if (VERSION_NOTE.test(name)) return writeAdmonition(name.replace(/^version-?(.*)/, '$1 in version'), convertAll());
-    const isForOtherOutput = (name === 'raw' || name === 'only') && !/(?<!not )\bhtml|^not (?!html)/.test(argument);
+    const isForHtml = /(?<!not )\bhtml|^not (?!html)/.test(argument) && !/\band (?!not |html)/.test(argument);
+    const isForOtherOutput = (name === 'raw' || name === 'only') && !isForHtml;
     if (SETTING_DIRECTIVE.test(name) || isForOtherOutput) {
       this.settings.push(`${name}:: ${lines.join('\n')}`);
       return '';

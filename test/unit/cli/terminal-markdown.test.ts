@@ -27,6 +27,8 @@ describe('Markdown in a terminal', () => {
       'a: a rather long first cell\nb:\nc: yes\n\na: short',
     ],
     ['```sql\nselect *\n\n  from a\n```\n\n> Quote', '    sql\n    select *\n\n      from a\n\n│ Quote'],
+    ["grep '[0-9](\\.[0-9]+)' f", "grep '[0-9](\\.[0-9]+)' f"],
+    [`| ${'h'.repeat(40)} |\n|-|\n| a |\n| b |`, `${'h'.repeat(40)}:\n  a\n\nb`],
     ['* * * * * backup.sh', '* * * * * backup.sh'],
     ['- [ ] See [it](a.md), **now**', '• [ ] See it (a.md), **now**'],
     ['<!-- For agents -->', '<!-- For agents -->'],

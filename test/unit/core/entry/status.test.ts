@@ -47,6 +47,7 @@ describe('entry status', () => {
       'This decision was\nsuperseded by 9.',
       'After the move to Kafka, this decision is superseded by 9.',
       'Update (superseded by 9)',
+      'Accepted for now\nSuperseded by 9',
       'accepted by the whole architecture board after a long meeting\nsuperseded by 9',
     ];
     const cases = [...remarks.map((text) => ['holds', text] as const), ...steps.map((text) => ['past', text] as const)];

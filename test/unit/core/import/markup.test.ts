@@ -8,6 +8,8 @@ const convert = (extension: string, text: string): string => convertToMarkdown(`
 
 const CASES: Record<string, readonly (readonly [source: string, markdown: string])[]> = {
   adoc: [
+    ['= A\n:status: old\n\n== B\n\n* Status: up', '# A\n\nstatus: old\n\n## B\n\n* Status: up'],
+    ['== A\n\ntoc::[]\n:host: no', '## A'],
     ['= A\n:status: draft\n\n* Status: approved', '# A\n\n* Status: approved'],
     ['= A\n:toc: left\n:v: 2\n\n== B {v}\n\nTitle\n-----', '# A\n\n## B 2\n\n## Title'],
     ['a\n// no\nb\n\n/////\nno\n/////\n\n[comment]\nno\n\n[comment]\n--\nno\n\nno\n--\nc', 'a\nb\n\nc'],
@@ -35,6 +37,8 @@ const CASES: Record<string, readonly (readonly [source: string, markdown: string
     [':status: draft\n\n* Status: {status}', '* Status: draft'],
   ],
   rst: [
+    ['a_\n\n.. _a: https://a.example\n\n..\n   .. _a: https://no.example', '[a](https://a.example)'],
+    ['.. rst-class:: lead\n\n   a\n\n.. ifconfig:: x\n\n   no\n\n.. only:: html and x\n\n   no', 'a'],
     ['===\n A\n===\n\nBee\n===\n\n# c', '# A\n\n## Bee\n\n\\# c'],
     ['a\n\n.. no\n   no\n\n   no\n\n..\n   no\n\n..\n\n   b\n\n- c\n\n  .. no', 'a\n\n> b\n\n- c'],
     [

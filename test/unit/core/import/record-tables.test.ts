@@ -48,6 +48,7 @@ describe('a decision record', () => {
       '| | Moment | Luxon |\n|-|-|-|\n| Size | 70 | 20 |\n| Status | Deprecated | Active |',
       '| Record | Status | Superseded by |\n|-|-|-|\n| 3 | Accepted | |\n| 4 | Rejected | |',
       '```\n> Status: Rejected\n```',
+      '## Job status\n\nCancelled',
     ])
       assert.equal(
         readRecords('0001-utc.md', `${text}\n\n## Context\n\nClocks.`)[0]?.fields['status'],
