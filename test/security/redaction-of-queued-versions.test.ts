@@ -98,7 +98,7 @@ describe('T16: a queued newer version', () => {
     await restart();
     const { stderr } = await shop.ctx(['connection', 'publish']);
     // The second edit has replaced the first one in the outbox.
-    assert.equal(stderr.match(/previous version \S+ was retracted/g)?.length, 1, stderr);
+    assert.equal(stderr.match(/Entry third was retracted/g)?.length, 1, stderr);
     assert.equal(versions(), before);
   });
 
@@ -107,7 +107,7 @@ describe('T16: a queued newer version', () => {
     const publish = ['connection', 'publish', '--id', 'again'];
     succeeded(await shop.ctx(add));
     succeeded(await shop.ctx(['retract', 'again']));
-    assert.match((await shop.ctx(add)).stderr, /not shared: This text was retracted/);
+    assert.match((await shop.ctx(add)).stderr, /rejected.*: This text was retracted/);
     for (const [from, to] of [
       ['Two services', 'Three services'],
       ['Three services', 'Four services'],
@@ -144,7 +144,7 @@ describe('T16: a queued newer version', () => {
     succeeded(await hubCommand(hub.dataDir, 'redact', 'shop/second', '--in', hub.dataDir));
     const before = versions();
     await restart();
-    assert.match((await shop.ctx(['connection', 'publish'])).stderr, /previous version second was retracted/);
+    assert.match((await shop.ctx(['connection', 'publish'])).stderr, /Entry second was retracted/);
     assert.equal(versions(), before);
     succeeded(await shop.ctx(['connection', 'sync']));
     assert.deepEqual(filesWith(path.dirname(shop.file('hub/outbox.jsonl')), 'opens to second'), []);
