@@ -128,21 +128,24 @@ export const TEST = stages(quickSuites, [
 
 export const CHECKS = [npmScript('lint', 'lint'), npmScript('types', 'types'), npmScript('format', 'format:check')];
 
+/** It takes minutes, so it starts first and has a job of its own. */
+const CHANGE_MATRIX = 'integration/cli/change-matrix.test.js';
+const otherCliFiles = filesOf('integration/cli').filter((file) => file !== CHANGE_MATRIX);
+
 export const CI = stages(
   [
+    ...inBatches('cli', [CHANGE_MATRIX], 1),
     ...folder('packaging/install', 4),
     ...folder('integration/semantic'),
     ...folder('integration/cluster', 5),
     ...folder('integration/postgres', 4),
     ...folder('fault-injection/team'),
     ...folder('compat', 5),
-    ...[
-      'fault-injection/failure-modes',
-      'security',
-      'integration/cli',
-      'integration/agents',
-      'integration/hub',
-    ].flatMap((dir) => folder(dir)),
+    ...folder('fault-injection/failure-modes'),
+    ...folder('security'),
+    ...inBatches('cli', otherCliFiles, 10),
+    ...folder('integration/agents'),
+    ...folder('integration/hub'),
     // The release test needs the VS Code server, which has been installed by now.
     ...folder('packaging/release'),
     ...quickSuites,
