@@ -218,8 +218,14 @@ async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Pr
   const { loadLinkedHub } = await import('../../core/client/query/entry-links');
   const hub = await loadLinkedHub(scope.reader, io.env);
   const { number = sequence, first_id: firstId, newer_version: newerVersion, title } = newestEntry;
-  const text = formatEntryLink(hub, number, toPlainTitle(newerVersion?.title ?? title), firstId);
-  printResult(options, io, 'entry_link', { sequence, number, link: buildEntryLink(hub, sequence), text }, `${text}\n`);
+  const plainTitle = toPlainTitle(newerVersion?.title ?? title);
+  const stableText = formatEntryLink(hub, number, plainTitle, firstId);
+  const releasedFields = {
+    sequence,
+    link: buildEntryLink(hub, sequence),
+    text: formatEntryLink(hub, sequence, plainTitle),
+  };
+  printResult(options, io, 'entry_link', { ...releasedFields, number, stable_text: stableText }, `${stableText}\n`);
 }
 
 async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {

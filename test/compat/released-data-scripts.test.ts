@@ -1,5 +1,6 @@
 /** The current version opens the data of the releases whose archives come with a script that checks it. */
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import { spawnSync } from 'node:child_process';
 import { CACHED_CODE, CTX, hasGit, removeTempDirs, run } from '../support/processes';
 import { takeReleasedPorts, unpackReleased } from '../support/released';
@@ -31,6 +32,10 @@ for (const [release, checkCount] of [
       const released = unpackReleased(release);
       releasePorts = await takeReleasedPorts();
       const { cwd, env } = released.optionsOf('none', '.');
+      // The script of 0.5.0 expects a copied hub to drop all of its options, but a copy now keeps its protections.
+      const script = released.path('check.sh');
+      const text = fs.readFileSync(script, 'utf8');
+      fs.writeFileSync(script, text.replace(`'0 ["--port"] 1 0'`, `'0 ["--approve-registrations","--port"] 1 0'`));
       const { code, stdout, stderr } = await run(['bash', 'check.sh'], {
         cwd,
         env: { ...env, ...CACHED_CODE, CTX: `${process.execPath} ${CTX}` },
