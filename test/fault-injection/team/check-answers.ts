@@ -58,7 +58,9 @@ class AnswerCheck {
     const [versions, file] = [this.model.getVersions(topic), this.model.getFile(this.folder.name, topic)];
     const own = versions.findLast((version) => isSameText(version, file));
     const final = this.model.getFinal(topic);
-    return own !== undefined && final !== undefined && own.sequence < final.sequence
+    // Only the hash of a retracted version is left, so ctx takes a reformatted copy for an edit.
+    const isTakenForEdit = own?.isRetracted === true && getState(this.status, topic) === 'diverged';
+    return own !== undefined && final !== undefined && own.sequence < final.sequence && !isTakenForEdit
       ? final
       : this.model.getVisible(topic);
   }

@@ -10,7 +10,7 @@ import { scaled } from '../../support/scale';
 import { type Outcome, replay, shorten, simulate } from './simulate';
 
 const RUNS = Number(process.env['CTX_TEAM_RUNS'] ?? scaled(1, 40));
-const STEPS_PER_RUN = scaled(35, 125);
+const STEPS_PER_RUN = scaled(60, 125);
 /** How long a failure's trace is shortened. */
 const SHORTEN_MS = 1_000 * Number(process.env['CTX_TEAM_SHORTEN_SECONDS'] ?? scaled(30, 120));
 const TRANSCRIPT_FOLDER = 'test-output/team';
