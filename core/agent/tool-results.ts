@@ -10,7 +10,7 @@ import { addShareNote, getShareNote, renderNewerVersion } from '../entry/share-n
 import { formatWarning, renderSharedEntry } from '../entry/entry-warnings';
 import { getStageLabel } from '../entry/stage';
 import { getStageNotes } from '../entry/stage-notes';
-import { getStaleNote } from '../entry/status';
+import { getStaleNote } from '../entry/stale-note';
 import { toCodeSpan } from '../rules/base/inline-markdown';
 import { type Corrected, describeCorrections } from '../entry/search-corrections';
 import type { PacketEntry } from './context-packet';

@@ -330,10 +330,6 @@ interface StatusInputs {
   readonly standing?: EntryStatus | undefined;
 }
 
-/** Returns the "not confirmed" note that a project adds when an entry refers to deleted code. */
-export const getStaleNote = (content: string): string | undefined =>
-  /^\*\*Not confirmed\*\*: (.+)$/m.exec(blankFencedCode(content))?.[1];
-
 /**
  * Matches the status line in the shared version of a finished task. The pattern applies only to tasks, because a
  * decision marked "Done" is still current.

@@ -1,7 +1,7 @@
 /** Prepares untrusted text for users and agents by making invisible characters visible. Other text is unchanged. */
 import { type EntryKind, getKindInfo } from './entry-kind';
 import { type Flag, type StoredEntry, utf8Length } from './entry';
-import { getStaleNote } from './status';
+import { getStaleNote } from './stale-note';
 
 /**
  * Contexts in which writing systems and emoji need invisible characters. Each pattern examines only a few adjacent

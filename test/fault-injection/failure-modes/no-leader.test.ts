@@ -60,7 +60,7 @@ describe('FM-14: no leader, client side', () => {
       assert.equal(again.code, 75, again.stderr);
       assert.deepEqual(JSON.parse(again.stdout), {
         ...{ schemaVersion: 1, kind: 'synced' },
-        ...{ received: 0, shared: 0, sequence: 1, waiting: 1, unshared_edits: 0, other_folders: [] },
+        ...{ received: 0, shared: 0, sequence: 1, waiting: 1, unshared_edits: 0, merged_drafts: 0, other_folders: [] },
         ...(code === 'no_leader' && { leaderless: true }),
       });
     });

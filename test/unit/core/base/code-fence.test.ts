@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { getTextBeforeFence, removeFenceLines } from '../../../../core/base/code-fence';
 import { lexEntry } from '../../../../core/entry/entry-tokens';
-import { getEntryStatus, getStaleNote } from '../../../../core/entry/status';
+import { getStaleNote } from '../../../../core/entry/stale-note';
+import { getEntryStatus } from '../../../../core/entry/status';
 import { findLinkedPaths, getSourcePath } from '../../../../core/markdown/linked-paths';
 import { findMisplacedSetting } from '../../../../core/rules/formats/unknown-settings';
 
