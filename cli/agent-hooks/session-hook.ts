@@ -64,7 +64,7 @@ async function describeSession(context: HookContext, isCompacted: boolean): Prom
     const entries = selectEntriesSince(sql, newsView, startCursor, MAX_NEWS_CANDIDATES).entries.flatMap((entry) => {
       const lifecycle = lifecycles.find(entry);
       if (lifecycle === undefined || flags[entryKey(entry)] !== undefined) return [];
-      // A draft edit is no news, but the text that counts may be.
+      // A draft edit isn't news, but the text that counts may be.
       const isOldText = lifecycle.shown.id !== entry.id && lifecycle.shown.sequence <= (startCursor?.sequence ?? 0);
       return isOldText ? [] : { ...entry, ...toReaderFields(lifecycle) };
     });

@@ -1,4 +1,4 @@
-/** Where an entry stands in its life. `core/review/lifecycle.ts` computes these fields, and every surface shows them. No I/O. */
+/** An entry's lifecycle stage. `core/review/lifecycle.ts` computes these fields, and every surface shows them. No I/O. */
 import type { EntryType } from './entry-types';
 import { type EntryStatus, getEntryStatus } from './status';
 

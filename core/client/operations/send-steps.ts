@@ -1,4 +1,4 @@
-/** Sends a plan's versions: asks its questions, checks that it still holds, queues, and sends. */
+/** Sends a plan's versions: asks its questions, checks that it is still valid, queues, and sends. */
 import fsp from 'node:fs/promises';
 import { type HubError, onHubError } from '../../base/errors';
 import { checkPublishedEntry, type PublishedEntry } from '../../entry/entry';

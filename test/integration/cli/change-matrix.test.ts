@@ -39,7 +39,7 @@ interface Row {
   readonly name: string;
   readonly subject?: 'task' | 'rule';
   readonly run: (bob: Bob) => Promise<unknown>;
-  /** What the hub's newest version has afterward, if nothing stands in the way. By default, the hub gets nothing. */
+  /** What the hub's newest version has afterward, if nothing blocks the change. By default, the hub gets nothing. */
   readonly arrives?: RegExp;
   /** Whether the user asked to send the whole entry, or the command is documented to. */
   readonly sendsEdits?: true;
