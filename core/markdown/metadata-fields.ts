@@ -10,7 +10,7 @@ import { detectLineEnding } from './insert';
 import type { ContextEntry, Draft, Splice } from './model';
 import { hasHeadingEntries } from './parse';
 
-const METADATA_FIELD_NAMES = ['questions', 'about', 'replaces', 'confirmed', 'not confirmed', 'status'] as const;
+export const METADATA_FIELD_NAMES = ['questions', 'about', 'replaces', 'confirmed', 'not confirmed', 'status'] as const;
 type MetadataFieldName = (typeof METADATA_FIELD_NAMES)[number];
 export type MetadataFields = Readonly<Partial<Record<MetadataFieldName, string>>>;
 

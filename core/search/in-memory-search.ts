@@ -1,5 +1,6 @@
 /** Scores in-memory entries against a query. */
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
+import { removeLabels } from './field-labels';
 import { type Query, type QueryWord, createTermFinder } from './query';
 import {
   type Candidate,
@@ -143,7 +144,7 @@ class Search<E extends Searchable> {
     return (this.vocabulary ??= listVocabulary(
       this.entries
         .filter((entry) => matchesFilter(entry, [], this.filter))
-        .map((entry) => `${entry.content}\n${getSearchLabels(entry)}`),
+        .map((entry) => `${removeLabels(entry.content)}\n${getSearchLabels(entry)}`),
     ));
   }
 

@@ -1,4 +1,5 @@
 /** Parses queries, and finds their terms in text. */
+import { removeLabels } from './field-labels';
 import { createGermanMatcher, findGermanLines, looksGerman } from './german';
 import { findQueryNumbers, type RecordNumber } from './record-numbers';
 import {
@@ -21,7 +22,7 @@ export function computeSimilarity(textA: string, textB: string): number {
   return sharedCount === 0 ? 0 : sharedCount / (wordsA.size + wordsB.size - sharedCount);
 }
 
-/** Returns every occurrence of the search terms in a text. */
+/** Returns every occurrence of the search terms in a text, other than in field labels below its first line. */
 export type TermFinder = (text: string) => readonly string[];
 
 /** Builds a pattern that captures each run of tokens that could contain one of the terms. */
@@ -53,7 +54,8 @@ export function createTermFinder(terms: readonly string[]): TermFinder {
       .filter((term) => queryTerms.has(term)),
   );
   const findGermanMatches = createGermanMatcher(terms);
-  return (text) => {
+  return (labeledText) => {
+    const text = removeLabels(labeledText);
     const matchedTerms: string[] = [];
     for (let match = candidatePattern.exec(text); match !== null; match = candidatePattern.exec(text)) {
       for (const term of findTermsInRun(match[1] ?? '')) matchedTerms.push(term);
@@ -221,7 +223,7 @@ export function extractTopic(names: readonly string[], text: string): Query {
     }
   };
   for (const name of names) countTerms(splitWords(name), NAME_WEIGHT);
-  countTerms(splitWords(text), 1);
+  countTerms(splitWords(removeLabels(text)), 1);
   const topTerms = [...termCounts].toSorted(([, a], [, b]) => b - a).slice(0, MAX_TOPIC_TERMS);
   return { terms: topTerms.map(([term]) => term), phrases: [] };
 }

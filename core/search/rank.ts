@@ -4,6 +4,7 @@ import { type EntryKind, getEntryKind } from '../entry/entry-kind';
 import { isLeftBehind, type ShareFields } from '../entry/share-notes';
 import { getStage, type LifecycleFields } from '../entry/stage';
 import type { EntryStatus } from '../entry/status';
+import { containsPhrases } from './field-labels';
 import type { Alternative } from './spelling';
 
 /** The entry fields that search uses. */
@@ -87,9 +88,7 @@ export function matchesFilter(entry: Searchable, phrases: readonly RegExp[], fil
   if (origins?.has(entry.origin ?? '') === false) return false;
   if (since !== undefined && (entry.date ?? '') < since) return false;
   if (!includesSuperseded && entry.superseded_by !== undefined) return false;
-  if (phrases.length === 0) return true;
-  const text = `${entry.content}\n${getSearchLabels(entry)}`;
-  return phrases.every((phrase) => phrase.test(text));
+  return phrases.length === 0 || containsPhrases(`${entry.content}\n${getSearchLabels(entry)}`, phrases);
 }
 
 interface LoadedEntry<E> extends Candidate {

@@ -1,5 +1,6 @@
 /** Chooses the text that a search result shows below its title. No I/O. */
 import { getTitle } from '../entry/entry';
+import { containsPhrases, removeLineLabel } from './field-labels';
 import type { TermFinder } from './query';
 import { splitWords } from './words';
 
@@ -16,7 +17,7 @@ export function createLineFilter(content: string, findTerms: TermFinder): (line:
   return (line) => {
     // Search questions help with matching but make poor snippets.
     if (line.startsWith('**Questions')) return false;
-    if (METADATA_LABEL.test(line) && findTerms(line).length === 0) return false;
+    if (METADATA_LABEL.test(line) && findTerms(removeLineLabel(line)).length === 0) return false;
     // Version 0.4.0 and earlier copied a decision's title to its `**Decision**` field.
     const text = toComparableText(line.replace(FIELD_LABEL, ''));
     return text !== '' && text !== title;
@@ -28,8 +29,8 @@ export function findBestLine(content: string, phrases: readonly RegExp[], findTe
   const isInformative = createLineFilter(content, findTerms);
   let [bestLine, bestPhraseCount, bestTermCount] = ['', 0, -1];
   for (const line of content.split('\n', MAX_SCANNED_LINES).slice(1)) {
-    const termCount = new Set(findTerms(line)).size;
-    const phraseCount = phrases.filter((phrase) => phrase.test(line)).length;
+    const termCount = new Set(findTerms(removeLineLabel(line))).size;
+    const phraseCount = phrases.filter((phrase) => containsPhrases(`\n${line}`, [phrase])).length;
     // A phrase match outweighs all term matches combined.
     if ((phraseCount - bestPhraseCount || termCount - bestTermCount) > 0 && isInformative(line))
       [bestLine, bestPhraseCount, bestTermCount] = [line.trim(), phraseCount, termCount];

@@ -3,9 +3,12 @@ import type { EntryType, StoredEntry } from '../../entry/entry';
 import type { EntryKind } from '../../entry/entry-kind';
 import type { Cursor } from '../../protocol/log-line';
 import type { EntryStatus } from '../../entry/status';
+import { containsPhrases, STANDARD_LABELS } from '../../search/field-labels';
 import { hasRecordNumber, listPaddings } from '../../search/record-numbers';
 import type { SearchFilter, CorpusStats, Query } from '../../search/search';
 import { MAX_CORRECTED_WORDS } from '../../search/spelling';
+import { toWordTerm } from '../../search/terms';
+import { splitWords } from '../../search/words';
 import type { SqlRow, Sqlite, SqlValue } from '../database/sqlite';
 import { lookUpAlternatives } from './alternative-terms';
 import { joinWithOr, buildMatchExpression, lookUpTerms, quoteTerm, type TermLookup } from './full-text-index';
@@ -411,6 +414,38 @@ function addBestMatches(
   }
 }
 
+/** Builds an SQL expression for a text without some field labels. */
+const withoutLabels = (text: string, labels: readonly string[]): string =>
+  labels.reduce((expression, label) => `replace(${expression}, '**${label}**', '')`, text);
+
+/**
+ * Selects the best entries that have all terms outside their field labels. The index has the labels too, so the many
+ * entries with a `**Status**` field would crowd out those about a status.
+ */
+function selectUnlabeledMatches(
+  sql: Sqlite,
+  { terms }: Query,
+  lookups: readonly TermLookup[],
+  filter: SearchFilter,
+  view: CacheView,
+  maxCandidates: number,
+): number[] {
+  const listTerms = (label: string): string[] =>
+    splitWords(label)
+      .map(toWordTerm)
+      .filter((term) => terms.includes(term));
+  const labels = STANDARD_LABELS.filter((label) => listTerms(label).length > 0);
+  if (labels.length === 0) return [];
+  const expression = lookups.map(({ match }) => match).join(' AND ');
+  const { sequencesJson } = rankMatches(sql, expression, filter, view, [], MAX_SELECTIVE_COUNT);
+  // A stem is a prefix of its word, except possibly for its last letter.
+  const patterns = [...new Set(labels.flatMap(listTerms))].map((term) => `%${term.replace(/i$/, '')}%`);
+  const conditions = patterns.map(() => `${withoutLabels("line ->> 'content'", labels)} like ?`);
+  const query = `select sequence from json_each(?) cross join entries on sequence = value
+    where ${conditions.join(' and ')} limit ?`;
+  return sql.all(query, sequencesJson, ...patterns, maxCandidates).map(({ sequence }) => Number(sequence));
+}
+
 /** SQLite limits both. The patterns only narrow the candidates, so the start of a long phrase is enough. */
 const MAX_LIKE_PATTERNS = 50;
 const MAX_LIKE_LENGTH = 200;
@@ -432,7 +467,11 @@ function toLikePattern(source: string): string {
 function selectPhraseMatches(sql: Sqlite, { phrases }: Query, view: CacheView, maxCandidates: number): CachedEntry[] {
   const parts = new Set(phrases.flatMap(({ source }) => source.split(String.raw`\s+`)));
   const likePatterns = [...parts].slice(0, MAX_LIKE_PATTERNS).map(toLikePattern);
-  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where ${buildViewCondition(view)} ${likePatterns.map(() => `and line like ? escape '!'`).join(' ')}
+  const labels = STANDARD_LABELS.filter((label) =>
+    phrases.some(({ source }) => label.toLowerCase().includes(source.toLowerCase())),
+  );
+  const text = withoutLabels('line', labels);
+  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where ${buildViewCondition(view)} ${likePatterns.map(() => `and ${text} like ? escape '!'`).join(' ')}
     order by sequence desc limit ?`;
   return sql.all(query, ...getViewValues(view), ...likePatterns, maxCandidates).map(toCachedEntry);
 }
@@ -505,6 +544,8 @@ export function selectSearchCandidates(
   for (const expression of buildMatchExpressions(terms))
     if (bestSequences.size < maxCandidates)
       addBestMatches(bestSequences, sql, expression, viewFilter, view, maxCandidates);
+  for (const sequence of selectUnlabeledMatches(sql, searchQuery, terms, viewFilter, view, maxCandidates))
+    bestSequences.add(sequence);
   for (const sequence of selectNumberedRecords(sql, searchQuery, viewFilter, view)) bestSequences.add(sequence);
   const wordStats = addAlternativeMatches(bestSequences, sql, searchQuery, terms, viewFilter, view, countOtherMatches);
   const candidates = sql
@@ -513,8 +554,7 @@ export function selectSearchCandidates(
       JSON.stringify([...bestSequences]),
     )
     .map(toCachedEntry);
-  const containsPhrases = ({ entry }: CachedEntry): boolean => phrases.every((phrase) => phrase.test(entry.content));
-  if (phrases.length > 0 && candidates.filter(containsPhrases).length < limit) {
+  if (phrases.length > 0 && candidates.filter(({ entry }) => containsPhrases(entry.content, phrases)).length < limit) {
     const candidateSequences = new Set(candidates.map(({ entry }) => entry.sequence));
     candidates.push(
       ...selectPhraseMatches(sql, searchQuery, view, maxCandidates).filter(

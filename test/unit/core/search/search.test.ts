@@ -37,6 +37,37 @@ describe('search', () => {
     assert.deepEqual(found([entry('Die Grüße des Zählers')], 'GRÜSSE zählers'), ['Die Grüße des Zählers']);
   });
 
+  it('finds no entry by the label of a standard field, whether it is typed whole, in part, mistyped or quoted', () => {
+    const labels = ['Status', 'Context', 'Decision', 'Rationale', 'Consequences', 'Lesson', 'Application', 'Questions'];
+    for (const label of [...labels, 'Replaces', 'Not confirmed', 'Source', 'Record', 'Copied from', 'Applies to']) {
+      const forms = [`**${label}**: zebra`, `**${label}:** zebra`, `  **${label.toLowerCase()}** :\nzebra`];
+      const entries = [...forms.map((form) => entry(`Field\n\n${form}`)), entry(`Text\n\nThe ${label} is a zebra`)];
+      const word = label.replace(/^Not | .*/, '');
+      const typo = word.slice(0, 3) + word.slice(2);
+      for (const query of [word, word.slice(0, 4), typo, `"${word}"`, parseAllWordsQuery(`${word.slice(1)} ebra`)])
+        assert.deepEqual(found(entries, query), ['Text'], `${label}: ${JSON.stringify(query)}`);
+      assert.equal(found(entries, 'zebra').length, 4);
+    }
+  });
+
+  it("finds a field's value, an author's own label, a title that looks like a label, and a quoted label", () => {
+    const entries = [
+      entry('A\n\n**Status**: Accepted'),
+      entry('B\n\n**Status codes**: Few'),
+      entry('**Status**: Enum'),
+    ];
+    assert.deepEqual(found(entries, 'status'), ['**Status**: Enum', 'B']);
+    assert.deepEqual(found(entries, 'accepted'), ['A']);
+    assert.deepEqual(found(entries, '"**Status**: Accepted"'), ['A']);
+  });
+
+  it('shows the line whose text matches, instead of one whose label does', () => {
+    const content =
+      'Errors\n\n**Status**: Accepted\n\n**Context**: Clients retry\n\n**Decision**: Send a status in context';
+    for (const query of ['status', 'context', '"context"'])
+      assert.match(searchInMemory(parseQuery(query), [entry(content)])[0]?.line ?? '', /Send a status/, query);
+  });
+
   it('finds words with and without their accents', () => {
     for (const [written, asked] of [
       ['Les cafés', 'cafe'],

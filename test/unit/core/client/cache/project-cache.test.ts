@@ -113,6 +113,20 @@ describe('local cache', () => {
     assert.deepEqual(await found(shop, 'retry', { since: '2026-02-01' }), []);
   });
 
+  it("finds a word in one entry's text, although hundreds of entries have it as a field label", async () => {
+    const shop = await project('shop');
+    const labeled = Array.from({ length: 400 }, (_, at) =>
+      entry(at + 10, `p-${at % 9}`, `Entry ${at}\n\n**Status**: Accepted\n\n**Decision**: Review the code`),
+    );
+    const text = `Errors\n\n${'Some more words. '.repeat(3)}Our decision is to send a status code.`;
+    await mirrorEntries(shop.root, env, [entry(1, 'ci', text), ...labeled]);
+    for (const query of ['status', 'decisions', '"status"'])
+      assert.deepEqual(await found(shop, query, { limit: 10 }), ['e-1'], query);
+    assert.equal((await found(shop, 'status code', { limit: 10 }))[0], 'e-1');
+    for (const query of ['status code', 'tatus'])
+      assert.deepEqual(await found(shop, query, { limit: 10 }, parseAllWordsQuery), ['e-1'], query);
+  });
+
   it('migrates version 0.1 folders offline, merging the entries from each project', async () => {
     const write = async (name: string, entries: readonly StoredEntry[], isChanged = false): Promise<ProjectPaths> => {
       const paths = await project(name);

@@ -1,0 +1,29 @@
+/**
+ * Keeps search from matching the labels of standard fields, such as `**Status**:`. Most entries have them, so they say
+ * nothing about an entry's topic. A label that an author chose is part of the text. No I/O.
+ */
+import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
+import { capitalize } from '../markdown/fields';
+import { METADATA_FIELD_NAMES } from '../markdown/metadata-fields';
+
+export const STANDARD_LABELS: readonly string[] = [
+  ...new Set(ENTRY_TYPES.flatMap((type) => getTypeInfo(type).fields)),
+  ...METADATA_FIELD_NAMES,
+  ...['consequences', 'source', 'record', 'date', 'copied from', 'applies to'],
+].map(capitalize);
+
+const LABEL = String.raw`[ \t]*\*\*(?:${STANDARD_LABELS.join('|')})(?:\*\*[ \t]*:|:[ \t]*\*\*)`;
+const LABEL_BELOW_TITLE = new RegExp(String.raw`\n${LABEL}`, 'gi');
+const LEADING_LABEL = new RegExp(`^${LABEL}`, 'i');
+
+/** Removes the labels from an entry's text. The first line is the title, which has none. */
+export const removeLabels = (text: string): string => text.replaceAll(LABEL_BELOW_TITLE, '\n');
+
+/** Removes the label from one line below the title. */
+export const removeLineLabel = (line: string): string => line.replace(LEADING_LABEL, '');
+
+/** Whether an entry's text has all phrases. A phrase with asterisks may quote a label, as `**Status**: Done` does. */
+export function containsPhrases(text: string, phrases: readonly RegExp[]): boolean {
+  const unlabeledText = removeLabels(text);
+  return phrases.every((phrase) => phrase.test(phrase.source.includes(String.raw`\*`) ? text : unlabeledText));
+}
