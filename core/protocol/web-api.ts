@@ -191,6 +191,8 @@ export interface ProjectRow {
   readonly people: readonly string[];
   /** The date of the newest entry, as `YYYY-MM-DD`. */
   readonly last_at: string;
+  /** When the project last shared an entry. An imported record can be years older than that. */
+  readonly last_received_at: string;
 }
 
 export const PROJECT_WEEKS = 26;

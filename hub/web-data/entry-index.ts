@@ -69,6 +69,7 @@ import {
   toEntryLink,
   selectRecentEntries,
   selectNewestVersion,
+  selectNumberedEntry,
   getOrigin,
   buildOverview,
   buildProjectRows,
@@ -100,7 +101,7 @@ const toEntryCount = (entry: StoredEntry): EntryCount => ({
   origin: entry.origin,
   type: entry.type,
   kind: getEntryKind(entry),
-  day: '',
+  day: getUtcTimestamp(entry).slice(0, 10),
   count: 1,
 });
 
@@ -288,13 +289,18 @@ export class EntryIndex {
     return this.read((sql) => {
       const view = createReaderView(sql, reader, meaning);
       const allCounts = this.getEntryCounts(sql, reader);
-      const findHits = (entryFilter: EntryFilter): readonly StoredEntry[] =>
-        search(view, searchQuery, entryFilter).map(({ entry }) => entry);
+      const numberedEntry = selectNumberedEntry(sql, q, reader);
+      const findHits = (entryFilter: EntryFilter): readonly Hit<StoredEntry>[] => {
+        const textHits = search(view, searchQuery, entryFilter);
+        if (numberedEntry === undefined || !matchesFilter(toEntryCount(numberedEntry), entryFilter)) return textHits;
+        const otherHits = textHits.filter(({ entry }) => entry.sequence !== numberedEntry.sequence);
+        return [{ entry: numberedEntry, score: Infinity, line: '' }, ...otherHits];
+      };
       const getCounts = (entryFilter: EntryFilter): readonly EntryCount[] =>
         isSearch
-          ? findHits(entryFilter).map(toEntryCount)
+          ? findHits(entryFilter).map(({ entry }) => toEntryCount(entry))
           : allCounts.filter((entryCount) => matchesFilter(entryCount, entryFilter));
-      const hits = isSearch ? search(view, searchQuery, query) : undefined;
+      const hits = isSearch ? findHits(query) : undefined;
       const matchingEntries = hits?.map(({ entry }) => entry);
       const counts = matchingEntries?.map(toEntryCount) ?? getCounts(query);
       const rows = matchingEntries?.slice(after, after + OVERVIEW_ROWS) ?? selectRecentEntries(sql, query, reader);
@@ -319,7 +325,7 @@ export class EntryIndex {
   }
 
   projects(nowMs: number, reader: ReadFilter): Promise<readonly Omit<ProjectRow, 'people'>[]> {
-    return this.read((sql) => buildProjectRows(this.getEntryCounts(sql, reader), nowMs));
+    return this.read((sql) => buildProjectRows(sql, this.getEntryCounts(sql, reader), nowMs, reader));
   }
 
   overview(nowMs: number, reader: ReadFilter): Promise<Overview> {

@@ -153,6 +153,14 @@ export function selectNewestVersion(
   return newestRow && parseStoredEntry(newestRow['line']);
 }
 
+/** Selects the newest visible version of the entry that a search such as `#320` names. Any version's number will do. */
+export function selectNumberedEntry(sql: Sqlite, searchText: string, reader: ReadFilter): StoredEntry | undefined {
+  const digits = /^#\s*(\d{1,15})$/.exec(searchText.trim())?.[1];
+  if (digits === undefined) return undefined;
+  const [version] = selectEntriesWhere(sql, reader, `sequence = ? and ${READABLE_CONDITION}`, Number(digits));
+  return version && (selectNewestVersion(sql, version, reader) ?? version);
+}
+
 /* Totals by project and by week. */
 
 const MAX_RECENT_DECISIONS = 5;
@@ -165,8 +173,13 @@ const WEEK_START_MS = 3 * DAY_MS;
 const toWeekNumber = (ms: number): number => Math.floor((ms + WEEK_START_MS) / WEEK_MS);
 const toDay = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
-/** Builds the project rows, most recently active first. */
-export function buildProjectRows(counts: readonly EntryCount[], nowMs: number): readonly Omit<ProjectRow, 'people'>[] {
+/** Builds the project rows, ordered by their newest entries. */
+export function buildProjectRows(
+  sql: Sqlite,
+  counts: readonly EntryCount[],
+  nowMs: number,
+  reader: ReadFilter,
+): readonly Omit<ProjectRow, 'people'>[] {
   const rows = [...groupBy(counts, getOrigin)].map(([project, projectCounts]) => {
     const weeklyCounts = new Array<number>(PROJECT_WEEKS).fill(0);
     for (const { day, count } of projectCounts) {
@@ -174,11 +187,14 @@ export function buildProjectRows(counts: readonly EntryCount[], nowMs: number): 
       if (index >= 0) weeklyCounts[index] = (weeklyCounts[index] ?? 0) + count;
     }
     const last_at = projectCounts.reduce((lastDay, { day }) => (day > lastDay ? day : lastDay), '');
+    const lastCondition = `origin = ? and ${READABLE_CONDITION} order by sequence desc limit 1`;
+    const [lastReceived] = selectEntriesWhere(sql, reader, lastCondition, project);
     return {
       project,
       weeks: weeklyCounts,
       total: sumEntryCounts(projectCounts),
       last_at,
+      last_received_at: lastReceived?.received_at ?? last_at,
       types: sumByType(projectCounts),
       kinds: sumByKind(projectCounts),
     };
@@ -208,11 +224,9 @@ export function buildOverview(
     week.kinds[kindIndex] = (week.kinds[kindIndex] ?? 0) + count;
   }
   const reviewRows = findEntriesToReview(sql, nowMs, reader);
-  const recentDecisions = (['decision', 'convention'] as const)
-    .flatMap((kind) => selectRecentEntries(sql, { kind, after: 0 }, reader))
+  const recentDecisions = selectRecentEntries(sql, { kind: 'decision', after: 0 }, reader)
     .map(toShown)
     .filter((entry) => entry.stage === 'current' && !reviewRows.some(({ sequence }) => sequence === entry.sequence))
-    .sort((a, b) => (getUtcTimestamp(a) < getUtcTimestamp(b) ? 1 : -1))
     .slice(0, MAX_RECENT_DECISIONS)
     .map((entry) => ({ ...toEntryLink(entry), origin: entry.origin, note: describeReplacedEntry(sql, entry, reader) }));
   return { projects: new Set(counts.map(getOrigin)).size, weeks, decided: recentDecisions, look: reviewRows };

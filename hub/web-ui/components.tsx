@@ -72,7 +72,7 @@ export const EntryBrief = <E extends EntryLink>({ entries, renderDetails }: Entr
   <ul class="brief">
     {entries.map((entry) => (
       <li key={entry.sequence}>
-        <Link href={entryHref(entry.sequence)}>
+        <Link href={entryHref(entry.sequence)} class={entry.stage === 'obsolete' ? 'past' : ''}>
           <KindIcon kind={entry.kind} />
           <bdi>{entry.title}</bdi>
           <small>{renderDetails(entry)}</small>

@@ -299,7 +299,7 @@ const TitleLink = ({ entry }: { readonly entry: EntryLink }): JSX.Element => (
 );
 
 function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { stage, flags, warnings, replaced_by: newerVersion } = entry;
+  const { stage, successor, flags, warnings, replaced_by: newerVersion } = entry;
   return (
     <>
       {newerVersion === undefined ? null : (
@@ -307,7 +307,10 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
           There is a newer version: <TitleLink entry={newerVersion} />
         </p>
       )}
-      {stage === 'obsolete' && newerVersion === undefined ? <p class="notice">This entry is obsolete.</p> : null}
+      {/* A warning names the successor, if there is one. */}
+      {stage === 'obsolete' && (newerVersion ?? successor) === undefined ? (
+        <p class="notice">This entry is obsolete.</p>
+      ) : null}
       {flags.includes('hidden') ? <p class="notice">Hidden: only operators can see this entry.</p> : null}
       {warnings.map(({ text, link }) => (
         <p key={text} class="notice warning">
@@ -340,6 +343,9 @@ const FieldValue = ({
       <p>{parts.map((part, index) => (typeof part === 'string' ? part : <TitleLink key={index} entry={part} />))}</p>
     </div>
   );
+
+const describeOther = ({ stage = 'current', written_at }: EntryLink): string =>
+  `${stage === 'current' ? '' : `${stage} · `}${formatShortDate(written_at)}`;
 
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { sequence, title, origin, written_at, status, fields, replaces, others, rule, stage } = entry;
@@ -401,7 +407,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
       {others.length === 0 ? null : (
         <section class="others">
           <h2>More from {origin}</h2>
-          <EntryBrief entries={others} renderDetails={(other) => formatShortDate(other.written_at)} />
+          <EntryBrief entries={others} renderDetails={describeOther} />
         </section>
       )}
     </article>

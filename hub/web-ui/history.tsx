@@ -40,8 +40,13 @@ export function History({ history }: { readonly history: EntryHistory }): JSX.El
               <bdi>{summary}</bdi>
             </p>
             {removed.length + added.length === 0 ? null : (
-              <pre tabIndex={0}>
-                {[...removed.map((line) => `- ${line}`), ...added.map((line) => `+ ${line}`)].join('\n')}
+              <pre>
+                {removed.map((line, index) => (
+                  <del key={index}>{`- ${line}\n`}</del>
+                ))}
+                {added.map((line, index) => (
+                  <ins key={index}>{`+ ${line}\n`}</ins>
+                ))}
               </pre>
             )}
           </div>

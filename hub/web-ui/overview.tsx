@@ -142,6 +142,7 @@ export function OverviewScreen(): JSX.Element {
             <h2>Recent decisions</h2>
             <Link href="/?type=decision">All decisions</Link>
           </div>
+          {recentDecisions.length === 0 ? <p class="summary">No recent decisions.</p> : null}
           <CollapsibleRows
             entries={recentDecisions}
             renderDetails={({ origin, written_at, note = '' }) => (

@@ -1,12 +1,14 @@
 /** The Projects screen, which shows how much each project shares and which projects are inactive. */
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { DAY_MS } from '../../core/base/units';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import type { ProjectRow } from '../../core/protocol/web-api';
 import { formatEntryCount, Link, formatNumber, formatCount, formatShortDate, sumCounts } from './components';
 import { projects } from './state';
 
-const INACTIVE_WEEKS = 9;
+const ACTIVE_DAYS = 7;
+const INACTIVE_DAYS = 61;
 
 function WeeklyBars({ weeks }: Pick<ProjectRow, 'weeks'>): JSX.Element {
   const max = Math.max(4, ...weeks);
@@ -26,19 +28,24 @@ const COLUMNS: readonly (readonly [name: string, kind: string, order?: (a: Proje
   ['Entries', 'count', (a, b) => b.total - a.total],
   ['By type', 'kinds'],
   ['People', 'people', (a, b) => b.people.length - a.people.length],
-  ['Last entry', 'last', (a, b) => (a.last_at < b.last_at ? 1 : -1)],
+  ['Last shared', 'last', (a, b) => (a.last_received_at < b.last_received_at ? 1 : -1)],
 ];
-const sortedBy = signal('Last entry');
+const sortedBy = signal('Last shared');
 
 function summarizeActivity(rows: readonly ProjectRow[]): string {
-  const activeCount = rows.filter(({ weeks }) => (weeks.at(-1) ?? 0) > 0).length;
-  const inactiveCount = rows.filter(({ weeks }) => sumCounts(weeks.slice(-INACTIVE_WEEKS)) === 0).length;
+  const countActive = (days: number): number =>
+    rows.filter(({ last_received_at }) => Date.now() - Date.parse(last_received_at) < days * DAY_MS).length;
+  const inactiveCount = rows.length - countActive(INACTIVE_DAYS);
   const sharedSummary = `${formatCount(rows.length, 'project has shared', 'projects have shared')} ${formatEntryCount(sumCounts(rows.map(({ total }) => total)))}`;
   const inactiveNote = inactiveCount === 0 ? '' : `, ${inactiveCount} inactive for two months`;
-  return `${sharedSummary}. ${activeCount} active this week${inactiveNote}.`;
+  return `${sharedSummary}. ${countActive(ACTIVE_DAYS)} active in the past week${inactiveNote}.`;
 }
 
-const Row = ({ row: { project, weeks, total, kinds, people, last_at } }: { readonly row: ProjectRow }): JSX.Element => (
+const Row = ({
+  row: { project, weeks, total, kinds, people, last_received_at },
+}: {
+  readonly row: ProjectRow;
+}): JSX.Element => (
   <tr>
     <th scope="row">
       <Link href={`/?project=${project}`}>{project}</Link>
@@ -54,7 +61,7 @@ const Row = ({ row: { project, weeks, total, kinds, people, last_at } }: { reado
     </td>
     <td class="people">{people.join(', ')}</td>
     <td class="last">
-      <time dateTime={last_at}>{formatShortDate(last_at)}</time>
+      <time dateTime={last_received_at}>{formatShortDate(last_received_at)}</time>
     </td>
   </tr>
 );

@@ -10,6 +10,7 @@ import type { Browser, BrowserContext, BrowserContextOptions, Locator, Page } fr
 import { v7 as uuid } from 'uuid';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { MAX_BATCH_ENTRIES } from '../../../core/base/limits';
+import type { EntryList } from '../../../core/protocol/web-api';
 import { changeAccess } from '../../support/access';
 import { CHROME, launchChrome } from '../../support/chrome';
 import { HOSTILE_ENTRIES } from '../../support/hostile-entries';
@@ -655,6 +656,29 @@ describe('the web UI', () => {
     await page.getByText(/^Written from/).waitFor();
     await page.getByRole('link', { name: /Primary keys are ULIDs/ }).waitFor();
     assert.equal(await page.getByRole('link', { name: /Rotate the signing key/ }).count(), 0);
+  });
+
+  it('counts a project that imported old records as active, opens one by number, and marks the obsolete ones', async () => {
+    const record = (id: string, status: string) =>
+      shared(id, { content: `Use ${id}\n\n**Status**: ${status}`, timestamp: '2019-03-01T00:00:00Z' });
+    await share('attic', [
+      record('Perl', 'Deprecated'),
+      record('Rust', 'Proposed'),
+      record('Go', 'Accepted'),
+      record('Make', 'Accepted'),
+    ]);
+    const { page } = await signedIn('shop');
+    const { first } = JSON.parse((await fetched(page, '/v1/entries?project=attic')).text) as EntryList;
+    await page.fill('#search', `#${first?.sequence}`);
+    await page.getByRole('heading', { name: 'Use Make' }).waitFor();
+    assert.deepEqual(await page.locator('.others small').allTextContents(), [
+      'Mar 2019',
+      'proposed · Mar 2019',
+      'obsolete · Mar 2019',
+    ]);
+    await page.getByRole('link', { name: 'Projects' }).click();
+    await page.getByRole('row', { name: /^attic .* \d\d:\d\d$/ }).waitFor();
+    assert.match(await page.locator('.summary').innerText(), /^(\d+) projects .*\. \1 active in the past week\.$/);
   });
 
   it('shows the correct dates in time zones behind UTC', async () => {

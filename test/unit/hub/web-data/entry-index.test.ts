@@ -18,14 +18,65 @@ const hiding = (id: string): { mark: Mark } => ({
   mark: { kind: 'hidden', origin: 'shop', type: 'decision', ids: [id] },
 });
 
+async function indexOf(...lines: Uint8Array[]): Promise<EntryIndex> {
+  const index = new EntryIndex(path.join(tempDir(), 'index.db'));
+  await index.reset({ sequence: 0, digest }, Buffer.alloc(0));
+  await index.indexLines(0, { sequence: lines.length, digest }, Buffer.concat(lines));
+  return index;
+}
+
 describe('web UI entry index', () => {
   after(removeTempDirs);
 
+  it('lists an entry first for the number of any of its versions, if the reader and the filters allow it', async () => {
+    const index = await indexOf(
+      line(1, { content: 'Retry twice' }),
+      line(2, { content: 'Fix the bugs #1 and #3', origin: 'web', type: 'task' }),
+      line(3, { content: 'Retry three times, unlike in bug 4', supersedes: 'e-1' }),
+      line(4, { content: 'Retry forever, see bug 4', supersedes: 'e-3', meta: { draft: 'try' } }),
+      line(5, { content: 'Hidden' }),
+      line(6, hiding('e-5')),
+    );
+    const find = async (q: string, filter = {}, reader: ReadFilter = {}): Promise<number[]> => {
+      const { rows, total } = await index.list({ q, after: 0, ...filter }, reader);
+      assert.equal(total, rows.length);
+      return rows.map(({ sequence }) => sequence);
+    };
+    for (const q of ['#1', ' #3 ', '# 1', '#01']) assert.equal((await find(q))[0], 4, q);
+    assert.deepEqual(await find('#3'), [4, 2]);
+    assert.deepEqual(await find('#4'), [4]);
+    const { first } = await index.list({ q: '#4', after: 0 }, {});
+    assert.deepEqual([first?.number, first?.title], [1, 'Retry three times, unlike in bug 4']);
+    for (const q of ['#0', '#5', '#6', '#7', `#${'9'.repeat(30)}`]) assert.deepEqual(await find(q), [], q);
+    for (const filter of [{ project: 'web' }, { kind: 'task' }]) assert.deepEqual(await find('#1', filter), [2]);
+    for (const reader of [{ origins: new Set(['web']) }, { types: new Set(['task'] as const) }])
+      assert.deepEqual(await find('#1', {}, reader), [2]);
+  });
+
+  it('lists only decisions as recent decisions', async () => {
+    const index = await indexOf(line(1), line(2, { type: 'convention' }), line(3, { type: 'learning' }));
+    assert.deepEqual(
+      (await index.overview(Date.parse(AT), {})).decided.map(({ sequence }) => sequence),
+      [1],
+    );
+  });
+
+  it('tells when a project last shared an entry that the reader may see, however old its text is', async () => {
+    const [timestamp, later] = ['2019-03-01T00:00:00Z', '2026-02-03T10:00:00.000Z'];
+    const index = await indexOf(line(1, { timestamp }), line(2, { timestamp, type: 'task', received_at: later }));
+    const rows = await Promise.all(READERS.map((reader) => index.projects(Date.parse(later), reader)));
+    assert.deepEqual(
+      rows.flat().map(({ last_at, last_received_at }) => [last_at, last_received_at]),
+      [
+        ['2019-03-01', later],
+        ['2019-03-01', AT],
+      ],
+    );
+  });
+
   it('excludes entries that need review from recent decisions', async () => {
-    const index = new EntryIndex(path.join(tempDir(), 'index.db'));
-    await index.reset({ sequence: 0, digest }, Buffer.alloc(0));
     const mark: Mark = { kind: 'outdated', origin: 'shop', type: 'decision', ids: ['e-1'] };
-    await index.indexLines(0, { sequence: 3, digest }, Buffer.concat([line(1), line(2), line(3, { mark })]));
+    const index = await indexOf(line(1), line(2), line(3, { mark }));
     const { decided, look } = await index.overview(Date.parse(AT), {});
     assert.deepEqual(
       [decided, look].map((rows) => rows.map(({ sequence }) => sequence)),
