@@ -27,6 +27,7 @@ const PLAIN_OUTPUT = [
   ),
   'diff.submodule=short',
   'i18n.logOutputEncoding=UTF-8',
+  'log.diffMerges=separate',
   'log.showRoot=true',
 ].flatMap((setting) => ['-c', setting]);
 const FIXED_SETTINGS = [...NO_REPOSITORY_PROGRAMS, ...PLAIN_OUTPUT];

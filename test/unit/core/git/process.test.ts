@@ -45,13 +45,18 @@ describe('running Git with limits (needs Git)', () => {
     fs.writeFileSync(path.join(cwd, 'é.txt'), 'word\n');
     git(project, 'init', '-q');
     commit(project, 'Café');
-    const commands = ['grep -l word', 'log --format=%s --name-only', 'log --format= --patch'];
+    git(project, 'checkout', '-q', '-b', 'side');
+    fs.writeFileSync(path.join(cwd, 'merged.txt'), 'text\n');
+    commit(project);
+    git(project, 'checkout', '-q', '-');
+    git(project, 'merge', '-q', '--no-ff', '-m', 'Merge', 'side');
+    const commands = ['grep -l word', 'log --format=%s --name-only', 'log --format= --patch -m --first-parent'];
     const readAll = (): Promise<string[]> =>
       Promise.all(commands.map(async (command) => String((await run({ cwd, args: command.split(' ') })).stdout)));
     const expected = await readAll();
     assert.equal(expected[0], 'é.txt\n');
     const settings = `color.ui=always color.grep=always color.diff=always grep.fullName=true diff.relative=true
-      log.showRoot=false i18n.logOutputEncoding=ISO-8859-1`;
+      log.showRoot=false log.diffMerges=combined i18n.logOutputEncoding=ISO-8859-1`;
     for (const setting of settings.split(/\s+/)) git(project, 'config', ...setting.split('='));
     assert.deepEqual(await readAll(), expected);
   });
