@@ -25,8 +25,9 @@ export function findGitCommonDir(repository: string): string {
 
 /** Returns the main worktree. A bare repository has none, and one from `--separate-git-dir` doesn't record it. */
 export function findMainWorktree(commonDir: string): string | undefined {
-  const configFile = path.join(commonDir, 'config');
-  const config = fs.existsSync(configFile) ? fs.readFileSync(configFile, 'utf8') : '';
+  // A sparse checkout moves both settings to `config.worktree`.
+  const files = ['config.worktree', 'config'].map((name) => path.join(commonDir, name));
+  const config = files.map((file) => (fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '')).join('\n');
   if (/^[ \t]*bare[ \t]*=[ \t]*true/im.test(config)) return undefined;
   if (path.basename(commonDir) === '.git') return path.dirname(commonDir);
   // A submodule's Git directory is inside that of its superproject.

@@ -66,7 +66,15 @@ describe('worktrees of a bare clone or a submodule (needs Git)', () => {
     assert.equal((await copy.ctx(['share'])).code, 78);
   });
 
-  it("connects a submodule's worktree", async () => {
+  it('connects every worktree after a sparse checkout has moved core.bare to config.worktree', async () => {
+    const addWorktree = cloneBare('search/.git');
+    const main = addWorktree('search/main');
+    git(main, 'sparse-checkout', 'set', '.context');
+    await connect(main, hub);
+    assert.equal(await share(addWorktree('search/feature'), 'Beside a sparse checkout'), 'search');
+  });
+
+  it("connects a submodule's worktree, even after a sparse checkout", async () => {
     const parent = await newProject('parent');
     git(parent, 'init', '-q');
     git(parent, 'submodule', 'add', '-q', seed.dir, 'libs/pricing');
@@ -75,6 +83,10 @@ describe('worktrees of a bare clone or a submodule (needs Git)', () => {
     const worktree = projectAt(path.join(tempDir(), 'fix'), submodule.env['HOME']);
     git(submodule, 'worktree', 'add', '-q', '--detach', worktree.dir);
     assert.equal(await share(worktree, 'From a submodule'), 'pricing');
+    git(submodule, 'sparse-checkout', 'set', '.context');
+    const later = projectAt(path.join(tempDir(), 'later'), submodule.env['HOME']);
+    git(submodule, 'worktree', 'add', '-q', '--detach', later.dir);
+    assert.equal(await share(later, 'From a sparse submodule'), 'pricing');
   });
 
   it('keeps a project that 0.5.0 named "main", explains the name, and gives advice that works', async () => {
