@@ -25,7 +25,12 @@ const ERRNO_DESCRIPTIONS: Readonly<Record<string, string>> = {
   ETIMEDOUT: 'no response',
 };
 
+/** Whether the server answered the TLS handshake in plain text. OpenSSL's own message is a line of its source code. */
+const isPlainTextError = (error: unknown): boolean =>
+  error instanceof Error && /wrong version number|packet length too long/.test(error.message);
+
 export function describeSocketError(error: unknown): string {
+  if (isPlainTextError(error)) return "the server doesn't support TLS";
   if (error instanceof AggregateError && error.errors.length > 0) return describeSocketError(error.errors[0]);
   return error instanceof Error ? (ERRNO_DESCRIPTIONS[getErrno(error) ?? ''] ?? error.message) : String(error);
 }
@@ -107,6 +112,7 @@ async function connectProxy(proxy: ProxySetting, target: HubAddress | undefined,
     )
     .catch((error: unknown) => {
       signal.throwIfAborted();
+      if (isPlainTextError(error)) throw new ProxyError(proxy, "doesn't support TLS, so start its URL with http://");
       throw new ProxyError(proxy, `is unreachable: ${describeSocketError(error)}`);
     });
   if (target !== undefined) await raceAbort(signal, requestTunnel(socket, proxy, target), () => socket.destroy());

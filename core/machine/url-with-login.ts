@@ -13,9 +13,15 @@ export interface UrlWithLogin {
  * @returns undefined if the text isn't a URL
  */
 export function parseUrlWithLogin(text: string, defaultScheme: string): UrlWithLogin | undefined {
-  const [, scheme = defaultScheme, rest = ''] = /^(?:([a-z][a-z\d+.-]*):\/\/)?(.*)$/is.exec(text.trim()) ?? [];
-  // An @ that follows a plain host name and a slash belongs to the path.
-  const loginEnd = /^[^:@/]*\//.test(rest) ? -1 : rest.lastIndexOf('@');
+  // The quotes stay in a variable that was set in cmd.exe or in Docker's env file.
+  const unquoted = text.trim().replace(/^(["'])(.*)\1$/s, '$2');
+  const [, scheme = defaultScheme, rest = ''] = /^(?:([a-z][a-z\d+.-]*):\/\/)?(.*)$/is.exec(unquoted) ?? [];
+  // An @ that follows a plain host name and a slash belongs to the path. But a token can contain a slash too, so a name
+  // without a dot is a login if the @ is followed by a domain or a port.
+  const [, firstName] = /^([^:@/]*)\//.exec(rest) ?? [];
+  const lastAt = rest.lastIndexOf('@');
+  const hasLogin = firstName === undefined || (!firstName.includes('.') && /^[^/.:]*[.:]/.test(rest.slice(lastAt + 1)));
+  const loginEnd = hasLogin ? lastAt : -1;
   const address = `${scheme}://${rest.slice(loginEnd + 1)}`;
   if (!URL.canParse(address)) return undefined;
   const login = rest.slice(0, Math.max(loginEnd, 0));

@@ -157,6 +157,7 @@ describe('a hub behind an HTTP proxy', () => {
       [`127.0.0.1:${proxyPort}`, /HTTP 407: add your user name and password/],
       ['http://ada:wrong', /in HTTPS_PROXY can't be used: it is not a valid URL/],
       [`socks5://ada:wrong@127.0.0.1:${proxyPort}`, /only http:\/\/ and https:\/\/ proxy URLs are supported/],
+      [`https://ada:wrong@127.0.0.1:${proxyPort}`, /doesn't support TLS, so start its URL with http:\/\//],
       [`http://ada:wrong@${address}`, /is unreachable/],
     ] as const) {
       const { code, stderr } = await register({ https_proxy: proxyUrl });

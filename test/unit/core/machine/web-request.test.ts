@@ -24,6 +24,8 @@ describe('proxy settings', () => {
       ['ada@corp.example:a@b/c#d?e+f', 'ada@corp.example:a@b/c#d?e+f'],
       ['ada:12/34', 'ada:12/34'],
       ['token', 'token:'],
+      ['to/k+en=', 'to/k+en=:'],
+      ['CORP/ada:word', 'CORP/ada:word'],
     ])
       for (const scheme of ['http://', ' HTTP://', '']) {
         const proxy = find({ HTTPS_PROXY: `${scheme}${typed}@proxy.example:3128/` });
@@ -38,6 +40,13 @@ describe('proxy settings', () => {
       const password = Array.from({ length: 6 }, () => characters[Math.floor(random() * characters.length)]).join('');
       assert.equal(parseUrlWithLogin(`http://ada:${password}@host:1/a`, 'http')?.url.href, 'http://host:1/a', password);
     }
+  });
+
+  it("accept the quotes that cmd.exe and Docker's env files keep, and an @ in a mirror's path", () => {
+    for (const quote of `"'`)
+      assert.equal(find({ HTTPS_PROXY: `${quote}http://ada:x@a.example:1${quote}` })?.url.href, 'http://a.example:1/');
+    for (const url of ['https://a.example/hf@v1.2', 'https://mirror/hf@latest', 'https://mirror/@a/b.c'])
+      assert.equal(parseUrlWithLogin(url, 'https')?.url.href, url);
   });
 
   it('treat an empty variable as unset', () => {
