@@ -131,10 +131,15 @@ export async function planBackgroundStart(
       shellCommand`the data directory was copied or moved, so the hub keeps only these options: ${toArguments(carried)}`,
     );
   else if (isCopy) noteIgnored('the data directory was copied or moved');
+  const isAbsent = (flag: string): boolean => !(flag in given || flag in fromEnv);
+  // Lost protections get a warning of their own.
+  const isDropped = (flag: string): boolean => isCopy && isAbsent(flag) && !isProtection(flag);
+  const dropped = toArguments(filterOptions(start?.options ?? {}, isDropped));
+  if (dropped.length > 0)
+    note(shellCommand`the original also had these options, which you may need to add: ${dropped}`);
   const isReusing = previous !== undefined && Object.keys(given).every((flag) => ADJUSTING_FLAGS.has(flag));
   const isTurnedOff = (flag: string): boolean =>
     flag.includes('-semantic-') && command.getOptionValue('semanticSearch') === false;
-  const isAbsent = (flag: string): boolean => !(flag in given || flag in fromEnv);
   const reused = isReusing ? filterOptions(previous.options, (flag) => isAbsent(flag) && !isTurnedOff(flag)) : {};
   if (isReusing) {
     requireUnsavedFlags(previous, env);

@@ -172,7 +172,8 @@ describe('a background hub', () => {
       const { options } = JSON.parse(savedText()) as { options: object };
       return { lost: /runs without (.*)\. /.exec(stderr)?.[1], kept: Object.keys(options).slice(0, -2).sort() };
     };
-    await start(['--port', port, '--approve-registrations', '--behind-proxy', '127.0.0.1', ...signIn]);
+    const limit = ['--publish-rate', '2'];
+    await start(['--port', port, '--approve-registrations', '--behind-proxy', '127.0.0.1', ...limit, ...signIn]);
     await hub(['backup', 'backup']);
     await hub(['stop']);
     const original = dataDir;
@@ -181,6 +182,9 @@ describe('a background hub', () => {
       lost: '--behind-proxy',
       kept: ['--approve-registrations', '--sso-client-id', '--sso-issuer', '--sso-require'],
     });
+    copy(original);
+    assert.match((await start(['--port', port])).stderr, /also had these options.*: --publish-rate 2\n/);
+    await hub(['stop']);
     copy(original);
     const newSignIn = [...signIn.slice(0, 4), '--sso-allow-everyone', '--sso-desktop-secret', 'public'];
     assert.equal((await startAndStop(...newSignIn)).lost, '--behind-proxy, --sso-require');
