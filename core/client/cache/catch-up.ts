@@ -60,7 +60,7 @@ export async function catchUp(projectDir: string, options: CatchUpOptions): Prom
       finish = resolve;
       const interrupt = (): void =>
         reject(signal.reason instanceof HubError ? signal.reason : new HubError('going_away', 'Interrupted.'));
-      signal.addEventListener('abort', interrupt, { once: true });
+      signal.addEventListener('abort', interrupt, { once: true, signal: sessionController.signal });
       connectTask = stayConnected(connector, sessionController.signal).catch((error: unknown) =>
         reject(asHubError(error)),
       );
