@@ -18,7 +18,7 @@ import { ENTRY_TYPES } from '../../core/entry/entry';
 import { formatEntryLines } from '../common/entry-output';
 import { addCommand, printResult, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
-import { collectEntries } from './entry-lookup';
+import { collectListing } from './entry-lookup';
 import { warnAboutThemes } from '../import/unimported-themes';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { SUMMARIES } from './summaries';
@@ -36,7 +36,8 @@ const MAX_SHOWN_ENTRIES = 5;
 
 /** Prints the latest entries from other projects, so that a new user immediately sees what the hub is for. */
 async function printNewestEntries(io: ProgramIo): Promise<void> {
-  const hubEntries = await collectEntries(ENTRY_TYPES, { hub: true }, false, { io });
+  const { entries, scope } = await collectListing(ENTRY_TYPES, { hub: true }, false, { io });
+  const hubEntries = entries.filter(({ origin }) => origin !== scope.project);
   if (hubEntries.length === 0) return;
   const newestEntries = hubEntries
     .toSorted((a, b) => (b.sequence ?? 0) - (a.sequence ?? 0))

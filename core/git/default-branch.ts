@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { isOtherProject, readBranchSetting } from './project-settings';
 import { PLAIN_LOG } from './query';
-import { isWorkingCopyUrl, normalizeRemoteUrl } from './remote-url';
+import { isWorkingCopyUrl, normalizeRemoteUrl, parseRemoteUrl } from './remote-url';
 import { readGitLines, tryGit } from './stream';
 
 const USUAL_REMOTES = ['origin', 'upstream'];
@@ -28,10 +28,21 @@ const chooseMainRemote = (remotes: readonly string[]): string | undefined =>
 export const findMainRemote = async (cwd: string): Promise<string | undefined> =>
   chooseMainRemote(await readGitLines(cwd, ['remote']));
 
-export async function readMainRemoteUrl(cwd: string): Promise<string | undefined> {
+/**
+ * Lists the main remote's addresses, starting with the one that teammates know. `url.<base>.insteadOf` can expand an
+ * abbreviation such as `gh:acme/shop`, but it can also replace a complete address with that of one user's mirror.
+ */
+export async function listMainRemoteUrls(cwd: string): Promise<readonly string[]> {
   const remote = await findMainRemote(cwd);
-  return remote === undefined ? undefined : tryGit(cwd, ['remote', 'get-url', '--', remote]);
+  if (remote === undefined) return [];
+  const [[written = ''], rewritten] = await Promise.all([
+    readGitLines(cwd, ['config', '--get-all', `remote.${remote}.url`]),
+    readGitLines(cwd, ['remote', 'get-url', '--', remote]),
+  ]);
+  return parseRemoteUrl(written)?.hostname.includes('.') === true ? [written, ...rewritten] : rewritten;
 }
+
+export const readMainRemoteUrl = async (cwd: string): Promise<string | undefined> => (await listMainRemoteUrls(cwd))[0];
 
 async function readRemoteUrls(cwd: string): Promise<ReadonlyMap<string, string>> {
   const lines = (await readGitLines(cwd, ['remote', '--verbose'])).filter((line) => !line.endsWith(' (push)'));

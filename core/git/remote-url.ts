@@ -75,13 +75,19 @@ function toCanonicalLocation({ hostname, repositoryPath }: RemoteUrl): { host: s
 const mayBeAlias = (alias: string, host: string): boolean =>
   !alias.includes('.') || ['-', '_', '.'].some((mark) => alias.startsWith(host + mark) || alias.endsWith(mark + host));
 
+/** A path at which a server is often installed, or Gerrit's `a/` for signing in. SSH addresses have neither. */
+const WEB_PREFIX = /^(?:(?:git|gitlab|gitea|forgejo|gerrit|r|tfs)\/)?(?:a\/)?$/;
+
+const isWebPathOf = (webPath: string, location: string): boolean =>
+  webPath.endsWith(location) && WEB_PREFIX.test(webPath.slice(0, webPath.length - location.length));
+
 /** Whether two addresses, in any form, lead to the same repository. */
 export function isSameRepository(a: string, b: string): boolean {
   const [first, second] = [a, b].map(parseRemoteUrl).map((remote) => remote && toCanonicalLocation(remote));
   if (first === undefined || second === undefined) return normalizeRemoteUrl(a) === normalizeRemoteUrl(b);
   const isSameHost =
     first.host === second.host || mayBeAlias(first.host, second.host) || mayBeAlias(second.host, first.host);
-  return isSameHost && first.location === second.location;
+  return isSameHost && (isWebPathOf(first.location, second.location) || isWebPathOf(second.location, first.location));
 }
 
 /** Whether a remote has a working tree. On another machine, only a path that ends in `/.git` shows that. */

@@ -12,6 +12,7 @@ import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../../
 import { findJoinedHub } from '../../../core/client/state/joined-hubs';
 import { explainWorktreeName } from '../../../core/client/project/worktree-name';
 import { findMainProject } from '../../../core/client/state/worktree-link';
+import { isProjectFileCommitted } from '../../../core/client/project/project-file';
 import { requireProjectName } from '../../../core/client/project/project-name';
 import {
   readPreviousConnection,
@@ -194,7 +195,9 @@ async function runRegister(
   const result = await (joinedHub === undefined
     ? registerAsAdmin()
     : registerWithJoinedHub(paths, env, joinedHub, registrationOptions));
-  printRegistration(result, flags, io);
+  // A committed name was already checked against this clone's origin.
+  const isNameConfirmed = project === undefined && (await isProjectFileCommitted(paths));
+  printRegistration(result, isNameConfirmed, flags, io);
   const nameWarning = explainWorktreeName(paths, result.connection.project);
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
   // A rebuilt container has a new key, but entries signed with the old key may still be pending.
@@ -211,6 +214,7 @@ const formatSubjectAndVerb = (people: readonly string[], verb: string): string =
 
 function printRegistration(
   { connection, clientId, others: otherPublishers, ...extraFields }: RegistrationResult,
+  isNameConfirmed: boolean,
   flags: RegisterFlags,
   io: ProgramIo,
 ): void {
@@ -228,9 +232,11 @@ function printRegistration(
       `ctx: ${formatSubjectAndVerb(nameConflict.by, 'share')} a different repository that is also named ${project}. ${advice}\n`,
     );
   } else if (otherPublishers.length > 0) {
-    const advice = 'If this is a different project, use a unique name: ctx connection register --project <name>';
+    const advice = isNameConfirmed
+      ? ''
+      : ' If this is a different project, use a unique name: ctx connection register --project <name>';
     io.stderr(
-      `ctx: ${formatSubjectAndVerb(otherPublishers, 'already share')} as ${project} and will be notified that you do too. ${advice}\n`,
+      `ctx: ${formatSubjectAndVerb(otherPublishers, 'already share')} as ${project} and will be notified that you do too.${advice}\n`,
     );
   }
   const fields = { address, project, client, client_id: clientId, hub: hubId, others: otherPublishers, ...extraFields };

@@ -7,9 +7,9 @@ import { stringify } from 'yaml';
 import { HubError, onHubError } from '../../base/errors';
 import { isProjectName } from '../../entry/entry';
 import { readFolderPrefix } from '../../git/file-history';
-import { readMainRemoteUrl } from '../../git/default-branch';
+import { listMainRemoteUrls } from '../../git/default-branch';
 import { MAX_PROJECT_FILE_BYTES, parseProjectFile, PROJECT_FILE, readProjectSetting } from '../../git/project-settings';
-import { normalizeRemoteUrl } from '../../git/remote-url';
+import { isSameRepository, normalizeRemoteUrl } from '../../git/remote-url';
 import { requireCheckedOut } from '../../git/sparse-checkout';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
@@ -31,8 +31,13 @@ export interface ProjectRecord extends ProjectLocation {
   readonly name: string;
 }
 
-export async function readProjectLocation({ root }: ProjectPaths): Promise<ProjectLocation> {
-  const url = (await readMainRemoteUrl(root)) ?? '';
+/** If the remote has several addresses, this prefers the one in the project's record. */
+export async function readProjectLocation(
+  { root }: ProjectPaths,
+  record: ProjectRecord | undefined,
+): Promise<ProjectLocation> {
+  const urls = await listMainRemoteUrls(root);
+  const url = urls.find((candidate) => isSameRepository(candidate, record?.origin ?? '')) ?? urls[0] ?? '';
   const prefix = await readFolderPrefix(root).catch(() => '');
   return { origin: normalizeRemoteUrl(url) || undefined, folder: prefix.replace(/\/$/, '') || undefined };
 }

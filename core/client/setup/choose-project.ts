@@ -84,10 +84,10 @@ const describeSecondProject = (name: string, formerName: string): string =>
 async function chooseRequestedName(
   name: string,
   { paths, connectedName, findUse }: ChoiceRequest,
-  location: ProjectLocation,
 ): Promise<ProjectChoice> {
   // An invalid file is replaced.
   const record = await readProjectFile(paths).catch(onHubError(() => undefined, 'config'));
+  const location = await readProjectLocation(paths, record);
   const isOwnRecord = record !== undefined && describeMismatch(record, location, record.name) === undefined;
   const ownName = connectedName ?? (isOwnRecord ? record.name : undefined);
   const formerName = [ownName ?? record?.name].find((candidate) => candidate !== name);
@@ -145,7 +145,7 @@ async function chooseFolderName({ paths, findUse }: ChoiceRequest, location: Pro
 /** @throws ProjectChoiceError if the project file may belong to another project */
 export async function chooseProject(request: ChoiceRequest): Promise<ProjectChoice> {
   const { paths, env, requestedName, connectedName } = request;
-  if (requestedName !== undefined) return chooseRequestedName(requestedName, request, await readProjectLocation(paths));
+  if (requestedName !== undefined) return chooseRequestedName(requestedName, request);
   if (connectedName !== undefined) return { name: connectedName };
   const mainProject = findMainProject(paths, env);
   const mainConnection = mainProject && (await readConnection(mainProject, env).catch(() => undefined));
@@ -154,7 +154,8 @@ export async function chooseProject(request: ChoiceRequest): Promise<ProjectChoi
   const wasMoved = previousFolder !== undefined && !fs.existsSync(previousFolder.realRoot);
   const movedConnection = wasMoved ? await readFolderConnection(previousFolder) : undefined;
   if (movedConnection !== undefined) return { name: movedConnection.project };
-  const [record, location] = [await readProjectFile(paths), await readProjectLocation(paths)];
+  const record = await readProjectFile(paths);
+  const location = await readProjectLocation(paths, record);
   return record === undefined
     ? chooseFolderName(request, location)
     : confirmRecordedName(record, request, location, previousFolder?.realRoot);

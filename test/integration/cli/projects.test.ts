@@ -65,12 +65,32 @@ describe('projects (needs Git)', () => {
     const billing = await createProject('billing', 'https://lena:hunter2@git.example/acme/Payments.git');
     assert.match(billing.read('project.yml'), /^name: billing\norigin: git\.example\/acme\/payments\n$/m);
     const copy = cloneAs(billing, 'second-copy', 'git@git.example:acme/payments');
-    assert.match((await run(copy, 'init', '--share')).stdout, /Registered project billing /);
+    await share(billing, 'Not pulled yet');
+    const { stdout, stderr } = await run(copy, 'init', '--share');
+    assert.match(stdout, /Registered project billing /);
+    assert.doesNotMatch(stdout, /Not pulled yet/, "the project's own entry isn't from another project");
+    assert.match(stderr, /already shares as billing and will be notified that you do too\.\n/);
     assert.equal(git(copy, 'status', '--porcelain'), '');
     assert.equal((await run(copy, 'list')).stdout.match(/Keep billing simple/g)?.length, 1);
 
     edit(copy, 'project.yml', 'name: billing', 'name: other');
     assert.equal(await register(copy), 'billing', 'only the first registration reads the file');
+  });
+
+  it("recognizes a repository whose address one user's Git rewrites to a mirror", async () => {
+    const useMirror = (project: CliProject): CliProject => {
+      git(project, 'config', 'url.https://cache.example/remote/.insteadOf', 'https://git.example/');
+      return project;
+    };
+    const origin = 'https://git.example/acme/cached.git';
+    const first = useMirror(createRepository('cached', lena));
+    await register(first);
+    commit(first);
+    assert.equal(await register(cloneAs(first, 'cached', origin)), 'cached');
+    assert.equal(await register(useMirror(cloneAs(first, 'cached', origin))), 'cached');
+    const recordedByRelease = useMirror(cloneAs(first, 'cached', origin));
+    edit(recordedByRelease, 'project.yml', 'git.example', 'cache.example/remote');
+    assert.equal(await register(recordedByRelease), 'cached');
   });
 
   it("doesn't write the file in a second clone, where it would block a pull", async () => {

@@ -16,6 +16,15 @@ describe("a project's address on its code host", () => {
   });
   after(removeTempDirs);
 
+  it('is not that of a mirror, but follows an abbreviation', async () => {
+    git('config', 'url.https://cache.example/remote/.insteadOf', 'https://gitlab.com/');
+    git('config', 'url.https://gitlab.com/.insteadOf', 'gl:');
+    for (const remote of ['https://gitlab.com/org/web', 'gl:org/web']) {
+      git('config', 'remote.origin.url', remote);
+      assert.equal(await findFilesUrl(root), 'https://gitlab.com/org/web/-/blob/HEAD/', remote);
+    }
+  });
+
   for (const [remote, expected] of [
     ['https://ada:secret@github.com/Org/Web.git', 'https://github.com/Org/Web/blob/HEAD/'],
     ['git@github.com-work:org/web.git', 'https://github.com/org/web/blob/HEAD/'],

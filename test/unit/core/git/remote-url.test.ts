@@ -46,6 +46,13 @@ describe('isSameRepository', () => {
       'ssh://git@code.example.org:7999/web/shop.git',
     ],
     ['https://code.example.org/scm/~ada/shop.git', 'ssh://git@code.example.org:7999/~ada/shop.git'],
+    ['https://review.example.org/r/a/web/shop', 'ssh://ada@review.example.org:29418/web/shop'],
+    ['https://gerrit.example.org/a/shop', 'https://gerrit.example.org/shop'],
+    ['https://intranet.example.net/gitlab/team/shop.git', 'git@intranet.example.net:team/shop.git'],
+    ['https://intranet.example.net/gitlab/ada/team/shop.git'],
+    ['https://tfs.example.org/tfs/Main/Web/_git/shop', 'ssh://tfs.example.org:22/Main/Web/_git/shop'],
+    ['https://github.com/a/shop'],
+    ['https://github.com/git/shop'],
     ['/srv/acme/shop.git', 'file:///srv/acme/shop'],
     [''],
   ];
