@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import http from 'node:http';
+import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { statusOf } from './cluster-clients';
@@ -33,10 +34,11 @@ export function requireModel(this: Mocha.Context): void {
 }
 
 /** Serves a folder as the model's repository. Pass `endpoint` as `HF_ENDPOINT`. */
-export async function serveModel(folder: string, revision = '[0-9a-f]{40}') {
+export async function serveModel(folder: string, revision = '[0-9a-f]{40}', tlsOptions?: https.ServerOptions) {
   const requests: string[] = [];
   const logins = new Set<string>();
-  const server = http.createServer(({ url = '', headers }, response) => {
+  const server: http.Server = tlsOptions === undefined ? http.createServer() : https.createServer(tlsOptions);
+  server.on('request', ({ url = '', headers }, response) => {
     requests.push(url);
     logins.add(Buffer.from(headers.authorization?.replace('Basic ', '') ?? '', 'base64').toString());
     const file = path.join(folder, url.replace(new RegExp(`.*/Xenova/all-MiniLM-L6-v2/resolve/${revision}/`), ''));
@@ -44,7 +46,8 @@ export async function serveModel(folder: string, revision = '[0-9a-f]{40}') {
     else response.writeHead(404).end();
   });
   await once(server.listen(0, '127.0.0.1').unref(), 'listening');
-  return { endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, requests, logins };
+  const scheme = tlsOptions === undefined ? 'http' : 'https';
+  return { endpoint: `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`, requests, logins };
 }
 
 /** The model process has a low priority, so it can take long on a busy machine. */

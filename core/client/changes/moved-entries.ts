@@ -27,18 +27,7 @@ const EXCLUDED_PATHSPECS = ['hub', 'followed', 'rules'].map((folder) => `:(top,e
 
 /** Lists the repository's files that contain any of the texts, except for ignored and binary files. */
 async function findFilesContaining(root: string, texts: readonly string[]): Promise<readonly string[]> {
-  const args = [
-    'grep',
-    '--no-color',
-    '--no-full-name',
-    '--untracked',
-    '-lzIF',
-    '-f',
-    '-',
-    '--',
-    ':/',
-    ...EXCLUDED_PATHSPECS,
-  ];
+  const args = ['grep', '--untracked', '-lzIF', '-f', '-', '--', ':/', ...EXCLUDED_PATHSPECS];
   const result = await runGit(root, ['-c', 'submodule.recurse=false', ...args], { input: texts.join('\n') });
   // Exit code 1 means that nothing matched.
   if (result === undefined || (!hasGitSucceeded(result) && result.exitCode !== 1)) {

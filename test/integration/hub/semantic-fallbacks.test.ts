@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import tls from 'node:tls';
 import type { EntryList } from '../../../core/protocol/web-api';
 import { connectAgent, startAgent } from '../../support/agent-client';
+import { makeAuthority, makePair } from '../../support/certificates';
 import { statusOf } from '../../support/cluster-clients';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { serveModel, untilModelIs } from '../../support/model';
@@ -119,6 +121,25 @@ describe('semantic search without a model', () => {
       assert.deepEqual([...logins], ['ada:hunter2/%#']);
       assert.doesNotMatch((await readProblems(hub)) + (await hub.stop()).stderr, /hunter/);
       assert.ok(!fs.existsSync(path.join(hub.dataDir, 'model/tokenizer.json')));
+    } finally {
+      await hub.kill9();
+    }
+  });
+
+  it("trusts the system's certificate authorities for the download (needs Linux and Node.js 22.15)", async function () {
+    if (process.platform !== 'linux' || !('getCACertificates' in tls)) this.skip();
+    const folder = tempDir();
+    const authority = await makeAuthority(folder, 'acme');
+    const { certFile, keyFile } = await makePair(folder, 'mirror', { authority });
+    const { endpoint } = await serveModel(folder, 'main', {
+      cert: fs.readFileSync(certFile),
+      key: fs.readFileSync(keyFile),
+    });
+    const env = { HF_ENDPOINT: endpoint, SSL_CERT_FILE: authority.file };
+    const hub = await startHub({ args: ['--semantic-search'], env });
+    try {
+      await untilModelIs(hub, 'failed');
+      assert.match(await readProblems(hub), /HTTP 404/);
     } finally {
       await hub.kill9();
     }
