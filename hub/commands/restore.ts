@@ -102,12 +102,14 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
     const previousDataDir = await applyRestore(nodeDisk, plan, new Date());
     // A cluster node has just become a single hub, so its saved options would start the wrong kind.
     if (flags.force === true) await fsp.rm(savedStartPath(dataDir), { force: true });
-    const { protections = '' } = (await findLastStart(path.resolve(io.cwd, backupDir))) ?? {};
+    // Before 0.6.0, a hub didn't log its protections.
+    const { protections } = (await findLastStart(path.resolve(io.cwd, backupDir))) ?? {};
     if (protections !== '' && (await readSavedStart(dataDir)) === undefined) {
-      const flagList = protections.replaceAll(' ', ', ');
-      io.stderr(
-        `ctx: warning: the hub ran with ${flagList}. A backup has no options, so add them when you start it.\n`,
-      );
+      const warning =
+        protections === undefined
+          ? "the backup doesn't show which options the hub ran with. If it had approval, sign-in or TLS options,"
+          : `the hub ran with ${protections.replaceAll(' ', ', ')}. A backup has no options, so`;
+      io.stderr(`ctx: warning: ${warning} add them when you start it.\n`);
     }
     const { sequence } = plan.end;
     const redoItems = [...plan.redoItems, ...(await reapplyWithdrawals(run, plan))];

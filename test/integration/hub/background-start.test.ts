@@ -8,7 +8,8 @@ import { findAdvice, followAdvice, hasPowerShell } from '../../support/advice';
 import { startHub } from '../../support/hub-process';
 import { newMachine } from '../../support/people';
 import { freePort, NETWORK_ADDRESS } from '../../support/ports';
-import { type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
+import { ctx, type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
+import { unpackReleasedProgram } from '../../support/released';
 import { runCommand } from '../../support/run-command';
 import { hasTerminal, startOnTerminal } from '../../support/terminal';
 
@@ -198,6 +199,21 @@ describe('a background hub', () => {
     await (await startHub({ dataDir, args: ['--approve-registrations'] })).stop();
     assert.equal((await startAndStop()).lost, '--approve-registrations');
     assert.equal((await startAndStop()).lost, undefined);
+  });
+
+  it("warns that a backup from 0.5.0 doesn't show its hub's protections", async () => {
+    const released = { ...at(), program: unpackReleasedProgram('529f3d2') };
+    for (const args of [['start', '--daemon', '--port', port, '--approve-registrations'], ['backup', 'old'], ['stop']])
+      assert.equal((await ctx(['hub', ...args, '--data-dir', dataDir], released)).code, 0);
+    const restore = async (backup: string): Promise<string> => (await hub(['restore', backup, '--yes'])).stderr;
+    assert.doesNotMatch(await restore('old'), /warning/, 'the saved options still apply');
+    dataDir = path.join(tempDir('ctx-server'), 'data');
+    assert.match(await restore('old'), /warning: the backup doesn't show which options/);
+    await start(['--port', port]);
+    await hub(['backup', 'new']);
+    await hub(['stop']);
+    dataDir = path.join(tempDir('ctx-server'), 'data');
+    assert.doesNotMatch(await restore('new'), /warning/);
   });
 
   it('says who is locked out, and its advice lets them in again (skipped without a network address)', async function () {
