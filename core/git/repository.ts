@@ -36,7 +36,7 @@ export function findMainWorktree(commonDir: string): string | undefined {
 }
 
 /** The names of bare repositories that say nothing about the project, as in `shop/.bare`. */
-const GENERIC_FOLDER = /^(?:\..*|(?:bare|git|repo|repository)(?:\.git)?)$/i;
+const GENERIC_FOLDER = /^\.?(?:bare|git|repo|repository)(?:\.git)?$/i;
 
 /** Returns the folder that a bare repository is named after. It need not exist. */
 function findBareHome(commonDir: string): string {

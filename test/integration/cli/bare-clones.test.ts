@@ -49,6 +49,8 @@ describe('worktrees of a bare clone or a submodule (needs Git)', () => {
       ['shop.git', 'shop.git/main'],
       ['shop.git', 'trees/main'],
       ['shop', 'shop/main'],
+      ['shop/.repo', 'shop/main'],
+      ['src/.shop.git', 'src/main'],
     ] as const)
       assert.equal(getDefaultProjectName(cloneBare(bareFolder)(worktree).dir), 'shop', bareFolder);
   });
