@@ -71,9 +71,15 @@ function toCanonicalLocation({ hostname, repositoryPath }: RemoteUrl): { host: s
   return { host: isOldAzure === undefined ? host : 'dev.azure.com', location };
 }
 
-/** Whether `alias` looks like a `Host` in an SSH configuration: a name without a domain, or `host` with a suffix or prefix. */
+/** Whether `alias` has a word in place of the top-level domain of `host`, as in `github-work` or `github.work`. */
+const isNamedAfter = (alias: string, host: string): boolean =>
+  alias.replace(/(?:[-_]|\.(?!(?:com|org|net|\w\w)$))[a-z\d]+$/, '.') === host.replace(/\.[^.]*$/, '.');
+
+/** Whether `alias` may be a `Host` in an SSH configuration: a name without a domain, or `host` with a suffix or prefix. */
 const mayBeAlias = (alias: string, host: string): boolean =>
-  !alias.includes('.') || ['-', '_', '.'].some((mark) => alias.startsWith(host + mark) || alias.endsWith(mark + host));
+  !alias.includes('.') ||
+  isNamedAfter(alias, host) ||
+  ['-', '_', '.'].some((mark) => alias.startsWith(host + mark) || alias.endsWith(mark + host));
 
 /** A path at which a server is often installed, or Gerrit's `a/` for signing in. SSH addresses have neither. */
 const WEB_PREFIX = /^(?:(?:git|gitlab|gitea|forgejo|gerrit|r|tfs)\/)?(?:a\/)?$/;
@@ -81,12 +87,20 @@ const WEB_PREFIX = /^(?:(?:git|gitlab|gitea|forgejo|gerrit|r|tfs)\/)?(?:a\/)?$/;
 const isWebPathOf = (webPath: string, location: string): boolean =>
   webPath.endsWith(location) && WEB_PREFIX.test(webPath.slice(0, webPath.length - location.length));
 
-/** Whether two addresses, in any form, lead to the same repository. */
-export function isSameRepository(a: string, b: string): boolean {
-  const [first, second] = [a, b].map(parseRemoteUrl).map((remote) => remote && toCanonicalLocation(remote));
-  if (first === undefined || second === undefined) return normalizeRemoteUrl(a) === normalizeRemoteUrl(b);
+/**
+ * Whether a remote leads to a recorded repository. Only SSH has aliases.
+ * @param recorded a result of {@link normalizeRemoteUrl}. It lacks the scheme, so only an obvious alias counts.
+ * @param url the remote's URL as Git has it
+ */
+export function isSameRepository(recorded: string, url: string): boolean {
+  const [recordedRemote, remote] = [recorded, url].map(parseRemoteUrl);
+  if (recordedRemote === undefined || remote === undefined)
+    return normalizeRemoteUrl(recorded) === normalizeRemoteUrl(url);
+  const [first, second] = [toCanonicalLocation(recordedRemote), toCanonicalLocation(remote)];
   const isSameHost =
-    first.host === second.host || mayBeAlias(first.host, second.host) || mayBeAlias(second.host, first.host);
+    first.host === second.host ||
+    isNamedAfter(first.host, second.host) ||
+    (remote.scheme.includes('ssh') && mayBeAlias(second.host, first.host));
   return isSameHost && (isWebPathOf(first.location, second.location) || isWebPathOf(second.location, first.location));
 }
 

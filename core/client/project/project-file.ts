@@ -20,14 +20,19 @@ import { queryGit } from '../../git/query';
 const HEADER = "# The project's name on the hub. Commit this file, so that every clone uses the same name.\n";
 
 /** Where a project's files come from. */
-export interface ProjectLocation {
+interface RecordedLocation {
   /** The main remote, usually `origin`, as returned by {@link normalizeRemoteUrl}. */
   readonly origin: string | undefined;
   /** The project's folder in the repository. Undefined at the root. */
   readonly folder: string | undefined;
 }
 
-export interface ProjectRecord extends ProjectLocation {
+export interface ProjectLocation extends RecordedLocation {
+  /** The main remote as Git has it, or ''. It may contain a password, so never show or store it. */
+  readonly remoteUrl: string;
+}
+
+export interface ProjectRecord extends RecordedLocation {
   readonly name: string;
 }
 
@@ -37,9 +42,13 @@ export async function readProjectLocation(
   record: ProjectRecord | undefined,
 ): Promise<ProjectLocation> {
   const urls = await listMainRemoteUrls(root);
-  const url = urls.find((candidate) => isSameRepository(candidate, record?.origin ?? '')) ?? urls[0] ?? '';
+  const url = urls.find((candidate) => isSameRepository(record?.origin ?? '', candidate)) ?? urls[0] ?? '';
   const prefix = await readFolderPrefix(root).catch(() => '');
-  return { origin: normalizeRemoteUrl(url) || undefined, folder: prefix.replace(/\/$/, '') || undefined };
+  return {
+    origin: normalizeRemoteUrl(url) || undefined,
+    folder: prefix.replace(/\/$/, '') || undefined,
+    remoteUrl: url,
+  };
 }
 
 export const isProjectFileCommitted = ({ root }: ProjectPaths): Promise<boolean> =>

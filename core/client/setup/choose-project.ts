@@ -61,6 +61,8 @@ function getOriginName({ origin, folder }: ProjectLocation): string | undefined 
   return folder === undefined && isProjectName(name) ? name : undefined;
 }
 
+const toRecord = (name: string, { origin, folder }: ProjectLocation): ProjectRecord => ({ name, origin, folder });
+
 /** Explains why the project file may have been copied from another project. */
 function describeMismatch(record: ProjectRecord, location: ProjectLocation, folderName: string): string | undefined {
   const describe = (text: string | undefined, fallback: string): string => toSingleLine(text ?? fallback, 200);
@@ -69,7 +71,7 @@ function describeMismatch(record: ProjectRecord, location: ProjectLocation, fold
     const root = "the repository's root";
     return `${subject} for ${describe(record.folder, root)}, but is in ${describe(location.folder, root)}.`;
   }
-  if (isSameRepository(record.origin ?? '', location.origin ?? '')) return undefined;
+  if (isSameRepository(record.origin ?? '', location.remoteUrl)) return undefined;
   // A project is often connected before it is first pushed.
   if (record.origin === undefined && [folderName, getOriginName(location)].includes(record.name)) return undefined;
   const recordedOrigin = describe(record.origin, 'a repository without a remote');
@@ -103,7 +105,7 @@ async function chooseRequestedName(
   return {
     name,
     formerName,
-    record: isRecorded ? undefined : { name, ...location },
+    record: isRecorded ? undefined : toRecord(name, location),
     notice: leavesProject ? describeSecondProject(name, ownName) : unchangedNotice,
   };
 }
@@ -135,7 +137,8 @@ async function chooseFolderName({ paths, findUse }: ChoiceRequest, location: Pro
   // Only the first clone writes the file. In any other, an untracked copy would block the pull that brings it.
   if ((await findUse(name)) !== 'unused') return { name };
   const originName = getOriginName(location) ?? name;
-  if (originName === name || (await findUse(originName)) === 'unused') return { name, record: { name, ...location } };
+  if (originName === name || (await findUse(originName)) === 'unused')
+    return { name, record: toRecord(name, location) };
   const notice =
     `This clone's origin is named ${originName}, which is a project on the hub, but its folder makes it a new project, ${name}. ` +
     `To connect to ${originName} instead: ctx init --share --project ${originName}`;

@@ -93,6 +93,13 @@ describe('projects (needs Git)', () => {
     assert.equal(await register(recordedByRelease), 'cached');
   });
 
+  it("accepts an SSH alias for the recorded host, but not another server's HTTPS address", async () => {
+    const search = await createProject('search', 'https://git.example/acme/search');
+    assert.equal(await register(cloneAs(search, 'aliased', 'work:acme/search')), 'search');
+    const sandbox = cloneAs(search, 'sandbox', 'https://sandbox.git.example/acme/search');
+    assert.equal((await sandbox.ctx(['init', '--share'])).code, 78);
+  });
+
   it("doesn't write the file in a second clone, where it would block a pull", async () => {
     await register(createRepository('fresh', lena));
     const second = createRepository('fresh', nora);

@@ -28,9 +28,9 @@ describe('isSameRepository', () => {
       'https://github.com/acme/shop.git',
       'ssh://git@ssh.github.com:443/acme/shop.git',
       'git@github.com-work:acme/shop.git',
-      'git@work.github.com:Acme/Shop',
+      'git@github.work:Acme/Shop',
     ],
-    ['https://github.com/ada/shop', 'git@github-work:ada/shop.git', 'personal:ada/shop'],
+    ['https://github.com/ada/shop', 'git@github-work:ada/shop.git'],
     ['https://gitlab.com/acme/shop', 'ssh://git@altssh.gitlab.com:443/acme/shop.git'],
     [
       'https://acme@dev.azure.com/acme/My%20Web/_git/shop',
@@ -62,5 +62,22 @@ describe('isSameRepository', () => {
     for (const a of urls)
       for (const b of urls)
         assert.equal(isSameRepository(normalizeRemoteUrl(a.url), b.url), a.group === b.group, `${a.url} ${b.url}`);
+  });
+
+  it("takes any likely host for an alias only in this clone's SSH remote", () => {
+    for (const [recorded, url, expected] of [
+      ['github.com/acme/shop', 'personal:acme/shop', true],
+      ['github.com/acme/shop', 'git@work.github.com:Acme/Shop', true],
+      ['github.com/acme/shop', 'git+ssh://git@work/acme/shop', true],
+      ['github.com/acme/shop', 'https://gitea/acme/shop', false],
+      ['github.com/acme/shop', 'https://github.work/acme/shop', false],
+      ['gitea/acme/shop', 'https://github.com/acme/shop', false],
+      ['gitea/acme/shop', 'git@github.com:acme/shop', false],
+      ['git.acme.com/web/shop', 'https://sandbox.git.acme.com/web/shop', false],
+      ['sandbox.git.acme.com/web/shop', 'https://git.acme.com/web/shop', false],
+      ['git.acme.com/web/shop', 'git@git.acme.de:web/shop', false],
+      ['gitlab.acme.com/web/shop', 'git@gitlab.com:web/shop', false],
+    ] as const)
+      assert.equal(isSameRepository(recorded, url), expected, `${recorded} ${url}`);
   });
 });
