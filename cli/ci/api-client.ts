@@ -5,6 +5,7 @@ import { type ErrorCode, getErrorMessage, HubError } from '../../core/base/error
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { pluralize } from '../../core/base/units';
 import { toSingleLine } from '../../core/entry/untrusted-text';
+import { hasUnknownCa, UNKNOWN_CA_ADVICE } from '../../core/machine/tls-pinning';
 import { fetchUrl } from '../../core/machine/web-request';
 
 const TIMEOUT_MS = 30_000;
@@ -23,6 +24,8 @@ interface ApiResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly text: string;
+  /** What to do about a request that got no response. */
+  readonly advice?: string;
 }
 
 export interface ApiOptions {
@@ -127,7 +130,8 @@ export class ApiClient {
           const minutes = Math.max(1, Math.ceil(getRateLimitDelayMs(response) / 60_000));
           throw new HubError(code, message, { advice: `Run the job again in ${pluralize(minutes, 'minute')}.` });
         }
-        throw new HubError(code, message, code === 'forbidden' ? { advice: permissionAdvice } : {});
+        const advice = code === 'forbidden' ? permissionAdvice : response.advice;
+        throw new HubError(code, message, advice === undefined ? {} : { advice });
       }
       await delay(delayMs, undefined, { signal });
     }
@@ -152,7 +156,12 @@ export class ApiClient {
     } catch (error) {
       signal.throwIfAborted();
       const cause = error instanceof Error ? (error.cause ?? error) : error;
-      return { status: 0, headers: new Headers(), text: getErrorMessage(cause) };
+      return {
+        status: 0,
+        headers: new Headers(),
+        text: getErrorMessage(cause),
+        ...(hasUnknownCa(error) && { advice: UNKNOWN_CA_ADVICE }),
+      };
     }
   }
 }

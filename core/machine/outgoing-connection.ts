@@ -36,7 +36,7 @@ export function describeSocketError(error: unknown): string {
 }
 
 /** The proxy didn't provide a connection. The message names the proxy, but never its login. */
-class ProxyError extends Error {
+export class ProxyError extends Error {
   constructor({ variable, login }: ProxySetting, reason: string) {
     super(`the proxy ${login === undefined ? `in ${variable}` : `${login.url.host} (${variable})`} ${reason}`);
   }
@@ -85,7 +85,8 @@ function requestTunnel(socket: net.Socket, proxy: ProxySetting, { text }: HubAdd
   });
 }
 
-function describeRejection({ variable, login }: ProxySetting, status: string, response: string): string {
+/** @param response the text of the response's headers */
+export function describeRejection({ variable, login }: ProxySetting, status: string, response: string): string {
   const describe = (hint: string): string => `rejected the request with HTTP ${status}: ${hint}`;
   // Tinyproxy answers a wrong password with 401.
   if (status !== '407' && status !== '401')
@@ -154,7 +155,10 @@ export async function openConnection(options: ConnectionOptions): Promise<Outgoi
   };
   if (proxy === undefined || alwaysUsesProxy) return tryRoute(proxy);
   const direct = tryRoute(undefined);
-  const proxied = Promise.race([direct, delay(PROXY_DELAY_MS, undefined, { signal })])
+  // A proxy can read plain HTTP, including its tokens, so a slow direct route is no reason to use it.
+  const headStart =
+    handshake === undefined ? direct : Promise.race([direct, delay(PROXY_DELAY_MS, undefined, { signal })]);
+  const proxied = headStart
     .catch(() => undefined)
     .then((connection) => {
       if (connection === undefined) signal.throwIfAborted();

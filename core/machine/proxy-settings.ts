@@ -82,7 +82,7 @@ export function findProxy(
   const name = [schemeVariable, 'ALL_PROXY'].find((variable) => readProxyVariable(env, variable) !== '');
   if (name === undefined || isExempt(address, env)) return undefined;
   const variable = editorVariables?.[name] === undefined ? name : 'http.proxy';
-  return { variable, login: parseUrlWithLogin(readProxyVariable(env, name), 'http') };
+  return { variable, login: parseUrlWithLogin(readProxyVariable(env, name), 'http', false) };
 }
 
 /** Whether VS Code would ask the operating system for a proxy. It doesn't give extensions the answer. */

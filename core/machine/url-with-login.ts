@@ -8,20 +8,20 @@ export interface UrlWithLogin {
   readonly authorization: string | undefined;
 }
 
+/** An @ after what looks like a host and a path. With a wrong guess, part of a secret would be shown as the host. */
+const AMBIGUOUS_AT = /(?:^|@)(?:\[[^/?@]*\]|[^/?@:]+)(?::\d+)?[/?].*@/s;
+
 /**
  * Accepts a login with unescaped characters, such as `CORP\ada:50%off`, which `URL` would reject or take for the host.
- * @returns undefined if the text isn't a URL
+ * @param mayHavePath false for a proxy, whose last @ always ends the login
+ * @returns undefined if the text isn't a URL, or can be read in two ways
  */
-export function parseUrlWithLogin(text: string, defaultScheme: string): UrlWithLogin | undefined {
+export function parseUrlWithLogin(text: string, defaultScheme: string, mayHavePath = true): UrlWithLogin | undefined {
   // The quotes stay in a variable that was set in cmd.exe or in Docker's env file.
   const unquoted = text.trim().replace(/^(["'])(.*)\1$/s, '$2');
   const [, scheme = defaultScheme, rest = ''] = /^(?:([a-z][a-z\d+.-]*):\/\/)?(.*)$/is.exec(unquoted) ?? [];
-  // An @ that follows a plain host name and a slash belongs to the path. But a token can contain a slash too, so a name
-  // without a dot is a login if the @ is followed by a domain or a port.
-  const [, firstName] = /^([^:@/]*)\//.exec(rest) ?? [];
-  const lastAt = rest.lastIndexOf('@');
-  const hasLogin = firstName === undefined || (!firstName.includes('.') && /^[^/.:]*[.:]/.test(rest.slice(lastAt + 1)));
-  const loginEnd = hasLogin ? lastAt : -1;
+  if (mayHavePath && AMBIGUOUS_AT.test(rest)) return undefined;
+  const loginEnd = rest.lastIndexOf('@');
   const address = `${scheme}://${rest.slice(loginEnd + 1)}`;
   if (!URL.canParse(address)) return undefined;
   const login = rest.slice(0, Math.max(loginEnd, 0));

@@ -1,7 +1,7 @@
 /** Replaces `fetch`, which ignores the user's proxy and the system's certificate authorities. */
 import type { IncomingMessage } from 'node:http';
 import { sendRequest } from './http-exchange';
-import { openConnection, toAddress } from './outgoing-connection';
+import { describeRejection, openConnection, ProxyError, toAddress } from './outgoing-connection';
 import { findProxy, mayNeedSystemProxy } from './proxy-settings';
 import { openCertifiedTls } from './tls-pinning';
 
@@ -41,7 +41,11 @@ async function send(
     ...(proxyLogin !== undefined && { 'proxy-authorization': proxyLogin }),
   };
   const path = (isForwarded ? url.origin : '') + url.pathname + url.search;
-  return sendRequest(socket, { method, path, headers: allHeaders, body }, signal);
+  const message = await sendRequest(socket, { method, path, headers: allHeaders, body }, signal);
+  if (!isForwarded || proxy === undefined || message.statusCode !== 407) return message;
+  message.destroy();
+  const challenge = `proxy-authenticate: ${message.headers['proxy-authenticate'] ?? ''}`;
+  throw new ProxyError(proxy, describeRejection(proxy, '407', challenge));
 }
 
 /** Follows the rules of `fetch`: a login never goes to another origin, and most redirects turn a POST into a GET. */

@@ -69,7 +69,9 @@ function readMirror(): UrlWithLogin {
   const mirror = parseUrlWithLogin(setting.trim() || 'https://huggingface.co', 'https');
   if (mirror !== undefined && /^https?:$/.test(mirror.url.protocol)) return mirror;
   throw new HubError('config', 'Cannot download the model: HF_ENDPOINT is not a valid URL.', {
-    advice: 'Set it to an address such as https://mirror.example.org, and restart the hub.',
+    advice:
+      'Set it to an address such as https://mirror.example.org, and restart the hub. ' +
+      'Write a / in the login as %2F, and an @ in the path as %40.',
   });
 }
 

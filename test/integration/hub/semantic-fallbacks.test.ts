@@ -126,6 +126,17 @@ describe('semantic search without a model', () => {
     }
   });
 
+  it('rejects a mirror whose login and path run together, without quoting it', async () => {
+    const hub = await startHub({ args: ['--semantic-search'], env: { HF_ENDPOINT: 'https://hunter2/x@127.0.0.1:1' } });
+    try {
+      await untilModelIs(hub, 'failed');
+      assert.match(await readProblems(hub), /HF_ENDPOINT is not a valid URL.*%2F.*%40/);
+      assert.doesNotMatch((await readProblems(hub)) + (await hub.stop()).stderr, /hunter/);
+    } finally {
+      await hub.kill9();
+    }
+  });
+
   it("trusts the system's certificate authorities for the download (needs Linux and Node.js 22.15)", async function () {
     if (process.platform !== 'linux' || !('getCACertificates' in tls)) this.skip();
     const folder = tempDir();
