@@ -17,7 +17,7 @@ import { getLineNumberAt } from '../../core/base/blocks';
 import { diagnose } from '../../core/markdown/diagnose';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { findDefaultBranch } from '../../core/git/default-branch';
-import { PROJECT_FILE, readBranchSetting } from '../../core/git/project-settings';
+import { PROJECT_FILE, readBranchSetting, readSavedBranchSetting } from '../../core/git/project-settings';
 import { ctxHome, isMarkedReadOnly, isOpenToOthers } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findCtxOnPath, canWrite } from '../agent-setup/path-check';
@@ -179,6 +179,10 @@ export async function checkGit(paths: ProjectPaths): Promise<CheckResult> {
     const ignoreWarning = await findIgnoredFiles(paths, [...entryFiles, ...listRuleFiles(paths)]);
     if (ignoreWarning !== undefined) return warningResult(ignoreWarning.problem, ignoreWarning.advice);
     const branchName = await readBranchSetting(paths.root);
+    if (branchName !== (await readSavedBranchSetting(paths.root))) {
+      const problem = `the change to defaultBranch in ${PROJECT_FILE} isn't committed`;
+      return warningResult(problem, 'Commit it. Until then, ctx ignores it.');
+    }
     if (branchName !== undefined && (await findDefaultBranch(paths.root)) === undefined) {
       const problem = `${PROJECT_FILE} names the default branch ${sanitizeLine(branchName)}, which this clone doesn't have`;
       return warningResult(problem, "Fetch it, or correct defaultBranch. Until then, ctx can't tell what is merged.");

@@ -19,6 +19,8 @@ export interface DefaultBranch {
   readonly remoteUrl?: string;
   /** Whether the remote is someone's working copy, whose branches may have commits that the team never got. */
   readonly isInWorkingCopy: boolean;
+  /** In a clone with an upstream, the default branch of the remote that doesn't decide. */
+  readonly otherRef?: string;
 }
 
 const chooseMainRemote = (remotes: readonly string[]): string | undefined =>
@@ -71,12 +73,21 @@ async function readBranchRefs(cwd: string) {
  * @param cwd the project's folder, or the repository's root
  * @returns undefined if the repository doesn't show which branch is the default, as in a single-branch clone
  */
-export async function findDefaultBranch(cwd: string): Promise<DefaultBranch | undefined> {
+export const findDefaultBranch = (cwd: string): Promise<DefaultBranch | undefined> =>
+  findBranch(cwd, readBranchSetting(cwd));
+
+/** Like {@link findDefaultBranch}, but ignores `defaultBranch`, as a code host does. */
+export const findHostDefaultBranch = (cwd: string): Promise<DefaultBranch | undefined> => findBranch(cwd, undefined);
+
+async function findBranch(
+  cwd: string,
+  setting: Promise<string | undefined> | undefined,
+): Promise<DefaultBranch | undefined> {
   const [refs, remoteUrls, initialName, settingName] = await Promise.all([
     readBranchRefs(cwd),
     readRemoteUrls(cwd),
     tryGit(cwd, ['config', '--get', 'init.defaultBranch']),
-    readBranchSetting(cwd),
+    setting,
   ]);
   const findAmong = (prefix: string, candidates: readonly string[]): DefaultBranch | undefined => {
     const ref = (settingName === undefined ? candidates : [settingName])
@@ -101,7 +112,19 @@ export async function findDefaultBranch(cwd: string): Promise<DefaultBranch | un
   const cloned = findOnRemote(chooseMainRemote([...remoteUrls.keys()]));
   const upstream = findOnRemote('upstream') ?? findOnRemote(refs.get(local?.ref ?? '')?.trackedRemote);
   if (upstream === undefined || cloned === undefined || upstream.ref === cloned.ref) return cloned ?? upstream ?? local;
-  return (await isOtherProject(cwd, upstream.ref, cloned.ref)) ? cloned : upstream;
+  return (await isOtherProject(cwd, upstream.ref, cloned.ref))
+    ? { ...cloned, otherRef: upstream.ref }
+    : { ...upstream, otherRef: cloned.ref };
+}
+
+/**
+ * Returns the ref that checks compare with. After "Sync fork", `origin` has merged commits that a stale `upstream`
+ * lacks. They look like the fork's own commits, so they make a check stricter, but never make a draft count.
+ */
+export async function findCheckBase(cwd: string): Promise<string | undefined> {
+  const { ref, otherRef } = (await findDefaultBranch(cwd)) ?? {};
+  if (ref === undefined || otherRef === undefined) return ref;
+  return (await tryGit(cwd, ['merge-base', '--is-ancestor', ref, otherRef])) === undefined ? ref : otherRef;
 }
 
 /** @returns undefined for a detached commit */

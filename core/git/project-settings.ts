@@ -4,11 +4,14 @@ import { parseDocument } from 'yaml';
 import { onHubError } from '../base/errors';
 import { isDirectory, walkUp } from '../machine/files/folders';
 import { readRegularFile } from '../machine/files/regular-file';
+import { toRelativePath } from '../machine/files/relative-path';
 import { detectBomEncoding } from '../rules/base/decode';
+import { runGit } from './query';
 import { findRepositoryRoot } from './repository';
 import { splitNul, tryGit } from './stream';
 
-export const PROJECT_FILE = '.context/project.yml';
+const CONTEXT_FOLDER = '.context';
+export const PROJECT_FILE = `${CONTEXT_FOLDER}/project.yml`;
 export const MAX_PROJECT_FILE_BYTES = 16 * 1024;
 
 /** @returns a function that reads a setting, or undefined if the file isn't valid YAML */
@@ -25,39 +28,53 @@ export function parseProjectFile(bytes: Buffer): ((key: string) => string | unde
 export const readProjectSetting = (bytes: Buffer | undefined, key: string): string | undefined =>
   bytes === undefined || bytes.length > MAX_PROJECT_FILE_BYTES ? undefined : parseProjectFile(bytes)?.(key);
 
-/** Lists the files of the projects that contain `cwd`, nearest first, or else of the projects inside it. */
-async function listProjectFiles(cwd: string): Promise<readonly string[]> {
+/** Lists the roots of the projects that contain `cwd`, nearest first, or else of the projects inside it. */
+async function listProjectRoots(cwd: string): Promise<readonly string[]> {
   const folders = [...walkUp(path.resolve(cwd))];
   const roots = folders
     .slice(0, folders.indexOf(findRepositoryRoot(cwd) ?? '') + 1)
-    .filter((folder) => isDirectory(path.dirname(path.join(folder, PROJECT_FILE))));
-  if (roots.length > 0) return roots.map((root) => path.join(root, PROJECT_FILE));
-  const nestedFiles = splitNul((await tryGit(cwd, ['ls-files', '-z', '--', `*/${PROJECT_FILE}`])) ?? '');
-  return nestedFiles.map((file) => path.join(cwd, file));
+    .filter((folder) => isDirectory(path.join(folder, CONTEXT_FOLDER)));
+  if (roots.length > 0) return roots;
+  const nestedFiles = splitNul((await tryGit(cwd, ['ls-files', '-z', '--', `*/${CONTEXT_FOLDER}/*`])) ?? '');
+  return [...new Set(nestedFiles.map((file) => path.join(cwd, file.slice(0, file.indexOf(`/${CONTEXT_FOLDER}/`)))))];
 }
 
-/** Reads `defaultBranch` from the working tree, because the branch that a code host calls the default may lack it. */
-export async function readBranchSetting(cwd: string): Promise<string | undefined> {
-  for (const file of await listProjectFiles(cwd)) {
-    const name = readProjectSetting(
-      (await readRegularFile(file).catch(onHubError(() => undefined)))?.bytes,
-      'defaultBranch',
-    );
+const toObjectName = (cwd: string, commit: string, root: string, file: string): string =>
+  `${commit}:./${toRelativePath(cwd, path.join(root, file))}`;
+
+/** @param commit undefined for the working tree */
+async function readSetting(cwd: string, commit: string | undefined, root: string, key: string) {
+  const bytes = await (
+    commit === undefined
+      ? readRegularFile(path.join(root, PROJECT_FILE)).then((file) => file?.bytes)
+      : runGit(cwd, ['cat-file', 'blob', toObjectName(cwd, commit, root, PROJECT_FILE)]).then((git) => git?.stdout)
+  ).catch(onHubError(() => undefined));
+  return readProjectSetting(bytes, key);
+}
+
+async function findBranchSetting(cwd: string, commit: string | undefined): Promise<string | undefined> {
+  for (const root of await listProjectRoots(cwd)) {
+    const name = await readSetting(cwd, commit, root, 'defaultBranch');
     if (name !== undefined) return name;
   }
   return undefined;
 }
 
+/** Reads `defaultBranch` from `HEAD`, because the branch that a code host calls the default may lack it. */
+export const readBranchSetting = (cwd: string): Promise<string | undefined> => findBranchSetting(cwd, 'HEAD');
+
+/** Reads the `defaultBranch` that will apply once the working tree is committed. */
+export const readSavedBranchSetting = (cwd: string): Promise<string | undefined> => findBranchSetting(cwd, undefined);
+
 /** Whether `ref` belongs to a template or a vendor's repository, into which the project at `ownRef` is never merged. */
 export async function isOtherProject(cwd: string, ref: string, ownRef: string): Promise<boolean> {
-  const readProject = async (commit: string) => {
-    const [folder, text] = await Promise.all([
-      tryGit(cwd, ['cat-file', '-e', `${commit}:./${path.posix.dirname(PROJECT_FILE)}`]),
-      tryGit(cwd, ['cat-file', 'blob', `${commit}:./${PROJECT_FILE}`]),
-    ]);
-    return folder === undefined ? undefined : { name: readProjectSetting(Buffer.from(text ?? ''), 'name') };
-  };
-  const [other, own] = await Promise.all([readProject(ref), readProject(ownRef)]);
-  if (own === undefined) return false;
-  return other === undefined || (other.name !== undefined && own.name !== undefined && other.name !== own.name);
+  const [root = cwd] = await listProjectRoots(cwd);
+  const hasProject = async (commit: string): Promise<boolean> =>
+    (await tryGit(cwd, ['cat-file', '-e', toObjectName(cwd, commit, root, CONTEXT_FOLDER)])) !== undefined;
+  const [isInOther, isPushed] = await Promise.all([hasProject(ref), hasProject(ownRef)]);
+  if (!isInOther) return true;
+  const [other, own] = await Promise.all(
+    [ref, isPushed ? ownRef : undefined].map((commit) => readSetting(cwd, commit, root, 'name')),
+  );
+  return other !== undefined && own !== undefined && other !== own;
 }

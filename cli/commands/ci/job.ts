@@ -6,6 +6,7 @@ import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { getProjectSuffix } from '../../../core/ci/project-slug';
 import { type ProjectPaths } from '../../../core/client/project/project-directory';
+import { PROJECT_FILE, readSavedBranchSetting } from '../../../core/git/project-settings';
 import { findRepositoryRoot } from '../../../core/git/repository';
 import { exchangeJobToken } from '../../../core/client/setup/job-sign-in';
 import { joinWithToken } from '../../../core/client/setup/join';
@@ -130,6 +131,17 @@ export async function joinHubForJob(job: CiJob, purpose: JobPurpose, tokenVariab
 
 export function createMissingSecretError({ host }: CiJob, variable: string, secretDescription: string): HubError {
   return new HubError('config', `This job needs ${secretDescription}.`, { advice: host.formatSecretAdvice(variable) });
+}
+
+/** The hosts tie schedules and protected secrets to their own default branch, so a job can't share from another one. */
+export async function requireSharingBranch(root: string, hostBranch: string): Promise<void> {
+  const branch = (await readSavedBranchSetting(root)) ?? hostBranch;
+  if (branch === hostBranch) return;
+  const problem = `CI shares only from the code host's default branch, ${hostBranch}, but ${PROJECT_FILE} names ${branch}.`;
+  throw new HubError('config', sanitizeLine(problem), {
+    advice:
+      'Make that branch the default on the code host, then run "git remote set-head origin --auto" in your clone.',
+  });
 }
 
 /** Stops a job that would otherwise treat an unmerged branch as reviewed. @returns the default branch */

@@ -16,7 +16,7 @@ import {
 } from '../../../core/ci/workflow-files';
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
 import { guessHostKind } from '../../../core/git/code-host';
-import { findDefaultBranch, readCurrentBranch, readMainRemoteUrl } from '../../../core/git/default-branch';
+import { findHostDefaultBranch, readCurrentBranch, readMainRemoteUrl } from '../../../core/git/default-branch';
 import { parseRemoteUrl } from '../../../core/git/remote-url';
 import { readHeadCommit } from '../../../core/git/recent-commits';
 import { requireCheckedOut } from '../../../core/git/sparse-checkout';
@@ -31,6 +31,7 @@ import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { formatPublicAddress, requirePublicAddress } from '../../../core/protocol/public-address';
 import { type JsonFlag, printResult, sanitizeLine } from '../../common/output';
 import type { CommandContext } from '../command-context';
+import { requireSharingBranch } from './job';
 
 /** The `repository.url` in package.json, or '' if this build has none. */
 declare const CTX_REPOSITORY: string;
@@ -76,10 +77,10 @@ async function detectHostKind(repositoryRoot: string): Promise<HostKind> {
 }
 
 /** The current branch is often one made for this setup. It is the default only before the first commit. */
-async function findDefaultBranchName(repositoryRoot: string): Promise<string | undefined> {
-  const defaultBranch = await findDefaultBranch(repositoryRoot);
-  if (defaultBranch !== undefined || (await readHeadCommit(repositoryRoot)) !== undefined) return defaultBranch?.name;
-  return readCurrentBranch(repositoryRoot);
+async function findDefaultBranchName(cwd: string): Promise<string | undefined> {
+  const defaultBranch = await findHostDefaultBranch(cwd);
+  if (defaultBranch !== undefined || (await readHeadCommit(cwd)) !== undefined) return defaultBranch?.name;
+  return readCurrentBranch(cwd);
 }
 
 function resolveOrigin(fromOption: string | undefined, version: string): CtxOrigin {
@@ -207,7 +208,7 @@ export async function setUpCi(
   const folder = toRelativePath(repositoryRoot, root);
   const host = options.host ?? (await detectHostKind(repositoryRoot));
   const isConnected = fs.existsSync(root) && (await readConnection(projectPaths(root), io.env)) !== undefined;
-  const defaultBranch = await findDefaultBranchName(repositoryRoot);
+  const defaultBranch = await findDefaultBranchName(fs.existsSync(root) ? root : repositoryRoot);
   const suffix = getProjectSuffix(folder, sha256Hex);
   const workflowName = `ctx${suffix}`;
   const previousFeatures = readEnabledFeatures(
@@ -227,6 +228,7 @@ export async function setUpCi(
     runnerLabels: options.runsOn && parseRunnerLabels(options.runsOn),
   };
   // Plan first, so that a mistake in the options leaves the repository unchanged.
+  if (workflow.sharesEntries && defaultBranch !== undefined) await requireSharingBranch(root, defaultBranch);
   const plannedFiles = planFiles(repositoryRoot, host, workflow, options.force === true);
   for (const { file } of plannedFiles) await requireCheckedOut(path.join(repositoryRoot, file));
 

@@ -3,12 +3,21 @@ import { HubError } from '../../../core/base/errors';
 import { getShareSecretName } from '../../../core/ci/project-slug';
 import type { CommandContext } from '../command-context';
 import { runShare } from '../connection/share';
-import { type CiJob, createMissingSecretError, joinHubForJob, requireDefaultBranch, runCiJob } from './job';
+import {
+  type CiJob,
+  createMissingSecretError,
+  joinHubForJob,
+  requireDefaultBranch,
+  requireSharingBranch,
+  runCiJob,
+} from './job';
 
 async function shareMergedEntries(job: CiJob): Promise<void> {
-  const { host, checkout, projectSuffix } = job;
+  const { host, checkout, projectSuffix, paths } = job;
+  const branch = await requireDefaultBranch(job);
+  await requireSharingBranch(paths.root, branch);
   // The history shows which entries were deleted, and whether this job is a rerun of an old one.
-  const ref = await checkout.fetchBranch(await requireDefaultBranch(job), 'full');
+  const ref = await checkout.fetchBranch(branch, 'full');
   if (!(await checkout.isAncestor('HEAD', ref))) {
     throw new HubError('config', "The checkout has commits that aren't on the default branch, so nothing was shared.");
   }

@@ -7,7 +7,7 @@ import { PLAIN_LOG } from '../../git/query';
 import { readGit, readGitLines, splitNul, tryGit } from '../../git/stream';
 import { isPartialClone } from '../../git/baselines';
 import { type FileSelection, listSelection, type SelectionOptions } from './project-changes';
-import { findDefaultBranch } from '../../git/default-branch';
+import { findCheckBase } from '../../git/default-branch';
 
 export interface LoggedCommit extends BranchCommit {
   readonly parents: readonly string[];
@@ -105,10 +105,10 @@ export function createBranchHistory(root: string, selection: FileSelection, opti
     // Before the first commit, the change is all there is.
     if (base !== undefined || commit !== undefined || baselines.length === 0)
       return { selection, commits: await readCommits() };
-    const defaultBranch = await findDefaultBranch(root);
-    if (defaultBranch === undefined) return undefined;
+    const baseRef = await findCheckBase(root);
+    if (baseRef === undefined) return undefined;
     // Work that was just committed on the default branch itself isn't merged yet, so start from before that work.
-    const mergeBase = await tryGit(topFolder, ['merge-base', defaultBranch.ref, ...baselines]);
+    const mergeBase = await tryGit(topFolder, ['merge-base', baseRef, ...baselines]);
     if (mergeBase === undefined) return undefined;
     const branchSelection = await listSelection(root, { base: mergeBase, staged, baselines: [mergeBase] });
     return { selection: branchSelection, commits: await readCommitsSince(topFolder, branchSelection.baselines) };

@@ -53,6 +53,29 @@ describe('ctx check with rules about changes and commits', () => {
     assert.match((await project.ctx(['rules', '--changed'])).stdout, /in 1 changed file/);
   });
 
+  it('takes a file for merged if either a fork or its upstream has it, whichever is ahead', async () => {
+    const project = createBranch(FROZEN);
+    commitFiles(project, { 'db/3.sql': 'three\n' });
+    writeFiles(project, { 'db/3.sql': 'edited\n' });
+    for (const remote of ['origin', 'upstream']) git(project, 'remote', 'add', remote, '.');
+    const forbidden = [1, 'violations frozen db/3.sql'];
+    for (const [origin, upstream, expected] of [
+      ['feature', 'main', forbidden],
+      ['main', 'feature', forbidden],
+      ['main', 'main', [0]],
+    ] as const) {
+      git(
+        project,
+        'fetch',
+        '-q',
+        '.',
+        `+${origin}:refs/remotes/origin/main`,
+        `+${upstream}:refs/remotes/upstream/main`,
+      );
+      assert.deepEqual(await check(project), expected, `${origin} ${upstream}`);
+    }
+  });
+
   it("doesn't let a change of mode meet requireChange (Windows has no modes)", async function () {
     if (process.platform === 'win32') this.skip();
     const project = createBranch({ ...NOTE, 'changes/old.md': 'old\n' });

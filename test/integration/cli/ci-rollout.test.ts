@@ -141,4 +141,10 @@ story(`rolling out to ${REPOSITORIES} repositories (needs Git and a POSIX shell)
     const workflow = fs.readFileSync(path.join(platform.dir, '.github/workflows/ctx-services-api.yml'), 'utf8');
     assert.deepEqual(workflow.match(/CTX_SHARE\w*/g), ['CTX_SHARE_SERVICES_API']);
   });
+
+  it("doesn't share from the host's default branch if the project names another one", async () => {
+    platform.switchTo('main');
+    platform.push({ '.context/project.yml': 'name: platform\ndefaultBranch: develop\n' });
+    assertJob(await runJob(platform, 'share'), 78, /only from the code host's default branch, main, .* develop/);
+  });
 });

@@ -53,6 +53,32 @@ describe('ctx ci setup (needs Git)', () => {
     assert.match(readFile(shop, WORKFLOW), /push: \{ branches: \['?stable'?\] \}/);
   });
 
+  it("refuses to share from another branch than the host's default, but sets up the other jobs", async () => {
+    const shop = createRepository({ 'a.txt': '' }, 'git@github.example:acme/shop.git');
+    commit(shop);
+    for (const name of ['main', 'develop']) git(shop, 'update-ref', `refs/remotes/origin/${name}`, 'HEAD');
+    writeFiles(shop, { 'api/.context/project.yml': 'defaultBranch: develop\n' });
+    for (const host of ['github', 'gitlab']) {
+      const { code, stderr } = await shop.ctx([...SETUP, '--connect', '--host', host, 'api']);
+      assert.deepEqual([code, git(shop, 'status', '--porcelain', '-uall')], [78, '?? api/.context/project.yml\n']);
+      assert.match(stderr, /only from the code host's default branch, main, .* develop/);
+    }
+    succeeded(await shop.ctx([...SETUP, 'api']));
+    git(shop, 'remote', 'set-head', 'origin', 'develop');
+    writeFiles(shop, { '.github/workflows/ctx-api.yml': 'jobs: { share: {} }' });
+    succeeded(await shop.ctx([...SETUP, '--force', 'api']));
+    assert.match(readFile(shop, '.github/workflows/ctx-api.yml'), /branches: \['develop'\]/);
+  });
+
+  it("doesn't share from the default branch of a template", async () => {
+    const shop = createRepository({ [WORKFLOW]: 'jobs: { share: {} }' }, 'git@github.example:acme/shop.git');
+    commit(shop);
+    git(shop, 'remote', 'add', 'upstream', 'git@github.example:acme/template.git');
+    for (const name of ['origin/main', 'upstream/master']) git(shop, 'update-ref', `refs/remotes/${name}`, 'HEAD');
+    succeeded(await shop.ctx([...SETUP, '--force']));
+    assert.match(readFile(shop, WORKFLOW), /branches: \['main'\]/);
+  });
+
   it('creates the project, follows a source, writes the index and the workflow, and is safe to repeat', async () => {
     const source = createRepository(formatSqlRule('Use TIMESTAMPTZ'));
     commit(source);

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
 import path from 'node:path';
 import { checkGit } from '../../../../cli/doctor/local-checks';
 import { projectPaths } from '../../../../core/client/project/project-directory';
@@ -7,6 +6,7 @@ import { findDefaultBranch } from '../../../../core/git/default-branch';
 import { clone, commit, git } from '../../../support/git';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { projectAt } from '../../../support/projects';
+import { writeFiles } from '../../../support/rule-project';
 
 describe('findDefaultBranch (needs Git)', () => {
   before(function () {
@@ -63,7 +63,8 @@ describe('findDefaultBranch (needs Git)', () => {
     it(`finds ${title}`, async () => {
       const project = projectAt(tempDir());
       git(project, 'init', '-qb', 'topic');
-      git(project, 'commit', '-q', '--allow-empty', '-m', 'Start');
+      writeFiles(project, { '.context/TASKS.md': '' });
+      commit(project);
       for (const ref of refs) git(project, 'update-ref', `refs/${ref}`, 'HEAD');
       for (const command of commands) git(project, ...command.split(' '));
       const branch = await findDefaultBranch(project.dir);
@@ -76,10 +77,7 @@ describe('findDefaultBranch (needs Git)', () => {
   function createRepository(files: Record<string, string>) {
     const project = projectAt(tempDir());
     git(project, 'init', '-qb', 'main');
-    for (const [name, text] of Object.entries(files)) {
-      fs.mkdirSync(path.dirname(path.join(project.dir, name)), { recursive: true });
-      fs.writeFileSync(path.join(project.dir, name), text);
-    }
+    writeFiles(project, files);
     commit(project);
     return project;
   }
@@ -129,6 +127,38 @@ describe('findDefaultBranch (needs Git)', () => {
     ] as const) {
       git(mine, 'fetch', '-q', createRepository(files).dir, '+main:refs/remotes/upstream/main');
       assert.equal((await findDefaultBranch(mine.dir))?.ref, `refs/remotes/${remote}/main`, JSON.stringify(files));
+    }
+  });
+
+  it("ignores a template before the project is pushed, but not a stale fork's upstream, from any folder", async () => {
+    const mine = clone(createRepository({ 'a.txt': '' }));
+    git(mine, 'remote', 'add', 'upstream', '.');
+    writeFiles(mine, { 'api/.context/project.yml': 'name: api\n' });
+    commit(mine);
+    for (const [files, remote] of [
+      [{ 'a.txt': '' }, 'origin'],
+      [{ 'api/.context/project.yml': 'name: template\n' }, 'origin'],
+      [{ 'api/.context/project.yml': 'name: api\n' }, 'upstream'],
+    ] as const) {
+      git(mine, 'fetch', '-q', createRepository(files).dir, '+main:refs/remotes/upstream/main');
+      for (const folder of [mine.dir, path.join(mine.dir, 'api'), path.join(mine.dir, 'api/.context')])
+        assert.equal((await findDefaultBranch(folder))?.ref, `refs/remotes/${remote}/main`, folder);
+    }
+  });
+
+  it('follows only a committed defaultBranch, and ctx doctor reports an uncommitted one', async () => {
+    const ada = createRepository({ '.context/project.yml': 'name: shop\n' });
+    git(ada, 'switch', '-qc', 'topic');
+    for (const [text, before, after] of [
+      ['name: shop\ndefaultBranch: topic\n', 'main', 'topic'],
+      ['name: shop\n', 'topic', 'main'],
+    ] as const) {
+      writeFiles(ada, { '.context/project.yml': text });
+      assert.equal((await findDefaultBranch(ada.dir))?.name, before);
+      assert.match((await checkGit(projectPaths(ada.dir))).message, /defaultBranch .* isn't committed/);
+      commit(ada);
+      assert.equal((await findDefaultBranch(ada.dir))?.name, after);
+      assert.doesNotMatch((await checkGit(projectPaths(ada.dir))).message, /defaultBranch/);
     }
   });
 });
