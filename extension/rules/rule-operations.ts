@@ -9,6 +9,7 @@ import { formatDraftProcedure } from '../../core/agent/draft-procedure';
 import { HubError } from '../../core/base/errors';
 import { syncRuleIndex } from '../../core/client/agent-files/write-rule-index';
 import { readRuleStates } from '../../core/client/changes/rule-states';
+import { readRuleVersions } from '../../core/client/changes/rule-versions';
 import { removeDeletedRuleExceptions, removeRuleExceptions, removeSource } from '../../core/client/follow/edit-rules';
 import {
   listRuleOffers,
@@ -349,8 +350,11 @@ export class RuleOperations {
     return { ...unshared, entries: unshared.entries.filter((entry) => !isReplaced(entry)) };
   }
 
+  /** Runs whenever an entry or a Git ref changes, so it reuses the compiled rules. */
   async readShares(root: string): Promise<SavedShares> {
-    return toSavedShares((await readRuleStates(this.getHubFolder(root))).items);
+    const folder = this.getHubFolder(root);
+    const rules = await readRuleVersions(folder, this.context.projects.getFresh(root).local);
+    return toSavedShares((await readRuleStates(folder, rules)).items);
   }
 
   loadReadState(root: string): ReturnType<typeof loadReadState> {

@@ -35,9 +35,11 @@ export function groupVersionsByRule(index: VersionIndex): ReadonlyMap<string, re
   return groupRuleVersions([...new Set(index.values())].flat().sort((a, b) => getSortKey(a) - getSortKey(b)));
 }
 
-export async function readRuleVersions(folder: HubFolder): Promise<RuleVersions> {
+export async function readRuleVersions(
+  folder: HubFolder,
+  { config, rules, problems } = loadLocalRules(folder.project.root),
+): Promise<RuleVersions> {
   const { root } = folder.project;
-  const { config, rules, problems } = loadLocalRules(root);
   return {
     root,
     folders: [RULES_DIR, ...config.folders.map(({ path }) => path)],

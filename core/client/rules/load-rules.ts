@@ -26,8 +26,9 @@ export interface ProjectRules {
  * Loads the rules. Errors in the project's files are returned as problems instead of being thrown, and the valid rules
  * still apply.
  */
-export function loadProjectRules(root: string): ProjectRules {
-  const { config, files, problems, ...localFolders } = loadLocalRules(root);
+export function loadProjectRules(root: string, localFolders = loadLocalRules(root)): ProjectRules {
+  const { config, files } = localFolders;
+  const problems = [...localFolders.problems];
   const followedRules = loadFollowedRules(root, config, problems);
   const today = formatLocalDay(new Date());
   const ruleSet = createRuleSet([...localFolders.rules, ...followedRules], config.exceptions, today);

@@ -8,7 +8,7 @@ import { HubError } from '../../../core/base/errors';
 import { findGitCommonDir, findRepositoryRoot } from '../../../core/git/repository';
 import { resolveExistingPart } from '../../../core/client/rules/checked-files';
 import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
-import { loadRulesConfig, readRuleBytes } from '../../../core/client/rules/rule-files';
+import { loadLocalRules, loadRulesConfig, readRuleBytes } from '../../../core/client/rules/rule-files';
 import { getFileStamp, watchFiles } from '../../../core/machine/files/file-watch';
 import { formatLocalDay } from '../../../core/markdown/draft';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
@@ -23,6 +23,8 @@ export interface WatchedProject {
   readonly root: string;
   readonly realRoot: string;
   readonly rules: ProjectRules;
+  /** The project's own part of `rules`. */
+  readonly local: ReturnType<typeof loadLocalRules>;
   /** The saved text of `rules.yml`, or undefined if the file is missing or unreadable. */
   readonly configText: string | undefined;
   /** The day on which the rules were loaded, because exceptions expire. */
@@ -127,7 +129,9 @@ export class WatchedProjects {
     watch(folders.map(inProject).flatMap(listWatchedPaths));
     if (!this.gitWatchers.has(root)) this.watchGit(root);
     const realRoot = resolveExistingPart(root);
-    const project = { root, realRoot, rules: loadProjectRules(root), configText: readConfigText(root), today };
+    const local = loadLocalRules(root);
+    const rules = loadProjectRules(root, local);
+    const project = { root, realRoot, rules, local, configText: readConfigText(root), today };
     this.loadedProjects.set(root, project);
     return project;
   }

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { mock } from 'node:test';
+import { RE2JS } from 're2js';
 import { CancellationTokenSource } from 'vscode-languageserver';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { OPERATION_REQUEST, RULES_CHANGED_NOTIFICATION } from '../../../extension/language/rules/editor-protocol';
@@ -102,6 +104,21 @@ describe('rules in the editor', function () {
       await share('Second');
       assert.ok(await operations.accept(shop.dir, update));
       assert.deepEqual(await listRuleTitles(shop), { 'platform/timestamptz': 'First' });
+    });
+
+    it("reads the share states of a project's rules without compiling them again, and sees an edit", async () => {
+      const readStates = async (): Promise<unknown[]> =>
+        Object.values(await operationsFor(platform).readShares(platform.dir)).map((share) => share?.state);
+      await operationsFor(platform).load(platform.dir);
+      const compile = mock.method(RE2JS, 'compile');
+      try {
+        assert.deepEqual([await readStates(), compile.mock.callCount()], [['shared'], 0]);
+        writeRule(platform, 'timestamptz', TIMESTAMP_RULE);
+        assert.deepEqual(await readStates(), ['edited']);
+        assert.ok(compile.mock.callCount() > 0);
+      } finally {
+        compile.mock.restore();
+      }
     });
 
     it('finds updates outside the subscription, and rejects a review that is out of date', async () => {
