@@ -29,12 +29,19 @@ const KEYSTROKE_INTERVAL_MS = 100;
 const TYPED = '// a forbidden';
 const ERROR = '.editor-instance .squiggly-error';
 
-/** A second extension, which shares the extension host. It logs the longest event loop delay of each 100 ms. */
+/**
+ * A second extension, which shares the extension host. For each 100 ms, it logs the longest event loop delay and
+ * the CPU time used. A delay that is longer than that CPU time was spent waiting, usually for a free core.
+ */
 const PROBE = `exports.activate = () => {
   const delay = require('node:perf_hooks').monitorEventLoopDelay({ resolution: 1 });
   delay.enable();
   require('node:fs').writeFileSync(__dirname + '/pid', String(process.pid));
+  let usage = process.cpuUsage();
   setInterval(() => {
+    const { user, system } = process.cpuUsage(usage);
+    usage = process.cpuUsage();
+    require('node:fs').appendFileSync(__dirname + '/cpu', (user + system) / 1e3 + '\\n');
     require('node:fs').appendFileSync(__dirname + '/delays', delay.max / 1e6 + '\\n');
     delay.reset();
   }, 100);
@@ -127,6 +134,9 @@ const FIGURES = {
   count: ["opening a rule's page until its matches are counted", 'ms'],
   delay: ['longest extension host delay per 100 ms, median', 'ms', 16],
   longestDelay: ['longest extension host delay', 'ms', 50],
+  hostCpu: ['most CPU time of the extension host per 100 ms', 'ms'],
+  hostMemory: ['memory of the extension host while typing, median', 'MiB'],
+  ruleMemory: ['memory of the rule processes while typing, median', 'MiB'],
   processes: ['rule processes', ''],
   memory: ["memory of the extension host and rule processes, with a rule's page open", 'MiB'],
   countingMemory: ['the same memory after typing while counting', 'MiB'],
@@ -146,10 +156,10 @@ async function measureWindow(window: Driver, extensions: string, rounds: number)
   // The first round waits for the language server to start, so it isn't measured.
   await typeAndUndo(page, waitFor);
   page.setDefaultTimeout(60_000);
-  const measureTyping = async (startRound?: () => Promise<void>): Promise<number[]> => {
+  const measureTyping = async (startRound: () => Promise<void> | void): Promise<number[]> => {
     await page.evaluate(RECORD_LATENCIES);
     for (let round = 0; round < rounds; round++) {
-      await startRound?.();
+      await startRound();
       await typeAndUndo(page, waitFor);
     }
     return page.evaluate<number[]>('latencies');
@@ -160,19 +170,25 @@ async function measureWindow(window: Driver, extensions: string, rounds: number)
       .trim()
       .split('\n')
       .map(Number);
+  const [host = 0] = readProbe('pid');
+  const sum = (pids: readonly number[], read: (pid: number) => number | undefined): number =>
+    pids.reduce((total, pid) => total + (read(pid) ?? NaN), 0);
+  const typingChildren = listChildProcesses(host, extensions);
+  // One sample says little, because it depends on when the garbage collector last ran.
+  const [hostMemories, ruleMemories]: [number[], number[]] = [[], []];
   const before = readProbe('delays').length;
-  const latencies = await measureTyping();
-  const delays = readProbe('delays').slice(before);
+  const latencies = await measureTyping(() => {
+    hostMemories.push(sum([host], anonymousMib));
+    ruleMemories.push(sum(typingChildren, anonymousMib));
+  });
+  const [delays, hostCpuTimes] = [readProbe('delays').slice(before), readProbe('cpu').slice(before)];
 
   await page.locator('.statusbar-item', { hasText: `${RULE_COUNT} rules` }).click();
   await window.row(COUNTED_TITLE).click();
   const countStart = performance.now();
   await window.webview.getByText(/match(es)? in this project/).waitFor();
   const count = performance.now() - countStart;
-  const [host = 0] = readProbe('pid');
   const children = listChildProcesses(host, extensions);
-  const sum = (pids: readonly number[], read: (pid: number) => number | undefined): number =>
-    pids.reduce((total, pid) => total + (read(pid) ?? NaN), 0);
   const memory = sum([host, ...children], anonymousMib);
 
   await window.palette('Move Editor into Next Group', 'View');
@@ -185,7 +201,8 @@ async function measureWindow(window: Driver, extensions: string, rounds: number)
   return {
     ...{ latency: median(latencies), slowest: Math.max(...latencies), count },
     ...{ countingLatency: median(countingLatencies), countingSlowest: Math.max(...countingLatencies) },
-    ...{ delay: median(delays), longestDelay: Math.max(...delays) },
+    ...{ delay: median(delays), longestDelay: Math.max(...delays), hostCpu: Math.max(...hostCpuTimes) },
+    ...{ hostMemory: median(hostMemories), ruleMemory: median(ruleMemories) },
     ...{ processes: children.length, memory, countingMemory: sum([host, ...children], anonymousMib) },
     countingCpu: (sum(children, cpuMs) - cpuBefore) / rounds,
   };
