@@ -25,6 +25,30 @@ async function writeIfChanged(file: string, data: Buffer, mode: number): Promise
   await replaceFile(tempFile, file);
 }
 
+const COMPARED_CHUNK_BYTES = 256 * 1024;
+
+/** Compares in chunks. Whole bundles would add tens of megabytes to the extension host on every start. */
+async function haveSameContent(fileA: string, fileB: string): Promise<boolean> {
+  await using handleA = await fs.open(fileA);
+  await using handleB = await fs.open(fileB);
+  const [bufferA, bufferB] = [Buffer.alloc(COMPARED_CHUNK_BYTES), Buffer.alloc(COMPARED_CHUNK_BYTES)];
+  for (;;) {
+    const [a, b] = await Promise.all([handleA.read(bufferA), handleB.read(bufferB)]);
+    if (!bufferA.subarray(0, a.bytesRead).equals(bufferB.subarray(0, b.bytesRead))) return false;
+    if (a.bytesRead === 0) return true;
+  }
+}
+
+/** Like {@link writeIfChanged}, for a large file. */
+async function copyIfChanged(source: string, file: string): Promise<void> {
+  if (await haveSameContent(source, file).catch(() => false)) return;
+  const tempFile = `${file}.${randomUUID()}.tmp`;
+  await fs.copyFile(source, tempFile);
+  // The extension's own files may be read-only.
+  await fs.chmod(tempFile, 0o644);
+  await replaceFile(tempFile, file);
+}
+
 /** An update of VS Code can remove its Node.js, as on a remote host. The launcher then uses the one on the PATH. */
 const buildShellLauncher = (node: string, script: string): string => `#!/bin/sh
 program=${quoteForPosixShell(node)}
@@ -50,9 +74,7 @@ export async function copyBundles(distDir: string, home: string, version: string
   const bundles = (await fs.readdir(distDir)).filter(
     (name) => /\.(?:js|wasm)$/.test(name) && !EDITOR_BUNDLES.includes(name),
   );
-  for (const name of bundles) {
-    await writeIfChanged(path.join(binDir, name), await fs.readFile(path.join(distDir, name)), 0o644);
-  }
+  for (const name of bundles) await copyIfChanged(path.join(distDir, name), path.join(binDir, name));
   const script = path.join(binDir, 'ctx.js');
   const node = process.execPath;
   const shellLauncher = buildShellLauncher(node, script);
