@@ -18,20 +18,23 @@ import { provideEntryWarnings } from './feed/entry-warning-lenses';
 import { FeedController } from './feed/feed-controller';
 import { FeedView } from './feed/feed-view';
 import { FileEntries } from './feed/file-entries';
+import { ProjectsView } from './feed/projects-view';
 import { HubService } from './hub/hub-service';
 import { LanguageService } from './language/client';
 import type { Project } from './project/project';
 import { WorkspaceProjects } from './project/projects';
+import { watchSetupStep } from './project/setup-step';
 import { watchSignInExpiry } from './project/sign-in-expiry';
 import { StatusBar } from './project/status-bar';
 import { createRulesFeature } from './rules/rules-feature';
 import { Sharing } from './share/sharing';
 import { registerCommands, setContext, showWarning } from './common/vscode-helpers';
+import { provideRowBadges } from './common/row-badges';
 
 declare const CTX_VERSION: string;
 
 /** Extension internals that are exposed to tests as read-only values. */
-export interface ExtensionParts extends Pick<App, 'view' | 'projects' | 'rules'> {
+export interface ExtensionParts extends Pick<App, 'view' | 'projectsView' | 'projects' | 'rules'> {
   readonly statusBar: StatusBar;
   readonly agentServers: AgentServers;
 }
@@ -110,8 +113,9 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const languageService = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);
   const rules = createRulesFeature(context, projects, languageService, log);
   const feed = new FeedController(view, projects, { ...rules, workspaceState, log });
+  const projectsView = new ProjectsView(projects, view.model, feed, log);
   const fileEntries = new FileEntries(projects);
-  const app: App = { rules, context, log, projects, view, feed, fileEntries, hub, sharing };
+  const app: App = { rules, context, log, projects, view, feed, projectsView, fileEntries, hub, sharing };
   const agentServers = new AgentServers(projects, hub, log);
   projects.onDidChange((project) => {
     updateContextKeys(projects);
@@ -147,7 +151,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   };
   subscriptions.push(
     ...[log, projects, view, feed, statusBar, languageService, provideDocuments(projects), agentServers.register()],
-    fileEntries,
+    ...[projectsView, fileEntries, provideRowBadges(), watchSetupStep(projects, hub)],
     provideEntryWarnings(projects),
     registerCommands(createCommandTable(app), log),
     watchImports(app),
@@ -158,7 +162,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   );
   await projects.update();
   if (vscode.workspace.isTrusted) void startLocalHubIfUsed(app);
-  return { view, projects, rules, statusBar, agentServers };
+  return { view, projectsView, projects, rules, statusBar, agentServers };
 }
 
 export async function deactivate(): Promise<void> {

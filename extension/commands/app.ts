@@ -4,6 +4,7 @@ import { createContextFiles } from '../../core/client/project/context-file';
 import type { FeedController } from '../feed/feed-controller';
 import type { FeedView } from '../feed/feed-view';
 import type { FileEntries } from '../feed/file-entries';
+import type { ProjectsView } from '../feed/projects-view';
 import type { HubService } from '../hub/hub-service';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
@@ -18,6 +19,7 @@ export interface App {
   readonly projects: WorkspaceProjects;
   readonly view: FeedView;
   readonly feed: FeedController;
+  readonly projectsView: ProjectsView;
   readonly fileEntries: FileEntries;
   readonly hub: HubService;
   readonly sharing: Sharing;
@@ -25,15 +27,13 @@ export interface App {
 }
 
 /** @returns `undefined` if the user canceled, or if no folder is open (in which case a message is shown) */
-async function chooseProject({ projects }: App, candidates = projects.all): Promise<Project | undefined> {
+async function chooseProject(app: App, candidates = app.projects.all): Promise<Project | undefined> {
   if (candidates.length === 0) {
     const run = (): unknown => vscode.commands.executeCommand('vscode.openFolder');
     await showInfo('Open a project folder first.', { title: 'Open Folder', run });
     return undefined;
   }
-  if (projects.active !== undefined || candidates.length === 1) return projects.active ?? candidates[0];
-  const items = candidates.map((project) => ({ label: project.name, description: project.paths.root, project }));
-  return (await vscode.window.showQuickPick(items, { placeHolder: 'Select a project', ignoreFocusOut: true }))?.project;
+  return app.projects.active ?? chooseAmong(app, candidates);
 }
 
 /**
@@ -61,6 +61,15 @@ export async function requireTrust(): Promise<boolean> {
 /** Returns a trusted project, which may not have a `.context` folder yet. */
 export const chooseTrustedProject = async (app: App): Promise<Project | undefined> =>
   (await requireTrust()) ? chooseProject(app) : undefined;
+
+/** Chooses among some of the window's projects. The active project is used only if it is one of them. */
+export async function chooseAmong(app: App, candidates: readonly Project[]): Promise<Project | undefined> {
+  const { active } = app.projects;
+  if (active !== undefined && candidates.includes(active)) return active;
+  if (candidates.length === 1) return candidates[0];
+  const items = candidates.map((project) => ({ label: project.name, description: project.paths.root, project }));
+  return (await vscode.window.showQuickPick(items, { placeHolder: 'Select a project', ignoreFocusOut: true }))?.project;
+}
 
 /** Creates a project's `.context` folder if needed. Call this after the last prompt, so that canceling leaves no files. */
 export async function ensureContextFolder(project: Project): Promise<void> {

@@ -1,9 +1,10 @@
 /** Maps each command ID to its handler and preconditions. */
 import * as vscode from 'vscode';
 import type { EntryType } from '../../core/entry/entry';
-import { SHOW_ALL } from '../feed/feed-groups';
-import type { FeedRow, LocalAddress } from '../feed/feed-model';
-import type { UnsharedRow } from '../feed/unshared-items';
+import type { SelectedEntry } from '../feed/entry-actions';
+import { SHOW_ALL } from '../feed/feed-filter';
+import type { ImportRow } from '../feed/feed-model';
+import type { UnsharedRow } from '../feed/needs-you-items';
 import type { RuleAddress } from '../language/rule-links';
 import type { Project } from '../project/project';
 import type { FileRange } from '../rules/rule-page-html';
@@ -13,14 +14,16 @@ import { parseFieldArguments } from '../common/field-prompts';
 import { setUpAgents } from './agents';
 import { type App, chooseTrustedProject, requireConnected } from './app';
 import { deleteRule, editRule, turnOffRule, turnOnRule } from './change-rule';
-import { connectToRemoteHub, connectToLocalHub, followInvitation, signInAgain } from './connect';
+import { compareEntry, showHistory } from './compare-entry';
+import { connectToRemoteHub, connectToLocalHub, ensureConnected, followInvitation, signInAgain } from './connect';
 import { draftRulesWithAgent } from './draft-rules';
 import { copyLink } from './entry-links';
 import * as feed from './feed-commands';
+import { filterFeed, setProjectHidden } from './filter-feed';
 import * as follow from './follow-rules';
 import * as hub from './hub-commands';
 import { runImport } from './import-entries';
-import { newRule, turnIntoRule, turnLocalRowIntoRule, turnRowIntoRule } from './new-rule';
+import { newRule, turnIntoRule, turnRowIntoRule } from './new-rule';
 import { openRule, updateRuleIndexCommand } from './rule-files';
 import { acceptEntry, deleteEntry, editEntry } from './own-entries';
 import { resolveEntry } from './resolve-entry';
@@ -28,7 +31,7 @@ import { updateImports } from './stale-imports';
 import { showMenu } from './status-menu';
 import { showSearch } from './search';
 import { toggleSemanticSearch } from './semantic-search';
-import { shareEdited, shareUnshared, shareUnsharedRow } from './share-checklist';
+import { retryPending, shareEdited, shareUnshared, shareUnsharedRow } from './share-checklist';
 import * as share from './share-commands';
 import { shareRule } from './share-rule';
 import { inviteTeammate } from './invite';
@@ -59,19 +62,13 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     (type: EntryType): CommandHandler =>
     (args) =>
       share.newEntry(app, type, parseFieldArguments(type, args));
-  const withSelectedRow =
-    (run: (app: App, row: feed.SelectedRow) => unknown): CommandHandler =>
+  const withEntry =
+    (run: (app: App, selected: SelectedEntry, option: unknown) => unknown): CommandHandler =>
     async (...args) => {
       // A keybinding passes nothing. A menu passes `undefined` if its row was being redrawn, and then the selected row
       // may be a different one.
-      const row = args.length === 0 ? app.view.selected : await feed.resolveRow(app, args[0]);
-      return row === undefined ? void showInfo(NO_ROW_MESSAGE) : run(app, row);
-    };
-  const withLocalEntry =
-    (run: (app: App, address: LocalAddress) => unknown): CommandHandler =>
-    (...args) => {
-      const { local } = ((args.length === 0 ? app.view.selected : args[0]) ?? {}) as Pick<FeedRow, 'local'>;
-      return local === undefined ? void showInfo(NO_ROW_MESSAGE) : run(app, local);
+      const selected = args.length === 0 ? app.view.selected : await feed.resolveEntryArgument(app, args[0]);
+      return selected === undefined ? void showInfo(NO_ROW_MESSAGE) : run(app, selected, args[1]);
     };
   const { promptPage } = app.rules;
   return {
@@ -95,6 +92,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.showFileEntries': () => app.fileEntries.show(),
     'ctxHub.toggleSemanticSearch': inConnectedProject(toggleSemanticSearch),
     'ctxHub.startSharing': inNamedProject(connectToLocalHub),
+    'ctxHub.connectProject': inNamedProject((_, project) => ensureConnected(app, project)),
     // When the user opens an invite link, this command receives the invite code as its argument.
     'ctxHub.connect': (invitation, projectId) =>
       typeof invitation === 'string'
@@ -110,31 +108,40 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.refreshFeed': () => app.feed.refresh(),
     'ctxHub.markAllRead': () => app.feed.markAllRead(),
     'ctxHub.showNewEntries': () => app.view.showDeferred(),
-    'ctxHub.filterFeed': () => feed.filterFeed(app),
-    'ctxHub.showAllEntries': () => app.feed.arrange(SHOW_ALL),
-    'ctxHub.groupByProject': () => app.feed.arrange({ by: 'project' }),
-    'ctxHub.groupByDay': () => app.feed.arrange({ by: 'date' }),
-    'ctxHub.feed.openEntry': withSelectedRow(feed.openEntry),
-    'ctxHub.feed.copyIntoProject': withSelectedRow(feed.copyIntoProject),
-    'ctxHub.feed.copyEntry': withSelectedRow(feed.copyEntry),
-    'ctxHub.feed.copyLink': withSelectedRow(copyLink),
-    'ctxHub.feed.markOutdated': withSelectedRow(feed.markOutdated),
-    'ctxHub.feed.clearFlag': withSelectedRow(feed.clearFlag),
-    'ctxHub.feed.editEntry': withLocalEntry(editEntry),
-    'ctxHub.feed.acceptEntry': withSelectedRow(acceptEntry),
-    'ctxHub.feed.deleteEntry': withLocalEntry(deleteEntry),
-    'ctxHub.feed.takeBack': withSelectedRow(feed.retractFromFeed),
-    'ctxHub.feed.markRead': withSelectedRow((_, { entry }) => app.feed.markRead(entry)),
-    'ctxHub.feed.shareEntry': (row) =>
+    'ctxHub.filterFeed': () => filterFeed(app),
+    'ctxHub.showAllEntries': () => app.feed.setFilter(SHOW_ALL),
+    // Keybindings may still name the commands that grouped the feed.
+    'ctxHub.groupByProject': () => vscode.commands.executeCommand('ctxHub.projects.focus'),
+    'ctxHub.groupByDay': () => vscode.commands.executeCommand('ctxHub.feed.focus'),
+    'ctxHub.feed.openEntry': withEntry(feed.openEntry),
+    'ctxHub.feed.openProject': (row) => app.projectsView.reveal(row as ImportRow),
+    'ctxHub.feed.compare': withEntry(compareEntry),
+    'ctxHub.feed.showHistory': withEntry(showHistory),
+    'ctxHub.feed.copyIntoProject': withEntry(feed.copyIntoProject),
+    'ctxHub.feed.copyEntry': withEntry(feed.copyEntry),
+    'ctxHub.feed.copyLink': withEntry(copyLink),
+    'ctxHub.feed.markOutdated': withEntry(feed.markOutdated),
+    'ctxHub.feed.clearFlag': withEntry(feed.clearFlag),
+    'ctxHub.feed.editEntry': withEntry(editEntry),
+    'ctxHub.feed.acceptEntry': withEntry(acceptEntry),
+    'ctxHub.feed.restoreEntry': withEntry(acceptEntry),
+    'ctxHub.feed.replaceEntry': withEntry(share.replaceEntry),
+    'ctxHub.feed.deleteEntry': withEntry(deleteEntry),
+    'ctxHub.feed.takeBack': withEntry(feed.retractFromFeed),
+    'ctxHub.feed.markRead': withEntry((_, { entry }) => app.feed.markRead(entry)),
+    'ctxHub.feed.shareEntry': withEntry((_, row) =>
       isUnsharedRow(row) && row.isUnfinished && row.location !== undefined
         ? share.shareUnfinished(app, row.location)
         : shareUnsharedRow(app, row),
+    ),
+    'ctxHub.feed.shareConflict': withEntry(share.shareConflict),
+    'ctxHub.feed.retry': () => Promise.all(retryPending(app)),
     'ctxHub.feed.resolveEntry': (row) => (isUnsharedRow(row) ? resolveEntry(app, row) : showInfo(NO_ROW_MESSAGE)),
-    'ctxHub.feed.loadMore': (group) => app.view.loadMore(String(group)),
-    'ctxHub.feed.hideProject': (group) => feed.hideProject(app, group),
-    'ctxHub.feed.turnIntoRule': (...args) =>
-      isUnsharedRow(args[0]) ? turnLocalRowIntoRule(app, args[0]) : withSelectedRow(turnRowIntoRule)(...args),
-    'ctxHub.feed.followRules': withSelectedRow(follow.followFromFeed),
+    'ctxHub.feed.loadMore': (group) => app.projectsView.loadMore(String(group)) || app.feed.loadMore(),
+    'ctxHub.feed.hideProject': (row) => setProjectHidden(app, row, true),
+    'ctxHub.feed.showProject': (row) => setProjectHidden(app, row, false),
+    'ctxHub.feed.turnIntoRule': withEntry(turnRowIntoRule),
+    'ctxHub.feed.followRules': withEntry(follow.followFromFeed),
     'ctxHub.newRule': () => newRule(app),
     'ctxHub.turnIntoRule': () => turnIntoRule(app),
     'ctxHub.draftRules': inNamedProject(draftRulesWithAgent),

@@ -32,6 +32,7 @@ import { signInToHub } from './sign-in';
 import { listAddresses } from '../../core/client/transport/address-failover';
 import { findRenewalFailure } from '../../core/client/transport/sign-in-renewal';
 import { openEditorCheckout } from '../project/open-checkout';
+import { isTeamHub } from '../../core/machine/local-hub/private-hub';
 
 const { env } = process;
 
@@ -154,17 +155,27 @@ async function getConnectionNames({ paths }: Project): Promise<Omit<Registration
   return { client, formerClient, fallbackClient: buildFolderClientName(client, paths) };
 }
 
+const TEAM_AUDIENCE = 'Everyone on the hub can read the entries that you share.';
+
+/** Whether others can read what the local hub receives, now or when it is next opened. */
+async function isLocalHubShared({ hub }: App): Promise<boolean> {
+  if ((await hub.localId()) === undefined) return false;
+  return (await hub.find())?.isPrivate === false || isTeamHub(hub.dataDir);
+}
+
 export async function connectToLocalHub(app: App, project: Project): Promise<void> {
   const { connection } = project;
   if (connection !== undefined) {
     showSuccess(`${connection.project} is already connected to ${connection.address}`);
     return;
   }
-  // The hub isn't local anymore, so the user must be told who can read the entries.
-  if ((await app.hub.findDeparted()) !== undefined) {
+  // If the hub has moved away or is open to a team, the command's name doesn't say who can read the entries.
+  if ((await app.hub.findDeparted()) !== undefined || (await isLocalHubShared(app)))
     await ensureConnected(app, project);
-    return;
-  }
+  else await registerWithLocalHub(app, project);
+}
+
+async function registerWithLocalHub(app: App, project: Project): Promise<void> {
   const { address } = await app.hub.start();
   const adminToken = await app.hub.adminToken();
   if (adminToken === undefined) {
@@ -221,25 +232,27 @@ export async function ensureConnected(
     await connectToLocalHub(app, project);
     return project.status.kind === 'connected';
   }
+  const isShared = await isLocalHubShared(app);
   const getAddress = ({ addresses }: JoinedHub): string => toMessageText(addresses[0] ?? '');
   const choices = joinedHubs.map((hub) => ({
     title: `Connect to ${getAddress(hub)}`,
     run: () => connectToJoinedHub(app, project, hub),
   }));
   if (departedHub === undefined) {
-    const title = joinedHubs.length === 0 ? 'Start Sharing' : 'Use This Machine Only';
-    choices.push({ title, run: () => connectToLocalHub(app, project) });
+    const otherTitle = isShared ? 'Connect to Your Local Hub' : 'Use This Machine Only';
+    const title = joinedHubs.length === 0 ? 'Start Sharing' : otherTitle;
+    choices.push({ title, run: () => registerWithLocalHub(app, project) });
   } else if (!joinedHubs.some(({ addresses }) => addresses.includes(departedHub.address))) {
     const title = `Connect to ${toMessageText(departedHub.address)}`;
     choices.push({ title, run: () => connectToDepartedHub(app, project, departedHub) });
   }
   const localDetail = isLocalHubNew
     ? 'This starts a local hub. Nothing leaves your machine.'
-    : 'This connects to your local hub. Only you and anyone you have invited to it can read the entries that you share.';
+    : 'This connects to your local hub, which only this machine can reach.';
   const [question, detail] =
-    joinedHubs.length === 0 && departedHub === undefined
+    joinedHubs.length === 0 && departedHub === undefined && !isShared
       ? ['your other projects', localDetail]
-      : ['your team', 'Everyone on the hub can read the entries that you share.'];
+      : ['your team', isShared ? `Your local hub is open to other people. ${TEAM_AUDIENCE}` : TEAM_AUDIENCE];
   const choice = await vscode.window.showInformationMessage(
     toMessageText(`Connect ${project.name} to ${question}?`),
     { modal: true, detail: `${detail} Entries are saved as Markdown in the project's .context folder.` },
@@ -314,7 +327,7 @@ export async function connectToRemoteHub(app: App, project: Project): Promise<vo
   const joinedHubs = await readJoinedHubs(env);
   const defaultAddress = joinedHubs[0]?.addresses[0] ?? getSetting('ctxHub.connection.defaultAddress');
   const input = await promptStep(1, {
-    prompt: "Paste your invitation or your hub's public address, or enter its host name",
+    prompt: `Paste your invitation or your hub's public address, or enter its host name. ${TEAM_AUDIENCE}`,
     value: project.connection?.address ?? defaultAddress,
     placeHolder: 'hub.example.org:9900',
     validateInput: validateAddress,

@@ -5,30 +5,29 @@ import { catchUp } from '../../core/client/cache/catch-up';
 import { readProjectCache } from '../../core/client/cache/project-cache';
 import { projectPaths, type ProjectPaths } from '../../core/client/project/project-directory';
 import { findLinkedProject, loadLinkedHub } from '../../core/client/query/entry-links';
-import type { StoredEntry } from '../../core/entry/entry';
+import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { selectEntriesByReference } from '../../core/machine/cache-db/queries';
 import { describeRenumberedLink, formatEntryLink, parseEntryLink } from '../../core/protocol/entry-link';
 import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
-import { entryUri, showEntry } from '../feed/entry-document-provider';
-import { toFeedEntry } from '../feed/feed-model';
-import { findNewestVersion } from '../project/project';
+import type { SelectedEntry } from '../feed/entry-actions';
+import { findNewestVersion } from '../feed/entry-page';
+import { readEntry } from '../feed/entry-reader';
+import { entryUri, showEntry } from '../feed/entry-uri';
 import { type App, requireTrust } from './app';
-import type { SelectedRow } from './feed-commands';
 
 const { env } = process;
 const SYNC_TIMEOUT_MS = 5_000;
 
-export async function copyLink(app: App, { source, entry }: SelectedRow): Promise<void> {
-  const { sequence } = entry;
-  if (sequence === 0) return showInfo("This entry isn't on the hub yet, so it has no link.");
+export async function copyLink(app: App, { source, entry }: SelectedEntry): Promise<void> {
+  const { shared } = (await readEntry(app.projects, { ...entry, source })) ?? {};
+  if (shared === undefined) return showInfo("This entry isn't on the hub, so it has no link.");
   if (!(await requireTrust())) return;
   const hub = await loadLinkedHub(projectPaths(source), env);
-  // The ID in a file needn't be that of the version with this number.
-  const id = entry.own?.share.newest?.id ?? entry.id;
-  const reports = app.projects.byId(source)?.getReports({ origin: entry.origin, id }) ?? {};
-  const { number = sequence, first_id: firstId = id, title = entry.title } = reports;
-  await vscode.env.clipboard.writeText(formatEntryLink(hub, number, toPlainTitle(title), firstId));
+  const [{ sequence, id }] = shared.versions;
+  await vscode.env.clipboard.writeText(
+    formatEntryLink(hub, sequence, toPlainTitle(getTitle(shared.shown.content)), id),
+  );
   showSuccess('Link copied');
 }
 
@@ -57,14 +56,15 @@ export async function openEntryLink(app: App, uri: vscode.Uri): Promise<void> {
   const version = await findByNumber(paths, link.sequence);
   if (version !== undefined && version.id !== (link.id ?? version.id))
     return showWarning(describeRenumberedLink(link.sequence));
-  const entry = version && (await findNewestVersion(paths, version, () => undefined));
+  const entry = version && (await findNewestVersion(paths, version));
   if (syncProblem !== undefined) {
     const result = entry === undefined ? `Couldn't get entry #${link.sequence}.` : 'This version may be out of date.';
     void showWarning(`${result} ${syncProblem}`);
   } else if (entry === undefined)
     void showInfo(`Entry #${link.sequence} doesn't exist, or your access or subscriptions don't include it.`);
   if (entry === undefined) return;
-  const feedEntry = toFeedEntry(entry);
-  await showEntry(entryUri(paths.root, feedEntry));
-  await app.feed.markRead(feedEntry);
+  await showEntry(
+    entryUri(paths.root, { ...entry, title: getTitle(entry.content), number: link.sequence, firstId: version?.id }),
+  );
+  await app.feed.markRead(entry);
 }

@@ -1,44 +1,33 @@
-/** Commands for the feed view and its rows. */
+/** Commands for an entry's row or page. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { Checkout } from '../../core/client/operations/checkout';
-import { loadLocalEntries } from '../../core/client/query/load-entries';
-import { type EntryName, type StoredEntry } from '../../core/entry/entry';
 import { pluralize } from '../../core/base/units';
-import { ENTRY_KINDS, getKindInfo } from '../../core/entry/entry-kind';
+import type { Checkout } from '../../core/client/operations/checkout';
+import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
-import {
-  canClearFlag,
-  parseEntryUri,
-  entryUri,
-  findEntry,
-  showEntry,
-  showLocalEntry,
-  findTab,
-  MISSING_ENTRY_MESSAGE,
-} from '../feed/entry-document-provider';
-import { type Arrangement, SHOW_ALL } from '../feed/feed-groups';
-import { toFeedEntry } from '../feed/feed-model';
-import type { EntryNode } from '../feed/feed-view';
+import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import { canClearFlag, listCopyTargets, type SelectedEntry } from '../feed/entry-actions';
+import { readEntry } from '../feed/entry-reader';
+import { entryUri, findTab, MISSING_ENTRY_MESSAGE, parseEntryUri, showEntry } from '../feed/entry-uri';
+import { openEditorCheckout } from '../project/open-checkout';
 import type { RuleTarget } from '../rules/rule-rows';
 import { copyLocally } from '../share/local-entry';
-import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
-import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
-import { openRule } from './rule-files';
-import { openEditorCheckout } from '../project/open-checkout';
+import { type App, chooseAmong, ensureContextFolder, requireTrust } from './app';
 
-export type SelectedRow = EntryNode;
+export const NOT_SHARED_MESSAGE = "This entry isn't on the hub yet.";
 
-/** Resolves a command's target row from the menu argument or the open entry document. */
-export async function resolveRow(app: App, argument: unknown): Promise<SelectedRow | undefined> {
+/** Resolves a command's entry from the row or the page that a menu passes. */
+export async function resolveEntryArgument(app: App, argument: unknown): Promise<SelectedEntry | undefined> {
   const address = argument instanceof vscode.Uri ? parseEntryUri(argument) : undefined;
-  if (address !== undefined) {
-    const storedEntry = await findEntry(app.projects, address);
-    return storedEntry && { kind: 'entry', entry: toFeedEntry(storedEntry), source: address.source, unread: false };
+  if (address === undefined) {
+    const hasEntry = typeof argument === 'object' && argument !== null && 'entry' in argument && 'source' in argument;
+    return hasEntry ? (argument as SelectedEntry) : undefined;
   }
-  const isRow = typeof argument === 'object' && argument !== null && 'kind' in argument && argument.kind === 'entry';
-  return isRow ? (argument as SelectedRow) : undefined;
+  const { shared, local } = (await readEntry(app.projects, address)) ?? {};
+  const { source, ...name } = address;
+  const title = getTitle(shared?.shown.content ?? local?.content ?? '');
+  return { source, entry: { ...name, id: shared?.newest.id ?? name.id, title } };
 }
 
 /** Finds the update that a project has fetched from a hub project. There is none offline or in Restricted Mode. */
@@ -51,34 +40,35 @@ function findFetchedUpdate({ rules }: App, root: string, origin: string): RuleTa
 }
 
 /** Leaves the focus in the feed, so that the user can go on to the next entry with the keyboard. */
-export async function openEntry(app: App, { source, entry, needsUpdate }: SelectedRow): Promise<void> {
-  // A row that shows a teammate's newer version opens that version.
-  if (entry.own !== undefined && entry.own.share.newerVersion === undefined)
-    return entry.kind === 'rule' ? openRule(app, entry.own) : showLocalEntry(entry.own, true);
+export async function openEntry(app: App, { source, entry, needsUpdate }: SelectedEntry): Promise<void> {
   const target = needsUpdate === true ? findFetchedUpdate(app, source, entry.origin) : undefined;
   if (target === undefined) await showEntry(entryUri(source, entry), true);
   else void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate', { target });
-  await app.feed.markRead({ ...entry, id: entry.own?.share.newest?.id ?? entry.id });
+  await app.feed.markRead(entry);
 }
 
+/** Passes the entry's newest version, with the text that counts. */
 export async function withStoredEntry(
   app: App,
-  { source, entry }: SelectedRow,
+  { source, entry }: SelectedEntry,
   action: (storedEntry: StoredEntry) => unknown,
 ): Promise<unknown> {
-  const storedEntry = await findEntry(app.projects, { ...entry, source });
-  return storedEntry === undefined ? void showInfo(MISSING_ENTRY_MESSAGE) : action(storedEntry);
+  const page = await readEntry(app.projects, { ...entry, source });
+  if (page?.shared === undefined) return void showInfo(page === undefined ? MISSING_ENTRY_MESSAGE : NOT_SHARED_MESSAGE);
+  return action({ ...page.shared.newest, content: page.shared.shown.content });
 }
 
-export const copyEntry = (app: App, row: SelectedRow): Promise<unknown> =>
+export const copyEntry = (app: App, row: SelectedEntry): Promise<unknown> =>
   withStoredEntry(app, row, async ({ content }) => {
     await vscode.env.clipboard.writeText(content);
     showSuccess('Copied');
   });
 
-export const copyIntoProject = (app: App, row: SelectedRow): Promise<unknown> =>
+export const copyIntoProject = (app: App, row: SelectedEntry): Promise<unknown> =>
   withStoredEntry(app, row, async (entry) => {
-    const project = await chooseTrustedProject(app);
+    const targets = listCopyTargets(app.projects, row.source, entry.origin);
+    if (targets.length === 0) return void showInfo('Open another project to copy this entry into it.');
+    const project = (await requireTrust()) ? await chooseAmong(app, targets) : undefined;
     if (project === undefined) return;
     const file = await copyLocally(project, entry, async (text, destination) => {
       const isConfirmed = await confirmCopy(text, destination);
@@ -116,14 +106,14 @@ async function confirmCopy(text: string, file: string): Promise<boolean> {
 }
 
 /** Retracts an entry after asking for confirmation, because the hub cannot restore retracted text. */
-export async function retractFromFeed(app: App, { local, entry }: SelectedRow): Promise<void> {
-  const project = local && app.projects.byId(local.source);
-  if (local === undefined || project === undefined || !(await requireTrust())) return;
+export async function retractFromFeed(app: App, { source, entry }: SelectedEntry): Promise<void> {
+  const { owner: project, local } = (await readEntry(app.projects, { ...entry, source })) ?? {};
+  if (local === undefined || project === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
+  if (!(await requireTrust())) return;
   const detail =
     'The text will be deleted from the hub and other projects. Your local copy is kept. If it contains a secret, rotate the secret first: someone may already have read it.';
   if (!(await showConfirmation(`Retract "${toPlainTitle(entry.title)}"?`, detail, 'Retract'))) return;
-  const localEntries = await loadLocalEntries(project.paths, entry.type, project.origin, () => undefined);
-  const hasSecret = findSecret(localEntries.find(({ id }) => id === local.id)?.content ?? '') !== undefined;
+  const hasSecret = findSecret(local.content) !== undefined;
   const report = await (await openEditorCheckout(project.paths)).retract(local.id);
   await project.refreshShares();
   const message = describeRetraction(report);
@@ -158,7 +148,7 @@ function describeRetraction({ others, files, copies, restored }: Awaited<ReturnT
 }
 
 /** Flags an entry as outdated. Readers see the flag next to the entry, and the entry ranks lower in search results. */
-export async function markOutdated(app: App, { source, entry }: SelectedRow): Promise<void> {
+export async function markOutdated(app: App, { source, entry }: SelectedEntry): Promise<void> {
   const project = app.projects.byId(source);
   if (project === undefined) return showInfo('To flag this entry, open a project that is connected to its hub.');
   if (!(await requireTrust())) return;
@@ -172,18 +162,12 @@ export async function markOutdated(app: App, { source, entry }: SelectedRow): Pr
   showSuccess('Marked as outdated');
 }
 
-/** The part of a row that identifies its entry. The lens in a `.context` file passes only this part. */
-interface FlagTarget {
-  readonly source: SelectedRow['source'];
-  readonly entry: EntryName;
-}
-
 /** Clears a flag that the user raised, or a flag on one of the user's own entries. */
-export async function clearFlag(app: App, { source, entry }: FlagTarget): Promise<void> {
-  const project = app.projects.byId(source);
+export async function clearFlag(app: App, { source, entry }: SelectedEntry): Promise<void> {
+  const project = app.projects.findOwner(source, entry.origin) ?? app.projects.byId(source);
   if (project === undefined || !(await requireTrust())) return;
   const { flag } = project.getReports(entry);
-  if (flag === undefined || !canClearFlag(project, entry)) {
+  if (flag === undefined || !canClearFlag(app.projects, source, entry, flag)) {
     void showInfo(
       flag === undefined ? "This entry isn't flagged." : `Ask ${flag.client} or the entry's author to clear this flag.`,
     );
@@ -191,52 +175,4 @@ export async function clearFlag(app: App, { source, entry }: FlagTarget): Promis
   }
   await (await openEditorCheckout(project.paths)).flag(entry, 'unflagged');
   showSuccess('Flag cleared');
-}
-
-interface FilterItem extends vscode.QuickPickItem {
-  /** Returns the changes to apply to the feed's arrangement when the user selects this filter. */
-  readonly apply?: ((current: Arrangement) => Partial<Arrangement>) | undefined;
-}
-
-export async function filterFeed({ view, feed }: App): Promise<void> {
-  const { by, unreadOnly, kinds, projects, hidden } = view.arrangement;
-  const origins = view.model.rows.map(({ entry }) => entry.origin);
-  const projectNames = [...new Set([...origins, ...projects])].filter((name) => !hidden.includes(name)).sort();
-  const createSeparator = (label: string): FilterItem => ({ label, kind: vscode.QuickPickItemKind.Separator });
-  const createFilterItem = (label: string, picked: boolean, apply: FilterItem['apply']): FilterItem => ({
-    label,
-    picked,
-    apply,
-  });
-  const items = [
-    createFilterItem('Unread only', unreadOnly, () => ({ unreadOnly: true })),
-    createSeparator('Types'),
-    ...ENTRY_KINDS.map((kind) =>
-      createFilterItem(getKindInfo(kind).plural, kinds.includes(kind), (current) => ({
-        kinds: [...current.kinds, kind],
-      })),
-    ),
-    // List hidden projects first, because the project list can be long.
-    ...(hidden.length === 0 ? [] : [createSeparator('Hidden projects')]),
-    ...hidden.map((name) => createFilterItem(name, true, (current) => ({ hidden: [...current.hidden, name] }))),
-    createSeparator('Projects'),
-    ...projectNames.map((name) =>
-      createFilterItem(name, projects.includes(name), (current) => ({ projects: [...current.projects, name] })),
-    ),
-  ];
-  const placeHolder = 'Select filters, or clear them all to show every entry';
-  const pickedItems = await vscode.window.showQuickPick(items, {
-    canPickMany: true,
-    placeHolder,
-    ignoreFocusOut: true,
-  });
-  const unfiltered: Arrangement = { ...SHOW_ALL, by };
-  if (pickedItems !== undefined)
-    feed.arrange(pickedItems.reduce((current, { apply }) => ({ ...current, ...apply?.(current) }), unfiltered));
-}
-
-/** @param node a project's group, or the row of one of its entries */
-export function hideProject({ view, feed }: App, node: unknown): void {
-  const { entry, project = entry?.origin } = (node ?? {}) as { readonly project?: string; readonly entry?: EntryName };
-  if (project !== undefined) feed.arrange({ hidden: [...view.arrangement.hidden, project] });
 }

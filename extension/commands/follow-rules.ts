@@ -15,8 +15,8 @@ import { formatReviewQuestion } from '../rules/review-question';
 import type { PendingUpdate } from '../rules/rule-info';
 import type { RuleProject } from '../rules/rule-project';
 import { type App, ensureContextFolder, requireTrust } from './app';
-import type { SelectedRow } from './feed-commands';
 import { getRuleTarget, refreshAgentIndex } from './rule-files';
+import type { SelectedEntry } from '../feed/entry-actions';
 
 const withProgress = <T>(title: string, work: () => Promise<T>): Thenable<T> =>
   vscode.window.withProgress({ location: vscode.ProgressLocation.Window, title }, work);
@@ -165,7 +165,7 @@ async function chooseOne<T>(
 }
 
 /** Follows the project that shared a rule in the feed. */
-export async function followFromFeed(app: App, { source, entry: { origin } }: SelectedRow): Promise<void> {
+export async function followFromFeed(app: App, { source, entry: { origin } }: SelectedEntry): Promise<void> {
   if (!(await requireTrust())) return;
   const followers = app.projects.listPeers(source, origin);
   if (followers.length === 0) return void showInfo(`Connect another project to the hub to follow ${origin}.`);

@@ -8,8 +8,8 @@ import type { StaleSource } from '../../core/import/stale-source';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import { createConnectActions } from '../share/sharing';
-import { showLocalEntry } from '../feed/entry-document-provider';
-import { setContext, showInfo, showSuccess } from '../common/vscode-helpers';
+import { showLocalEntry } from '../feed/entry-uri';
+import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { type App, ensureContextFolder } from './app';
 import { showShareChecklist } from './share-checklist';
 
@@ -89,7 +89,6 @@ export async function runImport(app: App, project: Project): Promise<void> {
   const args = pickedItems.length === folderItems.length ? ['--yes'] : pickedItems.flatMap(({ files }) => files);
   await ensureContextFolder(project);
   const result = await importWith(app, project, ...args);
-  setContext('ctxHub.hasImported', true);
   await showFirstImported(project, result);
   await offerImported(app, project, result);
 }

@@ -1,13 +1,10 @@
 /** Creates a rule from selected code or from an entry. The user says what breaks it, and sees its matches first. */
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { getSharedContent } from '../../core/markdown/parse';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import { toMessageText } from '../common/safe-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
-import { MISSING_ENTRY_MESSAGE } from '../feed/entry-document-provider';
-import type { UnsharedRow } from '../feed/unshared-items';
 import { classifyContextFile } from '../language/context-file';
 import { revealExistingViolations } from '../language/rule-links';
 import { showIgnoredWarning } from '../project/ignored-warning';
@@ -22,8 +19,10 @@ import {
 } from '../rules/suggestions';
 import { saveAndFindEntry } from '../share/local-entry';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
-import { type SelectedRow, withStoredEntry } from './feed-commands';
+import { withStoredEntry } from './feed-commands';
 import { refreshAgentIndex } from './rule-files';
+import type { SelectedEntry } from '../feed/entry-actions';
+import { readEntry } from '../feed/entry-reader';
 
 /** @param validate throws if the text is invalid. It isn't called for empty text. */
 function askSetting(
@@ -144,20 +143,13 @@ export async function turnIntoRule(app: App): Promise<unknown> {
 }
 
 /** Turns one of the project's own entries into a rule, whether or not it has been shared. */
-export async function turnLocalRowIntoRule(
-  app: App,
-  { source, type, id }: Pick<UnsharedRow, 'source' | 'type' | 'id'>,
-): Promise<void> {
-  const project = app.projects.byId(source);
-  const entries = project && (await loadLocalEntries(project.paths, type, project.origin, () => undefined));
-  const localEntry = entries?.find((entry) => entry.id === id);
-  if (project === undefined || localEntry === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
-  if (await requireTrust()) await createRule(app, project, draftRuleFromEntry(localEntry.content));
-}
-
-export async function turnRowIntoRule(app: App, row: SelectedRow): Promise<void> {
+export async function turnRowIntoRule(app: App, row: SelectedEntry): Promise<void> {
   const { source, entry } = row;
-  if (entry.own !== undefined) return turnLocalRowIntoRule(app, { ...entry, source });
+  const { owner, local } = (await readEntry(app.projects, { ...entry, source })) ?? {};
+  if (owner !== undefined && local !== undefined) {
+    if (await requireTrust()) await createRule(app, owner, draftRuleFromEntry(local.content));
+    return;
+  }
   await withStoredEntry(app, row, async ({ content }) => {
     const project = await chooseTrustedProject(app);
     // The entry's paths belong to the other project.

@@ -2,19 +2,18 @@
 import * as vscode from 'vscode';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
-import type { LocalAddress } from '../feed/feed-model';
+import type { SelectedEntry } from '../feed/entry-actions';
 import { openEditorCheckout } from '../project/open-checkout';
 import { saveContextFiles } from '../share/local-entry';
 import { showRestoreOffer } from '../share/follow-up-offers';
 import { type App, requireTrust } from './app';
 import { ACCEPTANCE_LABELS, formatDraftNote } from '../../core/entry/stage-notes';
 import { toMessageText } from '../common/safe-text';
-import type { SelectedRow } from './feed-commands';
 
 const GONE_MESSAGE = "This entry is no longer in the project's files.";
 
-export async function editEntry({ projects }: App, { source, id }: LocalAddress): Promise<void> {
-  const project = projects.byId(source);
+export async function editEntry({ projects }: App, { source, entry: { origin, id } }: SelectedEntry): Promise<void> {
+  const project = projects.findOwner(source, origin);
   const { location } = (project && (await (await openEditorCheckout(project.paths)).findItem(id))) ?? {};
   if (location === undefined) return void showInfo(GONE_MESSAGE);
   const position = new vscode.Position(location.line - 1, 0);
@@ -23,8 +22,8 @@ export async function editEntry({ projects }: App, { source, id }: LocalAddress)
 }
 
 /** Makes a proposal, a draft or an obsolete entry current, after a confirmation that names what it retires. */
-export async function acceptEntry({ projects }: App, { source, entry }: SelectedRow): Promise<void> {
-  const project = projects.byId(source);
+export async function acceptEntry({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
+  const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
   await saveContextFiles(project);
   const checkout = await openEditorCheckout(project.paths);
@@ -41,7 +40,8 @@ export async function acceptEntry({ projects }: App, { source, entry }: Selected
     ...(retiredTitles.length === 0 ? [] : [`This retires ${retiredTitles.join(' and ')}.`]),
     ...(branch === undefined ? [] : [`The change is shared ${formatDraftNote(branch)}.`]),
   ];
-  if (!(await showConfirmation(`Accept ${name}?`, detail.join(' '), 'Accept'))) return;
+  const verb = was === 'obsolete' ? 'Restore' : 'Accept';
+  if (!(await showConfirmation(`${verb} ${name}?`, detail.join(' '), verb))) return;
   const result = await checkout.apply(plan);
   project.syncNow();
   await project.refreshShares();
@@ -58,12 +58,12 @@ export async function acceptEntry({ projects }: App, { source, entry }: Selected
 }
 
 /** Removes an entry from its file after a confirmation. If readers see it as current, retires it for them too. */
-export async function deleteEntry({ projects, sharing }: App, { source, id }: LocalAddress): Promise<void> {
-  const project = projects.byId(source);
+export async function deleteEntry({ projects, sharing }: App, { source, entry }: SelectedEntry): Promise<void> {
+  const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
   await saveContextFiles(project);
   const checkout = await openEditorCheckout(project.paths);
-  const { location } = (await checkout.findItem(id)) ?? {};
+  const { id = '', location } = (await checkout.findItem(entry.id)) ?? {};
   if (location === undefined) return void showInfo(GONE_MESSAGE);
   const plan = await checkout.plan({ kind: 'delete', id });
   const { item, isInGit, isQueued, isShared, canRetire, replacementIds } = plan;

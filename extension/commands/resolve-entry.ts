@@ -3,14 +3,14 @@ import * as vscode from 'vscode';
 import type { Change } from '../../core/client/operations/change';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { toMessageText } from '../common/safe-text';
-import type { UnsharedRow } from '../feed/unshared-items';
+import type { UnsharedRow } from '../feed/needs-you-items';
 import { type App, requireTrust } from './app';
 
 interface Choice extends vscode.MessageItem {
   readonly change: Change;
 }
 
-function describeChoices({ id, state, title, location }: UnsharedRow) {
+function describeChoices({ entry: { id, title }, state, location }: UnsharedRow) {
   const name = `"${toPlainTitle(title)}"`;
   const retire: Choice = { title: 'Retire', change: { kind: 'share deletion', id } };
   if (state === 'deleted')

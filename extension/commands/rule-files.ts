@@ -1,7 +1,7 @@
 /** Helpers for the commands that open or change a project's rule files. */
 import { getErrorMessage } from '../../core/base/errors';
 import { showWarning } from '../common/vscode-helpers';
-import { showLocalEntry } from '../feed/entry-document-provider';
+import { showLocalEntry } from '../feed/entry-uri';
 import type { RuleAddress } from '../language/rule-links';
 import { showRulePage } from '../rules/rule-pages';
 import type { RuleProject } from '../rules/rule-project';

@@ -8,7 +8,7 @@ import { getKindInfo } from '../../core/entry/entry-kind';
 import { type Corrected, describeCorrections } from '../../core/entry/search-corrections';
 import type { Meaning } from '../../core/search/meaning';
 import { type Hit, parseQuery, type Query } from '../../core/search/search';
-import { entryUri, showEntry, showLocalEntry, findTab } from '../feed/entry-document-provider';
+import { entryUri, findTab, showEntry } from '../feed/entry-uri';
 import type { Project } from '../project/project';
 import { CONNECT_ACTIONS } from '../share/sharing';
 import { showInfo } from '../common/vscode-helpers';
@@ -23,14 +23,19 @@ const PREVIEW_DELAY_MS = 300;
 /** A query goes to the hub only once the user pauses. */
 const SEMANTIC_DELAY_MS = 150;
 
+const ENTRY_NUMBER = /^\s*#?\d{1,15}\s*$/;
+
+/** It is kept only in memory, because a query may quote a secret. */
+let lastQuery = '';
+
 /** A search hit and the workspace project it was found in. */
 interface ProjectHit {
   readonly project: Project;
-  readonly hit: Hit<ProjectEntry>;
+  readonly hit: Pick<Hit<ProjectEntry>, 'entry' | 'line' | 'via' | 'corrections' | 'score'>;
 }
 
 interface HitItem extends vscode.QuickPickItem, Corrected {
-  /** The URI to open: the entry's read-only document, or the file that contains it. Absent for an action. */
+  /** The URI to open: the entry's page. Absent for an action. */
   readonly uri?: vscode.Uri;
   readonly show: (preserveFocus: boolean) => Promise<void>;
 }
@@ -39,20 +44,19 @@ const describeResults = (items: readonly HitItem[]): string | undefined =>
   items.length === 0 ? 'No results. Try different keywords.' : describeCorrections(items) || undefined;
 
 function toHitItem({ project, hit: { entry, line, via, corrections } }: ProjectHit): HitItem {
-  const { kind, title, origin, date, file } = entry;
+  const { kind, title, origin = project.origin, date, first_id: firstId } = entry;
   const warnings = getWarnings(entry);
   const labels = listLabels(entry, warnings);
   if (via === 'meaning') labels.unshift('related');
   const excerpt =
     warnings.length === 0 ? toExcerpt(line, title) : withoutIcons(warnings.map(formatWarning).join(' · '));
   const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
-  const details = [origin ?? `${project.origin} (you)`, day, excerpt].filter((detail) => detail !== '');
-  const uri = origin === undefined ? vscode.Uri.file(file) : entryUri(project.id, { ...entry, origin });
+  const details = [origin, day, excerpt].filter((detail) => detail !== '');
+  const uri = entryUri(project.id, { ...entry, origin, firstId });
   return {
     uri,
     corrections,
-    show: (preserveFocus) =>
-      origin === undefined ? showLocalEntry(entry, preserveFocus) : showEntry(uri, preserveFocus),
+    show: (preserveFocus) => showEntry(uri, preserveFocus),
     label: toQuickPickText(title),
     description: labels.join(' · '),
     detail: details.join(' · '),
@@ -62,18 +66,24 @@ function toHitItem({ project, hit: { entry, line, via, corrections } }: ProjectH
   };
 }
 
+const getHitKey = ({ project, hit: { entry } }: ProjectHit): string =>
+  entryKey({ id: entry.first_id ?? entry.id, origin: entry.origin ?? project.origin });
+
+/** Projects often receive the same entries. */
+function dropDuplicates(hits: readonly ProjectHit[], knownHits: readonly ProjectHit[]): readonly ProjectHit[] {
+  const seenKeys = new Set(knownHits.map(getHitKey));
+  return hits.filter((result) => seenKeys.size < seenKeys.add(getHitKey(result)).size);
+}
+
 /**
- * Searches several projects. Removes duplicate hits, because projects often receive the same entries.
- * @returns hits ordered by score, excluding those in `knownHits`
+ * Searches several projects.
+ * @returns hits ordered by score
  */
 async function searchProjects(
   projects: readonly Project[],
   query: Query,
-  knownHits: readonly ProjectHit[],
   getMeaning?: (project: Project) => Meaning | undefined,
 ): Promise<readonly ProjectHit[]> {
-  const getHitKey = ({ project, hit: { entry } }: ProjectHit): string =>
-    entryKey({ id: entry.id, origin: entry.origin ?? project.origin });
   const hitsByProject = await Promise.all(
     projects.map(async (project) => {
       const hits = await project.knowledge.search(
@@ -86,9 +96,24 @@ async function searchProjects(
       return hits.map((hit): ProjectHit => ({ project, hit }));
     }),
   );
-  const seenKeys = new Set(knownHits.map(getHitKey));
-  const sortedHits = hitsByProject.flat().toSorted((a, b) => b.hit.score - a.hit.score);
-  return sortedHits.filter((result) => seenKeys.size < seenKeys.add(getHitKey(result)).size);
+  return dropDuplicates(
+    hitsByProject.flat().toSorted((a, b) => b.hit.score - a.hit.score),
+    [],
+  );
+}
+
+/** Finds the entry with a number, such as `#320`. It comes before the entries that mention the number. */
+async function findByNumber(projects: readonly Project[], text: string): Promise<readonly ProjectHit[]> {
+  if (!ENTRY_NUMBER.test(text)) return [];
+  const hits = await Promise.all(
+    projects.map(async (project) => {
+      const [entry] = await project.knowledge.findEntries([text]);
+      return entry === undefined
+        ? []
+        : { project, hit: { entry, line: entry.content.slice(entry.title.length), score: 0 } };
+    }),
+  );
+  return dropDuplicates(hits.flat(), []);
 }
 
 /** Previews the highlighted result, and returns to the previous editor if the user cancels. */
@@ -141,9 +166,11 @@ async function updateResults(
     text = pick.value;
     const isEmpty = text.trim() === '';
     if (isEmpty) pick.items = [];
+    const numberedHits = await findByNumber(projects, text);
     const batches = searchAsTyped<ProjectHit, HitItem>(
       text,
-      (query, knownHits) => searchProjects(projects, query, knownHits),
+      async (query, knownHits) =>
+        dropDuplicates([...numberedHits, ...(await searchProjects(projects, query))], knownHits),
       toHitItem,
     );
     for await (const items of isEmpty ? [] : batches) {
@@ -169,13 +196,13 @@ async function addRelatedResults(
 ): Promise<void> {
   const text = pick.value;
   const hasPaused = await delay(SEMANTIC_DELAY_MS, true, { signal }).catch(() => false);
-  if (!hasPaused || text.trim() === '') return;
+  if (!hasPaused || text.trim() === '' || ENTRY_NUMBER.test(text)) return;
   const responses = await findSimilar(projects, text, signal);
   const getMeaning = (project: Project): Meaning | undefined => {
     const similar = responses.get(project)?.similar;
     return similar && { text, similar };
   };
-  const hits = projects.some(getMeaning) ? await searchProjects(projects, parseQuery(text), [], getMeaning) : [];
+  const hits = projects.some(getMeaning) ? await searchProjects(projects, parseQuery(text), getMeaning) : [];
   const offeredProject = await findProjectToOffer(app, projects, pick.items.length + hits.length > 0);
   if (signal.aborted) return;
   const shownItems = new Map(pick.items.map((item) => [getItemKey(item), item]));
@@ -219,7 +246,7 @@ export async function showSearch(app: App, fallsBackToWord = false): Promise<voi
   quickPick.placeholder = 'Search entries from all projects';
   // A preview takes the focus while it loads, which would close the search.
   quickPick.ignoreFocusOut = true;
-  quickPick.value = readSelection(fallsBackToWord);
+  quickPick.value = readSelection(fallsBackToWord) || lastQuery;
   const preview = new Preview();
   let semanticSearch = new AbortController();
   try {
@@ -262,6 +289,7 @@ export async function showSearch(app: App, fallsBackToWord = false): Promise<voi
     await preview.close(chosenItem);
   } finally {
     semanticSearch.abort();
+    lastQuery = quickPick.value;
     quickPick.dispose();
   }
 }

@@ -6,7 +6,7 @@ import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { groupBy } from '../../core/base/group-by';
 import { toExcerpt, toQuickPickText } from '../common/safe-text';
 import { showSuccess, showWarning } from '../common/vscode-helpers';
-import { showLocalEntry } from '../feed/entry-document-provider';
+import { showLocalEntry } from '../feed/entry-uri';
 import type { Project } from '../project/project';
 import { saveContextFiles } from '../share/local-entry';
 import {
@@ -18,6 +18,7 @@ import {
 } from '../share/unshared-entries';
 import { type App, requireConnected } from './app';
 import { publishPending } from './hub-commands';
+import type { SelectedEntry } from '../feed/entry-actions';
 
 interface Choice {
   readonly project: Project;
@@ -117,7 +118,7 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
   if (contestedEntries.length > 0) {
     const titles = contestedEntries.map(({ title }) => `"${toPlainTitle(title)}"`).join(', ');
     void showWarning(
-      `These edits aren't based on the newest shared version, so they won't be shared: ${titles}. Merge or rebase first, or share an entry from its file to overwrite that version.`,
+      `These edits aren't based on the newest shared version, so they won't be shared: ${titles}. To compare the texts, see "Needs you" in the feed.`,
     );
   } else if (choices.length === 0 && conflict === undefined && emptyMessage !== undefined) showSuccess(emptyMessage);
   if (choices.length === 0) return;
@@ -144,13 +145,17 @@ async function sharePicked(app: App, project: Project, picked: readonly Unshared
   });
 }
 
+/** Starts to send the pending entries of all projects in the window. */
+export const retryPending = (app: App): Promise<void>[] =>
+  app.projects.all
+    .filter(({ connection, shares }) => connection !== undefined && shares.pending > 0)
+    .map((project) => publishPending(app, project));
+
 /** Offers everything that isn't shared yet, from all connected projects in the window, and retries pending entries. */
 export async function shareUnshared(app: App): Promise<void> {
   const listConnected = (): Project[] => app.projects.all.filter(({ connection }) => connection !== undefined);
   if (listConnected().length === 0 && (await requireConnected(app)) === undefined) return;
-  const pendingSends = listConnected()
-    .filter(({ shares }) => shares.pending > 0)
-    .map((project) => publishPending(app, project));
+  const pendingSends = retryPending(app);
   const emptyMessage = pendingSends.length === 0 ? 'Nothing to share' : undefined;
   // Don't wait for an unreachable hub before showing the checklist.
   await Promise.all([
@@ -167,10 +172,9 @@ export const shareEdited = (app: App, project: Project): Promise<void> =>
     emptyMessage: 'No edited entries to share',
   });
 
-/** Opens the entry of a row in "Not shared yet", and asks for confirmation. */
-export async function shareUnsharedRow(app: App, row: unknown): Promise<void> {
-  const { source, id } = (row ?? {}) as { readonly source?: string; readonly id?: string };
-  const project = app.projects.byId(source ?? '');
+/** Opens the entry of a row under "Needs you", and asks for confirmation. */
+export async function shareUnsharedRow(app: App, { source, entry: { id } }: SelectedEntry): Promise<void> {
+  const project = app.projects.byId(source);
   if (project?.connection === undefined) return;
   await showShareChecklist(app, [project], {
     title: 'Share This Entry?',

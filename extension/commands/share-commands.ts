@@ -14,7 +14,7 @@ import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { HubError } from '../../core/base/errors';
-import { formatReference } from '../../core/review/references';
+import { type EntryReference, findReplacedReferences, formatReference } from '../../core/review/references';
 import { getEntryStatus } from '../../core/entry/status';
 import { belongsToProject, classifyContextFile } from '../language/context-file';
 import { createEmptyDraft } from '../language/snippets';
@@ -34,6 +34,11 @@ import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } fro
 import { type ConnectOptions, ensureConnected } from './connect';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import type { ProjectItem } from '../../core/client/changes/project-item';
+import { addMetadataFields } from '../../core/markdown/metadata-fields';
+import type { SelectedEntry } from '../feed/entry-actions';
+import { readEntry } from '../feed/entry-reader';
+import { MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
+import { getEntryKind } from '../../core/entry/entry-kind';
 
 type FieldValues = Readonly<Record<string, string>>;
 
@@ -56,6 +61,21 @@ export async function newEntry(app: App, type: EntryType, values: FieldValues): 
   saveDraft();
   // Skip the prompts when a keybinding or another extension provides every value.
   return shareLocalEntry(app.sharing, project, id, !isComplete);
+}
+
+/** Opens a template for an entry that takes the place of one of the project's own. */
+export async function replaceEntry(app: App, { source, entry }: SelectedEntry): Promise<void> {
+  const { owner, local } = (await readEntry(app.projects, { ...entry, source })) ?? {};
+  if (owner === undefined || local === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
+  if (await requireTrust()) await insertDraft(owner, local.type, { replaces: formatReference({ id: local.id }) });
+}
+
+/** Shares an entry that a teammate has edited too. The user is asked before it overwrites their version. */
+export async function shareConflict(app: App, { source, entry }: SelectedEntry): Promise<unknown> {
+  const project = app.projects.findOwner(source, entry.origin);
+  if (project === undefined || !(await requireTrust())) return undefined;
+  await saveContextFiles(project);
+  return shareLocalEntry(app.sharing, project, entry.id, false);
 }
 
 const projectsInSetup = new Set<Project>();
@@ -106,7 +126,8 @@ async function insertDraft(
   values: FieldValues,
   code?: CodeSelection,
 ): Promise<void> {
-  const emptyDraft = createEmptyDraft({ type, id: uuid(), date: formatLocalDate(new Date()) }, values);
+  const template = createEmptyDraft({ type, id: uuid(), date: formatLocalDate(new Date()) }, values);
+  const emptyDraft = addMetadataFields(template, { replaces: values['replaces'] ?? '' });
   const draft = cleanDraft(code === undefined ? emptyDraft : addCodeSelection(emptyDraft, code));
   checkDraftStructure(draft, (field) => field);
   const stopCatching = catchEarlyTyping(FIELD_STEPS[type][0]?.[1] ?? '');
@@ -175,7 +196,7 @@ function getLocation(argument: unknown): { readonly uri: vscode.Uri; readonly of
   return editor && { uri: editor.document.uri, offset: editor.document.offsetAt(editor.selection.active) };
 }
 
-/** Shares the entry of a draft's row in "Not shared yet". */
+/** Shares the entry of an unfinished template's row. */
 export async function shareUnfinished(
   app: App,
   { file, line }: { readonly file: string; readonly line: number },
@@ -239,22 +260,49 @@ async function shareLocalEntry(sharing: Sharing, project: Project, id: string, m
   const checkout = await openEditorCheckout(project.paths);
   const item = await checkout.findItem(id);
   const isNew = item?.versions.length === 0 && item.blocker === undefined;
-  if (isNew && mayPrompt && !(await promptForReplacedEntries(project, checkout, item))) return undefined;
+  if (isNew && mayPrompt && !(await recordReplacement(project, checkout, item))) return undefined;
   return sharing.share(project, await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true }));
 }
 
-/** Lists similar local entries, and marks those that the new entry replaces. @returns false if the user canceled */
-async function promptForReplacedEntries(
+/** Retires the entries that a new one replaces. Asks for them unless it names some. @returns false if the user canceled */
+async function recordReplacement(project: Project, checkout: Checkout, item: ProjectItem): Promise<boolean> {
+  const { id, type, content = '' } = item;
+  const named = findReplacedReferences(content);
+  const replaced = named.length > 0 ? named : await pickReplacedEntries(project, item);
+  if (replaced === undefined) {
+    showSuccess('Saved in .context, not shared');
+    return false;
+  }
+  if (replaced.length === 0) return true;
+  await saveContextFiles(project);
+  checkout.reload();
+  const updates: EntryUpdate[] =
+    named.length > 0 ? [] : [{ id, fields: { replaces: replaced.map(formatReference).join('; ') } }];
+  // A proposal replaces nothing until it is accepted.
+  for (const reference of getEntryStatus({ type, content }) === 'holds' ? replaced : []) {
+    const old = reference.origin === undefined ? await checkout.findItem(reference.id) : undefined;
+    if (
+      old?.content !== undefined &&
+      getEntryKind(old) !== 'rule' &&
+      getEntryStatus({ ...old, content: old.content }) !== 'past'
+    )
+      updates.push({ id: old.id, verdict: { kind: 'retire', by: { id } } });
+  }
+  await checkout.change({ kind: 'update', updates, isLocal: true });
+  return true;
+}
+
+/** Offers the local entries that resemble a new one. @returns undefined if the user canceled */
+async function pickReplacedEntries(
   project: Project,
-  checkout: Checkout,
-  { id, type, title, content = '' }: ProjectItem,
-): Promise<boolean> {
+  { id, title, content = '' }: ProjectItem,
+): Promise<readonly EntryReference[] | undefined> {
   const { paths, origin } = project;
   const similarEntries = await findSimilarEntries(paths, { id, title, content }, { project: origin, env: process.env });
   const candidates = similarEntries.filter(
     (candidate) => candidate.source === 'local' && getEntryStatus(candidate) !== 'past',
   );
-  if (candidates.length === 0) return true;
+  if (candidates.length === 0) return [];
   const items = candidates.map((candidate) => ({
     label: toQuickPickText(candidate.title),
     description: candidate.type,
@@ -266,24 +314,5 @@ async function promptForReplacedEntries(
     canPickMany: true,
     ignoreFocusOut: true,
   });
-  if (pickedItems === undefined) {
-    showSuccess('Saved in .context, not shared');
-    return false;
-  }
-  if (pickedItems.length === 0) return true;
-  await saveContextFiles(project);
-  checkout.reload();
-  const replaces = pickedItems.map(({ candidate }) => formatReference(candidate)).join('; ');
-  const retirements = pickedItems.map(({ candidate }): EntryUpdate => ({
-    id: candidate.id,
-    verdict: { kind: 'retire', by: { id } },
-  }));
-  // A proposal replaces nothing until it is accepted.
-  const isProposal = getEntryStatus({ type, content }) === 'proposed';
-  await checkout.change({
-    kind: 'update',
-    updates: [{ id, fields: { replaces } }, ...(isProposal ? [] : retirements)],
-    isLocal: true,
-  });
-  return true;
+  return pickedItems?.map(({ candidate }) => ({ id: candidate.id }));
 }

@@ -40,7 +40,7 @@ async function reviewAndShare(app: App, project: Project, name: string, answered
     question,
     version: { content },
   } = step;
-  if (question !== undefined && question !== answered && !(await confirmStep(question, step))) return;
+  if (question !== undefined && question !== answered && !(await confirmStep(project, question, step))) return;
   if (!(await confirmShare(app, project, name, { content, previous }))) return;
   const [latestStep] = (await operations.call('planShare', project.id, name)).plan.steps;
   const isUnchanged = latestStep?.version?.content === content && [undefined, question].includes(latestStep.question);

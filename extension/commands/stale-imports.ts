@@ -5,7 +5,7 @@ import { getErrorMessage } from '../../core/base/errors';
 import { getImportHistoryPath, readImportHistory } from '../../core/client/project/import-history';
 import { formatStaleSource, type StaleSource } from '../../core/import/stale-source';
 import { queueNotification } from '../common/notification-queue';
-import { setContext, showInfo, showSuccess, showWarning, watchFolder } from '../common/vscode-helpers';
+import { showInfo, showSuccess, showWarning, watchFolder } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { App } from './app';
 import { importWith, offerImported } from './import-entries';
@@ -39,7 +39,6 @@ class ProjectWatcher implements vscode.Disposable {
   constructor(
     private readonly app: App,
     private readonly project: Project,
-    private readonly onHistory: (hasImported: boolean) => void,
   ) {
     const { paths } = project;
     // The history changes with each import. The entries change when the user deletes one that is gone from its source.
@@ -74,7 +73,6 @@ class ProjectWatcher implements vscode.Disposable {
   private async check(): Promise<void> {
     const { paths } = this.project;
     const history = await readImportHistory(paths);
-    this.onHistory(history.size > 0);
     for (const { source } of history.values()) {
       // Watch the whole folder for new decision records, except for the root, where other files change all the time.
       const folder = path.posix.dirname(source);
@@ -113,14 +111,6 @@ class ProjectWatcher implements vscode.Disposable {
 /** Keeps a watcher for each project of a trusted workspace. The check runs Git, so it needs trust. */
 export function watchImports(app: App): vscode.Disposable {
   const watchers = new Map<Project, ProjectWatcher>();
-  const hasImportsByProject = new WeakMap<Project, boolean>();
-  const createHistoryListener = (project: Project) => (hasImported: boolean) => {
-    hasImportsByProject.set(project, hasImported);
-    setContext(
-      'ctxHub.hasImported',
-      app.projects.all.some((openProject) => hasImportsByProject.get(openProject) === true),
-    );
-  };
   const update = (): void => {
     const trustedProjects = vscode.workspace.isTrusted ? app.projects.all : [];
     for (const [project, watcher] of watchers) {
@@ -129,8 +119,7 @@ export function watchImports(app: App): vscode.Disposable {
       watchers.delete(project);
     }
     for (const project of trustedProjects) {
-      if (!watchers.has(project))
-        watchers.set(project, new ProjectWatcher(app, project, createHistoryListener(project)));
+      if (!watchers.has(project)) watchers.set(project, new ProjectWatcher(app, project));
     }
   };
   const provideCodeActions: vscode.CodeActionProvider['provideCodeActions'] = ({ uri }, _, { diagnostics }) => {

@@ -1,7 +1,6 @@
 /** The menu behind the status bar item and More Commands. It includes the commands that the palette leaves out. */
 import * as vscode from 'vscode';
 import { readImportHistory } from '../../core/client/project/import-history';
-import { isFiltering } from '../feed/feed-groups';
 import { describePhase, isSignInExpired } from '../project/connection-status';
 import { toMessageText } from '../common/safe-text';
 import type { App } from './app';
@@ -9,7 +8,7 @@ import type { App } from './app';
 /** A menu item. An item without a command is a group heading. */
 type MenuItem = readonly [label: string, command?: string | undefined, isShown?: boolean, description?: string];
 
-export async function showMenu({ projects, hub, rules, view }: App): Promise<void> {
+export async function showMenu({ projects, hub, rules }: App): Promise<void> {
   const project = projects.current;
   const runningHub = await hub.find();
   const { connection } = project ?? {};
@@ -17,10 +16,9 @@ export async function showMenu({ projects, hub, rules, view }: App): Promise<voi
   const pending = project?.shares.pending ?? 0;
   const followsRules = rules.workspace.all.some(({ snapshot }) => snapshot.sources.length > 0);
   const hasImported = project !== undefined && (await readImportHistory(project.paths)).size > 0;
-  const hasFeed = !view.model.isEmpty;
-  const isByDate = view.arrangement.by === 'date';
   const menu: readonly MenuItem[] = [
     ['$(account) Sign In Again…', 'ctxHub.signIn', project !== undefined && isSignInExpired(project.status)],
+    ['$(inbox) Open Feed', 'ctxHub.feed.focus'],
     ['$(search) Search Shared Entries…', 'ctxHub.searchEntries'],
     ['$(file-code) Show Entries About This File', 'ctxHub.showFileEntries'],
     ['Share'],
@@ -37,12 +35,6 @@ export async function showMenu({ projects, hub, rules, view }: App): Promise<voi
     ['$(rss) Follow Rules…', 'ctxHub.followRules'],
     ['$(refresh) Check for Rule Updates', 'ctxHub.checkRuleUpdates', followsRules],
     ['$(close) Unfollow Rules…', 'ctxHub.unfollowRules', followsRules],
-    ['Feed', undefined, hasFeed],
-    ['$(list-filter) Filter Feed…', 'ctxHub.filterFeed', hasFeed],
-    ['$(clear-all) Show All Entries', 'ctxHub.showAllEntries', hasFeed && isFiltering(view.arrangement)],
-    ['$(list-tree) Group Feed by Project', 'ctxHub.groupByProject', hasFeed && isByDate],
-    ['$(calendar) Group Feed by Date', 'ctxHub.groupByDay', hasFeed && !isByDate],
-    ['$(check-all) Mark All as Read', 'ctxHub.markAllRead', hasFeed],
     ['Hub'],
     ['$(broadcast) Start Sharing on This Machine', 'ctxHub.startSharing', !isConnected],
     ['$(plug) Connect to a Hub…', 'ctxHub.connect'],

@@ -1,4 +1,5 @@
 /** Shared wrappers around the VS Code API: notifications, settings, context keys and commands. */
+import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import { toMessageText, withoutIcons } from './safe-text';
@@ -62,14 +63,16 @@ export function getSetting<N extends keyof Settings>(name: N): Settings[N] {
   return (typeof value === typeof defaultValue ? value : defaultValue) as Settings[N];
 }
 
-const contextValues = new Map<string, boolean | string>();
+type ContextValue = boolean | string | readonly string[];
+
+const contextValues = new Map<string, ContextValue>();
 
 /**
  * Sets a context key used by the manifest's `when` clauses. Unchanged values aren't sent, because each call is a request
  * to the window, and requests pile up in memory while the window is busy.
  */
-export function setContext(key: `ctxHub.${string}`, value: boolean | string): void {
-  if (contextValues.get(key) === value) return;
+export function setContext(key: `ctxHub.${string}`, value: ContextValue): void {
+  if (isDeepStrictEqual(contextValues.get(key), value)) return;
   contextValues.set(key, value);
   void vscode.commands.executeCommand('setContext', key, value);
 }

@@ -1,20 +1,14 @@
 /**
- * Renders an entry as sanitized Markdown for read-only documents and feed hovers. Headings, lists, tables and code are
+ * Sanitizes an entry's Markdown for its page and its hover. Headings, lists, tables and code are
  * preserved. HTML becomes plain text, and images become links. This module has no side effects and
  * does not import `vscode`.
  */
 import { Lexer, type Token, type Tokens } from 'marked';
-import { type EntryName, type StoredEntry, getTitle } from '../../core/entry/entry';
-import { type EntryReports, getWarnings } from '../../core/entry/entry-warnings';
-import { type EntryKind, getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
-import { getDisplayedBody, lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
+import type { EntryName } from '../../core/entry/entry';
+import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
 import { splitAtPaths } from '../../core/entry/path-words';
 import { decodeText, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
-import { wrapInFence, escapeLine, escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
-import type { ShareFields } from '../../core/entry/share-notes';
-import { getStageLabel } from '../../core/entry/stage';
-import { listCredits } from '../../core/entry/stage-notes';
-import { describeVersion } from '../../core/review/lifecycle';
+import { wrapInFence, escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { type EntryReference, splitAtReferences } from '../../core/review/references';
 
 /** An entry that the rendered entry refers to. */
@@ -39,7 +33,7 @@ export interface EntryLinks {
   readonly paths?: ReadonlyMap<string, PathLink>;
 }
 
-const NO_LINKS: EntryLinks = { resolve: () => undefined };
+export const NO_LINKS: EntryLinks = { resolve: () => undefined };
 const NO_PATHS: ReadonlyMap<string, PathLink> = new Map();
 
 interface Scope {
@@ -57,7 +51,7 @@ const nest = (scope: Scope): Scope => ({ ...scope, depth: scope.depth + 1 });
  * Escapes every character that has a special meaning in Markdown, whether inline or at the start of a line. Also breaks
  * up a bare URL, which would swallow the backtick or backslash that protects the text after it.
  */
-const escapeMarkdown = (text: string): string =>
+export const escapeMarkdown = (text: string): string =>
   text
     .replaceAll(/[\\`*_[\]<>&~$|^!]|:(?=\/\/)|(?<=www)\./gi, String.raw`\$&`)
     .replaceAll(/^([ \t]*)([-+=#:])/gm, String.raw`$1\$2`)
@@ -65,7 +59,7 @@ const escapeMarkdown = (text: string): string =>
     .replaceAll(/^[ \t]+/gm, ' ');
 
 /** Wraps text in a code span, where URLs are not auto-linked. */
-function toCodeSpan(text: string): string {
+export function toCodeSpan(text: string): string {
   const line = text.replaceAll('\n', ' ');
   const delimiter = '`'.repeat(Math.max(0, ...(line.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
   const padding = /^`|`$|^ .* $/.test(line) ? ' ' : '';
@@ -75,7 +69,7 @@ function toCodeSpan(text: string): string {
 const renderDestination = ({ href, title }: Tokens.Link | Tokens.Image): string =>
   ` (${toCodeSpan([href, ...(title ? [`"${title}"`] : [])].join(' '))})`;
 
-function toLink(label: string, href: string, tooltip: string): string {
+export function toLink(label: string, href: string, tooltip: string): string {
   const destination = href.replaceAll(/[\\|`<>]/g, encodeURIComponent).replaceAll('&', '&amp;');
   const title = escapeLine(tooltip).replaceAll(/[\\|`"&<>]/g, (character) => `&#${character.charCodeAt(0)};`);
   return `[${label}](<${destination}> "${title}")`;
@@ -199,7 +193,7 @@ function renderList({ ordered, start, items }: Tokens.List, scope: Scope): strin
     .join('\n');
 }
 
-function renderTitleLink(entry: LinkedEntry, { getHref }: EntryLinks): string {
+export function renderTitleLink(entry: LinkedEntry, { getHref }: EntryLinks): string {
   const title = escapeMarkdown(toPlainTitle(entry.title));
   return getHref === undefined ? title : `[${title}](${getHref(entry)})`;
 }
@@ -290,80 +284,4 @@ export function sanitizeMarkdown(text: string, links?: EntryLinks): string {
     // The lexer throws on some input, such as a thousand nested block quotes.
     return renderCodeBlock(text);
   }
-}
-
-/** A warning is shown if the author's clock was ahead of the hub's clock by more than this threshold. */
-const SKEW_THRESHOLD_MS = 5 * 60_000;
-
-function describeClockSkew(entry: StoredEntry): string {
-  const aheadMs = Date.parse(entry.timestamp) - Date.parse(entry.received_at);
-  // An entry can be shared long after it was written, so only a timestamp in the future indicates clock skew.
-  if (!(aheadMs > SKEW_THRESHOLD_MS)) return '';
-  return ` The author's clock was ${Math.round(aheadMs / 60_000)} minutes ahead of the hub's.`;
-}
-
-function formatDay(timestamp: string): string {
-  const time = new Date(timestamp);
-  if (Number.isNaN(time.getTime())) return 'no date';
-  return time.toLocaleDateString('en-US', { dateStyle: 'medium', timeZone: 'UTC' });
-}
-
-const renderWarnings = (reports: EntryReports & ShareFields, links: EntryLinks): readonly string[] =>
-  getWarnings(reports).map(({ text, replacement }) => {
-    const link = replacement && renderTitleLink({ ...replacement, origin: replacement.project }, links);
-    return `> ⚠ ${escapeMarkdown(text)}${link === undefined ? '' : `: ${link}`}`;
-  });
-
-/**
- * Renders an entry with a header and footer.
- * @param metadata shown above the text
- * @param note shown below the text
- */
-export function renderEntryMarkdown(
-  entry: Pick<StoredEntry, 'type' | 'origin' | 'content'> & EntryReports & { readonly kind?: EntryKind },
-  metadata: readonly string[],
-  note: string,
-  links = NO_LINKS,
-): string {
-  const { type, kind = type, origin, content } = entry;
-  const [stageLabel, branchUrl] = [getStageLabel(entry), entry.draft?.url];
-  const title = getTitle(content);
-  const headerParts = [
-    `${getKindInfo(kind).name} from **${escapeMarkdown(escapeLine(origin))}**`,
-    ...metadata,
-    ...(stageLabel === undefined ? [] : [stageLabel]),
-  ];
-  const body = sanitizeMarkdown(escapeInvisible(getDisplayedBody(content, title)), links);
-  const parts = [
-    headerParts.join(' · '),
-    `# ${sanitizeInlineMarkdown(escapeLine(title))}`,
-    ...renderWarnings(entry, links),
-    ...(branchUrl === undefined
-      ? []
-      : [`${toLink('Open the branch', branchUrl, branchUrl)} on ${toCodeSpan(new URL(branchUrl).host)}`]),
-    // The title is already underlined.
-    ...(body === '' ? [] : [body, '---']),
-    ...(entry.draft && entry.proposed
-      ? ['### Proposed text', sanitizeMarkdown(escapeInvisible(entry.proposed.content), links), '---']
-      : []),
-    note,
-  ];
-  return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
-}
-
-/** Renders a received entry, always identifying the project and client that shared it. */
-export function renderEntryDocument(version: StoredEntry & EntryReports, links?: EntryLinks, isOwn = false): string {
-  const entry = version.stage === undefined ? { ...version, ...describeVersion(version).fields } : version;
-  const { client, timestamp, received_at: receivedAt, sequence, number = sequence, author, imported, edited } = entry;
-  const source = `From ${isOwn ? 'this' : 'another'} project · #${number} · ${number === sequence ? 'Shared' : 'Last shared'} by ${escapeMarkdown(escapeLine(client))} on ${formatDay(receivedAt)}.`;
-  return renderEntryMarkdown(
-    { ...entry, kind: getEntryKind(entry) },
-    [
-      ...listCredits({ author, imported }).map(escapeMarkdown),
-      formatDay(timestamp),
-      ...listCredits({ edited }, new Date()).map(escapeMarkdown),
-    ],
-    source + describeClockSkew(entry),
-    links,
-  );
 }

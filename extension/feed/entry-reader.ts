@@ -1,15 +1,16 @@
-/** Finds the project through which an entry's document is read. */
+/** Finds the project through which an entry is read. */
 import * as vscode from 'vscode';
 import { onHubError } from '../../core/base/errors';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { loadReports } from '../../core/client/query/load-reports';
 import { readConnection } from '../../core/client/state/connection-file';
-import { findNewestVersion, type Project } from '../project/project';
+import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
-import { NO_SHARES } from '../project/read-share-states';
-import type { SourceId } from './feed-model';
+import { loadEntryPage } from './entry-page';
+import type { EntryAddress } from './entry-uri';
+import type { SourceId } from './feed-entry';
 
-export type EntryReader = Pick<Project, 'id' | 'paths' | 'origin' | 'shares' | 'getReports' | 'findReceived'>;
+export type EntryReader = Pick<Project, 'id' | 'paths' | 'origin' | 'getReports'>;
 
 /** A link from a chat opens in whichever window was used last, so its hub may be that of a project elsewhere. */
 export async function findReader(projects: WorkspaceProjects, source: SourceId): Promise<EntryReader | undefined> {
@@ -18,7 +19,15 @@ export async function findReader(projects: WorkspaceProjects, source: SourceId):
   const paths = projectPaths(source);
   const connection = await readConnection(paths, process.env).catch(onHubError(() => undefined));
   if (connection === undefined) return undefined;
-  const { getReports } = await loadReports(paths, connection.project, process.env);
-  const findReceived: EntryReader['findReceived'] = (name) => findNewestVersion(paths, name, () => undefined);
-  return { id: source, paths, origin: connection.project, shares: NO_SHARES, getReports, findReceived };
+  const getReports = await loadReports(paths, connection.project, process.env);
+  return { id: source, paths, origin: connection.project, getReports };
 }
+
+/** Loads an entry together with the project through which it is read. @returns `undefined` if it no longer exists */
+export async function readEntry(projects: WorkspaceProjects, { source, ...name }: EntryAddress) {
+  const [reader, owner] = [await findReader(projects, source), projects.findOwner(source, name.origin)];
+  const page = reader && (await loadEntryPage(reader.paths, name, owner));
+  return reader && page && { ...page, reader, owner };
+}
+
+export type ReadEntry = NonNullable<Awaited<ReturnType<typeof readEntry>>>;

@@ -10,8 +10,8 @@ import { withoutIcons } from '../common/safe-text';
 import { throttle } from '../common/throttle';
 import { classifyContextFile } from '../language/context-file';
 import type { WorkspaceProjects } from '../project/projects';
-import { entryUri } from './entry-document-provider';
-import type { SourceId } from './feed-model';
+import { entryUri } from './entry-uri';
+import type { SourceId } from './feed-entry';
 
 const SELECTOR: vscode.DocumentSelector = { scheme: 'file', pattern: '**/.context/**/*.md' };
 const REFRESH_MS = 300;
@@ -54,7 +54,7 @@ function toLenses(warning: LocatedWarning): vscode.CodeLens[] {
     title: 'Clear Flag',
     tooltip: 'Tell all readers that this is fixed or that the entry still applies',
     command: 'ctxHub.feed.clearFlag',
-    arguments: [{ kind: 'entry', source, entry }],
+    arguments: [{ source, entry }],
   };
   // The action comes first, because a long reason would push it out of view.
   return [new vscode.CodeLens(range, clearFlagCommand), new vscode.CodeLens(range, { title, command: '' })];

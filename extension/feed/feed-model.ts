@@ -1,325 +1,260 @@
 /**
- * The feed's state: its entries, and which of them are unread, or deferred while the user browses. This module
- * does no I/O.
+ * Merges the pages of the window's projects into one list, and knows which entries are unread, or deferred while the
+ * user browses. This module does no I/O.
  */
-import { entryKey, type Flag, getTitle, type EntryType, type StoredEntry } from '../../core/entry/entry';
-import { toArrivedEntry } from '../../core/client/feed/load-feed';
+import { isDeepStrictEqual } from 'node:util';
+import { entryKey, type EntryName } from '../../core/entry/entry';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
   createUnreadTest,
   EVERYTHING_READ,
   type FeedReader,
-  isOwnShare,
   isChangedRule,
+  isOwnShare,
   mergeReadMarks,
   type ReadMark,
 } from '../../core/entry/read-mark';
-import { selectFairShare } from '../../core/entry/version-chains';
-import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
-import type { EntryFlags } from '../../core/sync/entry-flags';
-import type { SavedShare } from '../language/share-states';
-import { MAX_FEED_ENTRIES } from '../project/connection-status';
-import type { LifecycleFields } from '../../core/entry/stage';
-import { describeVersion } from '../../core/review/lifecycle';
+import type { FeedEntry, SourceId } from './feed-entry';
+import { type FeedFilter, SHOW_ALL } from './feed-filter';
+import { EMPTY_PAGE, type FeedImport, type FeedPage, type FeedPageQuery, getImportKey } from './feed-page';
+import { assignInitials } from './project-initials';
 
-/** An entry without its content. The content is left on disk to save memory. */
-export interface FeedEntry extends ArrivedEntry {
-  readonly type: EntryType;
-  readonly title: string;
-  readonly status: EntryStatus;
-  readonly isUpdated: boolean;
-  /** What this version tells by itself. The project's reports take precedence, because they know all versions. */
-  readonly lifecycle?: LifecycleFields;
-  /** Present only if the entry is local to one of the workspace's projects. */
-  readonly own?: LocalEntryInfo;
-  /** Whether the project shared this rule itself. It arrives like another project's entry. */
-  readonly isOwnRule?: boolean;
-}
-
-interface LocalEntryInfo {
-  readonly share: SavedShare;
-  readonly file: string;
-  /** The 1-based line number. */
-  readonly line: number;
-}
-
-/** Identifies one project's connection. Entries from the same source are ordered by sequence number. */
-export type SourceId = string;
-
-/** Identifies an entry in the files of one of the workspace's projects. */
-export interface LocalAddress {
+export interface EntryRow {
+  readonly kind: 'entry';
   readonly source: SourceId;
-  readonly id: string;
-}
-
-export interface FeedRow {
   readonly entry: FeedEntry;
-  readonly source: SourceId;
   readonly unread: boolean;
-  /** Whether the entry arrived after the last "Mark All as Read". Opening the entry doesn't change this value. */
-  readonly isRecentArrival?: boolean;
-  /** Set if a user flagged the entry as outdated or wrong. */
-  readonly flag?: Flag | undefined;
   /** Whether the entry is the project's own, and has a flag that the project has yet to answer. */
   readonly needsAnswer?: boolean;
   /** Whether this is a followed rule that an update would change. */
   readonly needsUpdate?: boolean;
-  /** Where the entry can be edited. */
-  readonly local?: LocalAddress | undefined;
 }
 
-/** What decides which of a project's entries need the user's attention. It is plain data, so it can cross processes. */
+export interface ImportRow extends FeedImport {
+  readonly kind: 'import';
+  readonly source: SourceId;
+}
+
+export type FeedRow = EntryRow | ImportRow;
+
+/** What decides which of a project's entries are unread. It is plain data, so it can cross processes. */
 export interface FeedReadState {
   readonly mark: ReadMark;
   readonly reader: Pick<FeedReader, 'project' | 'client'> &
     Record<'followedProjects' | 'changedRules', readonly string[]>;
-  /** The project's own entries that are unread or flagged. Those in its files don't arrive as received entries. */
-  readonly projectEntries: readonly FeedEntry[];
-  readonly flaggedSequences: readonly number[];
 }
 
-class FeedSource {
-  /** Newest first. */
-  shownEntries: readonly FeedEntry[] = [];
-  deferredEntries: readonly FeedEntry[] = [];
-  /** The project's local entries. */
-  localEntries: readonly FeedEntry[] = [];
-  /** The {@link entryKey} of every shown, deferred and superseded entry. */
-  readonly entryKeys = new Set<string>();
-  flags: EntryFlags = {};
-  mark = EVERYTHING_READ;
-  reader = ANONYMOUS_READER;
-  projectEntries: readonly FeedEntry[] = [];
-  flaggedSequences: ReadonlySet<number> = new Set();
+interface FeedSource {
+  readonly page: FeedPage;
+  readonly mark: ReadMark;
+  readonly reader: FeedReader;
+}
 
-  /** Includes the entries that only {@link FeedReadState} has. */
-  get receivedEntries(): readonly FeedEntry[] {
-    const extraEntries = this.projectEntries.filter((entry) => !this.entryKeys.has(entryKey(entry)));
-    return extraEntries.length === 0 ? this.shownEntries : [...extraEntries, ...this.shownEntries];
+type Arrival = Pick<ArrivedEntry, 'origin' | 'client' | 'sequence' | 'receivedAt'>;
+
+/** The feed as it was when the user started to browse it. */
+interface Hold {
+  readonly arrivals: ReadonlyMap<string, Arrival>;
+  readonly lastSequences: ReadonlyMap<SourceId, number>;
+}
+
+const NEW_SOURCE: FeedSource = { page: EMPTY_PAGE, mark: EVERYTHING_READ, reader: ANONYMOUS_READER };
+
+/** Stays the same when the entry is edited. */
+export const getRowKey = (row: FeedRow): string =>
+  row.kind === 'import' ? getImportKey(row) : entryKey({ origin: row.entry.origin, id: row.entry.firstId });
+
+const toArrival = (row: FeedRow): Arrival => (row.kind === 'import' ? row : row.entry);
+
+const countReasons = (row: FeedRow): number =>
+  row.kind === 'import' ? 0 : Number(row.unread) + Number(row.needsUpdate === true);
+
+/** Keeps one row for an entry that several projects have received: the newest version, or the one that needs attention. */
+function dropDuplicates<Row extends FeedRow>(rows: readonly Row[]): Row[] {
+  const rowsByKey = new Map<string, Row>();
+  for (const row of rows) {
+    const kept = rowsByKey.get(getRowKey(row));
+    const rank = kept && (toArrival(row).sequence - toArrival(kept).sequence || countReasons(row) - countReasons(kept));
+    if (rank === undefined || rank > 0) rowsByKey.set(getRowKey(row), row);
   }
-
-  show(entries: readonly FeedEntry[]): void {
-    const replacingSequences = new Map(
-      entries.map(({ origin, supersedes: id = '', sequence }) => [entryKey({ origin, id }), sequence]),
-    );
-    const isNewest = (entry: FeedEntry): boolean => (replacingSequences.get(entryKey(entry)) ?? 0) <= entry.sequence;
-    const newestFirst = [...entries, ...this.shownEntries].filter(isNewest).sort((a, b) => b.sequence - a.sequence);
-    this.shownEntries = newestFirst;
-    if (newestFirst.length <= MAX_FEED_ENTRIES) return;
-    const retainedEntries = selectFairShare(newestFirst, MAX_FEED_ENTRIES);
-    this.shownEntries = newestFirst.filter((entry) => retainedEntries.has(entry));
-    for (const entry of newestFirst) if (!retainedEntries.has(entry)) this.entryKeys.delete(entryKey(entry));
-  }
+  return [...rowsByKey.values()];
 }
-
-const getLatestSequence = (entries: readonly FeedEntry[]): number =>
-  entries.reduce((max, { sequence }) => Math.max(max, sequence), 0);
-
-export function toFeedEntry(entry: StoredEntry): FeedEntry {
-  const { type, content, supersedes } = entry;
-  const [title, status] = [getTitle(content), getEntryStatus(entry)];
-  return {
-    ...toArrivedEntry(entry),
-    type,
-    title,
-    status,
-    isUpdated: supersedes !== undefined,
-    lifecycle: describeVersion(entry).fields,
-  };
-}
-
-/** @param project the hub name of the project that received the entries */
-export const toReceivedEntries = (entries: readonly StoredEntry[], project: string): FeedEntry[] =>
-  entries.map(toFeedEntry).map((entry) => ({ ...entry, isOwnRule: entry.origin === project && entry.kind === 'rule' }));
 
 export class FeedModel {
   private readonly sources = new Map<SourceId, FeedSource>();
-  private isDeferring = false;
-  /** The computed rows, cached until the model changes. */
-  private cachedRows: readonly FeedRow[] | undefined;
+  private readonly openedKeys = new Set<string>();
+  private currentFilter = SHOW_ALL;
+  private pageCount = 1;
+  private hold: Hold | undefined;
+  private initials: ReadonlyMap<string, string> | undefined;
 
-  private editSource(id: SourceId): FeedSource {
-    this.cachedRows = undefined;
-    const source = this.sources.get(id) ?? new FeedSource();
-    this.sources.set(id, source);
-    return source;
+  constructor(private readonly pageSize: number) {}
+
+  get filter(): FeedFilter {
+    return this.currentFilter;
   }
 
-  /** Replaces a source's received entries, for example with entries reloaded from disk. */
-  reset(id: SourceId, entries: readonly FeedEntry[]): void {
-    const source = this.editSource(id);
-    source.shownEntries = [];
-    source.deferredEntries = [];
-    source.entryKeys.clear();
-    for (const entry of entries) source.entryKeys.add(entryKey(entry));
-    source.show(entries);
+  get limit(): number {
+    return this.pageCount * this.pageSize;
   }
 
-  setOwn(id: SourceId, entries: readonly FeedEntry[]): void {
-    this.editSource(id).localEntries = entries;
+  get projectNames(): string[] {
+    return [...new Set([...this.sources.values()].flatMap(({ page }) => [...page.counts.keys()]))].sort();
   }
 
-  setReadState(id: SourceId, { mark, reader, projectEntries, flaggedSequences }: FeedReadState): void {
-    const source = this.editSource(id);
-    const { followedProjects, changedRules } = reader;
-    source.mark = mark;
-    source.reader = { ...reader, followedProjects: new Set(followedProjects), changedRules: new Set(changedRules) };
-    source.projectEntries = projectEntries;
-    source.flaggedSequences = new Set(flaggedSequences);
+  /** Whether there is nothing to show with any filter. */
+  get isEmpty(): boolean {
+    return [...this.sources.values()].every(({ page }) => page.counts.size === 0);
   }
 
-  setFlags(id: SourceId, flags: EntryFlags): void {
-    this.editSource(id).flags = flags;
+  /** Newest first, without the deferred and flagged entries. */
+  get rows(): readonly FeedRow[] {
+    return this.listShownRows().slice(0, this.limit);
   }
 
-  /** Removes entries that are no longer in the source. Entries are identified by {@link entryKey}. */
-  removeEntries(id: SourceId, keys: ReadonlySet<string>): void {
-    const source = this.editSource(id);
-    const isKept = (entry: FeedEntry): boolean => !keys.has(entryKey(entry));
-    [source.shownEntries, source.deferredEntries] = [
-      source.shownEntries.filter(isKept),
-      source.deferredEntries.filter(isKept),
-    ];
-    for (const key of keys) source.entryKeys.delete(key);
+  get hasMore(): boolean {
+    return [...this.sources.values()].some(({ page }) => page.hasMore) || this.listShownRows().length > this.limit;
+  }
+
+  get hasDeferred(): boolean {
+    return this.listLoadedRows().some((row) => this.isDeferred(row));
+  }
+
+  get flaggedRows(): readonly EntryRow[] {
+    const rows = [...this.sources].flatMap(([id, { page }]) => this.toRows(id, page.flagged));
+    return dropDuplicates(rows).flatMap((row) => (row.kind === 'entry' ? { ...row, needsAnswer: true } : []));
+  }
+
+  /** Says what to load for a source. */
+  getQuery(id: SourceId): FeedPageQuery {
+    const { mark, reader } = this.sources.get(id) ?? NEW_SOURCE;
+    const { filter, openedKeys, limit } = this;
+    return { mark, reader, filter, openedKeys, limit, heldAfter: this.hold?.lastSequences.get(id) };
+  }
+
+  getPage(id: SourceId): FeedPage {
+    return (this.sources.get(id) ?? NEW_SOURCE).page;
+  }
+
+  getInitials(project: string): string {
+    return (this.initials ??= assignInitials(this.projectNames)).get(project) ?? '?';
+  }
+
+  /** A row keeps its place while the user browses, even if its entry is edited. */
+  getArrival(row: FeedRow): Arrival {
+    return this.hold?.arrivals.get(getRowKey(row)) ?? toArrival(row);
+  }
+
+  setPage(id: SourceId, page: FeedPage): void {
+    this.update(id, { page });
+    this.initials = undefined;
+  }
+
+  /** @returns whether anything has changed */
+  setReadState(id: SourceId, { mark, reader }: FeedReadState): boolean {
+    const [followedProjects, changedRules] = [new Set(reader.followedProjects), new Set(reader.changedRules)];
+    const previous = this.sources.get(id);
+    this.update(id, { mark, reader: { ...reader, followedProjects, changedRules } });
+    return !isDeepStrictEqual(previous, this.sources.get(id));
   }
 
   remove(id: SourceId): void {
     this.sources.delete(id);
-    this.cachedRows = undefined;
   }
 
-  /** Adds received entries, skipping duplicates. */
-  addReceived(id: SourceId, entries: readonly FeedEntry[]): void {
-    const source = this.editSource(id);
-    const newEntries = entries.filter((entry) => source.entryKeys.size < source.entryKeys.add(entryKey(entry)).size);
-    if (this.isDeferring) source.deferredEntries = [...source.deferredEntries, ...newEntries];
-    else source.show(newEntries);
+  setFilter(filter: FeedFilter): void {
+    [this.currentFilter, this.pageCount, this.hold] = [filter, 1, undefined];
+    this.openedKeys.clear();
   }
 
-  /** While entries are deferred, only the counts change. */
+  addPage(): void {
+    this.pageCount++;
+  }
+
+  /** While entries are deferred, only the counts change. What the user shares in this window appears at once. */
   setDeferring(isDeferring: boolean): void {
-    this.isDeferring = isDeferring;
-    if (!isDeferring) this.showDeferred();
-  }
-
-  showDeferred(): void {
-    for (const source of this.sources.values()) {
-      source.show(source.deferredEntries);
-      source.deferredEntries = [];
-    }
-    this.cachedRows = undefined;
-  }
-
-  get deferredCount(): number {
-    return [...this.sources.values()]
-      .flatMap(({ deferredEntries }) => deferredEntries)
-      .filter(({ isOwnRule }) => isOwnRule !== true).length;
+    if (!isDeferring) this.hold = undefined;
+    else
+      this.hold ??= {
+        arrivals: new Map(this.rows.map((row) => [getRowKey(row), toArrival(row)])),
+        lastSequences: new Map([...this.sources].map(([id, { page }]) => [id, page.lastSequence])),
+      };
   }
 
   /**
-   * Counts the unread entries, including deferred ones.
-   * @param hidden projects to exclude
+   * Counts the unread entries, including those that are deferred, filtered out or on later pages.
    * @param updatedProjects projects whose rules to exclude
    */
-  countUnread(hidden: readonly string[], updatedProjects: readonly string[] = []): number {
-    const deferredEntries = [...this.sources.values()].flatMap((source) =>
-      source.deferredEntries.length === 0 ? [] : source.deferredEntries.filter(this.createUnreadTest(source)),
-    );
-    const entries = [...this.rows.filter(({ unread }) => unread).map(({ entry }) => entry), ...deferredEntries];
-    const supersededKeys = new Set(deferredEntries.map(({ origin, supersedes: id = '' }) => entryKey({ origin, id })));
-    const keys = entries
-      .filter(({ origin }) => !hidden.includes(origin))
-      .filter(({ kind, origin }) => kind !== 'rule' || !updatedProjects.includes(origin))
-      .map(entryKey);
-    return new Set(keys.filter((key) => !supersededKeys.has(key))).size;
+  countUnread(updatedProjects: readonly string[] = []): number {
+    const entries = [...this.sources.values()]
+      .flatMap((source) => source.page.unread.filter(this.createUnreadTest(source)))
+      .filter(({ kind, origin }) => kind !== 'rule' || !updatedProjects.includes(origin));
+    return new Set(entries.map(entryKey)).size;
   }
 
-  /** All rows, newest first within each source. An entry received by several workspace projects appears once. */
-  get rows(): readonly FeedRow[] {
-    return (this.cachedRows ??= this.mergeSources());
-  }
-
-  get isEmpty(): boolean {
-    return [...this.sources.values()].every(
-      ({ shownEntries, localEntries, projectEntries }) =>
-        shownEntries.length + localEntries.length + projectEntries.length === 0,
-    );
-  }
-
-  /** @returns the sources in which the entry was unread */
-  markRead(entry: FeedEntry): SourceId[] {
-    const key = entryKey(entry);
-    const unreadSources = [...this.sources].filter(
-      ([, { receivedEntries, mark, reader }]) =>
-        receivedEntries.some((other) => entryKey(other) === key) && createUnreadTest(mark, reader)(entry),
-    );
-    for (const [id, { mark }] of unreadSources) this.editSource(id).mark = mergeReadMarks(mark, { beyond: [key] });
-    return unreadSources.map(([id]) => id);
+  /** @returns the version, for each source in which it was unread */
+  markRead(version: Pick<EntryName, 'origin' | 'id'>): ReadonlyMap<SourceId, ArrivedEntry> {
+    const [key, marked] = [entryKey(version), new Map<SourceId, ArrivedEntry>()];
+    for (const [id, { page, mark, reader }] of this.sources) {
+      const entries = [...page.items.filter((item) => 'id' in item), ...page.unread];
+      const entry = entries.find((candidate) => entryKey(candidate) === key);
+      if (entry === undefined || !createUnreadTest(mark, reader)(entry)) continue;
+      this.update(id, { mark: mergeReadMarks(mark, { beyond: [key] }) });
+      this.openedKeys.add(key);
+      marked.set(id, entry);
+    }
+    return marked;
   }
 
   /** @returns the sequence number up to which the source is now read */
   markAllRead(id: SourceId): number {
-    const source = this.editSource(id);
-    const upTo = getLatestSequence([...source.receivedEntries, ...source.deferredEntries]);
-    source.mark = mergeReadMarks(source.mark, { upTo });
-    return upTo;
+    const { page, mark } = this.sources.get(id) ?? NEW_SOURCE;
+    this.update(id, { mark: mergeReadMarks(mark, { upTo: page.lastSequence }) });
+    return page.lastSequence;
+  }
+
+  private update(id: SourceId, change: Partial<FeedSource>): void {
+    this.sources.set(id, { ...(this.sources.get(id) ?? NEW_SOURCE), ...change });
+  }
+
+  private isSharedFromThisWindow(entry: Arrival): boolean {
+    return [...this.sources.values()].some(({ reader }) => isOwnShare(entry, reader));
   }
 
   /** What the user shares from one of the window's projects isn't news in the others. */
-  private createUnreadTest({ mark, reader }: FeedSource): (entry: FeedEntry) => boolean {
+  private createUnreadTest({ mark, reader }: FeedSource): (entry: ArrivedEntry) => boolean {
     const isUnread = createUnreadTest(mark, reader);
-    const readers = [...this.sources.values()].map((source) => source.reader);
-    return (entry) => isUnread(entry) && !readers.some((other) => isOwnShare(entry, other));
+    return (entry) => isUnread(entry) && !this.isSharedFromThisWindow(entry);
   }
 
-  private mergeSources(): readonly FeedRow[] {
-    const localRows = [...this.sources].flatMap(([id, source]) =>
-      source.localEntries.map((entry): FeedRow => ({
-        ...createRow(id, source, entry),
-        local: { source: id, id: entry.id },
-      })),
-    );
-    const localRowsByKey = new Map(localRows.flatMap((row) => listVersionKeys(row.entry).map((key) => [key, row])));
-    const coveredRows = new Set<FeedRow | undefined>();
-    const receivedRows = [...this.sources].flatMap(([id, source]) => {
-      const isUnread = this.createUnreadTest(source);
-      return source.receivedEntries.map((entry): FeedRow => {
-        const localRow =
-          localRowsByKey.size === 0
-            ? undefined
-            : listVersionKeys(entry)
-                .map((key) => localRowsByKey.get(key))
-                .find(Boolean);
-        coveredRows.add(localRow);
-        const row = createRow(id, source, entry);
-        const needsAnswer = row.needsAnswer === true || localRow?.needsAnswer === true;
-        if (localRow?.source === id && !isUnread(entry)) return { ...localRow, needsAnswer };
-        const isRecentArrival = entry.sequence > source.mark.upTo;
-        return { ...row, needsAnswer, isRecentArrival, unread: isUnread(entry), local: localRow?.local };
-      });
+  private toRows(id: SourceId, items: FeedPage['items']): FeedRow[] {
+    const source = this.sources.get(id) ?? NEW_SOURCE;
+    const isUnread = this.createUnreadTest(source);
+    return items.map((item) => {
+      if ('count' in item) return { kind: 'import', source: id, ...item };
+      const needsUpdate = item.kind === 'rule' && isChangedRule(item, source.reader);
+      return { kind: 'entry', source: id, entry: item, unread: isUnread(item), needsUpdate };
     });
-    // If several projects have an entry, show the copy that needs attention.
-    const rowsByKey = new Map<string, FeedRow>();
-    for (const row of [...receivedRows, ...localRows.filter((localRow) => !coveredRows.has(localRow))]) {
-      const shownRow = rowsByKey.get(entryKey(row.entry));
-      if (shownRow === undefined || countReasons(row) > countReasons(shownRow)) rowsByKey.set(entryKey(row.entry), row);
-    }
-    return [...rowsByKey.values()];
+  }
+
+  private listLoadedRows(): FeedRow[] {
+    return [...this.sources].flatMap(([id, { page }]) => this.toRows(id, page.items));
+  }
+
+  private isDeferred(row: FeedRow): boolean {
+    const arrival = toArrival(row);
+    if (arrival.sequence <= (this.hold?.lastSequences.get(row.source) ?? Infinity)) return false;
+    const isEditOfShownRow = row.kind === 'entry' && this.hold?.arrivals.has(getRowKey(row)) === true;
+    return !isEditOfShownRow && !this.isSharedFromThisWindow(arrival);
+  }
+
+  private listShownRows(): FeedRow[] {
+    const flaggedKeys = new Set(this.flaggedRows.map(getRowKey));
+    return dropDuplicates(this.listLoadedRows().filter((row) => !this.isDeferred(row)))
+      .filter((row) => !flaggedKeys.has(getRowKey(row)))
+      .map((row) => ({ row, ...this.getArrival(row) }))
+      .sort((a, b) => Date.parse(b.receivedAt) - Date.parse(a.receivedAt) || b.sequence - a.sequence)
+      .map(({ row }) => row);
   }
 }
-
-const countReasons = ({ unread, needsAnswer, needsUpdate }: FeedRow): number =>
-  [unread, needsAnswer, needsUpdate].filter(Boolean).length;
-
-const listVersionKeys = ({ origin, id, supersedes, own }: FeedEntry): string[] =>
-  [id, supersedes ?? own?.share.newest?.id ?? id].map((versionId) => entryKey({ origin, id: versionId }));
-
-const createRow = (id: SourceId, { flags, flaggedSequences, reader }: FeedSource, entry: FeedEntry): FeedRow => ({
-  entry,
-  source: id,
-  unread: false,
-  flag: flags[entryKey(entry)],
-  needsAnswer: flaggedSequences.has(entry.sequence),
-  needsUpdate: entry.kind === 'rule' && isChangedRule(entry, reader),
-});

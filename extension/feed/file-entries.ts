@@ -18,7 +18,7 @@ import { throttle } from '../common/throttle';
 import { getSetting, showInfo } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
-import { entryUri, showEntry } from './entry-document-provider';
+import { entryUri, showEntry } from './entry-uri';
 
 const REFRESH_MS = 500;
 const MAX_TOOLTIP_TITLES = 10;

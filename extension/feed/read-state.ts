@@ -1,14 +1,12 @@
-/** Loads what `ctx feed` knows about a project's unread entries and open flags. Does not import `vscode`. */
+/** Loads what `ctx feed` knows about a project's reader and read mark. Does not import `vscode`. */
 import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
 import { describeFlagAnswer } from '../../core/client/feed/flag-answer';
-import { type FeedItem, loadFeed } from '../../core/client/feed/load-feed';
+import { loadFeed } from '../../core/client/feed/load-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import { getTitle } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { MAX_FEED_ENTRIES } from '../project/connection-status';
-import { type FeedEntry, type FeedReadState, toFeedEntry } from './feed-model';
-import { pickLifecycleFields } from '../../core/entry/stage';
+import type { FeedReadState } from './feed-model';
 
 export interface LoadedReadState extends FeedReadState {
   /** The file that changes when the user reads an entry in another window or a terminal. */
@@ -17,23 +15,15 @@ export interface LoadedReadState extends FeedReadState {
   readonly answers: readonly { readonly sequence: number; readonly message: string }[];
 }
 
-/** Leaves out the content. */
-function toUnreadEntry(item: FeedItem): FeedEntry {
-  const { id, type, kind, origin, client, sequence, supersedes, writtenAt, receivedAt, title } = item;
-  const state = { status: item.standing, isUpdated: supersedes !== undefined, lifecycle: pickLifecycleFields(item) };
-  return { id, type, kind, origin, client, sequence, supersedes, writtenAt, receivedAt, title, ...state };
-}
-
 /** @returns `undefined` if the project isn't connected, or hasn't synced yet */
 export async function loadReadState(root: string): Promise<LoadedReadState | undefined> {
   const [paths, env] = [projectPaths(root), process.env];
   const connection = await readConnection(paths, env);
   const page =
-    connection &&
-    (await loadFeed(paths, env, { project: connection.project, limit: MAX_FEED_ENTRIES, includesAllAnswers: true }));
+    connection && (await loadFeed(paths, env, { project: connection.project, limit: 0, includesAllAnswers: true }));
   const mark = await loadReadMark(paths, env);
   if (connection === undefined || page === undefined || mark === undefined) return undefined;
-  const { items, flags, answers, reader } = page;
+  const { answers, reader } = page;
   return {
     markFile: getReadMarksPath(env, connection.hub_id),
     answers: answers.map((answer) => ({
@@ -42,7 +32,5 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
     })),
     mark,
     reader: { ...reader, followedProjects: [...reader.followedProjects], changedRules: [...reader.changedRules] },
-    projectEntries: [...items.map(toUnreadEntry), ...flags.map(({ entry }) => toFeedEntry(entry))],
-    flaggedSequences: flags.map(({ entry }) => entry.sequence),
   };
 }

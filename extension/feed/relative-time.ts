@@ -31,3 +31,10 @@ export function formatShortAge(timestamp: string, nowMs: number, language: strin
     Math.floor(seconds / size),
   );
 }
+
+/** Names the feed's heading for a timestamp, in local time. */
+export function getPeriod(timestamp: string, now: Date): 'Today' | 'Last 7 days' | 'Earlier' {
+  const isSince = (daysAgo: number): boolean =>
+    Date.parse(timestamp) >= new Date(now.getFullYear(), now.getMonth(), now.getDate() - daysAgo).getTime();
+  return isSince(0) ? 'Today' : isSince(7) ? 'Last 7 days' : 'Earlier';
+}

@@ -61,7 +61,7 @@ export class HubService {
     private readonly log: vscode.LogOutputChannel,
     readonly version: string,
   ) {
-    // The welcome view needs to know this even in Restricted Mode, where the extension doesn't contact the hub.
+    // The menus need to know this even in Restricted Mode, where the extension doesn't contact the hub.
     const pid = readHubFile(this.dataDir)?.pid;
     setContext('ctxHub.localHubRuns', pid !== undefined && isProcessAlive(pid));
   }

@@ -98,10 +98,10 @@ export function buildLensCommands(
   const [state, title] = [getCurrentState(share, sha256), lensTitle(share, sha256)];
   const tooltip = share === undefined ? title : describeShare(share, state);
   if (share?.newerVersion === undefined || state === 'edited') return [{ ...shareCommand, title, tooltip }];
-  const { id, sequence, title: versionTitle = '' } = share.newerVersion;
-  const entry = { type: share.type, origin: project, id, sequence, title: versionTitle };
+  const { id, title: versionTitle = '' } = share.newerVersion;
+  const entry = { type: share.type, origin: project, id, number: share.number, title: versionTitle };
   return [
-    { title, tooltip, command: 'ctxHub.feed.openEntry', arguments: [{ kind: 'entry', source: root, entry }] },
+    { title, tooltip, command: 'ctxHub.feed.openEntry', arguments: [{ source: root, entry }] },
     ...(state === 'behind' ? [] : [{ ...shareCommand, title: 'Overwrite with My Version' }]),
   ];
 }

@@ -3,11 +3,11 @@ import type { EntryType } from '../../core/entry/entry';
 import type { Trust } from '../../core/protocol/token';
 import type { SyncSnapshot } from '../../core/sync/sync-state';
 
-/**
- * If there are more entries than this limit, the feed shows only each project's newest entries. The local cache still
- * keeps every entry.
- */
-export const MAX_FEED_ENTRIES = 5_000;
+/** Counting stops here, because each unread entry has to be read from the cache. */
+export const MAX_UNREAD_COUNT = 1_000;
+
+export const formatUnreadCount = (count: number): string =>
+  `${count < MAX_UNREAD_COUNT ? count : `${MAX_UNREAD_COUNT - 1}+`} unread`;
 
 export interface ConnectionInfo {
   readonly address: string;
@@ -48,7 +48,6 @@ export const isSignInExpired = (status: ProjectStatus): boolean =>
  * The feed states, from most to least healthy. Each state maps to the reason, if any, that new entries can't arrive.
  */
 const OFFLINE_REASONS = {
-  filtered: undefined,
   filling: undefined,
   empty: undefined,
   connecting: undefined,
@@ -151,7 +150,7 @@ export function formatStatusText(
   const { icon, problem = false } = trusted ? getStatusDisplay(status) : { icon: 'shield' };
   const stateLabels = isLocalHubStopped(status) ? ['stopped'] : isSignInExpired(status) ? ['sign-in expired'] : [];
   const counts = [
-    ...(unreadCount > 0 ? [`${unreadCount} unread`] : []),
+    ...(unreadCount > 0 ? [formatUnreadCount(unreadCount)] : []),
     ...(pendingCount > 0 ? [`${pendingCount} pending`] : []),
   ];
   return { text: [`$(${icon}) ctx Hub`, ...stateLabels, ...counts].join(' · '), problem };

@@ -16,25 +16,20 @@ import { listRefFiles } from '../../core/git/refs-stamp';
 import { getFileStamp, watchFiles } from '../../core/machine/files/file-watch';
 import { findHubFolder, ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import { userKeyPath } from '../../core/client/state/signed-file';
-import { loadReports, type ReportIndex } from '../../core/client/query/load-reports';
+import { loadReports, type ReportLookup } from '../../core/client/query/load-reports';
 import { KnowledgeBase } from '../../core/client/query/knowledge-base';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { readProjectCache } from '../../core/client/cache/project-cache';
 import { getConnectionKey } from '../../core/client/cache/active-connection';
 import { SyncClient } from '../../core/client/cache/sync-client';
-import { ENTRY_TYPES, type EntryName, type StoredEntry } from '../../core/entry/entry';
+import { ENTRY_TYPES, type StoredEntry } from '../../core/entry/entry';
 import { HubError, getErrorMessage } from '../../core/base/errors';
-import type { Sqlite } from '../../core/machine/database/sqlite';
-import { selectVersion } from '../../core/machine/cache-db/feed-queries';
-import { selectNewestId, selectNewestPerProject, type CacheView } from '../../core/machine/cache-db/queries';
 import { SerialQueue } from '../../core/base/serial-queue';
-import type { EntryFlags } from '../../core/sync/entry-flags';
 import type { SequencedMark } from '../../core/sync/validate-incoming';
 import type { HubService } from '../hub/hub-service';
 import { queueNotification } from '../common/notification-queue';
 import { createAction, showInfo, showWarning, watchFolder } from '../common/vscode-helpers';
 import { NO_SHARES, readShares, type Shares } from './read-share-states';
-import { type ConnectionInfo, MAX_FEED_ENTRIES, type ProjectStatus } from './connection-status';
+import { type ConnectionInfo, type ProjectStatus } from './connection-status';
 import { promoteDrafts } from '../../core/client/operations/promote-drafts';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 
@@ -49,8 +44,9 @@ function showRenewalWarning(projectId: string, warning: string): void {
 
 /** An event about entries received from other projects. */
 export type FeedEvent =
-  /** `loaded` replaces the feed's entries; `received` adds to them. */
-  | { readonly kind: 'loaded' | 'received'; readonly entries: readonly StoredEntry[] }
+  /** Anything in the cache may have changed. */
+  | { readonly kind: 'loaded' }
+  | { readonly kind: 'received'; readonly entries: readonly StoredEntry[] }
   /** Entries were hidden or retracted, or their flags or replacements may have changed. */
   | { readonly kind: 'marked'; readonly marks: readonly SequencedMark[] }
   /** The project was removed from the workspace. */
@@ -66,26 +62,14 @@ interface ProjectServices {
 
 const { env } = process;
 
-/** Ignores the cache's view, where a teammate's version of an entry in the project's files counts as local. */
-export const findNewestVersion = (
-  paths: ProjectPaths,
-  { type, origin, id }: EntryName,
-  onWarning: (message: string) => void,
-): Promise<StoredEntry | undefined> =>
-  readProjectCache(paths, env, onWarning, (sql) => {
-    const entry = selectVersion(sql, { origin, id: selectNewestId(sql, { origin, id }) })?.entry;
-    return entry?.type === type ? entry : undefined;
-  });
-
 /** The read-only view of a project that other modules use. */
 export type Project = Readonly<OpenProject>;
 
 export class OpenProject {
   status: ProjectStatus = { kind: 'noContext' };
   shares: Shares = NO_SHARES;
-  flags: EntryFlags = {};
   /** Looks up an entry's flag and its replacements in other projects. */
-  getReports: ReportIndex['getReports'] = () => ({});
+  getReports: ReportLookup = () => ({});
   readonly id: string;
   /** All local and received entries available to the project. */
   readonly knowledge: KnowledgeBase;
@@ -93,11 +77,6 @@ export class OpenProject {
   private readonly logInfo: (message: string) => void;
   private activeSync: { readonly client: SyncClient; readonly key: string } | undefined;
   private readonly jobQueue = new SerialQueue();
-  /**
-   * Events that arrive while the local cache is loading. They are buffered because the loaded snapshot may not reflect
-   * them.
-   */
-  private bufferedEvents: FeedEvent[] | undefined;
   private connectionWatcher: { readonly file: string; readonly stop: () => void } | undefined;
   /** Reports load in their own queue, so that a slow cache doesn't delay sharing or connecting. */
   private readonly reportQueue = new SerialQueue();
@@ -146,7 +125,7 @@ export class OpenProject {
   refresh(reloadEntries = false): Promise<void> {
     return this.enqueue(async () => {
       await this.load();
-      if (reloadEntries) await this.showReceived();
+      if (reloadEntries) this.showReceived();
     });
   }
 
@@ -159,11 +138,6 @@ export class OpenProject {
   /** Sends pending entries now, reconnecting immediately if necessary. */
   syncNow(): void {
     this.activeSync?.client.flush();
-  }
-
-  /** Finds the newest version of an entry, given any of its versions. */
-  findReceived(name: EntryName): Promise<StoredEntry | undefined> {
-    return findNewestVersion(this.paths, name, this.logInfo);
   }
 
   close(): Promise<void> {
@@ -185,10 +159,6 @@ export class OpenProject {
     this.draftQueue.run(promote).catch((error: unknown) => this.logInfo(getErrorMessage(error)));
   }
 
-  private readReceived<T>(work: (sql: Sqlite, view: CacheView) => T): Promise<T | undefined> {
-    return readProjectCache(this.paths, env, this.logInfo, work);
-  }
-
   private enqueue(work: () => Promise<void>): Promise<void> {
     return this.jobQueue.run(work).catch((error: unknown) => {
       this.services.log.error(`${this.name}: ${getErrorMessage(error)}`);
@@ -201,8 +171,7 @@ export class OpenProject {
   }
 
   private emit(event: FeedEvent): void {
-    if (this.bufferedEvents !== undefined) this.bufferedEvents.push(event);
-    else if (!this.isClosed) this.services.emit(this, event);
+    if (!this.isClosed) this.services.emit(this, event);
   }
 
   private async load(): Promise<void> {
@@ -257,15 +226,12 @@ export class OpenProject {
 
   private async showDisconnected(status: ProjectStatus): Promise<void> {
     await this.disconnect();
-    await this.showReceived();
+    this.showReceived();
     this.setStatus(status);
   }
 
-  private async showReceived(): Promise<void> {
-    const bufferedEvents: FeedEvent[] = (this.bufferedEvents = []);
-    const pendingEntries = this.readReceived((sql, view) => selectNewestPerProject(sql, view, MAX_FEED_ENTRIES));
-    const entries = (await pendingEntries.finally(() => (this.bufferedEvents = undefined))) ?? [];
-    for (const event of [{ kind: 'loaded', entries } as const, ...bufferedEvents]) this.emit(event);
+  private showReceived(): void {
+    this.emit({ kind: 'loaded' });
     this.reloadReports();
   }
 
@@ -275,8 +241,7 @@ export class OpenProject {
     if (this.reportQueue.size > 1) return;
     const reload = async (): Promise<void> => {
       if (this.isClosed) return;
-      const { flags, getReports } = await loadReports(this.paths, this.origin, env);
-      [this.flags, this.getReports] = [flags, getReports];
+      this.getReports = await loadReports(this.paths, this.origin, env);
       this.emit({ kind: 'marked', marks: [] });
     };
     this.reportQueue.run(reload).catch((error: unknown) => this.logInfo(getErrorMessage(error)));
@@ -299,7 +264,7 @@ export class OpenProject {
     const info = { address, project, client: name, hubId, trust, isLocal, types };
     const idleSnapshot = { phase: 'idle', address: undefined, cursor: undefined, head: undefined, outbox: 0 } as const;
     this.setStatus({ kind: 'connected', connection: info, sync: idleSnapshot });
-    await this.showReceived();
+    this.showReceived();
     let reportedSequence: number | undefined;
     let previousOutboxSize = 0;
     const client = new SyncClient({
@@ -324,14 +289,9 @@ export class OpenProject {
       onMarks: (marks) => {
         this.emit({ kind: 'marked', marks });
         this.reloadReports();
-        // The hub doesn't resend entries when they are unhidden, so reload them from the cache.
-        if (marks.some(({ kind }) => kind === 'shown')) void this.enqueue(() => this.showReceived());
       },
-      onCacheReplaced: () => void this.enqueue(() => this.showReceived()),
-      onResync: () => {
-        this.flags = {};
-        this.emit({ kind: 'loaded', entries: [] });
-      },
+      onCacheReplaced: () => this.showReceived(),
+      onResync: () => this.showReceived(),
       log: this.logInfo,
       onRenewalFailed: ({ problem }) => {
         this.logInfo(problem);

@@ -68,6 +68,16 @@ export class WorkspaceProjects implements vscode.Disposable {
     );
   }
 
+  /** Finds the project that an entry belongs to, if it is in this window. @param id the project that received it */
+  findOwner(id: string, origin: string): Project | undefined {
+    const receiver = this.byId(id);
+    if (receiver?.origin === origin) return receiver;
+    const hubId = receiver?.connection?.hubId;
+    return this.all.find(
+      ({ connection }) => connection !== undefined && connection.hubId === hubId && connection.project === origin,
+    );
+  }
+
   /** Adds and removes projects to match the workspace's folders. */
   async update(): Promise<void> {
     const folders = (vscode.workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file');

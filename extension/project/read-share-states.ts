@@ -15,9 +15,11 @@ export interface Shares {
   readonly pending: number;
   /** Leaves out the entries that are only local. */
   readonly states: SavedShares;
+  /** Maps the ID of each version to the ID that its entry has in the files. */
+  readonly fileIds: ReadonlyMap<string, string>;
 }
 
-export const NO_SHARES: Shares = { pending: 0, states: {} };
+export const NO_SHARES: Shares = { pending: 0, states: {}, fileIds: new Map() };
 
 function toSavedShare({ type, state, content = '', versions, newerVersion, rejection }: ProjectItem): SavedShare {
   const newest = versions.at(-1);
@@ -52,5 +54,8 @@ export async function readShares(folder: HubFolder): Promise<Shares> {
   const loads = ENTRY_TYPES.map((type) => loadLocalEntries(folder.project, type, project, () => undefined));
   const [entries, versions] = [(await Promise.all(loads)).flat(), await readVersions(folder)];
   const items = await readEntryStates({ folder, project, versions, entries, types: ENTRY_TYPES });
-  return { pending: await viewOutbox(folder).count(), states: toSavedShares(items) };
+  const fileIds = items
+    .filter(({ content }) => content !== undefined)
+    .flatMap((item) => [item, ...item.versions].map(({ id }) => [id, item.id] as const));
+  return { pending: await viewOutbox(folder).count(), states: toSavedShares(items), fileIds: new Map(fileIds) };
 }

@@ -1,13 +1,13 @@
 /**
- * The status bar item. It shows the connection status and the numbers of unread and pending entries, and opens a menu when
- * clicked.
+ * The status bar item. It shows the connection status and the numbers of unread and pending entries. It opens the
+ * feed if there is something to read, and otherwise a menu.
  */
 import * as vscode from 'vscode';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import type { WorkspaceProjects } from './projects';
 import type { Project } from './project';
-import { getLag, describePhase, formatStatusText, isLocalHubStopped } from './connection-status';
+import { getLag, describePhase, formatStatusText, formatUnreadCount, isLocalHubStopped } from './connection-status';
 
 /** Connection details for the tooltip and diagnostics. Never includes a token. */
 export function describeConnection({
@@ -50,7 +50,6 @@ export class StatusBar implements vscode.Disposable {
 
   constructor(private readonly projects: WorkspaceProjects) {
     this.statusItem.name = 'ctx Hub';
-    this.statusItem.command = 'ctxHub.showMenu';
     this.subscriptions = vscode.Disposable.from(
       projects.onDidChange(() => this.draw()),
       vscode.window.onDidChangeActiveTextEditor(() => this.draw()),
@@ -81,8 +80,9 @@ export class StatusBar implements vscode.Disposable {
     });
     if (project === undefined || display === undefined) return this.statusItem.hide();
     this.statusItem.text = display.text;
+    this.statusItem.command = this.unreadCount > 0 && !display.problem ? 'ctxHub.feed.focus' : 'ctxHub.showMenu';
     this.statusItem.tooltip = buildTooltip(project);
-    const labelParts = [describePhase(project.status), `${this.unreadCount} unread`, `${pendingCount} pending`];
+    const labelParts = [describePhase(project.status), formatUnreadCount(this.unreadCount), `${pendingCount} pending`];
     this.statusItem.accessibilityInformation = { label: `ctx Hub: ${labelParts.join(', ')}` };
     this.statusItem.backgroundColor = display.problem
       ? new vscode.ThemeColor('statusBarItem.warningBackground')

@@ -5,7 +5,8 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import { getWarnings } from '../../core/entry/entry-warnings';
 import { getPersonName } from '../../core/protocol/roles';
 import { coalesce } from '../common/coalesce';
-import { parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-document-provider';
+import { findNewestVersion } from '../feed/entry-page';
+import { parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-uri';
 import { findReader } from '../feed/entry-reader';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
 import { isWithinFolder } from '../language/rules/document-projects';
@@ -177,7 +178,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     }
     const address = parseEntryUri(uri);
     const project = address && (await findReader(this.projects, address.source));
-    const entry = address && (await project?.findReceived(address));
+    const entry = address && project && (await findNewestVersion(project.paths, address));
     if (project === undefined || entry === undefined) return undefined;
     const { content, origin, client, received_at: receivedAt } = entry;
     const day = new Date(receivedAt).toLocaleDateString('en-US', { dateStyle: 'medium' });

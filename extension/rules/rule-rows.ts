@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { escapeInvisible, toPlainTitle, toSingleLine, wrapInFence } from '../../core/entry/untrusted-text';
-import { getCountUri } from './row-badges';
+import { getCountUri } from '../common/row-badges';
 import type { RuleDetails } from './rule-info';
 
 export interface RuleRow extends Pick<vscode.TreeItem, keyof vscode.TreeItem> {

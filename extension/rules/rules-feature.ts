@@ -7,7 +7,6 @@ import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { findUnsharedEntries } from '../share/unshared-entries';
 import { ActiveFile } from './active-file';
-import { provideRowBadges } from './row-badges';
 import { PromptPage } from './prompt-page';
 import { provideRuleHover } from './rule-hover';
 import { RulePages } from './rule-pages';
@@ -51,7 +50,6 @@ export function createRulesFeature(
   subscriptions.push(
     promptPage,
     languageService.onDidChangeRules((root) => workspace.reload(root)),
-    provideRowBadges(),
     new RulePages(projects, workspace).register(),
     provideRuleHover(operations),
     workspace,

@@ -10,7 +10,7 @@ import type { RuleProblem } from '../../core/rules/formats/model';
 import { setContext } from '../common/vscode-helpers';
 import type { ProjectRuleState } from './project-rule-state';
 import type { PendingUpdate, RuleDetails, SourceInfo } from './rule-info';
-import { UNSHARED_URI } from './row-badges';
+import { UNSHARED_URI } from '../common/row-badges';
 import { createGroupRow, createOpenCommand, createRuleRow, type RuleRow, RuleTree } from './rule-rows';
 import type { ThisFile } from './this-file';
 import type { WorkspaceRules } from './workspace-rules';

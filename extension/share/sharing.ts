@@ -7,7 +7,7 @@ import { getErrorMessage } from '../../core/base/errors';
 import type { ChangeResult, Plan, Question, ShareOutcome, Step } from '../../core/client/operations/change';
 import { pluralize } from '../../core/base/units';
 import { isRuleEntryId } from '../../core/entry/rule-id';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { identifyHub } from '../../core/protocol/token';
 import type { HubService } from '../hub/hub-service';
@@ -28,6 +28,8 @@ import {
 } from '../common/vscode-helpers';
 import { toMessageText } from '../common/safe-text';
 import { formatDraftNote } from '../../core/entry/stage-notes';
+import { getPersonName } from '../../core/entry/entry';
+import { findNewestVersion } from '../feed/entry-page';
 
 const TRUSTED_HUBS_KEY = 'namedHubs';
 const WARN_SETTING = 'ctxHub.connection.warnWhenUnreachable';
@@ -53,8 +55,26 @@ function confirmSecret({ title, version }: Step, isOneOfMany: boolean): Promise<
   );
 }
 
+/** Offers Compare first, because overwriting a text that the user hasn't seen would lose a teammate's work. */
+async function confirmOverwrite(project: Project, { id, type, title, base }: Step): Promise<boolean> {
+  const { client } =
+    (await findNewestVersion(project.paths, { origin: project.origin, type, id: base?.id ?? id })) ?? {};
+  const [editor, isRule] = [client === undefined ? 'Someone' : toSafeName(getPersonName(client)), isRuleEntryId(id)];
+  const detail = `Your text is saved locally, but it isn't based on that version. Overwriting replaces it for all ${isRule ? 'followers' : 'readers'}.`;
+  const [compare, overwrite] = ['Compare', 'Overwrite with My Version'];
+  const choice = await vscode.window.showWarningMessage(
+    toMessageText(`${editor} has shared another version of "${toPlainTitle(title)}".`),
+    { modal: true, detail },
+    // A rule's preview has its own diff.
+    ...(isRule || client === undefined ? [overwrite] : [compare, overwrite]),
+  );
+  const selected = { source: project.id, entry: { origin: project.origin, id, type, title } };
+  if (choice === compare) void vscode.commands.executeCommand('ctxHub.feed.compare', selected);
+  return choice === overwrite;
+}
+
 /** Puts one of a plan's questions to the user. */
-export function confirmStep(question: Question, step: Step, isOneOfMany = false): Promise<boolean> {
+export function confirmStep(project: Project, question: Question, step: Step, isOneOfMany = false): Promise<boolean> {
   const name = `"${toPlainTitle(step.title)}"`;
   switch (question) {
     case 'secret':
@@ -66,11 +86,7 @@ export function confirmStep(question: Question, step: Step, isOneOfMany = false)
         'Share Again',
       );
     case 'overwrite':
-      return showConfirmation(
-        `${name} isn't based on the newest shared version.`,
-        `That version came from another branch or machine. Your text is saved locally. Merge or rebase before you share it, or overwrite the newer version for all ${isRuleEntryId(step.id) ? 'followers' : 'readers'}.`,
-        'Overwrite with My Version',
-      );
+      return confirmOverwrite(project, step);
     case 'unshared edits':
       return showConfirmation(
         `${name} has edits that you haven't shared.`,
@@ -115,7 +131,7 @@ export class Sharing {
     }
     if (plan.steps.length === 0 || !(await this.confirmHub(project, connection))) return undefined;
     const isBulk = plan.steps.length > 1;
-    const ask = (question: Question, step: Step): Promise<boolean> => confirmStep(question, step, isBulk);
+    const ask = (question: Question, step: Step): Promise<boolean> => confirmStep(project, question, step, isBulk);
     const checkout = await openEditorCheckout(project.paths);
     const result = await vscode.window.withProgress(
       { location: vscode.ProgressLocation.Window, title: 'Sharing' },

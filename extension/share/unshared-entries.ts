@@ -16,6 +16,8 @@ interface UnsharedChanges {
   readonly entries: readonly UnsharedEntry[];
   /** What needs a decision instead of sharing: entries that are deleted, never merged or edited on both sides. */
   readonly undecided: readonly UnsharedEntry[];
+  /** The entries that wait in the outbox. */
+  readonly pending: readonly UnsharedEntry[];
   /** Messages about entries that can't be shared, such as a copy that still has the original's ID. */
   readonly conflicts: readonly string[];
 }
@@ -60,6 +62,7 @@ export async function findUnsharedEntries(folder: HubFolder, project: string): P
   return {
     entries: [...edits, ...additions].map(toUnsharedEntry),
     undecided: undecidedItems.map(toUnsharedEntry),
+    pending: items.filter(({ state }) => state === 'pending').map(toUnsharedEntry),
     conflicts,
   };
 }

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { marked } from 'marked';
 import type { StoredEntry } from '../../core/entry/entry';
 import { renderUntrustedEntry, escapeInvisible } from '../../core/entry/untrusted-text';
-import { renderEntryDocument } from '../../extension/feed/entry-markdown';
+import { renderEntryDocument } from '../../extension/feed/page-markdown';
 import { toMessageText } from '../../extension/common/safe-text';
 import { HOSTILE_ENTRIES } from '../support/hostile-entries';
 import { blocksOf, nodesOf, textOf } from '../support/markdown';

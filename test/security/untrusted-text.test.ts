@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
 import { openSession } from '../../core/client/transport/hub-session';
-import { renderEntryDocument } from '../../extension/feed/entry-markdown';
+import { renderEntryDocument } from '../../extension/feed/page-markdown';
 import { startAgent } from '../support/agent-client';
 import { HOSTILE_ENTRIES, WHOLE_TEXTS } from '../support/hostile-entries';
 import { logEntries } from '../support/hub-log';

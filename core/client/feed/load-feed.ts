@@ -18,6 +18,7 @@ import { type EntryStatus, getEntryStatus } from '../../entry/status';
 import { getUtcTimestamp, selectSyncProgress } from '../../machine/cache-db/entry-cache';
 import {
   type Backlog,
+  MAX_LISTED_BACKLOG,
   scanNewestFirst,
   selectBacklogs,
   selectEntryAfter,
@@ -78,9 +79,6 @@ export interface FeedPage {
   /** The cache's position in the hub's log. */
   readonly lastSequence: number;
 }
-
-/** More old entries than this from one project on one day are an import. Fewer are more likely a slow review. */
-const MAX_LISTED_BACKLOG = 5;
 
 export function toArrivedEntry(entry: StoredEntry): ArrivedEntry {
   const { id, origin, client, sequence, supersedes, received_at: receivedAt } = entry;

@@ -7,11 +7,14 @@ import { parseStoredEntry } from './entry-cache';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';
 
 const PAGE_SIZE = 100;
+const LAST = Number.MAX_SAFE_INTEGER - 1;
 
 export interface FeedRange {
   readonly afterSequence: number;
+  readonly upToSequence?: number | undefined;
   readonly types: readonly EntryType[];
   readonly origin?: string | undefined;
+  readonly excludedOrigins?: readonly string[];
   /** Skips first versions that were written before this time, without parsing them. */
   readonly writtenSince?: string | undefined;
   /** The sequence numbers of entries that `writtenSince` doesn't skip. */
@@ -19,28 +22,31 @@ export interface FeedRange {
 }
 
 /** Yields the newest version of each entry, newest first. Reads only as many pages as the caller consumes. */
-export function* scanNewestFirst(
-  sql: Sqlite,
-  { afterSequence, types, origin, writtenSince = '', exceptions = [] }: FeedRange,
-): Generator<CachedEntry> {
+export function* scanNewestFirst(sql: Sqlite, range: FeedRange): Generator<CachedEntry> {
+  const { afterSequence, upToSequence = LAST, types, origin, excludedOrigins = [] } = range;
+  const { writtenSince = '', exceptions = [] } = range;
   // The unary plus makes SQLite walk the table or the index on `origin`, both of which are already in order.
   const query = `select ${CACHED_ENTRY_COLUMNS} from entries where sequence > ? and sequence < ? and newest is null
     and (written >= ? or supersedes is not null or +sequence in (select value from json_each(?)))
-    and +type in (select value from json_each(?)) ${origin === undefined ? '' : 'and origin = ?'}
-    order by sequence desc limit ${PAGE_SIZE}`;
+    and +type in (select value from json_each(?)) and +origin not in (select value from json_each(?))
+    ${origin === undefined ? '' : 'and origin = ?'} order by sequence desc limit ${PAGE_SIZE}`;
   const filterValues = [
     writtenSince,
     JSON.stringify(exceptions),
     JSON.stringify(types),
+    JSON.stringify(excludedOrigins),
     ...(origin === undefined ? [] : [origin]),
   ];
-  for (let beforeSequence = Number.MAX_SAFE_INTEGER; ;) {
+  for (let beforeSequence = upToSequence + 1; ;) {
     const page = sql.all(query, afterSequence, beforeSequence, ...filterValues).map(toCachedEntry);
     yield* page;
     if (page.length < PAGE_SIZE) return;
     beforeSequence = page.at(-1)?.entry.sequence ?? 0;
   }
 }
+
+/** More old entries than this from one project on one day are an import. Fewer are more likely a slow review. */
+export const MAX_LISTED_BACKLOG = 5;
 
 /** The old entries that one project shared on one day. The client and time are those of the last entry. */
 export interface Backlog {
@@ -56,23 +62,23 @@ export interface Backlog {
  */
 export function selectBacklogs(
   sql: Sqlite,
-  { afterSequence, types, origin }: FeedRange,
+  { afterSequence, upToSequence = LAST, types, origin }: FeedRange,
   receivedSince: string,
 ): Backlog[] {
-  const lastEntry = selectEntryUpTo(sql, Number.MAX_SAFE_INTEGER);
+  const lastEntry = selectEntryUpTo(sql, upToSequence);
   if (lastEntry === undefined || lastEntry.sequence <= afterSequence) return [];
   // Most entries fail this test, which needs no parsing.
   const writtenBefore = new Date(Date.parse(lastEntry.received_at) - BACKLOG_AGE_MS).toISOString();
   // Without "materialized", SQLite would parse each line again for every use of its time.
   const query = `with old as materialized (
       select origin, sequence, written, json_extract(line, '$.received_at') as received from entries
-      where sequence > ? and +written < ? and newest is null and supersedes is null
+      where sequence > ? and sequence <= ? and +written < ? and newest is null and supersedes is null
         and +type in (select value from json_each(?)) and +origin = coalesce(?, origin))
     select origin, max(sequence) as last, json_group_array(sequence) as sequences from old
     where received >= ? and (julianday(received) - julianday(written)) * ${DAY_MS} > ${BACKLOG_AGE_MS}
     group by origin, substr(received, 1, 10) order by last desc`;
   return sql
-    .all(query, afterSequence, writtenBefore, JSON.stringify(types), origin ?? null, receivedSince)
+    .all(query, afterSequence, upToSequence, writtenBefore, JSON.stringify(types), origin ?? null, receivedSince)
     .map((row) => {
       const { client, received_at: receivedAt } = selectEntryUpTo(sql, Number(row['last'])) ?? lastEntry;
       return {

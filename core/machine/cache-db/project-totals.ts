@@ -1,4 +1,6 @@
-/** Counts the cached entries and rules of each project. */
+/** Counts and lists the cached entries and rules of each project, without parsing them. */
+import type { EntryType } from '../../entry/entry';
+import type { EntryStatus } from '../../entry/status';
 import type { Sqlite } from '../database/sqlite';
 import { RULE_SEQUENCES } from './queries';
 
@@ -25,4 +27,29 @@ export function selectProjectTotals(sql: Sqlite): ProjectTotals[] {
     rules: Number(row['rule_count']),
     last_activity: String(row['received_at']),
   }));
+}
+
+/** Counts each project's entries and rules of any stage. Reads only indexes. */
+export function selectEntryCounts(sql: Sqlite): ReadonlyMap<string, number> {
+  const olderQuery = 'select count(*) from entries indexed by replaced where origin = name and newest is not null';
+  const query = `select name, versions - (${olderQuery}) n
+    from (select origin name, count(*) versions from entries indexed by by_origin group by origin)`;
+  return new Map(sql.all(query).map(({ name, n }) => [String(name), Number(n)]));
+}
+
+export interface EntrySummary {
+  readonly sequence: number;
+  readonly id: string;
+  readonly type: EntryType;
+  readonly written: string;
+  /** Null if the entry has other versions, is a draft or names a successor, so that its status doesn't tell its stage. */
+  readonly status: EntryStatus | null;
+}
+
+/** Selects the newest versions of a project's entries, in log order. */
+export function selectEntrySummaries(sql: Sqlite, origin: string, afterSequence: number, limit: number) {
+  const isPlain = `supersedes is null and not instr(line, '"draft":') and not instr(line, 'Superseded by')`;
+  const query = `select sequence, id, type, written, case when ${isPlain} then standing end status
+    from entries indexed by by_origin where origin = ? and sequence > ? and newest is null order by sequence limit ?`;
+  return sql.all(query, origin, afterSequence, limit) as unknown as readonly EntrySummary[];
 }

@@ -148,14 +148,8 @@ function selectNewestRoundRobin(
   return sql.all(query, ...values, limit).map(({ line }) => parseStoredEntry(line));
 }
 
-export const selectNewestPerProject = (sql: Sqlite, view: CacheView, limit: number): StoredEntry[] =>
-  selectNewestRoundRobin(sql, buildViewCondition(view), getViewValues(view), limit);
-
 export interface NewEntries {
-  /**
-   * The new entries, excluding superseded versions. They are selected in the same way as in
-   * {@link selectNewestPerProject}.
-   */
+  /** The new entries, excluding superseded versions. They are selected from each project in turn. */
   readonly entries: readonly StoredEntry[];
   /** The total number of new entries. */
   readonly count: number;

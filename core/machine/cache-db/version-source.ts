@@ -96,10 +96,6 @@ export class CachedVersions implements VersionSource {
     return this.loadAll('where sequence in (select value from json_each(?))', JSON.stringify(sequences));
   }
 
-  listEdited(): readonly Versions[] {
-    return this.loadAll('indexed by replaced where newest is not null');
-  }
-
   listDrafts(origin: string): readonly Versions[] {
     return this.loadAll(`where origin = ? and newest is null and instr(line, '"draft":')`, origin).filter((versions) =>
       versions.slice(-1).some(isDraft),

@@ -615,9 +615,7 @@ export const mutants = [
   {
     name: 'feed: rows move while the user is working in the list',
     tests: EXTENSION,
-    edits: [
-      ['FeedModel.addReceived', 'if (this.isDeferring) source.deferredEntries', 'if (false) source.deferredEntries'],
-    ],
+    edits: [['FeedModel.listShownRows', '!this.isDeferred(row)', 'true']],
   },
   {
     name: 'feed: refreshes rows that did not change, which loses clicks on them',
@@ -626,8 +624,8 @@ export const mutants = [
   },
   {
     name: 'feed: grows without limit',
-    tests: EXTENSION,
-    edits: [['FeedSource.show', 'newestFirst.length <= MAX_FEED_ENTRIES', 'true']],
+    tests: ['test/integration/cli/editor-feed.test.ts'],
+    edits: [['loadUnread', 'MAX_UNREAD_COUNT - unread.length', 'Infinity']],
   },
   {
     name: 'state: a rejection looks like an outage',

@@ -1,9 +1,10 @@
 /** A reader in another repository gets the same stage, number and author on every surface. */
 import assert from 'node:assert/strict';
-import { loadReports } from '../../../core/client/query/load-reports';
+import { findProjectCache } from '../../../core/client/cache/project-cache';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import type { PublishedEntry } from '../../../core/entry/entry';
 import type { EntryDetail, EntryList } from '../../../core/protocol/web-api';
+import { loadFeedEntries } from '../../../extension/feed/feed-entry';
 import { type AgentClient, connectAgent, startAgent } from '../../support/agent-client';
 import { git } from '../../support/git';
 import { hubCommand, publishEach } from '../../support/hub-log';
@@ -127,8 +128,9 @@ story('reading drafts, edits and replacements', () => {
     const detail = await readPage(3);
     assert.match(JSON.stringify(detail.fields), /cheapest/);
     assert.equal(detail.proposed_text, EDITED_RAIL);
-    const { getReports } = await loadReports(projectPaths(web.cwd), 'web', web.env);
-    assert.equal(getReports({ origin: 'shop', id: 'rail-2' }).content, RAIL);
+    const cache = await findProjectCache(projectPaths(web.cwd), web.env, assert.fail);
+    const [row] = await loadFeedEntries(cache ?? assert.fail(), [3]);
+    assert.deepEqual([row?.number, row?.stage, row?.labels], [1, 'current', ['draft edit']]);
   });
 
   it('shows a merge as a merge, and names the successor of the obsolete entry', async () => {

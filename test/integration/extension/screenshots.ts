@@ -11,7 +11,7 @@ import { writeProjectFile, writeRule } from '../../support/followed-rules';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 import { connect, newProject, projectAt, succeeded } from '../../support/projects';
-import { Driver } from './support/driver';
+import { Driver, FEED_TITLE } from './support/driver';
 import { hubDataDir } from './support/hub';
 import { RESUME_DRAWING } from './support/lean-workbench';
 import type { UiSetup } from './support/ui-setup';
@@ -170,7 +170,7 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   // Entries that are marked as read move to the day on which they were written.
   await shareSamples(hub, SAMPLES.slice(0, -1));
   await window.row('Webhooks can arrive twice').waitFor();
-  await window.moreCommand('Mark All as Read');
+  await window.palette('Mark All as Read');
   await window.unreadRow('Webhooks can arrive twice').waitFor({ state: 'detached' });
   await shareSamples(hub, SAMPLES.slice(-1));
   await publishProjects(hub, [['security', [createRuleEntry('no-card-logs', 'Never log card numbers')]]]);
@@ -226,7 +226,7 @@ async function captureRuleViolation(window: Camera, hub: HubProcess, folder: str
   await window.palette('Close All Editors', 'View');
   await window.openFile('0007_orders.sql');
   await window.viewRow('Rules', 'Use TIMESTAMPTZ').waitFor();
-  await window.title(/shared feed/i).click();
+  await window.title(FEED_TITLE).click();
   const box = await getBox(page.locator('.squiggly-error'));
   await page.mouse.click(box.x + 2, box.y + box.height / 2);
   const isReady = async (): Promise<void> => {

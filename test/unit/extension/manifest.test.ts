@@ -58,7 +58,7 @@ const code = fs
 const inCode = (pattern: RegExp): string[] => sorted([...code.matchAll(pattern)].map(([, name = '']) => name));
 const MAX_PALETTE_COMMANDS = 20;
 const FEED_VIEW = 'ctxHub.feed';
-const VIEWS = [FEED_VIEW, 'ctxHub.rules'];
+const VIEWS = [FEED_VIEW, 'ctxHub.projects', 'ctxHub.rules'];
 const STATUS_ITEMS = inCode(/createStatusBarItem\(\s*'(.+?)'/g);
 /** The keys of the command table. */
 const known = inCode(/^ {4}'(ctxHub\.[\w.]+)': /gm);
@@ -127,6 +127,8 @@ describe('manifest and code', () => {
     const merged = [
       'ctxHub.publishPending',
       'ctxHub.publishChanged',
+      'ctxHub.groupByDay',
+      'ctxHub.groupByProject',
       'ctxHub.thisFile.focus',
       'ctxHub.guidelines.focus',
       ...['follow', 'update', 'share', 'create'].map((kind) => `ctxHub.review.${kind}`),
@@ -134,6 +136,8 @@ describe('manifest and code', () => {
     const { commandPalette = [], ...menus } = contributes.menus;
     const offered = new Set(Object.values(menus).flatMap((items) => items.map(({ command }) => command)));
     const hidden = commandPalette.flatMap(({ command = '', when }) => (when === 'false' ? [command] : []));
+    for (const { contents } of contributes.viewsWelcome)
+      for (const [, name] of contents.matchAll(/command:([\w.]+)/g)) offered.add(name);
     // One mention is the command's handler. Another is a button, a row or an item of More Commands.
     const unreachable = hidden.filter((name) => !offered.has(name) && code.split(`'${name}'`).length <= 2);
     assert.deepEqual(sorted(unreachable), sorted(merged));
@@ -161,20 +165,23 @@ describe('manifest and code', () => {
     const states = contributes.viewsWelcome.map(({ view, when }) => {
       assert.equal(view, FEED_VIEW);
       const [first = '', ...more] = when.split(' && ');
-      for (const condition of more) assert.ok(conditionsInCode.includes(condition.replace(/^!/, '')), condition);
+      for (const condition of more) assert.ok(conditionsInCode.includes(condition.replace(/^!| ==.*/, '')), condition);
       return /^ctxHub\.feedState == '(\w+)'$/.exec(first)?.[1] ?? when;
     });
     assert.deepEqual(sorted([...new Set(states)]), sorted(FEED_STATES));
   });
 
-  it('only Show All Entries requires an active filter', () => {
-    const items = contributes.menus['view/title'] ?? [];
-    assert.deepEqual(
-      items
-        .filter(({ when = '' }) => when.includes('filtered') && !when.includes('filling'))
-        .map(({ command }) => command),
-      ['ctxHub.showAllEntries'],
-    );
+  it('each welcome view has one sentence and at most one button', () => {
+    for (const { contents } of contributes.viewsWelcome) {
+      const [sentence = '', ...buttons] = contents.split('\n\n');
+      assert.doesNotMatch(sentence, /\. [A-Z]/);
+      assert.ok(buttons.length <= 1 && buttons.every((button) => /^\[[^\]]+\]\([^)]+\)$/.test(button)), contents);
+    }
+  });
+
+  it('the Command Palette offers to filter the feed and to mark it as read', () => {
+    const hidden = contributes.menus['commandPalette']?.flatMap((item) => (item.when === 'false' ? item.command : []));
+    for (const name of ['ctxHub.filterFeed', 'ctxHub.markAllRead']) assert.equal(hidden?.includes(name), false, name);
   });
 
   it('declare and read the same settings', () => {

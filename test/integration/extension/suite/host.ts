@@ -14,10 +14,24 @@ export function activateExtension(): Thenable<ExtensionParts> {
 }
 
 export async function extensionApi() {
-  const { view, projects, statusBar, agentServers } = await activateExtension();
+  const { view, projectsView, projects, statusBar, agentServers } = await activateExtension();
   return {
     feed: view.model,
     feedTree: view,
+    projectsTree: projectsView,
+    listRows: () => view.model.rows.filter((row) => row.kind === 'entry'),
+    /** The rows that a project other than the entry's own has received. */
+    listReceived: () =>
+      projects.all.flatMap(({ id: source, origin }) =>
+        view.model
+          .getPage(source)
+          .items.flatMap((entry) => ('id' in entry && entry.origin !== origin ? { source, entry } : [])),
+      ),
+    listNeedsYou: () =>
+      view
+        .getChildren()
+        .filter((group) => view.getTreeItem(group).label === 'Needs you')
+        .flatMap((group) => view.getChildren(group)),
     statusBarText: () => statusBar.text,
     agentServers: () => agentServers.provideMcpServerDefinitions(),
     reconnectNow: (name: string) => projects.byId(project(name).root)?.syncNow(),

@@ -5,7 +5,6 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
-import { TreeItemCollapsibleState } from 'vscode';
 import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { openSession } from '../../../../core/client/transport/hub-session';
 import { KnowledgeBase } from '../../../../core/client/query/knowledge-base';
@@ -21,7 +20,7 @@ import { say } from './say';
 const PROJECTS = 30;
 const ENTRIES_OF_EACH = 334;
 const TRIES = 5;
-const VIEW_GOAL_MS = 200;
+const PAGE_SIZE = 50;
 const SEARCH_GOAL_MS = 100;
 
 const bodyOf = (project: number, at: number): string =>
@@ -60,10 +59,10 @@ describe('10,000 entries of 30 projects', () => {
     const own = projectAt(dir, homeDir());
     await connect(own, hub);
     succeeded(await own.ctx(['connection', 'sync']));
-    const { feed } = await extensionApi();
+    const { listRows } = await extensionApi();
     const began = performance.now();
     await openProject(dir);
-    await until('the feed has them', () => feed.rows.some(({ entry }) => entry.origin === 'service-0'));
+    await until('the feed has them', () => listRows().some(({ entry }) => entry.origin.startsWith('service-')));
     say(`from opening the folder to the entries: ${(performance.now() - began).toFixed(0)} ms`);
     await until('the project is live', () => isLive('many'), 20_000);
   });
@@ -74,28 +73,19 @@ describe('10,000 entries of 30 projects', () => {
     removeTempDirs();
   });
 
-  it('builds the feed rows within 200 ms', async () => {
-    const { feed, feedTree } = await extensionApi();
-    const projects = new Set<unknown>();
-    await run('groupByProject');
-    const ms = await fastest(() => {
-      // Invalidate the cached rows, as any change would.
-      feed.showDeferred();
-      for (const group of feedTree.getChildren()) {
-        const { id, collapsibleState } = feedTree.getTreeItem(group);
-        projects.add(id);
-        if (collapsibleState !== TreeItemCollapsibleState.Expanded) continue;
-        for (const node of feedTree.getChildren(group)) feedTree.getTreeItem(node);
-      }
-    });
-    await run('groupByDay');
-    say(`the rows of the view: ${ms.toFixed(1)} ms`);
-    assert.ok(projects.size >= PROJECTS, `${projects.size} projects`);
-    assert.ok(ms < VIEW_GOAL_MS, `${ms} ms`);
+  it('loads only one page of the feed, and of a group in the Projects view', async () => {
+    const { feed, projectsTree } = await extensionApi();
+    assert.equal(feed.getPage(dir).items.length, PAGE_SIZE);
+    const projects = (await projectsTree.getChildren()).filter((node) => node.kind === 'project');
+    const services = projects.filter(({ origin }) => origin.startsWith('service-'));
+    assert.deepEqual([services.length, services[0]?.count], [PROJECTS, ENTRIES_OF_EACH]);
+    const [decisions] = await projectsTree.getChildren(services[0]);
+    const kinds = (await projectsTree.getChildren(decisions)).map(({ kind }) => kind);
+    assert.deepEqual(kinds, [...Array.from({ length: PAGE_SIZE }, () => 'entry'), 'more']);
   });
 
   it('keeps entries that arrive during a refresh', async () => {
-    const { feed } = await extensionApi();
+    const { listRows } = await extensionApi();
     const { token } = await registerClient(hub, 'late');
     const session = await openSession({ address: hub.address, token });
     for (let at = 0; at < 10; at++) {
@@ -103,7 +93,7 @@ describe('10,000 entries of 30 projects', () => {
       const refreshed = run('refreshFeed');
       const entry = { id: uuid(), type: 'decision', content, timestamp: new Date().toISOString() } as const;
       await Promise.all([refreshed, session.publish([entry])]);
-      await until(content, () => feed.rows.some((row) => row.entry.title === content));
+      await until(content, () => listRows().some((row) => row.entry.title === content));
     }
     await session.close();
   });

@@ -7,6 +7,7 @@ import { createContextFiles } from '../../../../core/client/project/context-file
 import { projectPaths, type ProjectPaths } from '../../../../core/client/project/project-directory';
 import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { parseContext } from '../../../../core/markdown/parse';
+import { toUnsharedRow } from '../../../../extension/feed/needs-you-items';
 import { logOf } from '../../../support/projects';
 import { until } from '../../../support/processes';
 import { story } from '../../../support/story';
@@ -39,17 +40,15 @@ const runAndAnswer = (answer: string, command: string, ...args: unknown[]): Prom
 story('capturing and sharing entries', () => {
   let paths: ProjectPaths;
 
-  /** Waits until "Not shared yet" has exactly these rows for the project, given as `state: title`. */
+  /** Waits until exactly these entries of the project are unshared, given as `state: title`. */
   async function unsharedRows(...expected: readonly string[]): Promise<unknown[]> {
-    const { feedTree } = await extensionApi();
-    return until(`"Not shared yet" lists ${expected.join(', ')}`, () => {
-      const group = feedTree.getChildren().find(({ kind }) => kind === 'unsharedGroup');
-      const all = group === undefined ? [] : feedTree.getChildren(group);
-      const rows = all.filter((node) => node.kind === 'unshared').filter(({ source }) => source === paths.root);
-      return (
-        rows.map(({ state, isUnfinished, title }) => `${isUnfinished ? 'draft' : state}: ${title}`).join('\n') ===
-          expected.join('\n') && rows
-      );
+    const { rules, projects } = await activateExtension();
+    const ledger = projects.byId(paths.root) ?? assert.fail();
+    // The window's other projects have so many unshared entries that the feed folds them into one row.
+    return until(`the unshared entries are ${expected.join(', ')}`, async () => {
+      const entries = (await rules.findUnshared(ledger)).entries.filter(({ kind }) => kind !== 'rule');
+      const names = entries.map(({ state, isUnfinished, title }) => `${isUnfinished ? 'draft' : state}: ${title}`);
+      return names.join('\n') === expected.join('\n') && entries.map((entry) => toUnsharedRow(ledger, entry, true));
     });
   }
 
@@ -96,17 +95,17 @@ story('capturing and sharing entries', () => {
     await runAndAnswer('acceptSelectedQuickOpenItem', 'importEntries', paths.root);
     assert.deepEqual(sharedTitles().sort(), ['Book in cents', 'Close books monthly']);
     await unsharedRows('local: Run make before you push');
+    const { listNeedsYou } = await extensionApi();
+    await until('many unshared entries are one row', () => listNeedsYou().some(({ kind }) => kind === 'summary'));
   });
 
   it("doesn't mark the old decisions unread for readers, and shows their project and age", async () => {
-    const { feed, feedTree } = await extensionApi();
-    const row = await until('another project receives it', () =>
-      feed.rows.find(({ entry }) => entry.title === 'Book in cents' && entry.own === undefined),
-    );
+    const { listRows, feedTree } = await extensionApi();
+    const row = await until('it is in the feed', () => listRows().find(({ entry }) => entry.title === 'Book in cents'));
     assert.equal(row.unread, false);
-    const { label, description } = feedTree.getTreeItem({ kind: 'entry', ...row });
+    const { label, description } = feedTree.getTreeItem(row);
     assert.equal(label, 'Book in cents');
-    assert.match(String(description), /^\d+y$/);
+    assert.match(String(description), /^ledger · written \d+y$/);
   });
 
   it('shares one row after showing it, and only if the user confirms', async () => {
@@ -182,19 +181,16 @@ story('capturing and sharing entries', () => {
       (await rules.findUnshared(ledger)).entries.find(({ title }) => title === 'Use cents'),
     );
     await unsharedRows('draft: [What needs to be done?]');
-    await runAndAnswer('acceptSelectedQuickOpenItem', 'feed.shareEntry', { source: paths.root, id });
-    const { feed, feedTree } = await extensionApi();
+    await runAndAnswer('acceptSelectedQuickOpenItem', 'feed.shareEntry', { source: paths.root, entry: { id } });
+    const { listRows, feedTree } = await extensionApi();
     const row = await until('the rule is in the feed', () =>
-      feed.rows.find(({ entry }) => entry.title === 'Use cents'),
+      listRows().find(({ entry }) => entry.title === 'Use cents'),
     );
-    assert.deepEqual(
-      feedTree.getTreeItem({ kind: 'entry', ...row, unread: false }).iconPath,
-      new vscode.ThemeIcon('shield'),
-    );
-    const ownRule = { kind: 'entry', ...row, entry: { ...row.entry, isOwnRule: true } } as const;
-    assert.match(feedTree.getTreeItem(ownRule).contextValue ?? '', /followable/);
-    // No project in the window uses the same hub as this source.
-    assert.match(feedTree.getTreeItem({ ...ownRule, source: 'alone' }).contextValue ?? '', /read\.rule$/);
+    const { iconPath, contextValue = '' } = feedTree.getTreeItem({ ...row, unread: false });
+    assert.equal((iconPath as vscode.ThemeIcon).id, 'shield');
+    assert.match(contextValue, /followable/);
+    const [alpha, beta] = ['alpha', 'beta'].map((name) => projects.byId(project(name).root));
+    assert.deepEqual(projects.listPeers(paths.root, 'ledger'), [alpha, beta]);
   });
 
   it('creates no files until the user confirms, and opens what it imported', async () => {

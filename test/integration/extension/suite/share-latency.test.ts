@@ -20,14 +20,13 @@ describe('from share to feed', () => {
 
   it('is measured, and each one arrives', async () => {
     await show(project('alpha').files.task);
-    const { feed } = await extensionApi();
+    const { listReceived } = await extensionApi();
     const times: number[] = [];
     for (let at = 0; at < SHARES; at++) {
       const title = `Measured share ${at}`;
       const began = performance.now();
       const command = run('shareTask', { title });
-      const isThere = (): boolean =>
-        feed.rows.some(({ entry }) => entry.title === title && entry.own === undefined) || feed.deferredCount > 0;
+      const isThere = (): boolean => listReceived().some(({ entry }) => entry.title === title);
       while (!isThere()) {
         assert.ok(performance.now() - began < DEADLINE_MS, `${title} did not arrive`);
         await delay(1);

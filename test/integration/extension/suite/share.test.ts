@@ -14,8 +14,7 @@ import { sha256 } from '../../../../core/machine/files/sha256';
 import { flagEntry, retractVersions } from '../../../../core/client/retract/flag-and-retract';
 import type { ShareOutcome } from '../../../../core/client/publish/share';
 import { shareEntry } from '../../../support/send-entries';
-import type { FeedRow } from '../../../../extension/feed/feed-model';
-import { entryUri } from '../../../../extension/feed/entry-document-provider';
+import { entryUri } from '../../../../extension/feed/entry-uri';
 import { until } from '../../../support/processes';
 import { secretSamples } from '../../../support/secret-samples';
 import { story } from '../../../support/story';
@@ -44,12 +43,13 @@ const DECISION = {
 };
 
 /** The row that the other project received. */
-function rowOf(title: string): Promise<FeedRow> {
-  return until(`"${title}" is in the feed`, async () => {
-    const { feed } = await extensionApi();
-    return feed.rows.find(({ entry }) => entry.title === title && entry.own === undefined);
-  });
-}
+const rowOf = (title: string) =>
+  until(`"${title}" is in the feed`, async () =>
+    (await extensionApi()).listReceived().find(({ entry }) => entry.title === title),
+  );
+
+const isUnread = async (title: string): Promise<boolean> =>
+  (await extensionApi()).listRows().some(({ entry, unread }) => entry.title === title && unread);
 
 function shared(outcome: unknown): Extract<ShareOutcome, { kind: 'shared' }> {
   const it = outcome as ShareOutcome;
@@ -82,8 +82,6 @@ const placeIn = (document: vscode.TextDocument, title: string): unknown => ({
   offset: document.getText().indexOf(title),
 });
 
-const nodeOf = (row: FeedRow): unknown => ({ kind: 'entry', ...row });
-
 story('sharing', () => {
   before(connectBoth);
 
@@ -97,7 +95,7 @@ story('sharing', () => {
     assert.equal(row.entry.origin, 'alpha');
     assert.equal(row.entry.sequence, sequence);
     assert.equal(row.source, project('beta').root);
-    assert.equal(row.unread, false, "the user's own share isn't news in the same window");
+    assert.equal(await isUnread(DECISION.title), false, "the user's own share isn't news in the same window");
   });
 
   it('rejects a placeholder and writes nothing', async () => {
@@ -215,8 +213,8 @@ story('sharing', () => {
     await until('the title is selected', () => tasks.document.getText(tasks.selection) === '[What needs to be done?]');
     shared(await run('shareTask', { title: 'Come after it' }));
     await rowOf('Come after it');
-    const { feed } = await extensionApi();
-    const titles = feed.rows.map(({ entry }) => entry.title);
+    const { listRows } = await extensionApi();
+    const titles = listRows().map(({ entry }) => entry.title);
     assert.deepEqual(
       titles.filter((heading) => heading === title || heading.startsWith('[')),
       [],
@@ -232,9 +230,9 @@ story('sharing', () => {
     assert.equal(refused.kind === 'refused' && refused.error.code, 'secret_found');
     shared(await run('shareTask', { title: 'Come after the secrets' }));
     await rowOf('Come after the secrets');
-    const { feed } = await extensionApi();
+    const { listRows } = await extensionApi();
     assert.deepEqual(
-      feed.rows.filter(({ entry }) => entry.title.startsWith('Retire') && entry.own === undefined),
+      listRows().filter(({ entry }) => entry.title.startsWith('Retire')),
       [],
     );
     assert.ok(fs.readFileSync(project('alpha').files.task, 'utf8').includes(sample?.text ?? ''));
@@ -258,8 +256,8 @@ story('sharing', () => {
     assert.match(html, /<h1[^>]*>Innocent title/);
     assert.doesNotMatch(html, /<(img|script)\b/i);
     assert.deepEqual(html.match(/(?<=<a href=")[^"]*/g), ['https://evil.example/p.png'], 'the image is the only link');
-    await run('feed.openEntry', nodeOf(row));
-    assert.equal((await rowOf(row.entry.title)).unread, false);
+    await run('feed.openEntry', row);
+    assert.equal(await isUnread(row.entry.title), false);
     const tab = vscode.window.tabGroups.activeTabGroup.activeTab;
     assert.ok(tab?.input instanceof vscode.TabInputCustom || tab?.input instanceof vscode.TabInputText);
   });
@@ -272,11 +270,11 @@ story('sharing', () => {
     const document = await vscode.workspace.openTextDocument(entryUri(row.source, row.entry));
     const name = { origin: 'alpha', type: entry.type, id };
     await flagEntry(project('beta').root, name, 'outdated', 'It opens at nine', { env });
-    await until('the feed says so', async () => (await rowOf(title)).flag?.kind === 'outdated');
+    await until('the feed says so', async () => (await rowOf(title)).entry.flag?.kind === 'outdated');
     await until('the open document says so', () => document.getText().includes('It opens at nine'));
     await retractVersions(project('alpha').root, id, { env });
-    const { feed } = await extensionApi();
-    await until('it is gone from the feed', () => !feed.rows.some((candidate) => candidate.entry.title === title));
+    const { listRows } = await extensionApi();
+    await until('it is gone from the feed', () => !listRows().some((candidate) => candidate.entry.title === title));
     await until('it is gone from the open document', () => !document.getText().includes(title));
   });
 
@@ -297,11 +295,11 @@ story('sharing', () => {
     const { range, message } = await until('the file shows the flag', () => flags()[0]);
     assert.match(message, /^\S+ marked this wrong: At seven$/);
     assert.match(document.getText(range), /The shop closes at six/);
-    await until('the new version is flagged', async () => (await rowOf(edited.content)).flag?.kind === 'wrong');
-    await run('feed.clearFlag', nodeOf(row));
+    await until('the new version is flagged', async () => (await rowOf(edited.content)).entry.flag?.kind === 'wrong');
+    await run('feed.clearFlag', row);
     await until(
       'the flag is gone',
-      async () => flags().length === 0 && (await rowOf(edited.content)).flag === undefined,
+      async () => flags().length === 0 && (await rowOf(edited.content)).entry.flag === undefined,
     );
     fs.writeFileSync(files.convention, before);
   });
@@ -313,7 +311,7 @@ story('sharing', () => {
     const row = await rowOf(DECISION.title);
     /** @param answer the command that responds to the confirmation prompt */
     const copy = async (answer: string): Promise<string> => {
-      const copying = run('feed.copyIntoProject', nodeOf(row));
+      const copying = run('feed.copyIntoProject', row);
       const text = await until('the text is shown', () => {
         const document = vscode.window.activeTextEditor?.document;
         return document?.uri.scheme === 'ctx-hub-copy' && document.getText();
@@ -350,7 +348,7 @@ story('sharing', () => {
 
   it('marks everything as read', async () => {
     await run('markAllRead');
-    assert.ok((await extensionApi()).feed.rows.every((row) => !row.unread));
+    assert.ok((await extensionApi()).listRows().every((row) => !row.unread));
   });
 
   it('queues an entry during an outage and sends it automatically afterward', async () => {
@@ -369,13 +367,15 @@ story('sharing', () => {
       /## Sharing\n\n- Entries survive an outage/,
     );
     await until('it is counted', async () => (await statusOf('alpha')).pending === 1);
-    const { feed, feedTree, statusBarText } = await extensionApi();
+    const { listRows, listNeedsYou, feedTree, statusBarText } = await extensionApi();
     assert.match(statusBarText(), /1 pending/);
-    const waiting = await until('it is in the feed', () => feed.rows.find(({ entry }) => entry.title === title));
-    const { description, iconPath } = feedTree.getTreeItem({ kind: 'entry', ...waiting });
+    const waiting = await until('it is in the feed', () =>
+      listNeedsYou().find((row) => row.kind === 'unshared' && row.entry.title === title),
+    );
+    const { description, iconPath } = feedTree.getTreeItem(waiting);
     assert.match(String(description), /^pending/);
     assert.equal((iconPath as vscode.ThemeIcon).id, 'clock', 'a long title leaves no room for the word');
-    assert.ok(feed.rows.length > 0, 'cached entries remain');
+    assert.ok(listRows().length > 0, 'cached entries remain');
     await run('startLocalHub');
     assert.notEqual(readHub(homeDir())?.pid, stopped.pid);
     assert.equal(readHub(homeDir())?.port, stopped.port, 'the address that projects know');

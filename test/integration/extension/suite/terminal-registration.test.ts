@@ -9,7 +9,6 @@ import vm from 'node:vm';
 import { findRunningHub } from '../../../../extension/hub/local-hub';
 import { changeAccess, listedClients } from '../../../support/access';
 import { makeAuthority, makePair } from '../../../support/certificates';
-import type { FeedRow } from '../../../../extension/feed/feed-model';
 import { backupTarget, hubCommand } from '../../../support/hub-log';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
@@ -136,8 +135,8 @@ story('a hub registered with the CLI', () => {
     const backup = backupTarget();
     assert.equal((await hubCommand(started.dataDir, 'backup', backup)).code, 0);
     await share('delta', ...titles);
-    const { feed } = await extensionApi();
-    const found = (title: string): FeedRow | undefined => feed.rows.find(({ entry }) => entry.title === title);
+    const { listRows } = await extensionApi();
+    const found = (title: string) => listRows().find(({ entry }) => entry.title === title);
     await until('they are there', () => titles.every(found));
     await run('markAllRead');
     await started.stop();

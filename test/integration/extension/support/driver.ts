@@ -16,6 +16,9 @@ const CLICK_TIMEOUT_MS = 10_000;
 const SEARCH_TIMEOUT_MS = 20_000;
 const MENU_TIMEOUT_MS = 500;
 
+/** Released versions call the view "Shared Feed". */
+export const FEED_TITLE = /\bfeed\b/i;
+
 const takesScreenshots = fullScale || process.env['CTX_TEST_SCREENSHOTS'] === '1';
 
 /** The default theme comes last, so that the window returns to it. */
@@ -257,11 +260,11 @@ export class Driver {
   }
 
   async openFeed(): Promise<void> {
-    if (await this.title(/shared feed/i).isVisible()) return;
+    if (await this.title(FEED_TITLE).isVisible()) return;
     const icon = this.page.locator('a[aria-label^="ctx Hub"]');
     // Click the icon's container, because the badge covers the icon.
     await this.page.locator('.activitybar .action-item', { has: icon }).click();
-    await this.title(/shared feed/i).waitFor();
+    await this.title(FEED_TITLE).waitFor();
   }
 
   /** The heading of the side bar, or of one of its views if it has several. */
@@ -286,9 +289,9 @@ export class Driver {
     return this.page.locator('.sidebar .monaco-list-row', { hasText: title }).first();
   }
 
-  /** A feed row that has the color of unread rows. */
+  /** A feed row that a screen reader calls unread. */
   unreadRow(title: string): Locator {
-    return this.row(title).filter({ has: this.page.locator('[class*=monaco-decoration-itemColor]') });
+    return this.page.locator('.sidebar .monaco-list-row[aria-label*=", unread"]', { hasText: title }).first();
   }
 
   /** Drags the side bar's edge. */
@@ -305,6 +308,16 @@ export class Driver {
   viewRow(view: string, title: string): Locator {
     const header = this.page.locator('.pane-header .title', { hasText: view });
     return this.page.locator('.sidebar .pane', { has: header }).locator('.monaco-list-row', { hasText: title }).first();
+  }
+
+  /** The header of one of the side bar's views, with its description and buttons. */
+  viewHeader(view: string): Locator {
+    return this.page.locator('.sidebar .pane-header', { has: this.page.locator('.title', { hasText: view }) });
+  }
+
+  async clickViewAction(view: string, label: string): Promise<void> {
+    await this.viewHeader(view).hover();
+    await this.viewHeader(view).locator(`.action-label[aria-label^="${label}"]`).click();
   }
 
   /** Shows a row's tooltip. Retries if necessary, because VS Code dismisses the tooltip whenever the view changes. */

@@ -81,11 +81,12 @@ story('a default VS Code profile', function () {
     const { page } = window;
     await page.evaluate('globalThis.clicks = 0; addEventListener("mousedown", () => clicks++, true)');
     await window.openFeed();
-    await window.clickWelcome('Share a Decision');
+    await window.clickWelcome('Connect This Project');
     await trustIt(window).click();
     await window.dialog('connects to your local hub').waitFor();
     await window.clickDialog('Start Sharing');
     await window.row('first').waitFor();
+    await window.palette('New Decision');
     await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
     await window.fillIn(...FIELDS);
     await window.lens('Share').click();
@@ -115,12 +116,12 @@ story('a default VS Code profile', function () {
     await window.fillIn(...FIELDS);
     await window.palette('Share This Entry');
     await window.status(/Shared as #\d/);
-    await window.palette('Focus on Shared Feed View');
+    await window.palette('Focus on Feed View');
     const focused = page.locator('.sidebar .monaco-list:focus .monaco-list-row.focused');
     await window.row('Weeks').waitFor();
     await window.row('Primary keys are ULIDs').waitFor();
     // On first use, VS Code focuses the view before loading its rows.
-    await window.palette('Focus on Shared Feed View');
+    await window.palette('Focus on Feed View');
     await page.locator('.sidebar .monaco-list:focus').waitFor();
     // Typing in the list jumps to a row.
     await page.keyboard.type('Primary');

@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { v7 as uuid } from 'uuid';
 import { ENTRY_TYPES } from '../../../../core/entry/entry';
+import { publishProjects } from '../../../support/adoption-entries';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, until } from '../../../support/processes';
 import { connect, projectAt } from '../../../support/projects';
@@ -44,10 +46,11 @@ const TOPICS = [
 ];
 
 /** `many-entries` tests 10,000 entries. */
-const ENTRIES_OF_EACH = 50;
+const ENTRIES_OF_EACH = 13;
+const UNREAD_COUNT = PROJECTS.length * ENTRIES_OF_EACH;
 
 /** Runs in the window. Returns the part of each entry's row that is visible before the ellipsis. */
-const VISIBLE_LABELS = `[...document.querySelectorAll('.sidebar [aria-level="2"] .label-name')].map((label) => {
+const VISIBLE_LABELS = `[...document.querySelectorAll('.sidebar [aria-label*=", unread"] .label-name')].map((label) => {
   const edge = label.closest('.monaco-icon-label-container').getBoundingClientRect().right - 13;
   const text = document.createTreeWalker(label, NodeFilter.SHOW_TEXT).nextNode();
   const range = document.createRange();
@@ -86,6 +89,11 @@ story('a feed with many projects', function () {
     const dir = makeProject(path.join(bench.dir, 'shop'));
     // Connect first, so that every entry is unread.
     await connect(projectAt(dir, bench.home), hub);
+    const records = TOPICS.map((topic) => ({
+      ...({ id: uuid(), type: 'decision', timestamp: '2020-05-04T12:00:00Z' } as const),
+      content: `Record ${topic.length}\n\nWe did.`,
+    }));
+    await publishProjects(hub, [['archive', records]]);
     for (const [at, project] of PROJECTS.entries()) {
       const entries = Array.from({ length: ENTRIES_OF_EACH }, (_, index) => ({
         type: ENTRY_TYPES[(at + index) % ENTRY_TYPES.length] ?? 'decision',
@@ -96,10 +104,8 @@ story('a feed with many projects', function () {
     shop = new Driver(await bench.openWindow({ open: dir }), shots);
     await shop.ready();
     await shop.connected();
-    const began = performance.now();
     await shop.openFeed();
     await shop.row('Today').waitFor();
-    console.log(`    the view of 500 entries opens in ${Math.round(performance.now() - began)} ms`);
   });
 
   afterEach(async function () {
@@ -112,20 +118,20 @@ story('a feed with many projects', function () {
     removeTempDirs();
   });
 
-  it('names every project in full and shows 26 characters of each of 500 titles, in a 300 px side bar', async () => {
+  it('starts with what needs the user, and shows unread titles and their projects without a click', async () => {
     const { page } = shop;
     await shop.resizeSideBar(300);
     assert.ok(((await page.locator('.part.sidebar').boundingBox())?.width ?? Infinity) <= 300);
     await page.mouse.move(600, 400);
-    for (const project of PROJECTS) await shop.row(`Today · ${project}`).filter({ hasText: '50 unread' }).waitFor();
-    await shop.screenshotThemes('43-feed-collapsed');
-    // The last group is the project that shared first. Opening a group moves only those below it.
-    for (const project of PROJECTS) {
-      await shop.row(`Today · ${project}`).click();
-      await shop.unreadRow(`(${project} `).waitFor();
-    }
-    await shop.screenshotThemes('43-feed-dates');
-    await shop.palette('Focus on Shared Feed View');
+    await page.locator('.sidebar .monaco-list-row[data-index="0"]', { hasText: 'Needs you' }).waitFor();
+    await shop.viewHeader('Feed').getByText(`${UNREAD_COUNT} unread`).waitFor();
+    await shop.status(new RegExp(`${UNREAD_COUNT} unread`));
+    const label = shop.unreadRow('Prefer small pull requests').locator('.monaco-icon-label');
+    const getBadge = () =>
+      label.evaluate(new Function('label', 'return getComputedStyle(label, "::after").content') as () => string);
+    await until('the row has the initials of notification-service', async () => (await getBadge()) === '"NS"');
+    await shop.screenshotThemes('43-feed');
+    await shop.palette('Focus on Feed View');
     await page.locator('.sidebar .monaco-list:focus').waitFor();
     await page.keyboard.press('Home');
     const labels = new Map<string, string>();
@@ -142,64 +148,60 @@ story('a feed with many projects', function () {
       .filter((title) => /^\w/.test(title));
     const shortestTitle = titles.reduce((a, b) => (b.length < a.length ? b : a));
     console.log(`      the shortest visible title has ${shortestTitle.length} characters`);
-    assert.ok(shortestTitle.length >= 26, shortestTitle);
+    assert.ok(shortestTitle.length >= 22, shortestTitle);
     await page.keyboard.press('Home');
-    await shop.moreCommand('Mark All as Read');
+    await shop.palette('Mark All as Read');
     await shop.unreadRow('').waitFor({ state: 'detached' });
   });
 
-  it('lists a new entry once', async () => {
+  it('shows an import as one row, which opens its project', async () => {
+    await shop.page.locator('.sidebar .monaco-list').first().focus();
+    await shop.page.keyboard.press('End');
+    await shop.row(`${TOPICS.length} entries imported`).click();
+    await shop.viewRow('Projects', 'Record 26').waitFor();
+    await shop.screenshotThemes('44-projects');
+    await shop.clickViewAction('Projects', 'Collapse All');
+    await shop.viewRow('Projects', 'billing').click();
+    await shop.viewRow('Projects', '(billing 0)').waitFor();
+    assert.equal(await shop.viewRow('Projects', '(billing 1)').count(), 0, 'that one is a learning');
+    await shop.viewHeader('Projects').locator('.title').click();
+    await shop.page.locator('.sidebar .monaco-list').first().focus();
+    await shop.page.keyboard.press('Home');
+  });
+
+  it('lists a new entry once, and expands its group', async () => {
+    await shop.row('Today').click();
+    await shop.page.locator('.sidebar .monaco-list-row[aria-expanded="false"]', { hasText: 'Today' }).waitFor();
     await shareAs(hub, 'kiosk', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
     // The feed holds new entries back while the user is browsing it.
-    await shop.title(/1 new/i).hover();
-    await shop.page.locator('.sidebar .action-label[aria-label^="Show New Entries"]').first().click();
+    await shop.clickViewAction('Feed', 'Show New Entries');
     await shop.unreadRow('Crash reports need consent').waitFor();
     assert.equal(await shop.page.locator('.sidebar .monaco-list-row', { hasText: 'Crash reports' }).count(), 1);
   });
 
-  it('shows projects with entry counts, unread markers and local entries', async () => {
-    const { page } = shop;
-    const group = (name: string): ReturnType<typeof page.locator> =>
-      page.locator('.sidebar .monaco-list-row[aria-level="1"]', { hasText: name });
-    await shop.moreCommand('Group Feed by Project');
-    await group('kiosk').filter({ hasText: '1 unread' }).waitFor();
-    await shop.unreadRow('Crash reports need consent').waitFor();
-    await shop.screenshotThemes('43-feed-projects');
-    await group('Needs review').filter({ hasText: '1' }).waitFor();
-    await group('Not shared yet').waitFor();
-    const entries = page.locator('.sidebar .monaco-list-row[aria-level="2"]');
-    assert.equal(await entries.count(), 1, 'projects without unread entries start collapsed');
+  it("lists the user's own project first, with the entries that need review", async () => {
     await shop.palette('New Task');
     await shop.answer([['What needs to be done?', 'Answer the auditors']]);
     await shop.clickDialog('Share');
-    await group('shop (you)').waitFor();
-    await group('shop (you)').click();
-    await shop.row('Answer the auditors').filter({ hasNotText: 'pending' }).waitFor();
-    await shop.screenshot('44-feed-own');
-    await group('Needs review').click();
-    await shop.row('Write the manual').filter({ hasText: 'Open since' }).waitFor();
-    await group('Needs review').click();
-    await shop.row('Write the manual').waitFor({ state: 'detached' });
+    await shop.row('Answer the auditors').filter({ hasText: 'shop' }).waitFor();
+    await shop.palette('Focus on Projects View');
+    await shop.clickViewAction('Projects', 'Collapse All');
+    await shop.viewRow('Projects', 'shop').filter({ hasText: 'this project' }).click();
+    await shop.viewRow('Projects', 'Needs review').click();
+    await shop.viewRow('Projects', 'Write the manual').filter({ hasText: 'Open since' }).waitFor();
+    await shop.screenshot('44-projects-own');
+    await shop.viewHeader('Projects').locator('.title').click();
   });
 
-  it('shows a sanitized preview on hover, with a link that opens the entry', async () => {
+  it('shows a sanitized preview on hover, and opens the entry on a click', async () => {
     const { page } = shop;
-    await until(
-      'the entry is opened',
-      async () => {
-        const hover = await shop.hover('Crash reports need consent', 'Two teams had solved this');
-        const links = await hover.filter({ hasText: 'kiosk' }).locator('a').allTextContents();
-        if (links.length === 0) return false;
-        assert.deepEqual(links, ['Open', 'Copy Link', 'Copy into This Project', 'Mark as Outdated']);
-        await shop.screenshot('47-hover');
-        const click = hover.locator('a', { hasText: 'Open' }).click({ timeout: 5_000 });
-        return click.then(() => true).catch(() => false);
-      },
-      60_000,
-    );
+    const hover = await shop.hover('Crash reports need consent', 'Two teams had solved this');
+    assert.deepEqual(await hover.filter({ hasText: 'kiosk' }).locator('a').allTextContents(), []);
+    await shop.screenshot('47-hover');
+    await shop.row('Crash reports need consent').click();
     await page.locator('.tab.active', { hasText: 'Crash reports need consent' }).waitFor();
     await shop.unreadRow('Crash reports').waitFor({ state: 'detached' });
-    await page.keyboard.press('Control+W');
+    await shop.palette('Close All Editors', 'View');
     await page.locator('.tab').first().waitFor({ state: 'detached' });
   });
 
@@ -216,7 +218,7 @@ story('a feed with many projects', function () {
     await shop.row('Crash reports need consent').filter({ hasNotText: 'outdated' }).waitFor();
     await shop.palette('New Task');
     await shop.answer([['What needs to be done?', 'Shared by mistake']]);
-    await shop.row('Shared by mistake').filter({ hasNotText: 'pending' }).waitFor();
+    await shop.row('Shared by mistake').filter({ hasText: 'shop' }).waitFor();
     await shop.contextMenu(shop.row('Shared by mistake'), 'Retract');
     await shop.dialog('Your local copy is kept').waitFor();
     await shop.clickDialog('Retract');
@@ -246,38 +248,46 @@ story('a feed with many projects', function () {
     await shop.palette('New Convention');
     await shop.page.locator('.quick-input-widget:visible', { hasText: prompt }).waitFor();
     await shop.page.keyboard.press('Enter');
-    await shop.row('Type it only once').filter({ hasNotText: 'pending' }).waitFor();
+    await shop.row('Type it only once').filter({ hasText: 'shop' }).waitFor();
     assert.match(fs.readFileSync(file, 'utf8'), /^- Type it only once/m);
     await shop.clearToasts();
   });
 
-  it('filters, hides a project, and groups by date', async () => {
-    const { page } = shop;
-    const groups = page.locator('.sidebar .monaco-list-row[aria-level="1"]');
-    await shop.contextMenu(groups.filter({ hasText: 'warehouse' }), 'Hide This Project');
-    await groups.filter({ hasText: 'warehouse' }).waitFor({ state: 'detached' });
-    await shop.moreCommand('Filter Feed');
-    await page.locator('.quick-input-list .monaco-list-row', { hasText: 'warehouse' }).waitFor();
-    await shop.screenshot('45-filter');
+  it('shows a filter or a hidden project in the title bar, and clears it with one click', async () => {
+    await shop.contextMenu(shop.row('Crash reports'), 'Hide Project from Feed');
+    await shop.row('Crash reports').waitFor({ state: 'detached' });
+    await shop.viewHeader('Feed').getByText('kiosk hidden').waitFor();
+    await shop.clickViewAction('Feed', 'Show All Entries');
+    await shop.row('Crash reports').waitFor();
+    await shop.clickViewAction('Feed', 'Filter Feed');
     await shop.toggle('Learnings', 'billing');
-    await groups.filter({ hasText: 'web' }).waitFor({ state: 'detached' });
-    assert.equal(await groups.count(), 1);
-    await page.locator('.sidebar', { hasText: 'Filter: learnings, billing.' }).waitFor();
-    await shop.moreCommand('Show All Entries');
-    await groups.filter({ hasText: 'warehouse' }).waitFor();
-    await shop.moreCommand('Group Feed by Date');
-    await groups.filter({ hasText: 'Today' }).first().waitFor();
-    await groups.filter({ hasText: 'Today · kiosk' }).waitFor();
-    await shop.screenshot('46-feed-days');
-    await shop.moreCommand('Group Feed by Project');
-    await groups.filter({ hasText: 'billing' }).waitFor();
+    await shop.row('(billing 1)').waitFor();
+    await shop.row('Crash reports').waitFor({ state: 'detached' });
+    await shop.viewHeader('Feed').getByText('only learnings, billing').waitFor();
+    await shop.screenshot('45-filter');
+    await shop.palette('Filter Feed');
+    await shop.toggle('Unread only');
+    await shop.row('No matches').click();
+    await shop.row('Crash reports').waitFor();
+  });
+
+  it('opens an entry by its number, and remembers the last query', async () => {
+    const search = shop.page.locator('.quick-input-widget input[placeholder^="Search entries"]');
+    await shop.palette('Search Shared Entries');
+    await search.fill(`#${TOPICS.length + 3}`);
+    await shop.page.keyboard.press('Enter');
+    await shop.webview.locator('h1', { hasText: '(billing 2)' }).waitFor();
+    await shop.palette('Search Shared Entries');
+    await until('the query is there', async () => (await search.inputValue()) === `#${TOPICS.length + 3}`);
+    await shop.page.keyboard.press('Escape');
+    await shop.palette('Close All Editors', 'View');
   });
 
   it('searches as the user types, previews the highlighted result and opens it on Enter', async () => {
     const { page } = shop;
     const hits = page.locator('.quick-input-list .monaco-list-row');
     const tab = (title: string): ReturnType<typeof page.locator> => page.locator('.tab.active', { hasText: title });
-    await page.locator('.sidebar .action-label[aria-label^="Search Shared Entries"]').first().click();
+    await shop.clickViewAction('Feed', 'Search Shared Entries');
     // The command palette has its own input, which may still be open.
     const search = page.locator('.quick-input-widget input[placeholder^="Search entries"]');
     await search.waitFor();
@@ -308,7 +318,7 @@ story('a feed with many projects', function () {
     await page.keyboard.insertText('UTC everywhere');
     await hits.filter({ hasText: 'Use UTC everywhere' }).first().waitFor();
     await page.keyboard.press('Enter');
-    await tab('DECISIONS.md').waitFor();
+    await shop.webview.getByRole('link', { name: 'Edit' }).waitFor();
     await shop.screenshot('42-search-own');
     // Even if the user presses Enter before the results update, the top result for the full query opens.
     await shop.palette('Search Shared Entries');

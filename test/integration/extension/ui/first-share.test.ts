@@ -81,7 +81,7 @@ story('the first share', function () {
     await shop.openFeed();
     await shop.welcome('Share a Decision').waitFor();
     assert.equal(await shop.page.locator('.sidebar .monaco-button:visible').count(), 1);
-    await shop.welcome('starts one that only this machine can reach').waitFor();
+    await shop.welcome('a hub that only this machine can reach').waitFor();
     assert.deepEqual(fs.readdirSync(path.join(bench.dir, 'shop')).sort(), ['AGENTS.md', 'docs']);
     assert.equal(readHub(bench.home), undefined);
     await shop.screenshotThemes('first-share-welcome');
@@ -93,7 +93,8 @@ story('the first share', function () {
     await shop.screenshotThemes('first-share-draft');
 
     await billing.openFeed();
-    await billing.clickWelcomeLink('connect to your local hub');
+    await billing.clickWelcome('Connect This Project');
+    await billing.clickDialog('Start Sharing');
     await billing.welcome('Nothing has been shared yet').waitFor();
     assert.equal(await shop.toasts('').count(), 0, 'nothing interrupts the first draft');
 
@@ -155,7 +156,7 @@ story('the first share', function () {
     await billing.webview.locator('h1', { hasText: TITLE }).waitFor();
     await billing.contextMenu(billing.row(TITLE), 'Mark as Outdated');
     await billing.answer([['What changed?', 'The rewrite has landed']]);
-    await shop.row('Flagged by readers').waitFor();
+    await shop.row('Needs you').waitFor();
     await shop.row(TITLE).filter({ hasText: 'The rewrite has landed' }).waitFor();
     await badge(shop, 1).waitFor();
     assert.equal((await readFeed('shop')).flags.length, 1);
@@ -175,9 +176,8 @@ story('the first share', function () {
     await billing.webview.locator('h1').evaluate('window.focus()');
     await billing.page.locator('.quick-input-widget:visible:not(:focus-within)').waitFor();
     await billing.input.click();
-    await billing.choose('Group Feed by Project');
-    await billing.page.locator('.sidebar [aria-level="1"]', { hasText: 'shop' }).waitFor();
-    await billing.moreCommand('Group Feed by Date');
+    await billing.choose('Open Feed');
+    await billing.page.locator('.sidebar .monaco-list:focus').waitFor();
   });
 
   it('edits and deletes an entry from its row, and retires it for readers', async () => {
@@ -191,7 +191,7 @@ story('the first share', function () {
     await shop.status(/Entry deleted and retired/);
     assert.doesNotMatch(readDecisions(), /Weeks start/);
     assert.ok(readDecisions().includes(TITLE));
-    await shop.row('Weeks start on Monday').waitFor({ state: 'detached' });
+    await shop.row('Weeks start on Monday').locator('.codicon-archive').waitFor();
     await billing.palette('Close All Editors', 'View');
     await billing.page.keyboard.press('Control+Shift+E');
     await billing.title(/explorer/i).waitFor();
@@ -204,7 +204,7 @@ story('the first share', function () {
     await billing.row('Weeks start on Monday').click();
     await billing.webview.locator('h1', { hasText: 'Weeks start on Monday' }).waitFor();
     await shop.answer([['What needs to be done?', 'Upgrade httpx']]);
-    await billing.title(/1 new/i).waitFor();
+    await billing.viewHeader('Feed').getByText('new entries').waitFor();
     // Playwright lets every page believe that it has the focus.
     await billing.page.evaluate(
       'document.hasFocus = () => false; document.dispatchEvent(new Event("visibilitychange"))',

@@ -95,13 +95,13 @@ story('company sign-in', function () {
     await finishInBrowser(page);
   });
 
-  it("asks before Share a Decision connects another project to the team's hub", async () => {
+  it("asks before it connects another project to the team's hub", async () => {
     const folder = path.join(bench.dir, 'diary');
     fs.mkdirSync(folder);
     const window = new Driver(await bench.openWindow({ open: folder }), shots);
     await window.ready();
     await window.openFeed();
-    await window.clickWelcome('Share a Decision');
+    await window.clickWelcome('Connect This Project');
     await window.dialog('Everyone on the hub can read').waitFor();
     assert.deepEqual(fs.readdirSync(folder), []);
     await window.page.close();

@@ -200,7 +200,6 @@ story('a team hub', function () {
   });
 
   it('shows one page of entries and loads more on request', async () => {
-    await alpha.moreCommand('Group Feed by Project');
     const titles = Array.from({ length: 12 }, (_, at) => `Convention number ${at + 1}`);
     await team.share('convention', ...titles);
     await alpha.row('Convention number 12').waitFor();

@@ -63,6 +63,9 @@ story('two clones', function () {
   it('keeps an open tab up to date through an edit and a retirement', async () => {
     await bobWindow.lens('Newer version: #2').click();
     await bobWindow.webview.getByText('ninety seconds').waitFor();
+    await bobWindow.webview.getByText('The new text arrives through Git').waitFor();
+    await bobWindow.page.locator('.editor-actions .action-label[aria-label^="Edit"]').waitFor();
+    assert.equal(await bobWindow.page.locator('.editor-actions [aria-label^="Copy into"]').count(), 0);
     edit(team.ada, 'DECISIONS.md', 'ninety', 'sixty');
     await output(team.ada, 'share', '--changed');
     await bobWindow.webview.getByText('sixty seconds').waitFor();
@@ -90,7 +93,7 @@ story('two clones', function () {
     await bobWindow.webview.getByText('Fewer round trips').waitFor();
     git(team.ada, 'checkout', '-q', 'main');
     git(team.ada, 'branch', '-qD', 'spike');
-    await adaWindow.row('Never merged').waitFor();
+    await adaWindow.row('never merged').waitFor();
     assert.equal(await team.stateOf(team.ada, 'Move to GraphQL'), 'unmerged');
     const row = adaWindow.page.locator('.sidebar .monaco-list-row[aria-label*="never merged into"]');
     await adaWindow.contextMenu(row, 'Resolve');
@@ -99,7 +102,7 @@ story('two clones', function () {
     await adaWindow.dialog('was never merged').getByRole('button', { name: 'Retire' }).click();
     await adaWindow.dialog('Share with the hub').waitFor();
     await adaWindow.clickDialog('Share');
-    await adaWindow.row('Never merged').waitFor({ state: 'detached' });
+    await adaWindow.row('never merged').waitFor({ state: 'detached' });
     await bobWindow.webview.getByText('its project has removed it').waitFor();
   });
 
@@ -107,6 +110,8 @@ story('two clones', function () {
     git(team.ada, 'checkout', '-qb', 'queues');
     await output(team.ada, 'add', 'decision', 'Queue payments', '-m', 'Queues absorb peaks.', '--share');
     await adaWindow.lens('· draft').waitFor();
+    // Bob is still browsing the feed, which holds new entries back.
+    await bobWindow.clickViewAction('Feed', 'Show New Entries');
     await bobWindow.row('Queue payments').click();
     await bobWindow.webview.getByText('It counts once it is merged').waitFor();
     await bobWindow.screenshot('63-draft');

@@ -85,7 +85,8 @@ story('two windows', function () {
     assert.ok(readHub(bench.home));
     await alpha.screenshot('02-connected-empty');
     await beta.openFeed();
-    await beta.clickWelcomeLink('connect to your local hub');
+    await beta.clickWelcome('Connect This Project');
+    await beta.clickDialog('Start Sharing');
     await beta.connected();
   });
 
@@ -101,7 +102,7 @@ story('two windows', function () {
     await beta.page.keyboard.press('Control+Shift+E');
     await beta.title(/explorer/i).waitFor();
     await alpha.page.evaluate(`new MutationObserver(() => {
-      globalThis.spokeOfFilter ||= document.querySelector('.sidebar').textContent.includes('match the filter');
+      globalThis.spokeOfFilter ||= document.querySelector('.sidebar').textContent.includes('No matches');
     }).observe(document.querySelector('.sidebar'), { subtree: true, childList: true })`);
     const shared = performance.now();
     await alpha.lens('Share').click();
@@ -113,8 +114,8 @@ story('two windows', function () {
     await alpha.row('Prefer boring technology').waitFor();
     assert.notEqual(await alpha.page.evaluate('globalThis.spokeOfFilter'), true);
     assert.match(textOf('alpha', 'DECISIONS.md'), /^\*\*Rationale\*\*: One that we know/m);
-    await beta.status(/1 unread/);
-    await beta.openFeed();
+    await beta.page.locator('.statusbar-item a', { hasText: '1 unread' }).click();
+    await beta.viewHeader('Feed').getByText('1 unread').waitFor();
     await beta.row('Prefer boring technology').waitFor();
     const label = await beta.row('Prefer boring technology').getAttribute('aria-label');
     assert.match(label ?? '', /^decision from alpha, now, unread: Prefer boring technology/);
@@ -143,8 +144,8 @@ story('two windows', function () {
     assert.equal(await alpha.input.inputValue(), 'Look at the hub #priority:high');
     // Each new selection defers entries for a minute, so keep browsing for as long as the hub takes to restart.
     const browse = async (): Promise<boolean> => {
-      for (const title of ['Needs review', 'Needs review', 'Prefer boring technology']) await beta.row(title).click();
-      return beta.title(/1 new/).isVisible();
+      for (const title of ['Needs you', 'Needs you', 'Prefer boring technology']) await beta.row(title).click();
+      return beta.viewHeader('Feed').getByText('new entries').isVisible();
     };
     await browse();
     await alpha.page.keyboard.press('Enter');
@@ -152,7 +153,7 @@ story('two windows', function () {
     await until('the feed announces the entry', browse, STEP_DEADLINE_MS / 2);
     assert.equal(await beta.row('Look at the hub').count(), 0);
     await beta.screenshot('06-held');
-    await beta.page.locator('.sidebar .action-label[aria-label*="Show New Entries"]').first().click();
+    await beta.clickViewAction('Feed', 'Show New Entries');
     await beta.row('Look at the hub').waitFor();
     assert.match(textOf('alpha', 'TASKS.md'), /Look at the hub #priority:high/);
     const hub = readHub(bench.home);
@@ -203,7 +204,7 @@ story('two windows', function () {
     await alpha.page.locator('.quick-input-widget:visible', { hasText: 'Imported 1 decision into alpha' }).waitFor();
     await alpha.screenshotThemes('11-checklist');
     await alpha.page.keyboard.press('Escape');
-    await alpha.row('Not shared yet').waitFor();
+    await alpha.row('not shared').waitFor();
     assert.match(textOf('alpha', 'DECISIONS.md'), /^## \[2020-05-04\] Use UTC$/m);
     assert.doesNotMatch(textOf('alpha', 'CONVENTIONS.md'), /Ask before you delete/);
   });
@@ -262,7 +263,7 @@ story('two windows', function () {
   });
 
   it('opens a rule in the feed on the same page', async () => {
-    await beta.viewRow('Shared Feed', 'Use TIMESTAMPTZ').click();
+    await beta.viewRow('Feed', 'Use TIMESTAMPTZ').click();
     await beta.webview.getByText(/Hub project alpha, shared by/).waitFor();
     await beta.webview.getByText(/match(es)? in this project/).waitFor();
     await beta.page.locator('.editor-actions .action-label[aria-label^="Follow"]').waitFor();
@@ -270,7 +271,7 @@ story('two windows', function () {
   });
 
   it('shows a changed rule as a pending update, and writes it on one click', async () => {
-    await beta.moreCommand('Mark All as Read');
+    await beta.palette('Mark All as Read');
     await alpha.openFile('use-timestamptz.md');
     await alpha.page.keyboard.press('Control+End');
     await alpha.page.keyboard.insertText('\nTwo regions disagreed by an hour.\n');

@@ -1,7 +1,8 @@
 /** How an entry is rendered in the editor. Sanitization is tested in test/security. */
 import assert from 'node:assert/strict';
 import { nodesOf, textOf } from '../../../support/markdown';
-import { renderEntryDocument, sanitizeMarkdown } from '../../../../extension/feed/entry-markdown';
+import { sanitizeMarkdown } from '../../../../extension/feed/entry-markdown';
+import { renderEntryDocument, renderEntryMarkdown } from '../../../../extension/feed/page-markdown';
 
 const documentOf = (...paragraphs: readonly string[]): string =>
   renderEntryDocument({
@@ -42,6 +43,24 @@ describe("an entry's document", () => {
       `> ⚠ web switched to a different entry on 2026-02-01: ${link}`,
       `**Replaces**\\\n${link}; an unavailable entry`,
     ]);
+  });
+
+  it('has a banner for every stage but current', () => {
+    const getBanner = (document: string) => nodesOf(document, 'blockquote').map(textOf).join();
+    assert.equal(getBanner(documentOf('**Status**: Accepted')), '');
+    assert.match(getBanner(documentOf('**Status**: Proposed')), /Proposed.*until it is accepted/s);
+    assert.match(getBanner(documentOf('**Status**: Retired')), /Obsolete.*no longer applies/s);
+    const successor = { project: 'shop', id: 'b', type: 'decision', title: 'Use UUIDs', number: 9 } as const;
+    const entry = { type: 'decision', origin: 'shop', content: 'Keys are ULIDs' } as const;
+    const links = { resolve: () => undefined, getHref: () => 'b.md' };
+    assert.match(
+      renderEntryMarkdown({ ...entry, stage: 'obsolete', successor }, [], '', links),
+      /^> ## ⚠ Obsolete\n>\n> Replaced by #9: \[Use UUIDs\]\(b\.md\)$/m,
+    );
+    const draft = { client: 'bob@desk', branch: 'ulids', url: 'https://host.example/shop/tree/ulids' };
+    const document = renderEntryMarkdown({ ...entry, stage: 'draft', draft }, [], '');
+    assert.match(getBanner(document), /Draft.*bob on the branch ulids.*Open the branch/s);
+    assert.equal(nodesOf(document, 'link')[0]?.url, draft.url);
   });
 
   it('puts each field name above its value', () => {

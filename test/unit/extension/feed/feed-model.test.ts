@@ -1,335 +1,141 @@
-/** The feed model: ordering, size limit, unread state and deferred entries. */
+/** The feed model: merging projects, unread state and deferred entries. `editor-feed.test.ts` tests the loading. */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import fc from 'fast-check';
-import type { StoredEntry } from '../../../../core/entry/entry';
-import { toRuleEntryId } from '../../../../core/entry/rule-id';
-import { arrangeRows, SHOW_ALL } from '../../../../extension/feed/feed-groups';
-import {
-  FeedModel,
-  type FeedEntry,
-  type FeedReadState,
-  toReceivedEntries,
-} from '../../../../extension/feed/feed-model';
-import { MAX_FEED_ENTRIES } from '../../../../extension/project/connection-status';
+import type { FeedEntry } from '../../../../extension/feed/feed-entry';
+import { describeFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
+import { type EntryRow, FeedModel } from '../../../../extension/feed/feed-model';
+import { EMPTY_PAGE, type FeedPage } from '../../../../extension/feed/feed-page';
+import { assignInitials } from '../../../../extension/feed/project-initials';
+import { getPeriod } from '../../../../extension/feed/relative-time';
 
 const READER = { project: 'shop', client: 'ida@laptop', followedProjects: [], changedRules: [] };
-const NOTHING_READ: FeedReadState = {
-  mark: { upTo: 0, beyond: [] },
-  reader: READER,
-  projectEntries: [],
-  flaggedSequences: [],
-};
-const OWN = { share: { type: 'decision', state: 'shared', sha256: '' }, file: 'DECISIONS.md', line: 3 } as const;
+const NOTHING_READ = { mark: { upTo: 0, beyond: [] }, reader: READER };
 
 function entry(sequence: number, more: Partial<FeedEntry> = {}): FeedEntry {
+  const [id, receivedAt] = [`id-${sequence}`, new Date(Date.UTC(2026, 0, 1) + sequence * 1000).toISOString()];
   return {
-    id: `id-${sequence}`,
-    type: 'decision',
-    kind: 'decision',
-    isUpdated: false,
-    title: `Title ${sequence}`,
-    status: 'holds',
-    origin: 'beta',
-    sequence,
-    receivedAt: new Date(Date.UTC(2026, 0, 1) + sequence * 1000).toISOString(),
-    writtenAt: '2025-12-31T00:00:00.000Z',
+    ...{ id, firstId: id, sequence, number: sequence, receivedAt, writtenAt: receivedAt },
+    ...{ type: 'decision', kind: 'decision', title: `Title ${sequence}`, origin: 'beta', stage: 'current' },
+    ...{ labels: [], isMerged: false, hasDraftChange: false, flag: undefined },
     ...more,
   };
 }
 
-function model(sequences: readonly number[]): FeedModel {
-  const made = new FeedModel();
-  made.reset(
-    'a',
-    sequences.map((sequence) => entry(sequence)),
-  );
-  made.setReadState('a', NOTHING_READ);
-  return made;
+const page = (items: readonly FeedEntry[], more: Partial<FeedPage> = {}): FeedPage => ({
+  ...EMPTY_PAGE,
+  items,
+  unread: items,
+  lastSequence: Math.max(...items.map(({ sequence }) => sequence)),
+  ...more,
+});
+
+function createModel(...entries: FeedEntry[]): FeedModel {
+  const model = new FeedModel(10);
+  model.setReadState('a', NOTHING_READ);
+  model.setPage('a', page(entries));
+  return model;
 }
 
-const shown = (made: FeedModel): number[] => made.rows.map((row) => row.entry.sequence);
-
-const unread = (made: FeedModel): number => made.rows.filter((row) => row.unread).length;
+const listRows = (model: FeedModel): EntryRow[] => model.rows.filter((row) => row.kind === 'entry');
+const listShown = (model: FeedModel): number[] => listRows(model).map((row) => row.entry.sequence);
+const listUnread = (model: FeedModel): boolean[] => listRows(model).map((row) => row.unread);
 
 describe('feed model', () => {
-  it('shows the newest first', () => {
-    assert.deepEqual(shown(model([2, 1, 3, 5, 4])), [5, 4, 3, 2, 1]);
+  it('shows the newest first, and an entry that two projects of a window receive once', () => {
+    const model = createModel(entry(1), entry(2));
+    model.setPage('b', page([entry(2), entry(7, { id: 'id-1', firstId: 'id-1', origin: 'gamma' })]));
+    assert.deepEqual(listShown(model), [7, 2, 1]);
+    assert.deepEqual(listUnread(model), [false, true, true], 'the unread copy is shown');
+    model.remove('b');
+    assert.deepEqual(listShown(model), [2, 1]);
   });
 
-  it('replaces an entry with its new version, only within the same project', () => {
-    const made = model([1, 2]);
-    made.setDeferring(true);
-    made.addReceived('a', [entry(3, { supersedes: 'id-1' }), entry(4, { supersedes: 'id-2', origin: 'other' })]);
-    assert.deepEqual(shown(made), [2, 1]);
-    made.setDeferring(false);
-    assert.deepEqual(shown(made), [4, 3, 2]);
-    made.addReceived('a', [entry(1), entry(5, { supersedes: 'id-3' }), entry(6, { supersedes: 'id-5' })]);
-    made.addReceived('a', [entry(7, { supersedes: 'id-7' })]);
-    assert.deepEqual(shown(made), [7, 6, 4, 2]);
+  it('shows one page of the merged list, and another on request', () => {
+    const model = createModel(...[1, 2, 3, 4, 5, 6].map((sequence) => entry(sequence)));
+    model.setPage('b', page([7, 8, 9, 10, 11, 12].map((sequence) => entry(sequence))));
+    assert.deepEqual([listShown(model).at(-1), model.hasMore], [3, true]);
+    model.addPage();
+    assert.deepEqual([listShown(model).at(-1), model.hasMore], [1, false]);
   });
 
-  it('counts unread entries, including deferred ones but not hidden projects or old versions', () => {
-    const made = model([1, 2]);
-    made.setDeferring(true);
-    made.addReceived('a', [entry(3, { supersedes: 'id-2' }), entry(4, { origin: 'noisy' })]);
-    assert.equal(made.countUnread([]), 3);
-    assert.equal(made.countUnread(['noisy']), 2);
-    made.markRead(entry(1));
-    assert.equal(made.countUnread(['noisy']), 1);
+  it('keeps every row in place while the user browses, but counts what arrives', () => {
+    const model = createModel(entry(1), entry(2));
+    model.setDeferring(true);
+    assert.equal(model.getQuery('a').heldAfter, 2);
+    model.setPage('a', page([entry(4), entry(3, { firstId: 'id-1', supersedes: 'id-1' }), entry(2)]));
+    assert.deepEqual([listShown(model), model.hasDeferred, model.countUnread()], [[2, 3], true, 3]);
+    model.setDeferring(false);
+    assert.deepEqual([listShown(model), model.hasDeferred], [[4, 3, 2], false]);
   });
 
-  it("shows a teammate's version of a local entry once, as unread until it is read", () => {
-    const made = model([]);
-    made.setOwn('a', [entry(1, { origin: 'shop', own: OWN })]);
-    const edit = entry(2, { origin: 'shop', supersedes: 'id-1', client: 'ada@laptop' });
-    made.setReadState('a', { ...NOTHING_READ, projectEntries: [edit] });
-    const describeRows = (): unknown => made.rows.map((row) => [row.entry.id, row.unread, row.local?.id]);
-    assert.deepEqual(describeRows(), [['id-2', true, 'id-1']]);
-    assert.deepEqual(made.markRead(edit), ['a']);
-    assert.deepEqual(describeRows(), [['id-1', false, 'id-1']]);
+  it("shows the user's own share at once, and doesn't count it in any project of the window", () => {
+    const model = createModel(entry(1));
+    model.setReadState('b', { ...NOTHING_READ, reader: { ...READER, project: 'beta' } });
+    model.setDeferring(true);
+    model.setPage('a', page([entry(2, { client: 'ida@laptop' }), entry(1)]));
+    assert.deepEqual([listShown(model), listUnread(model), model.countUnread()], [[2, 1], [false, true], 1]);
   });
 
-  it('lists an edited entry once if another project in the window receives it, and keeps it editable', () => {
-    const made = model([]);
-    made.setOwn('b', [entry(3, { id: 'id-1', own: { ...OWN, share: { ...OWN.share, newest: { id: 'id-3' } } } })]);
-    made.addReceived('a', [entry(3, { supersedes: 'id-2' })]);
-    assert.deepEqual(
-      made.rows.map(({ local }) => local),
-      [{ source: 'b', id: 'id-1' }],
-    );
-  });
-
-  it('lists the flagged entries of the project first, whether or not they are in its files', () => {
-    const made = model([3]);
-    const flagged = [1, 2].map((sequence) => entry(sequence, { origin: 'shop', client: READER.client }));
-    made.setOwn('a', [entry(1, { origin: 'shop', own: OWN })]);
-    made.setReadState('a', { ...NOTHING_READ, projectEntries: flagged, flaggedSequences: [1, 2] });
-    const groups = arrangeRows(made.rows, { ...SHOW_ALL, by: 'project' }, new Date());
-    assert.deepEqual(
-      groups.map(({ name, rows }) => [name, rows.length]),
-      [
-        ['Flagged by readers', 2],
-        ['beta', 1],
-      ],
-    );
-  });
-
-  it("doesn't treat the project's own shared rules as unread or new", () => {
-    const ruleId = toRuleEntryId('timestamptz', (text) => createHash('sha256').update(text).digest('hex'));
-    const time = '2026-01-01T00:00:00.000Z';
-    const common = {
-      type: 'convention',
-      content: 'Title',
-      client: 'ida@laptop',
-      timestamp: time,
-      received_at: time,
-    } as const;
-    const stored = (sequence: number, origin: string, id: string): StoredEntry => ({
-      ...common,
-      sequence,
-      origin,
-      id,
-      digest: '',
-      ...(id === ruleId ? {} : { client: 'ada@laptop' }),
-    });
-    const received = toReceivedEntries(
-      [stored(1, 'shop', ruleId), stored(2, 'billing', ruleId), stored(3, 'shop', 'from-another-branch')],
-      'shop',
-    );
-    const [loaded, live] = [model([]), model([])];
-    loaded.reset('a', received);
-    live.setDeferring(true);
-    live.addReceived('a', received);
-    assert.equal(live.deferredCount, 2);
-    live.setDeferring(false);
-    for (const made of [loaded, live]) {
-      assert.deepEqual(shown(made), [3, 2, 1]);
-      assert.deepEqual(
-        made.rows.map((row) => row.unread),
-        [true, true, false],
-      );
-      assert.equal(made.countUnread([]), 2);
-    }
-  });
-
-  it('lists local entries as read, without duplicating ones that another project received', () => {
-    const made = model([1, 3]);
-    made.setOwn('a', [entry(2, { id: 'mine', origin: 'shop', own: OWN }), entry(9, { id: 'id-3', own: OWN })]);
-    assert.deepEqual(
-      made.rows.map((row) => [row.entry.id, row.unread]),
-      [
-        ['id-3', true],
-        ['id-1', true],
-        ['mine', false],
-      ],
-    );
-    assert.equal(made.countUnread([]), 2);
-  });
-
-  it('tracks flags, and removes retracted entries even if they are deferred', () => {
-    const made = model([1, 2, 3]);
-    const flag = { kind: 'outdated', client: 'ada@laptop', reason: '' } as const;
-    made.setFlags('a', { 'beta/id-2': flag });
-    assert.deepEqual(
-      made.rows.map((row) => row.flag),
-      [undefined, flag, undefined],
-    );
-    made.setDeferring(true);
-    made.addReceived('a', [entry(4), entry(5)]);
-    made.removeEntries('a', new Set(['beta/id-1', 'beta/id-5']));
-    made.setDeferring(false);
-    assert.deepEqual(shown(made), [4, 3, 2]);
-  });
-
-  it('does not count old entries from a bulk import as unread, unless they are edits', () => {
-    const made = model([]);
-    const writtenAt = '2021-01-01T00:00:00.000Z';
-    made.addReceived('a', [entry(1, { writtenAt }), entry(2), entry(3, { writtenAt, supersedes: 'id-0' })]);
-    assert.deepEqual(
-      made.rows.map((row) => row.unread),
-      [true, true, false],
-    );
-    assert.equal(made.countUnread([]), 2);
-  });
-
-  it('two projects may use the same id', () => {
-    const made = model([1]);
-    made.addReceived('a', [entry(2, { id: 'id-1', origin: 'gamma' })]);
-    assert.deepEqual(shown(made), [2, 1]);
-  });
-
-  it('ignores duplicate entries', () => {
-    const made = model([1]);
-    made.addReceived('a', [entry(1, { title: 'other' }), entry(2), entry(2)]);
-    assert.deepEqual(shown(made), [2, 1]);
-    assert.equal(made.rows[1]?.entry.title, 'Title 1');
-  });
-
-  it('defers new entries while holding, and shows them on release', () => {
-    const made = model([1]);
-    made.setDeferring(true);
-    made.addReceived('a', [entry(2), entry(3)]);
-    assert.deepEqual(shown(made), [1]);
-    assert.equal(made.deferredCount, 2);
-    made.showDeferred();
-    assert.deepEqual(shown(made), [3, 2, 1]);
-    made.addReceived('a', [entry(4)]);
-    assert.equal(made.deferredCount, 1);
-    made.setDeferring(false);
-    assert.deepEqual(shown(made), [4, 3, 2, 1]);
-    assert.equal(made.deferredCount, 0);
+  it('lists a flagged entry of the project apart from the others', () => {
+    const model = createModel();
+    model.setPage('a', page([entry(2), entry(1)], { flagged: [entry(1)] }));
+    assert.deepEqual([listShown(model), model.flaggedRows.map((row) => row.entry.sequence)], [[2], [1]]);
   });
 
   it('tracks entries read individually and with Mark All as Read', () => {
-    const made = model([1, 2, 3]);
-    made.markRead(entry(2));
-    assert.equal(unread(made), 2);
-    assert.equal(made.markAllRead('a'), 3);
-    assert.equal(unread(made), 0);
-    made.addReceived('a', [entry(4)]);
-    assert.equal(unread(made), 1);
-    assert.deepEqual(
-      made.rows.map((row) => row.unread),
-      [true, false, false, false],
-    );
+    const model = createModel(entry(1), entry(2), entry(3));
+    assert.deepEqual([...model.markRead(entry(2)).keys()], ['a']);
+    assert.equal(model.markRead(entry(2)).size, 0);
+    assert.deepEqual([listUnread(model), model.countUnread()], [[true, false, true], 2]);
+    assert.equal(model.markAllRead('a'), 3);
+    model.setPage('a', page([entry(4), entry(3)]));
+    assert.deepEqual([listUnread(model), model.countUnread()], [[true, false], 1]);
   });
 
   it("counts the rules of a followed project as read, but not the project's other entries", () => {
-    const made = new FeedModel();
     const rule = { type: 'convention', kind: 'rule' } as const;
-    made.reset('a', [entry(1, rule), entry(2), entry(3, { ...rule, origin: 'other' })]);
+    const model = createModel(entry(1, rule), entry(2), entry(3, { ...rule, origin: 'other' }));
     const reader = { ...READER, followedProjects: ['beta'] };
-    made.setReadState('a', { ...NOTHING_READ, reader });
+    model.setReadState('a', { ...NOTHING_READ, reader });
+    assert.deepEqual(listUnread(model), [true, true, false]);
+    model.setReadState('a', { ...NOTHING_READ, reader: { ...reader, changedRules: ['beta/id-1'] } });
+    assert.equal(model.countUnread(), 3, 'a changed rule is unread');
+    assert.equal(model.countUnread(['beta']), 2, 'the badge already counts it as a pending update');
+    assert.equal(listRows(model).at(-1)?.needsUpdate, true);
+  });
+
+  it('describes a filter and hidden projects', () => {
+    assert.equal(describeFilter(SHOW_ALL), '');
+    const filter = { unreadOnly: true, kinds: ['learning'], projects: ['web'], hidden: ['bot'] } as const;
+    assert.equal(describeFilter(filter), 'only unread, learnings, web · bot hidden');
+  });
+
+  it('names the period of an arrival in local time', () => {
+    const name = (day: number, hour: number) =>
+      getPeriod(new Date(2026, 0, day, hour).toISOString(), new Date(2026, 0, 9, 8));
     assert.deepEqual(
-      made.rows.map((row) => row.unread),
-      [true, true, false],
+      [name(9, 0), name(8, 23), name(2, 0), name(1, 23)],
+      ['Today', 'Last 7 days', 'Last 7 days', 'Earlier'],
     );
-    made.setReadState('a', { ...NOTHING_READ, reader: { ...reader, changedRules: ['beta/id-1'] } });
-    assert.equal(made.countUnread([]), 3, 'a changed rule is unread');
-    assert.equal(made.countUnread([], ['beta']), 2, 'the badge already counts it as a pending update');
-    assert.equal(made.rows.at(-1)?.needsUpdate, true);
   });
+});
 
-  it("doesn't count what the user shared from another project in the same window", () => {
-    const made = new FeedModel();
-    made.reset('a', [entry(1, { client: 'ida@laptop' }), entry(2, { client: 'bob@desk' })]);
-    made.setReadState('a', NOTHING_READ);
-    made.reset('b', []);
-    made.setReadState('b', { ...NOTHING_READ, reader: { ...READER, project: 'beta' } });
-    assert.equal(made.countUnread([]), 1);
+describe("projects' initials", () => {
+  it('uses the words of a name, and other letters when those are taken', () => {
+    const names = ['news-web', 'web', 'webhooks', 'acme-commerce-admin', 'acme-commerce-api', 'x', 'svc1', 'svc2'];
     assert.deepEqual(
-      made.rows.map((row) => row.unread),
-      [true, false],
+      names.map((name) => assignInitials(names).get(name)),
+      ['NW', 'WE', 'WB', 'AA', 'AC', 'X', 'S1', 'S2'],
     );
   });
 
-  it('gives an edit the same age whether it arrives live or is loaded from the cache', () => {
-    const live: StoredEntry = {
-      ...{
-        id: 'rule:utc:0123456789abcdef',
-        supersedes: 'rule:utc',
-        type: 'convention',
-        content: 'Use UTC',
-        digest: '',
-      },
-      ...{ origin: 'beta', client: 'ada@laptop', sequence: 2 },
-      ...{ timestamp: '2026-03-01T09:00:00.000Z', received_at: '2026-03-01T09:00:01.000Z' },
-    };
-    const cached = { ...live, timestamp: '2026-01-01T09:00:00.000Z' };
-    for (const { kind, writtenAt, isUpdated } of toReceivedEntries([live, cached], 'alpha'))
-      assert.deepEqual([kind, writtenAt, isUpdated], ['rule', live.received_at, true]);
-  });
-
-  it('an entry that two projects of a window receive is shown once', () => {
-    const made = model([1, 2]);
-    made.reset('b', [entry(2), entry(7, { id: 'other' })]);
-    made.setReadState('b', NOTHING_READ);
-    const [group] = arrangeRows(made.rows, { ...SHOW_ALL, by: 'project' }, new Date());
-    assert.deepEqual(
-      group?.rows.map((row) => row.entry.sequence),
-      [7, 2, 1],
-    );
-    made.remove('b');
-    assert.deepEqual(shown(made), [2, 1]);
-  });
-
-  it('keeps the order of each source regardless of hub clocks', () => {
+  it("always fit VS Code's badge, whatever the order of the names", () => {
     fc.assert(
-      fc.property(fc.array(fc.tuple(fc.boolean(), fc.integer({ min: 0, max: 50 })), { maxLength: 60 }), (arrivals) => {
-        const made = new FeedModel();
-        made.reset('a', []);
-        made.reset('b', []);
-        arrivals.forEach(([first, second], at) => {
-          const source = first ? 'a' : 'b';
-          const receivedAt = new Date(Date.UTC(2026, 0, 1) + second * 1000).toISOString();
-          made.addReceived(source, [entry(at + 1, { receivedAt })]);
-        });
-        for (const source of ['a', 'b']) {
-          const own = made.rows.filter((row) => row.source === source).map((row) => row.entry.sequence);
-          assert.deepEqual(
-            own,
-            [...own].sort((x, y) => y - x),
-          );
-        }
-        assert.equal(made.rows.length, arrivals.length);
+      fc.property(fc.array(fc.stringMatching(/^[a-c0-9][a-c0-9._-]{0,8}$/)), (names) => {
+        for (const pair of assignInitials(names).values()) assert.match(pair, /^[A-C\d]{1,2}$/);
+        assert.deepEqual(assignInitials(names), assignInitials(names.toReversed()));
       }),
+      { seed: 1 },
     );
-  });
-
-  it('evicts the oldest entries at the limit', () => {
-    const made = model(Array.from({ length: MAX_FEED_ENTRIES }, (_, at) => at + 1));
-    made.addReceived('a', [entry(MAX_FEED_ENTRIES + 1)]);
-    assert.equal(made.rows.length, MAX_FEED_ENTRIES);
-    assert.equal(made.rows.at(-1)?.entry.sequence, 2);
-  });
-
-  it('evicts entries from the busiest project first', () => {
-    const flood = Array.from({ length: MAX_FEED_ENTRIES + 10 }, (_, at) => entry(at + 2));
-    const made = new FeedModel();
-    made.reset('a', [entry(1, { origin: 'quiet' }), ...flood]);
-    made.addReceived('a', [entry(MAX_FEED_ENTRIES * 2)]);
-    assert.equal(made.rows.length, MAX_FEED_ENTRIES);
-    assert.equal(made.rows.at(-1)?.entry.origin, 'quiet');
   });
 });

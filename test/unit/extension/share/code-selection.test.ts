@@ -8,7 +8,7 @@ import { checkDraftStructure, cleanDraft } from '../../../../core/markdown/draft
 import { applySplice, insertEntry } from '../../../../core/markdown/insert';
 import { getMetadataField } from '../../../../core/markdown/metadata-fields';
 import { parseContext } from '../../../../core/markdown/parse';
-import { renderEntryMarkdown } from '../../../../extension/feed/entry-markdown';
+import { renderEntryMarkdown } from '../../../../extension/feed/page-markdown';
 import { addCodeSelection, type CodeSelection } from '../../../../extension/share/code-selection';
 
 /** Writes a draft to a file and returns the content that would be shared. */

@@ -5,15 +5,21 @@ const SCHEME = 'ctx-hub-badge';
 /** VS Code allows two characters in a badge. */
 const MAX_BADGE_COUNT = 99;
 
-/** Returns the resource that gives a row its badge. */
-const getBadgeUri = (badge: string): vscode.Uri => vscode.Uri.from({ scheme: SCHEME, path: `/${badge}` });
+/**
+ * Returns the resource that gives a row its badge. It says everything, so a decoration never has to be refreshed.
+ * @param color the ID of a theme color for the whole row
+ */
+export const getBadgeUri = (badge: string, color = ''): vscode.Uri =>
+  vscode.Uri.from({ scheme: SCHEME, path: `/${badge}`, query: color });
 
 export const getCountUri = (count: number): vscode.Uri => getBadgeUri(count > MAX_BADGE_COUNT ? '++' : String(count));
 export const UNSHARED_URI = getBadgeUri('↑');
 
 export function provideRowBadges(): vscode.Disposable {
   return vscode.window.registerFileDecorationProvider({
-    provideFileDecoration: ({ scheme, path }) =>
-      scheme === SCHEME ? new vscode.FileDecoration(path.slice(1)) : undefined,
+    provideFileDecoration: ({ scheme, path, query }) =>
+      scheme === SCHEME
+        ? new vscode.FileDecoration(path.slice(1), undefined, query === '' ? undefined : new vscode.ThemeColor(query))
+        : undefined,
   });
 }

@@ -1,0 +1,61 @@
+/** Compare and Show History, which open VS Code's diff editor. */
+import * as vscode from 'vscode';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { describeVersionChange } from '../../core/review/version-history';
+import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
+import { createAction, showInfo } from '../common/vscode-helpers';
+import type { SelectedEntry } from '../feed/entry-actions';
+import { showComparison } from '../feed/entry-diff';
+import { findOpenChange, findVersionChange, type SharedEntry } from '../feed/entry-page';
+import { readEntry, type ReadEntry } from '../feed/entry-reader';
+import { MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
+import { formatDay } from '../feed/page-markdown';
+import type { App } from './app';
+import { NOT_SHARED_MESSAGE } from './feed-commands';
+
+async function readShared({ projects }: App, { source, entry }: SelectedEntry) {
+  const page = await readEntry(projects, { ...entry, source });
+  if (page?.shared !== undefined) return { ...page, shared: page.shared } satisfies ReadEntry;
+  void showInfo(page === undefined ? MISSING_ENTRY_MESSAGE : NOT_SHARED_MESSAGE);
+  return undefined;
+}
+
+/** Shows the difference that someone has yet to act on, or else the last change. */
+export async function compareEntry(app: App, selected: SelectedEntry): Promise<void> {
+  const page = await readShared(app, selected);
+  if (page === undefined) return;
+  const comparison = findOpenChange(page) ?? findVersionChange(page.shared, page.shared.newest.id);
+  if (comparison === undefined) return void showInfo('This entry has only one text, so there is nothing to compare.');
+  await showComparison(page, comparison);
+  if (page.share?.state === 'diverged')
+    void showInfo(
+      'Your file is on the right. Edit it to keep what you need from both texts, and then share it.',
+      createAction('Share…', 'ctxHub.feed.shareConflict', selected),
+    );
+}
+
+async function pickVersion({ history }: SharedEntry, title: string): Promise<string | undefined> {
+  const items = history.versions.toReversed().map((version) => ({
+    label: withoutIcons(describeVersionChange(version)),
+    description: `#${version.sequence} · ${formatDay(version.received_at)}`,
+    detail: toExcerpt(version.added.join('\n'), toQuickPickText(title)),
+    id: version.id,
+  }));
+  const options = {
+    title: `History: ${toPlainTitle(title, 60)}`,
+    placeHolder: 'Select a version to see what it changed',
+    // A page that is still loading takes the focus.
+    ignoreFocusOut: true,
+  };
+  return (await vscode.window.showQuickPick(items, options))?.id;
+}
+
+/** @param versionId skips the list of versions */
+export async function showHistory(app: App, selected: SelectedEntry, versionId: unknown): Promise<void> {
+  const page = await readShared(app, selected);
+  if (page === undefined) return;
+  const isGiven = typeof versionId === 'string' && versionId !== '';
+  const id = isGiven ? versionId : await pickVersion(page.shared, selected.entry.title);
+  const after = page.shared.versions.find((version) => version.id === id);
+  if (after !== undefined) await showComparison(page, findVersionChange(page.shared, after.id) ?? { after });
+}

@@ -1,0 +1,59 @@
+/** Commands that choose what the feed shows. */
+import * as vscode from 'vscode';
+import type { EntryName } from '../../core/entry/entry';
+import { ENTRY_KINDS, getKindInfo } from '../../core/entry/entry-kind';
+import { type FeedFilter, SHOW_ALL } from '../feed/feed-filter';
+import type { App } from './app';
+
+interface FilterItem extends vscode.QuickPickItem {
+  /** Returns the changes to apply to the feed's filter when the user selects this filter. */
+  readonly apply?: ((current: FeedFilter) => Partial<FeedFilter>) | undefined;
+}
+
+export async function filterFeed({ view, feed }: App): Promise<void> {
+  const { unreadOnly, kinds, projects, hidden } = view.model.filter;
+  const projectNames = [...new Set([...view.model.projectNames, ...projects])]
+    .filter((name) => !hidden.includes(name))
+    .sort();
+  const createSeparator = (label: string): FilterItem => ({ label, kind: vscode.QuickPickItemKind.Separator });
+  const createFilterItem = (label: string, picked: boolean, apply: FilterItem['apply']): FilterItem => ({
+    label,
+    picked,
+    apply,
+  });
+  const items = [
+    createFilterItem('Unread only', unreadOnly, () => ({ unreadOnly: true })),
+    createSeparator('Types'),
+    ...ENTRY_KINDS.map((kind) =>
+      createFilterItem(getKindInfo(kind).plural, kinds.includes(kind), (current) => ({
+        kinds: [...current.kinds, kind],
+      })),
+    ),
+    // List hidden projects first, because the project list can be long.
+    ...(hidden.length === 0 ? [] : [createSeparator('Hidden projects')]),
+    ...hidden.map((name) => createFilterItem(name, true, (current) => ({ hidden: [...current.hidden, name] }))),
+    createSeparator('Projects'),
+    ...projectNames.map((name) =>
+      createFilterItem(name, projects.includes(name), (current) => ({ projects: [...current.projects, name] })),
+    ),
+  ];
+  const placeHolder = 'Select filters, or clear them all to show every entry';
+  const pickedItems = await vscode.window.showQuickPick(items, {
+    canPickMany: true,
+    placeHolder,
+    ignoreFocusOut: true,
+  });
+  if (pickedItems !== undefined)
+    feed.setFilter(pickedItems.reduce((current, { apply }) => ({ ...current, ...apply?.(current) }), SHOW_ALL));
+}
+
+/** @param node a project's row, or the row of one of its entries or imports */
+export function setProjectHidden({ view, feed }: App, node: unknown, isHidden: boolean): void {
+  const { entry, origin = entry?.origin } = (node ?? {}) as { readonly origin?: string; readonly entry?: EntryName };
+  if (origin === undefined) return;
+  const { filter } = view.model;
+  feed.setFilter({
+    ...filter,
+    hidden: [...filter.hidden.filter((name) => name !== origin), ...(isHidden ? [origin] : [])],
+  });
+}

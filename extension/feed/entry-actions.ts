@@ -1,0 +1,62 @@
+/** Decides what the user can do with an entry, for its row, its hover and its page. Does not import `vscode`. */
+import { type EntryName, type Flag, getPersonName } from '../../core/entry/entry';
+import type { Project } from '../project/project';
+import type { WorkspaceProjects } from '../project/projects';
+import type { FeedEntry, LocalAddress, SourceId } from './feed-entry';
+
+/** What a command needs to know about its entry. A row, a lens or a page passes it. */
+export interface SelectedEntry {
+  readonly source: SourceId;
+  /** Any version, or the entry in a file. */
+  readonly entry: EntryName & {
+    readonly title: string;
+    readonly number?: number | undefined;
+    readonly firstId?: string | undefined;
+  };
+  readonly needsUpdate?: boolean;
+}
+
+/** Finds an entry in the files of the window's projects. */
+export function findLocalAddress(
+  projects: WorkspaceProjects,
+  source: SourceId,
+  { origin, id }: Pick<EntryName, 'origin' | 'id'>,
+): LocalAddress | undefined {
+  const owner = projects.findOwner(source, origin);
+  const fileId = owner?.shares.fileIds.get(id);
+  return owner === undefined || fileId === undefined ? undefined : { source: owner.id, id: fileId };
+}
+
+/** A project never copies its own entry. A teammate's text arrives through Git, and a copy would duplicate it. */
+export function listCopyTargets(projects: WorkspaceProjects, source: SourceId, origin: string): readonly Project[] {
+  const hubId = projects.byId(source)?.connection?.hubId;
+  return projects.all.filter(
+    (project) => project.origin !== origin || (project.id !== source && project.connection?.hubId !== hubId),
+  );
+}
+
+/** Whether the user raised an entry's flag or owns the entry, and is therefore offered to clear the flag. */
+export function canClearFlag(
+  projects: WorkspaceProjects,
+  source: SourceId,
+  { origin }: Pick<EntryName, 'origin'>,
+  flag: Flag | undefined,
+): boolean {
+  const client = projects.byId(source)?.connection?.client;
+  if (flag === undefined || client === undefined) return false;
+  return projects.findOwner(source, origin) !== undefined || getPersonName(flag.client) === getPersonName(client);
+}
+
+/** Lists the ways in which a project can change the stage of its own entry. */
+export function listStageActions(
+  { kind, stage, hasDraftChange }: Pick<FeedEntry, 'kind' | 'stage' | 'hasDraftChange'>,
+  isInFile: boolean,
+): readonly ('accept' | 'restore' | 'replace')[] {
+  if (kind === 'rule' || kind === 'task') return [];
+  if (stage === 'obsolete') return ['restore'];
+  if (stage !== 'current') return ['accept'];
+  return [
+    ...(hasDraftChange ? (['accept'] as const) : []),
+    ...(isInFile && kind !== 'convention' ? (['replace'] as const) : []),
+  ];
+}

@@ -1,0 +1,59 @@
+/** Compares two texts of an entry in VS Code's diff editor. */
+import * as vscode from 'vscode';
+import { tryParseJson } from '../../core/base/try-parse-json';
+import { readContextFile } from '../../core/client/project/context-file';
+import { getLocalId } from '../../core/client/project/local-entries';
+import { getPersonName, getTitle } from '../../core/entry/entry';
+import { escapeInvisible, toSafeName } from '../../core/entry/untrusted-text';
+import { isDraft, type Version } from '../../core/review/lifecycle';
+import { toTabName } from '../common/safe-text';
+import type { WorkspaceProjects } from '../project/projects';
+import { type Comparison, findVersion } from './entry-page';
+import { findReader, readEntry, type ReadEntry } from './entry-reader';
+import { type EntryAddress, parseEntryUri } from './entry-uri';
+import { putVersionInFile } from './version-in-file';
+
+export const VERSION_SCHEME = 'ctx-hub-version';
+
+interface VersionAddress extends EntryAddress {
+  /** Shows the version in its place in the project's file, so that a block can be taken from it with one click. */
+  readonly isInFile: boolean;
+}
+
+/** A URI has no text of its own, so a retraction also empties an open diff. */
+export async function renderVersion(projects: WorkspaceProjects, uri: vscode.Uri): Promise<string | undefined> {
+  const address = parseEntryUri(uri);
+  const reader = address && (await findReader(projects, address.source));
+  const version = address && reader && (await findVersion(reader.paths, address));
+  if (address === undefined || version === undefined) return undefined;
+  const content = escapeInvisible(version.content);
+  const { isInFile } = (tryParseJson(uri.query) ?? {}) as Partial<VersionAddress>;
+  const { local } = (isInFile === true ? await readEntry(projects, address) : undefined) ?? {};
+  const file = local && (await readContextFile(local.file, local.type));
+  const entry = file?.document.entries.find((candidate) => getLocalId(candidate, address.origin) === local?.id);
+  return file && entry ? putVersionInFile(file.text, entry, content) : `${content}\n`;
+}
+
+function describeSide(side: Version | 'file'): string {
+  if (side === 'file') return 'your file';
+  return `${isDraft(side) ? 'draft ' : ''}#${side.sequence} by ${toSafeName(getPersonName(side.client ?? ''))}`;
+}
+
+export async function showComparison(
+  { reader, local, shared }: ReadEntry,
+  { before, after }: Comparison,
+): Promise<void> {
+  const isInFile = before === 'file' || after === 'file';
+  const name = toTabName(getTitle(shared?.shown.content ?? ''));
+  const toUri = (side: Version | 'file'): vscode.Uri => {
+    if (side === 'file') return vscode.Uri.file(local?.file ?? '');
+    const { origin, type, id, sequence } = side;
+    const query = JSON.stringify({ source: reader.id, origin, type, id, isInFile } satisfies VersionAddress);
+    return vscode.Uri.from({ scheme: VERSION_SCHEME, path: `/${sequence}/${name || type}.md`, query });
+  };
+  if (before === undefined) return void (await vscode.window.showTextDocument(toUri(after)));
+  const line = isInFile ? (local?.line ?? 1) - 1 : 0;
+  const title = `${describeSide(before)} ↔ ${describeSide(after)}: ${name}`;
+  const options = { preview: false, selection: new vscode.Range(line, 0, line, 0) };
+  await vscode.commands.executeCommand('vscode.diff', toUri(before), toUri(after), title, options);
+}

@@ -1,0 +1,31 @@
+/** The hover on an entry's row. */
+import * as vscode from 'vscode';
+import { getPreviewText } from '../../core/entry/entry-kind';
+import { toSingleLine } from '../../core/entry/untrusted-text';
+import type { WorkspaceProjects } from '../project/projects';
+import { readEntry } from './entry-reader';
+import { renderEntry } from './entry-renderer';
+import type { EntryRow } from './feed-model';
+
+const MAX_HOVER_LINES = 12;
+const MAX_HOVER_LENGTH = 1_200;
+
+function truncateForHover(content: string): string {
+  const leadingText = content.slice(0, MAX_HOVER_LENGTH).replace(/[\uD800-\uDBFF]$/, '');
+  const leadingLines = leadingText.split('\n', MAX_HOVER_LINES).join('\n');
+  return leadingLines.length === content.length ? content : `${leadingLines.trimEnd()}\n…`;
+}
+
+/** Shows the start of the entry. The hover has no actions, because the row's menu has them all. */
+export async function addHover(
+  projects: WorkspaceProjects,
+  item: vscode.TreeItem,
+  { source, entry }: EntryRow,
+): Promise<vscode.TreeItem> {
+  const page = await readEntry(projects, { ...entry, source });
+  const text = page && (await renderEntry(page, (content) => truncateForHover(getPreviewText(entry.kind, content))));
+  // A top-level heading is too large for a hover. The fallback is a plain string, so Markdown in it isn't rendered.
+  item.tooltip =
+    text === undefined ? toSingleLine(entry.title, 400) : new vscode.MarkdownString(text.replace('\n# ', '\n### '));
+  return item;
+}

@@ -1,0 +1,113 @@
+/** The tree items that the feed and the Projects view have in common. */
+import * as vscode from 'vscode';
+import type { EntryName } from '../../core/entry/entry';
+import { getKindInfo } from '../../core/entry/entry-kind';
+import { getWarnings } from '../../core/entry/entry-warnings';
+import { isBacklog } from '../../core/entry/read-mark';
+import { escapeLine, toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
+import { getBadgeUri } from '../common/row-badges';
+import type { WorkspaceProjects } from '../project/projects';
+import { canClearFlag, findLocalAddress, listCopyTargets, listStageActions } from './entry-actions';
+import type { FeedEntry, SourceId } from './feed-entry';
+import type { EntryRow } from './feed-model';
+import { formatRelativeTime, formatShortAge } from './relative-time';
+
+const UNREAD_COLOR = 'list.highlightForeground';
+const OBSOLETE_COLOR = 'descriptionForeground';
+export const ATTENTION_COLOR = new vscode.ThemeColor('list.warningForeground');
+
+export const STAGE_ICONS = {
+  draft: 'git-pull-request-draft',
+  proposed: 'question',
+  current: undefined,
+  obsolete: 'archive',
+} as const;
+
+/** A sidebar cuts a row off on the right, which is where a right-to-left title starts. */
+const MAX_RTL_TITLE_LENGTH = 30;
+
+/** Wraps right-to-left titles in bidi isolates, so the description appears next to the title instead of inside it. */
+export function toRowLabel(markdown: string): string {
+  const title = toPlainTitle(markdown);
+  if (!/[\u0590-\u08ff]/.test(title)) return title;
+  return `\u2068${/^\P{L}*[\u0590-\u08ff]/u.test(title) ? toSingleLine(title, MAX_RTL_TITLE_LENGTH) : title}\u2069`;
+}
+
+export const createOpenCommand = (source: SourceId, entry: EntryName & { readonly title: string }): vscode.Command => ({
+  command: 'ctxHub.feed.openEntry',
+  title: 'Open',
+  arguments: [{ source, entry }],
+});
+
+export const createLoadMoreItem = (group: string): vscode.TreeItem =>
+  Object.assign(new vscode.TreeItem('Load more'), {
+    id: `more:${group}`,
+    iconPath: new vscode.ThemeIcon('ellipsis'),
+    command: { command: 'ctxHub.feed.loadMore', title: 'Load more', arguments: [group] },
+  });
+
+/** Without "written", an age of three years would contradict the heading "Today". */
+function describeTime(entry: FeedEntry): readonly [prefix: string, timestamp: string] {
+  if (isBacklog(entry)) return ['written ', entry.writtenAt];
+  return [entry.isMerged ? 'merged ' : entry.supersedes === undefined ? '' : 'updated ', entry.receivedAt];
+}
+
+/** Lists the words that the manifest's menus test. */
+function listCapabilities({ source, entry, unread, needsAnswer }: EntryRow, projects: WorkspaceProjects): string[] {
+  const owner = projects.findOwner(source, entry.origin);
+  const local = findLocalAddress(projects, source, entry);
+  const state = local && owner?.shares.states[local.id]?.state;
+  const capabilities = {
+    unread,
+    flagged: needsAnswer === true,
+    editable: local !== undefined,
+    copyable: listCopyTargets(projects, source, entry.origin).length > 0,
+    clearable: canClearFlag(projects, source, entry, entry.flag),
+    comparable: entry.supersedes !== undefined || entry.stage === 'proposed' || (state ?? 'shared') !== 'shared',
+    // A project can't follow itself.
+    followable: entry.kind === 'rule' && (owner === undefined || projects.listPeers(source, entry.origin).length > 0),
+    rule: entry.kind === 'rule',
+  };
+  return [
+    ...Object.entries(capabilities).flatMap(([name, isTrue]) => (isTrue ? name : [])),
+    ...(owner === undefined ? [] : listStageActions(entry, local !== undefined)),
+  ];
+}
+
+/**
+ * Builds an entry's row. Most titles fill the sidebar, so the icon shows the state, and the badge shows the project.
+ * @param initials the badge. Without it, the row is listed under its project, and doesn't name that again.
+ */
+export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, initials?: string): vscode.TreeItem {
+  const { source, entry, unread, needsUpdate = false, needsAnswer = false } = row;
+  const { kind, origin, stage, flag, title } = entry;
+  const warnings = getWarnings({ flag, replaced_for: projects.byId(source)?.getReports(entry).replaced_for });
+  const local = findLocalAddress(projects, source, entry);
+  const state = local && projects.byId(local.source)?.shares.states[local.id]?.state;
+  const labels = [
+    ...(needsUpdate ? ['update available'] : []),
+    ...entry.labels,
+    ...warnings.map(({ label, text }) => (needsAnswer ? text : label)),
+    // The other share states have a row under "Needs you".
+    ...(state === 'behind' && !entry.hasDraftChange ? ['not in your files yet'] : []),
+  ];
+  const [prefix, timestamp] = initials === undefined ? ['', entry.writtenAt] : describeTime(entry);
+  const timeArguments = [timestamp, Date.now(), vscode.env.language] as const;
+  const details = [...(initials === undefined ? [] : [escapeLine(origin)]), prefix + formatShortAge(...timeArguments)];
+  const stateIcon = needsUpdate ? 'sync' : STAGE_ICONS[entry.hasDraftChange ? 'draft' : stage];
+  const icon = (warnings.length > 0 ? 'warning' : stateIcon) ?? getKindInfo(kind).icon;
+  const color = unread ? UNREAD_COLOR : stage === 'obsolete' ? OBSOLETE_COLOR : undefined;
+  const iconColor = needsAnswer ? ATTENTION_COLOR : color && new vscode.ThemeColor(color);
+  const spokenDetails = [prefix + formatRelativeTime(...timeArguments), ...(unread ? ['unread'] : []), ...labels];
+  return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
+    id: `${origin}/${entry.firstId}${initials === undefined ? `@${source}` : ''}`,
+    resourceUri: initials === undefined || needsAnswer ? undefined : getBadgeUri(initials, color),
+    description: [...labels, ...details].join(' · '),
+    iconPath: new vscode.ThemeIcon(icon, iconColor),
+    contextValue: ['entry', ...listCapabilities(row, projects)].join('.'),
+    accessibilityInformation: {
+      label: `${kind} from ${escapeLine(origin)}, ${spokenDetails.join(', ')}: ${toPlainTitle(title)}`,
+    },
+    command: { command: 'ctxHub.feed.openEntry', title: 'Open', arguments: [row] },
+  });
+}

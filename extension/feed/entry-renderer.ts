@@ -1,0 +1,127 @@
+/** Renders an entry for its page or its hover, with links to the entries and files that it mentions. */
+import { loadPathTargets } from '../../core/client/query/local-paths';
+import { loadReferencedEntries } from '../../core/client/query/reference-titles';
+import { ENTRY_TYPES, getTitle, type StoredEntry } from '../../core/entry/entry';
+import { getEntryKind } from '../../core/entry/entry-kind';
+import { getStage } from '../../core/entry/stage';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { toReaderFields } from '../../core/review/lifecycle';
+import { findReferences } from '../../core/review/references';
+import { toMessageText } from '../common/safe-text';
+import { describeShare } from '../language/share-states';
+import { listStageActions } from './entry-actions';
+import type { EntryLinks, PathLink } from './entry-markdown';
+import { findOpenChange, hasUnsentText } from './entry-page';
+import type { EntryReader, ReadEntry } from './entry-reader';
+import { buildEntryHref } from './entry-uri';
+import { buildActionHref, buildFileHref, type PageAction } from './page-links';
+import { type PageExtras, renderEntryDocument, renderEntryMarkdown } from './page-markdown';
+
+const ACTION_TITLES = {
+  compare: 'Compare',
+  accept: 'Accept…',
+  restore: 'Restore…',
+  edit: 'Edit',
+  replace: 'Replace…',
+} as const satisfies Partial<Record<PageAction, string>>;
+
+/** Looks up the entries that an entry refers to, among those that the project can read. */
+async function loadReferences(
+  { paths, origin: project }: EntryReader,
+  { origin: owner, content }: Pick<StoredEntry, 'origin' | 'content'>,
+): Promise<EntryLinks['resolve']> {
+  const scope = { types: ENTRY_TYPES, project, includesArchived: true, env: process.env, onWarning: () => undefined };
+  const findReferenced = await loadReferencedEntries(findReferences(content), paths, scope);
+  return ({ origin = owner, id }) => {
+    const referencedEntry = findReferenced(origin, id);
+    return referencedEntry && { ...referencedEntry, origin };
+  };
+}
+
+/** A path leads to a shared record, or else to the local file, or else to the code host. */
+async function loadPathLinks(
+  { id: source, paths, origin: project }: EntryReader,
+  entry: Pick<StoredEntry, 'origin' | 'id' | 'content'>,
+): Promise<ReadonlyMap<string, PathLink>> {
+  const pathLinks = new Map<string, PathLink>();
+  for (const [text, target] of await loadPathTargets({ paths, project, env: process.env }, entry)) {
+    const { path, record, url } = target;
+    const fileHref = buildFileHref(source, entry.origin, target);
+    if (record !== undefined) {
+      const title = getTitle(record.content);
+      const href = buildEntryHref(source, { ...record, title });
+      pathLinks.set(text, { href, tooltip: `Decision #${record.sequence}, from ${path}`, title: toPlainTitle(title) });
+    } else if (fileHref !== undefined)
+      pathLinks.set(text, { href: fileHref, tooltip: `Open ${path} in ${entry.origin}` });
+    else if (url !== undefined) pathLinks.set(text, { href: url, tooltip: url, host: new URL(url).host });
+  }
+  return pathLinks;
+}
+
+function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
+  const { shared, local, owner } = entry;
+  const text = shared?.newest ?? local;
+  if (text === undefined) return [];
+  const { stage = getStage(text), draft, proposed } = shared?.fields ?? {};
+  const facts = { kind: getEntryKind(text), stage, hasDraftChange: Boolean(proposed && draft?.branch !== undefined) };
+  return [
+    ...(findOpenChange(entry) === undefined ? [] : (['compare'] as const)),
+    ...(local === undefined ? [] : (['edit'] as const)),
+    ...(owner === undefined ? [] : listStageActions(facts, local !== undefined)),
+  ];
+}
+
+/** A teammate's text can't be taken from the page, so the page says how it will arrive. */
+function describeArrival({ shared, local, owner, share }: ReadEntry): string | undefined {
+  if (owner === undefined || shared === undefined || getEntryKind(shared.newest) === 'rule') return undefined;
+  if (local === undefined) return "This entry isn't in your files. Entries of this project arrive through Git.";
+  if (share?.state !== 'behind' || share.newerVersion?.draft !== undefined) return undefined;
+  return `The new text arrives through Git. Pull${share.newerVersion?.merged === true ? ' to get it' : ' once it is merged'}.`;
+}
+
+/** @param getExcerpt selects the part of the content to show in a hover, which can't follow a page's links */
+export async function renderEntry(entry: ReadEntry, getExcerpt?: (content: string) => string): Promise<string> {
+  const { reader, owner, shared, local, share } = entry;
+  const version = shared?.newest ?? (local && { ...local, origin: owner?.origin ?? reader.origin });
+  if (version === undefined) return '';
+  const { origin, type, id } = version;
+  const fields = shared && toReaderFields(shared);
+  const fullText = (hasUnsentText(entry) ? local?.content : undefined) ?? fields?.content ?? version.content;
+  const { flag = shared && reader.getReports(shared.shown).flag, replaced_for } = reader.getReports(version);
+  // The note on a draft already says what a newer version did.
+  const isExplained = share?.state === 'behind' && fields?.draft !== undefined;
+  const shown = {
+    ...{ origin, flag, replaced_for, content: getExcerpt?.(fullText) ?? fullText },
+    ...(!isExplained && { share_state: share?.state, newer_version: share?.newerVersion }),
+  };
+  const resolve = await loadReferences(reader, shown);
+  const links: EntryLinks = getExcerpt
+    ? { resolve }
+    : {
+        resolve,
+        getHref: (linked) => buildEntryHref(reader.id, linked),
+        paths: await loadPathLinks(reader, { ...shown, id }),
+      };
+  const { number, first_id: firstId } = fields ?? {};
+  const selected = {
+    source: reader.id,
+    entry: { origin, type, id, number, firstId, title: getTitle(shared?.shown.content ?? fullText) },
+  };
+  const extras: PageExtras = getExcerpt
+    ? {}
+    : {
+        notice: describeArrival(entry),
+        actions: listActions(entry).map((action) => [ACTION_TITLES[action], buildActionHref(action, selected)]),
+        history: shared && {
+          ...shared.history,
+          getHref: (versionId) => buildActionHref('history', selected, versionId),
+        },
+      };
+  if (shared !== undefined)
+    return renderEntryDocument({ ...shared.newest, ...fields, ...shown }, links, {
+      ...extras,
+      isOwn: owner !== undefined,
+    });
+  const note = share === undefined ? 'From this project. Not shared yet.' : toMessageText(describeShare(share), 400);
+  return renderEntryMarkdown({ type, ...shown }, [], note, links, extras);
+}

@@ -1,0 +1,23 @@
+/** What the user wants the feed to show. This module has no side effects. */
+import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
+
+export interface FeedFilter {
+  readonly unreadOnly: boolean;
+  /** An empty list matches everything, as it does in `projects`. */
+  readonly kinds: readonly EntryKind[];
+  readonly projects: readonly string[];
+  /** Unlike the rest of the filter, hidden projects are remembered, and their entries don't count as unread. */
+  readonly hidden: readonly string[];
+}
+
+export const SHOW_ALL: FeedFilter = { unreadOnly: false, kinds: [], projects: [], hidden: [] };
+
+/** @returns an empty string if the filter shows everything */
+export function describeFilter({ unreadOnly, kinds, projects, hidden }: FeedFilter): string {
+  const kindNames = kinds.map((kind) => getKindInfo(kind).plural.toLowerCase());
+  const shown = [...(unreadOnly ? ['unread'] : []), ...kindNames, ...projects];
+  return [
+    ...(shown.length === 0 ? [] : [`only ${shown.join(', ')}`]),
+    ...(hidden.length === 0 ? [] : [`${hidden.join(', ')} hidden`]),
+  ].join(' · ');
+}

@@ -1,0 +1,131 @@
+/** The rows under "Needs you" for entries on which a project's files and the hub differ. */
+import * as vscode from 'vscode';
+import { pluralize } from '../../core/base/units';
+import { type EntryName, getPersonName } from '../../core/entry/entry';
+import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
+import type { ShareState } from '../../core/entry/share-state';
+import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
+import type { Project } from '../project/project';
+import type { UnsharedEntry } from '../share/unshared-entries';
+import { ATTENTION_COLOR, createOpenCommand, toRowLabel } from './entry-item';
+import type { SourceId } from './feed-entry';
+
+export interface UnsharedRow extends Pick<UnsharedEntry, 'state' | 'isUnfinished'> {
+  readonly kind: 'unshared';
+  readonly source: SourceId;
+  readonly entry: EntryName & { readonly title: string; readonly kind: EntryKind };
+  /** Absent if no file has it. */
+  readonly location: { readonly file: string; readonly line: number } | undefined;
+  /** Who shared the version that the file doesn't have. */
+  readonly editor: string | undefined;
+  /** The project's name, if the window has several projects. */
+  readonly project: string | undefined;
+}
+
+/** Stands for many rows that all need the same. */
+export interface SummaryRow {
+  readonly kind: 'summary';
+  readonly state: 'local' | 'pending';
+  readonly count: number;
+}
+
+const MAX_SIMILAR_ROWS = 3;
+
+export function toUnsharedRow(owner: Project, unshared: UnsharedEntry, namesProject: boolean): UnsharedRow {
+  const { id, type, kind, title, state, isUnfinished, location, newerVersion } = unshared;
+  return {
+    kind: 'unshared',
+    source: owner.id,
+    entry: { id, type, kind, title, origin: owner.origin },
+    state,
+    isUnfinished,
+    location: location && { file: location.file, line: location.line },
+    editor: newerVersion?.client && toSafeName(getPersonName(newerVersion.client)),
+    project: namesProject ? owner.name : undefined,
+  };
+}
+
+/** Puts what needs a decision first, and folds many unshared or pending entries into one row. */
+export function summarizeRows(rows: readonly UnsharedRow[]): (UnsharedRow | SummaryRow)[] {
+  const pending = rows.filter(({ state }) => state === 'pending');
+  const unshared = rows.filter(({ state, isUnfinished }) => ['local', 'edited'].includes(state) && !isUnfinished);
+  const similarRows = new Set([...pending, ...unshared]);
+  const fold = (similar: UnsharedRow[], state: SummaryRow['state']): (UnsharedRow | SummaryRow)[] =>
+    similar.length > MAX_SIMILAR_ROWS ? [{ kind: 'summary', state, count: similar.length }] : similar;
+  return [...rows.filter((row) => !similarRows.has(row)), ...fold(unshared, 'local'), ...fold(pending, 'pending')];
+}
+
+interface RowDisplay {
+  readonly icon: string;
+  readonly label: string;
+  readonly explanation: string;
+  readonly isProblem?: true;
+}
+
+const UNFINISHED_DISPLAY: RowDisplay = { icon: 'edit', label: 'unfinished', explanation: 'Not finished' };
+const LOCAL_DISPLAY: RowDisplay = { icon: 'cloud-upload', label: 'not shared', explanation: 'Never shared' };
+const STATE_DISPLAY: Readonly<Partial<Record<ShareState, RowDisplay>>> = {
+  pending: { icon: 'clock', label: 'pending', explanation: 'It will be sent when the hub is reachable' },
+  edited: { icon: 'diff-modified', label: 'edited', explanation: 'Edited since it was shared' },
+  rejected: { icon: 'error', label: 'rejected', explanation: 'Rejected by the hub', isProblem: true },
+  diverged: {
+    icon: 'git-merge',
+    label: 'conflict',
+    explanation: 'Edited here and in a newer version',
+    isProblem: true,
+  },
+  deleted: { icon: 'diff-removed', label: 'deleted', explanation: 'Deleted here, but other projects still see it' },
+  unmerged: {
+    icon: 'git-branch',
+    label: 'never merged',
+    explanation: 'Shared, but never merged into the default branch',
+  },
+};
+
+/** The first word names the row's inline action. */
+function getContextValue({ entry: { kind }, state, isUnfinished, location }: UnsharedRow): string {
+  const suffix = kind === 'rule' ? '.rule' : location === undefined ? '' : '.editable';
+  if (state === 'unmerged' || (state === 'deleted' && kind !== 'rule')) return `undecided${suffix}`;
+  if (state === 'diverged') return `conflict${suffix}`;
+  if (state === 'pending') return `pending${suffix}`;
+  return `unshared${isUnfinished ? '.draft' : ''}${suffix}${state === 'edited' && kind !== 'rule' ? '.comparable' : ''}`;
+}
+
+/** A template and a rule are opened in their file, because there is more to do there. */
+function createRowCommand({ source, entry, location, isUnfinished }: UnsharedRow): vscode.Command {
+  if (location === undefined || !(isUnfinished || entry.kind === 'rule')) return createOpenCommand(source, entry);
+  const selection = new vscode.Range(location.line - 1, 0, location.line - 1, 0);
+  return { command: 'vscode.open', title: 'Open', arguments: [vscode.Uri.file(location.file), { selection }] };
+}
+
+export function createUnsharedItem(row: UnsharedRow): vscode.TreeItem {
+  const { entry, state, isUnfinished, editor, project } = row;
+  const display = (isUnfinished ? UNFINISHED_DISPLAY : STATE_DISPLAY[state]) ?? LOCAL_DISPLAY;
+  const rival = state === 'diverged' ? editor : undefined;
+  const [label, explanation] =
+    rival === undefined
+      ? [display.label, display.explanation]
+      : [`conflict with ${rival}`, `${display.explanation} by ${rival}`];
+  const summary = `${getKindInfo(entry.kind).name}: ${toPlainTitle(entry.title)}. ${explanation}.`;
+  return Object.assign(new vscode.TreeItem(toRowLabel(entry.title)), {
+    description: [label, project].filter((detail) => detail !== undefined).join(' · '),
+    iconPath: new vscode.ThemeIcon(display.icon, display.isProblem && ATTENTION_COLOR),
+    contextValue: getContextValue(row),
+    tooltip: summary,
+    accessibilityInformation: { label: summary },
+    command: createRowCommand(row),
+  });
+}
+
+export function createSummaryItem({ state, count }: SummaryRow): vscode.TreeItem {
+  const { icon, label } = STATE_DISPLAY[state] ?? LOCAL_DISPLAY;
+  return Object.assign(new vscode.TreeItem(`${pluralize(count, 'entry', 'entries')} ${label}`), {
+    id: `summary:${state}`,
+    iconPath: new vscode.ThemeIcon(icon),
+    contextValue: state === 'pending' ? 'pending' : 'summary',
+    command:
+      state === 'pending'
+        ? { command: 'ctxHub.feed.retry', title: 'Retry' }
+        : { command: 'ctxHub.shareUnshared', title: 'Share Entries…' },
+  });
+}

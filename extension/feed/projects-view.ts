@@ -1,0 +1,261 @@
+/** Shows what currently applies in each project. It loads only the nodes that the user has expanded. */
+import * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
+import { pluralize } from '../../core/base/units';
+import type { ProjectEntry } from '../../core/client/query/load-entries';
+import { reviewProject } from '../../core/client/query/review';
+import type { EntryName } from '../../core/entry/entry';
+import { getKindInfo, isEntryKind } from '../../core/entry/entry-kind';
+import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
+import type { ReviewFinding } from '../../core/review/findings';
+import { coalesce } from '../common/coalesce';
+import { getBadgeUri } from '../common/row-badges';
+import { throttle } from '../common/throttle';
+import { getSetting } from '../common/vscode-helpers';
+import type { Project } from '../project/project';
+import type { WorkspaceProjects } from '../project/projects';
+import { addHover } from './entry-hover';
+import { createEntryItem, createLoadMoreItem, createOpenCommand, toRowLabel } from './entry-item';
+import type { FeedController } from './feed-controller';
+import { findCache, loadFeedEntries, type SourceId } from './feed-entry';
+import type { EntryRow, FeedModel } from './feed-model';
+import { type Category, loadProjectContents } from './project-contents';
+import { TreeChanges } from './tree-changes';
+
+const RELOAD_THROTTLE_MS = 1_000;
+const STAGE_NAMES = { proposed: 'Proposals', draft: 'Drafts', obsolete: 'Obsolete' };
+
+interface ProjectNode {
+  readonly kind: 'project';
+  readonly id: string;
+  readonly source: SourceId;
+  readonly origin: string;
+  readonly count: number;
+  readonly isOwn: boolean;
+}
+
+interface CategoryNode {
+  readonly kind: 'category';
+  readonly id: string;
+  readonly source: SourceId;
+  readonly category: Category;
+  readonly sequences: readonly number[];
+}
+
+/** A local entry that may be out of date. */
+interface ReviewNode extends Pick<ReviewFinding<ProjectEntry>, 'why'> {
+  readonly kind: 'review';
+  readonly source: SourceId;
+  readonly entry: EntryName & { readonly title: string };
+}
+
+type ParentNode =
+  | ProjectNode
+  | CategoryNode
+  | { readonly kind: 'reviewGroup'; readonly id: string; readonly nodes: readonly ReviewNode[] };
+type ProjectsNode = ParentNode | EntryRow | ReviewNode | { readonly kind: 'more'; readonly group: string };
+
+const isParent = (node: ProjectsNode): node is ParentNode => 'id' in node;
+
+function createParentItem(id: string, name: string, count: number, isOpen = false): vscode.TreeItem {
+  const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
+  return Object.assign(new vscode.TreeItem(name, isOpen ? Expanded : Collapsed), {
+    id,
+    description: String(count),
+    tooltip: name,
+    accessibilityInformation: { label: `${name}, ${pluralize(count, 'entry', 'entries')}` },
+  });
+}
+
+const createReviewItem = ({ source, entry, why }: ReviewNode): vscode.TreeItem =>
+  Object.assign(new vscode.TreeItem(toRowLabel(entry.title)), {
+    description: toSingleLine(why[0] ?? ''),
+    contextValue: 'review.editable',
+    tooltip: why.map((reason) => toSingleLine(reason)).join('\n'),
+    iconPath: new vscode.ThemeIcon(getKindInfo(entry.type).icon),
+    command: createOpenCommand(source, entry),
+  });
+
+/** Requires workspace trust, because a repository's Git config can run arbitrary commands. */
+async function findStale({ id: source, paths, origin }: Project): Promise<ReviewNode[]> {
+  if (!vscode.workspace.isTrusted) return [];
+  const scope = { project: origin, env: process.env, onWarning: () => undefined };
+  // The feed has rows for the share states.
+  const findings = await reviewProject(paths, scope, new Date(), false);
+  return findings.map(({ entry: { id, type, title }, why }) => ({
+    kind: 'review',
+    source,
+    entry: { id, type, title, origin },
+    why,
+  }));
+}
+
+export class ProjectsView implements vscode.Disposable {
+  private readonly changeEmitter = new vscode.EventEmitter<ProjectsNode[] | undefined>();
+  /** The children of the nodes that were ever expanded, by their parent's ID. */
+  private readonly loadedChildren = new Map<string, readonly ProjectsNode[]>();
+  /** These nodes aren't reloaded until they are expanded again. */
+  private readonly collapsedIds = new Set<string>();
+  private readonly pageCounts = new Map<string, number>();
+  private readonly treeChanges = new TreeChanges<ProjectsNode>({
+    getChildren: (node) => this.listChildren(node),
+    getTreeItem: (node) => this.getTreeItem(node),
+  });
+  private readonly tree = vscode.window.createTreeView<ProjectsNode>('ctxHub.projects', {
+    showCollapseAll: true,
+    treeDataProvider: {
+      onDidChangeTreeData: this.changeEmitter.event,
+      getChildren: (node) => this.getChildren(node),
+      getTreeItem: (node) => this.getTreeItem(node),
+      // Only projects are revealed.
+      getParent: () => undefined,
+      resolveTreeItem: (item, node) => (node.kind === 'entry' ? addHover(this.projects, item, node) : item),
+    },
+  });
+  private readonly loader = coalesce(() => this.reload());
+  private readonly reloadThrottle = throttle(RELOAD_THROTTLE_MS, this.loader.request);
+  private readonly subscriptions: vscode.Disposable;
+
+  constructor(
+    private readonly projects: WorkspaceProjects,
+    private readonly model: FeedModel,
+    feed: FeedController,
+    private readonly log: vscode.LogOutputChannel,
+  ) {
+    const knownShares = new WeakSet<Project['shares']>();
+    this.subscriptions = vscode.Disposable.from(
+      ...[this.tree, this.changeEmitter],
+      feed.onDidLoad(this.reloadThrottle.changed),
+      projects.onDidChange((project) => {
+        if (project === undefined || knownShares.has(project.shares)) return;
+        knownShares.add(project.shares);
+        this.reloadThrottle.changed();
+      }),
+      this.tree.onDidChangeVisibility(this.reloadThrottle.changed),
+      this.tree.onDidExpandElement(({ element }) => {
+        if (isParent(element) && this.collapsedIds.delete(element.id)) this.loader.request();
+      }),
+      this.tree.onDidCollapseElement(({ element }) => isParent(element) && this.collapsedIds.add(element.id)),
+    );
+  }
+
+  async getChildren(node?: ProjectsNode): Promise<ProjectsNode[]> {
+    if (node !== undefined && isParent(node) && !this.loadedChildren.has(node.id))
+      this.loadedChildren.set(node.id, await this.loadChildren(node));
+    return this.treeChanges.getChildren(node);
+  }
+
+  getTreeItem(node: ProjectsNode): vscode.TreeItem {
+    switch (node.kind) {
+      case 'project':
+        return Object.assign(createParentItem(node.id, escapeLine(node.origin), node.count), {
+          description: `${node.isOwn ? 'this project · ' : ''}${node.count}`,
+          resourceUri: getBadgeUri(this.model.getInitials(node.origin)),
+          iconPath: new vscode.ThemeIcon('repo'),
+          contextValue: this.model.filter.hidden.includes(node.origin) ? 'hiddenProject' : 'project',
+        });
+      case 'category': {
+        const { id, category, sequences } = node;
+        const name = isEntryKind(category) ? getKindInfo(category).plural : STAGE_NAMES[category];
+        return createParentItem(id, name, sequences.length, category === 'decision');
+      }
+      case 'entry':
+        return createEntryItem(node, this.projects);
+      case 'reviewGroup':
+        return createParentItem(node.id, 'Needs review', node.nodes.length);
+      case 'review':
+        return createReviewItem(node);
+      case 'more':
+        return createLoadMoreItem(node.group);
+    }
+  }
+
+  async reveal({ source, origin }: Pick<ProjectNode, 'source' | 'origin'>): Promise<void> {
+    const id = this.getProjectId(source, origin);
+    const node = this.listProjects().find((project) => project.id === id);
+    if (node !== undefined) await this.tree.reveal(node, { expand: true, focus: true });
+  }
+
+  /** @returns false if the group isn't one of this view's */
+  loadMore(group: string): boolean {
+    if (!this.loadedChildren.has(group)) return false;
+    this.pageCounts.set(group, (this.pageCounts.get(group) ?? 1) + 1);
+    this.loader.request();
+    return true;
+  }
+
+  dispose(): void {
+    this.reloadThrottle.close();
+    this.loader.close();
+    this.subscriptions.dispose();
+  }
+
+  private getProjectId(source: SourceId, origin: string): string {
+    return `${this.projects.byId(source)?.connection?.hubId ?? ''} ${origin}`;
+  }
+
+  /** Lists the window's own projects first. A project is read through the connection that has most of its entries. */
+  private listProjects(): ProjectNode[] {
+    const nodes = new Map<string, ProjectNode>();
+    for (const { id: source } of this.projects.all) {
+      for (const [origin, count] of this.model.getPage(source).counts) {
+        const [id, isOwn] = [this.getProjectId(source, origin), this.projects.findOwner(source, origin) !== undefined];
+        if (count > (nodes.get(id)?.count ?? 0)) nodes.set(id, { kind: 'project', id, source, origin, count, isOwn });
+      }
+    }
+    return [...nodes.values()].sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || a.origin.localeCompare(b.origin));
+  }
+
+  private listChildren(node?: ProjectsNode): ProjectsNode[] {
+    if (node === undefined) return this.listProjects();
+    return isParent(node) ? [...(this.loadedChildren.get(node.id) ?? [])] : [];
+  }
+
+  /** @throws HubError if the connection or the cache is unusable. VS Code shows the message. */
+  private async loadChildren(node: ParentNode): Promise<readonly ProjectsNode[]> {
+    const limit = (this.pageCounts.get(node.id) ?? 1) * getSetting('ctxHub.feed.pageSize');
+    const addMore = (nodes: readonly ProjectsNode[], total: number): readonly ProjectsNode[] =>
+      total > limit ? [...nodes, { kind: 'more', group: node.id }] : nodes;
+    if (node.kind === 'reviewGroup') return addMore(node.nodes.slice(0, limit), node.nodes.length);
+    const { source } = node;
+    const paths = this.projects.byId(source)?.paths;
+    const cache = paths && (await findCache(paths));
+    if (cache === undefined) return [];
+    if (node.kind === 'category') {
+      const entries = await loadFeedEntries(cache, node.sequences.slice(0, limit));
+      const rows = entries.map((entry): EntryRow => ({ kind: 'entry', source, entry, unread: false }));
+      return addMore(rows, node.sequences.length);
+    }
+    const owner = this.projects.findOwner(source, node.origin);
+    const [contents, stale] = [await loadProjectContents(cache, node.origin), owner ? await findStale(owner) : []];
+    return [
+      ...contents.map(([category, sequences]): CategoryNode => ({
+        kind: 'category',
+        id: `${node.id} ${category}`,
+        source,
+        category,
+        sequences,
+      })),
+      ...(stale.length === 0 ? [] : [{ kind: 'reviewGroup', id: `${node.id} review`, nodes: stale } as const]),
+    ];
+  }
+
+  /** Reloads what is on the screen, and redraws what has changed. */
+  private async reload(): Promise<void> {
+    if (!this.tree.visible) return;
+    const parents: ParentNode[] = this.listProjects();
+    try {
+      // The list grows during this loop.
+      for (const parent of parents) {
+        if (!this.loadedChildren.has(parent.id) || this.collapsedIds.has(parent.id)) continue;
+        const children = await this.loadChildren(parent);
+        this.loadedChildren.set(parent.id, children);
+        parents.push(...children.filter(isParent));
+      }
+    } catch (error) {
+      this.log.warn(`can't reload the Projects view: ${getErrorMessage(error)}`);
+    }
+    const changedNodes = this.treeChanges.findChanged();
+    if (changedNodes?.length !== 0) this.changeEmitter.fire(changedNodes);
+  }
+}

@@ -1,0 +1,20 @@
+/** Shows how a file would look with another version of one of its entries. This module has no side effects. */
+import { renderIdComment } from '../../core/markdown/comments';
+import { splitContent } from '../../core/markdown/draft';
+import { applySplice, detectLineEnding } from '../../core/markdown/insert';
+import { getBodyIndent } from '../../core/markdown/metadata-fields';
+import type { ContextEntry } from '../../core/markdown/model';
+import { hasHeadingEntries } from '../../core/markdown/parse';
+
+/** Keeps what isn't shared, such as the date, the ID and the tags, so that only the texts differ. */
+export function putVersionInFile(fileText: string, entry: ContextEntry, content: string): string {
+  const { type, id, span, titleSpan } = entry;
+  const { title, body } = splitContent(content);
+  const [restOfLine = ''] = fileText.slice(titleSpan.end, span.end).split(/[\r\n]/, 1);
+  const paragraphs = [
+    fileText.slice(span.start, titleSpan.start) + title + restOfLine,
+    ...(hasHeadingEntries(type) && id !== undefined ? [renderIdComment(id)] : []),
+    ...(body === undefined ? [] : [body.replaceAll(/^(?=.)/gm, getBodyIndent(type, fileText, entry))]),
+  ];
+  return applySplice(fileText, { span, text: paragraphs.join('\n\n').replaceAll('\n', detectLineEnding(fileText)) });
+}

@@ -1,0 +1,198 @@
+/** Two users take a decision through its life in the workbench. Only Git runs outside it. */
+import assert from 'node:assert/strict';
+import type { Locator } from 'playwright-core';
+import { commit, git } from '../../../support/git';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { removeTempDirs, until } from '../../../support/processes';
+import { type CliProject, connect, logOf, newProject } from '../../../support/projects';
+import { story } from '../../../support/story';
+import { createTwoClones, json, output } from '../../../support/two-clones';
+import { Driver } from '../support/driver';
+import { uiSetup } from '../support/ui-setup';
+import { openWorkbench, type Workbench } from '../support/workbench';
+
+const [FIRST, SECOND, THIRD] = ['Payment timeout', 'Wait a minute for banks', 'Queue slow charges'];
+
+story('the life of a decision', function () {
+  this.timeout(600_000);
+
+  let bench: Workbench;
+  let hub: HubProcess;
+  let team: Awaited<ReturnType<typeof createTwoClones>>;
+  let reader: CliProject;
+  let ada: Driver;
+  let bob: Driver;
+  const { shots, ...setup } = uiSetup();
+
+  async function open(folder: string): Promise<Driver> {
+    const driver = new Driver(await bench.openWindow({ open: folder }), shots);
+    await driver.ready();
+    await driver.connected();
+    await driver.openFeed();
+    return driver;
+  }
+
+  const entryRow = ({ page }: Driver, title: string): Locator =>
+    page.locator(`.sidebar .monaco-list-row[aria-label^="decision from"][aria-label*="${title}"]`).first();
+  const diffLine = ({ page }: Driver, side: 'original' | 'modified', text: RegExp): Locator =>
+    page.locator(`.monaco-diff-editor:visible .editor.${side} .view-line`, { hasText: text }).first();
+
+  async function openPage(window: Driver, title: string): Promise<void> {
+    await window.palette('Close All Editors', 'View');
+    await entryRow(window, title).click();
+    await window.webview.locator('h1', { hasText: title }).waitFor();
+  }
+
+  const clickLink = (window: Driver, name: string): Promise<void> =>
+    window.webview.getByRole('link', { name, exact: true }).first().click();
+
+  async function assertCurrent(title: string): Promise<void> {
+    await until(`a reader in another repository gets only "${title}"`, async () => {
+      await output(reader, 'sync');
+      const { entries } = await json<{ entries: { title: string }[] }>(reader, 'list', '--status', 'current');
+      return entries.map((entry) => entry.title).join() === title;
+    });
+  }
+
+  function handOver(from: CliProject, to: CliProject): void {
+    commit(from);
+    git(from, 'push', '-q');
+    git(to, 'pull', '-q');
+  }
+
+  async function writeReplacement(window: Driver, old: string, ...texts: string[]): Promise<void> {
+    await openPage(window, old);
+    await clickLink(window, 'Replace…');
+    await window.page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
+    await window.page.locator('.editor-instance .monaco-editor.focused').waitFor();
+    await window.fillIn(...texts);
+    await window.palette('Share This Entry');
+  }
+
+  async function retype(window: Driver, oldText: string, newText: string): Promise<void> {
+    const { page } = window;
+    await page.keyboard.press('Control+F');
+    await page.keyboard.insertText(oldText);
+    await page.locator('.find-widget.visible .matchesCount', { hasText: '1 of 1' }).waitFor();
+    await page.keyboard.press('Escape');
+    await page.keyboard.insertText(newText);
+    await page.keyboard.press('Control+S');
+  }
+
+  before(async () => {
+    const settings = { 'diffEditor.useInlineViewWhenSpaceIsLimited': false };
+    [bench, hub, reader] = await Promise.all([openWorkbench({ ...setup, settings }), startHub(), newProject('web')]);
+    team = await createTwoClones(hub, 'shop', bench.home);
+    await connect(reader, hub);
+    [ada, bob] = await Promise.all([open(team.ada.dir), open(team.bob.dir)]);
+  });
+
+  afterEach(async function () {
+    if (this.currentTest?.state !== 'failed') return;
+    await ada.saveScreenshot('failed-decisions-ada').catch(() => undefined);
+    await bob.saveScreenshot('failed-decisions-bob').catch(() => undefined);
+  });
+
+  after(async () => {
+    await (bench as Workbench | undefined)?.close();
+    await (hub as HubProcess | undefined)?.kill9();
+    removeTempDirs();
+  });
+
+  it('proposes a replacement, which changes nothing yet', async () => {
+    await writeReplacement(bob, FIRST, SECOND, 'Some banks need longer.', '', '', '', 'Proposed');
+    await bob.clickDialog('Share');
+    await entryRow(ada, SECOND).locator('.codicon-question').waitFor();
+    await assertCurrent(FIRST);
+  });
+
+  it('compares the proposal with the decision, and accepts it', async () => {
+    handOver(team.bob, team.ada);
+    await openPage(ada, SECOND);
+    await ada.webview.locator('blockquote', { hasText: "doesn't apply until it is accepted" }).waitFor();
+    await ada.screenshot('80-proposal');
+    await clickLink(ada, 'Compare');
+    await diffLine(ada, 'original', /thirty\sseconds/).waitFor();
+    await diffLine(ada, 'modified', /banks\sneed\slonger/).waitFor();
+    await ada.screenshot('81-compare');
+    await openPage(ada, SECOND);
+    await clickLink(ada, 'Accept…');
+    await ada.dialog(`This retires "${FIRST}"`).waitFor();
+    await ada.clickDialog('Accept');
+    await assertCurrent(SECOND);
+  });
+
+  it('shows the retired decision with a banner and a link to its successor', async () => {
+    await openPage(bob, FIRST);
+    const banner = bob.webview.locator('blockquote', { hasText: 'Obsolete' });
+    await banner.waitFor();
+    await bob.screenshotThemes('82-obsolete', (theme) => bob.webviewHasTheme(theme));
+    await banner.getByRole('link', { name: SECOND }).click();
+    await bob.webview.locator('h1', { hasText: SECOND }).waitFor();
+  });
+
+  it('replaces it again, and then restores the first decision', async () => {
+    await writeReplacement(ada, SECOND, THIRD, 'Nobody should wait.');
+    await ada.clickDialog('Share');
+    await assertCurrent(THIRD);
+    assert.equal(team.ada.read('DECISIONS.md').match(/Superseded by/g)?.length, 2);
+    await ada.contextMenu(entryRow(ada, FIRST), 'Restore');
+    await ada.dialog(`This retires "${THIRD}"`).waitFor();
+    await ada.clickDialog('Restore');
+    await assertCurrent(FIRST);
+  });
+
+  it('resolves a conflicting edit in the diff editor, and keeps both texts', async () => {
+    handOver(team.ada, team.bob);
+    for (const [window, text] of [
+      [ada, 'thirty seconds. Then retry once'],
+      [bob, 'thirty seconds. Tell the customer'],
+    ] as const) {
+      await openPage(window, FIRST);
+      await clickLink(window, 'Edit');
+      await window.page.locator('.editor-instance .monaco-editor.focused').waitFor();
+      await retype(window, 'thirty seconds', text);
+    }
+    await ada.palette('Share This Entry');
+    await bob.row('conflict with ada').waitFor();
+    await bob.palette('Share This Entry');
+    await bob.dialog(`ada has shared another version of "${FIRST}"`).waitFor();
+    await bob.screenshot('83-conflict');
+    // The default button only compares.
+    await bob.page.keyboard.press('Enter');
+    await diffLine(bob, 'original', /retry\sonce/).waitFor();
+    await diffLine(bob, 'modified', /Tell\sthe\scustomer/).click();
+    await bob.screenshot('84-conflict-diff');
+    assert.doesNotMatch(logOf(hub).at(-1)?.content ?? '', /customer/);
+    await retype(bob, 'Tell the customer', 'Then retry once. Tell the customer');
+    await bob.contextMenu(bob.row('conflict with ada'), 'Share');
+    await bob.clickDialog('Overwrite with My Version');
+    await bob.row('Needs you').waitFor({ state: 'detached' });
+    assert.match(logOf(hub).at(-1)?.content ?? '', /Then retry once\. Tell the customer/);
+  });
+
+  it('lists every version, and shows what one changed, with only the keyboard', async () => {
+    await openPage(ada, FIRST);
+    await ada.webview.locator('li', { hasText: 'bob edited' }).waitFor();
+    await ada.screenshot('85-history');
+    await ada.palette('Focus on Feed View');
+    await ada.page.locator('.sidebar .monaco-list:focus').waitFor();
+    await ada.page.keyboard.press('Shift+F10');
+    const focusedItem = ada.page.locator('.monaco-menu .action-item.focused', { hasText: 'Show History' });
+    await ada.page.locator('.monaco-menu').waitFor();
+    await until('Show History has the focus', async () => {
+      await ada.page.keyboard.press('ArrowDown');
+      return focusedItem.isVisible();
+    });
+    await ada.page.keyboard.press('Enter');
+    await ada.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: 'bob edited' }).waitFor();
+    await ada.screenshot('86-versions');
+    await ada.page.keyboard.press('Enter');
+    await diffLine(ada, 'modified', /Tell\sthe\scustomer/).waitFor();
+  });
+
+  it('empties an open diff when the text is retracted', async () => {
+    await output(team.bob, 'retract', team.id);
+    await diffLine(ada, 'modified', /no\slonger\savailable/).waitFor();
+  });
+});
