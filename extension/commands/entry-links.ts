@@ -11,7 +11,7 @@ import { selectEntriesByReference } from '../../core/machine/cache-db/queries';
 import { describeRenumberedLink, formatEntryLink, parseEntryLink } from '../../core/protocol/entry-link';
 import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
-import { findNewestVersion } from '../feed/entry-page';
+import { findNewestVersion } from '../project/read-cache';
 import { readEntry } from '../feed/entry-reader';
 import { entryUri, showEntry } from '../feed/entry-uri';
 import { type App, requireTrust } from './app';

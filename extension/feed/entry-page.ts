@@ -1,10 +1,7 @@
 /** Loads what an entry's page shows: the team's reading of it, and its text in the files. Does not import `vscode`. */
-import { onHubError } from '../../core/base/errors';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { loadLocalEntries, type ProjectEntry } from '../../core/client/query/load-entries';
 import type { EntryName, StoredEntry } from '../../core/entry/entry';
-import { selectVersion } from '../../core/machine/cache-db/feed-queries';
-import { selectNewestId } from '../../core/machine/cache-db/queries';
 import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import type { Lifecycle, Version } from '../../core/review/lifecycle';
@@ -12,7 +9,7 @@ import { findReplacedReferences } from '../../core/review/references';
 import { buildVersionHistory, type VersionHistory } from '../../core/review/version-history';
 import type { SavedShare } from '../language/share-states';
 import type { Project } from '../project/project';
-import { findCache } from './feed-entry';
+import { readCache, selectNewest } from '../project/read-cache';
 
 export interface SharedEntry extends Lifecycle {
   readonly newest: StoredEntry;
@@ -34,28 +31,6 @@ export interface Comparison {
   readonly before?: Version | 'file';
   readonly after: Version | 'file';
 }
-
-/** The project's log says why a cache is unusable. */
-async function readCache<T>(paths: ProjectPaths, work: (sql: Sqlite) => T): Promise<T | undefined> {
-  return findCache(paths)
-    .then((cache) => cache?.entries.read(work))
-    .catch(onHubError(() => undefined));
-}
-
-function selectExact(sql: Sqlite, name: EntryName): StoredEntry | undefined {
-  const entry = selectVersion(sql, name)?.entry;
-  return entry?.type === name.type ? entry : undefined;
-}
-
-const selectNewest = (sql: Sqlite, name: EntryName): StoredEntry | undefined =>
-  selectExact(sql, { ...name, id: selectNewestId(sql, name) });
-
-export const findVersion = (paths: ProjectPaths, name: EntryName): Promise<StoredEntry | undefined> =>
-  readCache(paths, (sql) => selectExact(sql, name));
-
-/** Finds the newest version of an entry, given any of its versions. */
-export const findNewestVersion = (paths: ProjectPaths, name: EntryName): Promise<StoredEntry | undefined> =>
-  readCache(paths, (sql) => selectNewest(sql, name));
 
 function selectSharedEntry(sql: Sqlite, name: EntryName): SharedEntry | undefined {
   const [newest, { lifecycles }] = [selectNewest(sql, name), new CachedVersions(sql)];

@@ -10,7 +10,7 @@ import { computeFeedState, getCachedNotice, getOfflineReason } from '../project/
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { findUnsharedEntries } from '../share/unshared-entries';
-import { findCache } from './feed-entry';
+import { findCache } from '../project/read-cache';
 import { type FeedFilter, SHOW_ALL } from './feed-filter';
 import type { FeedModel } from './feed-model';
 import { EMPTY_PAGE, loadFeedPage } from './feed-page';

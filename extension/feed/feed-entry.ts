@@ -1,8 +1,6 @@
 /** Reads entries from the cache as the rows of a view show them. Does not import `vscode`. */
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { findProjectCache, type ProjectCache } from '../../core/client/cache/project-cache';
+import type { ProjectCache } from '../../core/client/cache/project-cache';
 import { toArrivedEntry } from '../../core/client/feed/load-feed';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { entryKey, type EntryType, type Flag, getTitle } from '../../core/entry/entry';
 import { listLabels } from '../../core/entry/entry-warnings';
 import type { ArrivedEntry } from '../../core/entry/read-mark';
@@ -12,6 +10,7 @@ import { selectVersion } from '../../core/machine/cache-db/feed-queries';
 import { selectFlags } from '../../core/machine/cache-db/flag-queries';
 import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import type { Sqlite } from '../../core/machine/database/sqlite';
+import { readStep } from '../project/read-cache';
 
 /** Identifies one project's connection, by the project's folder. */
 export type SourceId = string;
@@ -37,16 +36,6 @@ export interface FeedEntry extends ArrivedEntry {
   /** Whether a draft edit or retirement is waiting to be merged. */
   readonly hasDraftChange: boolean;
   readonly flag: Flag | undefined;
-}
-
-/** @throws HubError if the connection is unusable */
-export const findCache = (paths: ProjectPaths): Promise<ProjectCache | undefined> =>
-  findProjectCache(paths, process.env, () => undefined);
-
-/** SQLite blocks the thread that all extensions share, so long work is split into steps, and others run between them. */
-export async function readStep<T>(cache: ProjectCache, work: (sql: Sqlite) => T): Promise<T | undefined> {
-  await yieldToEventLoop();
-  return cache.entries.read(work);
 }
 
 const ENTRIES_PER_STEP = 100;

@@ -18,8 +18,9 @@ import {
 import { selectEntryCounts } from '../../core/machine/cache-db/project-totals';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
-import { type FeedEntry, loadFeedEntries, readStep } from './feed-entry';
+import { type FeedEntry, loadFeedEntries } from './feed-entry';
 import type { FeedFilter } from './feed-filter';
+import { readStep } from '../project/read-cache';
 
 /** Many old entries that one project shared on one day. The sequence number and the time are those of the last one. */
 export interface FeedImport extends Pick<ArrivedEntry, 'origin' | 'client' | 'sequence' | 'receivedAt'> {

@@ -79,7 +79,7 @@ function renderBanners(entry: ShownEntry, links: EntryLinks, notice: string | un
   ];
   const heading = stage === 'current' ? notes[0]?.label : stage;
   return [
-    ...(heading === undefined ? [] : [quote([`## ⚠ ${capitalize(heading)}`, ...stageLines])]),
+    ...(heading === undefined ? [] : [quote([`### ⚠ ${capitalize(heading)}`, ...stageLines])]),
     ...getWarnings(entry)
       .slice(notes.length)
       .map((warning) => quote([`⚠ ${renderWarning(warning, links)}`])),

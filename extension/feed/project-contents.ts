@@ -7,7 +7,7 @@ import { type EntrySummary, selectEntrySummaries } from '../../core/machine/cach
 import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import type { Versions } from '../../core/review/lifecycle';
-import { readStep } from './feed-entry';
+import { readStep } from '../project/read-cache';
 
 /** Current entries are grouped by their kind, and all others by their stage. */
 export type Category = EntryKind | Exclude<Stage, 'current'>;

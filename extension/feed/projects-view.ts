@@ -17,10 +17,11 @@ import type { WorkspaceProjects } from '../project/projects';
 import { addHover } from './entry-hover';
 import { createEntryItem, createLoadMoreItem, createOpenCommand, toRowLabel } from './entry-item';
 import type { FeedController } from './feed-controller';
-import { findCache, loadFeedEntries, type SourceId } from './feed-entry';
+import { loadFeedEntries, type SourceId } from './feed-entry';
 import type { EntryRow, FeedModel } from './feed-model';
 import { type Category, loadProjectContents } from './project-contents';
 import { TreeChanges } from './tree-changes';
+import { findCache } from '../project/read-cache';
 
 const RELOAD_THROTTLE_MS = 1_000;
 const STAGE_NAMES = { proposed: 'Proposals', draft: 'Drafts', obsolete: 'Obsolete' };

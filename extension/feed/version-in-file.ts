@@ -10,9 +10,15 @@ import { hasHeadingEntries } from '../../core/markdown/parse';
 export function putVersionInFile(fileText: string, entry: ContextEntry, content: string): string {
   const { type, id, span, titleSpan } = entry;
   const { title, body } = splitContent(content);
+  // In a list item, this span also has the tags and the ID.
+  const oldTitleText = fileText.slice(titleSpan.start, titleSpan.end);
+  const titleText =
+    oldTitleText.includes(entry.title) || title === entry.title
+      ? oldTitleText.replace(entry.title, () => title)
+      : title;
   const [restOfLine = ''] = fileText.slice(titleSpan.end, span.end).split(/[\r\n]/, 1);
   const paragraphs = [
-    fileText.slice(span.start, titleSpan.start) + title + restOfLine,
+    fileText.slice(span.start, titleSpan.start) + titleText + restOfLine,
     ...(hasHeadingEntries(type) && id !== undefined ? [renderIdComment(id)] : []),
     ...(body === undefined ? [] : [body.replaceAll(/^(?=.)/gm, getBodyIndent(type, fileText, entry))]),
   ];

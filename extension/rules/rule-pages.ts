@@ -5,7 +5,7 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import { getWarnings } from '../../core/entry/entry-warnings';
 import { getPersonName } from '../../core/protocol/roles';
 import { coalesce } from '../common/coalesce';
-import { findNewestVersion } from '../feed/entry-page';
+import { findNewestVersion } from '../project/read-cache';
 import { parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-uri';
 import { findReader } from '../feed/entry-reader';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';

@@ -29,7 +29,7 @@ import {
 import { toMessageText } from '../common/safe-text';
 import { formatDraftNote } from '../../core/entry/stage-notes';
 import { getPersonName } from '../../core/entry/entry';
-import { findNewestVersion } from '../feed/entry-page';
+import { findNewestVersion } from '../project/read-cache';
 
 const TRUSTED_HUBS_KEY = 'namedHubs';
 const WARN_SETTING = 'ctxHub.connection.warnWhenUnreachable';

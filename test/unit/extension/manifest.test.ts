@@ -112,13 +112,13 @@ describe('manifest and code', () => {
 
   it(`the Command Palette never shows more than ${MAX_PALETTE_COMMANDS} commands in a connected project`, () => {
     const conditions = new Map(contributes.menus['commandPalette']?.map(({ command, when }) => [command, when]));
-    const listed = known.filter((name) => conditions.get(name) !== 'false' && name !== 'ctxHub.startSharing');
+    const listed = known.filter((name) => !['false', '!ctxHub.allConnected'].includes(conditions.get(name) ?? ''));
     // The `when` clauses show at most one command of each group.
     const alternatives = [
       ['ctxHub.startLocalHub', 'ctxHub.stopLocalHub'],
       ['ctxHub.shareEntry', 'ctxHub.shareRule', 'ctxHub.shareSelection'],
     ];
-    for (const name of [...alternatives.flat(), 'ctxHub.startSharing']) assert.ok(conditions.has(name), name);
+    for (const name of alternatives.flat()) assert.ok(conditions.has(name), name);
     const count = listed.length - alternatives.flat().length + alternatives.length;
     assert.ok(count <= MAX_PALETTE_COMMANDS, `${count} commands`);
   });

@@ -55,7 +55,7 @@ describe("an entry's document", () => {
     const links = { resolve: () => undefined, getHref: () => 'b.md' };
     assert.match(
       renderEntryMarkdown({ ...entry, stage: 'obsolete', successor }, [], '', links),
-      /^> ## ⚠ Obsolete\n>\n> Replaced by #9: \[Use UUIDs\]\(b\.md\)$/m,
+      /^> ### ⚠ Obsolete\n>\n> Replaced by #9: \[Use UUIDs\]\(b\.md\)$/m,
     );
     const draft = { client: 'bob@desk', branch: 'ulids', url: 'https://host.example/shop/tree/ulids' };
     const document = renderEntryMarkdown({ ...entry, stage: 'draft', draft }, [], '');

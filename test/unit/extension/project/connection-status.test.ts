@@ -74,7 +74,7 @@ describe('feed state', () => {
 describe('the note above cached entries', () => {
   it('is absent while syncing, and otherwise explains why syncing stopped', () => {
     const silent = FEED_STATES.filter((state) => getCachedNotice(state) === undefined);
-    assert.deepEqual(silent, ['filtered', 'filling', 'empty', 'connecting']);
+    assert.deepEqual(silent, ['filling', 'empty', 'connecting']);
     assert.match(getCachedNotice('nothingSubscribed') ?? '', /No subscriptions/);
     assert.match(getCachedNotice('untrusted') ?? '', /Restricted Mode/);
     assert.match(getCachedNotice('localUnreachable') ?? '', /unreachable/);
