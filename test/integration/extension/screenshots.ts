@@ -1,6 +1,7 @@
 /** Takes the screenshots for the walkthrough and the manual, with sample entries. Run by take-screenshots.mjs. */
 import fs from 'node:fs';
 import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Locator, Page } from 'playwright-core';
 import { v7 as uuid } from 'uuid';
 import { openSession } from '../../../core/client/transport/hub-session';
@@ -9,7 +10,7 @@ import { HOUR_MS } from '../../../core/base/units';
 import { createRuleEntry, publishProjects } from '../../support/adoption-entries';
 import { writeProjectFile, writeRule } from '../../support/followed-rules';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
-import { removeTempDirs, until } from '../../support/processes';
+import { preloading, removeTempDirs, tempDir, until } from '../../support/processes';
 import { connect, newProject, projectAt, succeeded } from '../../support/projects';
 import { Driver, FEED_TITLE } from './support/driver';
 import { hubDataDir } from './support/hub';
@@ -81,14 +82,25 @@ const SETTINGS = {
   'workbench.experimental.modernUIUppercaseViewHeaders': true,
 };
 
+/** The feed lists entries by the hub's time, so the hub's clock is set back while it receives the samples. */
+const CLOCK_FILE = path.join(tempDir(), 'clock');
+
+async function setHubClock(hoursAgo: number): Promise<void> {
+  fs.writeFileSync(CLOCK_FILE, String(-hoursAgo * HOUR_MS));
+  // The hub reads the file ten times a second.
+  await delay(500);
+}
+
 async function shareSamples(hub: HubProcess, samples: readonly Sample[]): Promise<void> {
   for (const [project, type, hoursAgo, title, body] of samples) {
+    await setHubClock(hoursAgo);
     const { token } = await registerClient(hub, project, 'ida@laptop');
     const session = await openSession({ address: hub.address, token });
     const timestamp = new Date(Date.now() - hoursAgo * HOUR_MS).toISOString();
     await session.publish([{ id: uuid(), type, timestamp, content: `${title}\n\n${body}` }]);
     await session.close();
   }
+  await setHubClock(0);
 }
 
 /** Crops the window to one part. The walkthrough shows an image about 425 px wide, too small for a whole window. */
@@ -154,24 +166,21 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   const { page } = window;
   await window.ready();
   await window.openFeed();
-  await window.welcome('Share a Decision').waitFor();
   await page.addStyleTag({
     content:
       '[id="status.workbench.keyboardLayout"], .progress-badge, .monaco-progress-container, .notifications-toasts { display: none !important }',
   });
 
-  await window.clickWelcome('Share a Decision');
+  await window.clickWelcome('Connect This Project');
   await window.clickDialog('Start Sharing');
+  await window.connected();
+  await window.palette('New Decision');
   await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
   await window.fillIn('Store timestamps in UTC', 'Two services disagreed by an hour.');
   await window.lens('Share').waitFor();
   await window.capture({ name: 'write', frame: 'draft' });
 
-  // Entries that are marked as read move to the day on which they were written.
-  await shareSamples(hub, SAMPLES.slice(0, -1));
   await window.row('Webhooks can arrive twice').waitFor();
-  await window.palette('Mark All as Read');
-  await window.unreadRow('Webhooks can arrive twice').waitFor({ state: 'detached' });
   await shareSamples(hub, SAMPLES.slice(-1));
   await publishProjects(hub, [['security', [createRuleEntry('no-card-logs', 'Never log card numbers')]]]);
   await window.row('Never log card numbers').waitFor();
@@ -247,7 +256,9 @@ export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<voi
     // Quick Open caches the list of files, so create the files before the window opens.
     writeProjectFile(projectAt(folder, bench.home), 'db/0007_orders.sql', MIGRATION);
     writeProjectFile(projectAt(folder, bench.home), 'AGENTS.md', '## Instructions for agents\n');
-    hub = await startHub({ dataDir });
+    await setHubClock(SAMPLES[0]?.[2] ?? 0);
+    hub = await startHub({ dataDir, env: { ...preloading('faults/clock-jump.cjs'), CTX_TEST_CLOCK: CLOCK_FILE } });
+    await shareSamples(hub, SAMPLES.slice(0, -1));
     const window = new Camera(await bench.openWindow({ open: folder }), shots);
     try {
       await captureEditor(window, hub);
