@@ -55,7 +55,7 @@ type Arrival = Pick<ArrivedEntry, 'origin' | 'client' | 'sequence' | 'receivedAt
 
 /** The feed as it was when the user started to browse it. */
 interface Hold {
-  readonly arrivals: ReadonlyMap<string, Arrival>;
+  readonly arrivals: Map<string, Arrival>;
   readonly lastSequences: ReadonlyMap<SourceId, number>;
 }
 
@@ -147,6 +147,9 @@ export class FeedModel {
   }
 
   setPage(id: SourceId, page: FeedPage): void {
+    // These rows may include the user's own shares since the hold began.
+    if (this.hold !== undefined)
+      for (const row of this.rows) this.hold.arrivals.set(getRowKey(row), this.getArrival(row));
     this.update(id, { page });
     this.initials = undefined;
   }

@@ -13,6 +13,7 @@ import { addHover } from './entry-hover';
 import { createEntryItem, createLoadMoreItem } from './entry-item';
 import { describeFilter } from './feed-filter';
 import { type EntryRow, FeedModel, type FeedRow, getRowKey, type ImportRow } from './feed-model';
+import { type Group, GroupStates } from './group-states';
 import { createSummaryItem, createUnsharedItem, summarizeRows } from './needs-you-items';
 import type { SummaryRow, UnsharedRow } from './needs-you-items';
 import { formatShortAge, getPeriod } from './relative-time';
@@ -25,11 +26,9 @@ const DEFER_MS = 60_000;
 const AGE_REFRESH_MS = 60_000;
 const NEEDS_YOU = 'Needs you';
 
-interface GroupNode {
+interface GroupNode extends Group {
   readonly kind: 'group';
-  readonly name: string;
   readonly nodes: readonly FeedNode[];
-  readonly isOpen: boolean;
 }
 
 type FeedNode =
@@ -80,8 +79,7 @@ export class FeedView implements vscode.Disposable {
   private updatedProjects: readonly string[] = [];
   private state: FeedState | undefined;
   private offlineReason: string | undefined;
-  /** For each group, when its newest unread entry arrived. See {@link createGroupItem}. */
-  private readonly unreadTimes = new Map<string, string>();
+  private readonly groupStates = new GroupStates();
   private readonly subscriptions: vscode.Disposable;
 
   constructor(
@@ -95,6 +93,8 @@ export class FeedView implements vscode.Disposable {
       ...[this.tree, this.changeEmitter],
       // VS Code reports an empty selection for a click during a redraw, so that doesn't mean that the user is done.
       this.tree.onDidChangeSelection(({ selection }) => selection.length > 0 && this.setDeferring(true)),
+      this.tree.onDidCollapseElement(({ element }) => element.kind === 'group' && this.groupStates.collapse(element)),
+      this.tree.onDidExpandElement(({ element }) => element.kind === 'group' && this.groupStates.expand(element)),
       this.tree.onDidChangeVisibility(({ visible }) => {
         if (visible) this.changed();
         else this.setDeferring(false);
@@ -174,13 +174,12 @@ export class FeedView implements vscode.Disposable {
     this.subscriptions.dispose();
   }
 
-  /** VS Code keeps a group collapsed for as long as it has the same ID, so a new unread entry gives it another one. */
-  private createGroupItem({ name, nodes, isOpen }: GroupNode): vscode.TreeItem {
+  private createGroupItem(group: GroupNode): vscode.TreeItem {
     const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
-    const unreadTime = this.unreadTimes.get(name);
+    const [{ name, nodes }, { id, isOpen }] = [group, this.groupStates.update(group)];
     const count = nodes.reduce((sum, node) => sum + (node.kind === 'summary' ? node.count : 1), 0);
-    return Object.assign(new vscode.TreeItem(name, isOpen || unreadTime !== undefined ? Expanded : Collapsed), {
-      id: `group:${name}:${unreadTime ?? isOpen}`,
+    return Object.assign(new vscode.TreeItem(name, isOpen ? Expanded : Collapsed), {
+      id,
       description: name === NEEDS_YOU && nodes.at(-1)?.kind !== 'more' ? String(count) : '',
     });
   }
@@ -203,10 +202,8 @@ export class FeedView implements vscode.Disposable {
     return periods.map(([name, rows], index): GroupNode => {
       const newestUnread = rows.find((row) => row.kind === 'entry' && row.unread);
       const unreadTime = newestUnread && model.getArrival(newestUnread).receivedAt;
-      if (unreadTime !== undefined && unreadTime > (this.unreadTimes.get(name) ?? ''))
-        this.unreadTimes.set(name, unreadTime);
       const more = index === periods.length - 1 && model.hasMore ? [{ kind: 'more', group: name } as const] : [];
-      return { kind: 'group', name, nodes: [...rows, ...more], isOpen: name !== 'Earlier' || index === 0 };
+      return { kind: 'group', name, nodes: [...rows, ...more], isOpen: name !== 'Earlier' || index === 0, unreadTime };
     });
   }
 

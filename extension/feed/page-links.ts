@@ -75,7 +75,7 @@ async function runAction(uri: vscode.Uri): Promise<void> {
   const [action, selected, versionId] = parseHref(ACTION_PREFIX, uri) as [PageAction, SelectedEntry, string];
   if (!Object.hasOwn(ACTION_COMMANDS, action)) return;
   // The empty document may have taken the page's tab.
-  await showEntry(entryUri(selected.source, selected.entry));
+  await showEntry(entryUri(selected.source, selected.entry), true);
   await vscode.commands.executeCommand(ACTION_COMMANDS[action], selected, versionId);
 }
 

@@ -4,7 +4,7 @@ import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { type EntryKind, getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { type EntryReports, type EntryWarning, getWarnings } from '../../core/entry/entry-warnings';
-import type { ShareFields } from '../../core/entry/share-notes';
+import { getShareNote, type ShareFields } from '../../core/entry/share-notes';
 import { getStage, type RelatedEntry, type Stage } from '../../core/entry/stage';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
@@ -67,7 +67,7 @@ const renderWarning = ({ text, replacement }: EntryWarning, links: EntryLinks): 
 
 const quote = (paragraphs: readonly string[]): string => paragraphs.map((text) => `> ${text}`).join('\n>\n');
 
-/** Renders a banner for any stage but current, and then a line for each other warning. */
+/** Renders a banner for any stage but current, then how the files differ, and then what others have reported. */
 function renderBanners(entry: ShownEntry, links: EntryLinks, notice: string | undefined): string[] {
   const [stage, notes, branchUrl] = [getStage(entry), getStageNotes(entry), entry.draft?.url];
   const stageLines = [
@@ -77,13 +77,13 @@ function renderBanners(entry: ShownEntry, links: EntryLinks, notice: string | un
       ? []
       : [`${toLink('Open the branch', branchUrl, branchUrl)} on ${toCodeSpan(new URL(branchUrl).host)}`]),
   ];
+  const { flag, replaced_for } = entry;
+  const shareLines = [getShareNote(entry)?.text ?? [], notice ?? []].flat().map(escapeMarkdown);
   const heading = stage === 'current' ? notes[0]?.label : stage;
   return [
     ...(heading === undefined ? [] : [quote([`### ⚠ ${capitalize(heading)}`, ...stageLines])]),
-    ...getWarnings(entry)
-      .slice(notes.length)
-      .map((warning) => quote([`⚠ ${renderWarning(warning, links)}`])),
-    ...(notice === undefined ? [] : [quote([notice])]),
+    ...(shareLines.length === 0 ? [] : [quote([shareLines.join(' ')])]),
+    ...getWarnings({ flag, replaced_for }).map((warning) => quote([`⚠ ${renderWarning(warning, links)}`])),
   ];
 }
 

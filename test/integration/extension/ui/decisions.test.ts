@@ -7,7 +7,7 @@ import { removeTempDirs, until } from '../../../support/processes';
 import { type CliProject, connect, logOf, newProject } from '../../../support/projects';
 import { story } from '../../../support/story';
 import { createTwoClones, json, output } from '../../../support/two-clones';
-import { Driver } from '../support/driver';
+import { Driver, isIn } from '../support/driver';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
@@ -39,7 +39,15 @@ story('the life of a decision', function () {
 
   async function openPage(window: Driver, title: string): Promise<void> {
     await window.palette('Close All Editors', 'View');
-    await entryRow(window, title).click();
+    // VS Code drops a click on a row that it is redrawing.
+    await until(
+      `"${title}" opens`,
+      async () => {
+        await entryRow(window, title).click();
+        return isIn(window.page.locator('.tab', { hasText: title }), 'visible', 5_000);
+      },
+      60_000,
+    );
     await window.webview.locator('h1', { hasText: title }).waitFor();
   }
 
@@ -72,6 +80,7 @@ story('the life of a decision', function () {
   async function retype(window: Driver, oldText: string, newText: string): Promise<void> {
     const { page } = window;
     await page.keyboard.press('Control+F');
+    await page.locator('.find-widget.visible .find-part :focus').waitFor();
     await page.keyboard.insertText(oldText);
     await page.locator('.find-widget.visible .matchesCount', { hasText: '1 of 1' }).waitFor();
     await page.keyboard.press('Escape');
@@ -150,6 +159,7 @@ story('the life of a decision', function () {
     ] as const) {
       await openPage(window, FIRST);
       await clickLink(window, 'Edit');
+      await window.page.locator('.tab.active', { hasText: 'DECISIONS.md' }).waitFor();
       await window.page.locator('.editor-instance .monaco-editor.focused').waitFor();
       await retype(window, 'thirty seconds', text);
     }

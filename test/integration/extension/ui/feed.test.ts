@@ -148,13 +148,15 @@ story('a feed with many projects', function () {
       .filter((title) => /^\w/.test(title));
     const shortestTitle = titles.reduce((a, b) => (b.length < a.length ? b : a));
     console.log(`      the shortest visible title has ${shortestTitle.length} characters`);
-    assert.ok(shortestTitle.length >= 22, shortestTitle);
+    assert.ok(shortestTitle.length >= 26, shortestTitle);
     await page.keyboard.press('Home');
     await shop.palette('Mark All as Read');
     await shop.unreadRow('').waitFor({ state: 'detached' });
   });
 
   it('shows an import as one row, which opens its project', async () => {
+    // VS Code renders only the rows that fit.
+    await shop.page.setViewportSize({ width: 1280, height: 1_400 });
     await shop.page.locator('.sidebar .monaco-list').first().focus();
     await shop.page.keyboard.press('End');
     await shop.row(`${TOPICS.length} entries imported`).click();
@@ -164,7 +166,6 @@ story('a feed with many projects', function () {
     await shop.viewRow('Projects', 'billing').click();
     await shop.viewRow('Projects', '(billing 0)').waitFor();
     assert.equal(await shop.viewRow('Projects', '(billing 1)').count(), 0, 'that one is a learning');
-    await shop.viewHeader('Projects').locator('.title').click();
     await shop.page.locator('.sidebar .monaco-list').first().focus();
     await shop.page.keyboard.press('Home');
   });
@@ -184,13 +185,11 @@ story('a feed with many projects', function () {
     await shop.answer([['What needs to be done?', 'Answer the auditors']]);
     await shop.clickDialog('Share');
     await shop.row('Answer the auditors').filter({ hasText: 'shop' }).waitFor();
-    await shop.palette('Focus on Projects View');
     await shop.clickViewAction('Projects', 'Collapse All');
     await shop.viewRow('Projects', 'shop').filter({ hasText: 'this project' }).click();
     await shop.viewRow('Projects', 'Needs review').click();
     await shop.viewRow('Projects', 'Write the manual').filter({ hasText: 'Open since' }).waitFor();
     await shop.screenshot('44-projects-own');
-    await shop.viewHeader('Projects').locator('.title').click();
   });
 
   it('shows a sanitized preview on hover, and opens the entry on a click', async () => {

@@ -5,6 +5,7 @@ import type { FeedEntry } from '../../../../extension/feed/feed-entry';
 import { describeFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
 import { type EntryRow, FeedModel } from '../../../../extension/feed/feed-model';
 import { EMPTY_PAGE, type FeedPage } from '../../../../extension/feed/feed-page';
+import { GroupStates } from '../../../../extension/feed/group-states';
 import { assignInitials } from '../../../../extension/feed/project-initials';
 import { getPeriod } from '../../../../extension/feed/relative-time';
 
@@ -74,6 +75,8 @@ describe('feed model', () => {
     model.setDeferring(true);
     model.setPage('a', page([entry(2, { client: 'ida@laptop' }), entry(1)]));
     assert.deepEqual([listShown(model), listUnread(model), model.countUnread()], [[2, 1], [false, true], 1]);
+    model.setPage('a', page([entry(3, { firstId: 'id-2', client: 'bob@desk' }), entry(1)]));
+    assert.deepEqual(listShown(model), [3, 1], "a teammate's edit doesn't take the row away");
   });
 
   it('lists a flagged entry of the project apart from the others', () => {
@@ -102,6 +105,17 @@ describe('feed model', () => {
     assert.equal(model.countUnread(), 3, 'a changed rule is unread');
     assert.equal(model.countUnread(['beta']), 2, 'the badge already counts it as a pending update');
     assert.equal(listRows(model).at(-1)?.needsUpdate, true);
+  });
+
+  it('expands a collapsed group when an unread entry arrives, but not for one that the user has seen', () => {
+    const [states, group] = [new GroupStates(), { name: 'Earlier', isOpen: false }];
+    const [first, second] = ['1', '2'].map((unreadTime) => ({ ...group, unreadTime })) as [typeof group, typeof group];
+    assert.equal(states.update(group).isOpen, false);
+    const { id, isOpen } = states.update(first);
+    assert.deepEqual([isOpen, states.update(group).id], [true, id]);
+    states.collapse(first);
+    assert.equal(states.update(first).isOpen, false);
+    assert.deepEqual([states.update(second).isOpen, states.update(second).id === id], [true, false]);
   });
 
   it('describes a filter and hidden projects', () => {
