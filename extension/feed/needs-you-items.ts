@@ -66,7 +66,7 @@ const UNFINISHED_DISPLAY: RowDisplay = { icon: 'edit', label: 'unfinished', expl
 const LOCAL_DISPLAY: RowDisplay = { icon: 'cloud-upload', label: 'not shared', explanation: 'Never shared' };
 const STATE_DISPLAY: Readonly<Partial<Record<ShareState, RowDisplay>>> = {
   pending: { icon: 'clock', label: 'pending', explanation: 'It will be sent when the hub is reachable' },
-  edited: { icon: 'diff-modified', label: 'edited', explanation: 'Edited since it was shared' },
+  edited: { icon: 'cloud-upload', label: 'edited', explanation: 'Edited since it was shared' },
   rejected: { icon: 'error', label: 'rejected', explanation: 'Rejected by the hub', isProblem: true },
   diverged: {
     icon: 'git-merge',

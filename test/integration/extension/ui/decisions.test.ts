@@ -77,19 +77,15 @@ story('the life of a decision', function () {
     await window.palette('Share This Entry');
   }
 
-  async function retype(window: Driver, oldText: string, newText: string): Promise<void> {
-    const { page } = window;
-    await page.keyboard.press('Control+F');
-    await page.locator('.find-widget.visible .find-part :focus').waitFor();
-    await page.keyboard.insertText(oldText);
-    await page.locator('.find-widget.visible .matchesCount', { hasText: '1 of 1' }).waitFor();
-    await page.keyboard.press('Escape');
-    await page.keyboard.insertText(newText);
+  async function append({ page }: Driver, line: Locator, text: string): Promise<void> {
+    await line.click();
+    await page.keyboard.press('End');
+    await page.keyboard.insertText(text);
     await page.keyboard.press('Control+S');
   }
 
   before(async () => {
-    const settings = { 'diffEditor.useInlineViewWhenSpaceIsLimited': false };
+    const settings = { 'diffEditor.useInlineViewWhenSpaceIsLimited': false, 'diffEditor.wordWrap': 'off' };
     [bench, hub, reader] = await Promise.all([openWorkbench({ ...setup, settings }), startHub(), newProject('web')]);
     team = await createTwoClones(hub, 'shop', bench.home);
     await connect(reader, hub);
@@ -154,14 +150,13 @@ story('the life of a decision', function () {
   it('resolves a conflicting edit in the diff editor, and keeps both texts', async () => {
     handOver(team.ada, team.bob);
     for (const [window, text] of [
-      [ada, 'thirty seconds. Then retry once'],
-      [bob, 'thirty seconds. Tell the customer'],
+      [ada, ' Then retry once.'],
+      [bob, ' Tell the customer.'],
     ] as const) {
       await openPage(window, FIRST);
       await clickLink(window, 'Edit');
       await window.page.locator('.tab.active', { hasText: 'DECISIONS.md' }).waitFor();
-      await window.page.locator('.editor-instance .monaco-editor.focused').waitFor();
-      await retype(window, 'thirty seconds', text);
+      await append(window, window.page.locator('.view-line', { hasText: /thirty\sseconds/ }), text);
     }
     await ada.palette('Share This Entry');
     await bob.row('conflict with ada').waitFor();
@@ -171,14 +166,14 @@ story('the life of a decision', function () {
     // The default button only compares.
     await bob.page.keyboard.press('Enter');
     await diffLine(bob, 'original', /retry\sonce/).waitFor();
-    await diffLine(bob, 'modified', /Tell\sthe\scustomer/).click();
+    await diffLine(bob, 'modified', /Tell\sthe\scustomer/).waitFor();
     await bob.screenshot('84-conflict-diff');
     assert.doesNotMatch(logOf(hub).at(-1)?.content ?? '', /customer/);
-    await retype(bob, 'Tell the customer', 'Then retry once. Tell the customer');
+    await append(bob, diffLine(bob, 'modified', /Tell\sthe\scustomer/), ' Then retry once.');
     await bob.contextMenu(bob.row('conflict with ada'), 'Share');
     await bob.clickDialog('Overwrite with My Version');
     await bob.row('Needs you').waitFor({ state: 'detached' });
-    assert.match(logOf(hub).at(-1)?.content ?? '', /Then retry once\. Tell the customer/);
+    assert.match(logOf(hub).at(-1)?.content ?? '', /Tell the customer\. Then retry once/);
   });
 
   it('lists every version, and shows what one changed, with only the keyboard', async () => {
