@@ -113,7 +113,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const languageService = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);
   const rules = createRulesFeature(context, projects, languageService, log);
   const feed = new FeedController(view, projects, { ...rules, workspaceState, log });
-  const projectsView = new ProjectsView(projects, view.model, feed, log);
+  const projectsView = new ProjectsView(projects, view, feed, log);
   const fileEntries = new FileEntries(projects);
   const app: App = { rules, context, log, projects, view, feed, projectsView, fileEntries, hub, sharing };
   const agentServers = new AgentServers(projects, hub, log);

@@ -2,6 +2,7 @@
 import * as vscode from 'vscode';
 import type { EntryType } from '../../core/entry/entry';
 import type { SelectedEntry } from '../feed/entry-actions';
+import { showLocalEntry } from '../feed/entry-uri';
 import { SHOW_ALL } from '../feed/feed-filter';
 import type { ImportRow } from '../feed/feed-model';
 import type { UnsharedRow } from '../feed/needs-you-items';
@@ -134,7 +135,13 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
         ? share.shareUnfinished(app, row.location)
         : shareUnsharedRow(app, row),
     ),
-    'ctxHub.feed.shareConflict': withEntry(share.shareConflict),
+    'ctxHub.feed.shareConflict': withEntry(async (_, row) => {
+      if (!isUnsharedRow(row) || row.entry.kind !== 'rule' || row.location === undefined)
+        return share.shareConflict(app, row);
+      // A rule is shared after a preview, which has the diff.
+      await showLocalEntry(row.location);
+      return shareRule(app, undefined);
+    }),
     'ctxHub.feed.retry': () => Promise.all(retryPending(app)),
     'ctxHub.feed.resolveEntry': (row) => (isUnsharedRow(row) ? resolveEntry(app, row) : showInfo(NO_ROW_MESSAGE)),
     'ctxHub.feed.loadMore': (group) => app.projectsView.loadMore(String(group)) || app.feed.loadMore(),

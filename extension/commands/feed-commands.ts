@@ -166,13 +166,17 @@ export async function markOutdated(app: App, { source, entry }: SelectedEntry): 
 export async function clearFlag(app: App, { source, entry }: SelectedEntry): Promise<void> {
   const project = app.projects.findOwner(source, entry.origin) ?? app.projects.byId(source);
   if (project === undefined || !(await requireTrust())) return;
-  const { flag } = project.getReports(entry);
+  const { shared } = (await readEntry(app.projects, { ...entry, source })) ?? {};
+  // While a draft edit waits, the flag may be on the text that counts.
+  const versions = shared === undefined ? [entry] : [shared.newest, shared.shown];
+  const flagged = versions.find((version) => project.getReports(version).flag !== undefined) ?? entry;
+  const { flag } = project.getReports(flagged);
   if (flag === undefined || !canClearFlag(app.projects, source, entry, flag)) {
     void showInfo(
       flag === undefined ? "This entry isn't flagged." : `Ask ${flag.client} or the entry's author to clear this flag.`,
     );
     return;
   }
-  await (await openEditorCheckout(project.paths)).flag(entry, 'unflagged');
+  await (await openEditorCheckout(project.paths)).flag(flagged, 'unflagged');
   showSuccess('Flag cleared');
 }

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
+import { readEntry } from '../feed/entry-reader';
 import { openEditorCheckout } from '../project/open-checkout';
 import { saveContextFiles } from '../share/local-entry';
 import { showRestoreOffer } from '../share/follow-up-offers';
@@ -12,9 +13,8 @@ import { toMessageText } from '../common/safe-text';
 
 const GONE_MESSAGE = "This entry is no longer in the project's files.";
 
-export async function editEntry({ projects }: App, { source, entry: { origin, id } }: SelectedEntry): Promise<void> {
-  const project = projects.findOwner(source, origin);
-  const { location } = (project && (await (await openEditorCheckout(project.paths)).findItem(id))) ?? {};
+export async function editEntry({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
+  const location = (await readEntry(projects, { ...entry, source }))?.local;
   if (location === undefined) return void showInfo(GONE_MESSAGE);
   const position = new vscode.Position(location.line - 1, 0);
   const selection = new vscode.Range(position, position);

@@ -5,7 +5,6 @@ import * as vscode from 'vscode';
 import { findSimilarEntries } from '../../core/client/query/entry-search';
 import { prepareFileForDraft } from '../../core/client/project/context-file';
 import { getLocalId } from '../../core/client/project/local-entries';
-import type { EntryUpdate } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { checkDraftStructure, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
@@ -22,7 +21,7 @@ import { openEditorCheckout } from '../project/open-checkout';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import { addCodeSelection, type CodeSelection } from '../share/code-selection';
-import { addLocally, saveAndFindEntry, saveContextFiles } from '../share/local-entry';
+import { addLocally, retirePredecessors, saveAndFindEntry, saveContextFiles } from '../share/local-entry';
 import type { Sharing } from '../share/sharing';
 import { catchEarlyTyping } from '../share/early-typing';
 import { insertTemplate, resumeTemplate } from '../share/insert-template';
@@ -38,7 +37,6 @@ import { addMetadataFields } from '../../core/markdown/metadata-fields';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
-import { getEntryKind } from '../../core/entry/entry-kind';
 
 type FieldValues = Readonly<Record<string, string>>;
 
@@ -260,35 +258,23 @@ async function shareLocalEntry(sharing: Sharing, project: Project, id: string, m
   const checkout = await openEditorCheckout(project.paths);
   const item = await checkout.findItem(id);
   const isNew = item?.versions.length === 0 && item.blocker === undefined;
-  if (isNew && mayPrompt && !(await recordReplacement(project, checkout, item))) return undefined;
+  if (isNew && mayPrompt && !(await askForPredecessors(project, checkout, item))) return undefined;
+  if (isNew) await retirePredecessors(project, checkout, [id]);
   return sharing.share(project, await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true }));
 }
 
-/** Retires the entries that a new one replaces. Asks for them unless it names some. @returns false if the user canceled */
-async function recordReplacement(project: Project, checkout: Checkout, item: ProjectItem): Promise<boolean> {
-  const { id, type, content = '' } = item;
-  const named = findReplacedReferences(content);
-  const replaced = named.length > 0 ? named : await pickReplacedEntries(project, item);
-  if (replaced === undefined) {
+/** Asks what a new entry replaces, unless it says so itself. @returns false if the user canceled */
+async function askForPredecessors(project: Project, checkout: Checkout, item: ProjectItem): Promise<boolean> {
+  const picked = findReplacedReferences(item.content ?? '').length > 0 ? [] : await pickReplacedEntries(project, item);
+  if (picked === undefined) {
     showSuccess('Saved in .context, not shared');
     return false;
   }
-  if (replaced.length === 0) return true;
+  if (picked.length === 0) return true;
   await saveContextFiles(project);
   checkout.reload();
-  const updates: EntryUpdate[] =
-    named.length > 0 ? [] : [{ id, fields: { replaces: replaced.map(formatReference).join('; ') } }];
-  // A proposal replaces nothing until it is accepted.
-  for (const reference of getEntryStatus({ type, content }) === 'holds' ? replaced : []) {
-    const old = reference.origin === undefined ? await checkout.findItem(reference.id) : undefined;
-    if (
-      old?.content !== undefined &&
-      getEntryKind(old) !== 'rule' &&
-      getEntryStatus({ ...old, content: old.content }) !== 'past'
-    )
-      updates.push({ id: old.id, verdict: { kind: 'retire', by: { id } } });
-  }
-  await checkout.change({ kind: 'update', updates, isLocal: true });
+  const fields = { replaces: picked.map(formatReference).join('; ') };
+  await checkout.change({ kind: 'update', updates: [{ id: item.id, fields }], isLocal: true });
   return true;
 }
 

@@ -4,7 +4,7 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import { readContextFile } from '../../core/client/project/context-file';
 import { getLocalId } from '../../core/client/project/local-entries';
 import { getPersonName, getTitle } from '../../core/entry/entry';
-import { escapeInvisible, toSafeName } from '../../core/entry/untrusted-text';
+import { escapeInvisible, removeInvisible, toSafeName } from '../../core/entry/untrusted-text';
 import { isDraft, type Version } from '../../core/review/lifecycle';
 import { toTabName } from '../common/safe-text';
 import type { WorkspaceProjects } from '../project/projects';
@@ -27,12 +27,13 @@ export async function renderVersion(projects: WorkspaceProjects, uri: vscode.Uri
   const reader = address && (await findReader(projects, address.source));
   const version = address && reader && (await findVersion(reader.paths, address));
   if (address === undefined || version === undefined) return undefined;
-  const content = escapeInvisible(version.content);
   const { isInFile } = (tryParseJson(uri.query) ?? {}) as Partial<VersionAddress>;
   const { local } = (isInFile === true ? await readEntry(projects, address) : undefined) ?? {};
   const file = local && (await readContextFile(local.file, local.type));
   const entry = file?.document.entries.find((candidate) => getLocalId(candidate, address.origin) === local?.id);
-  return file && entry ? putVersionInFile(file.text, entry, content) : `${content}\n`;
+  // This text can be copied into the file, where an escape code would become part of the entry.
+  if (file && entry) return putVersionInFile(file.text, entry, removeInvisible(version.content));
+  return `${escapeInvisible(version.content)}\n`;
 }
 
 function describeSide(side: Version | 'file'): string {
@@ -52,7 +53,7 @@ export async function showComparison(
     const query = JSON.stringify({ source: reader.id, origin, type, id, isInFile } satisfies VersionAddress);
     return vscode.Uri.from({ scheme: VERSION_SCHEME, path: `/${sequence}/${name || type}.md`, query });
   };
-  if (before === undefined) return void (await vscode.window.showTextDocument(toUri(after)));
+  if (before === undefined) return vscode.commands.executeCommand('vscode.open', toUri(after));
   const line = isInFile ? (local?.line ?? 1) - 1 : 0;
   const title = `${describeSide(before)} ↔ ${describeSide(after)}: ${name}`;
   const options = { preview: false, selection: new vscode.Range(line, 0, line, 0) };

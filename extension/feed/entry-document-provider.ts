@@ -39,27 +39,29 @@ function updateTitleActions(projects: WorkspaceProjects): void {
   );
 }
 
-export function provideDocuments(projects: WorkspaceProjects): vscode.Disposable {
-  const renderers = { [ENTRY_SCHEME]: renderPage, [VERSION_SCHEME]: renderVersion };
+/** Open documents follow edits, retractions and flags. */
+function provideScheme(projects: WorkspaceProjects, scheme: string, render: typeof renderPage): vscode.Disposable {
   const changeEmitter = new vscode.EventEmitter<vscode.Uri>();
-  // Open documents follow edits, retractions and flags.
   const refreshThrottle = throttle(REFRESH_MS, () => {
-    for (const { uri } of vscode.workspace.textDocuments) if (uri.scheme in renderers) changeEmitter.fire(uri);
-    updateTitleActions(projects);
+    for (const { uri } of vscode.workspace.textDocuments) if (uri.scheme === scheme) changeEmitter.fire(uri);
   });
-  const providers = Object.entries(renderers).map(([scheme, render]) =>
-    vscode.workspace.registerTextDocumentContentProvider(scheme, {
-      onDidChange: (listener) => changeEmitter.event((uri) => uri.scheme === scheme && listener(uri)),
-      provideTextDocumentContent: async (uri) => (await render(projects, uri)) ?? MISSING_ENTRY_MESSAGE,
-    }),
-  );
   return vscode.Disposable.from(
-    ...providers,
     changeEmitter,
     projects.onFeedEvent(refreshThrottle.changed),
     projects.onDidChange(refreshThrottle.changed),
-    vscode.window.tabGroups.onDidChangeTabs(() => updateTitleActions(projects)),
     new vscode.Disposable(refreshThrottle.close),
-    followPageLinks(projects),
+    vscode.workspace.registerTextDocumentContentProvider(scheme, {
+      onDidChange: changeEmitter.event,
+      provideTextDocumentContent: async (uri) => (await render(projects, uri)) ?? MISSING_ENTRY_MESSAGE,
+    }),
   );
 }
+
+export const provideDocuments = (projects: WorkspaceProjects): vscode.Disposable =>
+  vscode.Disposable.from(
+    provideScheme(projects, ENTRY_SCHEME, renderPage),
+    provideScheme(projects, VERSION_SCHEME, renderVersion),
+    projects.onDidChange(() => updateTitleActions(projects)),
+    vscode.window.tabGroups.onDidChangeTabs(() => updateTitleActions(projects)),
+    followPageLinks(projects),
+  );

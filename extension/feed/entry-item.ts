@@ -100,7 +100,7 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, init
   const iconColor = needsAnswer ? ATTENTION_COLOR : color && new vscode.ThemeColor(color);
   const spokenDetails = [prefix + formatRelativeTime(...timeArguments), ...(unread ? ['unread'] : []), ...labels];
   return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
-    id: `${origin}/${entry.firstId}${initials === undefined ? `@${source}` : ''}`,
+    id: row.key,
     resourceUri: initials === undefined || needsAnswer ? undefined : getBadgeUri(initials, color),
     description: [...labels, ...details].join(' · '),
     iconPath: new vscode.ThemeIcon(icon, iconColor),

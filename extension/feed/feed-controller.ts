@@ -4,9 +4,10 @@ import { getErrorMessage } from '../../core/base/errors';
 import { markAsRead, markReadUpTo } from '../../core/client/feed/load-feed';
 import type { EntryName } from '../../core/entry/entry';
 import { coalesce } from '../common/coalesce';
+import { toMessageText } from '../common/safe-text';
 import { throttle } from '../common/throttle';
 import { setContext } from '../common/vscode-helpers';
-import { computeFeedState, getCachedNotice, getOfflineReason } from '../project/connection-status';
+import { computeFeedState, getCachedNotice, getOfflineReason, MAX_UNREAD_COUNT } from '../project/connection-status';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { findUnsharedEntries } from '../share/unshared-entries';
@@ -41,6 +42,7 @@ export class FeedController {
   private readonly searchedInputs = new WeakMap<Project, readonly unknown[]>();
   private readonly unsharedSearch = coalesce(() => this.showUnshared());
   private readonly unsharedThrottle = throttle(UNSHARED_THROTTLE_MS, this.unsharedSearch.request);
+  private readonly loadErrors = new Map<Project, string>();
   private hasPending = false;
   private readonly loadEmitter = new vscode.EventEmitter<void>();
   /** Fires when a project's page was loaded or removed. */
@@ -54,6 +56,8 @@ export class FeedController {
     this.model = view.model;
     this.model.setFilter({ ...SHOW_ALL, hidden: services.workspaceState.get(HIDDEN_PROJECTS_KEY, []) });
     projects.onFeedEvent(([project, { kind }]) => (kind === 'gone' ? this.remove(project) : this.reload(project)));
+    // An import that was arriving has been loaded in two parts.
+    view.onDidRelease(() => this.reloadPages());
     projects.onDidChange((project) => {
       if (project !== undefined) this.noticeShares(project);
       this.showState();
@@ -69,17 +73,19 @@ export class FeedController {
   setFilter(filter: FeedFilter): void {
     this.model.setFilter(filter);
     void this.services.workspaceState.update(HIDDEN_PROJECTS_KEY, filter.hidden);
-    for (const feed of this.feeds.values()) feed.reloadPage();
+    this.reloadPages();
   }
 
   loadMore(): void {
     this.model.addPage();
-    for (const feed of this.feeds.values()) feed.reloadPage();
+    this.reloadPages();
   }
 
   async markRead(version: Pick<EntryName, 'origin' | 'id'>): Promise<void> {
+    const wasCapped = this.model.countUnread() >= MAX_UNREAD_COUNT;
     const marked = this.model.markRead(version);
-    this.view.changed();
+    if (wasCapped) this.reloadPages();
+    else this.view.changed();
     for (const project of this.projects.all) {
       const entry = marked.get(project.id);
       if (entry !== undefined)
@@ -104,6 +110,10 @@ export class FeedController {
   dispose(): void {
     for (const feed of [...this.feeds.values(), this.unsharedThrottle, this.unsharedSearch]) feed.close();
     this.loadEmitter.dispose();
+  }
+
+  private reloadPages(): void {
+    for (const feed of this.feeds.values()) feed.reloadPage();
   }
 
   private getFeed(project: Project): ProjectFeed {
@@ -133,15 +143,19 @@ export class FeedController {
   private remove(project: Project): void {
     this.feeds.get(project)?.close();
     this.feeds.delete(project);
+    this.loadErrors.delete(project);
     this.model.remove(project.id);
     this.unsharedThrottle.changed();
     this.showPages();
   }
 
   private async loadPage(project: Project): Promise<void> {
+    this.loadErrors.delete(project);
     const page = await findCache(project.paths)
       .then((cache) => (cache ? loadFeedPage(cache, this.model.getQuery(project.id)) : EMPTY_PAGE))
       .catch((error: unknown) => {
+        // The project's status already explains an unusable connection.
+        if (project.connection !== undefined) this.loadErrors.set(project, getErrorMessage(error));
         this.services.log.warn(`${project.name}: can't load the feed: ${getErrorMessage(error)}`);
         return EMPTY_PAGE;
       });
@@ -191,8 +205,11 @@ export class FeedController {
     const state = computeFeedState(statuses, vscode.workspace.isTrusted);
     const note = getCachedNotice(state);
     const reason = statuses.map(getOfflineReason).find((text) => text !== undefined);
-    // The tree renders slightly later than this state change.
-    if (this.model.isEmpty && !this.hasPending) this.view.setState(state, undefined, reason);
+    const [loadError] = this.loadErrors.values();
+    // The state is `filling` even if there are rows, because the tree renders slightly later than this change.
+    if (loadError !== undefined)
+      this.view.setState('filling', toMessageText(`Can't load the feed. ${loadError}`), reason);
+    else if (this.model.isEmpty && !this.hasPending) this.view.setState(state, undefined, reason);
     else this.view.setState('filling', note, note === undefined ? undefined : reason);
   }
 }

@@ -20,9 +20,14 @@ import { type FeedFilter, SHOW_ALL } from './feed-filter';
 import { EMPTY_PAGE, type FeedImport, type FeedPage, type FeedPageQuery, getImportKey } from './feed-page';
 import { assignInitials } from './project-initials';
 
-export interface EntryRow {
-  readonly kind: 'entry';
+interface RowIdentity {
+  /** It is the same in all projects that use one hub, and doesn't change when the entry is edited. */
+  readonly key: string;
   readonly source: SourceId;
+}
+
+export interface EntryRow extends RowIdentity {
+  readonly kind: 'entry';
   readonly entry: FeedEntry;
   readonly unread: boolean;
   /** Whether the entry is the project's own, and has a flag that the project has yet to answer. */
@@ -31,9 +36,8 @@ export interface EntryRow {
   readonly needsUpdate?: boolean;
 }
 
-export interface ImportRow extends FeedImport {
+export interface ImportRow extends RowIdentity, FeedImport {
   readonly kind: 'import';
-  readonly source: SourceId;
 }
 
 export type FeedRow = EntryRow | ImportRow;
@@ -61,10 +65,6 @@ interface Hold {
 
 const NEW_SOURCE: FeedSource = { page: EMPTY_PAGE, mark: EVERYTHING_READ, reader: ANONYMOUS_READER };
 
-/** Stays the same when the entry is edited. */
-export const getRowKey = (row: FeedRow): string =>
-  row.kind === 'import' ? getImportKey(row) : entryKey({ origin: row.entry.origin, id: row.entry.firstId });
-
 const toArrival = (row: FeedRow): Arrival => (row.kind === 'import' ? row : row.entry);
 
 const countReasons = (row: FeedRow): number =>
@@ -74,9 +74,9 @@ const countReasons = (row: FeedRow): number =>
 function dropDuplicates<Row extends FeedRow>(rows: readonly Row[]): Row[] {
   const rowsByKey = new Map<string, Row>();
   for (const row of rows) {
-    const kept = rowsByKey.get(getRowKey(row));
+    const kept = rowsByKey.get(row.key);
     const rank = kept && (toArrival(row).sequence - toArrival(kept).sequence || countReasons(row) - countReasons(kept));
-    if (rank === undefined || rank > 0) rowsByKey.set(getRowKey(row), row);
+    if (rank === undefined || rank > 0) rowsByKey.set(row.key, row);
   }
   return [...rowsByKey.values()];
 }
@@ -143,13 +143,12 @@ export class FeedModel {
 
   /** A row keeps its place while the user browses, even if its entry is edited. */
   getArrival(row: FeedRow): Arrival {
-    return this.hold?.arrivals.get(getRowKey(row)) ?? toArrival(row);
+    return this.hold?.arrivals.get(row.key) ?? toArrival(row);
   }
 
   setPage(id: SourceId, page: FeedPage): void {
     // These rows may include the user's own shares since the hold began.
-    if (this.hold !== undefined)
-      for (const row of this.rows) this.hold.arrivals.set(getRowKey(row), this.getArrival(row));
+    if (this.hold !== undefined) for (const row of this.rows) this.hold.arrivals.set(row.key, this.getArrival(row));
     this.update(id, { page });
     this.initials = undefined;
   }
@@ -180,7 +179,7 @@ export class FeedModel {
     if (!isDeferring) this.hold = undefined;
     else
       this.hold ??= {
-        arrivals: new Map(this.rows.map((row) => [getRowKey(row), toArrival(row)])),
+        arrivals: new Map(this.rows.map((row) => [row.key, toArrival(row)])),
         lastSequences: new Map([...this.sources].map(([id, { page }]) => [id, page.lastSequence])),
       };
   }
@@ -233,11 +232,12 @@ export class FeedModel {
 
   private toRows(id: SourceId, items: FeedPage['items']): FeedRow[] {
     const source = this.sources.get(id) ?? NEW_SOURCE;
-    const isUnread = this.createUnreadTest(source);
+    const [isUnread, { hubId }] = [this.createUnreadTest(source), source.page];
     return items.map((item) => {
-      if ('count' in item) return { kind: 'import', source: id, ...item };
+      if ('count' in item) return { kind: 'import', key: `${hubId} ${getImportKey(item)}`, source: id, ...item };
       const needsUpdate = item.kind === 'rule' && isChangedRule(item, source.reader);
-      return { kind: 'entry', source: id, entry: item, unread: isUnread(item), needsUpdate };
+      const key = `${hubId} ${entryKey({ origin: item.origin, id: item.firstId })}`;
+      return { kind: 'entry', key, source: id, entry: item, unread: isUnread(item), needsUpdate };
     });
   }
 
@@ -248,14 +248,14 @@ export class FeedModel {
   private isDeferred(row: FeedRow): boolean {
     const arrival = toArrival(row);
     if (arrival.sequence <= (this.hold?.lastSequences.get(row.source) ?? Infinity)) return false;
-    const isEditOfShownRow = row.kind === 'entry' && this.hold?.arrivals.has(getRowKey(row)) === true;
+    const isEditOfShownRow = row.kind === 'entry' && this.hold?.arrivals.has(row.key) === true;
     return !isEditOfShownRow && !this.isSharedFromThisWindow(arrival);
   }
 
   private listShownRows(): FeedRow[] {
-    const flaggedKeys = new Set(this.flaggedRows.map(getRowKey));
+    const flaggedKeys = new Set(this.flaggedRows.map(({ key }) => key));
     return dropDuplicates(this.listLoadedRows().filter((row) => !this.isDeferred(row)))
-      .filter((row) => !flaggedKeys.has(getRowKey(row)))
+      .filter((row) => !flaggedKeys.has(row.key))
       .map((row) => ({ row, ...this.getArrival(row) }))
       .sort((a, b) => Date.parse(b.receivedAt) - Date.parse(a.receivedAt) || b.sequence - a.sequence)
       .map(({ row }) => row);

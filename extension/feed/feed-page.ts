@@ -39,6 +39,7 @@ export interface FeedPageQuery {
 }
 
 export interface FeedPage {
+  readonly hubId: string;
   readonly items: readonly (FeedEntry | FeedImport)[];
   readonly hasMore: boolean;
   /** Not limited to the page, and filtered only by the hidden projects. */
@@ -51,6 +52,7 @@ export interface FeedPage {
 }
 
 export const EMPTY_PAGE: FeedPage = {
+  hubId: '',
   items: [],
   hasMore: false,
   unread: [],
@@ -168,6 +170,7 @@ export async function loadFeedPage(cache: ProjectCache, query: FeedPageQuery): P
   const slots = [...laterSlots.slice(0, limit), ...shownSlots.slice(0, limit)];
   const sequences = slots.flatMap((slot) => ('count' in slot ? [] : slot.sequence));
   return {
+    hubId: cache.connection.hub_id,
     items: [...(await loadFeedEntries(cache, sequences)), ...slots.filter((slot) => 'count' in slot)],
     hasMore: shownSlots.length > limit,
     unread: await loadUnread(cache, query, lastSequence),

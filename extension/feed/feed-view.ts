@@ -9,10 +9,11 @@ import { throttle } from '../common/throttle';
 import { getSetting, setContext } from '../common/vscode-helpers';
 import { type FeedState, formatUnreadCount } from '../project/connection-status';
 import type { WorkspaceProjects } from '../project/projects';
+import type { SelectedEntry } from './entry-actions';
 import { addHover } from './entry-hover';
 import { createEntryItem, createLoadMoreItem } from './entry-item';
 import { describeFilter } from './feed-filter';
-import { type EntryRow, FeedModel, type FeedRow, getRowKey, type ImportRow } from './feed-model';
+import { FeedModel, type FeedRow, type ImportRow } from './feed-model';
 import { type Group, GroupStates } from './group-states';
 import { createSummaryItem, createUnsharedItem, summarizeRows } from './needs-you-items';
 import type { SummaryRow, UnsharedRow } from './needs-you-items';
@@ -43,7 +44,7 @@ type FeedNode =
 function createImportItem(row: ImportRow, initials: string): vscode.TreeItem {
   const [label, project] = [`${pluralize(row.count, 'entry', 'entries')} imported`, escapeLine(row.origin)];
   return Object.assign(new vscode.TreeItem(label), {
-    id: `import:${getRowKey(row)}`,
+    id: row.key,
     resourceUri: getBadgeUri(initials),
     description: `${project} · ${formatShortAge(row.receivedAt, Date.now(), vscode.env.language)}`,
     tooltip: `${label} into ${project}. Select to browse that project.`,
@@ -74,6 +75,11 @@ export class FeedView implements vscode.Disposable {
     },
   });
   private readonly redrawThrottle = throttle(REDRAW_THROTTLE_MS, () => this.redraw());
+  /** The entry that was selected last, here or in the Projects view. */
+  selected: SelectedEntry | undefined;
+  private readonly releaseEmitter = new vscode.EventEmitter<void>();
+  /** Fires when the user stops browsing while entries are deferred. */
+  readonly onDidRelease = this.releaseEmitter.event;
   private deferTimer: NodeJS.Timeout | undefined;
   private unsharedRows: readonly UnsharedRow[] = [];
   private updatedProjects: readonly string[] = [];
@@ -90,7 +96,8 @@ export class FeedView implements vscode.Disposable {
       if (this.tree.visible) this.changed();
     }, AGE_REFRESH_MS);
     this.subscriptions = vscode.Disposable.from(
-      ...[this.tree, this.changeEmitter],
+      ...[this.tree, this.changeEmitter, this.releaseEmitter],
+      this.tree.onDidChangeSelection(({ selection }) => this.select(selection)),
       // VS Code reports an empty selection for a click during a redraw, so that doesn't mean that the user is done.
       this.tree.onDidChangeSelection(({ selection }) => selection.length > 0 && this.setDeferring(true)),
       this.tree.onDidCollapseElement(({ element }) => element.kind === 'group' && this.groupStates.collapse(element)),
@@ -108,8 +115,10 @@ export class FeedView implements vscode.Disposable {
     );
   }
 
-  get selected(): EntryRow | undefined {
-    return this.tree.selection.find((node) => node.kind === 'entry');
+  /** Remembers the entry that a keybinding acts on. */
+  select(selection: readonly object[]): void {
+    // VS Code reports an empty selection for a click during a redraw.
+    if (selection.length > 0) this.selected = selection.find((node): node is SelectedEntry => 'entry' in node);
   }
 
   /** Schedules a throttled redraw after the model changes. */
@@ -210,7 +219,9 @@ export class FeedView implements vscode.Disposable {
   /** Defers new entries while the user is browsing the list, so rows don't move under the cursor. */
   private setDeferring(isBrowsing: boolean): void {
     clearTimeout(this.deferTimer);
+    const isReleasing = !isBrowsing && this.model.hasDeferred;
     this.model.setDeferring(isBrowsing);
+    if (isReleasing) this.releaseEmitter.fire();
     if (isBrowsing) this.deferTimer = setTimeout(() => this.setDeferring(false), DEFER_MS);
     else this.changed();
   }

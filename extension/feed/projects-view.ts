@@ -1,7 +1,9 @@
 /** Shows what currently applies in each project. It loads only the nodes that the user has expanded. */
+import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
+import type { ProjectCache } from '../../core/client/cache/project-cache';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { reviewProject } from '../../core/client/query/review';
 import type { EntryName } from '../../core/entry/entry';
@@ -19,11 +21,14 @@ import { createEntryItem, createLoadMoreItem, createOpenCommand, toRowLabel } fr
 import type { FeedController } from './feed-controller';
 import { loadFeedEntries, type SourceId } from './feed-entry';
 import type { EntryRow, FeedModel } from './feed-model';
+import type { FeedView } from './feed-view';
 import { type Category, loadProjectContents } from './project-contents';
 import { TreeChanges } from './tree-changes';
 import { findCache } from '../project/read-cache';
 
 const RELOAD_THROTTLE_MS = 1_000;
+/** Finding the entries that need review scans Git's history, which is slow. */
+const REVIEW_THROTTLE_MS = 30_000;
 const STAGE_NAMES = { proposed: 'Proposals', draft: 'Drafts', obsolete: 'Obsolete' };
 
 interface ProjectNode {
@@ -78,7 +83,7 @@ const createReviewItem = ({ source, entry, why }: ReviewNode): vscode.TreeItem =
   });
 
 /** Requires workspace trust, because a repository's Git config can run arbitrary commands. */
-async function findStale({ id: source, paths, origin }: Project): Promise<ReviewNode[]> {
+async function listStaleEntries({ id: source, paths, origin }: Project): Promise<ReviewNode[]> {
   if (!vscode.workspace.isTrusted) return [];
   const scope = { project: origin, env: process.env, onWarning: () => undefined };
   // The feed has rows for the share states.
@@ -93,10 +98,12 @@ async function findStale({ id: source, paths, origin }: Project): Promise<Review
 
 export class ProjectsView implements vscode.Disposable {
   private readonly changeEmitter = new vscode.EventEmitter<ProjectsNode[] | undefined>();
-  /** The children of the nodes that were ever expanded, by their parent's ID. */
+  /** The children of the expanded nodes, by their parent's ID. */
   private readonly loadedChildren = new Map<string, readonly ProjectsNode[]>();
-  /** These nodes aren't reloaded until they are expanded again. */
-  private readonly collapsedIds = new Set<string>();
+  /** An expanded project's categories, which hold until the cache moves on. */
+  private readonly contents = new Map<string, { readonly position: string; readonly nodes: CategoryNode[] }>();
+  private staleNodes: readonly ReviewNode[] = [];
+  private readonly reviewThrottle = throttle(REVIEW_THROTTLE_MS, () => void this.findStale());
   private readonly pageCounts = new Map<string, number>();
   private readonly treeChanges = new TreeChanges<ProjectsNode>({
     getChildren: (node) => this.listChildren(node),
@@ -115,14 +122,16 @@ export class ProjectsView implements vscode.Disposable {
   });
   private readonly loader = coalesce(() => this.reload());
   private readonly reloadThrottle = throttle(RELOAD_THROTTLE_MS, this.loader.request);
+  private readonly model: FeedModel;
   private readonly subscriptions: vscode.Disposable;
 
   constructor(
     private readonly projects: WorkspaceProjects,
-    private readonly model: FeedModel,
+    feedView: FeedView,
     feed: FeedController,
     private readonly log: vscode.LogOutputChannel,
   ) {
+    this.model = feedView.model;
     const knownShares = new WeakSet<Project['shares']>();
     this.subscriptions = vscode.Disposable.from(
       ...[this.tree, this.changeEmitter],
@@ -133,10 +142,8 @@ export class ProjectsView implements vscode.Disposable {
         this.reloadThrottle.changed();
       }),
       this.tree.onDidChangeVisibility(this.reloadThrottle.changed),
-      this.tree.onDidExpandElement(({ element }) => {
-        if (isParent(element) && this.collapsedIds.delete(element.id)) this.loader.request();
-      }),
-      this.tree.onDidCollapseElement(({ element }) => isParent(element) && this.collapsedIds.add(element.id)),
+      this.tree.onDidCollapseElement(({ element }) => isParent(element) && this.unload(element)),
+      this.tree.onDidChangeSelection(({ selection }) => feedView.select(selection)),
     );
   }
 
@@ -187,6 +194,7 @@ export class ProjectsView implements vscode.Disposable {
 
   dispose(): void {
     this.reloadThrottle.close();
+    this.reviewThrottle.close();
     this.loader.close();
     this.subscriptions.dispose();
   }
@@ -224,21 +232,56 @@ export class ProjectsView implements vscode.Disposable {
     if (cache === undefined) return [];
     if (node.kind === 'category') {
       const entries = await loadFeedEntries(cache, node.sequences.slice(0, limit));
-      const rows = entries.map((entry): EntryRow => ({ kind: 'entry', source, entry, unread: false }));
+      const rows = entries.map((entry): EntryRow => ({
+        kind: 'entry',
+        key: `${node.id} ${entry.firstId}`,
+        source,
+        entry,
+        unread: false,
+      }));
       return addMore(rows, node.sequences.length);
     }
-    const owner = this.projects.findOwner(source, node.origin);
-    const [contents, stale] = [await loadProjectContents(cache, node.origin), owner ? await findStale(owner) : []];
-    return [
-      ...contents.map(([category, sequences]): CategoryNode => ({
-        kind: 'category',
-        id: `${node.id} ${category}`,
-        source,
-        category,
-        sequences,
-      })),
-      ...(stale.length === 0 ? [] : [{ kind: 'reviewGroup', id: `${node.id} review`, nodes: stale } as const]),
-    ];
+    if (node.isOwn) this.reviewThrottle.changed();
+    const ownerId = this.projects.findOwner(source, node.origin)?.id;
+    const stale = this.staleNodes.filter((candidate) => candidate.source === ownerId);
+    const reviewGroups =
+      stale.length === 0 ? [] : [{ kind: 'reviewGroup', id: `${node.id} review`, nodes: stale } as const];
+    return [...(await this.loadCategories(cache, node)), ...reviewGroups];
+  }
+
+  private async loadCategories(cache: ProjectCache, { id, source, origin }: ProjectNode): Promise<CategoryNode[]> {
+    const position = JSON.stringify([source, (await cache.entries.progress())?.cursor]);
+    const known = this.contents.get(id);
+    if (known?.position === position) return known.nodes;
+    const nodes = (await loadProjectContents(cache, origin)).map(([category, sequences]): CategoryNode => ({
+      kind: 'category',
+      id: `${id} ${category}`,
+      source,
+      category,
+      sequences,
+    }));
+    this.contents.set(id, { position, nodes });
+    return nodes;
+  }
+
+  /** A collapsed node isn't kept up to date, so VS Code has to ask for its children again. */
+  private unload(node: ParentNode): void {
+    for (const cached of [this.loadedChildren, this.contents, this.pageCounts])
+      for (const id of cached.keys()) if (`${id} `.startsWith(`${node.id} `)) cached.delete(id);
+    this.changeEmitter.fire([node]);
+  }
+
+  private async findStale(): Promise<void> {
+    const searches = this.projects.all.map((project) =>
+      listStaleEntries(project).catch((error: unknown) => {
+        this.log.warn(`${project.name}: can't find the entries that need review: ${getErrorMessage(error)}`);
+        return [];
+      }),
+    );
+    const nodes = (await Promise.all(searches)).flat();
+    if (isDeepStrictEqual(nodes, this.staleNodes)) return;
+    this.staleNodes = nodes;
+    this.loader.request();
   }
 
   /** Reloads what is on the screen, and redraws what has changed. */
@@ -248,7 +291,7 @@ export class ProjectsView implements vscode.Disposable {
     try {
       // The list grows during this loop.
       for (const parent of parents) {
-        if (!this.loadedChildren.has(parent.id) || this.collapsedIds.has(parent.id)) continue;
+        if (!this.loadedChildren.has(parent.id)) continue;
         const children = await this.loadChildren(parent);
         this.loadedChildren.set(parent.id, children);
         parents.push(...children.filter(isParent));

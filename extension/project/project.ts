@@ -9,6 +9,7 @@ import {
   LOST_KEY_REASON,
   wasConnectedWithAnotherKey,
   readConnection,
+  readProjectName,
   writeConnection,
 } from '../../core/client/state/connection-file';
 import { migrateMovedProject } from '../../core/client/setup/moved-project';
@@ -83,6 +84,8 @@ export class OpenProject {
   private readonly draftQueue = new SerialQueue();
   /** The ledger as of the last read of the share state. */
   private ledgerStamp = '';
+  /** The name in the connection file, which also applies in Restricted Mode, or else the default name. */
+  private storedName: string;
   private isClosed = false;
   /** Whether the user has already been asked about reusing a previous connection. */
   private hasPrompted = false;
@@ -93,6 +96,7 @@ export class OpenProject {
     private readonly services: ProjectServices,
   ) {
     this.id = paths.root;
+    this.storedName = name;
     this.logInfo = (message) => services.log.info(`${name}: ${message}`);
     this.knowledge = new KnowledgeBase({ cwd: paths.root, env, onWarning: this.logInfo });
     this.watchers = [
@@ -115,7 +119,7 @@ export class OpenProject {
 
   /** The project's name on the hub. */
   get origin(): string {
-    return this.connection?.project ?? this.name;
+    return this.connection?.project ?? this.storedName;
   }
 
   /**
@@ -176,6 +180,7 @@ export class OpenProject {
 
   private async load(): Promise<void> {
     if (this.isClosed) return;
+    this.storedName = await readProjectName(this.paths, env, () => undefined);
     await this.readShares();
     this.reloadReports();
     await this.updateConnection();

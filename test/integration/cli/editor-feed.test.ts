@@ -65,7 +65,8 @@ story("the editor's feed and Projects view", () => {
       ['slow', createMany('late', 2, 40)],
     ]);
     await output(web, 'sync');
-    cache = (await findProjectCache(projectPaths(web.dir), web.env, assert.fail)) ?? assert.fail();
+    cache =
+      (await findProjectCache(projectPaths(web.dir), web.env, (warning) => assert.fail(warning))) ?? assert.fail();
   });
   after(async () => {
     await hub.stop();
@@ -107,7 +108,7 @@ story("the editor's feed and Projects view", () => {
       ...{ proposed: ['idea'], draft: ['spike'], obsolete: ['old'] },
     });
     const args = ['list', 'decision', '--project', 'shop', '--status', 'current'];
-    assert.equal((await json<{ entries: unknown[] }>(web, ...args)).entries.length, titles['decision']?.length);
+    assert.equal((await json<{ entries: unknown[] }>(web, ...args)).entries.length, titles.decision.length);
     assert.equal((await loadProjectContents(cache, 'records'))[0]?.[1].length, 600);
   });
 

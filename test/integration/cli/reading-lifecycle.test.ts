@@ -128,7 +128,7 @@ story('reading drafts, edits and replacements', () => {
     const detail = await readPage(3);
     assert.match(JSON.stringify(detail.fields), /cheapest/);
     assert.equal(detail.proposed_text, EDITED_RAIL);
-    const cache = await findProjectCache(projectPaths(web.cwd), web.env, assert.fail);
+    const cache = await findProjectCache(projectPaths(web.cwd), web.env, (warning) => assert.fail(warning));
     const [row] = await loadFeedEntries(cache ?? assert.fail(), [3]);
     assert.deepEqual([row?.number, row?.stage, row?.labels], [1, 'current', ['draft edit']]);
   });

@@ -7,10 +7,13 @@ import { createContextFiles } from '../../../../core/client/project/context-file
 import { projectPaths, type ProjectPaths } from '../../../../core/client/project/project-directory';
 import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { parseContext } from '../../../../core/markdown/parse';
+import { parseQuery } from '../../../../core/search/search';
+import { entryUri } from '../../../../extension/feed/entry-uri';
 import { toUnsharedRow } from '../../../../extension/feed/needs-you-items';
 import { logOf } from '../../../support/projects';
 import { until } from '../../../support/processes';
 import { story } from '../../../support/story';
+import { makeProject } from '../support/fixture';
 import { hubDataDir } from '../support/hub';
 import {
   activateExtension,
@@ -159,6 +162,18 @@ story('capturing and sharing entries', () => {
     assert.equal(sharedTitles().at(-1), title);
   });
 
+  it('retires what a new entry replaces, in its file too, when the entry is shared from its row', async () => {
+    const [old] = parseContext('decision', fs.readFileSync(paths.files.decision, 'utf8')).entries;
+    const text = `## [2026-01-02] Book in units\n\n<!-- ctx:id=units -->\n\nYen have no cents.\n\n**Replaces**: (${old?.id ?? ''})\n`;
+    fs.writeFileSync(path.join(paths.entryFolders.decision, 'units.md'), text);
+    await runAndAnswer('acceptSelectedQuickOpenItem', 'feed.shareEntry', {
+      source: paths.root,
+      entry: { id: 'units' },
+    });
+    assert.match(fs.readFileSync(paths.files.decision, 'utf8'), /Superseded by \(units\)/);
+    assert.deepEqual(sharedTitles().slice(-2), ['Book in units', old?.title]);
+  });
+
   it('shares a rule from another folder once it is saved, and offers Follow only if a project could', async () => {
     const [config, file] = ['.context/rules.yml', 'docs/rules/cents.md'].map((name) => path.join(paths.root, name)) as [
       string,
@@ -208,6 +223,18 @@ story('capturing and sharing entries', () => {
     }
     await runAndAnswer('acceptSelectedQuickOpenItem', 'importEntries');
     assert.equal(vscode.window.activeTextEditor?.document.uri.fsPath, files.convention);
+  });
+
+  it("opens an entry without an ID in an unconnected project, whatever its folder's name", async () => {
+    const root = makeProject(path.join(path.dirname(paths.root), 'My App'));
+    await openProject(root);
+    const { projects } = await activateExtension();
+    const app = await until('the project is loaded', () =>
+      projects.all.find((open) => open.id === root && open.status.kind === 'notConnected'),
+    );
+    const [hit] = await app.knowledge.search(parseQuery('UTC everywhere'), { limit: 1 });
+    const uri = entryUri(root, { ...(hit ?? assert.fail()).entry, origin: app.origin });
+    assert.match((await vscode.workspace.openTextDocument(uri)).getText(), /^# Use UTC everywhere$[^]*\[Edit\]/m);
   });
 
   it('uses shortcuts that no default shortcut uses', async () => {

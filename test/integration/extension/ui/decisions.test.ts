@@ -74,7 +74,6 @@ story('the life of a decision', function () {
     await window.page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
     await window.page.locator('.editor-instance .monaco-editor.focused').waitFor();
     await window.fillIn(...texts);
-    await window.palette('Share This Entry');
   }
 
   async function append({ page }: Driver, line: Locator, text: string): Promise<void> {
@@ -106,6 +105,7 @@ story('the life of a decision', function () {
 
   it('proposes a replacement, which changes nothing yet', async () => {
     await writeReplacement(bob, FIRST, SECOND, 'Some banks need longer.', '', '', '', 'Proposed');
+    await bob.palette('Share This Entry');
     await bob.clickDialog('Share');
     await entryRow(ada, SECOND).locator('.codicon-question').waitFor();
     await assertCurrent(FIRST);
@@ -138,10 +138,12 @@ story('the life of a decision', function () {
 
   it('replaces it again, and then restores the first decision', async () => {
     await writeReplacement(ada, SECOND, THIRD, 'Nobody should wait.');
+    await ada.palette('Share This Entry');
     await ada.clickDialog('Share');
     await assertCurrent(THIRD);
     assert.equal(team.ada.read('DECISIONS.md').match(/Superseded by/g)?.length, 2);
-    await ada.contextMenu(entryRow(ada, FIRST), 'Restore');
+    await openPage(ada, FIRST);
+    await clickLink(ada, 'Restore…');
     await ada.dialog(`This retires "${THIRD}"`).waitFor();
     await ada.clickDialog('Restore');
     await assertCurrent(FIRST);

@@ -126,9 +126,8 @@ story('a feed with many projects', function () {
     await page.locator('.sidebar .monaco-list-row[data-index="0"]', { hasText: 'Needs you' }).waitFor();
     await shop.viewHeader('Feed').getByText(`${UNREAD_COUNT} unread`).waitFor();
     await shop.status(new RegExp(`${UNREAD_COUNT} unread`));
-    const label = shop.unreadRow('Prefer small pull requests').locator('.monaco-icon-label');
-    const getBadge = () =>
-      label.evaluate(new Function('label', 'return getComputedStyle(label, "::after").content') as () => string);
+    const label = `document.querySelector('.sidebar [aria-label*=", unread"] .monaco-icon-label')`;
+    const getBadge = () => page.evaluate<string>(`getComputedStyle(${label}, '::after').content`);
     await until('the row has the initials of notification-service', async () => (await getBadge()) === '"NS"');
     await shop.screenshotThemes('43-feed');
     await shop.palette('Focus on Feed View');
@@ -166,6 +165,10 @@ story('a feed with many projects', function () {
     await shop.viewRow('Projects', 'billing').click();
     await shop.viewRow('Projects', '(billing 0)').waitFor();
     assert.equal(await shop.viewRow('Projects', '(billing 1)').count(), 0, 'that one is a learning');
+    await shop.viewRow('Projects', 'billing').click();
+    await shop.viewRow('Projects', '(billing 0)').waitFor({ state: 'detached' });
+    await shop.viewRow('Projects', 'billing').click();
+    await shop.viewRow('Projects', 'Learnings').waitFor();
     await shop.page.locator('.sidebar .monaco-list').first().focus();
     await shop.page.keyboard.press('Home');
   });

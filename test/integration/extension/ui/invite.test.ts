@@ -101,12 +101,25 @@ story('inviting a teammate (skipped without a network address)', function () {
     await until('the layout is on', () => fs.existsSync(path.join(shopOf(ownerBench), '.context/entries/README.md')));
   });
 
+  it('says who can read before Start Sharing on This Machine connects another project to the open hub', async () => {
+    const folder = path.join(ownerBench.dir, 'diary');
+    fs.mkdirSync(folder);
+    const window = new Driver(await ownerBench.openWindow({ open: folder }), shots);
+    await window.ready();
+    await window.palette('Start Sharing on This Machine');
+    await window.dialog('Your local hub is open to other people').waitFor();
+    await window.clickDialog('Cancel');
+    assert.deepEqual(fs.readdirSync(folder), []);
+    await window.page.close();
+  });
+
   it("leads the teammate's fresh clone to the hub, where she pastes the whole message", async () => {
     git(shopOf(ownerBench), 'add', '--all');
     git(shopOf(ownerBench), 'commit', '--message', 'Share decisions');
     const adaBench = await startBench();
     git(adaBench.dir, 'clone', shopOf(ownerBench), 'shop');
     ada = await open(adaBench);
+    await ada.welcome('ask a teammate for an invitation').waitFor();
     await ada.palette('Share a Decision');
     await ada.dialog("Join your team's hub?").waitFor();
     await ada.screenshot('invite-new-hire');

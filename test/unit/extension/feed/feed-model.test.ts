@@ -51,6 +51,12 @@ describe('feed model', () => {
     assert.deepEqual(listShown(model), [2, 1]);
   });
 
+  it('keeps the entries of two hubs apart, even if their projects and IDs have the same names', () => {
+    const model = createModel(entry(1));
+    model.setPage('b', page([entry(1)], { hubId: 'other' }));
+    assert.equal(new Set(model.rows.map(({ key }) => key)).size, 2);
+  });
+
   it('shows one page of the merged list, and another on request', () => {
     const model = createModel(...[1, 2, 3, 4, 5, 6].map((sequence) => entry(sequence)));
     model.setPage('b', page([7, 8, 9, 10, 11, 12].map((sequence) => entry(sequence))));
@@ -109,7 +115,10 @@ describe('feed model', () => {
 
   it('expands a collapsed group when an unread entry arrives, but not for one that the user has seen', () => {
     const [states, group] = [new GroupStates(), { name: 'Earlier', isOpen: false }];
-    const [first, second] = ['1', '2'].map((unreadTime) => ({ ...group, unreadTime })) as [typeof group, typeof group];
+    const [first, second] = [
+      { ...group, unreadTime: '1' },
+      { ...group, unreadTime: '2' },
+    ];
     assert.equal(states.update(group).isOpen, false);
     const { id, isOpen } = states.update(first);
     assert.deepEqual([isOpen, states.update(group).id], [true, id]);
