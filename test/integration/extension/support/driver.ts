@@ -192,6 +192,8 @@ export class Driver {
     const item = (label: string): Locator => this.page.locator('.monaco-menu .action-item', { hasText: label }).last();
     // A view that refreshes can move the target or close the menu, so open the menu until it has the item.
     const open = async (): Promise<boolean> => {
+      // A row's hover stays over the next rows until the mouse leaves it.
+      await this.page.mouse.move(0, 0);
       await target.click({ button: 'right' });
       if (await isIn(item(labels[0]), 'visible', PALETTE_TIMEOUT_MS)) return true;
       await this.page.keyboard.press('Escape');

@@ -172,8 +172,9 @@ story('the life of a decision', function () {
     await bob.screenshot('84-conflict-diff');
     assert.doesNotMatch(logOf(hub).at(-1)?.content ?? '', /customer/);
     await append(bob, diffLine(bob, 'modified', /Tell\sthe\scustomer/), ' Then retry once.');
-    await bob.contextMenu(bob.row('conflict with ada'), 'Share');
-    await bob.clickDialog('Overwrite with My Version');
+    // The text now contains Ada's change, so sharing it overwrites nothing.
+    await bob.palette('Share This Entry');
+    await bob.status(/Shared as #1/);
     await bob.row('Needs you').waitFor({ state: 'detached' });
     assert.match(logOf(hub).at(-1)?.content ?? '', /Tell the customer\. Then retry once/);
   });

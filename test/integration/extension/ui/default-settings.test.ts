@@ -38,7 +38,7 @@ story('a default VS Code profile', function () {
     // Another project on this machine is already sharing entries.
     const dataDir = hubDataDir(bench.home);
     fs.mkdirSync(path.dirname(dataDir), { recursive: true });
-    hub = await startHub({ dataDir });
+    hub = await startHub({ dataDir, args: ['--host', '127.0.0.1'] });
     await shareAs(hub, 'first', [
       { type: 'decision', content: 'Primary keys are ULIDs\n\n**Decision**: With a prefix' },
     ]);
