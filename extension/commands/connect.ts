@@ -252,7 +252,7 @@ export async function ensureConnected(
   const [question, detail] =
     joinedHubs.length === 0 && departedHub === undefined && !isShared
       ? ['your other projects', localDetail]
-      : ['your team', isShared ? `Your local hub is open to other people. ${TEAM_AUDIENCE}` : TEAM_AUDIENCE];
+      : ['your team', isShared ? `Other people can use your local hub. ${TEAM_AUDIENCE}` : TEAM_AUDIENCE];
   const choice = await vscode.window.showInformationMessage(
     toMessageText(`Connect ${project.name} to ${question}?`),
     { modal: true, detail: `${detail} Entries are saved as Markdown in the project's .context folder.` },

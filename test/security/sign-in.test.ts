@@ -80,7 +80,9 @@ onEachLayout('T27: signing in with an ID token', (getLayout) => {
       for (const [index, session] of sessions.entries()) {
         const [result] = await session.publish([published(`entry-${index}`)]);
         assert.ok(result !== undefined && 'sequence' in result);
-        assert.equal((await session.syncPage({})).entries[0]?.client, 'repository@@search');
+        // A follower can pass on the leader's acknowledgment before it has applied the entry itself.
+        const { client } = await until('the node has an entry', async () => (await session.syncPage({})).entries[0]);
+        assert.equal(client, 'repository@@search');
       }
       await operate(nextHub(), 'unlink', 'search');
       for (const { closed } of sessions) assert.equal((await closed).error.code, 'unauthenticated');

@@ -35,10 +35,10 @@ story('a default VS Code profile', function () {
       'security.workspace.trust.startupPrompt': 'never',
     };
     bench = await openWorkbench({ ...setup, settings, workspaceTrust: true, asItComes: true });
-    // Another project on this machine is already sharing entries.
+    // Someone else already shares entries with the hub on this machine.
     const dataDir = hubDataDir(bench.home);
     fs.mkdirSync(path.dirname(dataDir), { recursive: true });
-    hub = await startHub({ dataDir, args: ['--host', '127.0.0.1'] });
+    hub = await startHub({ dataDir });
     await shareAs(hub, 'first', [
       { type: 'decision', content: 'Primary keys are ULIDs\n\n**Decision**: With a prefix' },
     ]);
@@ -83,7 +83,7 @@ story('a default VS Code profile', function () {
     await window.openFeed();
     await window.clickWelcome('Connect This Project');
     await trustIt(window).click();
-    await window.dialog('connects to your local hub').waitFor();
+    await window.dialog('Everyone on the hub can read').waitFor();
     await window.clickDialog('Start Sharing');
     await window.row('first').waitFor();
     await window.palette('New Decision');
@@ -110,6 +110,8 @@ story('a default VS Code profile', function () {
     await window.palette('Start Sharing on This Machine');
     await trustIt(window).waitFor();
     await page.keyboard.press('Control+Enter');
+    await window.dialog('Everyone on the hub can read').waitFor();
+    await page.keyboard.press('Enter');
     await window.connected();
     await window.palette('New Decision');
     await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();

@@ -176,8 +176,9 @@ story('the first share', function () {
     await billing.webview.locator('h1').evaluate('window.focus()');
     await billing.page.locator('.quick-input-widget:visible:not(:focus-within)').waitFor();
     await billing.input.click();
-    await billing.choose('Open Feed');
-    await billing.page.locator('.sidebar .monaco-list:focus').waitFor();
+    await billing.choose('Choose Subscriptions');
+    await billing.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Learnings' }).waitFor();
+    await billing.input.press('Escape');
   });
 
   it('edits and deletes an entry from its row, and retires it for readers', async () => {
