@@ -348,8 +348,10 @@ story('two windows', function () {
     }
     await beta.page.keyboard.press('Escape');
     const listed = [...titles].join('\n');
-    console.log(`      ${titles.size} commands, including VS Code's "Focus on … View"`);
-    assert.ok(titles.size <= 20, listed);
+    // VS Code adds a command for each view.
+    assert.ok([...titles].filter((title) => !title.includes('Focus on')).length <= 20, listed);
+    assert.match(listed, /Filter Feed/);
+    assert.match(listed, /Mark All as Read/);
     assert.match(listed, /Stop Local Hub/);
     assert.doesNotMatch(listed, /Start Local Hub|Start Sharing|Share Rule/);
   });

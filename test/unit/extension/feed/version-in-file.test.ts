@@ -5,7 +5,7 @@ import { putVersionInFile } from '../../../../extension/feed/version-in-file';
 
 const FILES = {
   decision: '# D\n\n## [2026-01-02] Old\n\n<!-- ctx:id=a -->\n\n**Context**: Mine\n\n---\n\n## Next\n\nText\n',
-  learning: '# L\n\n## Old\n\nMine\n\n## Next\n\nText\n',
+  learning: '# L\n\n## [2026-01-02] Old\n\nMine\n\n## [2026-01-01] Next\n\nText\n',
   convention: '# C\n\n* Old <!-- ctx:id=a -->\n\n  Mine\n* Next\n',
   task: '# T\n\n- [ ] Old #priority:high <!-- ctx:id=a -->\n\n  Mine\n- [ ] Next\n',
 } as const;
