@@ -16,7 +16,7 @@ const UNREAD_COLOR = 'list.highlightForeground';
 const OBSOLETE_COLOR = 'descriptionForeground';
 export const ATTENTION_COLOR = new vscode.ThemeColor('list.warningForeground');
 
-export const STAGE_ICONS = {
+const STAGE_ICONS = {
   draft: 'git-pull-request-draft',
   proposed: 'question',
   current: undefined,
