@@ -52,7 +52,10 @@ export class CachedVersions implements VersionSource {
     const key = entryKey(name);
     const fileVersions = this.options.checkout?.find(name);
     if (fileVersions !== undefined || this.versionsByKey.has(key)) return fileVersions ?? this.versionsByKey.get(key);
-    const cachedEntry = this.sql && selectVersion(this.sql, name);
+    // A file keeps the first version's ID, so other entries use that ID even after that version was retracted or hidden.
+    const cachedEntry =
+      (this.sql && selectVersion(this.sql, name)) ??
+      this.select('where origin = ? and supersedes = ? limit 1', name.origin, name.id)[0];
     return cachedEntry && this.loadVersions(cachedEntry);
   }
 
@@ -82,7 +85,7 @@ export class CachedVersions implements VersionSource {
   /** Lists every ID by which other entries may refer to an entry. */
   listIds(versions: Versions): readonly string[] {
     const fileIds = versions[0].isInFile === true ? this.options.checkout?.listIds(versions) : undefined;
-    return fileIds ?? versions.map(({ id }) => id);
+    return fileIds ?? [...this.listMissingFirstId(versions), ...versions.map(({ id }) => id)];
   }
 
   /** Returns the fields that readers get for a version. */
@@ -131,6 +134,12 @@ export class CachedVersions implements VersionSource {
       if (newestRow !== undefined) rows.set(entryKey(newest), newestRow);
     }
     return [...rows.values()];
+  }
+
+  /** Reads the column, because a stored line may still name a later version that was removed too. */
+  private listMissingFirstId([{ supersedes, sequence }]: Versions): string[] {
+    if (supersedes === undefined || this.sql === undefined) return [];
+    return this.sql.all('select supersedes from entries where sequence = ?', sequence).map((row) => String(row['supersedes']));
   }
 
   private select(clauses: string, ...values: readonly SqlValue[]): CachedEntry[] {

@@ -320,6 +320,29 @@ describe('drafts and proposals (needs Git)', () => {
     assert.doesNotMatch(await output(reader, 'show', `shop${count}/${id}`), /draft/i);
   });
 
+  for (const retraction of ['before', 'after'])
+    it(`replaces an entry whose first versions were retracted ${retraction} the reader got them`, async () => {
+      const { ada, bob, id } = await setUp();
+      git(ada, 'switch', '-q', 'main');
+      for (const [project, from, to] of [
+        [ada, 'thirty', 'forty'],
+        [bob, 'forty', 'fifty'],
+      ] as const) {
+        git(project, 'pull', '-q');
+        await output(project, 'sync');
+        edit(project, 'DECISIONS.md', from, to);
+        await output(project, 'share', '--changed');
+        push(project);
+      }
+      if (retraction === 'after') await read();
+      await output(ada, 'retract', id);
+      // The private edit holds back the retirement, so readers have only the replacement's word for it.
+      edit(bob, 'DECISIONS.md', 'fifty', 'sixty');
+      await addRival(bob, id);
+      assert.deepEqual(await read(), [`current: ${TEN}`, 'obsolete: Give up after fifty seconds.']);
+      assert.match(await output(reader, 'history', `shop${count}/short`), /Replaces.*Payment timeout/is);
+    });
+
   it('accepts a proposal and reverses that twice, with one current decision at each step', async () => {
     const { ada, id } = await setUp();
     git(ada, 'switch', '-q', 'main');
