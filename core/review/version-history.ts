@@ -59,12 +59,17 @@ function classifyEdit(version: Version, base: Version): Change {
 
 function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
   let lastFinal: Version | undefined;
+  const draftsByBranch = new Map<string | undefined, Version>();
   return versions.map((version, index) => {
     const { sequence, id, client = '', received_at = '', content, meta } = version;
     const previous = versions[index - 1];
     // A draft that another text overtakes never counted, so that text didn't remove it.
-    const base = isDraft(version) || previous === undefined ? previous : (lastFinal ?? previous);
-    if (!isDraft(version)) lastFinal = version;
+    const base = draftsByBranch.get(meta?.draft) ?? lastFinal ?? previous;
+    if (isDraft(version)) draftsByBranch.set(meta?.draft, version);
+    else {
+      lastFinal = version;
+      draftsByBranch.clear();
+    }
     const header = { sequence, id, client, received_at, branch: meta?.draft };
     if (base === undefined) {
       const firstChange = fields.imported === true ? 'imported' : 'shared';

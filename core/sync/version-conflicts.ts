@@ -4,6 +4,7 @@
  */
 import type { PublishedEntry } from '../entry/entry';
 import { buildVersionChains } from '../entry/version-chains';
+import { isDraft } from '../review/lifecycle';
 import { REMOVED_STATUS } from '../review/verdicts';
 
 export interface KnownVersion {
@@ -41,6 +42,9 @@ export function findVersionConflicts(
   const hubVersionsById = new Map(hubVersions.map((version) => [version.id, version]));
   const ledgerById = new Map(ledger.map((version) => [version.id, version]));
   const versionsById = new Map([...ledger, ...hubVersions, ...queuedEntries].map((version) => [version.id, version]));
+  const countedIds = new Set(
+    [...hubVersions, ...queuedEntries].flatMap((version) => (isDraft(version) ? [] : version.id)),
+  );
   const chains = buildVersionChains(versionsById.values());
   const collectAncestorIds = (id: string): ReadonlySet<string> => {
     const ids = new Set([id]);
@@ -65,19 +69,21 @@ export function findVersionConflicts(
     // A deletion from a branch skips the draft stage only because its sender thought that the entry had never counted.
     const isWithdrawal = entry.meta?.draft === undefined && entry.content.includes(REMOVED_STATUS);
     const isPromotedBase = ({ supersedes = '', content, meta }: HubVersion): boolean => {
-      const base = baseIds.has(supersedes) ? hubVersionsById.get(supersedes) : undefined;
-      return meta?.draft === undefined && base?.meta?.draft !== undefined && base.content === content;
+      // Another branch's draft may have come between the two.
+      const bases = [supersedes, entry.supersedes ?? '']
+        .filter((id) => baseIds.has(id))
+        .flatMap((id) => hubVersionsById.get(id) ?? []);
+      return meta?.draft === undefined && bases.some((base) => isDraft(base) && base.content === content);
     };
+    // This includes the entry itself.
+    const hasCountedBase = [...baseIds].some((id) => countedIds.has(id));
     const [newerVersion] = chain
       .flatMap(({ id }) => (baseIds.has(id) ? [] : (hubVersionsById.get(id) ?? [])))
       .filter(({ sequence }) => sequence > baseSequence)
       // Making a draft count changes no text, so an edit of that draft undoes nothing.
       .filter((version) => isWithdrawal || !isPromotedBase(version))
-      // Text that counts may replace a draft. A resent version must not, if that draft is its own successor.
-      .filter(
-        ({ id, meta }) =>
-          meta?.draft === undefined || entry.meta?.draft !== undefined || collectAncestorIds(id).has(entry.id),
-      )
+      // A draft blocks neither text that counts nor an edit of such text. It does block its own resent predecessor.
+      .filter((version) => !isDraft(version) || !hasCountedBase || collectAncestorIds(version.id).has(entry.id))
       .sort((a, b) => b.sequence - a.sequence);
     const outdatedParent = outdatedById.get(entry.supersedes ?? '');
     if (outdatedParent !== undefined) outdatedById.set(entry.id, { ...outdatedParent, entry });

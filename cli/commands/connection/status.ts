@@ -86,10 +86,14 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   }
   const isCurrent = syncResult !== undefined && syncResult.failure === undefined;
   if (isCurrent) await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));
-  const isOwnDraft = ({ newest }: DraftEntry): boolean =>
-    getPersonName(newest.client ?? '') === getPersonName(connection.client);
+  const toOwnDraft = (entry: DraftEntry): DraftEntry | [] => {
+    const newest = entry.openDrafts.findLast(
+      ({ client = '' }) => getPersonName(client) === getPersonName(connection.client),
+    );
+    return newest === undefined ? [] : { ...entry, newest, title: getTitle(newest.content) };
+  };
   return {
-    drafts: (await listDrafts(folder, connection.project, await readVersions(folder))).filter(isOwnDraft),
+    drafts: (await listDrafts(folder, connection.project, await readVersions(folder))).flatMap(toOwnDraft),
     connection,
     cursor,
     hub,

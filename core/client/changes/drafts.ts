@@ -92,6 +92,8 @@ export interface DraftEntry extends VersionedItem {
   readonly number: number;
   /** The latest of its open drafts. */
   readonly newest: Version;
+  /** All of them, which may come from several branches. */
+  readonly openDrafts: readonly Version[];
   /** The draft whose text the default branch has. */
   readonly merged: Version | undefined;
   /** Whether the default branch has the entry with text that was never shared, as after a reviewer's edit. */
@@ -129,7 +131,15 @@ export async function listDrafts(
     const branchTexts = (await mergedTexts?.read(item)) ?? [];
     const isReworded =
       branchTexts.length > 0 && !received.some(({ content }) => branchTexts.includes(removeFormatting(content)));
-    drafts.push({ ...item, title: getTitle(newest.content), number: first.sequence, newest, merged, isReworded });
+    drafts.push({
+      ...item,
+      title: getTitle(newest.content),
+      number: first.sequence,
+      newest,
+      openDrafts,
+      merged,
+      isReworded,
+    });
   }
   return drafts;
 }

@@ -145,7 +145,10 @@ export class StateResolver {
     return { match: isOlderVersion ? 'older' : 'none', isBasedOnNewest, location };
   }
 
-  /** An edit on the default branch only has to be based on the last version that counts, so no draft can block it. */
+  /**
+   * An edit only has to be based on the last version that counts, so no draft can block it. If no version has ever
+   * counted, that applies only on the default branch.
+   */
   private async replacesDraft(item: ItemFacts, evidence: Evidence, inputs: readonly unknown[]): Promise<boolean> {
     const { match, isBasedOnNewest, location } = evidence;
     if (item.content === undefined || match === 'newest' || isBasedOnNewest || location === 'default branch')
@@ -153,7 +156,8 @@ export class StateResolver {
     // An edit would take a queued draft's place, and its text would be lost.
     if (item.versions.at(-1)?.sequence === undefined) return false;
     const versions = this.texts.dropLastDrafts(item.versions);
-    if (versions.length === item.versions.length || !(await this.isOnDefaultBranch())) return false;
+    if (versions.length === item.versions.length) return false;
+    if (versions.length === 0 && !(await this.isOnDefaultBranch())) return false;
     const isRevert = match === 'older';
     if (isRevert && this.findNewerVersion(item, evidence) !== versions.at(-1)) return false;
     const compare = async (): Promise<Evidence> => ({

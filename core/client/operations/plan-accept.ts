@@ -5,6 +5,7 @@ import { isRuleEntryId } from '../../entry/rule-id';
 import { ACCEPT_TOOL, type Stage, STAGES_BY_STATUS } from '../../entry/stage';
 import { getEntryStatus } from '../../entry/status';
 import { toSingleLine } from '../../entry/untrusted-text';
+import { removeFormatting } from '../../markdown/formatting';
 import { setStatusField } from '../../markdown/metadata-fields';
 import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../review/references';
 import type { ProjectItem } from '../changes/project-item';
@@ -56,17 +57,26 @@ async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectIt
   return entries.filter((entry) => entry.id !== id && chain.has(entry.id) && getEntryStatus(entry.entry) === 'holds');
 }
 
-/** Plans making an item's newest version count, if that is a draft. It repeats the shared text, and no private edit. */
+/** Finds the latest draft since the last version that counts. Among several branches', it prefers that of the file's text. */
+async function findDraft(
+  loaded: LoadedProject,
+  { versions, content = '' }: ProjectItem,
+): Promise<PublishedEntry | undefined> {
+  const texts = await SharedTexts.load(loaded.getFolder(), versions);
+  const drafts = versions.slice(texts.dropLastDrafts(versions).length).flatMap((version) => texts.get(version) ?? []);
+  const own =
+    drafts.findLast((draft) => removeFormatting(draft.content) === removeFormatting(content)) ?? drafts.at(-1);
+  return drafts.findLast(({ meta }) => meta?.draft === own?.meta?.draft);
+}
+
+/** Plans making an item's draft count, if it has one. It repeats the shared text, and no private edit. */
 async function planCounting(
   loaded: LoadedProject,
   item: ProjectItem,
   select: (draft: PublishedEntry) => string | undefined,
 ): Promise<Step | undefined> {
   const { type, versions, state } = item;
-  const texts = await SharedTexts.load(loaded.getFolder(), versions.slice(-1));
-  const draft = versions
-    .slice(-1)
-    .flatMap((version) => (texts.getDraft(version) === undefined ? [] : (texts.get(version) ?? [])))[0];
+  const draft = await findDraft(loaded, item);
   const content = draft && select(draft);
   if (draft === undefined || content === undefined) return undefined;
   const text = { id: draft.id, type, content, versions };

@@ -2,7 +2,7 @@
  * Decides whether an item's text may be sent. Every change goes through these rules:
  * - After a retraction, sharing the entry again is a deliberate act.
  * - A change sends only itself, and not an edit that the user hasn't shared.
- * - An edit replaces a version only if it is based on it.
+ * - An edit replaces a version only if it is based on it, or if that version is a draft.
  */
 import { shellCommand } from '../../base/shell-quote';
 import { getTitle, type PublishedEntry } from '../../entry/entry';
@@ -46,12 +46,14 @@ const quote = ({ title }: ProjectItem): string => `"${toSingleLine(title)}"`;
 const lacksNewestVersion = ({ newerVersion, hasUnsharedEdit }: ProjectItem): boolean =>
   newerVersion !== undefined && !hasUnsharedEdit;
 
-/** Returns the last text that counts, if only drafts follow it and this checkout may replace them. */
-async function readTextBelowDrafts(loaded: LoadedProject, { versions }: ProjectItem): Promise<string | undefined> {
+/** Returns the last text that counts and the drafts that follow it, if a change to any of them may be sent. */
+async function readTextsSinceCounted(loaded: LoadedProject, { versions }: ProjectItem): Promise<readonly string[]> {
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
-  const lastFinal = texts.dropLastDrafts(versions).at(-1);
-  if (lastFinal === undefined || lastFinal === versions.at(-1)) return undefined;
-  return (await isOnDefaultBranch(loaded.paths.root)) ? texts.getContent(lastFinal) : undefined;
+  const finalCount = texts.dropLastDrafts(versions).length;
+  if (finalCount === 0 || finalCount === versions.length) return [];
+  // A change would take a queued draft's place, which only the default branch's may do.
+  if (versions.at(-1)?.sequence === undefined && !(await isOnDefaultBranch(loaded.paths.root))) return [];
+  return versions.slice(finalCount - 1).flatMap((version) => texts.getContent(version) ?? []);
 }
 
 async function describeConflict({ paths }: LoadedProject, { id, versions }: ProjectItem): Promise<Refusal> {
@@ -139,12 +141,12 @@ export async function planOwnChange(
   if (state === 'shared' || state === 'pending') return sendingStep;
 
   const newestText = await loaded.getHistory().readNewestText(versions, item);
-  const countedText = item.newerVersion?.merged === true ? undefined : await readTextBelowDrafts(loaded, item);
+  const otherTexts = item.newerVersion?.merged === true ? [] : await readTextsSinceCounted(loaded, item);
   const differsApartFrom = (names: readonly FieldName[]): boolean => {
     // The after-merge job adds its warning without committing it.
     const strip = (text: string): string =>
       removeFormatting([...names, 'not confirmed' as const].reduce(removeMetadataField, text));
-    const baseTexts = [newestText, countedText].filter((text) => text !== undefined).map(strip);
+    const baseTexts = [newestText, ...otherTexts].filter((text) => text !== undefined).map(strip);
     return listForms(item).every((text) => !baseTexts.includes(strip(text)));
   };
   if (lacksNewestVersion(item)) {

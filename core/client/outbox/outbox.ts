@@ -12,6 +12,7 @@ import { ERROR_CODE_INFO, type ErrorCode, HubError } from '../../base/errors';
 import { MAX_OUTBOX_BYTES, MAX_OUTBOX_ENTRIES } from '../../base/limits';
 import { buildVersionChains } from '../../entry/version-chains';
 import { pluralize } from '../../base/units';
+import { isDraft } from '../../review/lifecycle';
 import type { RejectedResult, SharedResult } from '../../sync/outbox-batches';
 import { appendLines } from '../../machine/files/append-file';
 import { withLock } from '../../machine/files/file-lock';
@@ -149,6 +150,8 @@ export class Outbox {
       const tombstones: Omit<ReplacedVersion, 'replacement'>[] = [];
       // Earlier releases queued every version of an entry.
       for (let old; (old = unsentById.get(entry.supersedes ?? '')) !== undefined;) {
+        // A draft may never be merged, so readers still need the text that counts.
+        if (isDraft(entry) && !isDraft(old)) break;
         tombstones.push(...(tombstonesById.get(old.id) ?? []), { settled: old.id, sha256: sha256Hex(old.content) });
         for (const map of [unsentById, pendingById, tombstonesById]) map.delete(old.id);
         entry = takePlaceOf(old, entry);

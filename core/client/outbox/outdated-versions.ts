@@ -10,6 +10,7 @@ import { groupBy } from '../../base/group-by';
 import { sha256Hex } from '../../machine/files/sha256';
 import { DAY_MS } from '../../base/units';
 import { findSecret } from '../../protocol/secret-scanner';
+import { isDraft } from '../../review/lifecycle';
 import type { RejectedResult } from '../../sync/outbox-batches';
 import { findVersionConflicts, type HubVersion, type VersionConflicts } from '../../sync/version-conflicts';
 import { isBackfilling } from './backfill-marker';
@@ -39,6 +40,14 @@ function findStartTime(ids: readonly string[], ledger: Ledger): string | undefin
   const timesMs = ids.map((id) => Date.parse(ledger.get(id)?.received_at ?? ledger.get(id)?.entry?.timestamp ?? ''));
   const startMs = timesMs.reduce((earliestMs, timeMs) => Math.min(earliestMs, timeMs), Infinity) - DAY_MS;
   return startMs > 0 && Number.isFinite(startMs) ? new Date(startMs).toISOString() : undefined;
+}
+
+/** Lists the earlier versions of the queued drafts. Only the hub's copies show whether any of them has counted. */
+function listDraftAncestors(pendingEntries: readonly PublishedEntry[], ledger: Ledger): string[] {
+  const ids = new Set(pendingEntries.filter(isDraft).flatMap(({ supersedes }) => supersedes ?? []));
+  // The set grows during this loop.
+  for (const id of ids) ids.add(ledger.get(id)?.supersedes ?? id);
+  return [...ids].filter((id) => ledger.has(id) && ledger.get(id)?.redacted !== true);
 }
 
 /** Detects outdated versions. Use one instance per outbox drain, so that each batch fetches only new hub entries. */
@@ -83,7 +92,9 @@ export class OutdatedVersions {
         })
         .sort((a, b) => b.sequence - a.sequence);
       if (original === undefined || (original.id === edit.id && original.content === edit.content)) continue;
-      await outbox.withdraw([edit], [rebaseVersion(edit, original.id)]);
+      const rebased = rebaseVersion(edit, original.id);
+      const drafts = pendingEntries.filter(({ supersedes }) => supersedes === edit.id);
+      await outbox.withdraw([edit, ...drafts], [rebased, ...drafts.map((draft) => rebaseVersion(draft, rebased.id))]);
       outbox.options.onNotice?.(
         `The hub already had the earlier text of entry ${original.id}, so your edit is a new version. To erase both: ctx retract ${original.id}`,
       );
@@ -107,9 +118,10 @@ export class OutdatedVersions {
     const pendingIds = new Set(pendingEntries.map(({ id }) => id));
     const baseIds = pendingEntries.flatMap(({ supersedes: id }) => (id === undefined || pendingIds.has(id) ? [] : id));
     if (!isBackfill && baseIds.length === 0) return [];
-    this.trackIds([...pendingIds, ...baseIds]);
+    const neededIds = [...baseIds, ...listDraftAncestors(pendingEntries, ledger)];
+    this.trackIds([...pendingIds, ...neededIds]);
     // A client that is awaiting approval can publish but can't read.
-    await this.catchUp(baseIds, isBackfill ? undefined : findStartTime(baseIds, ledger)).catch(
+    await this.catchUp(neededIds, isBackfill ? undefined : findStartTime(neededIds, ledger)).catch(
       onHubError(() => undefined, 'forbidden'),
     );
     const retractedEdits: RejectedResult[] = [];

@@ -139,7 +139,9 @@ export class CachedVersions implements VersionSource {
   /** Reads the column, because a stored line may still name a later version that was removed too. */
   private listMissingFirstId([{ supersedes, sequence }]: Versions): string[] {
     if (supersedes === undefined || this.sql === undefined) return [];
-    return this.sql.all('select supersedes from entries where sequence = ?', sequence).map((row) => String(row['supersedes']));
+    return this.sql
+      .all('select supersedes from entries where sequence = ?', sequence)
+      .map((row) => String(row['supersedes']));
   }
 
   private select(clauses: string, ...values: readonly SqlValue[]): CachedEntry[] {

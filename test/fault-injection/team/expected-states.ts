@@ -85,7 +85,10 @@ function listWithFile(
   return isRestored || (isOwn && !isOlder) ? ['edited', staleState] : [staleState];
 }
 
-/** On the default branch, an edit only has to be based on the last version that counts, unless the draft was merged. */
+/**
+ * An edit only has to be based on the last version that counts, unless the draft was merged. If there is no such
+ * version, only the default branch may ignore the draft.
+ */
 function listOverDraft(
   model: Model,
   folder: FolderName,
@@ -94,10 +97,10 @@ function listOverDraft(
   draft: Version,
 ): readonly State[] {
   const states = listWithFile(model, folder, history, file, draft);
-  if (!states.includes('diverged') || !history.isOnDefaultBranch()) return states;
+  const final = model.getVersions(file.topic).findLast(({ isDraft }) => !isDraft);
+  if (!states.includes('diverged') || (final === undefined && !history.isOnDefaultBranch())) return states;
   if (model.getVersions(file.topic).some((version) => isSameText(file, version))) return states;
   if (isMerged(draft, history.readMerged(file.topic)) || history.has(draft, 'origin/main', '^HEAD')) return states;
-  const final = model.getVersions(file.topic).findLast(({ isDraft }) => !isDraft);
   // Without the erased text, ctx may be unable to tell what the file is based on.
   if (final?.isRetracted === true) return [...states, 'edited'];
   const finalStates = final === undefined ? (['edited'] as const) : listWithFile(model, folder, history, file, final);

@@ -345,7 +345,8 @@ export class Model {
   private findLostEdit(text: Arrival, wish: Wish): Version | undefined {
     if (wish.isOverwrite === true || wish.user === this.releasedUser) return undefined;
     // Text that counts may replace a draft, and whoever edits that text needn't have seen the draft either.
-    const openDrafts = text.isDraft ? this.listOpenDrafts(text.topic) : [];
+    const hasCounted = this.getVersions(text.topic).some(({ isDraft }) => !isDraft);
+    const openDrafts = text.isDraft && !hasCounted ? this.listOpenDrafts(text.topic) : [];
     const versions = this.getVersions(text.topic).filter(
       (version) => !version.isDraft || version.isRetracted || openDrafts.includes(version),
     );

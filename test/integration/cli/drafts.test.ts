@@ -2,8 +2,13 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { Outbox } from '../../../core/client/outbox/outbox';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { requireConnection, updateConnection } from '../../../core/client/state/connection-file';
+import { ensureHubFolder } from '../../../core/client/state/hub-folder';
+import { openFirstReachable } from '../../../core/client/transport/address-failover';
+import { withSession } from '../../../core/client/transport/hub-session';
+import { freePorts } from '../../support/cluster-processes';
 import { startAgent } from '../../support/agent-client';
 import { clone, commit, edit, git } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
@@ -341,6 +346,100 @@ describe('drafts and proposals (needs Git)', () => {
       await addRival(bob, id);
       assert.deepEqual(await read(), [`current: ${TEN}`, 'obsolete: Give up after fifty seconds.']);
       assert.match(await output(reader, 'history', `shop${count}/short`), /Replaces.*Payment timeout/is);
+    });
+
+  /** Ada has a draft on the branch `try`, and Bob then shares his own from the branch `other`. */
+  const setUpRivals = async (kind: 'edit' | 'replacement', hasSynced: boolean) => {
+    const { ada, bob, id } = await setUp();
+    await output(bob, 'sync');
+    if (kind === 'edit') {
+      edit(ada, 'DECISIONS.md', 'thirty', 'ten');
+      await output(ada, 'share', '--changed');
+    } else await addRival(ada, id);
+    push(ada);
+    if (hasSynced) await output(bob, 'sync');
+    git(bob, 'switch', '-qc', 'other');
+    if (kind === 'edit') edit(bob, 'DECISIONS.md', THIRTY, 'Wait.');
+    const command = ['add', 'decision', 'No timeout', '-m', 'Wait.', '--replaces', id, '--share'];
+    assert.match(await output(bob, ...(kind === 'edit' ? ['share', '--id', id] : command)), /until other is merged/);
+    push(bob);
+    git(bob, 'switch', '-q', 'main');
+    return { ada, bob, id };
+  };
+
+  for (const [kind, hasSynced, branch, expected] of [
+    ['edit', true, 'try', [`current: ${TEN}`]],
+    ['edit', false, 'other', ['current: Wait.']],
+    ['replacement', false, 'try', [`current: ${TEN}`, 'draft: Wait.', `obsolete: ${THIRTY}`]],
+    ['replacement', true, 'other', ['current: Wait.', `draft: ${TEN}`, `obsolete: ${THIRTY}`]],
+  ] as const)
+    it(`doesn't block another branch's ${kind}, and the one from "${branch}" counts once it is merged`, async () => {
+      const { bob } = await setUpRivals(kind, hasSynced);
+      assert.deepEqual((await read()).slice(0, 1), [`current: ${THIRTY}`]);
+      git(bob, 'fetch', '-q');
+      git(bob, 'merge', '-q', '--squash', `origin/${branch}`);
+      push(bob);
+      await output(bob, 'sync');
+      assert.deepEqual(await read(), expected);
+      assert.match(await output(bob, 'share', '--changed'), /^No changes to share/);
+    });
+
+  it("remains its author's to edit and accept after another branch has shared one", async () => {
+    const { ada, bob, id } = await setUpRivals('edit', true);
+    edit(ada, 'DECISIONS.md', 'ten', 'two');
+    await output(ada, 'share', '--changed');
+    git(bob, 'switch', '-q', 'other');
+    assert.match(await output(bob, 'status'), /Your drafts[^]*Payment timeout, on the branch other/);
+    assert.match(await output(reader, 'history', `shop${count}/${id}`), /- Give up after ten[^]*\+ Give up after two/);
+    await output(bob, 'accept', id);
+    assert.deepEqual(await read(), ['current: Wait.']);
+  });
+
+  it("isn't overwritten by an outdated edit if the entry has never counted", async () => {
+    const { ada, bob } = await setUp();
+    await output(ada, 'add', 'decision', 'Retries', '-m', 'Retry twice.', '--id', 'retries', '--share');
+    push(ada);
+    git(bob, 'fetch', '-q');
+    git(bob, 'switch', '-q', 'try');
+    await output(bob, 'sync');
+    edit(ada, 'DECISIONS.md', 'twice', 'once');
+    await output(ada, 'share', '--changed');
+    edit(bob, 'DECISIONS.md', 'twice', 'forever');
+    assert.equal((await bob.ctx(['share', '--id', 'retries'])).code, 65);
+    await bob.ctx(['sync']);
+    assert.equal((await bob.ctx(['share', '--id', 'retries'])).code, 65);
+    assert.deepEqual(await read(), [`current: ${THIRTY}`, 'draft: Retry once.']);
+  });
+
+  for (const isResponseLost of [false, true])
+    it(`doesn't take the place of queued text that counts${isResponseLost ? ', even after a lost response' : ''}`, async () => {
+      const { bob, id } = await setUp();
+      await output(bob, 'sync');
+      const paths = projectPaths(bob.dir);
+      const connection = await requireConnection(paths, bob.env);
+      const [port] = await freePorts(1);
+      await updateConnection(paths, bob.env, connection, { hub_addr: `127.0.0.1:${port}` });
+      const queue = async (from: string, to: string): Promise<void> => {
+        edit(bob, 'DECISIONS.md', from, to);
+        assert.equal((await bob.ctx(['share', '--id', id])).code, 75);
+      };
+      await queue('thirty', 'twenty');
+      if (isResponseLost) {
+        const entries = await new Outbox(ensureHubFolder(paths, bob.env)).listPending();
+        await withSession(openFirstReachable([hub.address], connection, 10_000), (session) => session.publish(entries));
+      }
+      await queue('twenty', 'ten');
+      push(bob);
+      git(bob, 'switch', '-qc', 'try');
+      await queue('ten', 'five');
+      await queue('five', 'two');
+      await updateConnection(paths, bob.env, await requireConnection(paths, bob.env), { hub_addr: hub.address });
+      await output(bob, 'sync');
+      assert.deepEqual(await read(), [`current: ${TEN}`]);
+      assert.deepEqual(
+        listLines().map(({ content }) => /after (\w+)/.exec(content)?.[1]),
+        ['thirty', ...(isResponseLost ? ['twenty'] : []), 'ten', 'two'],
+      );
     });
 
   it('accepts a proposal and reverses that twice, with one current decision at each step', async () => {
