@@ -15,7 +15,10 @@ interface OptionStatuses {
   readonly optionsStart?: number | undefined;
 }
 
-export const startsOption = (line: string): boolean => OPTION_TITLE.test(HEADING.exec(line)?.[2]?.slice(0, 100) ?? '');
+export function startsOption(line: string): boolean {
+  const title = HEADING.exec(line)?.[2];
+  return title !== undefined && OPTION_TITLE.test(title.slice(0, 100));
+}
 
 /** An option's status is the first one below its heading, or below a subheading of a section such as "Alternatives". */
 export function maskOptionStatuses(text: string): OptionStatuses {

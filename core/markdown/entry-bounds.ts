@@ -16,7 +16,7 @@ export const isSeparator = (line: string): boolean => SEPARATOR.test(line);
 function* listLinesBackward(text: string, start: number, end: number): Generator<Span> {
   for (let offset = end; offset > start;) {
     let lineStart = offset;
-    while (lineStart > start && !'\r\n'.includes(text.charAt(lineStart - 1))) lineStart--;
+    while (lineStart > start && text[lineStart - 1] !== '\n' && text[lineStart - 1] !== '\r') lineStart--;
     const { length } = text.slice(lineStart, offset).trimEnd();
     if (length > 0) yield { start: lineStart, end: lineStart + length };
     offset = lineStart - 1;

@@ -7,7 +7,6 @@ import { removeFormatting } from '../../markdown/formatting';
 import { removeMetadataField } from '../../markdown/metadata-fields';
 import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
-import { lazy } from '../../base/lazy';
 import { sha256Hex } from '../../machine/files/sha256';
 import { REMOVED_STATUS } from '../../review/verdicts';
 import { countDifferingTerms, includesChange } from '../../sync/text-changes';
@@ -23,9 +22,10 @@ import { MERGE_TOOL, VIA_NO_FILE } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
-import { readLocalEntries } from '../project/local-entries';
+import { readContextFiles } from '../project/context-file';
+import { getLocalId } from '../project/local-entries';
 import { SharedTexts } from './shared-texts';
-import { isDerivedId } from '../../markdown/model';
+import { type ContextEntry, isDerivedId } from '../../markdown/model';
 
 /** Which shared version the local text is based on. */
 type VersionBase = 'newest' | 'older';
@@ -101,6 +101,7 @@ export function containsReformatted(
 /** Caches Git history so that it can be reused for many entries. Use one instance per command. */
 export class VersionHistory {
   private readonly histories = new Map<string, Promise<BranchHistory | undefined>>();
+  private readonly fileEntries = new Map<EntryType, Promise<ReadonlyMap<string, ContextEntry>>>();
   private stashCommits: Promise<readonly string[]> | undefined;
   private previousTips: Promise<readonly string[]> | undefined;
 
@@ -120,15 +121,18 @@ export class VersionHistory {
     return history;
   }
 
-  private readonly readLocalTexts = lazy(async () => {
+  private async readFileEntries(type: EntryType): Promise<ReadonlyMap<string, ContextEntry>> {
     // Unreadable files are reported when the entries are loaded.
-    const entries = await readLocalEntries(this.folder.project, this.project).catch(onHubError(() => []));
-    return new Map(entries.map(({ id, entry }) => [id, entry]));
-  });
+    const files = await readContextFiles(this.folder.project, type).catch(onHubError(() => []));
+    const entries = files.flatMap(({ document }) => document.entries);
+    return new Map(entries.map((entry) => [getLocalId(entry, this.project), entry]));
+  }
 
   /** Returns what 0.4.0 would share instead, if the entry's file has this text. */
-  async findLegacyContent({ id, content }: Pick<LocalText, 'id' | 'content'>): Promise<string | undefined> {
-    const entry = (await this.readLocalTexts()).get(id);
+  async findLegacyContent({ id, type, content }: LocalText): Promise<string | undefined> {
+    const entries = this.fileEntries.get(type) ?? this.readFileEntries(type);
+    this.fileEntries.set(type, entries);
+    const entry = (await entries).get(id);
     const forms = entry && getTextForms(entry);
     return forms?.content === content ? forms.legacyContent : undefined;
   }
