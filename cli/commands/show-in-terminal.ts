@@ -6,6 +6,7 @@ import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { loadPathTargets, type PathReader } from '../../core/client/query/local-paths';
+import { getEntryNumber } from '../../core/client/query/short-ids';
 import { getTitle } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
@@ -39,12 +40,9 @@ function renderVersion(content: string, header: string, notes: readonly string[]
   ];
 }
 
-const getNumber = ({ number, sequence, superseded_by }: ProjectEntry): number | undefined =>
-  (superseded_by === undefined ? number : undefined) ?? sequence;
-
 function formatHeader(entry: ProjectEntry, project: string): string {
   const { kind, origin = project, client, date, state, section, tags } = entry;
-  const number = getNumber(entry);
+  const number = getEntryNumber(entry);
   const [author, ...edits] = entry.superseded_by === undefined ? listCredits(entry, new Date()) : [client];
   return joinDetails([
     `${getKindInfo(kind).name}${number === undefined ? '' : ` #${number}`} from ${origin}`,
@@ -89,7 +87,7 @@ export async function showInTerminal(
   const { source, id, file, line, newer_version: newerVersion } = entry;
   const render = (version: ProjectEntry, notes: readonly string[]): string[] =>
     renderVersion(version.content, formatHeader(version, reader.project), notes, style);
-  const number = getNumber(entry) ?? newerVersion?.sequence;
+  const number = getEntryNumber(entry) ?? newerVersion?.sequence;
   const footer = joinDetails([
     source === 'local' ? `${path.relative(io.cwd, file)}:${line}` : undefined,
     `ID ${id}`,

@@ -7,8 +7,12 @@ import { type EntryScope, loadEntriesWithReplacements, type ProjectEntry } from 
 /** Shorter prefixes would soon stop being unique, because IDs start with the time. */
 export const MIN_PREFIX_LENGTH = 8;
 
-const getNumber = ({ number, sequence, shared_as, superseded_by }: ProjectEntry): number | undefined =>
-  (superseded_by === undefined ? number : undefined) ?? sequence ?? shared_as?.at(-1);
+/** Returns the entry's first number, or for an earlier version, that version's own. */
+export const getEntryNumber = ({ number, sequence, superseded_by }: ProjectEntry): number | undefined =>
+  (superseded_by === undefined ? number : undefined) ?? sequence;
+
+/** The number of a retracted version still identifies the entry in this project's files. */
+const getNumber = (entry: ProjectEntry): number | undefined => getEntryNumber(entry) ?? entry.shared_as?.at(-1);
 
 function findUniquePrefix(id: string, ids: readonly string[]): string {
   const otherIds = ids.filter((otherId) => otherId !== id && otherId.startsWith(id.slice(0, MIN_PREFIX_LENGTH)));
