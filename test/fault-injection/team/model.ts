@@ -346,7 +346,12 @@ export class Model {
     if (wish.isOverwrite === true || wish.user === this.releasedUser) return undefined;
     // Text that counts may replace a draft, and whoever edits that text needn't have seen the draft either.
     const hasCounted = this.getVersions(text.topic).some(({ isDraft }) => !isDraft);
-    const openDrafts = text.isDraft && !hasCounted ? this.listOpenDrafts(text.topic) : [];
+    // A draft that was shared as an overwrite has already discarded the versions before it.
+    const isOverwriteBase = (draft: Version): boolean =>
+      draft.wish.isOverwrite === true && this.isBasedOn(text.word, draft.word);
+    const openDrafts = (text.isDraft ? this.listOpenDrafts(text.topic) : []).filter(
+      (draft) => !hasCounted || isOverwriteBase(draft),
+    );
     const versions = this.getVersions(text.topic).filter(
       (version) => !version.isDraft || version.isRetracted || openDrafts.includes(version),
     );

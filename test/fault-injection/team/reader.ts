@@ -124,9 +124,10 @@ export class Reader {
         { ...entry, text: parseText((entry.counted ?? entry).content) },
       ]),
     );
-    // A retirement that came before its successor is put on hold once the successor turns out to be a draft.
-    const isAwaited = ({ topic }: Version): boolean =>
-      !before.has(topic) && topics.some((old) => listFinal(model, old).some((v) => findSuccessor(model, v) === topic));
+    // A retirement is on hold while its successor is known to be a draft: from that draft's arrival until its retraction.
+    const isAwaited = ({ topic, isRetracted }: Version): boolean =>
+      (!before.has(topic) || isRetracted) &&
+      topics.some((old) => listFinal(model, old).some((v) => findSuccessor(model, v) === topic));
     if (changes.every((version) => version.isDraft && !isAwaited(version)))
       expectThat(
         describeCurrent(this.view) === describeCurrent(before),
