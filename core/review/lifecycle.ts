@@ -81,7 +81,7 @@ function hasEverCounted(versions: Versions): boolean {
   if (last === undefined || isProposed(last)) return false;
   if (finalVersions.some(isAccepted)) return true;
   // It may have been obsolete already when it was imported, or replaced on the branch that it came from.
-  const lastActive = versions.findLast((version) => !isRetired(version));
+  const lastActive = versions.slice(0, versions.indexOf(last)).findLast((version) => !isRetired(version));
   return lastActive === undefined || (isAccepted(lastActive) && findSuccessorReference(last.content) !== undefined);
 }
 

@@ -25,7 +25,9 @@ const listFinal = (model: Model, topic: Topic): Version[] =>
 /** Whether an entry has only been a draft or a proposal, which may since have been turned down or replaced. */
 function isUndecided(model: Model, topic: Topic): boolean {
   const finals = listFinal(model, topic);
-  const wasProposal = listVisible(model, topic).findLast(({ isRetired }) => !isRetired)?.isProposed === true;
+  // Drafts after the last version that counts change nothing.
+  const versions = listVisible(model, topic).filter(({ sequence }) => sequence <= (finals.at(-1)?.sequence ?? 0));
+  const wasProposal = versions.findLast(({ isRetired }) => !isRetired)?.isProposed === true;
   return finals.length === 0 || (!finals.some(isAccepted) && (wasProposal || finals.every((text) => text.isProposed)));
 }
 

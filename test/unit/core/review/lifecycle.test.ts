@@ -45,6 +45,12 @@ const CASES: readonly (readonly [title: string, log: string, expected: string])[
   ['a draft that a released client let replace', 'A ok, B ok <A draft, A >B', 'current draft'],
   ['a proposal that a released client let replace', 'A ok, B proposed <A, A >B', 'current proposed'],
   ['such a proposal, turned down', 'A ok, B proposed <A, A >B, B retired <A', 'current obsolete'],
+  ['a draft that revives such a proposal', 'A ok, B proposed <A, A >B, B >C <A, B ok <A draft', 'current obsolete'],
+  [
+    'a draft that revives a successor that was retired from the start',
+    'A >B, B retired, B ok draft',
+    'obsolete>B obsolete',
+  ],
   ['such a proposal, accepted', 'A ok, B proposed <A, A >B, B ok <A', 'obsolete>B current'],
   ['a proposal that another replaced', 'A ok, B proposed <A, C ok <B, B >C <A', 'current obsolete>C current'],
   ['half of a merge', 'A ok, B ok <A draft, A >B draft, B ok <A', 'obsolete>B current'],
