@@ -157,6 +157,8 @@ export class StateResolver {
     if (item.versions.at(-1)?.sequence === undefined) return false;
     const versions = this.texts.dropLastDrafts(item.versions);
     if (versions.length === item.versions.length) return false;
+    // An edit of retracted text may repeat it, so sharing that has to be deliberate.
+    if (versions.at(-1)?.redacted === true) return false;
     if (versions.length === 0 && !(await this.isOnDefaultBranch())) return false;
     const isRevert = match === 'older';
     if (isRevert && this.findNewerVersion(item, evidence) !== versions.at(-1)) return false;

@@ -395,6 +395,23 @@ describe('drafts and proposals (needs Git)', () => {
     assert.deepEqual(await read(), ['current: Wait.']);
   });
 
+  it("doesn't let an edit of retracted text through", async () => {
+    const { ada, bob, id } = await setUp();
+    await output(bob, 'sync');
+    git(bob, 'switch', '-qc', 'other');
+    edit(bob, 'DECISIONS.md', THIRTY, 'Wait.');
+    await output(bob, 'share', '--changed');
+    await output(ada, 'retract', id);
+    await output(ada, 'sync');
+    edit(ada, 'DECISIONS.md', THIRTY, `${THIRTY} Then retry.`);
+    for (const branch of ['try', 'main']) {
+      git(ada, 'switch', '-q', branch);
+      await ada.ctx(['share', '--changed']);
+      assert.deepEqual(await read(), ['draft: Wait.'], branch);
+      assert.ok(listLines().every(({ content }) => !content.includes(THIRTY)));
+    }
+  });
+
   it("isn't overwritten by an outdated edit if the entry has never counted", async () => {
     const { ada, bob } = await setUp();
     await output(ada, 'add', 'decision', 'Retries', '-m', 'Retry twice.', '--id', 'retries', '--share');
