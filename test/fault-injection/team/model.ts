@@ -335,7 +335,11 @@ export class Model {
     if (retraction === undefined || word === '' || wish.user === this.releasedUser) return undefined;
     // An edit of a version that readers still get repeats nothing that was erased.
     const visibleWords = this.getVersions(topic).flatMap((old) => (old.isRetracted ? [] : old.word));
-    const erasedWords = retraction.versions.map((old) => old.word).filter((old) => !visibleWords.includes(old));
+    const isOutlived = (erased: string): boolean =>
+      visibleWords.some(
+        (visible) => visible === erased || (this.isBasedOn(word, visible) && this.isBasedOn(visible, erased)),
+      );
+    const erasedWords = retraction.versions.map((old) => old.word).filter((old) => !isOutlived(old));
     if (visibleWords.length > 0 && !erasedWords.some((erased) => this.isBasedOn(word, erased))) return undefined;
     const needsConsent = this.getNewest(topic)?.isRetracted === true && wish.isDeliberate !== true;
     return needsConsent || this.predatesRetraction(wish) ? retraction : undefined;
