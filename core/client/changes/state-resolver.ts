@@ -173,7 +173,8 @@ export class StateResolver {
   private findNewerVersion(item: ItemFacts, { match }: Evidence): EntryVersion | undefined {
     const { versions, content = '' } = item;
     const finalCount = this.texts.dropLastDrafts(versions).length;
-    if (match !== 'older' || finalCount === versions.length) return versions.at(-1);
+    const isRetracted = versions[finalCount - 1]?.redacted === true;
+    if (match !== 'older' || finalCount === versions.length || isRetracted) return versions.at(-1);
     const { removeFormatting } = this.comparer;
     const plainTexts = listForms({ ...item, content }).map(removeFormatting);
     const index = versions.findLastIndex((version) =>

@@ -403,6 +403,7 @@ describe('drafts and proposals (needs Git)', () => {
     await output(bob, 'share', '--changed');
     await output(ada, 'retract', id);
     await output(ada, 'sync');
+    assert.match(await output(ada, 'show', id), /^Wait\.$/m);
     edit(ada, 'DECISIONS.md', THIRTY, `${THIRTY} Then retry.`);
     for (const branch of ['try', 'main']) {
       git(ada, 'switch', '-q', branch);
