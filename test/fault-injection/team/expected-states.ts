@@ -98,8 +98,12 @@ function listOverDraft(
 ): readonly State[] {
   const states = listWithFile(model, folder, history, file, draft);
   const final = model.getVersions(file.topic).findLast(({ isDraft }) => !isDraft);
+  const match = model.getVersions(file.topic).findLast((version) => isSameText(file, version));
+  // Going back to a text from before that version is an edit too, and later drafts have no say in it.
+  if (match !== undefined && final?.isRetracted === false && match.sequence < final.sequence)
+    return [...new Set([...states, ...listWithFile(model, folder, history, file, final)])];
   if (!states.includes('diverged') || (final === undefined && !history.isOnDefaultBranch())) return states;
-  if (model.getVersions(file.topic).some((version) => isSameText(file, version))) return states;
+  if (match !== undefined) return states;
   if (isMerged(draft, history.readMerged(file.topic)) || history.has(draft, 'origin/main', '^HEAD')) return states;
   // Without the erased text, ctx may be unable to tell what the file is based on.
   if (final?.isRetracted === true) return [...states, 'edited'];
