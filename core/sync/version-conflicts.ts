@@ -53,6 +53,10 @@ export function findVersionConflicts(
     return ids;
   };
 
+  // The hub rejects a queued version whose ID it has with other text, but it would accept an edit of that version.
+  const takenIds = new Set(
+    queuedEntries.flatMap(({ id, content }) => ((hubVersionsById.get(id)?.content ?? content) === content ? [] : id)),
+  );
   const outdatedById = new Map<string, VersionConflicts['outdatedEntries'][number]>();
   const gapsByChain = new Map<unknown, VersionConflicts['gaps'][number]>();
   for (const entry of queuedEntries.filter(({ id }) => !hubVersionsById.has(id))) {
@@ -86,7 +90,9 @@ export function findVersionConflicts(
       .filter((version) => !isDraft(version) || !hasCountedBase || collectAncestorIds(version.id).has(entry.id))
       .sort((a, b) => b.sequence - a.sequence);
     const outdatedParent = outdatedById.get(entry.supersedes ?? '');
+    const rival = takenIds.has(entry.supersedes ?? '') ? hubVersionsById.get(entry.supersedes ?? '') : undefined;
     if (outdatedParent !== undefined) outdatedById.set(entry.id, { ...outdatedParent, entry });
+    else if (rival !== undefined) outdatedById.set(entry.id, { entry, newerVersion: rival, rootId: rival.id });
     else if (newerVersion === undefined || newerVersion.content === entry.content) gapsByChain.delete(chain);
     else if (collectAncestorIds(newerVersion.id).has(entry.id))
       gapsByChain.set(chain, { entries: [...(gapsByChain.get(chain)?.entries ?? []), entry], newerVersion });

@@ -42,12 +42,16 @@ function findStartTime(ids: readonly string[], ledger: Ledger): string | undefin
   return startMs > 0 && Number.isFinite(startMs) ? new Date(startMs).toISOString() : undefined;
 }
 
-/** Lists the earlier versions of the queued drafts. Only the hub's copies show whether any of them has counted. */
+/**
+ * Lists the earlier versions of the queued drafts. Only the hub's copies show whether any of them has counted, and
+ * whether the ID of a queued first version is taken.
+ */
 function listDraftAncestors(pendingEntries: readonly PublishedEntry[], ledger: Ledger): string[] {
   const ids = new Set(pendingEntries.filter(isDraft).flatMap(({ supersedes }) => supersedes ?? []));
   // The set grows during this loop.
   for (const id of ids) ids.add(ledger.get(id)?.supersedes ?? id);
-  return [...ids].filter((id) => ledger.has(id) && ledger.get(id)?.redacted !== true);
+  const firstIds = new Set(pendingEntries.flatMap(({ id, supersedes }) => (supersedes === undefined ? id : [])));
+  return [...ids].filter((id) => firstIds.has(id) || (ledger.has(id) && ledger.get(id)?.redacted !== true));
 }
 
 /** Detects outdated versions. Use one instance per outbox drain, so that each batch fetches only new hub entries. */
@@ -117,8 +121,8 @@ export class OutdatedVersions {
     const ledger: Ledger = isLedgerStale ? new Map() : savedLedger;
     const pendingIds = new Set(pendingEntries.map(({ id }) => id));
     const baseIds = pendingEntries.flatMap(({ supersedes: id }) => (id === undefined || pendingIds.has(id) ? [] : id));
-    if (!isBackfill && baseIds.length === 0) return [];
     const neededIds = [...baseIds, ...listDraftAncestors(pendingEntries, ledger)];
+    if (!isBackfill && neededIds.length === 0) return [];
     this.trackIds([...pendingIds, ...neededIds]);
     // A client that is awaiting approval can publish but can't read.
     await this.catchUp(neededIds, isBackfill ? undefined : findStartTime(neededIds, ledger)).catch(

@@ -429,6 +429,21 @@ describe('drafts and proposals (needs Git)', () => {
     assert.deepEqual(await read(), [`current: ${THIRTY}`, 'draft: Retry once.']);
   });
 
+  it('is rejected along with the queued first version that it edits', async () => {
+    const { ada, bob } = await setUp();
+    const paths = projectPaths(bob.dir);
+    const [port] = await freePorts(1);
+    await updateConnection(paths, bob.env, await requireConnection(paths, bob.env), { hub_addr: `127.0.0.1:${port}` });
+    await bob.ctx(['add', 'decision', 'Retries', '-m', 'Retry twice.', '--id', 'retries', '--share']);
+    git(bob, 'switch', '-qc', 'other');
+    edit(bob, 'DECISIONS.md', 'twice', 'forever');
+    assert.equal((await bob.ctx(['share', '--id', 'retries'])).code, 75);
+    await output(ada, 'add', 'decision', 'Retries', '-m', 'Retry once.', '--id', 'retries', '--share');
+    await updateConnection(paths, bob.env, await requireConnection(paths, bob.env), { hub_addr: hub.address });
+    assert.match((await bob.ctx(['share'])).stderr, /id_conflict/);
+    assert.deepEqual(await read(), [`current: ${THIRTY}`, 'draft: Retry once.']);
+  });
+
   for (const isResponseLost of [false, true])
     it(`doesn't take the place of queued text that counts${isResponseLost ? ', even after a lost response' : ''}`, async () => {
       const { bob, id } = await setUp();
