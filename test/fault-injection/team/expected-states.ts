@@ -81,6 +81,9 @@ function listWithFile(
     // The deletion may be waiting on another branch.
     return isCertain && !(isRemoval(newest) && history.hasDeletion(file.topic)) ? ['unmerged'] : ['unmerged', 'behind'];
   }
+  // The branch has had the retirement, and has since reworded and restored the entry.
+  if (isSuperseded(newest) && model.isBasedOn(file.word, newest.word) && history.has(newest, 'HEAD'))
+    return ['edited', staleState];
   // Users may go back on their own edits.
   return isRestored || (isOwn && !isOlder) ? ['edited', staleState] : [staleState];
 }
