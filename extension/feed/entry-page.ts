@@ -77,10 +77,13 @@ export function findOpenChange(page: EntryPage): Comparison | undefined {
   return isUndecided && predecessor !== undefined ? { before: predecessor, after: shown } : undefined;
 }
 
-/** Finds what a version has changed. Earlier versions with the same text, such as its draft, are skipped. */
-export function findVersionChange({ versions }: SharedEntry, id: string): Comparison | undefined {
+/** Finds what a version has changed. Another branch's draft is skipped, because the version wasn't based on it. */
+export function findVersionChange({ versions }: Pick<SharedEntry, 'versions'>, id: string): Comparison | undefined {
   const index = versions.findIndex((version) => version.id === id);
   const after = versions[index];
-  const before = versions.slice(0, Math.max(0, index)).findLast(({ content }) => content !== after?.content);
-  return before && after && { before, after };
+  if (after === undefined) return undefined;
+  const otherTexts = versions.slice(0, index).filter(({ content }) => content !== after.content);
+  const before =
+    otherTexts.findLast(({ meta }) => [undefined, after.meta?.draft].includes(meta?.draft)) ?? otherTexts.at(-1);
+  return before && { before, after };
 }
