@@ -12,6 +12,8 @@ import { ERROR_CODE_INFO, type ErrorCode, HubError } from '../../base/errors';
 import { MAX_OUTBOX_BYTES, MAX_OUTBOX_ENTRIES } from '../../base/limits';
 import { buildVersionChains } from '../../entry/version-chains';
 import { pluralize } from '../../base/units';
+import { getEntryStatus } from '../../entry/status';
+import { removeMetadataField } from '../../markdown/metadata-fields';
 import { isDraft } from '../../review/lifecycle';
 import type { RejectedResult, SharedResult } from '../../sync/outbox-batches';
 import { appendLines } from '../../machine/files/append-file';
@@ -106,6 +108,11 @@ const LOCK_TIMEOUT_MS = 4_000;
 /** The ledger is rewritten only if it has at least this many unneeded lines. */
 const LEDGER_SLACK_LINES = 256;
 
+const onlyRetiresProposal = (entry: PublishedEntry, old: PublishedEntry): boolean =>
+  getEntryStatus(old) === 'proposed' &&
+  getEntryStatus(entry) === 'past' &&
+  removeMetadataField(entry.content, 'status') === removeMetadataField(old.content, 'status');
+
 export class Outbox {
   private cache: { readonly stamp: string; readonly contents: OutboxContents } | undefined;
 
@@ -152,6 +159,8 @@ export class Outbox {
       for (let old; (old = unsentById.get(entry.supersedes ?? '')) !== undefined;) {
         // A draft may never be merged, so readers still need the text that counts.
         if (isDraft(entry) && !isDraft(old)) break;
+        // If the retirement is withdrawn, only this version shows that the entry was never accepted.
+        if (onlyRetiresProposal(entry, old)) break;
         tombstones.push(...(tombstonesById.get(old.id) ?? []), { settled: old.id, sha256: sha256Hex(old.content) });
         for (const map of [unsentById, pendingById, tombstonesById]) map.delete(old.id);
         entry = takePlaceOf(old, entry);

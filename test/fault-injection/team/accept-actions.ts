@@ -1,6 +1,6 @@
 /** How the users make a proposal, a draft or an earlier decision current. */
 import type { Action } from './action';
-import { allowChange, type Choice, recordSharing } from './choices';
+import { allowChange, type Choice, ifShared, recordSharing } from './choices';
 import type { FolderName, Model } from './model';
 import { getId, isOnHub, listPredecessors } from './queries';
 import { readBranch } from './repository';
@@ -35,7 +35,11 @@ async function accept(world: World, folder: Folder, topic: Topic): Promise<void>
   const isRequired = isChange && isOnHub(model, topic) && isSameText(file, model.getNewest(topic));
   const choices = [
     ...allowCounting(model, folder.name, topic),
-    ...allowChange(model, folder.name, topic).map((choice) => ({ ...choice, isRequired })),
+    // Accepting sets the status, so an unshared retirement isn't a private edit.
+    ...(model.isWordShared(folder.name, topic) ? ifShared(model, folder.name, topic) : []).map((choice) => ({
+      ...choice,
+      isRequired,
+    })),
     ...rivals.flatMap((rival) => allowChange(model, folder.name, rival)),
   ];
   // ctx may replace older text that is still pending.

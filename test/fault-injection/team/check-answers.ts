@@ -6,7 +6,7 @@ import { readEditor } from './editor';
 import { listExpectedStates, type State } from './expected-states';
 import type { Model, Version } from './model';
 import { findAwaited } from './queries';
-import { listCounted } from './reader';
+import { findCycleText, listCounted } from './reader';
 import { History } from './repository';
 import { type Listed, type Status, Surfaces } from './surfaces';
 import { describeText, findTopic, isSameText, KINDS, parseText, type Text, type Topic, TOPICS } from './texts';
@@ -175,7 +175,7 @@ class AnswerCheck {
         this.expect(
           !has(word) ||
             word === this.model.getVisible(topic)?.word ||
-            listCounted(this.model, topic).some((counted) => counted.word === word),
+            [...listCounted(this.model, topic), findCycleText(this.model, topic)].some((text) => text?.word === word),
           `2: ${surface} gives old or retracted text`,
           topic,
           prose,

@@ -352,7 +352,7 @@ export class Model {
     const hasCounted = this.getVersions(text.topic).some(({ isDraft }) => !isDraft);
     // A draft that was shared as an overwrite has already discarded the versions before it.
     const isOverwriteBase = (draft: Version): boolean =>
-      draft.wish.isOverwrite === true && this.isBasedOn(text.word, draft.word);
+      draft.wish.isOverwrite === true && (draft.wish.folder === wish.folder || this.isBasedOn(text.word, draft.word));
     const openDrafts = (text.isDraft ? this.listOpenDrafts(text.topic) : []).filter(
       (draft) => !hasCounted || isOverwriteBase(draft),
     );

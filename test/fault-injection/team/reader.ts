@@ -47,6 +47,18 @@ export function listCounted(model: Model, topic: Topic): Version[] {
   return [...counted, ...listFinal(model, topic).slice(-1)];
 }
 
+/** If an entry's successors lead back to it, it may win, and readers then get its last accepted text. */
+export function findCycleText(model: Model, topic: Topic): Version | undefined {
+  const listSuccessors = (other: Topic): Topic[] => [
+    ...listCounted(model, other).flatMap((version) => findSuccessor(model, version) ?? []),
+    ...[...model.replaced].flatMap(([replacement, oldTopic]) => (oldTopic === other ? replacement : [])),
+  ];
+  const reached = new Set(listSuccessors(topic));
+  // The set grows during this loop.
+  for (const other of reached) for (const successor of listSuccessors(other)) reached.add(successor);
+  return reached.has(topic) ? listFinal(model, topic).findLast(isAccepted) : undefined;
+}
+
 const describeCurrent = (view: View): string =>
   [...view]
     .flatMap(([topic, { stage, text }]) => (stage === 'current' ? `${topic} ${describeText(text)}` : []))

@@ -239,6 +239,14 @@ describe('working across folders (needs Git)', () => {
     assert.match(listShared().at(-1) ?? '', /Initech asked/);
   });
 
+  it('keeps a queued proposal a proposal when its replacement is deleted', async () => {
+    await queue(shop, 'redis', '--status', 'Proposed');
+    await queue(shop, 'kafka', '--replaces', 'redis');
+    await offline(() => shop.ctx(['delete', 'kafka', '--yes']));
+    await print(shop, 'sync');
+    assert.deepEqual(listShared().slice(1), ['Use redis\n\nGlobex asked.\n\n**Status**: Proposed']);
+  });
+
   it('restores the status that a teammate had given to a replaced entry', async () => {
     edit(shop, 'DECISIONS.md', 'asked.\n\n**Status**: Accepted', 'asked.\n\n**Status**: Proposed');
     await print(shop, 'share', '--changed');
