@@ -194,7 +194,11 @@ export class Lifecycles {
       ...(rival && { conflicts_with: this.toRelated(rival) }),
       stage,
     };
-    const replacements = (hasWon ? [] : this.listReplacingSteps(versions)).map(({ target }) => ({
+    // A replacement that has since been retired in favor of this entry has no effect.
+    const steps = hasWon
+      ? []
+      : this.listReplacingSteps(versions).filter(({ target }) => this.findEnd(target) !== versions);
+    const replacements = steps.map(({ target }) => ({
       ...this.toRelated(target),
       date: (this.findCounted(target) ?? target[0]).timestamp.slice(0, 'YYYY-MM-DD'.length),
     }));

@@ -1,5 +1,6 @@
 /** Decides what the user can do with an entry, for its row, its hover and its page. Does not import `vscode`. */
 import { type EntryName, type Flag, getPersonName } from '../../core/entry/entry';
+import type { SavedShare } from '../language/share-states';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { FeedEntry, LocalAddress, SourceId } from './feed-entry';
@@ -47,16 +48,21 @@ export function canClearFlag(
   return projects.findOwner(source, origin) !== undefined || getPersonName(flag.client) === getPersonName(client);
 }
 
-/** Lists the ways in which a project can change the stage of its own entry. */
+/**
+ * Lists the ways in which a project can change the stage of its own entry. Only a draft can be accepted without its file.
+ * @param share the entry's state in the files. A file that lacks the version that counts has to be pulled first.
+ */
 export function listStageActions(
   { kind, stage, hasDraftChange }: Pick<FeedEntry, 'kind' | 'stage' | 'hasDraftChange'>,
   isInFile: boolean,
+  share: SavedShare | undefined,
 ): readonly ('accept' | 'restore' | 'replace')[] {
   if (kind === 'rule' || kind === 'task') return [];
-  if (stage === 'obsolete') return ['restore'];
-  if (stage !== 'current') return ['accept'];
-  return [
-    ...(hasDraftChange ? (['accept'] as const) : []),
-    ...(isInFile && kind !== 'convention' ? (['replace'] as const) : []),
-  ];
+  const canChangeFile = isInFile && (share?.newerVersion === undefined || share.newerVersion.draft !== undefined);
+  const actions = {
+    accept: stage === 'draft' || hasDraftChange || (stage === 'proposed' && canChangeFile),
+    restore: stage === 'obsolete' && canChangeFile,
+    replace: stage === 'current' && canChangeFile && kind !== 'convention',
+  };
+  return (['accept', 'restore', 'replace'] as const).filter((action) => actions[action]);
 }

@@ -54,8 +54,6 @@ export async function showComparison(
     return vscode.Uri.from({ scheme: VERSION_SCHEME, path: `/${sequence}/${name || type}.md`, query });
   };
   if (before === undefined) return vscode.commands.executeCommand('vscode.open', toUri(after));
-  const line = isInFile ? (local?.line ?? 1) - 1 : 0;
   const title = `${describeSide(before)} ↔ ${describeSide(after)}: ${name}`;
-  const options = { preview: false, selection: new vscode.Range(line, 0, line, 0) };
-  await vscode.commands.executeCommand('vscode.diff', toUri(before), toUri(after), title, options);
+  await vscode.commands.executeCommand('vscode.diff', toUri(before), toUri(after), title, { preview: false });
 }

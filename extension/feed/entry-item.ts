@@ -56,21 +56,21 @@ function describeTime(entry: FeedEntry): readonly [prefix: string, timestamp: st
 function listCapabilities({ source, entry, unread, needsAnswer }: EntryRow, projects: WorkspaceProjects): string[] {
   const owner = projects.findOwner(source, entry.origin);
   const local = findLocalAddress(projects, source, entry);
-  const state = local && owner?.shares.states[local.id]?.state;
+  const share = local && owner?.shares.states[local.id];
   const capabilities = {
     unread,
     flagged: needsAnswer === true,
     editable: local !== undefined,
     copyable: listCopyTargets(projects, source, entry.origin).length > 0,
     clearable: canClearFlag(projects, source, entry, entry.flag),
-    comparable: entry.supersedes !== undefined || entry.stage === 'proposed' || (state ?? 'shared') !== 'shared',
+    comparable: entry.supersedes !== undefined || entry.stage === 'proposed' || (share?.state ?? 'shared') !== 'shared',
     // A project can't follow itself.
     followable: entry.kind === 'rule' && (owner === undefined || projects.listPeers(source, entry.origin).length > 0),
     rule: entry.kind === 'rule',
   };
   return [
     ...Object.entries(capabilities).flatMap(([name, isTrue]) => (isTrue ? name : [])),
-    ...(owner === undefined ? [] : listStageActions(entry, local !== undefined)),
+    ...(owner === undefined ? [] : listStageActions(entry, local !== undefined, share)),
   ];
 }
 

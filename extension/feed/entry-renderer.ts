@@ -67,14 +67,20 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   return [
     ...(findOpenChange(entry) === undefined ? [] : (['compare'] as const)),
     ...(local === undefined ? [] : (['edit'] as const)),
-    ...(owner === undefined ? [] : listStageActions(facts, local !== undefined)),
+    ...(owner === undefined ? [] : listStageActions(facts, local !== undefined, entry.share)),
   ];
 }
 
-/** A teammate's text can't be taken from the page, so the page says how it will arrive. */
-function describeArrival({ shared, local, owner, share }: ReadEntry): string | undefined {
-  if (owner === undefined || shared === undefined || getEntryKind(shared.newest) === 'rule') return undefined;
-  if (local === undefined) return "This entry isn't in your files. Entries of this project arrive through Git.";
+/** Says which of two texts the page shows, and how a teammate's text will reach the files. */
+function explainText(entry: ReadEntry): string | undefined {
+  const { shared, local, owner, share } = entry;
+  if (shared === undefined || getEntryKind(shared.newest) === 'rule') return undefined;
+  if (hasUnsentText(entry)) return 'This page shows your text.';
+  if (shared.fields.draft !== undefined && shared.fields.proposed !== undefined)
+    return 'This page shows the text that still applies. Select Compare to see the change.';
+  if (share?.state === 'diverged') return 'This page shows the shared text. Select Compare to resolve the conflict.';
+  if (owner !== undefined && local === undefined)
+    return "This entry isn't in your files. It arrives through Git, so pull it before you accept or change it.";
   if (share?.state !== 'behind' || share.newerVersion?.draft !== undefined) return undefined;
   return `The new text arrives through Git. Pull${share.newerVersion?.merged === true ? ' to get it' : ' once it is merged'}.`;
 }
@@ -110,7 +116,7 @@ export async function renderEntry(entry: ReadEntry, getExcerpt?: (content: strin
   const extras: PageExtras = getExcerpt
     ? {}
     : {
-        notice: describeArrival(entry),
+        notice: explainText(entry),
         actions: listActions(entry).map((action) => [ACTION_TITLES[action], buildActionHref(action, selected)]),
         history: shared && {
           ...shared.history,

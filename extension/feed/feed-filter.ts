@@ -18,6 +18,6 @@ export function describeFilter({ unreadOnly, kinds, projects, hidden }: FeedFilt
   const shown = [...(unreadOnly ? ['unread'] : []), ...kindNames, ...projects];
   return [
     ...(shown.length === 0 ? [] : [`only ${shown.join(', ')}`]),
-    ...(hidden.length === 0 ? [] : [`${hidden.join(', ')} hidden`]),
+    ...(hidden.length === 0 ? [] : [`hiding ${hidden.join(', ')}`]),
   ].join(' · ');
 }

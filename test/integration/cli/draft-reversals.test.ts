@@ -54,6 +54,12 @@ describe('reversals of decisions (needs Git)', () => {
     assert.deepEqual(await listCurrent(), ['Payment timeout']);
   });
 
+  it("doesn't ask to review a restored decision because of the entry that it has taken back", async () => {
+    const { ada, id } = await setUp();
+    await output(ada, 'accept', id);
+    assert.doesNotMatch(await output(ada, 'review'), /Replaced by/);
+  });
+
   it("leaves a draft's search questions out of the context packet, like those of any other version", async () => {
     const { ada, id } = await setUp();
     edit(ada, 'DECISIONS.md', 'ten seconds.', 'ten seconds.\n\n**Questions**: How long do we wait?');

@@ -112,8 +112,11 @@ story('the life of a decision', function () {
   });
 
   it('compares the proposal with the decision, and accepts it', async () => {
-    handOver(team.bob, team.ada);
     await openPage(ada, SECOND);
+    await ada.webview.getByText('pull it before you accept').waitFor();
+    assert.equal(await ada.webview.getByRole('link', { name: 'Accept…' }).count(), 0);
+    handOver(team.bob, team.ada);
+    await ada.webview.getByRole('link', { name: 'Accept…' }).waitFor();
     await ada.webview.locator('blockquote', { hasText: "doesn't apply until it is accepted" }).waitFor();
     await ada.screenshot('80-proposal');
     await clickLink(ada, 'Compare');

@@ -258,7 +258,7 @@ story('a feed with many projects', function () {
   it('shows a filter or a hidden project in the title bar, and clears it with one click', async () => {
     await shop.contextMenu(shop.row('Crash reports'), 'Hide Project from Feed');
     await shop.row('Crash reports').waitFor({ state: 'detached' });
-    await shop.viewHeader('Feed').getByText('kiosk hidden').waitFor();
+    await shop.viewHeader('Feed').getByText('hiding kiosk').waitFor();
     await shop.clickViewAction('Feed', 'Show All Entries');
     await shop.row('Crash reports').waitFor();
     await shop.clickViewAction('Feed', 'Filter Feed');

@@ -130,7 +130,7 @@ describe('feed model', () => {
   it('describes a filter and hidden projects', () => {
     assert.equal(describeFilter(SHOW_ALL), '');
     const filter = { unreadOnly: true, kinds: ['learning'], projects: ['web'], hidden: ['bot'] } as const;
-    assert.equal(describeFilter(filter), 'only unread, learnings, web · bot hidden');
+    assert.equal(describeFilter(filter), 'only unread, learnings, web · hiding bot');
   });
 
   it('names the period of an arrival in local time', () => {
