@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import type { HubProcess } from '../support/hub-process';
 import { assertAnswersKept, assertKept, membersOf } from '../support/released-interfaces';
-import { preloading, removeTempDirs, until } from '../support/processes';
+import { copyWithModes, preloading, removeTempDirs, until } from '../support/processes';
 import { succeeded } from '../support/projects';
 import { rawSession, type Message, type RawSession } from '../support/raw-session';
 import {
@@ -81,7 +81,7 @@ story('data of release 21d5981', () => {
   async function joinAsRob(minutesAfterExpiry: number): ReturnType<Released['as']> {
     const [clock, copy] = [released.path('clock'), `hub-at-${minutesAfterExpiry}`];
     fs.writeFileSync(clock, String(Date.parse(ROB_EXPIRES) + minutesAfterExpiry * 60_000 - Date.now()));
-    fs.cpSync(released.path('hub'), released.path(copy), { recursive: true });
+    copyWithModes(released.path('hub'), released.path(copy));
     const env = { ...preloading('faults/clock-jump.cjs'), CTX_TEST_CLOCK: clock };
     const hub = await released.startHub(copy, RELEASED_PORT, { env });
     const result = await released.as('rob', '.', 'join', released.read('open-invitation-of-rob.txt').trim());

@@ -9,7 +9,7 @@ import { filesWith } from '../support/files-with';
 import { hubCommand } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { operate } from '../support/people';
-import { removeTempDirs, tempDir } from '../support/processes';
+import { copyWithModes, removeTempDirs, tempDir } from '../support/processes';
 import { unpackReleasedProgram } from '../support/released';
 import {
   probeToken,
@@ -151,7 +151,7 @@ describe('a restore with an audit log', () => {
   it('keeps the changes of a hub that was rolled back by hand', async () => {
     const dataDir = path.join(tempDir('ctx-copied'), 'data');
     fs.mkdirSync(dataDir, { mode: 0o700 });
-    fs.cpSync(lost.backup, dataDir, { recursive: true });
+    copyWithModes(lost.backup, dataDir);
     const scenario = new Scenario(await startHub({ dataDir }));
     await scenario.limit(lost.tokens.untouched.id, { types: ['task'] });
     await scenario.hub.kill9();

@@ -14,7 +14,7 @@ import { QUIET_IO } from '../support/quiet-io';
 import { crc32Hex, formatToken, requireToken } from '../../core/protocol/token';
 import { hubCommand, published } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
-import { removeTempDirs, tempDir, userEnv } from '../support/processes';
+import { copyWithModes, removeTempDirs, tempDir, userEnv } from '../support/processes';
 import { runCommand } from '../support/run-command';
 import { invited, joined, newMachine, operate, projectSession } from '../support/people';
 import { scaled } from '../support/scale';
@@ -231,7 +231,7 @@ describe('user management on one node', () => {
     assert.doesNotMatch(log(), /SESAME/);
     // Restoring a backup by copying its files gives removed users their access back, so the hub prints a warning.
     fs.rmSync(hub.dataDir, { recursive: true });
-    fs.cpSync(path.join(home, 'kept'), hub.dataDir, { recursive: true });
+    copyWithModes(path.join(home, 'kept'), hub.dataDir);
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
     assert.match(hub.process.stderr(), /is a copy.*with access: .*fay \(writer\)/);
   });

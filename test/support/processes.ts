@@ -48,6 +48,11 @@ export function tempDir(name = 'ctx'): string {
   return dir;
 }
 
+/** Copies a folder like `cp -a`. Without a filter, Node.js 24 drops the folders' modes, which a hub checks. */
+export function copyWithModes(from: string, to: string): void {
+  fs.cpSync(from, to, { recursive: true, filter: () => true });
+}
+
 /**
  * Removes the temporary folders. Call this function in an `after` hook. Any processes that a failed test left running
  * are killed first, because they would keep the test run from exiting.

@@ -19,7 +19,7 @@ import {
   published,
   readJson,
 } from '../../support/hub-log';
-import { removeTempDirs, tempDir } from '../../support/processes';
+import { copyWithModes, removeTempDirs, tempDir } from '../../support/processes';
 
 describe('FM-29: backup', () => {
   after(removeTempDirs);
@@ -73,7 +73,7 @@ describe('FM-29: backup', () => {
     await ahead.close();
     await hub.stop();
     fs.rmSync(hub.dataDir, { recursive: true });
-    fs.cpSync(target, hub.dataDir, { recursive: true });
+    copyWithModes(target, hub.dataDir);
 
     const restored = await startHub({ dataDir: hub.dataDir });
     const session = await openSession({ address: restored.address, token });

@@ -18,14 +18,14 @@ import {
   readJson,
   refusedStart,
 } from '../../support/hub-log';
-import { removeTempDirs, tempDir } from '../../support/processes';
+import { copyWithModes, removeTempDirs, tempDir } from '../../support/processes';
 import { shellCommand } from '../../../core/base/shell-quote';
 
 /** @returns the data directory, and an older copy of it with fewer entries */
 async function older(): Promise<{ dataDir: string; backup: string }> {
   const dataDir = await filledData(3);
   const backup = path.join(tempDir('ctx-backup'), 'older');
-  fs.cpSync(dataDir, backup, { recursive: true });
+  copyWithModes(dataDir, backup);
   const hub = await startHub({ dataDir });
   const { token } = await registerClient(hub, 'alpha');
   await publishEach(hub, token, [published('e-4'), published('e-5')]);
@@ -68,7 +68,7 @@ describe('FM-26: mismatched files', () => {
     const message = await refusedWith(dataDir, /entries\.jsonl is behind meta\.json by 1 entries \(20 bytes\)/);
     const [, mode = ''] = /ctx hub repair (--\S+)/.exec(message) ?? [];
     const copied = path.join(tempDir('ctx-data'), 'data');
-    fs.cpSync(dataDir, copied, { recursive: true });
+    copyWithModes(dataDir, copied);
     assert.equal((await hubCommand(copied, 'repair', mode)).code, 0, 'the command that the refusal names mends it');
     await (await startHub({ dataDir: copied })).stop();
     fs.truncateSync(logFile(dataDir), 0);

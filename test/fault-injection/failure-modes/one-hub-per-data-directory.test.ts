@@ -12,7 +12,16 @@ import { isProcessAlive } from '../../../core/machine/files/platform';
 import { expectHealthy } from '../../support/hub-health';
 import { endedStart } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
-import { removeTempDirs, start, tempDir, until, userEnv, type Finished, type Running } from '../../support/processes';
+import {
+  copyWithModes,
+  removeTempDirs,
+  start,
+  tempDir,
+  until,
+  userEnv,
+  type Finished,
+  type Running,
+} from '../../support/processes';
 import { runCommand } from '../../support/run-command';
 import { scaled } from '../../support/scale';
 
@@ -65,7 +74,7 @@ describe('FM-28: one hub per data directory', () => {
   it('a copy of a directory in use does not start, and cannot be used to stop the original hub', async () => {
     const first = await startHub({ dataDir });
     const copy = path.join(home, 'copy');
-    fs.cpSync(dataDir, copy, { recursive: true });
+    copyWithModes(dataDir, copy);
     assert.ok(fs.existsSync(path.join(copy, 'hub.lock')));
     const second = await hub('start', '--port', '0', '--data-dir', copy);
     assert.deepEqual([second.code, second.stdout], [73, '']);

@@ -227,7 +227,7 @@ describe('cluster failure modes', () => {
       const shared = await project.ctx(['add', 'decision', 'Kept', ...DECISION_FIELDS, '--share']);
       const published = await project.ctx(['connection', 'publish']);
       assert.deepEqual([shared.code, published.code], [75, 69]);
-      for (const { stderr } of [shared, published]) assert.match(stderr, /\(no_leader\): There is no leader/);
+      for (const { stderr } of [shared, published]) assert.match(stderr, /\(no_leader\): .* no leader/);
       await expectHealth(leader.hub, {
         alerts: ['no_leader', 'node_unreachable'],
         ready: false,

@@ -9,7 +9,7 @@ import { publishAnywhere, whoLeads } from '../../support/cluster-clients';
 import { sharedCluster, type ClusterNode } from '../../support/cluster-processes';
 import { endedStart, published, readJson } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';
-import { until, type Finished } from '../../support/processes';
+import { copyWithModes, until, type Finished } from '../../support/processes';
 
 describe('a voter whose data directory is rolled back', () => {
   const cluster = sharedCluster(3);
@@ -27,7 +27,7 @@ describe('a voter whose data directory is rolled back', () => {
     await publishAnywhere([leader], token, published('before'));
     await voter.hub.stop();
     const old = path.join(cluster.folder, 'old');
-    fs.cpSync(voter.dataDir, old, { recursive: true });
+    copyWithModes(voter.dataDir, old);
     await voter.restart();
     for (const id of ['later-1', 'later-2']) await publishAnywhere([leader], token, published(id));
     await until('the voter has them', () =>
@@ -35,7 +35,7 @@ describe('a voter whose data directory is rolled back', () => {
     );
     await voter.hub.stop();
     fs.rmSync(voter.dataDir, { recursive: true });
-    fs.cpSync(old, voter.dataDir, { recursive: true });
+    copyWithModes(old, voter.dataDir);
     // The node may serve clients briefly, until it receives the leader's first message.
     const ended = await startOf(voter, /lost acknowledged data/);
     assert.match(ended.stderr, /this node had acknowledged entry \d+\. This node lost acknowledged data/);

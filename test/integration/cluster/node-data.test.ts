@@ -14,7 +14,7 @@ import {
 } from '../../support/cluster-processes';
 import { backupTarget, endedStart, hubCommand, logFile, logText, published, readJson } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
-import { removeTempDirs, start, tempDir, userEnv, type Finished } from '../../support/processes';
+import { copyWithModes, removeTempDirs, start, tempDir, userEnv, type Finished } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 
 const json = (...names: readonly string[]): Record<string, unknown> => readJson(path.join(...names));
@@ -150,11 +150,11 @@ describe('a node with missing data', () => {
     for (let i = 1; i <= 5; i++) await publishAnywhere(cluster.nodes, token, published(`e-${i}`));
     await node.hub.stop();
     whole = path.join(cluster.folder, 'whole');
-    fs.cpSync(node.dataDir, whole, { recursive: true });
+    copyWithModes(node.dataDir, whole);
   });
   const putBack = (): void => {
     fs.rmSync(node.dataDir, { recursive: true });
-    fs.cpSync(whole, node.dataDir, { recursive: true });
+    copyWithModes(whole, node.dataDir);
   };
   beforeEach(putBack);
   after(removeTempDirs);

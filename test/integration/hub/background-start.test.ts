@@ -8,7 +8,7 @@ import { findAdvice, followAdvice, hasPowerShell } from '../../support/advice';
 import { startHub } from '../../support/hub-process';
 import { newMachine } from '../../support/people';
 import { freePort, NETWORK_ADDRESS } from '../../support/ports';
-import { ctx, type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
+import { copyWithModes, ctx, type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
 import { unpackReleasedProgram } from '../../support/released';
 import { runCommand } from '../../support/run-command';
 import { hasTerminal, startOnTerminal } from '../../support/terminal';
@@ -146,7 +146,7 @@ describe('a background hub', () => {
     const original = `${dataDir}.original`;
     fs.renameSync(dataDir, original);
     fs.mkdirSync(dataDir, { mode: 0o700 });
-    fs.cpSync(original, dataDir, { recursive: true });
+    copyWithModes(original, dataDir);
     assert.match((await start(['--port', port])).stderr, /copied/);
     assert.equal(address(), `127.0.0.1:${port}`);
     await hub(['stop']);
@@ -165,7 +165,7 @@ describe('a background hub', () => {
     const copy = (from: string): void => {
       dataDir = path.join(tempDir('ctx-server'), 'data');
       fs.mkdirSync(dataDir, { mode: 0o700 });
-      fs.cpSync(from, dataDir, { recursive: true });
+      copyWithModes(from, dataDir);
     };
     const startAndStop = async (...flags: readonly string[]) => {
       const { stderr } = await start(['--host', '127.0.0.1', '--port', port, ...flags]);
