@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
+import { parseIdComment } from '../../markdown/comments';
 import { parseContext } from '../../markdown/parse';
 import { isDerivedId } from '../../markdown/model';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
@@ -243,8 +244,8 @@ export async function readBranchIds(
   if (repositoryState === undefined) return ids;
   const [isShallow, head] = repositoryState;
   if (isShallow) return undefined;
-  // The last word keeps us from using a list written by version 0.1.0, which doesn't read the entry folders.
-  const cacheKey = [head.trim(), ...projectNames, 'entries/'].join(' ');
+  // The last word keeps us from using a list written by version 0.5.0 or earlier, which may be incomplete.
+  const cacheKey = [head.trim(), ...projectNames, 'v2'].join(' ');
   const [cachedRecord] = (await branchIds.read()).values as readonly {
     readonly key: string;
     readonly ids?: readonly string[];
@@ -255,8 +256,11 @@ export async function readBranchIds(
   const patchesByType = await Promise.all(ENTRY_TYPES.map(readPatches)).catch(onHubError(() => undefined));
   for (const [typeIndex, type] of ENTRY_TYPES.entries()) {
     for (const hunk of (patchesByType?.[typeIndex] ?? '').split(/^@@ .*\n/m)) {
-      const { entries } = parseContext(type, hunk.replaceAll(/^[+-]/gm, ''));
+      const text = hunk.replaceAll(/^[+-]/gm, '');
+      const { entries } = parseContext(type, text);
       for (const entry of entries) for (const name of projectNames) ids.add(getLocalId(entry, name));
+      // An ID comment can be in a different hunk from its heading.
+      for (const { id } of text.split(/\r?\n/).flatMap((line) => parseIdComment(line) ?? [])) ids.add(id);
     }
   }
   // Cache failures too, because Git may take a long time to fail.

@@ -247,6 +247,17 @@ describe('local changes to shared entries (needs Git)', () => {
     assert.doesNotMatch(said, /Deleted locally|up to date/);
   });
 
+  it('reports a deleted entry that was committed in the place of another one', async () => {
+    succeeded(await shop.ctx(['add', 'learning', 'Private', '-m', 'Text.', '--id', 'private']));
+    commit(shop);
+    succeeded(await shop.ctx(['delete', 'private', '--yes']));
+    succeeded(await shop.ctx(['add', 'learning', 'Retries', '-m', 'Text.', '--id', `retries-${number}`, '--share']));
+    // In this commit's patch, the heading and the ID comment are separate hunks.
+    commit(shop);
+    succeeded(await shop.ctx(['delete', `retries-${number}`, '--yes']));
+    assert.match(await status(shop), /^Deleted locally, but still shared: .*\n.* Retries$/m);
+  });
+
   it('offers to retract deleted entries, but not entries that are on another branch', async () => {
     succeeded(await shop.ctx(['add', 'task', 'Keep me', '--share']));
     commit(shop);
