@@ -176,7 +176,10 @@ story('the first share', function () {
     await billing.webview.locator('h1').evaluate('window.focus()');
     await billing.page.locator('.quick-input-widget:visible:not(:focus-within)').waitFor();
     await billing.input.click();
-    await billing.choose('Choose Subscriptions');
+    // The item is too far down to be rendered before the list is filtered.
+    await billing.page.keyboard.insertText('Choose Subscriptions');
+    await billing.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: 'Subscriptions' }).waitFor();
+    await billing.input.press('Enter');
     await billing.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Learnings' }).waitFor();
     await billing.input.press('Escape');
   });
