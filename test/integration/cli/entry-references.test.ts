@@ -45,9 +45,12 @@ describe('references between entries', () => {
   });
 
   it('shows a title only to users who may read it, and only until it is retracted', async () => {
-    await add(shop, 'old', 'Pangolin rule', '--share');
-    await add(shop, 'new', 'Rewritten rule', '--replaces', 'old', '--share');
-    await add(web, 'ours', 'Web rule', '--replaces', 'shop/new', '--share');
+    // The web UI's overview lists only decisions.
+    const decide = (project: CliProject, id: string, title: string, ...more: string[]): Promise<string> =>
+      run(project, 'add', 'decision', title, '-m', 'Agreed.', '--id', id, '--share', ...more);
+    await decide(shop, 'old', 'Pangolin rule');
+    await decide(shop, 'new', 'Rewritten rule', '--replaces', 'old');
+    await decide(web, 'ours', 'Web rule', '--replaces', 'shop/new');
     assert.match(await run(shop, 'show', 'new'), /Replaces\*\*: Pangolin rule \(old\)/);
     assert.match(await run(shop, 'show', 'old'), /Superseded by Rewritten rule \(new\) on /);
     assert.match(await run(web, 'show', 'shop/new'), /Replaces\*\*: Pangolin rule \(old\)/);
@@ -71,7 +74,7 @@ describe('references between entries', () => {
 
     await run(shop, 'retract', 'new');
     await run(web, 'sync');
-    assert.doesNotMatch(log() + web.read('CONVENTIONS.md') + (await run(web, 'show', 'ours')), /Rewritten/);
+    assert.doesNotMatch(log() + web.read('DECISIONS.md') + (await run(web, 'show', 'ours')), /Rewritten/);
   });
 
   it('does not share the title of a local entry that replaces a shared one', async () => {
