@@ -1,14 +1,10 @@
 /** Adds entries to `.context` files, and looks them up in those files. */
 import path from 'node:path';
-import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
-import { addEntry, getLayout } from '../../core/client/project/context-file';
 import { describeConflict } from '../../core/client/project/local-entries';
 import { type EntryUpdate, requireAddedEntry } from '../../core/client/operations/change';
-import { copyEntryToDraft, formatLocalDate } from '../../core/markdown/draft';
 import type { ContextEntry } from '../../core/markdown/model';
 import { parseContext } from '../../core/markdown/parse';
-import { renderDraft } from '../../core/markdown/render';
 import type { EntryType, StoredEntry } from '../../core/entry/entry';
 import { saveDocument } from '../common/save-document';
 import { showIgnoredWarning } from '../project/ignored-warning';
@@ -85,11 +81,11 @@ export async function copyLocally(
   entry: StoredEntry,
   confirm: (text: string, file: string) => Promise<boolean>,
 ): Promise<string | undefined> {
-  const draft = copyEntryToDraft(entry, { id: uuid(), date: formatLocalDate(new Date()) });
-  const file = getLayout(project.paths, draft.type).getNewFile(draft);
-  if (!(await confirm(renderDraft(draft), file))) return undefined;
-  await saveTypeFile(project, draft.type);
-  await addEntry(project.paths, draft);
+  const checkout = await openEditorCheckout(project.paths);
+  const plan = await checkout.plan({ kind: 'copy', entry });
+  if (!(await confirm(plan.text, plan.file))) return undefined;
+  await saveTypeFile(project, entry.type);
+  const { file } = requireAddedEntry(await checkout.apply(plan));
   void showIgnoredWarning(project.paths, [file]);
   return file;
 }

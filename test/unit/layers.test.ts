@@ -175,7 +175,7 @@ describe('layers', () => {
     const listUsers = (pattern: RegExp): string[] =>
       listSourceFiles().filter((file) => !inside(file, 'hub') && pattern.test(read(file)));
     assert.deepEqual(listUsers(/\b(?:deriveRevisionId|toRuleVersionId)\(/), ['core/client/outbox/build-version.ts']);
-    assert.deepEqual(listUsers(/\bupdateLocalEntry\(.*,/), ['core/client/operations/edit-files.ts']);
+    assert.deepEqual(listUsers(/\b(?:updateLocalEntry|await addEntry)\(.*,/), ['core/client/operations/edit-files.ts']);
     assert.deepEqual(
       listUsers(/\.(?:publish|mark)\(/).filter((file) => !inside(file, 'core')),
       [],

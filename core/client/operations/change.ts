@@ -2,6 +2,7 @@
 import { type ErrorCode, HubError } from '../../base/errors';
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import type { EntryKind } from '../../entry/entry-kind';
+import type { UntrustedEntry } from '../../entry/untrusted-text';
 import type { AddedEntry } from '../../markdown/add-drafts';
 import type { FieldLabel } from '../../markdown/draft';
 import type { MetadataFields } from '../../markdown/metadata-fields';
@@ -52,6 +53,8 @@ export interface ImportEvidence {
 export interface ChangeArguments {
   /** Writes a new entry. @param formatLabel names a field in an error message, such as `--context` */
   readonly add: { readonly entry: NewEntry; readonly formatLabel?: FieldLabel | undefined };
+  /** Writes another project's entry as a new one, which says where it came from. */
+  readonly copy: { readonly entry: UntrustedEntry };
   /** Replaces the text that the user saw. @param text has LF line endings */
   readonly edit: { readonly item: ProjectItem; readonly text: string };
   /** Changes parts of entries, and shares only those changes. */

@@ -28,6 +28,7 @@ type Planner<K extends ChangeKind> = (loaded: LoadedProject, change: Change<K>, 
 
 const PLANNERS = {
   add: async (...args) => (await import('./plan-add')).planAddition(...args),
+  copy: async (loaded, change) => (await import('./plan-add')).planCopy(loaded, change),
   edit: (_, { item: { id, type, title, location }, text }): Promise<Plan> =>
     Promise.resolve({ steps: [{ id, type, title, location, edit: { kind: 'replace', text } }] }),
   update: async (...args) => (await import('./plan-update')).planUpdates(...args),

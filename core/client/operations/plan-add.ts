@@ -1,11 +1,12 @@
 /** Plans a new entry. Sharing it is a change of its own, so that the local write never waits for the hub. */
 import { v7 as uuid } from 'uuid';
 import { overrideBodyFields } from '../../markdown/body-fields';
-import { checkDraft, cleanDraft, formatLocalDate } from '../../markdown/draft';
+import { checkDraft, cleanDraft, copyEntryToDraft, formatLocalDate } from '../../markdown/draft';
 import { addMetadataFields } from '../../markdown/metadata-fields';
 import type { Draft } from '../../markdown/model';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { type EntryReference, formatReference } from '../../review/references';
+import { getLayout } from '../project/context-file';
 import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { getEntryStatus } from '../../entry/status';
@@ -49,4 +50,15 @@ export async function planAddition(
   }));
   const { steps } = await (await import('./plan-update')).planUpdates(loaded, { updates }, policy);
   return { steps: [addition, ...steps] };
+}
+
+/** @returns the plan, with the text and the file for a preview @throws HubError `invalid` if it would break the file */
+export function planCopy(
+  { paths }: LoadedProject,
+  { entry }: Change<'copy'>,
+): Plan & Readonly<Record<'text' | 'file', string>> {
+  const draft = copyEntryToDraft(entry, { id: uuid(), date: formatLocalDate(new Date()) });
+  const { id, type, title } = draft;
+  const file = getLayout(paths, type).getNewFile(draft);
+  return { steps: [{ id, type, title, edit: { kind: 'add', draft } }], text: renderDraft(draft), file };
 }

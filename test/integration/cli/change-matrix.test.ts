@@ -91,6 +91,16 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
       arrives: SUPERSEDED,
     },
   ],
+  copy: [
+    {
+      name: "the editor's Copy into Project, of a replacement",
+      run({ id, name, editor }) {
+        const content = `After ${name}\n\nNew.\n\n**Replaces**: ${id}`;
+        const source = { origin: 'web', client: 'eve@web', sequence: 1, timestamp: '2026-01-01T00:00:00Z' };
+        return editor({ kind: 'copy', entry: { ...source, type: 'decision', content } });
+      },
+    },
+  ],
   edit: [
     { name: 'ctx edit --share', run: (bob) => bob.cli('edit', bob.id, '--share'), arrives: CHANGED, sendsEdits: true },
     {
