@@ -57,19 +57,20 @@ function classifyEdit(version: Version, base: Version): Change {
   return baseStatus === 'past' ? 'restored' : 'accepted';
 }
 
+/** Finds the version that another was written on. Another branch's draft never counted, so nothing changed its text. */
+export function findBase(versions: readonly Version[], index = versions.length - 1): Version | undefined {
+  const branch = versions[index]?.meta?.draft;
+  for (let position = index - 1; position >= 0; position--) {
+    const earlier = versions[position];
+    if (earlier !== undefined && (!isDraft(earlier) || earlier.meta?.draft === branch)) return earlier;
+  }
+  return versions[index - 1];
+}
+
 function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
-  let lastFinal: Version | undefined;
-  const draftsByBranch = new Map<string | undefined, Version>();
   return versions.map((version, index) => {
     const { sequence, id, client = '', received_at = '', content, meta } = version;
-    const previous = versions[index - 1];
-    // A draft that another text overtakes never counted, so that text didn't remove it.
-    const base = draftsByBranch.get(meta?.draft) ?? lastFinal ?? previous;
-    if (isDraft(version)) draftsByBranch.set(meta?.draft, version);
-    else {
-      lastFinal = version;
-      draftsByBranch.clear();
-    }
+    const base = findBase(versions, index);
     const header = { sequence, id, client, received_at, branch: meta?.draft };
     if (base === undefined) {
       const firstChange = fields.imported === true ? 'imported' : 'shared';

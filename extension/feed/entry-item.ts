@@ -6,9 +6,10 @@ import { getWarnings } from '../../core/entry/entry-warnings';
 import { isBacklog } from '../../core/entry/read-mark';
 import { escapeLine, toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { getBadgeUri } from '../common/row-badges';
+import type { SavedShare } from '../language/share-states';
 import type { WorkspaceProjects } from '../project/projects';
 import { canClearFlag, findLocalAddress, listCopyTargets, listStageActions } from './entry-actions';
-import type { FeedEntry, SourceId } from './feed-entry';
+import type { FeedEntry, LocalAddress, SourceId } from './feed-entry';
 import type { EntryRow } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
 
@@ -53,10 +54,13 @@ function describeTime(entry: FeedEntry): readonly [prefix: string, timestamp: st
 }
 
 /** Lists the words that the manifest's menus test. */
-function listCapabilities({ source, entry, unread, needsAnswer }: EntryRow, projects: WorkspaceProjects): string[] {
+function listCapabilities(
+  { source, entry, unread, needsAnswer }: EntryRow,
+  projects: WorkspaceProjects,
+  local: LocalAddress | undefined,
+  share: SavedShare | undefined,
+): string[] {
   const owner = projects.findOwner(source, entry.origin);
-  const local = findLocalAddress(projects, source, entry);
-  const share = local && owner?.shares.states[local.id];
   const capabilities = {
     unread,
     flagged: needsAnswer === true,
@@ -83,13 +87,13 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, init
   const { kind, origin, stage, flag, title } = entry;
   const warnings = getWarnings({ flag, replaced_for: projects.byId(source)?.getReports(entry).replaced_for });
   const local = findLocalAddress(projects, source, entry);
-  const state = local && projects.byId(local.source)?.shares.states[local.id]?.state;
+  const share = local && projects.byId(local.source)?.shares.states[local.id];
   const labels = [
     ...(needsUpdate ? ['update available'] : []),
     ...entry.labels,
     ...warnings.map(({ label, text }) => (needsAnswer ? text : label)),
     // The other share states have a row under "Needs you".
-    ...(state === 'behind' && !entry.hasDraftChange ? ['not in your files yet'] : []),
+    ...(share?.state === 'behind' && !entry.hasDraftChange ? ['not in your files yet'] : []),
   ];
   const [prefix, timestamp] = initials === undefined ? ['', entry.writtenAt] : describeTime(entry);
   const timeArguments = [timestamp, Date.now(), vscode.env.language] as const;
@@ -104,7 +108,7 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, init
     resourceUri: initials === undefined || needsAnswer ? undefined : getBadgeUri(initials, color),
     description: [...labels, ...details].join(' · '),
     iconPath: new vscode.ThemeIcon(icon, iconColor),
-    contextValue: ['entry', ...listCapabilities(row, projects)].join('.'),
+    contextValue: ['entry', ...listCapabilities(row, projects, local, share)].join('.'),
     accessibilityInformation: {
       label: `${kind} from ${escapeLine(origin)}, ${spokenDetails.join(', ')}: ${toPlainTitle(title)}`,
     },

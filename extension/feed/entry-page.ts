@@ -6,7 +6,7 @@ import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import type { Lifecycle, Version } from '../../core/review/lifecycle';
 import { findReplacedReferences } from '../../core/review/references';
-import { buildVersionHistory, type VersionHistory } from '../../core/review/version-history';
+import { buildVersionHistory, findBase, type VersionHistory } from '../../core/review/version-history';
 import type { SavedShare } from '../language/share-states';
 import type { Project } from '../project/project';
 import { readCache, selectNewest } from '../project/read-cache';
@@ -77,13 +77,12 @@ export function findOpenChange(page: EntryPage): Comparison | undefined {
   return isUndecided && predecessor !== undefined ? { before: predecessor, after: shown } : undefined;
 }
 
-/** Finds what a version has changed. Another branch's draft is skipped, because the version wasn't based on it. */
+/** Finds what a version has changed. For one that only merges or repeats a text, that is the change that led to it. */
 export function findVersionChange({ versions }: Pick<SharedEntry, 'versions'>, id: string): Comparison | undefined {
   const index = versions.findIndex((version) => version.id === id);
   const after = versions[index];
   if (after === undefined) return undefined;
   const otherTexts = versions.slice(0, index).filter(({ content }) => content !== after.content);
-  const before =
-    otherTexts.findLast(({ meta }) => [undefined, after.meta?.draft].includes(meta?.draft)) ?? otherTexts.at(-1);
+  const before = findBase([...otherTexts, after]);
   return before && { before, after };
 }

@@ -14,6 +14,7 @@ import type { EntryLinks, PathLink } from './entry-markdown';
 import { findOpenChange, hasUnsentText } from './entry-page';
 import type { EntryReader, ReadEntry } from './entry-reader';
 import { buildEntryHref } from './entry-uri';
+import { hasDraftChange } from './feed-entry';
 import { buildActionHref, buildFileHref, type PageAction } from './page-links';
 import { type PageExtras, renderEntryDocument, renderEntryMarkdown } from './page-markdown';
 
@@ -62,8 +63,8 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   const { shared, local, owner } = entry;
   const text = shared?.newest ?? local;
   if (text === undefined) return [];
-  const { stage = getStage(text), draft, proposed } = shared?.fields ?? {};
-  const facts = { kind: getEntryKind(text), stage, hasDraftChange: Boolean(proposed && draft?.branch !== undefined) };
+  const fields = shared?.fields ?? { stage: getStage(text) };
+  const facts = { kind: getEntryKind(text), stage: fields.stage, hasDraftChange: hasDraftChange(fields) };
   return [
     ...(findOpenChange(entry) === undefined ? [] : (['compare'] as const)),
     ...(local === undefined ? [] : (['edit'] as const)),

@@ -4,7 +4,7 @@ import { toArrivedEntry } from '../../core/client/feed/load-feed';
 import { entryKey, type EntryType, type Flag, getTitle } from '../../core/entry/entry';
 import { listLabels } from '../../core/entry/entry-warnings';
 import type { ArrivedEntry } from '../../core/entry/read-mark';
-import type { Stage } from '../../core/entry/stage';
+import type { LifecycleFields, Stage } from '../../core/entry/stage';
 import { getStageNotes } from '../../core/entry/stage-notes';
 import { selectVersion } from '../../core/machine/cache-db/feed-queries';
 import { selectFlags } from '../../core/machine/cache-db/flag-queries';
@@ -38,6 +38,9 @@ export interface FeedEntry extends ArrivedEntry {
   readonly flag: Flag | undefined;
 }
 
+export const hasDraftChange = ({ draft, proposed }: LifecycleFields): boolean =>
+  proposed !== undefined && draft?.branch !== undefined;
+
 const ENTRIES_PER_STEP = 100;
 
 function selectFeedEntries(sql: Sqlite, sequences: readonly number[]): FeedEntry[] {
@@ -56,7 +59,7 @@ function selectFeedEntries(sql: Sqlite, sequences: readonly number[]): FeedEntry
       firstId,
       labels: listLabels({ stage, content: '' }, getStageNotes(fields)),
       isMerged: fields.merged === true,
-      hasDraftChange: fields.proposed !== undefined && fields.draft?.branch !== undefined,
+      hasDraftChange: hasDraftChange(fields),
       // A draft edit doesn't answer a flag on the text that counts.
       flag: flags[entryKey(entry)] ?? flags[entryKey(shown)],
     };

@@ -54,7 +54,7 @@ describe('reversals of decisions (needs Git)', () => {
     assert.deepEqual(await listCurrent(), ['Payment timeout']);
   });
 
-  it("doesn't ask to review a restored decision because of the entry that it has taken back", async () => {
+  it("doesn't ask to review a restored decision because of the entry that it now replaces", async () => {
     const { ada, id } = await setUp();
     await output(ada, 'accept', id);
     assert.doesNotMatch(await output(ada, 'review'), /Replaced by/);
