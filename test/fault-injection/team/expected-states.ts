@@ -81,6 +81,9 @@ function listWithFile(
     // The deletion may be waiting on another branch.
     return isCertain && !(isRemoval(newest) && history.hasDeletion(file.topic)) ? ['unmerged'] : ['unmerged', 'behind'];
   }
+  // A confirmation or a question that the user threw away had left the wording as it was.
+  if (isRestored && isOwn && !listTexts(model, folder, history, file.topic).some((text) => isSameText(text, newest)))
+    return ['unmerged', 'edited', staleState];
   // The branch has had the retirement, and has since reworded and restored the entry.
   if (isSuperseded(newest) && model.isBasedOn(file.word, newest.word) && history.has(newest, 'HEAD'))
     return ['edited', staleState];

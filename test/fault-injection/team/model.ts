@@ -352,9 +352,10 @@ export class Model {
     const hasCounted = this.getVersions(text.topic).some(({ isDraft }) => !isDraft);
     // A draft that was shared as an overwrite has already discarded the versions before it.
     const isOverwriteBase = (draft: Version): boolean =>
-      draft.wish.isOverwrite === true && (draft.wish.folder === wish.folder || this.isBasedOn(text.word, draft.word));
-    const openDrafts = (text.isDraft ? this.listOpenDrafts(text.topic) : []).filter(
-      (draft) => !hasCounted || isOverwriteBase(draft),
+      draft.wish.isOverwrite === true &&
+      ((text.isDraft && draft.wish.folder === wish.folder) || this.isBasedOn(text.word, draft.word));
+    const openDrafts = this.listOpenDrafts(text.topic).filter(
+      (draft) => (text.isDraft && !hasCounted) || isOverwriteBase(draft),
     );
     const versions = this.getVersions(text.topic).filter(
       (version) => !version.isDraft || version.isRetracted || openDrafts.includes(version),
