@@ -49,7 +49,13 @@ const SHARE_TIMEOUT_MS = 60_000;
 
 /** Shares the imported entries. An entry that has changed since it was last shared becomes a new version. */
 async function shareImportedEntries(checkout: Checkout, entries: readonly ImportedEntry[], io: ProgramIo) {
-  const sourcesById = new Map(entries.map(({ addedEntry, source }) => [addedEntry.id, source]));
+  await checkout.receive();
+  const sourcesById = new Map<string, string>();
+  for (const { addedEntry, source } of entries) {
+    const { id, added, updated } = addedEntry;
+    if (added || updated || (await checkout.findItem(id))?.state !== 'behind') sourcesById.set(id, source);
+    else io.stderr(`${sanitizeLine(source)} is unchanged, and the hub has a newer version, so it wasn't shared.\n`);
+  }
   const result = await checkout.change(
     { kind: 'share', ids: [...sourcesById.keys()] },
     { timeoutMs: SHARE_TIMEOUT_MS },

@@ -298,7 +298,10 @@ export class Outbox {
         unverifiedLines: [],
       };
       this.cache = { stamp: getFileStamp(outbox.file), contents };
-      await this.dropRejections(new Set(sharedResults.map(({ entry }) => entry.id)));
+      // An edit is rejected under the first version's ID if the folder didn't know yet that the hub has the entry.
+      await this.dropRejections(
+        new Set(sharedResults.flatMap(({ entry: { id, supersedes = id } }) => [id, supersedes])),
+      );
       const duplicates = sharedResults.filter(({ duplicate }) => duplicate);
       if (duplicates.length === 0) return;
       // The hub already had these entries, and their text may have been redacted in the meantime.
