@@ -149,20 +149,21 @@ function formatFullEntry(entry: ResultEntry, maxBytes: number): string {
   return addShareNote(formatEntryText(entry, bytesPerText), entry) + renderNewerVersion(entry, bytesPerText);
 }
 
+/** References name an entry's first version, and the latest one may be a draft. Its number gives what applies. */
+function describeEarlierVersion({ id, superseded_by: newerId, stage, number }: ResultEntry): string[] {
+  if (newerId === undefined) return [];
+  const pointer = `Entry ${toSingleLine(id, 40)} is an earlier version. The latest version is ${toSingleLine(newerId, 40)}.`;
+  const stageNote = stage === 'obsolete' ? ' The entry is obsolete.' : '';
+  return [number === undefined ? pointer : `${pointer}${stageNote} To see what applies, read the ID ${number}.`, ''];
+}
+
 export function formatFullEntries(
   entries: readonly ResultEntry[],
   missingIds: readonly string[],
   reportHint = FLAG_HINT,
 ): string {
   const bytesPerEntry = Math.floor(MAX_ENTRIES_BYTES / Math.max(1, entries.length)) - 300;
-  const outdatedLines = entries.flatMap(({ id, superseded_by: newerId }) =>
-    newerId === undefined
-      ? []
-      : [
-          `Entry ${toSingleLine(id, 40)} is an earlier version. The latest version is ${toSingleLine(newerId, 40)}.`,
-          '',
-        ],
-  );
+  const outdatedLines = entries.flatMap(describeEarlierVersion);
   const missingLines =
     missingIds.length === 0
       ? []

@@ -12,8 +12,9 @@ export function searchWithNewerVersions<E extends Searchable>(
 ): Hit<E>[] {
   const originals = new Map<E, E>();
   for (const entry of entries) {
-    const { content, standing } = entry.newer_version ?? {};
-    if (content !== undefined && content !== entry.content) originals.set({ ...entry, content, standing }, entry);
+    const { content, standing, draft } = entry.newer_version ?? {};
+    if (content !== undefined && content !== entry.content)
+      originals.set({ ...entry, content, standing, ...(draft !== undefined && { stage: 'draft' }) }, entry);
     if (entry.draft !== undefined && entry.proposed !== undefined)
       originals.set({ ...entry, content: entry.proposed.content, stage: 'draft' }, entry);
   }
@@ -24,7 +25,7 @@ export function searchWithNewerVersions<E extends Searchable>(
   for (const hit of searchInMemory(query, candidates, { ...filter, limit: 2 * limit }, corpusStats)) {
     const entry = originals.get(hit.entry) ?? hit.entry;
     if (hitsByEntry.has(entry)) continue;
-    const isProposedLine = entry.proposed !== undefined && hit.entry !== entry && hit.line !== '';
+    const isProposedLine = hit.entry.stage === 'draft' && hit.entry !== entry && hit.line !== '';
     hitsByEntry.set(entry, { ...hit, entry, ...(isProposedLine && { line: `(draft) ${hit.line}` }) });
   }
   return [...hitsByEntry.values()].slice(0, limit);
