@@ -19,12 +19,13 @@ async function runAccept(reference: string, flags: JsonFlag, context: CommandCon
   const checkout = await openCurrentCheckout(context);
   await checkout.receive();
   const plan = await checkout.plan({ kind: 'accept', id: await requireOwnId(checkout, reference, 'accept', io) });
-  const { id, title, was } = plan;
+  const { id, title, was, note } = plan;
   const result = await checkout.apply(plan);
   const ownStep = result.steps.find((step) => step.id === id);
   const retirements = result.steps.filter((step) => step !== ownStep);
   const lines = [
     `${ACCEPTANCE_LABELS[was]}: ${sanitizeTitle(title)}.${describeOutcome(ownStep?.outcome)}`,
+    ...(note === undefined ? [] : [note]),
     ...retirements.map((step) => `Retired: ${sanitizeTitle(step.title)}.${describeOutcome(step.outcome)}`),
   ];
   const fields = { id, title, was, ...(ownStep && toJson(ownStep)), retired: retirements.map(toJson) };

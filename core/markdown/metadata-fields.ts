@@ -3,6 +3,7 @@
  * date, and the reason that the entry needs review. These fields are part of the content, so every version of ctx
  * preserves and displays them. No I/O.
  */
+import { blankFencedCode } from '../base/code-fence';
 import type { EntryType } from '../entry/entry';
 import { maskOptionStatuses } from '../entry/option-statuses';
 import { capitalize, toFieldKey, toLf } from './fields';
@@ -21,8 +22,12 @@ const PARAGRAPH_PATTERNS = Object.fromEntries(
   METADATA_FIELD_NAMES.map((name) => [name, new RegExp(buildParagraphPattern(name), 'im')]),
 ) as Readonly<Record<MetadataFieldName, RegExp>>;
 
-const findParagraph = (content: string, name: MetadataFieldName): RegExpExecArray | null =>
-  PARAGRAPH_PATTERNS[name].exec(name === 'status' ? maskOptionStatuses(content).maskedText : content);
+/** Finds a field of the entry itself, as opposed to one in a code block or the status of an option. */
+function findParagraph(content: string, name: MetadataFieldName): RegExpExecArray | null {
+  const pattern = PARAGRAPH_PATTERNS[name];
+  if (!pattern.test(content)) return null;
+  return pattern.exec(blankFencedCode(name === 'status' ? maskOptionStatuses(content).maskedText : content));
+}
 
 /** The value of the field in an entry's content, if there is one. */
 export const getMetadataField = (content: string, name: MetadataFieldName): string | undefined =>
@@ -31,8 +36,13 @@ export const getMetadataField = (content: string, name: MetadataFieldName): stri
 const QUESTIONS_PARAGRAPH = new RegExp(String.raw`(?:\r?\n)*${buildParagraphPattern('questions')}`, 'gim');
 
 /** Removes the search questions, which help with ranking but add nothing for readers. */
-export const removeQuestions = (content: string): string =>
-  /\*\*questions/i.test(content) ? content.replaceAll(QUESTIONS_PARAGRAPH, '') : content;
+export function removeQuestions(content: string): string {
+  if (!/\*\*questions/i.test(content)) return content;
+  return [...blankFencedCode(content).matchAll(QUESTIONS_PARAGRAPH)].reduceRight(
+    (text, { index, 0: paragraph }) => text.slice(0, index) + text.slice(index + paragraph.length),
+    content,
+  );
+}
 
 export function removeMetadataField(content: string, name: MetadataFieldName): string {
   const { index = 0, 0: paragraph = '' } = findParagraph(content, name) ?? {};
@@ -49,6 +59,14 @@ export function setStatusField(content: string, status: string): string {
   return optionsStart === undefined
     ? `${text}\n\n**Status**: ${status}`
     : `${text.slice(0, optionsStart).trimEnd()}\n\n**Status**: ${status}\n\n${text.slice(optionsStart)}`;
+}
+
+/** Changes the status where it is, as an edit of the file does. An empty status removes the field. */
+export function replaceStatusField(content: string, status: string): string {
+  if (status === '') return removeMetadataField(content, 'status');
+  const match = findParagraph(content, 'status');
+  if (match === null) return setStatusField(content, status);
+  return `${content.slice(0, match.index)}**Status**: ${status}${content.slice(match.index + match[0].length)}`;
 }
 
 const renderMetadataField = (name: string, value: string): string => `**${capitalize(name)}**: ${toLf(value).trim()}`;
@@ -84,10 +102,11 @@ export function setMetadataFields(text: string, entry: ContextEntry, metadata: M
   const splices: Splice[] = [];
   let appendedText = '';
   const { maskedText, optionsStart } = maskOptionStatuses(text.slice(span.start, span.end));
+  const searchedText = blankFencedCode(maskedText);
   for (const [name, value] of Object.entries(metadata) as [MetadataFieldName, string][]) {
     const field = fields.find((candidate) => toFieldKey(candidate.name) === name);
     const searchStart = hasHeadingEntries(type) ? (field?.span.start ?? span.end) : span.start;
-    const match = PARAGRAPH_PATTERNS[name].exec(maskedText.slice(searchStart - span.start));
+    const match = PARAGRAPH_PATTERNS[name].exec(searchedText.slice(searchStart - span.start));
     if (match === null) {
       if (value === '') continue;
       const newText = `\n\n${indent}${renderMetadataField(name, value)}`;

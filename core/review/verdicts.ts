@@ -1,9 +1,13 @@
 /** Builds the metadata fields that record the outcome of a review. No I/O. */
+import { blankFencedCode } from '../base/code-fence';
 import type { MetadataFields } from '../markdown/metadata-fields';
 import { type EntryReference, formatReference } from './references';
 
 /** The status of the version that tells readers that an entry was deleted. */
 export const REMOVED_STATUS = 'Retired, because its project has removed it';
+
+export const isRemoval = (content = ''): boolean =>
+  content.includes(REMOVED_STATUS) && blankFencedCode(content).includes(`**Status**: ${REMOVED_STATUS}`);
 
 /** Builds the fields that confirm an entry still applies. @param today `YYYY-MM-DD` */
 export const buildConfirmedFields = (today: string): MetadataFields => ({ confirmed: today, 'not confirmed': '' });

@@ -5,7 +5,7 @@
 import type { PublishedEntry } from '../entry/entry';
 import { buildVersionChains } from '../entry/version-chains';
 import { isDraft } from '../review/lifecycle';
-import { REMOVED_STATUS } from '../review/verdicts';
+import { isRemoval } from '../review/verdicts';
 
 export interface KnownVersion {
   readonly id: string;
@@ -71,7 +71,7 @@ export function findVersionConflicts(
     });
     const baseSequence = Math.max(0, ...baseSequences, hubVersionsById.get(entry.supersedes ?? '')?.sequence ?? 0);
     // A deletion from a branch skips the draft stage only because its sender thought that the entry had never counted.
-    const isWithdrawal = entry.meta?.draft === undefined && entry.content.includes(REMOVED_STATUS);
+    const isWithdrawal = entry.meta?.draft === undefined && isRemoval(entry.content);
     const isPromotedBase = ({ supersedes = '', content, meta }: HubVersion): boolean => {
       // Another branch's draft may have come between the two.
       const bases = [supersedes, entry.supersedes ?? '']

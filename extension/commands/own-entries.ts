@@ -28,7 +28,7 @@ export async function acceptEntry({ projects }: App, { source, entry }: Selected
   await saveContextFiles(project);
   const checkout = await openEditorCheckout(project.paths);
   const plan = await checkout.plan({ kind: 'accept', id: entry.id });
-  const [name, { id, was, steps }] = [`"${toPlainTitle(plan.title)}"`, plan];
+  const [name, { id, was, note, steps }] = [`"${toPlainTitle(plan.title)}"`, plan];
   if (steps.length === 0) {
     showSuccess(`${name} is already current`);
     return;
@@ -37,6 +37,7 @@ export async function acceptEntry({ projects }: App, { source, entry }: Selected
   const [branch] = steps.flatMap(({ version }) => version?.meta?.draft ?? []);
   const detail = [
     was === 'draft' ? 'It will count for all readers, although it was not merged.' : 'It becomes current.',
+    ...(note === undefined ? [] : [note]),
     ...(retiredTitles.length === 0 ? [] : [`This retires ${retiredTitles.join(' and ')}.`]),
     ...(branch === undefined ? [] : [`The change is shared ${formatDraftNote(branch)}.`]),
   ];

@@ -5,9 +5,10 @@ import { findDefaultBranch } from '../../git/default-branch';
 import { PLAIN_LOG } from '../../git/query';
 import { tryGit } from '../../git/stream';
 import { CachedVersions } from '../../machine/cache-db/version-source';
+import type { Sqlite } from '../../machine/database/sqlite';
 import { removeFormatting } from '../../markdown/formatting';
 import { listOpenDrafts, type Version } from '../../review/lifecycle';
-import { REMOVED_STATUS } from '../../review/verdicts';
+import { isRemoval } from '../../review/verdicts';
 import { findProjectCache } from '../cache/project-cache';
 import { readBranchTip } from '../history/entry-history';
 import type { VersionIndex } from '../outbox/entry-versions';
@@ -59,7 +60,7 @@ export class MergedTexts {
   /** Whether the branch has this text of an entry, or if it is a deletion, has deleted the entry. */
   async has(item: VersionedItem, content: string, texts: SharedTexts): Promise<boolean> {
     const [mergedTexts, plainText] = [await this.read(item), removeFormatting(content)];
-    const isDeletion = content.includes(REMOVED_STATUS);
+    const isDeletion = isRemoval(content);
     if (isDeletion ? mergedTexts?.length !== 0 : mergedTexts?.includes(plainText) !== true) return false;
     // A clone that hasn't fetched for a while also lacks the entry, or has the text that a draft goes back to.
     const finalVersions = item.versions.filter((version) => texts.getDraft(version) === undefined);
@@ -92,7 +93,7 @@ export interface DraftEntry extends VersionedItem {
   readonly number: number;
   /** The latest of its open drafts. */
   readonly newest: Version;
-  /** All of them, which may come from several branches. */
+  /** All of them, from any branch, except one that would change nothing, such as a retirement for a withdrawn entry. */
   readonly openDrafts: readonly Version[];
   /** The draft whose text the default branch has. */
   readonly merged: Version | undefined;
@@ -111,16 +112,22 @@ export async function listDrafts(
   openMerged = (): Promise<MergedTexts | undefined> => MergedTexts.open(folder, project),
 ): Promise<readonly DraftEntry[]> {
   const cache = await findProjectCache(folder.project, folder.env, () => undefined).catch(onHubError(() => undefined));
-  const draftedEntries = (await cache?.entries.read((sql) => new CachedVersions(sql).listEverDrafted(project))) ?? [];
-  const entries = draftedEntries.filter((versions) => listOpenDrafts(versions).length > 0);
+  const readEntries = (sql: Sqlite) => {
+    const source = new CachedVersions(sql);
+    return source
+      .listEverDrafted(project)
+      .filter((versions) => listOpenDrafts(versions).length > 0)
+      .map((received) => ({ received, isAnnounced: source.lifecycles.describe(received).fields.draft !== undefined }));
+  };
+  const entries = (await cache?.entries.read(readEntries)) ?? [];
   if (entries.length === 0) return [];
   const mergedTexts = await openMerged();
   const texts = await SharedTexts.load(
     folder,
-    entries.flatMap(([{ id }]) => index.get(id) ?? []),
+    entries.flatMap(({ received: [{ id }] }) => index.get(id) ?? []),
   );
   const drafts: DraftEntry[] = [];
-  for (const received of entries) {
+  for (const { received, isAnnounced } of entries) {
     const [[first], last, openDrafts] = [received, received.at(-1), listOpenDrafts(received)];
     const newest = openDrafts.at(-1) ?? first;
     const item = { id: first.id, type: newest.type, versions: index.get(newest.id) ?? [] };
@@ -136,7 +143,7 @@ export async function listDrafts(
       title: getTitle(newest.content),
       number: first.sequence,
       newest,
-      openDrafts,
+      openDrafts: openDrafts.filter((draft) => isAnnounced || draft !== last),
       merged,
       isReworded,
     });

@@ -5,7 +5,7 @@ import { getEntryStatus } from '../../entry/status';
 import { removeFormatting } from '../../markdown/formatting';
 import { isDerivedId, type TaskState } from '../../markdown/model';
 import { getSharedContent } from '../../markdown/parse';
-import { REMOVED_STATUS } from '../../review/verdicts';
+import { isRemoval } from '../../review/verdicts';
 import { computeSimilarity } from '../../search/query';
 import { isDeletedInCommits, readBranchIds, readBranchTip } from '../history/entry-history';
 import { getProvenance } from '../history/provenance';
@@ -147,12 +147,10 @@ export async function readEntryStates(query: StateQuery): Promise<readonly Proje
     const isSuccessor = (candidate: ItemFacts): boolean =>
       candidate.type === item.type &&
       contents.some((text = '') => computeSimilarity(candidate.title, getTitle(text)) >= MIN_RENAME_SIMILARITY);
-    const mayBeRenamed =
-      neverSharedItems.size > 0 && isDerivedId(versions[0]?.id ?? '') && content?.endsWith(REMOVED_STATUS) !== true;
+    const mayBeRenamed = neverSharedItems.size > 0 && isDerivedId(versions[0]?.id ?? '') && !isRemoval(content);
     // Readers already know that an obsolete entry doesn't apply. A draft deletion only waits for its merge.
     const [counted] = resolver.texts.dropLastDrafts(versions).slice(-1);
-    const shownContent =
-      counted && content?.includes(REMOVED_STATUS) !== true ? resolver.texts.getContent(counted) : content;
+    const shownContent = counted && !isRemoval(content) ? resolver.texts.getContent(counted) : content;
     const isObsolete = [content, shownContent].every(
       (text) => text !== undefined && getEntryStatus({ type: item.type, content: text }) === 'past',
     );

@@ -12,7 +12,7 @@ import { findRepositoryRoot } from '../../git/repository';
 import { tryGit } from '../../git/stream';
 import { listOtherWorktrees } from '../../git/worktrees';
 import { repositoryClientName } from '../../protocol/roles';
-import { REMOVED_STATUS } from '../../review/verdicts';
+import { isRemoval } from '../../review/verdicts';
 import { listStashCommits } from '../history/entry-history';
 import { getProvenance, readCachedRepositoryId } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
@@ -137,7 +137,7 @@ export class MergeLocator {
     return {
       isNewest,
       isOlder: (text: string): boolean => !isNewest(text) && olderTexts.includes(normalize(text)),
-      isRemoval: contents.at(-1)?.includes(REMOVED_STATUS) === true,
+      isRemoval: isRemoval(contents.at(-1)),
     };
   }
 

@@ -8,7 +8,7 @@ import { removeMetadataField } from '../../markdown/metadata-fields';
 import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
-import { REMOVED_STATUS } from '../../review/verdicts';
+import { isRemoval } from '../../review/verdicts';
 import { countDifferingTerms, includesChange } from '../../sync/text-changes';
 import {
   type BranchHistory,
@@ -145,7 +145,7 @@ export class VersionHistory {
     const commits = await this.listCommits(localText, chain);
     if (containsNewestVersion(commits, chain)) return 'newest';
     // Retiring a deleted entry repeats the newest shared text, even if this folder's files never had it.
-    const isOwnRemoval = newestVersion.entry?.content.includes(REMOVED_STATUS) === true;
+    const isOwnRemoval = isRemoval(newestVersion.entry?.content);
     if (isOwnRemoval && (await this.findBase(localText, chain.slice(0, -1), originalText)) === 'older') return 'older';
 
     const rawTextsByHash = [...(await this.readVersionTexts(chain, commits))];
@@ -218,9 +218,9 @@ export class VersionHistory {
     const { root } = this.folder.project;
     const stashes = await (this.stashCommits ??= listStashCommits(root));
     const otherRefs = ['--all', ...stashes, '^HEAD'];
-    const isRemoval = chain.at(-1)?.entry?.content.includes(REMOVED_STATUS) === true;
+    const isOwnRemoval = isRemoval(chain.at(-1)?.entry?.content);
     const localEntry = { ...localText, title: getTitle(localText.content) };
-    if (isRemoval && (await isDeletedInCommits(this.folder.project, localEntry, otherRefs))) return true;
+    if (isOwnRemoval && (await isDeletedInCommits(this.folder.project, localEntry, otherRefs))) return true;
     const firstNewerCommit = (await this.listCommits(localText, chain, otherRefs)).findLast(isNewer);
     if (firstNewerCommit === undefined) return false;
     if (isOlderVersion) return true;

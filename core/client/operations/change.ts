@@ -159,6 +159,8 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   readonly version?: PublishedEntry | undefined;
   /** Set if the version counts even if a branch is checked out. */
   readonly countsNow?: boolean;
+  /** Set if what may be unmerged work counts at once. `onNotice` gets the same text when it is sent. */
+  readonly warning?: string | undefined;
   /** The newest version when the step was planned. The step fails if that was retracted or replaced here since. */
   readonly base?: { readonly id: string; readonly isRetracted: boolean } | undefined;
   /** The item without which this version isn't sent. */
@@ -180,8 +182,6 @@ export interface StepResult extends Step {
   readonly wasWithdrawn?: boolean;
   /** Undefined if nothing was to be sent, or the user declined. */
   readonly outcome?: ShareOutcome | undefined;
-  /** Set if a draft counts at once. `onNotice` gets the same text. */
-  readonly warning?: string | undefined;
 }
 
 interface SendTotals extends Pick<ShareResult, 'sharedCount' | 'pendingCount' | 'sendError'> {

@@ -1,12 +1,13 @@
 /** Marks what is shared from a branch as a draft, so that it doesn't count for readers until it is merged. */
 import { lazy } from '../../base/lazy';
+import { shellCommand } from '../../base/shell-quote';
 import { type EntryType, type PublishedEntry, utf8Length } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { findDefaultBranch, readCurrentBranch } from '../../git/default-branch';
+import { findDefaultBranch, findMainRemote, readCurrentBranch } from '../../git/default-branch';
 import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../git/repository';
-import { tryGit } from '../../git/stream';
+import { readGitLines, tryGit } from '../../git/stream';
 import { findSecret } from '../../protocol/secret-scanner';
-import { REMOVED_STATUS } from '../../review/verdicts';
+import { isRemoval } from '../../review/verdicts';
 import { MergedTexts } from '../changes/drafts';
 import { SharedTexts } from '../changes/shared-texts';
 import { VIA_NO_FILE } from '../history/provenance';
@@ -18,19 +19,33 @@ import { buildCountingVersion } from './plan-promotion';
 /** Learnings and tasks count at once, and rules have a stricter review of their own. */
 const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
 
-/** @returns undefined if what is shared from here counts, and an empty string for a branch without a usable name */
-async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): Promise<string | undefined> {
+/** A repository that fetches every branch, and still doesn't show a default one, may have only this one. */
+async function describeSingleBranchClone(root: string): Promise<string | undefined> {
+  const remote = await findMainRemote(root);
+  const refspecs =
+    remote === undefined ? [] : await readGitLines(root, ['config', '--get-all', `remote.${remote}.fetch`]);
+  if (refspecs.length === 0 || refspecs.some((refspec) => refspec.includes('*'))) return undefined;
+  const command = shellCommand`git remote set-branches ${remote ?? ''} "*"`;
+  return `This clone lacks the default branch, so what you share counts at once, even if it isn't merged. To have drafts here, run ${command}, and then fetch.`;
+}
+
+/** @returns no branch if what is shared from here counts, and an empty one for a branch without a usable name */
+async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): Promise<{
+  readonly branch?: string;
+  readonly warning?: string | undefined;
+}> {
   const repository = findRepositoryRoot(root);
-  if (repository === undefined) return undefined;
+  if (repository === undefined) return {};
   const [branch, defaultBranch] = await Promise.all([readCurrentBranch(root), findDefaultBranch(root)]);
-  if (defaultBranch === undefined || branch === defaultBranch.name) return undefined;
+  if (defaultBranch !== undefined && branch === defaultBranch.name) return {};
   // CI jobs check out a commit of the default branch, but agents detach the worktrees in which they try things.
-  if (branch === undefined && findGitDir(repository) === findGitCommonDir(repository)) return undefined;
+  if (branch === undefined && findGitDir(repository) === findGitCommonDir(repository)) return {};
   // What Git ignores is never merged.
-  if ((await tryGit(contextDir, ['check-ignore', '--quiet', 'DECISIONS.md'])) !== undefined) return undefined;
-  return branch === undefined || utf8Length(branch) > MAX_META_VALUE_BYTES || findSecret(branch) !== undefined
-    ? ''
-    : branch;
+  if ((await tryGit(contextDir, ['check-ignore', '--quiet', 'DECISIONS.md'])) !== undefined) return {};
+  if (defaultBranch === undefined) return { warning: await describeSingleBranchClone(root) };
+  const isUsable =
+    branch !== undefined && utf8Length(branch) <= MAX_META_VALUE_BYTES && findSecret(branch) === undefined;
+  return { branch: isUsable ? branch : '' };
 }
 
 const withDraft = (version: PublishedEntry, draft: string | undefined): PublishedEntry =>
@@ -57,9 +72,10 @@ export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P)
       if (draft === undefined || !(await isMerged())) return { ...step, version: withDraft(version, draft) };
       return { ...step, version: buildCountingVersion({ ...version, versions }) };
     }
-    const branch = version.meta?.via === VIA_NO_FILE ? undefined : await readBranch();
+    const { branch, warning } = version.meta?.via === VIA_NO_FILE ? {} : await readBranch();
+    if (warning !== undefined) return { ...step, warning };
     // Deleting an entry that has never counted takes nothing from its readers.
-    const isWithdrawal = content.includes(REMOVED_STATUS) && texts.dropLastDrafts(versions).length === 0;
+    const isWithdrawal = isRemoval(content) && texts.dropLastDrafts(versions).length === 0;
     if (branch === undefined || isWithdrawal || (await isMerged())) return step;
     const isRepeated =
       newest !== undefined && texts.getDraft(newest) !== undefined && texts.getContent(newest) === content;

@@ -1,15 +1,16 @@
 /** Plans making an entry current in one step, whether it is a proposal, a draft or an earlier decision. */
 import { HubError } from '../../base/errors';
-import type { PublishedEntry } from '../../entry/entry';
+import { getPersonName, getTitle, type PublishedEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { ACCEPT_TOOL, type Stage, STAGES_BY_STATUS } from '../../entry/stage';
+import { formatBranch } from '../../entry/stage-notes';
 import { getEntryStatus } from '../../entry/status';
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toSafeName, toSingleLine } from '../../entry/untrusted-text';
 import { removeFormatting } from '../../markdown/formatting';
-import { setStatusField } from '../../markdown/metadata-fields';
+import { replaceStatusField } from '../../markdown/metadata-fields';
 import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../review/references';
 import type { ProjectItem } from '../changes/project-item';
-import { SharedTexts } from '../changes/shared-texts';
+import { type SharedText, SharedTexts } from '../changes/shared-texts';
 import { VIA_NO_FILE } from '../history/provenance';
 import { isWithheldText } from '../outbox/build-version';
 import type { LocalEntry } from '../project/local-entries';
@@ -25,7 +26,11 @@ export interface AcceptPlan extends Plan {
   /** The ID of the entry's own step. The other steps retire entries. */
   readonly id: string;
   readonly title: string;
+  /** Says how the accepted text differs from the file's. */
+  readonly note?: string | undefined;
 }
+
+const getAcceptedStatus = ({ type }: ProjectItem): string => (type === 'decision' ? 'Accepted' : '');
 
 /** Finds the entries in the files that would be current alongside this one, although one replaces the other. */
 async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectItem): Promise<readonly LocalEntry[]> {
@@ -61,7 +66,7 @@ async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectIt
 async function findDraft(
   loaded: LoadedProject,
   { versions, content = '' }: ProjectItem,
-): Promise<PublishedEntry | undefined> {
+): Promise<SharedText | undefined> {
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
   const drafts = versions.slice(texts.dropLastDrafts(versions).length).flatMap((version) => texts.get(version) ?? []);
   const own =
@@ -96,7 +101,7 @@ async function planDraft(loaded: LoadedProject, item: ProjectItem): Promise<read
     return status === 'past'
       ? undefined
       : status === 'proposed'
-        ? setStatusField(draft.content, 'Accepted')
+        ? replaceStatusField(draft.content, getAcceptedStatus(item))
         : draft.content;
   });
   if (step?.version === undefined) return [];
@@ -110,6 +115,17 @@ async function planDraft(loaded: LoadedProject, item: ProjectItem): Promise<read
     if (retirement !== undefined) steps.push({ ...retirement, awaitedId: item.id });
   }
   return steps;
+}
+
+/** Nobody should accept a text without knowing that it isn't the one in front of them. */
+async function describeDraft(loaded: LoadedProject, item: ProjectItem): Promise<string | undefined> {
+  const draft = await findDraft(loaded, item);
+  if (draft === undefined || removeFormatting(draft.content) === removeFormatting(item.content ?? '')) return undefined;
+  const [author, branch] = [toSafeName(getPersonName(draft.client ?? '')), formatBranch(draft.meta?.draft ?? '')];
+  const source = `This is the text that ${author} shared from ${branch}, which your files don't have.`;
+  return getEntryStatus(draft) === 'proposed'
+    ? `${source} The file there still says that it is proposed, so accept it again after the merge.`
+    : source;
 }
 
 const createBehindError = (title: string): HubError =>
@@ -134,16 +150,22 @@ export async function planAcceptance(
     throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });
   const status = content === undefined ? undefined : getEntryStatus({ type, content });
   const draftSteps = status === 'proposed' || status === 'past' ? [] : await planDraft(loaded, item);
-  if (draftSteps.length > 0) return { steps: draftSteps, was: 'draft', id, title };
+  const accepted = draftSteps[0]?.version?.content;
+  if (accepted !== undefined)
+    return { steps: draftSteps, was: 'draft', id, title: getTitle(accepted), note: await describeDraft(loaded, item) };
   if (status === undefined) {
     const advice = state === 'deleted' ? 'Restore it with Git first.' : 'Pull, or check out the branch that has it.';
     throw new HubError('bad_data', `${name} isn't in this folder's files.`, { advice });
   }
-  if (newerVersion !== undefined && newerVersion.draft === undefined && !item.hasUnsharedEdit && state !== 'unmerged')
-    throw createBehindError(title);
+  const isBehind =
+    newerVersion !== undefined && newerVersion.draft === undefined && !item.hasUnsharedEdit && state !== 'unmerged';
+  // No commit has the text of a proposal that was accepted outside its branch, so only this can bring it to the file.
+  const lacksOnlyAcceptance =
+    newerVersion?.merged !== true &&
+    newerVersion?.content === replaceStatusField(content ?? '', getAcceptedStatus(item));
+  if (isBehind && !lacksOnlyAcceptance) throw createBehindError(title);
 
-  const acceptance: EntryUpdate[] =
-    status === 'holds' ? [] : [{ id, fields: { status: type === 'decision' ? 'Accepted' : '' } }];
+  const acceptance: EntryUpdate[] = status === 'holds' ? [] : [{ id, fields: { status: getAcceptedStatus(item) } }];
   const retirements = (await findRivals(loaded, item)).map((rival): EntryUpdate => ({
     id: rival.id,
     verdict: { kind: 'retire', by: { id } },

@@ -42,15 +42,11 @@ async function buildVerdictFields(
   { verdict, state, correction }: EntryUpdate,
 ): Promise<MetadataFields> {
   if (verdict === undefined) return {};
-  if (verdict.kind === 'retire') {
-    const { by: replacement } = verdict;
-    if (replacement?.origin === undefined && replacement?.id === id)
-      throw new HubError('bad_data', 'An entry cannot replace itself.');
-    return buildRetiredFields(getToday(), verdict.reason, replacement);
-  }
+  if (verdict.kind === 'retire') return buildRetiredFields(getToday(), verdict.reason, verdict.by);
   const fields = buildConfirmedFields(getToday());
   if ((state ?? correction) !== undefined || getEntryStatus({ type, content }) !== 'past') return fields;
-  if (content.includes('**Status**: Retired on ') || hasLostReplacement(await loaded.readEntries(), content))
+  const wasRetired = getMetadataField(content, 'status')?.startsWith('Retired on ') === true;
+  if (wasRetired || hasLostReplacement(await loaded.readEntries(), content))
     return { ...fields, status: await findPreviousStatus(loaded.getFolder(), type, versions) };
   const problem = `"${toSingleLine(title)}" is marked as obsolete.`;
   throw new HubError('bad_data', problem, {
@@ -58,8 +54,8 @@ async function buildVerdictFields(
   });
 }
 
-/** Returns the ID of the unshared entry that an update's retirement would have to wait for. */
-async function findAwaitedId(loaded: LoadedProject, { verdict }: EntryUpdate): Promise<string | undefined> {
+/** Returns the ID of the unshared entry that a retirement would have to wait for. */
+async function findAwaitedId(loaded: LoadedProject, verdict: Verdict | undefined): Promise<string | undefined> {
   if (verdict?.kind !== 'retire' || verdict.by === undefined || verdict.by.origin !== undefined) return undefined;
   const replacement = await loaded.findItem(verdict.by.id);
   // A replacement that is about to be added doesn't exist yet.
@@ -85,7 +81,7 @@ async function planInFile(
   const planSharing = async (): Promise<Step> => {
     const isTaskStateOnly = verdict === undefined && correction === undefined && update.fields === undefined;
     if (!isChanged || isLocal || (isTaskStateOnly && !policy.sharesTaskState)) return toStep(item);
-    const awaitedId = item.versions.length === 0 ? undefined : await findAwaitedId(loaded, update);
+    const awaitedId = item.versions.length === 0 ? undefined : await findAwaitedId(loaded, verdict);
     if (awaitedId !== undefined && item.state !== 'retracted') return holdRetirement(item, awaitedId);
     const names = [
       ...(Object.keys(fields) as (keyof MetadataFields)[]),
@@ -148,6 +144,12 @@ async function planWithoutFile(loaded: LoadedProject, item: ProjectItem, verdict
   }
   if (!(await isCurrentOnHub(loaded, item))) return toStep(item);
   await assertMayRetire(loaded, item);
+  // No file could keep the retirement until the replacement is shared.
+  const awaitedId = await findAwaitedId(loaded, verdict);
+  if (awaitedId !== undefined)
+    throw new HubError('bad_data', "Its replacement isn't shared, so readers would be left with neither entry.", {
+      advice: shellCommand`Share that first: ctx share --id ${awaitedId}`,
+    });
   const { status = '' } = buildRetiredFields(getToday(), verdict.reason, verdict.by);
   return { ...(await planRetirement(loaded, item, status)), clearsFlag: hasFlag ? 'version' : undefined };
 }
@@ -161,6 +163,9 @@ export async function planUpdates(
   for (const update of updates) {
     const item = await loaded.requireItem(update.id);
     const { id, content } = item;
+    const replacement = update.verdict?.kind === 'retire' ? update.verdict.by : undefined;
+    if (replacement?.origin === undefined && replacement?.id === id)
+      throw new HubError('bad_data', 'An entry cannot replace itself.');
     const step =
       content === undefined || isRuleEntryId(id)
         ? await planWithoutFile(loaded, item, policy.decidesWithoutFile ? update.verdict : undefined)

@@ -100,6 +100,7 @@ export async function sendSteps(
   const steps = holdOrphanedRetirements(decidedSteps);
   const sendingSteps = steps.filter(({ version }) => version !== undefined);
   if (sendingSteps.length === 0 && options.sendsQueued !== true) return { steps };
+  for (const warning of new Set(sendingSteps.flatMap((step) => step.warning ?? []))) loaded.options.onNotice?.(warning);
   const earlierVersions = await loaded.readVersions();
   if (isResend && sendingSteps.length > 0) await startBackfill(loaded.getFolder());
   const { outcomes, ...totals } = await share(

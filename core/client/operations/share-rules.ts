@@ -1,5 +1,5 @@
 /**
- * Decides whether an item's text may be sent. Every change goes through these rules:
+ * Decides whether the text in an item's file may be sent. A bulk share gets the same answers from the items' states:
  * - After a retraction, sharing the entry again is a deliberate act.
  * - A change sends only itself, and not an edit that the user hasn't shared.
  * - An edit replaces a version only if it is based on it, or if that version is a draft.

@@ -1,6 +1,7 @@
 /** Finds the entries that another one replaced, and the status that they had before. */
 import type { EntryType } from '../../entry/entry';
 import { getEntryStatus } from '../../entry/status';
+import { readCurrentBranch } from '../../git/default-branch';
 import { getMetadataField } from '../../markdown/metadata-fields';
 import { findUntitledReferences, isSupersededBy } from '../../review/references';
 import { SharedTexts } from '../changes/shared-texts';
@@ -33,9 +34,13 @@ export async function findPreviousStatus(
   versions: readonly EntryVersion[],
 ): Promise<string> {
   const texts = await SharedTexts.load(folder, versions);
-  const lastCurrentText = versions
-    .flatMap((version) => texts.getContent(version) ?? [])
-    .findLast((content) => getEntryStatus({ type, content }) !== 'past');
+  const branch = (await readCurrentBranch(folder.project.root)) ?? '';
+  const activeTexts = versions
+    .flatMap((version) => texts.get(version) ?? [])
+    .filter(({ content }) => getEntryStatus({ type, content }) !== 'past');
+  // Another branch's draft has no say, unless the entry has never counted.
+  const { content: lastCurrentText } =
+    activeTexts.findLast(({ meta }) => (meta?.draft ?? branch) === branch) ?? activeTexts.at(-1) ?? {};
   const status = lastCurrentText && getMetadataField(lastCurrentText, 'status');
   if (status !== undefined && !status.includes('\n')) return status;
   return type === 'decision' ? 'Accepted' : '';

@@ -29,7 +29,7 @@ import { type Lifecycle, type Replacement, toProjectReplacements } from '../../r
 import type { LifecycleFields } from '../../entry/stage';
 import type { EntryStatus } from '../../entry/status';
 import type { EntryFlags } from '../../sync/entry-flags';
-import { REMOVED_STATUS } from '../../review/verdicts';
+import { isRemoval } from '../../review/verdicts';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import { getExportPath } from '../cache/markdown-export';
@@ -282,7 +282,7 @@ export async function queryEntries(
     };
     // An entry that was deleted before it was ever committed has no file either.
     const wasDeleted = ({ entry }: CachedEntry): boolean =>
-      unfiledSequences.has(entry.sequence) && entry.content.endsWith(REMOVED_STATUS);
+      unfiledSequences.has(entry.sequence) && isRemoval(entry.content);
     const flags = selectFlags(sql);
     const getLineNumber = scope.needsLineNumbers === false ? () => 0 : createExportLineLookup(sql, view);
     const exportPaths = mapEntryTypes((type) => getExportPath(reader, type));
