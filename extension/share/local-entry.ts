@@ -41,7 +41,7 @@ export async function addLocally(
 }
 
 /**
- * Marks the entries that new ones replace as superseded in their files, as `ctx add --replaces` does. The retirements
+ * Marks the entries that new ones replace as superseded in their files, as adding a replacement does. The retirements
  * are then shared together with the new entries.
  */
 export async function retirePredecessors(
