@@ -25,8 +25,8 @@ async function runAccept(reference: string, flags: JsonFlag, context: CommandCon
   const retirements = result.steps.filter((step) => step !== ownStep);
   const lines = [
     `${ACCEPTANCE_LABELS[was]}: ${sanitizeTitle(title)}.${describeOutcome(ownStep?.outcome)}`,
-    ...(note === undefined ? [] : [note]),
     ...retirements.map((step) => `Retired: ${sanitizeTitle(step.title)}.${describeOutcome(step.outcome)}`),
+    ...(note === undefined ? [] : [note]),
   ];
   const fields = { id, title, was, ...(ownStep && toJson(ownStep)), retired: retirements.map(toJson) };
   printResult(flags, io, 'accepted', fields, `${lines.join('\n')}\n`);

@@ -48,12 +48,19 @@ interface ImportFlags extends JsonFlag {
 const SHARE_TIMEOUT_MS = 60_000;
 
 /** Shares the imported entries. An entry that has changed since it was last shared becomes a new version. */
-async function shareImportedEntries(checkout: Checkout, entries: readonly ImportedEntry[], io: ProgramIo) {
-  await checkout.receive();
+async function shareImportedEntries(
+  checkout: Checkout,
+  entries: readonly ImportedEntry[],
+  isChangedOnly: boolean,
+  io: ProgramIo,
+) {
+  await checkout.receiveIfUnknown(entries.map(({ addedEntry }) => addedEntry.id));
   const sourcesById = new Map<string, string>();
   for (const { addedEntry, source } of entries) {
     const { id, added, updated } = addedEntry;
-    if (added || updated || (await checkout.findItem(id))?.state !== 'behind') sourcesById.set(id, source);
+    // With --changed, the user hasn't asked about this record, so its conflict is no failure.
+    if (!isChangedOnly || added || updated || (await checkout.findItem(id))?.state !== 'behind')
+      sourcesById.set(id, source);
     else io.stderr(`${sanitizeLine(source)} is unchanged, and the hub has a newer version, so it wasn't shared.\n`);
   }
   const result = await checkout.change(
@@ -292,7 +299,8 @@ async function runImport(
   const writtenFiles = dryRun ? [] : result.entries.map(({ addedEntry }) => addedEntry.file);
   await warnIfIgnored(paths, writtenFiles, io);
   const checkout = await openCommandCheckout(paths, io);
-  const outcomes = flags.share === true ? await shareImportedEntries(checkout, result.entries, io) : [];
+  const outcomes =
+    flags.share === true ? await shareImportedEntries(checkout, result.entries, flags.changed === true, io) : [];
   const shareFields = flags.share === true ? { shares: outcomes.map(shareOutcomeToJson) } : {};
   if (flags.json === true) io.stdout(formatJsonResult(result, dryRun, shareFields));
   const isDuplicate = (outcome: ShareOutcome): boolean => outcome.kind === 'shared' && outcome.duplicate;

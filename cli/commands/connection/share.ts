@@ -288,8 +288,7 @@ async function shareById(reference: string, context: ShareContext): Promise<numb
       'usage',
       `"${sanitizeLine(reference)}" is not a valid entry ID. Use up to 128 characters from A-Z a-z 0-9 . _ : -`,
     );
-  // A fresh clone doesn't know yet whether a teammate has shared the entry.
-  if (!shouldReplace && (await checkout.findItem(id))?.versions.length === 0) await checkout.receive();
+  await checkout.receiveIfUnknown([id]);
   const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, shouldReplace });
   const { title = '', question, refusal } = plan.steps[0] ?? {};
   const prompt = `"${sanitizeTitle(title)}" was retracted, maybe because of a secret. Is your text safe to share?`;

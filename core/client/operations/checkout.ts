@@ -12,6 +12,7 @@
 import { type HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { EntryName, FlagChange } from '../../entry/entry';
+import { findRepositoryRoot } from '../../git/repository';
 import type { ProjectItem } from '../changes/project-item';
 import type { LocalEntry } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
@@ -77,6 +78,13 @@ export class Checkout {
     const { loaded, isCurrent } = await this.loaded.receive(timeoutMs);
     [this.loaded, this.hasReceived] = [loaded, true];
     return isCurrent;
+  }
+
+  /** Git may have brought entries that a teammate has shared since the last sync. The hub would reject them as new. */
+  async receiveIfUnknown(ids: readonly string[]): Promise<void> {
+    if (this.hasReceived || findRepositoryRoot(this.paths.root) === undefined) return;
+    const versions = await this.loaded.readVersions();
+    if (!ids.every((id) => versions.has(id))) await this.receive();
   }
 
   /** Call this after something else has changed the files. */

@@ -122,7 +122,7 @@ async function describeDraft(loaded: LoadedProject, item: ProjectItem): Promise<
   const draft = await findDraft(loaded, item);
   if (draft === undefined || removeFormatting(draft.content) === removeFormatting(item.content ?? '')) return undefined;
   const [author, branch] = [toSafeName(getPersonName(draft.client ?? '')), formatBranch(draft.meta?.draft ?? '')];
-  const source = `This is the text that ${author} shared from ${branch}, which your files don't have.`;
+  const source = `Your files don't have the accepted text, which ${author} shared from ${branch}.`;
   return getEntryStatus(draft) === 'proposed'
     ? `${source} The file there still says that it is proposed, so accept it again after the merge.`
     : source;
