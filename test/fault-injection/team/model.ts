@@ -351,11 +351,12 @@ export class Model {
     // Text that counts may replace a draft, and whoever edits that text needn't have seen the draft either.
     const hasCounted = this.getVersions(text.topic).some(({ isDraft }) => !isDraft);
     // A draft that was shared as an overwrite has already discarded the versions before it.
-    const isOverwriteBase = (draft: Version): boolean =>
-      draft.wish.isOverwrite === true &&
-      ((text.isDraft && draft.wish.folder === wish.folder) || this.isBasedOn(text.word, draft.word));
-    const openDrafts = this.listOpenDrafts(text.topic).filter(
-      (draft) => (text.isDraft && !hasCounted) || isOverwriteBase(draft),
+    const overwrites = this.listOpenDrafts(text.topic).filter((draft) => draft.wish.isOverwrite === true);
+    const isOwn = (draft: Version): boolean => draft.wish.folder === wish.folder;
+    const isBase = (draft: Version): boolean => this.isBasedOn(text.word, draft.word);
+    if (!text.isDraft && overwrites.some((draft) => isOwn(draft) && isBase(draft))) return undefined;
+    const openDrafts = (text.isDraft ? this.listOpenDrafts(text.topic) : []).filter(
+      (draft) => !hasCounted || (overwrites.includes(draft) && (isOwn(draft) || isBase(draft))),
     );
     const versions = this.getVersions(text.topic).filter(
       (version) => !version.isDraft || version.isRetracted || openDrafts.includes(version),
