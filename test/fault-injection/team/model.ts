@@ -351,12 +351,10 @@ export class Model {
     // Text that counts may replace a draft, and whoever edits that text needn't have seen the draft either.
     const hasCounted = this.getVersions(text.topic).some(({ isDraft }) => !isDraft);
     // A draft that was shared as an overwrite has already discarded the versions before it.
-    const overwrites = this.listOpenDrafts(text.topic).filter((draft) => draft.wish.isOverwrite === true);
-    const isOwn = (draft: Version): boolean => draft.wish.folder === wish.folder;
-    const isBase = (draft: Version): boolean => this.isBasedOn(text.word, draft.word);
-    if (!text.isDraft && overwrites.some((draft) => isOwn(draft) && isBase(draft))) return undefined;
+    const isOverwriteBase = (draft: Version): boolean =>
+      draft.wish.isOverwrite === true && (draft.wish.folder === wish.folder || this.isBasedOn(text.word, draft.word));
     const openDrafts = (text.isDraft ? this.listOpenDrafts(text.topic) : []).filter(
-      (draft) => !hasCounted || (overwrites.includes(draft) && (isOwn(draft) || isBase(draft))),
+      (draft) => !hasCounted || isOverwriteBase(draft),
     );
     const versions = this.getVersions(text.topic).filter(
       (version) => !version.isDraft || version.isRetracted || openDrafts.includes(version),
@@ -369,6 +367,10 @@ export class Model {
     );
     if (last === undefined || last.isRetracted || last.wish.folder === wish.folder || text.word === '')
       return undefined;
+    // The folder has already chosen to discard that version, with a draft that this text comes from.
+    const isOwnOverwrite = ({ sequence, word, wish: { folder, isOverwrite } }: Version): boolean =>
+      sequence > last.sequence && isOverwrite === true && folder === wish.folder && this.isBasedOn(text.word, word);
+    if (this.getVersions(text.topic).some(isOwnOverwrite)) return undefined;
     if (last.word !== '' && !this.isBasedOn(text.word, last.word)) return last;
     const undoesRetirement = last === versions.at(-1) && last.isRetired && !text.isRetired;
     const wasKept = last.word === '' && this.wasKept(text);
