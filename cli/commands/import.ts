@@ -58,7 +58,7 @@ async function shareImportedEntries(
   const sourcesById = new Map<string, string>();
   for (const { addedEntry, source } of entries) {
     const { id, added, updated } = addedEntry;
-    // With --changed, the user hasn't asked about this record, so its conflict is no failure.
+    // With --changed, the user hasn't asked about this record, so its conflict isn't an error.
     if (!isChangedOnly || added || updated || (await checkout.findItem(id))?.state !== 'behind')
       sourcesById.set(id, source);
     else io.stderr(`${sanitizeLine(source)} is unchanged, and the hub has a newer version, so it wasn't shared.\n`);
