@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import type { ProjectItem } from '../../core/client/changes/project-item';
+import type { ProjectItem } from '../../core/client/share-states/project-item';
 import { toShareFields } from '../../core/client/query/share-fields';
 import { getShareNote } from '../../core/entry/share-notes';
 import { removeDeletedRuleExceptions } from '../../core/client/follow/edit-rules';

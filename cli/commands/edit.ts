@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
-import { isQueuedFromElsewhere, type ProjectItem } from '../../core/client/changes/project-item';
+import { isQueuedFromElsewhere, type ProjectItem } from '../../core/client/share-states/project-item';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { formatRetractionAdvice } from '../../core/client/outbox/entry-versions';

@@ -1,7 +1,7 @@
 /** Implements `ctx retract` and `ctx flag`. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { describeQuotingEntries, REMAINING_COPIES_NOTICE } from '../../core/client/retract/find-quoting-entries';
+import { describeQuotingEntries, REMAINING_COPIES_NOTICE } from '../../core/client/operations/find-quoting-entries';
 import { parseIdentifier } from '../../core/client/query/find-entry';
 import { isFlagKind } from '../../core/entry/entry';
 import { getRuleEntryId } from '../../core/entry/rule-id';

@@ -7,7 +7,7 @@ import { readProjectName } from '../../core/client/state/connection-file';
 import { findHubFolder } from '../../core/client/state/hub-folder';
 import { KEY_BYTES, userKeyPath } from '../../core/client/state/signed-file';
 import { viewOutbox } from '../../core/client/outbox/outbox-view';
-import { readProjectEntryStates } from '../../core/client/changes/project-states';
+import { readProjectEntryStates } from '../../core/client/share-states/project-states';
 import { listContextFiles, readContextFiles } from '../../core/client/project/context-file';
 import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
 import { describeUnreadEntryFiles, suggestOneFilePerEntry } from '../../core/client/project/entry-files';

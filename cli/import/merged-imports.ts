@@ -3,7 +3,7 @@ import { onHubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import type { ImportEvidence } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { isCommittedAfter } from '../../core/client/changes/version-base';
+import { isCommittedAfter } from '../../core/client/share-states/version-base';
 import { readLastCommit } from '../../core/git/file-history';
 import { readVersions, type VersionIndex } from '../../core/client/outbox/entry-versions';
 import type { HubFolder } from '../../core/client/state/hub-folder';

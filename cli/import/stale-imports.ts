@@ -1,5 +1,5 @@
 /** Finds imported entries whose source files have changed since the last import. */
-import type { ProjectStates } from '../../core/client/changes/project-states';
+import type { ProjectStates } from '../../core/client/share-states/project-states';
 import { readImportHistory } from '../../core/client/project/import-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { groupBy } from '../../core/base/group-by';

@@ -32,7 +32,7 @@ import { toQuickPickText } from '../common/safe-text';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
 import { type ConnectOptions, ensureConnected } from './connect';
 import { toRelativePath } from '../../core/machine/files/relative-path';
-import type { ProjectItem } from '../../core/client/changes/project-item';
+import type { ProjectItem } from '../../core/client/share-states/project-item';
 import { addMetadataFields } from '../../core/markdown/metadata-fields';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';

@@ -1,5 +1,5 @@
 /** Reads the share state of the entries in a project's files. Does not import `vscode`. */
-import { readEntryStates } from '../../core/client/changes/entry-states';
+import { readEntryStates } from '../../core/client/share-states/entry-states';
 import { readVersions } from '../../core/client/outbox/entry-versions';
 import { viewOutbox } from '../../core/client/outbox/outbox-view';
 import { loadLocalEntries } from '../../core/client/query/load-entries';
@@ -8,7 +8,7 @@ import type { HubFolder } from '../../core/client/state/hub-folder';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { SavedShare, SavedShares } from '../language/share-states';
-import type { ProjectItem } from '../../core/client/changes/project-item';
+import type { ProjectItem } from '../../core/client/share-states/project-item';
 import { getFirstNumber } from '../../core/client/outbox/entry-versions';
 
 export interface Shares {

@@ -8,8 +8,8 @@ import type { CancellationToken } from 'vscode-languageserver';
 import { formatDraftProcedure } from '../../core/agent/draft-procedure';
 import { HubError } from '../../core/base/errors';
 import { syncRuleIndex } from '../../core/client/agent-files/write-rule-index';
-import { readRuleStates } from '../../core/client/changes/rule-states';
-import { readRuleVersions } from '../../core/client/changes/rule-versions';
+import { readRuleStates } from '../../core/client/share-states/rule-states';
+import { readRuleVersions } from '../../core/client/share-states/rule-versions';
 import { removeDeletedRuleExceptions, removeRuleExceptions, removeSource } from '../../core/client/follow/edit-rules';
 import {
   listRuleOffers,

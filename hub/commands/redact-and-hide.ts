@@ -4,7 +4,7 @@ import { entryKey, isEntryId, isTimestamp } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { normalizeProjectName } from '../../core/client/project/project-name';
-import { REMAINING_COPIES_NOTICE, describeQuotingEntries } from '../../core/client/retract/find-quoting-entries';
+import { REMAINING_COPIES_NOTICE, describeQuotingEntries } from '../../core/client/operations/find-quoting-entries';
 import { DAY_MS, pluralize } from '../../core/base/units';
 import type { MarkRequest } from '../../core/protocol/requests';
 import type { MarkReport } from '../../core/protocol/responses';

@@ -1,6 +1,6 @@
 /** Sends ready-made entries through a project's outbox, for tests of what happens after a change was planned. */
 import assert from 'node:assert/strict';
-import { share, type ShareOutcome } from '../../core/client/publish/share';
+import { share, type ShareOutcome } from '../../core/client/operations/queue-and-send';
 import type { PublishedEntry } from '../../core/entry/entry';
 
 export const shareEntries = async (...args: Parameters<typeof share>): Promise<readonly ShareOutcome[]> =>

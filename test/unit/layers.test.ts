@@ -84,7 +84,7 @@ function crossesRuntime(file: string, target: string): boolean {
 
 /** What queues, sends or builds a version, or marks an entry on the hub. */
 const WRITE_PATH =
-  /^core\/client\/(?:publish\/|retract\/flag-and-retract|outbox\/(?!(?:outbox-view|entry-versions|share-ledger)$)|operations\/(?:plan-|share-rules|edit-files|withdraw-))/;
+  /^core\/client\/(?:outbox\/(?!(?:outbox-view|entry-versions|share-ledger)$)|operations\/(?:plan-|share-rules|edit-files|withdraw-|queue-and-send|flag-and-retract))/;
 
 /** Whether the CLI, the MCP server or the editor would go around `Checkout`. */
 const bypassesOperations = (file: string, target: string): boolean =>
@@ -214,10 +214,10 @@ describe('layers', () => {
     ['core/client/state/example.ts', '../transport/hub-session'],
     ['core/client/cache/example.ts', '../query/load-entries'],
     ['hub/monitoring/example.ts', '../server/session'],
-    ['hub/server/example.ts', '../../core/client/publish/outbox'],
+    ['hub/server/example.ts', '../../core/client/outbox/outbox'],
     ['hub/web-ui/example.ts', '../state/people'],
     ['cli/example.ts', '../hub/main'],
-    ['cli/mcp/example.ts', '../../core/client/publish/share'],
+    ['cli/mcp/example.ts', '../../core/client/operations/queue-and-send'],
     ['cli/commands/example.ts', '../../core/client/outbox/build-version'],
     ['extension/share/example.ts', '../../core/client/outbox/outbox'],
   ] as const) {

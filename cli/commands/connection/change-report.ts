@@ -1,9 +1,9 @@
 /** Formats the share states that need attention, for `ctx status` and `ctx share`. */
 import { shellCommand } from '../../../core/base/shell-quote';
-import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/client/changes/project-states';
-import { describeOversharedEntry } from '../../../core/client/changes/overshared-text';
-import { getComparedText } from '../../../core/client/changes/state-resolver';
-import { removeStaleWarning } from '../../../core/client/changes/version-base';
+import { isCorrectedAfterRetraction, type ProjectStates } from '../../../core/client/share-states/project-states';
+import { describeOversharedEntry } from '../../../core/client/share-states/overshared-text';
+import { getComparedText } from '../../../core/client/share-states/state-resolver';
+import { removeStaleWarning } from '../../../core/client/share-states/version-base';
 import type { PublishedEntry } from '../../../core/entry/entry';
 import { getEntryKind } from '../../../core/entry/entry-kind';
 import { getShareNote } from '../../../core/entry/share-notes';
@@ -13,8 +13,8 @@ import { formatStaleSource, type StaleSource } from '../../../core/import/stale-
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers } from '../../common/unmerged-answers';
 import { getFirstNumber, isOwnRetraction } from '../../../core/client/outbox/entry-versions';
-import { isOwnBusiness, type ProjectItem } from '../../../core/client/changes/project-item';
-import type { DraftEntry } from '../../../core/client/changes/drafts';
+import { isOwnBusiness, type ProjectItem } from '../../../core/client/share-states/project-item';
+import type { DraftEntry } from '../../../core/client/share-states/drafts';
 import { formatBranch } from '../../../core/entry/stage-notes';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */

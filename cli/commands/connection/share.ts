@@ -5,9 +5,9 @@ import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError } from '../../../core/base/errors';
 import { MAX_BATCH_ENTRIES, REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { describeHiddenEntries } from '../../../core/client/changes/overshared-text';
-import type { ProjectItem } from '../../../core/client/changes/project-item';
-import type { ProjectStates } from '../../../core/client/changes/project-states';
+import { describeHiddenEntries } from '../../../core/client/share-states/overshared-text';
+import type { ProjectItem } from '../../../core/client/share-states/project-item';
+import type { ProjectStates } from '../../../core/client/share-states/project-states';
 import { type ChangeResult, type Plan, toError } from '../../../core/client/operations/change';
 import type { Checkout } from '../../../core/client/operations/checkout';
 import type { SendOptions } from '../../../core/client/operations/send-steps';
@@ -131,7 +131,7 @@ const parseKinds = (lists: readonly string[]): EntryKind[] =>
 async function warnAboutUncommittedRules(items: readonly ProjectItem[], { folder, io }: ShareContext): Promise<void> {
   const ruleIds = items.map(({ id }) => id).filter(isRuleEntryId);
   if (ruleIds.length === 0) return;
-  const { listUncommittedRules } = await import('../../../core/client/changes/uncommitted-rules');
+  const { listUncommittedRules } = await import('../../../core/client/share-states/uncommitted-rules');
   for (const file of await listUncommittedRules(folder, ruleIds))
     createNoticePrinter(io)(`${file} has never been committed, so followers get a rule that isn't in your repository.`);
 }

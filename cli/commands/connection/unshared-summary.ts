@@ -1,8 +1,12 @@
 /** Tells the user what `ctx sync` or a plain `ctx share` left unshared. */
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { describeHiddenEntries } from '../../../core/client/changes/overshared-text';
-import { isNewAndCurrent, type ProjectStates, readProjectStates } from '../../../core/client/changes/project-states';
+import { describeHiddenEntries } from '../../../core/client/share-states/overshared-text';
+import {
+  isNewAndCurrent,
+  type ProjectStates,
+  readProjectStates,
+} from '../../../core/client/share-states/project-states';
 import { readVersions } from '../../../core/client/outbox/entry-versions';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { requireConnection } from '../../../core/client/state/connection-file';

@@ -8,7 +8,7 @@ import { repositoryClientName } from '../../protocol/roles';
 import { checkForSecrets } from '../../protocol/secret-scanner';
 import { RULES_CONFIG_FILE } from '../../rules/formats/model';
 import { classifyResults } from '../../sync/outbox-batches';
-import { planAdoption } from '../changes/adoption-changes';
+import { planAdoption } from '../share-states/adoption-changes';
 import { Outbox } from '../outbox/outbox';
 import { readRuleLog } from '../rules/rule-log';
 import { readConnection } from '../state/connection-file';

@@ -13,7 +13,7 @@ import { type HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { EntryName, FlagChange } from '../../entry/entry';
 import { findRepositoryRoot } from '../../git/repository';
-import type { ProjectItem } from '../changes/project-item';
+import type { ProjectItem } from '../share-states/project-item';
 import type { LocalEntry } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import type { ProjectEntry } from '../query/load-entries';
@@ -208,7 +208,7 @@ export class Checkout {
 
   /** Sets or clears any project's flag, and then receives it, so that it shows at once. */
   async flag(entry: EntryName, flag: FlagChange, reason = ''): Promise<void> {
-    const { flagEntry } = await import('../retract/flag-and-retract');
+    const { flagEntry } = await import('./flag-and-retract');
     await flagEntry(this.paths.root, entry, flag, reason, this.loaded.options);
     await this.receive(REQUEST_TIMEOUT_MS);
   }
@@ -219,7 +219,7 @@ export class Checkout {
    */
   async retract(id: string) {
     const ids = [id, ...((await this.loaded.readVersions()).get(id) ?? []).map((version) => version.id)];
-    const { retractVersions } = await import('../retract/flag-and-retract');
+    const { retractVersions } = await import('./flag-and-retract');
     const report = await retractVersions(this.paths.root, id, this.loaded.options).finally(() => this.reload());
     // Readers still have the entry if another user shared a version of it. An unreadable file must not make a completed
     // retraction look like a failure.

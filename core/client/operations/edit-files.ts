@@ -11,7 +11,7 @@ import { detectLineEnding } from '../../markdown/insert';
 import { removeEntry } from '../../markdown/remove-entry';
 import { replaceEntry } from '../../markdown/replace-entry';
 import { updateEntry } from '../../markdown/update-entry';
-import type { ItemLocation } from '../changes/project-item';
+import type { ItemLocation } from '../share-states/project-item';
 import { addEntry } from '../project/context-file';
 import { type EntryInFile, getLocalId, updateLocalEntry } from '../project/local-entries';
 import type { FileEdit, Step, StepResult } from './change';
@@ -44,7 +44,10 @@ async function editRule(
   { file, text }: ItemLocation,
   edit: FileEdit,
 ): Promise<void> {
-  const [{ checkRuleText }, { locateRule }] = [await import('./rule-files'), await import('../changes/rule-versions')];
+  const [{ checkRuleText }, { locateRule }] = [
+    await import('./rule-files'),
+    await import('../share-states/rule-versions'),
+  ];
   const relativePath = toRelativePath(paths.root, file);
   const warnings = edit.kind === 'replace' ? checkRuleText(relativePath, edit.text) : [];
   if (!fs.existsSync(file) || locateRule(paths.root, relativePath).text !== text) throw createChangedError(file);

@@ -3,7 +3,7 @@ import { getEntryStatus } from '../../entry/status';
 import type { Env } from '../../machine/files/platform';
 import { readVersions } from '../outbox/entry-versions';
 import type { ProjectPaths } from '../project/project-directory';
-import type { ShareOutcome } from '../publish/share';
+import type { ShareOutcome } from './queue-and-send';
 import { loadOpenFlags, type OpenFlag } from '../query/open-flags';
 import { ensureHubFolder } from '../state/hub-folder';
 

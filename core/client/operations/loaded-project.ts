@@ -4,10 +4,10 @@ import { lazy } from '../../base/lazy';
 import { getTitle } from '../../entry/entry';
 import { getRuleEntryId, getRuleKey } from '../../entry/rule-id';
 import type { Env } from '../../machine/files/platform';
-import type { ItemFacts, ProjectItem } from '../changes/project-item';
-import { addRuleStates, type ProjectStates, readProjectEntryStates } from '../changes/project-states';
-import { SharedTexts } from '../changes/shared-texts';
-import { VersionHistory } from '../changes/version-base';
+import type { ItemFacts, ProjectItem } from '../share-states/project-item';
+import { addRuleStates, type ProjectStates, readProjectEntryStates } from '../share-states/project-states';
+import { SharedTexts } from '../share-states/shared-texts';
+import { VersionHistory } from '../share-states/version-base';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { getTextForms } from '../project/legacy-text';
 import { type LocalEntry, readLocalEntries } from '../project/local-entries';
@@ -158,7 +158,7 @@ export class LoadedProject {
   }
 
   private async findRule(id: string): Promise<ProjectItem | undefined> {
-    const { groupVersionsByRule, locateRule } = await import('../changes/rule-versions');
+    const { groupVersionsByRule, locateRule } = await import('../share-states/rule-versions');
     const file = (await this.readRuleFiles()).get(id);
     const location = file === undefined ? undefined : locateRule(this.paths.root, file);
     const item = (await this.readRuleStates()).items.find((candidate) => candidate.id === id);

@@ -8,8 +8,8 @@ import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../git/repo
 import { readGitLines, tryGit } from '../../git/stream';
 import { findSecret } from '../../protocol/secret-scanner';
 import { isRemoval } from '../../review/verdicts';
-import { MergedTexts } from '../changes/drafts';
-import { SharedTexts } from '../changes/shared-texts';
+import { MergedTexts } from '../share-states/drafts';
+import { SharedTexts } from '../share-states/shared-texts';
 import { VIA_NO_FILE } from '../history/provenance';
 import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';

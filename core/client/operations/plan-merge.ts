@@ -8,19 +8,24 @@ import { isBehindDefaultBranch } from '../../git/default-branch';
 import { sha256Hex } from '../../machine/files/sha256';
 import { setStatusField } from '../../markdown/metadata-fields';
 import { REMOVED_STATUS } from '../../review/verdicts';
-import { isCorrectedAfterRetraction, isNewAndCurrent, type ProjectStates, usesRules } from '../changes/project-states';
-import { describeHiddenEntries } from '../changes/overshared-text';
-import { getComparedText } from '../changes/state-resolver';
-import { isCommittedAfter } from '../changes/version-base';
+import {
+  isCorrectedAfterRetraction,
+  isNewAndCurrent,
+  type ProjectStates,
+  usesRules,
+} from '../share-states/project-states';
+import { describeHiddenEntries } from '../share-states/overshared-text';
+import { getComparedText } from '../share-states/state-resolver';
+import { isCommittedAfter } from '../share-states/version-base';
 import { listForms } from '../project/legacy-text';
 import { describeUnreadEntryFiles } from '../project/entry-files';
 import { buildVersion } from '../outbox/build-version';
 import type { Change, ImportEvidence, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { toSendingStep, toVersionStep } from './share-rules';
-import type { ProjectItem } from '../changes/project-item';
+import type { ProjectItem } from '../share-states/project-item';
 import { wasRetracted } from '../outbox/share-ledger';
-import { SharedTexts } from '../changes/shared-texts';
+import { SharedTexts } from '../share-states/shared-texts';
 import { planPromotions } from './plan-promotion';
 
 export interface MergePlan extends Plan {
@@ -112,7 +117,7 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
     else if (needsAttention(item)) skippedItems.push(item);
   }
   const rulePlan = (await usesRules(folder))
-    ? await (await import('../changes/merged-rules')).planMergedRules(folder, signal)
+    ? await (await import('../share-states/merged-rules')).planMergedRules(folder, signal)
     : undefined;
   return {
     steps: [...promotions, ...steps, ...(rulePlan?.entries ?? []).map(toVersionStep)].map((step) => ({

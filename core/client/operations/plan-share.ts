@@ -6,8 +6,8 @@ import { getEntryKind } from '../../entry/entry-kind';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { isSupersededBy } from '../../review/references';
-import type { ProjectItem } from '../changes/project-item';
-import { isNewAndCurrent, type ProjectStates } from '../changes/project-states';
+import type { ProjectItem } from '../share-states/project-item';
+import { isNewAndCurrent, type ProjectStates } from '../share-states/project-states';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion } from '../outbox/build-version';
 import { viewOutbox } from '../outbox/outbox-view';
@@ -18,7 +18,7 @@ import { type ItemWithText, planOwnChange, planWholeText, toSendingStep, toVersi
 /** A rule without a file sends its deletion. */
 async function addText(item: ProjectItem): Promise<ItemWithText> {
   if (item.content !== undefined) return { ...item, content: item.content };
-  return { ...item, ...(await import('../changes/rule-versions')).toRuleText(item) };
+  return { ...item, ...(await import('../share-states/rule-versions')).toRuleText(item) };
 }
 
 /** @throws HubError `bad_data` if there is nothing to send */

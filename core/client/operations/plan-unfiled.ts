@@ -12,8 +12,8 @@ import { toLf } from '../../markdown/fields';
 import { setStatusField } from '../../markdown/metadata-fields';
 import { REMOVED_STATUS } from '../../review/verdicts';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
-import { isQueuedFromElsewhere, type ItemLocation, type ProjectItem } from '../changes/project-item';
-import { isFromOwnFile } from '../changes/version-base';
+import { isQueuedFromElsewhere, type ItemLocation, type ProjectItem } from '../share-states/project-item';
+import { isFromOwnFile } from '../share-states/version-base';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import type { Change, Plan, Step } from './change';
@@ -21,7 +21,7 @@ import type { LoadedProject } from './loaded-project';
 import { toSendingStep, toStep } from './share-rules';
 import { isSuperseded } from './superseded-entries';
 import { assertUnambiguous } from './edit-files';
-import { SharedTexts } from '../changes/shared-texts';
+import { SharedTexts } from '../share-states/shared-texts';
 
 /** What the user needs to know before a deletion. */
 export interface DeletionPlan extends Plan {

@@ -7,7 +7,7 @@ import { findSecret } from '../../protocol/secret-scanner';
 import { decodeTextFile } from '../../rules/base/decode';
 import { startBackfill } from '../outbox/backfill-marker';
 import { getFirstNumber, readVersions } from '../outbox/entry-versions';
-import { type BulkOptions, share } from '../publish/share';
+import { type BulkOptions, share } from './queue-and-send';
 import { type ChangeResult, type Plan, type Question, type Step, type StepResult, toError } from './change';
 import { createChangedError } from './edit-files';
 import type { LoadedProject } from './loaded-project';

@@ -11,7 +11,7 @@ import { getEntryStatus } from '../../entry/status';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { removeFormatting } from '../../markdown/formatting';
 import { type MetadataFields, removeMetadataField } from '../../markdown/metadata-fields';
-import type { ProjectItem } from '../changes/project-item';
+import type { ProjectItem } from '../share-states/project-item';
 import { findFetchCommand } from '../history/missing-history';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import { formatOverwriteAdvice, formatRetractionAdvice, isOwnRetraction } from '../outbox/entry-versions';
@@ -19,7 +19,7 @@ import { listForms, type TextForms } from '../project/legacy-text';
 import type { ChangeArguments, Refusal, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { isOnDefaultBranch } from '../../git/default-branch';
-import { SharedTexts } from '../changes/shared-texts';
+import { SharedTexts } from '../share-states/shared-texts';
 
 /** An item with the text that it would send. */
 export type ItemWithText = ProjectItem & TextForms;

@@ -4,7 +4,7 @@ import { getEntryStatus } from '../../entry/status';
 import { readCurrentBranch } from '../../git/default-branch';
 import { getMetadataField } from '../../markdown/metadata-fields';
 import { findUntitledReferences, isSupersededBy } from '../../review/references';
-import { SharedTexts } from '../changes/shared-texts';
+import { SharedTexts } from '../share-states/shared-texts';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { LocalEntry } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';

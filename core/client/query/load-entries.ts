@@ -38,11 +38,11 @@ import { readVersions } from '../outbox/entry-versions';
 import { compareNewestFirst, getIdTime } from '../../entry/entry-time';
 import { hasHeadingEntries } from '../../markdown/parse';
 import type { ShareFields } from '../../entry/share-notes';
-import { readEntryStates } from '../changes/entry-states';
+import { readEntryStates } from '../share-states/entry-states';
 import { createCheckoutEntries } from './checkout-entries';
 import { addLocalCredits } from './local-credits';
 import { toShareFields } from './share-fields';
-import type { ProjectItem } from '../changes/project-item';
+import type { ProjectItem } from '../share-states/project-item';
 
 export interface ProjectEntry extends ShareFields, LifecycleFields {
   readonly source: 'local' | 'hub';

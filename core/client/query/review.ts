@@ -21,7 +21,7 @@ import {
   type EntryScope,
 } from './load-entries';
 import { findHubFolder } from '../state/hub-folder';
-import { readProjectStates } from '../changes/project-states';
+import { readProjectStates } from '../share-states/project-states';
 import { toShareFields } from './share-fields';
 import { queryGit } from '../../git/query';
 import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../git/diff';

@@ -6,7 +6,7 @@ import type { ShareFields } from '../../entry/share-notes';
 import type { Env } from '../../machine/files/platform';
 import type { ProjectPaths } from '../project/project-directory';
 import { findHubFolder } from '../state/hub-folder';
-import type { ProjectItem } from '../changes/project-item';
+import type { ProjectItem } from '../share-states/project-item';
 
 interface LoadedEntry {
   readonly id: string;
@@ -31,7 +31,7 @@ export async function addRuleShareFields<E extends LoadedEntry>(
     kind === 'rule' && origin === project && superseded_by === undefined;
   const folder = entries.some(isOwnRule) ? findHubFolder(paths, env) : undefined;
   if (folder === undefined) return entries;
-  const { readRuleStates } = await import('../changes/rule-states');
+  const { readRuleStates } = await import('../share-states/rule-states');
   // Unreadable files are reported when the user checks or shares a rule.
   const { items = [] } = (await readRuleStates(folder).catch(onHubError(() => undefined))) ?? {};
   const fieldsById = new Map(items.map((item) => [item.id, toShareFields(item)]));

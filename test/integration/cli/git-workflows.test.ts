@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
-import { readProjectStates } from '../../../core/client/changes/project-states';
+import { readProjectStates } from '../../../core/client/share-states/project-states';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { startAgent } from '../../support/agent-client';
 import { clone, commit, edit, git } from '../../support/git';
