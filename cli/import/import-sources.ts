@@ -24,12 +24,12 @@ import { groupBy } from '../../core/base/group-by';
 import { removeHeadingContext, addLegacyHeading } from '../../core/import/guideline-headings';
 import { matchDrafts, type SourceDraft } from '../../core/import/match-entries';
 import { isIndexFile } from '../../core/import/source-locations';
-import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from './read-sources';
+import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from '../../core/import/convert-sources';
 import type { SourceFile } from './source-files';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { sha256 } from '../../core/machine/files/sha256';
 
-export interface ImportedEntry extends DraftFromSource {
+export interface ImportedEntry extends Pick<DraftFromSource, 'source' | 'draft'> {
   readonly addedEntry: AddedEntry;
 }
 
@@ -166,7 +166,7 @@ function recordSkip(run: ImportRun, source: string, reason: string, isQuiet: boo
   if (isQuiet) run.quietItems.add(skippedSource);
 }
 
-function recordImportedEntry(run: ImportRun, sourceDraft: DraftFromSource, addedEntry: AddedEntry): void {
+function recordImportedEntry(run: ImportRun, sourceDraft: SourceDraft, addedEntry: AddedEntry): void {
   const { source, draft } = sourceDraft;
   run.entries.push({ source, draft, addedEntry });
   // A copy of the same text in another file doesn't become the entry's source.
@@ -175,7 +175,7 @@ function recordImportedEntry(run: ImportRun, sourceDraft: DraftFromSource, added
   else keepRecord(run, addedEntry.id);
 }
 
-function recordFailure(run: ImportRun, sourceDraft: DraftFromSource, error: HubError): void {
+function recordFailure(run: ImportRun, sourceDraft: Omit<DraftFromSource, 'key'>, error: HubError): void {
   const { source, draft, previousDraft = draft, legacyDraft = draft } = sourceDraft;
   const { id } = draft;
   if (error.code !== 'id_conflict') {

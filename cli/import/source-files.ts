@@ -11,11 +11,14 @@ import { followTextLinks } from '../../core/client/rules/instruction-source';
 import { findHiddenTextProblems } from '../../core/markdown/diagnose';
 import { compareStrings } from '../../core/markdown/fields';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
-import { listDirectory } from '../../core/machine/files/regular-file';
+import { listDirectory, readRegularFile } from '../../core/machine/files/regular-file';
+import { decodeTextFile } from '../../core/rules/base/decode';
+import { findRecords, isAdrDirFile } from '../../core/import/find-records';
 import {
   getAgentRuleFolder,
+  isAgentInstructions,
   isDefaultLocation,
   isGuidelineFile,
   isUnsupportedFormat,
@@ -34,6 +37,8 @@ interface FoundFile {
   readonly isNamed: boolean;
   /** Whether Git ignores the file. Such a file may be private or generated, so it is reported instead of imported. */
   readonly isIgnored?: boolean;
+  /** The problem to report, if this is a setting and not a document. */
+  readonly skipReason?: string | undefined;
 }
 
 export interface SourceFile extends FoundFile {
@@ -99,20 +104,32 @@ async function findIgnoredFiles(root: string): Promise<readonly string[]> {
   return ignoredFiles;
 }
 
+async function readAdrDirFiles(root: string, files: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const texts = new Map<string, string>();
+  for (const name of files.filter(isAdrDirFile)) {
+    const file = await readRegularFile(path.join(root, name)).catch(onHubError(() => undefined));
+    if (file !== undefined) texts.set(name, decodeTextFile(file.bytes) ?? '');
+  }
+  return texts;
+}
+
 /** Finds importable files in the project's well-known locations. */
 async function findDefaultFiles(paths: ProjectPaths): Promise<readonly FoundFile[]> {
   const { root, files } = paths;
   const allFiles = await listSearchedFiles(root);
   const contextFiles = Object.values(files);
   const foundFiles: FoundFile[] = contextFiles.map((file) => ({ file, isNamed: false }));
+  const { records, problems } = findRecords(allFiles, await readAdrDirFiles(root, allFiles));
+  for (const { source, reason } of problems)
+    foundFiles.push({ file: path.join(root, source), isNamed: false, skipReason: reason });
+  // Importing a folder of rules would make each one both a convention and a rule.
+  const instructionFiles = allFiles.filter(
+    (name) => isAgentInstructions(name) && getAgentRuleFolder(name) === undefined,
+  );
   const candidatePaths = [
     ...contextFiles.map(getHandwrittenPath),
     ...listThemeFiles(paths).map((name) => path.join(root, name)),
-    ...allFiles
-      // Importing these would make each one both a convention and a rule.
-      .filter((name) => isDefaultLocation(name) && getAgentRuleFolder(name) === undefined)
-      .sort(compareStrings)
-      .map((name) => path.join(root, name)),
+    ...[...records, ...instructionFiles].sort(compareStrings).map((name) => path.join(root, name)),
   ];
   const ignoredFiles = new Set((await findIgnoredFiles(root)).map((name) => path.join(root, name)));
   for (const candidatePath of [...candidatePaths, ...ignoredFiles]) {
@@ -185,7 +202,7 @@ export async function findSourceFiles(paths: ProjectPaths, requestedPaths: reado
   const allFiles = requestedPaths.length === 0 ? [...(await findDefaultFiles(paths))] : [];
   for (const name of requestedPaths) allFiles.push(...(await expandPath(path.resolve(cwd, name), paths.root)));
   const filesByPath = new Map<string, SourceFile>();
-  for (const { file, link, isNamed, isIgnored = false } of allFiles) {
+  for (const { file, link, isNamed, isIgnored = false, skipReason } of allFiles) {
     const type = ENTRY_TYPES.find((entryType) => paths.files[entryType] === file);
     const willMove = type !== undefined && (await isHandwritten(paths, type));
     const isAlreadyInContext =
@@ -195,7 +212,7 @@ export async function findSourceFiles(paths: ProjectPaths, requestedPaths: reado
     const displayedFile = willMove ? getHandwrittenPath(file) : (link ?? file);
     const source = toRelativePath(paths.root, displayedFile);
     if (!isAlreadyInContext && !filesByPath.has(file))
-      filesByPath.set(file, { file, isNamed, isIgnored, source, willMove });
+      filesByPath.set(file, { file, isNamed, isIgnored, skipReason, source, willMove });
   }
   return [...filesByPath.values()];
 }

@@ -71,11 +71,11 @@ export const isUnsupportedFormat = (file: string): boolean =>
   /\.(?:txt|rtf|docx?|odt|pdf|html?|org|textile|wiki|pages)$/i.test(file);
 
 /**
- * Matches common paths for decision records: `architecture-decisions/`, `docs/adr/`, `adr-007-x.md`, `arc42.md`,
- * `DECISIONS.md`, `decisionLog.md`, `09_architecture_decisions.md`.
+ * Matches common paths for decision records: `architecture-decisions/`, `docs/adr/`, `.decisions/`, `adr-007-x.md`,
+ * `arc42.md`, `DECISIONS.md`, `decisionLog.md`, `09_architecture_decisions.md`.
  */
 const DECISION_RECORD_PATH =
-  /(?:^|\/)(?:(?:\w+[-_ ])?(?:adrs?|decisions?|decision[-_ ]?(?:records?|log)s?)\/.+|(?:[\w-]+[-_ ])?decisions?(?:[-_ ]?(?:log|records?))?\.\w+|rfcs?\/(?:\d[^/]*\/)?\d[^/]*|adrs?[-_ ]?\d[^/]*|arc42\.\w+)$/i;
+  /(?:^|\/)(?:(?:\.|\w*[-_ ])?(?:adrs?|decisions?|decision[-_ ]?(?:records?|log)s?)\/.+|(?:[\w-]+[-_ ])?decisions?(?:[-_ ]?(?:log|records?))?\.\w+|rfcs?\/(?:\d[^/]*\/)?\d[^/]*|adrs?[-_ ]?\d[^/]*|arc42\.\w+)$/i;
 
 /** Matches folders that hold samples or templates, even inside a folder of decision records. */
 const SAMPLE_FOLDER =
@@ -120,7 +120,8 @@ const CONTRIBUTOR_GUIDE = new RegExp(
 const CAPITALIZED_GUIDE =
   /(?:^|\/)(?:(?:CODE[-_])?REVIEW(?:ING|S)?|BUGBOT|DEVELOP(?:MENT|ING)|HACKING|TESTING|RELEAS(?:E|ING))\.\w+$/;
 
-const isProjectFolder = (file: string): boolean =>
+/** Whether a path is outside samples, tests and third-party code. */
+export const isProjectFolder = (file: string): boolean =>
   ![SAMPLE_FOLDER, VENDORED_FOLDER, TEST_FOLDER].some((folder) => folder.test(file));
 
 /** Whether a file is one of the project's guides for contributors or reviewers. */

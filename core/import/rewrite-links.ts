@@ -1,13 +1,13 @@
 /** Rewrites relative links as repository paths, because they would break in `.context` and in other projects. */
 import path from 'node:path';
 import { unescape } from 'node:querystring';
-import { scanBlocks } from '../../core/base/blocks';
-import { blankFencedCode } from '../../core/base/code-fence';
-import { PATH_WORD } from '../../core/entry/path-words';
-import { writeLink } from '../../core/import/markdown-writer';
-import { findCodeSpans } from '../../core/markdown/code-spans';
-import { HTML_LINK, LINK_DESTINATION, unescapeDestination } from '../../core/markdown/linked-paths';
-import { isInside } from '../../core/markdown/outline';
+import { scanBlocks } from '../base/blocks';
+import { blankFencedCode } from '../base/code-fence';
+import { PATH_WORD } from '../entry/path-words';
+import { writeLink } from './markdown-writer';
+import { findCodeSpans } from '../markdown/code-spans';
+import { HTML_LINK, LINK_DESTINATION, unescapeDestination } from '../markdown/linked-paths';
+import { isInside } from '../markdown/outline';
 
 const LINK_DEFINITION = /^ {0,3}\[(?!\^)([^[\]\n]+)\]:[ \t]*(?:<([^<>\n]+)>|([^\s<>]+))(?:[ \t]+["'(].*)?$/gm;
 const LINK_TITLE = String.raw`(?:\s+(?:"[^"\n]{0,400}"|'[^'\n]{0,400}'))?`;

@@ -1,0 +1,237 @@
+/**
+ * Converts the texts of ADRs and guidelines to drafts, for `ctx import` and for mirrors. It takes two steps, because
+ * the caller looks up the dates of undated records in Git between them. No I/O.
+ */
+import { stripVTControlCharacters } from 'node:util';
+import { getErrorMessage, HubError } from '../base/errors';
+import { MAX_CONTENT_BYTES } from '../base/limits';
+import type { EntryType } from '../entry/entry';
+import { classifyStatusText } from '../entry/status';
+import { toSingleLine } from '../entry/untrusted-text';
+import { checkDraftStructure, cleanDraft } from '../markdown/draft';
+import { toLegacyDraft } from '../markdown/legacy-draft';
+import { deriveId, type Draft } from '../markdown/model';
+import type { Sha256 } from '../protocol/log-line';
+import { detectBomEncoding } from '../rules/base/decode';
+import { getFileNumber } from '../search/record-numbers';
+import { addHeadingContext } from './guideline-headings';
+import { parseImportFile } from './parse-file';
+import type { ParsedEntry } from './parsed-entries';
+import { createLinkRewriter } from './rewrite-links';
+
+export interface SkippedSource {
+  readonly source: string;
+  readonly reason: string;
+  /** False for unrelated files, such as a README in an ADR folder. */
+  readonly isError: boolean;
+}
+
+/** A note for the user about an imported file. */
+export interface ImportNotice {
+  readonly source: string;
+  readonly text: string;
+  /** Notices that need no review are grouped when they apply to many files. */
+  readonly needsReview: boolean;
+}
+
+export interface DraftFromSource {
+  readonly source: string;
+  /** Identifies the entry within its file. */
+  readonly key: string;
+  readonly draft: Draft;
+  /** What 0.4.0 and earlier imported from the same text. */
+  readonly legacyDraft?: Draft | undefined;
+  /** What 0.5.0 imported. It gave every current record the status "Accepted", and dropped the number in a heading. */
+  readonly previousDraft?: Draft | undefined;
+  readonly former?: ParsedEntry['former'];
+}
+
+export interface ParsedSources {
+  readonly drafts: DraftFromSource[];
+  readonly skippedSources: SkippedSource[];
+  readonly notices: ImportNotice[];
+}
+
+/**
+ * Decodes UTF-8, or UTF-16 with a byte order mark (common on Windows). Legacy encodings can't be detected reliably.
+ * @throws HubError if the file is too large or in another encoding
+ */
+export function decodeSource(bytes: Uint8Array): string {
+  if (bytes.length > MAX_CONTENT_BYTES)
+    throw new HubError('too_large', `The file is larger than ${MAX_CONTENT_BYTES} bytes.`);
+  try {
+    // Text that was copied from a terminal may contain color codes.
+    return stripVTControlCharacters(new TextDecoder(detectBomEncoding(bytes), { fatal: true }).decode(bytes));
+  } catch (error) {
+    throw new HubError('bad_data', 'The file is not UTF-8 text. Save it as UTF-8 and try again.', { cause: error });
+  }
+}
+
+export interface SourceText {
+  /** The path in the project, with `/` separators. */
+  readonly source: string;
+  readonly text: string;
+  /** Whether the user asked for this file. It is then an error if it has no entries. */
+  readonly isNamed?: boolean;
+}
+
+interface SourceEntry {
+  readonly source: string;
+  readonly entry: ParsedEntry;
+  /** The body with its links rewritten, which 0.4.0 and earlier also did in theme files. */
+  readonly legacyBody: string | undefined;
+}
+
+const quote = (text: string): string => `"${toSingleLine(text, 60)}"`;
+
+export interface ParsedSource extends Omit<ParsedSources, 'drafts'> {
+  readonly entries: readonly SourceEntry[];
+}
+
+/**
+ * Parses a file, and rewrites its links as paths in the project. A file that can't be parsed is skipped with an error.
+ * @param exists whether the project has a file or folder
+ */
+export function parseSource(sourceText: SourceText, exists: (file: string) => boolean): ParsedSource {
+  const report: Omit<ParsedSources, 'drafts'> = { skippedSources: [], notices: [] };
+  return { entries: parseEntries(sourceText, exists, report), ...report };
+}
+
+function parseEntries(
+  { source, text, isNamed = false }: SourceText,
+  exists: (file: string) => boolean,
+  { skippedSources, notices }: Omit<ParsedSources, 'drafts'>,
+): SourceEntry[] {
+  const skipSource = (reason: string, isError = false): number => skippedSources.push({ source, reason, isError });
+  try {
+    const parsedFile = parseImportFile(source, text);
+    for (const { description, text: skippedText, isForTools } of parsedFile.skippedTexts) {
+      if (isForTools === true) notices.push({ source, text: `skipped ${description}`, needsReview: false });
+      else
+        skipSource(`Not imported: ${description} (${quote(skippedText)}).`, isNamed && parsedFile.entries.length === 0);
+    }
+    const hasReportedSkip = parsedFile.skippedTexts.some(({ isForTools }) => isForTools !== true);
+    if (parsedFile.entries.length === 0 && !hasReportedSkip)
+      skipSource('No decision records, learnings or conventions found.', isNamed);
+    const rewriteLinks = createLinkRewriter(source, text, exists);
+    for (const { fields } of parsedFile.entries) {
+      const { status } = fields;
+      if (status === undefined || classifyStatusText(status) !== undefined) continue;
+      const warning = `the status ${quote(status)} was not recognized, so the record counts as current`;
+      notices.push({ source, text: warning, needsReview: true });
+    }
+    return parsedFile.entries.map((entry) => {
+      const fields = Object.fromEntries(
+        Object.entries(entry.fields).map(([name, value]) => [name, rewriteLinks(value)]),
+      );
+      const rewrittenParts = { title: rewriteLinks(entry.title), body: entry.body && rewriteLinks(entry.body), fields };
+      const headings = entry.headings?.map(rewriteLinks) ?? [];
+      // An entry in a theme file was written for `.context`, and goes back there as it is.
+      const parts = entry.former === undefined ? rewrittenParts : {};
+      return { source, entry: { ...entry, ...parts, headings }, legacyBody: rewrittenParts.body };
+    });
+  } catch (error) {
+    skipSource(getErrorMessage(error), true);
+    return [];
+  }
+}
+
+/** Lists the files that have an undated decision. */
+export const listUndatedSources = (parsedFiles: readonly ParsedSource[]): readonly string[] => [
+  ...new Set(
+    parsedFiles
+      .flatMap(({ entries }) => entries)
+      .filter(({ entry }) => entry.type === 'decision' && entry.date === undefined)
+      .map(({ source }) => source),
+  ),
+];
+
+/** Creates a function that determines an entry's date, and adds a notice when the date is a guess. */
+function createDateFinder(
+  sourceEntries: readonly SourceEntry[],
+  commitDates: ReadonlyMap<string, string>,
+  now: string,
+  notices: ImportNotice[],
+): (sourceEntry: SourceEntry) => string {
+  // Dates in other files often reveal whether the day or the month comes first.
+  const dateOrders = new Set(sourceEntries.flatMap(({ entry }) => entry.date?.order ?? []));
+  return ({ source, entry: { type, date } }: SourceEntry): string => {
+    if (date?.alternativeDay !== undefined) {
+      if (dateOrders.size === 1) return dateOrders.has('month') ? date.alternativeDay : date.day;
+      const text = `"${date.text}" could be ${date.day} or ${date.alternativeDay}; using the first`;
+      notices.push({ source, text, needsReview: true });
+    }
+    if (date !== undefined || type !== 'decision') return date?.day ?? now;
+    const day = commitDates.get(source);
+    const text = `no date found; using ${day === undefined ? "today's date" : 'the date of the first commit'}`;
+    notices.push({ source, text, needsReview: day === undefined });
+    return day ?? now;
+  };
+}
+
+/** Leaves out the project name, which could change between imports. */
+export const deriveImportId = (type: EntryType, source: string, key: string, sha256: Sha256): string =>
+  deriveId('import', type, `${source}\n${key}`, sha256);
+
+/** Builds a draft. Decisions record their source path, because other files refer to ADRs by path. */
+function buildDraft({ source, entry, legacyBody }: SourceEntry, date: string, sha256: Sha256): DraftFromSource {
+  const { type, key, fields, section } = entry;
+  const { title, body } = addHeadingContext(entry);
+  // If the file is outside this project, any ID that it contains belongs to another project.
+  const isInProject = !source.startsWith('../');
+  const id = (isInProject ? entry.id : undefined) ?? deriveImportId(type, source, key, sha256);
+  const isWholeText = entry.isContextFormat === true;
+  const { source: ownSource, ...otherFields } = fields;
+  const fieldsWithSource =
+    type === 'decision' && !isWholeText
+      ? { ...otherFields, ...(ownSource !== undefined && { 'original source': ownSource }), source }
+      : fields;
+  const previousDraft = cleanDraft({ type, id, title, date, fields: fieldsWithSource, body, isWholeText, section });
+  const { currentStatus: status, number } = entry;
+  // Search reads the number from the file's name, if it is there.
+  const needsNumber = number !== undefined && Number(/\d+/.exec(number)?.[0]) !== getFileNumber(source)?.value;
+  const addedFields = { ...(status !== undefined && { status }), ...(needsNumber && { record: number }) };
+  const isSame = Object.keys(addedFields).length === 0;
+  const draft = isSame
+    ? previousDraft
+    : cleanDraft({ ...previousDraft, fields: { ...addedFields, ...previousDraft.fields } });
+  checkDraftStructure(draft);
+  const legacyDraft = cleanDraft({ ...previousDraft, body: addHeadingContext({ ...entry, body: legacyBody }).body });
+  return { source, key, draft, previousDraft, legacyDraft: toLegacyDraft(legacyDraft), former: entry.former };
+}
+
+interface ConvertOptions {
+  /** The timestamp for undated entries, `YYYY-MM-DD-HHMMSS`. */
+  readonly now: string;
+  /** The day of the first commit of each file in {@link listUndatedSources}, where it is known. */
+  readonly commitDates: ReadonlyMap<string, string>;
+  readonly sha256: Sha256;
+}
+
+/** Converts parsed files to drafts. Each draft's ID is derived from its path. */
+export function convertSources(
+  parsedFiles: readonly ParsedSource[],
+  { now, commitDates, sha256 }: ConvertOptions,
+): ParsedSources {
+  const parsedSources: ParsedSources = {
+    drafts: [],
+    skippedSources: parsedFiles.flatMap(({ skippedSources }) => skippedSources),
+    notices: parsedFiles.flatMap(({ notices }) => notices),
+  };
+  const sourceEntries = parsedFiles.flatMap(({ entries }) => entries);
+  const findEntryDate = createDateFinder(sourceEntries, commitDates, now, parsedSources.notices);
+  for (const sourceEntry of sourceEntries) {
+    const { source, entry } = sourceEntry;
+    try {
+      parsedSources.drafts.push(buildDraft(sourceEntry, findEntryDate(sourceEntry), sha256));
+    } catch (error) {
+      parsedSources.skippedSources.push({
+        source,
+        reason: `${quote(entry.title)}: ${getErrorMessage(error)}`,
+        isError: true,
+      });
+    }
+  }
+  const uniqueNotices = new Map(parsedSources.notices.map((notice) => [`${notice.source}\n${notice.text}`, notice]));
+  return { ...parsedSources, notices: [...uniqueNotices.values()] };
+}
