@@ -7,6 +7,10 @@ export type Stage = (typeof STAGES)[number];
 
 /** The `meta.tool` of a version that makes a draft count although it wasn't merged. */
 export const ACCEPT_TOOL = 'ctx-accept';
+/** The `meta.tool` of a version that a sync sends to make a merged draft count. */
+export const MERGE_TOOL = 'ctx-merge';
+/** The `meta.tool` of a version that a mirror published. */
+export const MIRROR_TOOL = 'ctx-mirror';
 
 export interface RelatedEntry {
   readonly project: string;

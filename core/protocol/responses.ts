@@ -11,6 +11,7 @@ import { ENTRY_TYPES, isEntryId, isTimestamp, META_KEYS, type PublishedEntry, ty
 import { HubError, isWireCode, type ErrorCode, type WireCode } from '../base/errors';
 import { escapeLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
+import { mirrorInfoSchema, mirrorSourceSchema } from './mirror';
 import { linkSchema } from './repository-link';
 
 export const SUBPROTOCOL = 'ctx-hub.v1';
@@ -107,6 +108,8 @@ const helloSchema = () =>
     semantic_search: z.object({ machine: z.string().max(64) }).optional(),
     /** Present if every node accepts `meta.draft`, or `unknown` if this node hasn't heard from all of them. */
     drafts: z.enum(['supported', 'unknown']).optional().catch(undefined),
+    /** The mirrored projects that the client may read. Only its own has `commit`, and only a stale one `checked_at`. */
+    mirrors: z.array(mirrorInfoSchema).optional(),
     /** A value that changes whenever any of the fields above changes. Older hubs don't send this field. */
     etag: z
       .string()
@@ -146,7 +149,13 @@ function withheldSchema() {
 const publishResultSchema = () =>
   z.union([
     z.object({ id: z.string(), error: wireErrorSchema }),
-    z.object({ id: z.string(), sequence: z.int().min(1), duplicate: z.boolean() }),
+    z.object({
+      id: z.string(),
+      sequence: z.int().min(1),
+      duplicate: z.boolean(),
+      /** Set if the hub stored the entry as a draft although it wasn't sent as one. */
+      draft: z.string().optional(),
+    }),
   ]);
 export type PublishResult = InferLazy<typeof publishResultSchema>;
 
@@ -187,6 +196,8 @@ const clientInfoSchema = () =>
     revoked_at: z.string().optional(),
     /** Set for a linked repository, whose jobs sign in instead of using a token. */
     link: linkSchema.optional(),
+    /** Set for the publisher of a mirrored project. */
+    mirror: mirrorSourceSchema.optional(),
   });
 export type ClientInfo = InferLazy<typeof clientInfoSchema>;
 
@@ -260,6 +271,8 @@ const statusInfoSchema = () =>
     semantic_search: z
       .object({ state: z.string(), percent: z.int().optional(), pending: z.int().optional() })
       .optional(),
+    /** The mirrored projects that the caller may read. Absent if there are none. */
+    mirrors: z.array(mirrorInfoSchema).optional(),
     /** Problems that need an operator's attention. Empty if the hub is healthy. */
     problems: z.array(z.string()),
     /** The same problems as structured alerts. Older hubs don't send this field. */

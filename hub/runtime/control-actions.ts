@@ -10,6 +10,7 @@ import { importEntries, importSchema } from '../engine/propose-entries';
 import type { ControlAction } from '../server/http-routes';
 import { ADMIN_REQUESTS, type AdminContext, handleAdminRequest, type HubAdminRequest } from '../server/admin-requests';
 import { LOCAL_OPERATOR } from '../server/authenticator';
+import { mirrorRequestSchema, passReportSchema } from '../server/mirror-admin';
 import type { AccessChange } from '../state/commands';
 import type { OpenedEngine } from './open-engine';
 
@@ -74,6 +75,11 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     import: createAction(importSchema, async ({ entries }) => ({
       results: await importEntries(deps.openedEngine.engine, entries as readonly StampedEntry[]),
     })),
+    mirror_set: createAction(mirrorRequestSchema, (request) => deps.mirrorAdmin.set(request)),
+    mirror_remove: createAction(mirrorRequestSchema.pick({ project: true }), ({ project }) =>
+      deps.mirrorAdmin.remove(project),
+    ),
+    mirror_report: createAction(passReportSchema, (report) => deps.mirrorAdmin.report(report).then(() => ({}))),
     token_rotate: () => deps.rotateAdminToken(),
     page_code: () => Promise.resolve(deps.createSignInCode()),
     peer_list: async () => ({ cluster: requireCluster().identity.cluster, peers: await requireCluster().members() }),

@@ -39,6 +39,8 @@ import { RequestGate } from '../server/request-gate';
 import type { HubContext } from '../server/hub-context';
 import { HubServer } from '../server/hub-server';
 import type { Routes } from '../server/http-routes';
+import { MirrorAdmin } from '../server/mirror-admin';
+import { listReadableMirrors, toHelloMirrors } from '../server/readable-mirrors';
 import { LastSeen } from '../server/last-seen';
 import type { SessionContext } from '../server/session';
 import { SessionTable } from '../server/session-table';
@@ -211,6 +213,7 @@ export class RunningHub {
       feed,
       clientAdmin,
       peopleAdmin,
+      mirrorAdmin: new MirrorAdmin(context),
       entryMarker: new EntryMarker(context),
       auditReader: new AuditReader(context, key.trust, () => this.getSigningKey()),
       keys: this.providerKeys,
@@ -339,6 +342,7 @@ export class RunningHub {
       listeners: this.feed.counts().listeners,
       clients: this.countActiveClients(),
       semantic_search: this.semantic?.status(),
+      mirrors: listReadableMirrors(openedEngine.engine.clients, this.auth, identity),
       problems: alerts.map(formatAlert),
       troubles: alerts,
     };
@@ -410,6 +414,7 @@ export class RunningHub {
       ...(gaps.length > 0 && { gaps }),
       ...(this.semantic && { semantic_search: { machine: hashHostName() } }),
       drafts: getDraftSupport(engine.listRunningNodes?.() ?? []),
+      mirrors: toHelloMirrors(listReadableMirrors(engine.clients, this.auth, identity), identity),
       identity: toPublicIdentity(identity),
       access: this.auth.access(identity),
       ...(identity.kind === 'client' ? { sharing: engine.clients.listProjectUsers(identity.project) } : {}),

@@ -8,12 +8,14 @@ import type { Credential, Identity } from './authenticator';
 import type { ClientAdmin } from './client-admin';
 import type { EntryMarker } from './entry-marker';
 import type { HubContext } from './hub-context';
+import type { MirrorAdmin } from './mirror-admin';
 import type { AdminResponse, PeopleAdmin } from './people-admin';
 import { linkAccount, linkRepository } from './sign-in-admin';
 
 export interface AdminContext extends HubContext {
   readonly clientAdmin: ClientAdmin;
   readonly peopleAdmin: PeopleAdmin;
+  readonly mirrorAdmin: MirrorAdmin;
   readonly entryMarker: EntryMarker;
   readonly auditReader: AuditReader;
   readonly keys: ProviderKeys;

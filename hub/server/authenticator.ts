@@ -196,8 +196,8 @@ export class Authenticator {
       case 'cli': {
         const record = this.clients.findActive(id);
         if (record === undefined) return this.findJobIdentity(kind, id);
-        // A link has no secret. Its digest is public, so it must not be able to vouch for a web UI cookie either.
-        if (record.link !== undefined) return undefined;
+        // A link or mirror has no secret. Its digest is public, so it must not be able to vouch for a web UI cookie either.
+        if (record.link !== undefined || record.mirror !== undefined) return undefined;
         const { token_digest: digest, project, client, person } = record;
         // Clients registered with the admin token are writers.
         const role = (person === undefined ? undefined : this.clients.person(person)?.role) ?? 'writer';

@@ -50,8 +50,8 @@ export class ClientAdmin {
   list() {
     const { clients } = this.context.engine;
     const clientInfos = clients.list().map(({ id: client_id, ...record }) => {
-      const { project, client, created_at, last_seen, access, revoked_at, link } = record;
-      return { client_id, project, client, created_at, last_seen, access, revoked_at, link };
+      const { project, client, created_at, last_seen, access, revoked_at, link, mirror } = record;
+      return { client_id, project, client, created_at, last_seen, access, revoked_at, link, mirror };
     });
     return { clients: clientInfos, agents: clients.table.people.flatMap(listAgents) };
   }

@@ -2,6 +2,10 @@
  * Handles `publish` requests. Scans the entries for secrets, stamps them, proposes them as one batch and returns a
  * result for each entry.
  */
+import { isAdoptionEntry } from '../../core/entry/adoption-id';
+import { ACCEPT_TOOL, MERGE_TOOL } from '../../core/entry/stage';
+import type { LogEngine } from '../engine/log-engine';
+import { parseLineTail } from '../store/log-reader';
 import type { PublishedEntry } from '../../core/entry/entry';
 import { HubError, toWireCode } from '../../core/base/errors';
 import { encodeJsonString } from '../../core/protocol/log-line';
@@ -33,6 +37,33 @@ function toPublishResult(result: EntryResult): PublishResult {
   return { id, sequence: result.sequence, duplicate: result.kind === 'duplicate' };
 }
 
+/** Whether a version exists only to make a draft count. */
+const isPromotion = ({ meta }: PublishedEntry): boolean => meta?.tool === MERGE_TOOL || meta?.tool === ACCEPT_TOOL;
+
+/** Whether the hub must mark this version if a person sends it to a mirrored project. */
+const lacksMark = (entry: PublishedEntry): boolean => entry.meta?.draft === undefined && !isAdoptionEntry(entry);
+
+/**
+ * Marks a person's version in a mirrored project as a draft. The node that accepts the version does this, so that
+ * replaying a command never depends on the client table.
+ */
+function markAsDraft(entry: PublishedEntry, project: string, storedIds: ReadonlySet<string>): PublishedEntry {
+  if (!lacksMark(entry)) return entry;
+  // As a draft, a promotion would make released clients send another one after every sync.
+  if (isPromotion(entry) && !storedIds.has(entry.id)) {
+    const message = `${project} is mirrored, so a draft counts once it is merged, and the hub publishes it then.`;
+    throw new HubError('invalid', message);
+  }
+  return { ...entry, meta: { ...entry.meta, draft: '' } };
+}
+
+/** Tells the sender which versions the hub has marked. A duplicate stays as it was first stored. */
+async function withMark(engine: LogEngine, origin: string, result: PublishResult): Promise<PublishResult> {
+  if ('error' in result) return result;
+  const line = result.duplicate ? await engine.find({ origin, id: result.id }) : undefined;
+  return { ...result, draft: line === undefined ? '' : parseLineTail(line).meta?.draft };
+}
+
 /** Publishes a batch. @throws HubError if the whole batch fails: `disk_full`, `store_failed`, `no_leader`, … */
 export async function handlePublish(
   { engine, hiddenEntries, audit }: HubContext,
@@ -40,20 +71,29 @@ export async function handlePublish(
   entries: readonly PublishedEntry[],
 ): Promise<readonly PublishResult[]> {
   const allowedSecrets = new Map<string, FoundSecret>();
+  const { project, client, id: client_id } = identity;
+  const isMirrored = identity.credential !== 'repository' && engine.clients.findMirror(project) !== undefined;
+  const storedIds = new Set<string>();
+  for (const { id } of isMirrored ? entries.filter(isPromotion) : [])
+    if ((await engine.find({ origin: project, id })) !== undefined) storedIds.add(id);
   const entryResults = await proposeEntries(engine, entries, (entry) => {
     const secret = checkForSecrets(entry);
     if (secret !== undefined) allowedSecrets.set(entry.id, secret);
-    const stampedEntry = stampEntry(entry, identity);
+    const stampedEntry = stampEntry(isMirrored ? markAsDraft(entry, project, storedIds) : entry, identity);
     hiddenEntries.checkVersion(stampedEntry);
     return stampedEntry;
   });
   const results = entryResults.map(toPublishResult);
-  const { project, client, id: client_id } = identity;
   for (const result of results) {
     const secret = allowedSecrets.get(result.id);
     if (secret === undefined || 'error' in result || result.duplicate) continue;
     const { kind, line } = secret;
     audit.note('secret_allowed', { client_id, project, client, entry_id: result.id, secret: kind, line });
   }
-  return results;
+  if (!isMirrored) return results;
+  const markedIds = new Set(entries.filter(lacksMark).map(({ id }) => id));
+  const markedResults: PublishResult[] = [];
+  for (const result of results)
+    markedResults.push(markedIds.has(result.id) ? await withMark(engine, project, result) : result);
+  return markedResults;
 }

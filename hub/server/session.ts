@@ -161,8 +161,13 @@ export class Session {
   }
 
   private getPermissionsKey(): string {
-    const { auth } = this.context;
-    return `${auth.role(this.identity)} ${accessKey(auth.access(this.identity))}`;
+    const {
+      context: { auth, engine },
+      identity,
+    } = this;
+    // A client that stays connected must learn that its versions no longer count, or that they count again.
+    const isMirrored = identity.kind === 'client' && engine.clients.findMirror(identity.project) !== undefined;
+    return `${auth.role(identity)} ${accessKey(auth.access(identity))} ${isMirrored}`;
   }
 
   /**

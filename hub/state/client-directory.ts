@@ -2,6 +2,7 @@
 import type { ClientTable } from './client-table';
 import type { ClientRecord, InvitationRecord, JobRecord, MachineRecord, PersonRecord } from './records';
 import { isActiveLink, LINK_DIGEST } from './links';
+import { isActiveMirror, type MirrorRecord } from './mirrors';
 
 type Owned<T> = T & { readonly person: PersonRecord };
 type LinkedJob = JobRecord & { readonly linkRecord: ClientRecord };
@@ -12,6 +13,7 @@ export class ClientDirectory {
   private machines: ReadonlyMap<string, Owned<MachineRecord>> = new Map();
   private invitations: ReadonlyMap<string, Owned<InvitationRecord>> = new Map();
   private jobs: ReadonlyMap<string, LinkedJob> = new Map();
+  private mirrors: ReadonlyMap<string, MirrorRecord> = new Map();
   /** The users who can share entries on behalf of each project, by project name. */
   private usersByProject: ReadonlyMap<string, readonly string[]> = new Map();
 
@@ -33,6 +35,7 @@ export class ClientDirectory {
     this.jobs = new Map(
       workingLinks.flatMap((linkRecord) => (linkRecord.jobs ?? []).map((job) => [job.id, { ...job, linkRecord }])),
     );
+    this.mirrors = new Map(table.records.filter(isActiveMirror).map((record) => [record.project, record]));
     const usersByProject = new Map<string, Set<string>>();
     for (const { id, project, person, client } of table.records) {
       const isReader = person !== undefined && this.people.get(person)?.role === 'reader';
@@ -53,6 +56,11 @@ export class ClientDirectory {
 
   /** Returns the users who can share entries on behalf of this project, plus any such clients that have no user. */
   readonly listProjectUsers = (project: string): readonly string[] => this.usersByProject.get(project) ?? [];
+
+  /** Returns the publisher of a mirrored project. */
+  readonly findMirror = (project: string): MirrorRecord | undefined => this.mirrors.get(project);
+
+  readonly listMirrors = (): readonly MirrorRecord[] => [...this.mirrors.values()];
 
   /** Returns all clients, including revoked clients. */
   readonly list = (): readonly ClientRecord[] => this.table.records;

@@ -1,5 +1,6 @@
 /** The commands that change hub state, and their results. A command carries everything a replica needs to apply it. */
 import * as z from 'zod';
+import { commitSchema, mirrorSourceSchema } from '../../core/protocol/mirror';
 import { linkSchema } from '../../core/protocol/repository-link';
 import { accessSchema, limitsSchema, projectSchema } from '../../core/protocol/schemas';
 import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry/entry';
@@ -112,6 +113,21 @@ export const commandSchema = z.discriminatedUnion('kind', [
     expires_at: timestampSchema,
     at: timestampSchema,
   }),
+  z.object({
+    kind: z.literal('mirror'),
+    id: machineSchema.shape.id,
+    project: projectSchema,
+    source: mirrorSourceSchema,
+    at: timestampSchema,
+  }),
+  z.object({ kind: z.literal('unmirror'), clientId: z.string(), at: timestampSchema }),
+  z.object({
+    kind: z.literal('mirror_pass'),
+    project: projectSchema,
+    ok: z.boolean(),
+    commit: commitSchema.optional(),
+    at: timestampSchema,
+  }),
 ]);
 
 /** A validated entry, stamped with its session's project and client. */
@@ -129,9 +145,9 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
 /**
  * The newest command version that this build supports. Version 2 adds the `unflagged` mark; agent, repository and guest
  * tokens; and grants that leave a user's other clients pending. Version 3 adds `maxNewProjects`, version 4 adds
- * sign-in, and version 5 adds drafts.
+ * sign-in, version 5 adds drafts, and version 6 adds mirrors.
  */
-export const COMMAND_VERSION = 5;
+export const COMMAND_VERSION = 6;
 
 /** Version 1 accepts agent, repository and guest tokens, but ignores their restrictions. */
 export const RESTRICTED_TOKEN_VERSION = 2;
@@ -141,14 +157,19 @@ export const PER_CLIENT_APPROVAL_VERSION = 2;
 const SIGN_IN_VERSION = 4;
 /** Earlier versions can't decode an entry that has `meta.draft`. */
 export const DRAFT_VERSION = 5;
+/** Earlier versions would let anyone's version count in a mirrored project. */
+const MIRROR_VERSION = 6;
 
 /** Names the features that make a cluster require this version. */
-export const describeRestrictions = (version: number): string =>
-  version >= SIGN_IN_VERSION
+export function describeRestrictions(version: number): string {
+  if (version >= MIRROR_VERSION) return 'mirrored projects, which need ctx 0.7.0';
+  return version >= SIGN_IN_VERSION
     ? 'linked repositories or company sign-in, which need ctx 0.3.0'
     : 'agent, repository or guest tokens';
+}
 
 function getClientMinVersion(record: ClientRecord): number {
+  if (record.mirror !== undefined) return MIRROR_VERSION;
   if (record.link !== undefined) return SIGN_IN_VERSION;
   const isRepository = withCurrentName(record).client === repositoryClientName(record.project);
   return isRepository || record.is_guest === true ? RESTRICTED_TOKEN_VERSION : 1;
@@ -178,6 +199,10 @@ export function getCommandVersion(command: Command): number {
     case 'renew':
     case 'identity':
       return SIGN_IN_VERSION;
+    case 'mirror':
+    case 'unmirror':
+    case 'mirror_pass':
+      return MIRROR_VERSION;
     case 'publish':
       return command.entries.some(({ meta }) => meta?.draft !== undefined) ? DRAFT_VERSION : 1;
     case 'revoke':

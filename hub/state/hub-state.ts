@@ -6,12 +6,14 @@ import { hashContent, type Cursor, encodeLine, encodeJsonString, type LineFields
 import { sha256 } from '../../core/machine/files/sha256';
 import { entryKey, type LineType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
+import { isRepositoryClient } from '../../core/protocol/roles';
 import { ClientDirectory } from './client-directory';
 import { withGranted, withRegistered, withRevoked, type ClientTable } from './client-table';
 import type { AcceptedEntry, Command, CommandResult, EntryResult, StampedMark } from './commands';
 import { validateRegistration, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
 import { withEnrolled, withIdentity, withRenewed } from './identities';
 import { validateNotLinked, withJob, withLinked } from './links';
+import { isActiveMirror, validateNotMirrored, withMirror, withPass } from './mirrors';
 
 /** The entry metadata needed for deduplication. */
 export interface IndexedEntry {
@@ -74,12 +76,15 @@ class Draft {
         const newTable =
           validateRegistration(clients, record, maxNewProjects) ??
           validateNotLinked(clients, record) ??
+          (isRepositoryClient(record) ? validateNotMirrored(clients, record.project) : undefined) ??
           withRegistered(clients, record);
         return this.applyChange(newTable, () => ({ kind: 'registered', record }));
       }
       case 'revoke': {
         const { clientId, at: revokedAt } = command;
-        return this.applyChange(withRevoked(clients, clientId, revokedAt), () => ({ kind: 'revoked', clientId }));
+        const mirror = clients.records.filter(isActiveMirror).find(({ id }) => id === clientId);
+        const newTable = validateNotMirrored(clients, mirror?.project) ?? withRevoked(clients, clientId, revokedAt);
+        return this.applyChange(newTable, () => ({ kind: 'revoked', clientId }));
       }
       case 'grant': {
         const grantResult = withGranted(clients, command.clientId, command.access);
@@ -103,7 +108,7 @@ class Draft {
       case 'seen':
         return this.applyChange(withSeen(clients, command.ids, command.day), () => ({ kind: 'seen' }));
       case 'link':
-        return this.applyChange(withLinked(clients, command));
+        return this.applyChange(validateNotMirrored(clients, command.project) ?? withLinked(clients, command));
       case 'job':
         return this.applyChange(withJob(clients, command));
       case 'enroll':
@@ -112,6 +117,12 @@ class Draft {
         return this.applyChange(withRenewed(clients, command));
       case 'identity':
         return this.applyChange(withIdentity(clients, command));
+      case 'mirror':
+        return this.applyChange(withMirror(clients, command));
+      case 'unmirror':
+        return this.applyChange(withRevoked(clients, command.clientId, command.at));
+      case 'mirror_pass':
+        return this.applyChange(withPass(clients, command));
     }
   }
 

@@ -5,6 +5,7 @@ import { isClientName } from '../../core/entry/entry';
 import { isPersonName, repositoryClientName, ROLES } from '../../core/protocol/roles';
 import type { DeepReadonly } from '../../core/protocol/responses';
 import { linkSchema } from '../../core/protocol/repository-link';
+import { mirrorSourceSchema } from '../../core/protocol/mirror';
 import { JOB_PURPOSES } from '../../core/protocol/sign-in';
 
 /** The public part of a token. */
@@ -66,6 +67,15 @@ const storedRecordSchema = z.looseObject({
   jobs: z.array(jobSchema).exactOptional(),
   /** When a restore dropped the jobs. Older ID tokens are refused, because they may have been used. */
   jobs_after: z.string().exactOptional(),
+  /** Set for the repository client of a mirrored project. */
+  mirror: mirrorSourceSchema.exactOptional(),
+  last_pass: z
+    .object({
+      commit: z.string().exactOptional(),
+      succeeded_at: z.string().exactOptional(),
+      has_failed: z.literal(true).exactOptional(),
+    })
+    .exactOptional(),
 });
 
 /**

@@ -47,6 +47,3 @@ export function getProvenance({ id, content, meta: { via = '', tool } = {} }: Pu
   const isFromFile = hasFields || tool === 'vscode' || tool === 'mcp' || isDerivedId(id) || isRuleEntryId(id);
   return { source: isFromFile ? 'file' : 'unknown' };
 }
-
-/** The `meta.tool` of a version that only makes a merged draft count. */
-export const MERGE_TOOL = 'ctx-merge';

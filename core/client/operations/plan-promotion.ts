@@ -1,7 +1,8 @@
 /** Makes merged drafts count, by sharing their text again without the branch. It never sends any other text. */
 import { findSecret } from '../../protocol/secret-scanner';
 import { type DraftEntry, listDrafts, MergedTexts } from '../share-states/drafts';
-import { MERGE_TOOL, VIA_NO_FILE } from '../history/provenance';
+import { MERGE_TOOL } from '../../entry/stage';
+import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import type { VersionIndex } from '../outbox/entry-versions';
 import { getTextForms } from '../project/legacy-text';

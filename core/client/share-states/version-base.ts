@@ -18,7 +18,8 @@ import {
   listStashCommits,
   readBranchHistory,
 } from '../history/entry-history';
-import { MERGE_TOOL, VIA_NO_FILE } from '../history/provenance';
+import { MERGE_TOOL } from '../../entry/stage';
+import { VIA_NO_FILE } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';

@@ -41,7 +41,9 @@ export function resolveHubRules(
   const rules = new Map<string, HubRule>();
   for (const [ruleId, versions] of groupRuleVersions(log.versions)) {
     const newestVersion = versions.at(-1);
-    const effectiveVersion = isReviewRequired ? versions.findLast(isReviewedVersion) : newestVersion;
+    const effectiveVersion = versions.findLast((version) =>
+      isReviewRequired ? isReviewedVersion(version) : version.meta?.draft === undefined,
+    );
     const isDeleted = effectiveVersion?.content === formatDeletedRuleEntry(ruleId);
     // A flag still applies if the flagged text is published again.
     const flags = versions.flatMap((version) =>

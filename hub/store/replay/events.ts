@@ -11,6 +11,8 @@ import type { AuditLine } from '../../../core/protocol/responses';
 import { MAX_VALUE_LENGTH } from '../../monitoring/audit-log';
 import { DISABLED_DIGEST } from '../../state/access-rows';
 import { type ClientTable, withGranted, withRegistered, withRevoked } from '../../state/client-table';
+import { commandSchema } from '../../state/commands';
+import { withMirror } from '../../state/mirrors';
 import { withInvited, withoutPerson, withRole } from '../../state/people';
 import { accountSchema, invitationSchema, type PersonRecord, personSchema, recordSchema } from '../../state/records';
 import { restrictReads, withUnconfirmedIdentity } from '../../state/restrict-access';
@@ -42,11 +44,12 @@ export class EventReplay {
 
   apply(line: AuditLine): void {
     const [id = '', name = '', role = ''] = ['client_id', 'person', 'role'].map((field) => getTextField(line, field));
-    if (line.event === 'revoke') this.applyChange(withRevoked(this.table, id, line.at));
+    if (line.event === 'revoke' || line.event === 'unmirror') this.applyChange(withRevoked(this.table, id, line.at));
     if (line.event === 'role' && isRole(role)) this.applyChange(withRole(this.table, name, role));
     if (line.event === 'remove') this.remove(name, getTextField(line, 'machine'), line.at);
     if (line.event === 'grant' || line.event === 'approve') this.grant(id, line);
     if (line.event === 'register') this.register(id, line);
+    if (line.event === 'mirror') this.mirror(id, line);
     if (line.event === 'invite') this.invite(name, line);
     if (line.event === 'join') this.join(line);
     if (line.event === 'link') this.redoItems.push(createLinkRedoItem(getTextField(line, 'project') ?? ''));
@@ -106,6 +109,12 @@ export class EventReplay {
       ...{ id, project, client, token_digest: DISABLED_DIGEST, created_at: at },
     }).data;
     if (record !== undefined) this.table = withRegistered(this.table, record);
+  }
+
+  private mirror(id: string, { project, branch, at }: AuditLine): void {
+    const fields = { kind: 'mirror', id, project, source: { branch }, at };
+    const command = commandSchema.safeParse(fields).data;
+    if (command?.kind === 'mirror') this.table = withMirror(this.table, command);
   }
 
   /**

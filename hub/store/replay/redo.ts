@@ -85,7 +85,7 @@ export function dropUnusableTokens(
       .filter(({ removed_at }) => removed_at === undefined)
       .flatMap((person) => listPersonRedoItems(person, now)),
     ...records
-      .filter((record) => isPlaceholderDigest(record) && record.revoked_at === undefined)
+      .filter((record) => isPlaceholderDigest(record) && record.revoked_at === undefined && record.mirror === undefined)
       .map(getClientRedoItem),
   ];
   const table = {
@@ -93,7 +93,11 @@ export function dropUnusableTokens(
     records: records
       .map((record) => (isPlaceholderDigest(record) ? { ...record, token_digest: DISABLED_DIGEST } : record))
       // The audit log has no jobs, so there is no telling which ID tokens were used since the backup.
-      .map((record) => (record.link === undefined ? record : { ...record, jobs: [], jobs_after: now })),
+      .map((record) => (record.link === undefined ? record : { ...record, jobs: [], jobs_after: now }))
+      // The restored log may lack what the last pass published.
+      .map((record) =>
+        record.mirror === undefined ? record : { ...record, last_pass: { has_failed: true as const } },
+      ),
     people: people.map((person) => ({
       ...person,
       machines: person.machines.filter((machine) => !isPlaceholderDigest(machine)),

@@ -1098,7 +1098,7 @@ export const mutants = [
     name: 'following: followers get drafts that are not on the main branch',
     tests: ['test/integration/cli/share-rules.test.ts'],
     grep: 'count only',
-    edits: [['resolveHubRules', 'isReviewRequired ? versions', 'false ? versions']],
+    edits: [['resolveHubRules', 'isReviewRequired ? isReviewed', 'false ? isReviewed']],
   },
   {
     name: 'following: a source that the token cannot read looks empty',

@@ -35,7 +35,7 @@ async function statusesWith(limits: Partial<ServerLimits>): Promise<readonly num
       gate: { guard: { proxies: new BlockList() }, passesGuard: () => true, identify },
       isStopping: () => false,
       auth: { access: nothing, role: () => 'writer', isCurrent: () => true },
-      engine: { getTokenTrustError: nothing, otherAddresses: () => [] },
+      engine: { getTokenTrustError: nothing, otherAddresses: () => [], clients: { findMirror: nothing } },
       lastSeen: { record: nothing },
       hello: () => ({ kind: 'hello' }),
       crash: assert.ifError,

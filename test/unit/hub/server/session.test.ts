@@ -20,7 +20,11 @@ describe('session', () => {
       isStopping: () => false,
       countEvent: () => undefined,
       clock: { monotonic: () => 0 },
-      engine: { getTokenTrustError: () => undefined, propose: () => new Promise(() => undefined) },
+      engine: {
+        clients: { findMirror: () => undefined },
+        getTokenTrustError: () => undefined,
+        propose: () => new Promise(() => undefined),
+      },
       hiddenEntries: { isRedacted: () => false },
       rateLimiter: { spend: () => undefined },
       quota: { assertAvailable: (_owner: string, bytes: number) => Promise.resolve(taken.push(bytes)) },

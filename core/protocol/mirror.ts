@@ -1,0 +1,27 @@
+/** What a hub tells its clients about a mirrored project. The repository's address and Git's errors stay on its machine. */
+import * as z from 'zod';
+import { projectSchema } from './schemas';
+
+const singleLineSchema = z.string().regex(/^\P{Cc}{0,255}$/u, 'must be one line of at most 255 characters');
+
+export const commitSchema = z.string().regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/, 'must be a full commit ID');
+
+export const mirrorSourceSchema = z.object({
+  branch: singleLineSchema.min(1),
+  /** The identifier that the repository's clones register with. */
+  repository: singleLineSchema.optional(),
+  /** The project's folder in the repository. Absent or empty for the root. */
+  folder: singleLineSchema.optional(),
+});
+export type MirrorSource = Readonly<z.infer<typeof mirrorSourceSchema>>;
+
+export const mirrorInfoSchema = mirrorSourceSchema.extend({
+  project: projectSchema,
+  /** The last commit that was published in full. */
+  commit: commitSchema.optional(),
+  /** When the mirror was last known to be up to date, to within a few minutes. */
+  checked_at: z.string().optional(),
+  /** Whether readers may lack what was merged. */
+  stale: z.boolean(),
+});
+export type MirrorInfo = Readonly<z.infer<typeof mirrorInfoSchema>>;

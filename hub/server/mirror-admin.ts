@@ -1,0 +1,78 @@
+/** Starts and ends the mirroring of a project, and records its passes. Only the hub's machine can call this. */
+import { randomBytes } from 'node:crypto';
+import * as z from 'zod';
+import { commitSchema, mirrorSourceSchema } from '../../core/protocol/mirror';
+import { isRepositoryClient } from '../../core/protocol/roles';
+import { projectSchema } from '../../core/protocol/schemas';
+import { executeCommand } from '../engine/log-engine';
+import { PASS_RECORD_INTERVAL_MS } from '../state/mirrors';
+import type { ClientRecord } from '../state/records';
+import type { ClientIdentity } from './authenticator';
+import type { HubContext } from './hub-context';
+
+export const mirrorRequestSchema = mirrorSourceSchema.extend({ project: projectSchema });
+export const passReportSchema = z.object({ project: projectSchema, ok: z.boolean(), commit: commitSchema.optional() });
+
+type PublisherKind = 'token' | 'link' | 'mirror';
+
+export class MirrorAdmin {
+  constructor(private readonly context: Pick<HubContext, 'engine' | 'audit'>) {}
+
+  /**
+   * Makes a new mirror the project's only publisher.
+   * @throws HubError `unsupported_version` if a node is too old
+   */
+  async set({ project, ...source }: z.infer<typeof mirrorRequestSchema>) {
+    const { engine, audit } = this.context;
+    await engine.catchUp();
+    const [previous, replaced] = [this.findRepositoryClient(project), this.findPublisherKind(project)];
+    const id = randomBytes(8).toString('hex');
+    await executeCommand(engine, { kind: 'mirror', id, project, source, at: new Date().toISOString() }, 'applied');
+    if (previous !== undefined) audit.note('revoke', { client_id: previous.id, by: 'control' });
+    audit.note('mirror', { by: 'control', client_id: id, project, branch: source.branch });
+    return { client_id: id, replaced };
+  }
+
+  /** Says how a project's repository publishes, if it does. */
+  findPublisherKind(project: string): PublisherKind | undefined {
+    const record = this.findRepositoryClient(project);
+    if (record?.mirror !== undefined) return 'mirror';
+    return record && (record.link === undefined ? 'token' : 'link');
+  }
+
+  /** Returns the identity that a mirror publishes as, unless it was removed, or replaced on another node. */
+  findPublisher(project: string, clientId: string): ClientIdentity | undefined {
+    const record = this.context.engine.clients.findMirror(project);
+    if (record?.id !== clientId) return undefined;
+    const { id, client, token_digest: digest } = record;
+    return { kind: 'client', credential: 'repository', id, digest, project, client, person: undefined, role: 'writer' };
+  }
+
+  /** Lets people share as before. */
+  async remove(project: string): Promise<{ readonly removed: boolean }> {
+    const { engine, audit } = this.context;
+    await engine.catchUp();
+    const clientId = engine.clients.findMirror(project)?.id;
+    if (clientId === undefined) return { removed: false };
+    await executeCommand(engine, { kind: 'unmirror', clientId, at: new Date().toISOString() }, 'applied');
+    audit.note('unmirror', { by: 'control', client_id: clientId, project });
+    return { removed: true };
+  }
+
+  /** Call this after every check of the repository. It writes only what changes the answer that clients get. */
+  async report({ project, ok, commit }: z.infer<typeof passReportSchema>): Promise<void> {
+    const { engine } = this.context;
+    const mirror = engine.clients.findMirror(project);
+    if (mirror === undefined) return;
+    const { has_failed = false, succeeded_at = '', commit: lastCommit } = mirror.last_pass ?? {};
+    const isRecent = Math.abs(Date.now() - Date.parse(succeeded_at)) < PASS_RECORD_INTERVAL_MS;
+    if ((commit ?? lastCommit) === lastCommit && (ok ? !has_failed && isRecent : has_failed)) return;
+    await executeCommand(engine, { kind: 'mirror_pass', project, ok, commit, at: new Date().toISOString() }, 'applied');
+  }
+
+  private findRepositoryClient(project: string): ClientRecord | undefined {
+    return this.context.engine.clients
+      .list()
+      .find((record) => record.project === project && isRepositoryClient(record) && record.revoked_at === undefined);
+  }
+}

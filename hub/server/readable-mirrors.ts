@@ -1,0 +1,38 @@
+/** Tells a client which of the projects that it may read are mirrored. */
+import type { MirrorInfo } from '../../core/protocol/mirror';
+import type { ClientDirectory } from '../state/client-directory';
+import { describeMirror } from '../state/mirrors';
+import type { Authenticator, Identity } from './authenticator';
+
+const getOwnProject = (identity: Identity): string | undefined =>
+  identity.kind === 'client' ? identity.project : undefined;
+
+/** @returns undefined if there are none */
+export function listReadableMirrors(
+  clients: ClientDirectory,
+  auth: Authenticator,
+  identity: Identity,
+): readonly MirrorInfo[] | undefined {
+  const allMirrors = clients.listMirrors();
+  if (allMirrors.length === 0) return undefined;
+  const { types, origins } = auth.getReadFilter(identity);
+  const mirrors = allMirrors.flatMap((record) => {
+    const mirror = describeMirror(record, Date.now());
+    if (types?.size !== 0 && origins?.has(record.project) !== false) return mirror;
+    // A guest or a pending client can publish to a project that it can't read.
+    const { project, branch, stale } = mirror;
+    return project === getOwnProject(identity) ? { project, branch, stale } : [];
+  });
+  return mirrors.length === 0 ? undefined : mirrors;
+}
+
+/** Leaves out what changes often, because every client opens a new session when its `hello` has changed. */
+export const toHelloMirrors = (
+  mirrors: readonly MirrorInfo[] | undefined,
+  identity: Identity,
+): readonly MirrorInfo[] | undefined =>
+  mirrors?.map((mirror) => ({
+    ...mirror,
+    commit: mirror.project === getOwnProject(identity) ? mirror.commit : undefined,
+    checked_at: mirror.stale ? mirror.checked_at : undefined,
+  }));

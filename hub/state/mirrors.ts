@@ -1,0 +1,70 @@
+/**
+ * Operations on mirrors in the client table. A project is mirrored while its repository client has a `mirror` field, so
+ * it has only one publisher. These functions are pure, so every node gets the same result.
+ */
+import { HubError } from '../../core/base/errors';
+import type { MirrorInfo, MirrorSource } from '../../core/protocol/mirror';
+import { isRepositoryClient, repositoryClientName } from '../../core/protocol/roles';
+import type { ClientTable } from './client-table';
+import type { CommandFields } from './commands';
+import { LINK_DIGEST } from './links';
+import type { ClientRecord } from './records';
+
+/** How often an idle mirror's success is recorded. Each record rewrites the client table. */
+export const PASS_RECORD_INTERVAL_MS = 5 * 60_000;
+/** A mirror that has been silent for this long has stopped, or its node has. */
+const STALE_AFTER_MS = 3 * PASS_RECORD_INTERVAL_MS;
+
+export type MirrorRecord = ClientRecord & { readonly mirror: MirrorSource };
+
+export const isActiveMirror = (record: ClientRecord): record is MirrorRecord =>
+  record.mirror !== undefined && record.revoked_at === undefined;
+
+const findMirror = ({ records }: ClientTable, project: string): MirrorRecord | undefined =>
+  records.filter(isActiveMirror).find((record) => record.project === project);
+
+export function describeMirror({ project, mirror, last_pass, created_at }: MirrorRecord, nowMs: number): MirrorInfo {
+  const { commit, succeeded_at, has_failed } = last_pass ?? {};
+  const stale = has_failed === true || nowMs - Date.parse(succeeded_at ?? created_at) > STALE_AFTER_MS;
+  return { project, ...mirror, commit, checked_at: succeeded_at, stale };
+}
+
+/** Mirrors a project, and revokes its repository token, link or previous mirror. A mirror has no token. */
+export function withMirror(table: ClientTable, command: CommandFields<'mirror'>): ClientTable {
+  const { id, project, source, at: timestamp } = command;
+  // A command may be delivered twice after a leader change.
+  if (table.records.some((record) => record.id === id)) return table;
+  const mirrorRecord: ClientRecord = {
+    id,
+    project,
+    client: repositoryClientName(project),
+    token_digest: LINK_DIGEST,
+    created_at: timestamp,
+    access: { origins: [project] },
+    mirror: source,
+  };
+  const isReplaced = (record: ClientRecord): boolean =>
+    record.project === project && isRepositoryClient(record) && record.revoked_at === undefined;
+  const records = table.records.map((record) => (isReplaced(record) ? { ...record, revoked_at: timestamp } : record));
+  return { version: table.version + 1, records: [...records, mirrorRecord], people: table.people };
+}
+
+/** Records how a pass ended. A failure keeps the last success. */
+export function withPass(table: ClientTable, command: CommandFields<'mirror_pass'>): ClientTable {
+  const mirror = findMirror(table, command.project);
+  if (mirror === undefined) return table;
+  const commit = command.commit ?? mirror.last_pass?.commit;
+  const result = command.ok ? { succeeded_at: command.at } : { ...mirror.last_pass, has_failed: true as const };
+  const last_pass = { ...result, ...(commit !== undefined && { commit }) };
+  const records = table.records.map((record) => (record === mirror ? { ...record, last_pass } : record));
+  return { version: table.version + 1, records, people: table.people };
+}
+
+/** Rejects a command that would give a mirrored project another publisher, or take its publisher away. */
+export function validateNotMirrored(table: ClientTable, project: string | undefined): HubError | undefined {
+  if (project === undefined || findMirror(table, project) === undefined) return undefined;
+  return new HubError(
+    'forbidden',
+    `${project} is mirrored, so only the hub publishes for its repository. To change that, first run this on the hub's machine: ctx hub mirror --remove ${project}`,
+  );
+}
