@@ -1,5 +1,10 @@
 /** `ctx projects`: lists the projects on the hub, from the local cache. */
 import type { Command } from 'commander';
+import { onHubError } from '../../core/base/errors';
+import { openProjectSession } from '../../core/client/transport/address-failover';
+import { withSession } from '../../core/client/transport/hub-session';
+import { describeMirrorState } from '../../core/entry/mirror-notes';
+import type { MirrorInfo } from '../../core/protocol/mirror';
 import { readProjectCache } from '../../core/client/cache/project-cache';
 import { requireReadableProject } from '../../core/client/query/reader-project';
 import { requireConnection } from '../../core/client/state/connection-file';
@@ -9,34 +14,46 @@ import { addCommand, createNoticePrinter, type JsonFlag, printResult, sanitizeLi
 import { syncBeforeRead } from '../common/sync-before-read';
 import type { CommandContext } from './command-context';
 
-function formatTable(projects: readonly ProjectTotals[], currentName: string): string {
+type ListedProject = ProjectTotals & { readonly mirror: MirrorInfo | undefined };
+
+const MIRRORS_TIMEOUT_MS = 1_000;
+
+function formatTable(projects: readonly ListedProject[], currentName: string): string {
   const rows = [
-    ['Project', 'Entries', 'Rules', 'Last activity'] as const,
+    ['Project', 'Entries', 'Rules', 'Last activity', ''] as const,
     ...projects.map(
-      ({ name, entries, rules, last_activity: time }) =>
+      ({ name, entries, rules, last_activity: time, mirror }) =>
         [
           `${sanitizeLine(name)}${name === currentName ? ' (this one)' : ''}`,
           String(entries),
           String(rules),
           time === null ? 'none' : formatLocalDate(new Date(time)).slice(0, 'YYYY-MM-DD'.length),
+          mirror === undefined ? '' : describeMirrorState(mirror),
         ] as const,
     ),
   ];
   const width = rows.reduce((maxLength, [name]) => Math.max(maxLength, name.length), 0);
-  const formatRow = ([name, entries, rules, day]: (typeof rows)[number]): string =>
-    `${name.padEnd(width)}  ${entries.padStart(7)}  ${rules.padStart(5)}  ${day}\n`;
+  const formatRow = ([name, entries, rules, day, note]: (typeof rows)[number]): string =>
+    `${name.padEnd(width)}  ${entries.padStart(7)}  ${rules.padStart(5)}  ${note === '' ? day : `${day.padEnd(13)}  ${note}`}\n`;
   return rows.map(formatRow).join('');
 }
 
 async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<void> {
   const paths = await syncBeforeRead(await requireReadableProject(io.cwd, io.env), io);
-  const { project: currentName, types, origins, days } = await requireConnection(paths, io.env);
-  const projects = (await readProjectCache(paths, io.env, createNoticePrinter(io), selectProjectTotals)) ?? [];
+  const connection = await requireConnection(paths, io.env);
+  const { project: currentName, types, origins, days } = connection;
+  const totals = (await readProjectCache(paths, io.env, createNoticePrinter(io), selectProjectTotals)) ?? [];
+  // A mirror goes stale without any change to the log. If the hub is unreachable, the sync has already said so.
+  const session = openProjectSession({ paths, env: io.env }, connection, MIRRORS_TIMEOUT_MS, io.signal);
+  const status = await withSession(session, (hub) => hub.status()).catch(onHubError(() => undefined));
+  const mirrors = new Map(status?.mirrors?.map((mirror) => [mirror.project, mirror]));
   // Outside a connected project, the name is empty.
-  if (currentName !== '' && !projects.some(({ name }) => name === currentName))
-    projects.push({ name: currentName, entries: 0, rules: 0, last_activity: null });
-  const fields = { projects: projects.map((project) => ({ ...project, current: project.name === currentName })) };
-  printResult(flags, io, 'projects', fields, projects.length === 0 ? '' : formatTable(projects, currentName));
+  const knownNames = new Set(['', ...totals.map(({ name }) => name)]);
+  const emptyNames = [...new Set([currentName, ...mirrors.keys()])].filter((name) => !knownNames.has(name));
+  const projects = [...totals, ...emptyNames.map((name) => ({ name, entries: 0, rules: 0, last_activity: null }))].map(
+    (project) => ({ ...project, current: project.name === currentName, mirror: mirrors.get(project.name) }),
+  );
+  printResult(flags, io, 'projects', { projects }, projects.length === 0 ? '' : formatTable(projects, currentName));
   if (projects.length === 0) io.stderr('No project that you can read has shared anything yet.\n');
   if ((types ?? origins ?? days) !== undefined)
     io.stderr('Only entries that this project subscribes to are counted. See "ctx connection status".\n');

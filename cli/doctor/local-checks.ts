@@ -232,7 +232,7 @@ export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Prom
   const { items, conflicts } = await readProjectEntryStates(folder, project);
   const [conflict] = conflicts;
   if (conflict !== undefined) return warningResult(sanitizeLine(conflict), 'See all unshared changes: ctx status');
-  const unsharedCount = items.filter(({ versions }) => versions.length === 0).length;
+  const unsharedCount = items.filter(({ versions, isMirrored }) => versions.length === 0 && isMirrored !== true).length;
   return okResult(
     unsharedCount === 0 ? 'empty' : `empty; ${pluralize(unsharedCount, 'entry was', 'entries were')} never shared`,
   );

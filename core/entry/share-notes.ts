@@ -2,7 +2,7 @@
 import type { EntryType } from './entry-types';
 import type { NewerVersion, ShareState } from './share-state';
 import { renderFencedEntry, toSafeName } from './untrusted-text';
-import { formatBranch } from './stage-notes';
+import { formatBranchSuffix } from './stage-notes';
 
 /** Set for a project's own entries and rules. */
 export interface ShareFields {
@@ -28,7 +28,7 @@ function describeChange(version: NewerVersion, type: EntryType | undefined): Sha
     const change = version.standing === 'past' ? 'retirement' : 'edit';
     return {
       label: `draft ${change}`,
-      text: `${author} shared a draft ${change} from ${formatBranch(version.draft)}, ${name}`,
+      text: `${author} shared a draft ${change}${formatBranchSuffix(version.draft, ' from')}, ${name}`,
     };
   }
   if (version.standing === 'past') {

@@ -21,6 +21,10 @@ const toName = (client: string): string => toSafeName(getPersonName(client));
 export const formatBranch = (branch: string): string =>
   branch === '' ? 'a branch' : `the branch ${toSingleLine(branch, MAX_BRANCH_LENGTH).replaceAll(/[\s`]/g, '-')}`;
 
+/** Says where a draft was written. In a mirrored project, that may be no branch at all. */
+export const formatBranchSuffix = (branch: string, prefix = ' on'): string =>
+  branch === '' ? '' : `${prefix} ${formatBranch(branch)}`;
+
 /** Tells the author of a draft when it will count. */
 export const formatDraftNote = (branch: string): string =>
   `as a draft until ${branch === '' ? 'it' : formatBranch(branch).replace('the branch ', '')} is merged`;
@@ -34,7 +38,7 @@ function describeDraft({ stage, draft, proposed }: LifecycleFields): StageNote |
     const text = `${toName(client)} retired this in favor of a draft or proposal, so it still applies.`;
     return { label: 'retirement proposed', text };
   }
-  const source = `by ${toName(client)} on ${formatBranch(branch)}`;
+  const source = `by ${toName(client)}${formatBranchSuffix(branch)}`;
   if (proposed === undefined) {
     const label = stage === 'draft' ? 'draft' : 'shared as a draft';
     return stage === 'obsolete' ? undefined : { label, text: `Draft ${source}. It counts once it is merged.` };

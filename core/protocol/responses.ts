@@ -108,8 +108,8 @@ const helloSchema = () =>
     semantic_search: z.object({ machine: z.string().max(64) }).optional(),
     /** Present if every node accepts `meta.draft`, or `unknown` if this node hasn't heard from all of them. */
     drafts: z.enum(['supported', 'unknown']).optional().catch(undefined),
-    /** The mirrored projects that the client may read. Only its own has `commit`, and only a stale one `checked_at`. */
-    mirrors: z.array(mirrorInfoSchema).optional(),
+    /** Set if the client's project is mirrored. `status` has the details. */
+    mirrored: z.boolean().optional(),
     /** A value that changes whenever any of the fields above changes. Older hubs don't send this field. */
     etag: z
       .string()

@@ -5,6 +5,7 @@ import type { Role } from './roles';
 import type { EntryStatus } from '../entry/status';
 import type { Correction } from '../entry/search-corrections';
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
+import type { MirrorInfo } from './mirror';
 
 /**
  * The web UI's hostname for browsers on the hub's machine. Browsers send `localhost` cookies to every local server,
@@ -193,6 +194,8 @@ export interface ProjectRow {
   readonly last_at: string;
   /** When the project last shared an entry. An imported record can be years older than that. */
   readonly last_received_at: string;
+  /** Set for a mirrored project. */
+  readonly mirror?: Pick<MirrorInfo, 'branch' | 'commit' | 'checked_at' | 'stale'> | undefined;
 }
 
 export const PROJECT_WEEKS = 26;

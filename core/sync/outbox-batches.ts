@@ -7,7 +7,13 @@ export interface SharedResult {
   readonly entry: PublishedEntry;
   readonly sequence: number;
   readonly duplicate: boolean;
+  /** Set if the hub marked the entry as a draft. */
+  readonly draft?: string;
 }
+
+/** Returns the entry with the hub's mark, so that it is still a draft if it is ever sent again. */
+export const toStoredCopy = ({ entry, draft }: SharedResult): PublishedEntry =>
+  draft === undefined ? entry : { ...entry, meta: { ...entry.meta, draft } };
 
 export interface RejectedResult {
   readonly entry: PublishedEntry;
@@ -60,7 +66,8 @@ export function classifyResults(batch: readonly PublishedEntry[], results: reado
   for (const entry of batch) {
     const result = resultsById.get(entry.id);
     if (result !== undefined && 'sequence' in result) {
-      sharedResults.push({ entry, sequence: result.sequence, duplicate: result.duplicate });
+      const { sequence, duplicate, draft } = result;
+      sharedResults.push({ entry, sequence, duplicate, ...(draft !== undefined && { draft }) });
       continue;
     }
     const problem = `The hub returned no result for entry ${entry.id}.`;

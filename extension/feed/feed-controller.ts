@@ -8,6 +8,7 @@ import { toMessageText } from '../common/safe-text';
 import { throttle } from '../common/throttle';
 import { setContext } from '../common/vscode-helpers';
 import { computeFeedState, getCachedNotice, getOfflineReason, MAX_UNREAD_COUNT } from '../project/connection-status';
+import { isLeftToMirror } from '../../core/client/share-states/project-item';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { findUnsharedEntries } from '../share/unshared-entries';
@@ -186,9 +187,9 @@ export class FeedController {
       const { entries, undecided, pending } = await this.services.findUnshared(project);
       // The Rules view marks unshared rules, but it has no row for a deleted one.
       const listedEntries = entries.filter(({ kind, state }) => kind !== 'rule' || state === 'deleted');
-      return [...undecided, ...listedEntries, ...pending].map((entry) =>
-        toUnsharedRow(project, entry, connectedProjects.length > 1),
-      );
+      return [...undecided, ...listedEntries, ...pending]
+        .filter((entry) => entry.isUnfinished || !isLeftToMirror(entry))
+        .map((entry) => toUnsharedRow(project, entry, connectedProjects.length > 1));
     };
     const logError = (error: unknown): [] => {
       this.services.log.warn(`can't list unshared entries: ${getErrorMessage(error)}`);

@@ -40,7 +40,7 @@ import type { HubContext } from '../server/hub-context';
 import { HubServer } from '../server/hub-server';
 import type { Routes } from '../server/http-routes';
 import { MirrorAdmin } from '../server/mirror-admin';
-import { listReadableMirrors, toHelloMirrors } from '../server/readable-mirrors';
+import { listReadableMirrors } from '../server/readable-mirrors';
 import { LastSeen } from '../server/last-seen';
 import type { SessionContext } from '../server/session';
 import { SessionTable } from '../server/session-table';
@@ -414,7 +414,7 @@ export class RunningHub {
       ...(gaps.length > 0 && { gaps }),
       ...(this.semantic && { semantic_search: { machine: hashHostName() } }),
       drafts: getDraftSupport(engine.listRunningNodes?.() ?? []),
-      mirrors: toHelloMirrors(listReadableMirrors(engine.clients, this.auth, identity), identity),
+      ...(identity.kind === 'client' && engine.clients.findMirror(identity.project) && { mirrored: true }),
       identity: toPublicIdentity(identity),
       access: this.auth.access(identity),
       ...(identity.kind === 'client' ? { sharing: engine.clients.listProjectUsers(identity.project) } : {}),

@@ -25,14 +25,3 @@ export function listReadableMirrors(
   });
   return mirrors.length === 0 ? undefined : mirrors;
 }
-
-/** Leaves out what changes often, because every client opens a new session when its `hello` has changed. */
-export const toHelloMirrors = (
-  mirrors: readonly MirrorInfo[] | undefined,
-  identity: Identity,
-): readonly MirrorInfo[] | undefined =>
-  mirrors?.map((mirror) => ({
-    ...mirror,
-    commit: mirror.project === getOwnProject(identity) ? mirror.commit : undefined,
-    checked_at: mirror.stale ? mirror.checked_at : undefined,
-  }));

@@ -41,6 +41,7 @@ import { getRequestCost, hasPermission, requirePermission } from './permissions'
 import type { SessionContext } from './session';
 import { HubError } from '../../core/base/errors';
 import { formatPendingApproval } from '../../core/protocol/read-access';
+import { describeMirror } from '../state/mirrors';
 
 /** The page that a browser gets for an unknown URL. It has no script, so it works without signing in. */
 const NOT_FOUND_CONTENT = `<main class="center">
@@ -292,7 +293,15 @@ export class WebUiRoutes {
     const rows = await this.searchIndex.projects(reader);
     const listUsers = (project: string): readonly string[] =>
       this.context.engine.clients.listProjectUsers(project).map(getPersonName);
-    return rows.map((row) => ({ ...row, people: [...new Set(listUsers(row.project))] }));
+    const getMirror = (project: string): ProjectRow['mirror'] => {
+      const record = this.context.engine.clients.findMirror(project);
+      return record && describeMirror(record, Date.now());
+    };
+    return rows.map((row) => ({
+      ...row,
+      people: [...new Set(listUsers(row.project))],
+      mirror: getMirror(row.project),
+    }));
   }
 
   private toSignedIn(identity: SessionIdentity): SignedIn {

@@ -3,6 +3,7 @@ import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { DAY_MS } from '../../core/base/units';
 import { getKindInfo } from '../../core/entry/entry-kind';
+import { describeMirrorState } from '../../core/entry/mirror-notes';
 import type { ProjectRow } from '../../core/protocol/web-api';
 import { formatEntryCount, Link, formatNumber, formatCount, formatShortDate, sumCounts } from './components';
 import { projects } from './state';
@@ -42,13 +43,14 @@ function summarizeActivity(rows: readonly ProjectRow[]): string {
 }
 
 const Row = ({
-  row: { project, weeks, total, kinds, people, last_received_at },
+  row: { project, weeks, total, kinds, people, last_received_at, mirror },
 }: {
   readonly row: ProjectRow;
 }): JSX.Element => (
   <tr>
     <th scope="row">
       <Link href={`/?project=${project}`}>{project}</Link>
+      {mirror && <small class={mirror.stale ? 'mirror stale' : 'mirror'}>{describeMirrorState(mirror)}</small>}
     </th>
     <td class="bars">
       <WeeklyBars weeks={weeks} />

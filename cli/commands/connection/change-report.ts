@@ -15,7 +15,7 @@ import { formatUnmergedAnswers } from '../../common/unmerged-answers';
 import { getFirstNumber, isOwnRetraction } from '../../../core/client/outbox/entry-versions';
 import { isOwnBusiness, type ProjectItem } from '../../../core/client/share-states/project-item';
 import type { DraftEntry } from '../../../core/client/share-states/drafts';
-import { formatBranch } from '../../../core/entry/stage-notes';
+import { formatBranchSuffix } from '../../../core/entry/stage-notes';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID_LENGTH = 13;
@@ -169,7 +169,7 @@ export function formatChangeLines(
 export function formatDrafts(drafts: readonly DraftEntry[]): string[] {
   const toRow = ({ id, type, title, number, newest }: DraftEntry): ListedEntry => ({
     ...{ id, type, title, number },
-    suffix: `${formatEntryState(newest)}, on ${sanitizeLine(formatBranch(newest.meta?.draft ?? ''))}`,
+    suffix: `${formatEntryState(newest)}${sanitizeLine(formatBranchSuffix(newest.meta?.draft ?? '', ', on'))}`,
   });
   return [
     ...formatSection(

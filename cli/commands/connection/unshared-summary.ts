@@ -39,9 +39,11 @@ export async function summarizeUnshared(
 ): Promise<UnsharedSummary> {
   const readStates = async (): Promise<ProjectStates | undefined> => {
     const folder = ensureHubFolder(paths, io.env);
+    const { project, mirrored } = await requireConnection(paths, io.env);
+    // What is merged reaches readers by itself.
+    if (mirrored === true) return undefined;
     // Parsing the entry files is most of the cost, and only a shared entry can have an unshared edit.
     if (!includesNew && (await readVersions(folder)).size === 0) return undefined;
-    const { project } = await requireConnection(paths, io.env);
     return readProjectStates(folder, project);
   };
   const states = await readStates().catch(

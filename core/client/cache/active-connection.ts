@@ -61,6 +61,8 @@ export class ActiveConnection {
   async saveDraftSupport({ hello }: HubSession): Promise<void> {
     const drafts = hello.drafts === 'supported' || undefined;
     if (hello.drafts !== 'unknown' && this.value?.drafts !== drafts) await this.save({ drafts });
+    const mirrored = hello.mirrored === true || undefined;
+    if (this.value?.mirrored !== mirrored) await this.save({ mirrored });
   }
 
   /**

@@ -12,7 +12,7 @@ import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { getTextForms } from '../project/legacy-text';
 import { type LocalEntry, readLocalEntries } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
-import { readConnection } from '../state/connection-file';
+import { isMirrored, readConnection } from '../state/connection-file';
 import { ensureHubFolder, findHubFolder, type HubFolder } from '../state/hub-folder';
 
 export interface CheckoutOptions {
@@ -53,6 +53,8 @@ export class LoadedProject {
 
   /** Creates the user's key if it is missing, so a purely local change doesn't use it. */
   readonly getFolder = lazy((): HubFolder => ensureHubFolder(this.paths, this.options.env));
+
+  readonly isMirrored = lazy(() => isMirrored(this.paths, this.options.env));
 
   readonly getHistory = lazy(() => new VersionHistory(this.getFolder(), this.project));
 

@@ -51,7 +51,27 @@ async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): 
 const withDraft = (version: PublishedEntry, draft: string | undefined): PublishedEntry =>
   draft === undefined ? version : { ...version, meta: { ...version.meta, draft } };
 
+/** The hub would mark these versions too, but only this folder knows the branch, and its outbox needs the mark. */
+async function markMirrored<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
+  const index = await loaded.readVersions();
+  const getVersions = ({ version }: Step) => index.get(version?.id ?? '') ?? [];
+  const texts = await SharedTexts.load(loaded.getFolder(), plan.steps.flatMap(getVersions));
+  const { branch = '' } = await findDraftBranch(loaded);
+  const mark = (step: Step): Step => {
+    const { version, clearsFlag } = step;
+    if (version === undefined) return step;
+    const repeated = getVersions(step).find(({ id }) => id === version.id);
+    return {
+      ...step,
+      version: withDraft(version, repeated === undefined ? branch : texts.getDraft(repeated)),
+      clearsFlag: clearsFlag === 'version' ? undefined : clearsFlag,
+    };
+  };
+  return { ...plan, steps: plan.steps.map(mark) };
+}
+
 export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
+  if (plan.isResend !== true && (await loaded.isMirrored())) return markMirrored(loaded, plan);
   const isCandidate = ({ id, type, version, countsNow }: Step): boolean =>
     version !== undefined && countsNow !== true && DRAFTED_TYPES.includes(type) && !isRuleEntryId(id);
   if (plan.isResend === true || !plan.steps.some(isCandidate)) return plan;

@@ -2,6 +2,7 @@
  * Plans `ctx share --merged`, which the CI job runs to make the hub match the branch. Unlike the other plans, this one
  * includes new and deleted entries, and may override a draft that was shared from another branch.
  */
+import { HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import type { PublishedEntry } from '../../entry/entry';
 import { isBehindDefaultBranch } from '../../git/default-branch';
@@ -97,6 +98,11 @@ const needsAttention = (item: ProjectItem): boolean =>
   isCorrectedAfterRetraction(item);
 
 export async function planMergeShare(loaded: LoadedProject, { imports }: Change<'share merged'>): Promise<MergePlan> {
+  if (await loaded.isMirrored())
+    throw new HubError(
+      'usage',
+      `${loaded.project} is mirrored, so the hub publishes what is merged. There is nothing to share.`,
+    );
   const [folder, { signal = new AbortController().signal }] = [loaded.getFolder(), loaded.options];
   const { items, conflicts, overshared } = await loaded.readEntryStates();
   const planVersion = createPlanner(loaded, imports);

@@ -27,6 +27,8 @@ function toPromotion({ type, title, versions, merged }: DraftEntry, index: Versi
 
 /** @param isMerged whether the files themselves are the default branch's, as in the job */
 export async function planPromotions(loaded: LoadedProject, isMerged = false): Promise<Plan> {
+  // The hub publishes what is merged itself.
+  if (await loaded.isMirrored()) return { steps: [] };
   const [folder, index] = [loaded.getFolder(), await loaded.readVersions()];
   const openFiles = async (): Promise<MergedTexts> => {
     const entries = await loaded.readEntries();

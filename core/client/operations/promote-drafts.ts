@@ -22,7 +22,8 @@ export async function promoteDrafts(
 ): Promise<readonly string[]> {
   const promote = async (): Promise<readonly string[]> => {
     const refFiles = listRefFiles(paths.root);
-    if (refFiles.length === 0 || (await readConnection(paths, options.env))?.drafts !== true) return [];
+    const connection = refFiles.length === 0 ? undefined : await readConnection(paths, options.env);
+    if (connection?.drafts !== true || connection.mirrored === true) return [];
     const { dir, ledger } = ensureHubFolder(paths, options.env);
     const [stampFile, stamp] = [path.join(dir, '.drafts-checked'), [ledger.file, ...refFiles].map(getFileStamp).join()];
     if (!isForced && (await readRegularFile(stampFile))?.bytes.toString() === stamp) return [];

@@ -11,7 +11,7 @@ import { getLineNumberAt } from '../../base/blocks';
 import { FOOTER_NOTICE } from '../../markdown/entry-bounds';
 import { hasHeadingEntries } from '../../markdown/parse';
 import { checkForSecrets } from '../../protocol/secret-scanner';
-import type { BatchOutcome, RejectedResult } from '../../sync/outbox-batches';
+import { type BatchOutcome, type RejectedResult, toStoredCopy } from '../../sync/outbox-batches';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
@@ -174,7 +174,8 @@ async function listOutcomes(
   rejectedResults.forEach(recordRejection);
   const recordShared = (id: string, sequence: number, duplicate: boolean, { draft }: EntryMeta = {}): void =>
     void outcomes.set(id, { kind: 'shared', id, sequence, duplicate, ...(draft !== undefined && { draft }) });
-  for (const { entry, sequence, duplicate } of sharedResults) recordShared(entry.id, sequence, duplicate, entry.meta);
+  for (const result of sharedResults)
+    recordShared(result.entry.id, result.sequence, result.duplicate, toStoredCopy(result).meta);
   if (entries.some(({ id }) => !outcomes.has(id))) {
     // Another process may have sent these entries in the meantime.
     const pendingIds = new Set((await outbox.listPending()).map(({ id }) => id));

@@ -81,6 +81,14 @@ async function planAfterRetraction(
     : { ...toStep(item), refusal: { ...refusal, code: 'invalid' } };
 }
 
+/** Sharing the merged text goes back on the user's own draft, but must not hide a colleague's. */
+async function findCountedRepetition(loaded: LoadedProject, item: ItemWithText): Promise<Step | undefined> {
+  if (item.isColleagues !== true) return undefined;
+  const versions = (await SharedTexts.load(loaded.getFolder(), item.versions)).dropLastDrafts(item.versions);
+  const version = buildVersion({ ...item, versions }, new Date());
+  return version.id === versions.at(-1)?.id ? toSendingStep(item, version) : undefined;
+}
+
 /** Plans sending an item's whole text. */
 export async function planWholeText(
   loaded: LoadedProject,
@@ -98,6 +106,8 @@ export async function planWholeText(
     return { ...toStep(item), refusal: { code: 'invalid', problem: 'This text was retracted.', advice } };
   }
   if (state === 'retracted') return planAfterRetraction(loaded, item, options);
+  // Drafts never conflict, because Git resolves conflicts before anything counts.
+  if (await loaded.isMirrored()) return (await findCountedRepetition(loaded, item)) ?? step;
   // A rule without a file sends its deletion, which would discard a version that this branch never had.
   const isOutdated =
     item.location === undefined ? versions.length > 0 && !item.hasUnsharedEdit : lacksNewestVersion(item);
@@ -149,6 +159,8 @@ export async function planOwnChange(
     const baseTexts = [newestText, ...otherTexts].filter((text) => text !== undefined).map(strip);
     return listForms(item).every((text) => !baseTexts.includes(strip(text)));
   };
+  // An older text holds nothing private, and a draft of it overwrites nothing.
+  if (item.isMirrored === true && state === 'behind') return sendingStep;
   if (lacksNewestVersion(item)) {
     // A retirement that waited for its replacement may be all that differs, unless the newest version is one too.
     const isWaiting = item.awaitedId !== undefined && getEntryStatus({ type, content: newestText ?? '' }) !== 'past';

@@ -15,7 +15,7 @@ import { pluralize } from '../../base/units';
 import { getEntryStatus } from '../../entry/status';
 import { removeMetadataField } from '../../markdown/metadata-fields';
 import { isDraft } from '../../review/lifecycle';
-import type { RejectedResult, SharedResult } from '../../sync/outbox-batches';
+import { type RejectedResult, type SharedResult, toStoredCopy } from '../../sync/outbox-batches';
 import { appendLines } from '../../machine/files/append-file';
 import { withLock } from '../../machine/files/file-lock';
 import { assertNotTracked } from '../project/hub-directory';
@@ -267,7 +267,10 @@ export class Outbox {
     await this.withOutboxLock(async ({ pendingById, replacedVersions: oldTombstones, lineCount }) => {
       const { ledger, outbox } = this.folder;
       await ledger.append(
-        sharedResults.map(({ entry, sequence }) => ({ ...createSeenRecord({ ...entry, sequence }), entry })),
+        sharedResults.map((result) => ({
+          ...createSeenRecord({ ...result.entry, sequence: result.sequence }),
+          entry: toStoredCopy(result),
+        })),
       );
       const rejectedAt = new Date().toISOString();
       // Don't write entries back to disk if they were retracted in the meantime.

@@ -136,8 +136,9 @@ export class OutdatedVersions {
     if (retractedEdits.length > 0) return retractedEdits;
 
     const { outdatedEntries, gaps } = this.findConflicts(pendingEntries, ledger);
-    const rejections = outdatedEntries.map(({ entry, newerVersion, rootId }) =>
-      createRejection(entry, newerVersion, rootId),
+    // In a mirrored project, these are drafts, which overwrite nothing.
+    const rejections = (this.session.hello.mirrored === true ? [] : outdatedEntries).map(
+      ({ entry, newerVersion, rootId }) => createRejection(entry, newerVersion, rootId),
     );
     for (const { entries, newerVersion } of gaps) {
       // Only the author may approve sharing a secret, so don't resend another machine's text if it contains a secret.

@@ -12,6 +12,7 @@ import { type HubSession, withSession } from '../transport/hub-session';
 import { endBackfill, isBackfilling } from './backfill-marker';
 import type { Outbox } from './outbox';
 import { OutdatedVersions } from './outdated-versions';
+import { rebaseVersion } from './replace-queued';
 import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
 import { isDraft } from '../../review/lifecycle';
 
@@ -156,9 +157,10 @@ export async function sendBatches(
         rejections.length > 0 || batch.some(({ id }) => !queuedIds.has(id))
           ? { sharedResults: [], rejectedResults: rejections, nextStep: 'continue' }
           : await publishBatch(session, batch, outdatedVersions);
-      await outbox.settle(batchOutcome);
+      const finalOutcome = session.hello.mirrored === true ? await requeueRivals(outbox, batchOutcome) : batchOutcome;
+      await outbox.settle(finalOutcome);
       if (wasBackfilling && (await outbox.count()) === 0) endBackfill(outbox.folder);
-      return batchOutcome;
+      return finalOutcome;
     });
     if (outcome === undefined) return undefined;
     onBatch(outcome);
@@ -174,6 +176,19 @@ export async function sendBatches(
     outdatedVersions = new OutdatedVersions(session, outbox);
     remainingSingleSends = 0;
   }
+}
+
+/** Drafts never conflict, so a first version whose ID the hub has with other text becomes a later version. */
+async function requeueRivals(outbox: Outbox, outcome: BatchOutcome): Promise<BatchOutcome> {
+  const rivals = outcome.rejectedResults
+    .filter(({ entry, error }) => error.code === 'id_conflict' && entry.supersedes === undefined)
+    .map(({ entry }) => entry);
+  if (rivals.length === 0) return outcome;
+  await outbox.withdraw(
+    rivals,
+    rivals.map((entry) => rebaseVersion(entry, entry.id)),
+  );
+  return { ...outcome, rejectedResults: outcome.rejectedResults.filter(({ entry }) => !rivals.includes(entry)) };
 }
 
 const publishBatch = (

@@ -43,6 +43,8 @@ interface ChoiceRequest {
   /** The name under which this folder is already connected. */
   readonly connectedName: string | undefined;
   readonly findUse: FindProjectUse;
+  /** Lists the projects that the hub mirrors from this folder of this repository, or of a fork of it. */
+  readonly listMirroredNames: () => Promise<readonly string[]>;
 }
 
 export interface ProjectChoice {
@@ -132,8 +134,15 @@ async function confirmRecordedName(
   throw new ProjectChoiceError(doubt, name, newName ?? (await suggestProjectName(paths.root, name)));
 }
 
-async function chooseFolderName({ paths, findUse }: ChoiceRequest, location: ProjectLocation): Promise<ProjectChoice> {
+async function chooseFolderName(request: ChoiceRequest, location: ProjectLocation): Promise<ProjectChoice> {
+  const { paths, findUse } = request;
   const name = getDefaultProjectName(paths.root);
+  const mirroredNames = await request.listMirroredNames();
+  const knownName = [getOriginName(location), name].find((candidate = '') => mirroredNames.includes(candidate));
+  if (knownName !== undefined) return { name: knownName };
+  // A fork has the same first commit, so only the user can tell.
+  if (mirroredNames[0] !== undefined)
+    throw new ProjectChoiceError(`The hub mirrors this repository as ${mirroredNames[0]}.`, mirroredNames[0], name);
   // Only the first clone writes the file. In any other, an untracked copy would block the pull that brings it.
   if ((await findUse(name)) !== 'unused') return { name };
   const originName = getOriginName(location) ?? name;

@@ -139,7 +139,7 @@ async function protectRetractedText(
 interface TokenRequest {
   readonly previousConnection: Connection | undefined;
   readonly repository: string | undefined;
-  readonly choose: (findUse: FindProjectUse) => Promise<ProjectChoice>;
+  readonly choose: (session: HubSession, findUse: FindProjectUse) => Promise<ProjectChoice>;
 }
 
 /**
@@ -158,18 +158,24 @@ async function saveRegistration(
   if (previousConnection === undefined) await checkConnectionWritable(paths, env);
   else await writeConnection(paths, env, previousConnection);
   const notify = (message: string | undefined): void => (message === undefined ? undefined : onNotice?.(message));
-  const choose = async (findUse: FindProjectUse): Promise<ProjectChoice> => {
+  const repository = await readRepositoryId(paths.root);
+  const choose = async (session: HubSession, findUse: FindProjectUse): Promise<ProjectChoice> => {
+    const listMirroredNames = async (): Promise<readonly string[]> => {
+      const { mirrors = [] } = repository === undefined ? {} : await session.status();
+      return mirrors.filter((mirror) => mirror.repository === repository).map((mirror) => mirror.project);
+    };
     const choice = await chooseProject({
       paths,
       env,
       requestedName,
       connectedName: previousConnection?.project,
       findUse,
+      listMirroredNames,
     });
     notify(choice.notice);
     return choice;
   };
-  const issuedToken = await issueToken({ previousConnection, repository: await readRepositoryId(paths.root), choose });
+  const issuedToken = await issueToken({ previousConnection, repository, choose });
   const {
     choice: { name: project, formerName },
     token,
@@ -207,6 +213,7 @@ async function saveRegistration(
     admin_token_file: issuedToken.adminTokenFile,
     semantic_machine: hello.semantic_search?.machine,
     drafts: hello.drafts === 'supported' || undefined,
+    mirrored: hello.mirrored === true || undefined,
     ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),
   };
   await new Outbox(ensureHubFolder(paths, env)).recordRetracted(retractedRecords);
@@ -270,7 +277,9 @@ export function registerWithAdminToken(
         throw new HubError('forbidden', `${problem}. Ask the hub's operator for the admin token.`);
       }
       const allClients = await session.listClients();
-      const choice = await choose((name) => Promise.resolve(findUseByClients(allClients, name, registration.client)));
+      const choice = await choose(session, (name) =>
+        Promise.resolve(findUseByClients(allClients, name, registration.client)),
+      );
       const project = choice.name;
       const clients = allClients.filter((clientInfo) => clientInfo.project === project);
       const clientNames = clients.map((clientInfo) => clientInfo.client);
@@ -299,7 +308,7 @@ export function registerWithJoinedHub(
   const { client, trust, addresses: peers } = hub;
   return saveRegistration(paths, env, options, ({ previousConnection, repository, choose }) =>
     withSession(openJoinedSession(hub, { env, signal }), async (session) => {
-      const choice = await choose((name) =>
+      const choice = await choose(session, (name) =>
         // If the hub won't tell, assume that the name is taken: then ctx asks instead of trusting the project file.
         findUseByEntries(session, paths, name, client).catch(onHubError(() => 'others' as const)),
       );

@@ -49,11 +49,17 @@ export interface ProjectItem extends ItemFacts {
   readonly awaitedId?: string | undefined;
   /** Set for an unshared guideline from a file such as `AGENTS.md`. Most are of no use to other projects. */
   readonly isLocalGuideline?: boolean;
+  /** Set in a mirrored project, where an item is never `diverged`, `deleted` or `unmerged`. */
+  readonly isMirrored?: true;
 }
 
 /** Whether the queued version isn't the one in the file, because it came from another branch or a stash. */
 export const isQueuedFromElsewhere = ({ newerVersion }: ProjectItem): boolean =>
   newerVersion !== undefined && newerVersion.sequence === undefined;
+
+/** Whether the item differs from the hub's only in a way that the mirror settles after a merge, with nothing to do. */
+export const isLeftToMirror = ({ isMirrored, state }: Pick<ProjectItem, 'isMirrored' | 'state'>): boolean =>
+  isMirrored === true && (state === 'local' || state === 'edited' || state === 'retracted');
 
 /** Whether the user has to act on an item's state. A draft needs nothing, and `ctx review` lists colleagues' unmerged work. */
 export function isOwnBusiness({ state, draft, newerVersion, isColleagues }: ProjectItem): boolean {

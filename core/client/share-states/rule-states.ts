@@ -137,7 +137,8 @@ export async function readRuleStates(
     const [sharedText] = versions.slice(-1).map((version) => resolver.texts.getContent(version));
     const isDeletion = hasUnsharedEdit && !isWithheldRule(item);
     // The rule was deleted here, but sharing that would discard a teammate's newer version.
-    const isContested = state === 'shared' && ((await comparer.listTexts(item, [])) ?? []).length > 0;
+    const isContested =
+      state === 'shared' && !resolver.isMirrored && ((await comparer.listTexts(item, [])) ?? []).length > 0;
     const title = getTitle(sharedText ?? id);
     if (state === 'shared' && !isContested) states.delete(id);
     else states.set(id, { ...item, state: isContested ? 'deleted' : state, title, hasUnsharedEdit: isDeletion });

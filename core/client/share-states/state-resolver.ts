@@ -10,6 +10,7 @@ import { sha256Hex } from '../../machine/files/sha256';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { getTextAsShared, listForms } from '../project/legacy-text';
 import { Outbox } from '../outbox/outbox';
+import { isMirrored } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { EvidenceCache } from './evidence-cache';
 import { type ItemHistory, MergeLocator } from './merge-location';
@@ -62,6 +63,7 @@ export class StateResolver {
     private readonly rejections: readonly { readonly entry: PublishedEntry; readonly error: Error }[],
     private readonly comparer: ItemComparer,
     cacheName: string,
+    readonly isMirrored: boolean,
   ) {
     this.cache = new EvidenceCache(folder, cacheName);
     this.isOnDefaultBranch = lazy(() => isOnDefaultBranch(folder.project.root));
@@ -77,7 +79,15 @@ export class StateResolver {
   ): Promise<StateResolver> {
     const versions = differingItems.flatMap((item) => item.versions);
     const rejections = await new Outbox(folder).listRejected().catch(onHubError(() => []));
-    return new StateResolver(folder, await SharedTexts.load(folder, versions), rejections, comparer, cacheName);
+    const texts = await SharedTexts.load(folder, versions);
+    return new StateResolver(
+      folder,
+      texts,
+      rejections,
+      comparer,
+      cacheName,
+      await isMirrored(folder.project, folder.env),
+    );
   }
 
   /** Returns the state of an item for which {@link isUnchanged} is true. */
@@ -92,6 +102,8 @@ export class StateResolver {
     const isRetractedText = content !== undefined && wasRetracted(versions, sha256Hex(content));
     if (content !== undefined && !isRetractedText && this.comparer.isWithheld({ ...item, content }))
       return this.toItemState(item, IDENTICAL, 0, true);
+    if (this.isMirrored)
+      return this.toItemState(item, isRetractedText ? IDENTICAL : this.compareWithMirror(item), 0, isRetractedText);
     const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
     const mayBeOverdue = newest.entry !== undefined || Date.now() - sharedAtMs >= MERGE_WAIT_MS;
     const versionKeys = versions.map((version) => [version.id, version.redacted, version.entry !== undefined]);
@@ -118,6 +130,28 @@ export class StateResolver {
     return this.cache.save();
   }
 
+  /** In a mirrored project, the version that counts is the default branch's, so Git has nothing to add. */
+  private compareWithMirror(item: ItemFacts): Evidence {
+    const { content, versions } = item;
+    if (content === undefined) return { match: 'none', isBasedOnNewest: false };
+    const index = versions.findLastIndex(this.createMatcher({ ...item, content }));
+    if (index === -1) return { match: 'none', isBasedOnNewest: true };
+    const isOlder = index < this.texts.dropLastDrafts(versions).length - 1;
+    return { match: isOlder ? 'older' : 'newest', isBasedOnNewest: !isOlder, location: 'default branch' };
+  }
+
+  /** Creates a test for the versions that have the item's text, apart from formatting. */
+  private createMatcher(item: ItemFacts & { readonly content: string }): (version: EntryVersion) => boolean {
+    const sha256 = sha256Hex(item.content);
+    const plainTexts = listForms(item).map((text) => this.comparer.removeFormatting(text));
+    return (version) => {
+      const text = this.texts.getContent(version);
+      return (
+        version.sha256 === sha256 || (text !== undefined && plainTexts.includes(this.comparer.removeFormatting(text)))
+      );
+    };
+  }
+
   private async gatherEvidence(item: ItemFacts, mayBeOverdue: boolean): Promise<Evidence> {
     const { content, versions } = item;
     if (content === undefined) {
@@ -126,14 +160,7 @@ export class StateResolver {
       const location = mayBeUnmerged ? await this.locator.locateEntry(item) : undefined;
       return { match: 'none', isBasedOnNewest, location };
     }
-    const sha256 = sha256Hex(content);
-    const plainTexts = listForms({ ...item, content }).map((text) => this.comparer.removeFormatting(text));
-    const isMatch = (version: EntryVersion): boolean => {
-      const text = this.texts.getContent(version);
-      return (
-        version.sha256 === sha256 || (text !== undefined && plainTexts.includes(this.comparer.removeFormatting(text)))
-      );
-    };
+    const isMatch = this.createMatcher({ ...item, content });
     if (versions.slice(-1).some(isMatch)) return IDENTICAL;
     const isOlderVersion = versions.some(isMatch);
     if (!isOlderVersion && (await this.hasUnseenBase(item))) return { match: 'withheld', isBasedOnNewest: false };
@@ -192,6 +219,13 @@ export class StateResolver {
     );
   }
 
+  /** Whether only later drafts were retracted, so that readers still have the file's text. */
+  private isStillMirrored(item: ItemFacts): boolean {
+    if (!this.isMirrored) return false;
+    const sha256 = sha256Hex(getComparedText(item) ?? '');
+    return item.versions.some((version) => version.sha256 === sha256) && !wasRetracted(item.versions, sha256);
+  }
+
   private toItemState(item: ItemFacts, evidence: Evidence, waitedMs: number, isWithheld = false): ProjectItem {
     const { id, content, versions } = item;
     const newest = versions.at(-1);
@@ -201,7 +235,7 @@ export class StateResolver {
     );
     const newestFacts = newest && {
       isPending: newest.sequence === undefined,
-      isRetracted: newest.redacted === true || isWithheld,
+      isRetracted: (newest.redacted === true && !this.isStillMirrored(item)) || isWithheld,
       isFromThisFolder: isFromOwnFile(newest),
       waitedMs,
     };
@@ -216,6 +250,7 @@ export class StateResolver {
         isColleagues: getPersonName(client) !== getPersonName(this.texts.ownClient ?? ''),
         draft: meta?.draft,
       }),
+      ...(this.isMirrored && { isMirrored: true as const }),
       state,
       hasUnsharedEdit: evidence.match !== 'newest' && evidence.isBasedOnNewest && state !== 'behind',
       newerVersion:
@@ -223,7 +258,7 @@ export class StateResolver {
         toNewerVersion(
           newerVersion,
           this.texts.get(newerVersion),
-          newerVersion === newest ? evidence.location : undefined,
+          newerVersion === newest || this.isMirrored ? evidence.location : undefined,
         ),
       rejection: state === 'rejected' ? rejection?.error.message : undefined,
     };

@@ -53,6 +53,8 @@ export interface Connection extends Subscription {
   readonly semantic_machine?: string | undefined;
   /** Set if the hub last reported that it accepts drafts. */
   readonly drafts?: true | undefined;
+  /** Set if the hub last reported that the project is mirrored, so that everything shared from here is a draft. */
+  readonly mirrored?: true | undefined;
   /** Set if a linked worktree uses its main checkout's connection: the two projects' paths. Never stored. */
   readonly borrowed?: { readonly by: string; readonly from: string } | undefined;
 }
@@ -175,6 +177,10 @@ export async function usesRepositoryToken(paths: ProjectPaths, env: Env): Promis
   const connection = await readConnection(paths, env).catch(() => undefined);
   return connection !== undefined && connection.client === repositoryClientName(connection.project);
 }
+
+/** Whether the hub publishes this project from its repository, as of the last sync. */
+export const isMirrored = async (paths: ProjectPaths, env: Env): Promise<boolean> =>
+  (await readConnection(paths, env).catch(onHubError(() => undefined)))?.mirrored === true;
 
 export const LOST_KEY_REASON =
   'It was connected with a key that is not in ~/.ctx. Either another user connected it, or ~/.ctx was deleted along with any local hub, as happens when a dev container is rebuilt';

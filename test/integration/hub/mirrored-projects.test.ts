@@ -31,7 +31,7 @@ describe('a mirrored project on the hub', () => {
       /** Returns the mark that the hub reports for each entry. */
       publishMarks: async (...entries: PublishedEntry[]) =>
         (await publish(...entries)).map((result) => ('error' in result ? result.error.code : result.draft)),
-      readMirrors: () => use(({ hello }) => Promise.resolve(hello.mirrors ?? [])),
+      readMirrors: () => use(async (session) => (await session.status()).mirrors ?? []),
     };
   }
   const readMarks = (project: string) =>
@@ -68,7 +68,7 @@ describe('a mirrored project on the hub', () => {
     await publish(promotion('old', 'ctx-merge'));
     await setMirrored(hub, 'docs');
     const promotions = [promotion('old', 'ctx-merge'), promotion('a', 'ctx-merge'), promotion('b', 'ctx-accept')];
-    assert.deepEqual(await publishMarks(...promotions), [undefined, 'invalid', 'invalid']);
+    assert.deepEqual(await publishMarks(...promotions), [undefined, 'id_conflict', 'id_conflict']);
     assert.match(JSON.stringify(await publish(promotion('a', 'ctx-merge'))), /docs is mirrored.*once it is merged/);
   });
 
@@ -100,7 +100,7 @@ describe('a mirrored project on the hub', () => {
       (await readMirrors()).find(({ project }) => project === 'pay');
     const commit = 'a'.repeat(40);
     await reportPass(hub, 'pay', true, commit);
-    assert.deepEqual(await readPay(own), { project: 'pay', branch: 'main', commit, stale: false });
+    assert.deepEqual([(await readPay(own))?.commit, (await readPay(own))?.stale], [commit, false]);
     await reportPass(hub, 'pay', false);
     assert.deepEqual([(await readPay(own))?.commit, (await readPay(reader))?.stale], [commit, true]);
     assert.equal(await readPay(limited), undefined);
