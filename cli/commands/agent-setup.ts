@@ -92,9 +92,11 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
   // Uninstalling frees up lines for the index, and may remove an import of AGENTS.md that the index still needs.
   const affectsIndex = isInstall || (changes.length > 0 && containsRuleIndex(root));
   const shouldRefreshIndex = affectsIndex && !dryRun && hasRuleFiles(root);
-  const indexFiles = shouldRefreshIndex
-    ? await (await import('../agent-setup/rule-index')).refreshRuleIndex(root, io)
-    : [];
+  const refreshIndex = async (): Promise<readonly string[]> => {
+    const { changeRules, openRuleCheckout } = await import('../common/open-checkout');
+    return (await changeRules(await openRuleCheckout(paths, io), { kind: 'index' }, io)).files;
+  };
+  const indexFiles = shouldRefreshIndex ? await refreshIndex() : [];
   for (const { message } of problems) io.stderr(`ctx: ${sanitizeLine(message)}\n`);
   const warnings = [
     ...allChanges.flatMap(({ warning }) => warning ?? []),

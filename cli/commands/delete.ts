@@ -6,15 +6,9 @@ import type { ProgramIo } from '../../core/base/program-io';
 import type { ProjectItem } from '../../core/client/share-states/project-item';
 import { toShareFields } from '../../core/client/query/share-fields';
 import { getShareNote } from '../../core/entry/share-notes';
-import { removeDeletedRuleExceptions } from '../../core/client/follow/edit-rules';
-import { withRulesLock } from '../../core/client/follow/update-sources';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import { getEntryKind } from '../../core/entry/entry-kind';
-import { getRuleKey } from '../../core/entry/rule-id';
 import type { Prompter } from '../../core/machine/terminal/prompter';
-import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
-import { refreshRuleIndex } from '../agent-setup/rule-index';
 import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { createPrompter, type InputFlags } from '../common/prompts';
 import { offerToRestore } from '../common/restore-offer';
@@ -35,14 +29,6 @@ async function confirmLoss(item: ProjectItem, prompter: Prompter | undefined): P
   if (!(await prompter.confirm(`${warning} Delete it?`))) throw new HubError('usage', 'Nothing was deleted.');
 }
 
-/** Removes a deleted rule's exceptions and its line in the index. @returns the changed files */
-async function forgetRule(paths: ProjectPaths, { id }: ProjectItem, io: ProgramIo): Promise<readonly string[]> {
-  const hadExceptions = await withRulesLock(paths, () => removeDeletedRuleExceptions(paths.root, getRuleKey(id))).catch(
-    onHubError(({ message }) => createNoticePrinter(io)(message)),
-  );
-  return [...(hadExceptions === true ? [RULES_CONFIG_FILE] : []), ...(await refreshRuleIndex(paths.root, io))];
-}
-
 /** Retiring applies to the newest version, which the user may not have seen. */
 function warnAboutNewerVersion(item: ProjectItem, io: ProgramIo): void {
   const { summary } = getShareNote({ type: item.type, ...toShareFields(item) }) ?? {};
@@ -59,23 +45,24 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   const [{ id, location }, kind] = [item, getEntryKind(item)];
   const prompter = createPrompter(flags, io);
   const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
-  if (location === undefined) {
-    print("It isn't in this folder's files.");
-    if (isQueued || flags.share === true) await checkout.apply(plan);
-  } else {
-    if (canRetire) warnAboutNewerVersion(item, io);
-    if (!isInGit && flags.yes !== true) await confirmLoss(item, prompter);
-    await checkout.apply(plan);
-    print(`Deleted ${kind} from ${sanitizeLine(path.relative(io.cwd, location.file))}: ${sanitizeTitle(item.title)}`);
-    const updatedFiles = kind === 'rule' ? await forgetRule(checkout.paths, item, io) : [];
-    if (updatedFiles.length > 0) print(`Updated ${sanitizeLine(updatedFiles.join(', '))}`);
-  }
+  if (location !== undefined && canRetire) warnAboutNewerVersion(item, io);
+  if (location !== undefined && !isInGit && flags.yes !== true) await confirmLoss(item, prompter);
+  // A queued edit of a shared entry that has no file here is dropped only for a retirement.
+  const isApplied = location !== undefined || isQueued || flags.share === true;
+  const { files, warnings, retirement } = await checkout.delete(isApplied ? plan : { ...plan, steps: [] });
+  for (const warning of warnings) createNoticePrinter(io)(warning);
+  print(
+    location === undefined
+      ? "It isn't in this folder's files."
+      : `Deleted ${kind} from ${sanitizeLine(path.relative(io.cwd, location.file))}: ${sanitizeTitle(item.title)}`,
+  );
+  if (files.length > 0) print(`Updated ${sanitizeLine(files.join(', '))}`);
   if (isQueued) print('It was waiting in the outbox, and will not be sent.');
 
   const shouldRetire =
     canRetire && (flags.share === true || (await prompter?.confirm('Retire it for other projects too?')) === true);
   const outcome = shouldRetire
-    ? await checkout.change({ kind: 'share deletion', id }).then(
+    ? await checkout.apply(retirement).then(
         ({ outcomes }) => outcomes[0],
         onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })),
       )

@@ -11,14 +11,13 @@ import { formatRetractionAdvice } from '../../core/client/outbox/entry-versions'
 import { requireConnection } from '../../core/client/state/connection-file';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import type { Prompter } from '../../core/machine/terminal/prompter';
-import { refreshRuleIndex } from '../agent-setup/rule-index';
 import { editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
-import { addCommand, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
+import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { createPrompter, type InputFlags } from '../common/prompts';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
-import { reportHeld, reportShares, shareOutcomeToJson } from './share-report';
+import { reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
 import { SUMMARIES } from './summaries';
 
 interface EditFlags extends InputFlags {
@@ -58,6 +57,7 @@ async function shareEdit(
   await requireConnection(checkout.paths, io.env);
   await checkout.receive(REQUEST_TIMEOUT_MS);
   const result = await checkout.change({ kind: 'share', ids: [id], originalText: content });
+  reportSuperseded(result, io);
   reportHeld(result, io);
   return result.outcomes;
 }
@@ -88,7 +88,8 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
     prompter,
   );
   const isChanged = result !== undefined;
-  const updatedFiles = isChanged && kind === 'rule' ? await refreshRuleIndex(checkout.paths.root, io) : [];
+  const { files: updatedFiles = [], warnings = [] } = result?.steps[0]?.ruleUpdate ?? {};
+  for (const warning of warnings) createNoticePrinter(io)(warning);
   const savedItem = (await checkout.findItem(id)) ?? item;
   const title = sanitizeTitle(savedItem.title);
   const lines = [

@@ -20,7 +20,7 @@ import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
-import { type ImportResult, type ImportedEntry, importSources } from '../import/import-sources';
+import { type ImportResult, type ImportedEntry, previewImport } from '../../core/client/operations/import-entries';
 import { readSources } from '../import/read-sources';
 import { findImportedFiles, findSourceFiles, type SourceFile } from '../import/source-files';
 import { listStaleSources } from '../import/stale-imports';
@@ -34,7 +34,7 @@ import {
 } from '../common/output';
 import { openCommandCheckout } from '../common/open-checkout';
 import { type CommandContext, requireCurrentProject } from './command-context';
-import { printShareHint, reportHeld, reportShares, shareOutcomeToJson } from './share-report';
+import { printShareHint, reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 
 interface ImportFlags extends JsonFlag {
@@ -54,19 +54,20 @@ async function shareImportedEntries(
   isChangedOnly: boolean,
   io: ProgramIo,
 ) {
-  await checkout.receiveIfUnknown(entries.map(({ addedEntry }) => addedEntry.id));
-  const sourcesById = new Map<string, string>();
-  for (const { addedEntry, source } of entries) {
-    const { id, added, updated } = addedEntry;
-    // With --changed, the user hasn't asked about this record, so its conflict isn't an error.
-    if (!isChangedOnly || added || updated || (await checkout.findItem(id))?.state !== 'behind')
-      sourcesById.set(id, source);
-    else io.stderr(`${sanitizeLine(source)} is unchanged, and the hub has a newer version, so it wasn't shared.\n`);
-  }
+  const sourcesById = new Map(entries.map(({ addedEntry, source }) => [addedEntry.id, source]));
+  // With --changed, the user hasn't asked about an unchanged record, so its conflict isn't an error.
+  const optionalIds = new Set(
+    entries.flatMap(({ addedEntry: { id, added, updated } }) => (isChangedOnly && !added && !updated ? id : [])),
+  );
   const result = await checkout.change(
-    { kind: 'share', ids: [...sourcesById.keys()] },
+    { kind: 'share', ids: [...sourcesById.keys()], optionalIds },
     { timeoutMs: SHARE_TIMEOUT_MS },
   );
+  const plannedIds = new Set(result.steps.map(({ id }) => id));
+  for (const [id, source] of sourcesById)
+    if (!plannedIds.has(id))
+      io.stderr(`${sanitizeLine(source)} is unchanged, and the hub has a newer version, so it wasn't shared.\n`);
+  reportSuperseded(result, io);
   reportHeld(result, io);
   return result.steps.flatMap(({ id, outcome }): ShareOutcome | [] => {
     const source = sourcesById.get(id);
@@ -283,22 +284,21 @@ async function runImport(
   const options = { now: formatLocalDate(new Date()), dryRun, project, signal: io.signal };
   const history = await readImportHistory(paths);
   const files = await findFiles(paths, history, pathArguments, flags, io.cwd);
-  const parsedSources = await readSources(paths, files, options);
+  const input = { files, ...(await readSources(paths, files, options)) };
   const isDiscovery = pathArguments.length === 0 && flags.changed !== true;
   if (isDiscovery) {
-    const preview = await importSources(paths, files, parsedSources, history, { ...options, dryRun: true });
+    const preview = await previewImport(paths, input, options);
     if (!(await confirmImport(paths, preview, flags, io))) {
       if (flags.json === true) io.stdout(formatJsonResult(preview, true, {}));
       return;
     }
   }
-  // Read the history again, because it may have changed while the prompt was waiting.
-  const result = await importSources(paths, files, parsedSources, await readImportHistory(paths), options);
+  const checkout = await openCommandCheckout(paths, io);
+  const result = await (dryRun ? previewImport(paths, input, options) : checkout.import(input));
   if (!isDiscovery) printWarnings(result, flags.changed === true, io);
   if (flags.json !== true) printImportedEntries(result.entries, dryRun, io);
   const writtenFiles = dryRun ? [] : result.entries.map(({ addedEntry }) => addedEntry.file);
   await warnIfIgnored(paths, writtenFiles, io);
-  const checkout = await openCommandCheckout(paths, io);
   const outcomes =
     flags.share === true ? await shareImportedEntries(checkout, result.entries, flags.changed === true, io) : [];
   const shareFields = flags.share === true ? { shares: outcomes.map(shareOutcomeToJson) } : {};

@@ -2,10 +2,11 @@
  * Reports the outcome of sharing as text, JSON and an exit code. Exit code 75 means that an entry was saved but hasn't
  * been shared yet.
  */
+import path from 'node:path';
 import type { ChangeResult, ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { ERROR_CODE_INFO } from '../../core/base/errors';
-import { createNoticePrinter, sanitizeTitle } from '../common/output';
+import { createNoticePrinter, sanitizeLine, sanitizeTitle } from '../common/output';
 import type { ProgramIo } from '../../core/base/program-io';
 import { formatDraftNote } from '../../core/entry/stage-notes';
 
@@ -37,6 +38,16 @@ export async function printShareHint(checkout: Checkout, changedIds: readonly st
 /** Says which changes readers don't get yet. */
 export function reportHeld({ steps }: ChangeResult, io: ProgramIo): void {
   for (const { held } of steps) if (held !== undefined) createNoticePrinter(io)(held);
+}
+
+/** Says which files a share has changed, because the user has yet to commit them. */
+export function reportSuperseded({ steps }: ChangeResult, io: ProgramIo): void {
+  for (const { isChanged, title, location } of steps) {
+    if (!isChanged || location === undefined) continue;
+    io.stderr(
+      `Marked as superseded in ${sanitizeLine(path.relative(io.cwd, location.file))}: ${sanitizeTitle(title)}\n`,
+    );
+  }
 }
 
 /** Matches a user-chosen ID, as opposed to a hash or UUID. */

@@ -7,7 +7,7 @@ import { isCommittedAfter } from '../../core/client/share-states/version-base';
 import { readLastCommit } from '../../core/git/file-history';
 import { readVersions, type VersionIndex } from '../../core/client/outbox/entry-versions';
 import type { HubFolder } from '../../core/client/state/hub-folder';
-import type { ImportedEntry, ImportResult } from './import-sources';
+import type { ImportedEntry, ImportResult } from '../../core/client/operations/import-entries';
 import { reimport } from './stale-imports';
 
 /**
@@ -19,8 +19,7 @@ export async function refreshImports(
   folder: HubFolder,
   signal: AbortSignal,
 ): Promise<ImportResult> {
-  const result = await reimport(checkout.paths, false, signal, checkout.project);
-  checkout.reload();
+  const result = await reimport(checkout.paths, signal, checkout);
   const versions = await readVersions(folder);
   const updates = result.removedEntries
     .filter(({ id }) => versions.has(id))

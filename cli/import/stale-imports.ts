@@ -6,7 +6,8 @@ import { groupBy } from '../../core/base/group-by';
 import type { StaleSource } from '../../core/import/stale-source';
 import { formatLocalDate } from '../../core/markdown/draft';
 import { compareStrings } from '../../core/markdown/fields';
-import type { ImportResult } from './import-sources';
+import type { Checkout } from '../../core/client/operations/checkout';
+import type { ImportResult } from '../../core/client/operations/import-entries';
 
 const NOTHING_IMPORTED: ImportResult = {
   entries: [],
@@ -17,24 +18,23 @@ const NOTHING_IMPORTED: ImportResult = {
   quietItems: new Set(),
 };
 
-/** Imports again from the files that were imported before, and from new decision records next to them. */
-export async function reimport(
-  paths: ProjectPaths,
-  isDryRun: boolean,
-  signal: AbortSignal,
-  project?: string,
-): Promise<ImportResult> {
+/**
+ * Imports again from the files that were imported before, and from new decision records next to them.
+ * @param checkout without one, this is a dry run
+ */
+export async function reimport(paths: ProjectPaths, signal: AbortSignal, checkout?: Checkout): Promise<ImportResult> {
   const history = await readImportHistory(paths);
   if (history.size === 0) return NOTHING_IMPORTED;
   // The parsers are slow to load, and `ctx status` gets here in every project.
   const { findImportedFiles } = await import('./source-files');
   const { readSources } = await import('./read-sources');
-  const { importSources } = await import('./import-sources');
-  const options = { now: formatLocalDate(new Date()), dryRun: isDryRun, project, signal };
+  const isDryRun = checkout === undefined;
+  const options = { now: formatLocalDate(new Date()), dryRun: isDryRun, project: checkout?.project, signal };
   const files = await findImportedFiles(paths, history);
   // Dates aren't compared, so only entries that will be written need them.
-  const parsedSources = await readSources(paths, files, { ...options, skipCommitDates: isDryRun });
-  return importSources(paths, files, parsedSources, history, options);
+  const input = { files, ...(await readSources(paths, files, { ...options, skipCommitDates: isDryRun })) };
+  if (checkout !== undefined) return checkout.import(input);
+  return (await import('../../core/client/operations/import-entries')).previewImport(paths, input, options);
 }
 
 export function listStaleSources({ entries, removedEntries, conflicts }: ImportResult): readonly StaleSource[] {
@@ -61,7 +61,7 @@ export function listStaleSources({ entries, removedEntries, conflicts }: ImportR
 
 /** Checks the sources without writing anything. */
 export const findStaleSources = async (paths: ProjectPaths, signal: AbortSignal): Promise<readonly StaleSource[]> =>
-  listStaleSources(await reimport(paths, true, signal));
+  listStaleSources(await reimport(paths, signal));
 
 /**
  * Leaves out the entries that are behind the hub because the after-merge job has imported their changed source. That

@@ -20,9 +20,12 @@ export async function describeUnimportedThemes(paths: ProjectPaths, signal: Abor
     .map((source) => ({ source, file: path.join(paths.root, source), isNamed: false }));
   if (files.length === 0) return undefined;
   // The parsers are slow to load, and `ctx list` gets here in every project.
-  const [{ readSources }, { importSources }] = [await import('./read-sources'), await import('./import-sources')];
+  const [{ readSources }, { previewImport }] = [
+    await import('./read-sources'),
+    await import('../../core/client/operations/import-entries'),
+  ];
   const options = { now: formatLocalDate(new Date()), dryRun: true, skipCommitDates: true, signal };
-  const { entries } = await importSources(paths, files, await readSources(paths, files, options), history, options);
+  const { entries } = await previewImport(paths, { files, ...(await readSources(paths, files, options)) }, options);
   const newEntries = entries.filter(({ addedEntry }) => addedEntry.added);
   if (newEntries.length === 0) return undefined;
   const folders = THEME_FOLDERS.filter((folder) => newEntries.some(({ source }) => source.startsWith(`${folder}/`)));

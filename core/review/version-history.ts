@@ -57,20 +57,26 @@ function classifyEdit(version: Version, base: Version): Change {
   return baseStatus === 'past' ? 'restored' : 'accepted';
 }
 
-/** Finds the version that another was written on. Another branch's draft never counted, so nothing changed its text. */
-export function findBase(versions: readonly Version[], index = versions.length - 1): Version | undefined {
-  const branch = versions[index]?.meta?.draft;
-  for (let position = index - 1; position >= 0; position--) {
-    const earlier = versions[position];
-    if (earlier !== undefined && (!isDraft(earlier) || earlier.meta?.draft === branch)) return earlier;
-  }
-  return versions[index - 1];
+/** Lists the version that each one was written on. Another branch's draft never counted, so nothing changed its text. */
+export function listBaseVersions(versions: readonly Version[]): (Version | undefined)[] {
+  let lastFinal: Version | undefined;
+  const laterDrafts = new Map<string | undefined, Version>();
+  return versions.map((version, index) => {
+    const base = laterDrafts.get(version.meta?.draft) ?? lastFinal ?? versions[index - 1];
+    if (isDraft(version)) laterDrafts.set(version.meta?.draft, version);
+    else {
+      lastFinal = version;
+      laterDrafts.clear();
+    }
+    return base;
+  });
 }
 
 function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
+  const bases = listBaseVersions(versions);
   return versions.map((version, index) => {
     const { sequence, id, client = '', received_at = '', content, meta } = version;
-    const base = findBase(versions, index);
+    const base = bases[index];
     const header = { sequence, id, client, received_at, branch: meta?.draft };
     if (base === undefined) {
       const firstChange = fields.imported === true ? 'imported' : 'shared';

@@ -72,9 +72,9 @@ export async function deleteRule(app: App, argument: unknown): Promise<void> {
     ...(project === undefined ? [DELETE] : [DELETE_AND_SHARE, DELETE_HERE]),
   );
   if (choice === undefined) return;
-  for (const warning of await operations.call('delete', root, name, plan)) void showWarning(warning);
+  const { warnings, retirement } = await operations.call('delete', root, plan);
+  for (const warning of warnings) void showWarning(warning);
   await Promise.all([closeRulePages(rule), state.reload()]);
   showSuccess(`Deleted ${name}`);
-  if (project !== undefined && choice === DELETE_AND_SHARE)
-    await app.sharing.share(project, await app.rules.plan(root, { kind: 'share deletion', id }));
+  if (project !== undefined && choice === DELETE_AND_SHARE) await app.sharing.share(project, retirement);
 }

@@ -77,12 +77,9 @@ export async function deleteEntry({ projects, sharing }: App, { source, entry }:
   ];
   if (!(await showConfirmation(`Delete "${toPlainTitle(item.title)}"?`, detail.join(' '), 'Delete'))) return;
   // If the entry can't be retired, it has to keep its row, so that the user can try again.
-  if (canRetire) await checkout.plan({ kind: 'share deletion', id });
-  await checkout.apply(plan);
-  // Plan again, because the retirement must repeat the shared text, and not an edit that was still queued.
-  const { steps } = canRetire ? await checkout.plan({ kind: 'share deletion', id }) : { steps: [] };
-  const isRetiring = steps.some(({ version }) => version !== undefined);
-  const outcome = isRetiring ? await sharing.share(project, { steps }) : undefined;
+  const { retirement } = await checkout.delete(plan, { mustRetire: true });
+  const isRetiring = retirement.steps.some(({ version, refusal }) => (version ?? refusal) !== undefined);
+  const outcome = isRetiring ? await sharing.share(project, retirement) : undefined;
   await project.refreshShares();
   const isStillCurrent = isRetiring && (outcome === undefined || outcome.kind === 'refused');
   if (isStillCurrent)

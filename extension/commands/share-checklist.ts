@@ -7,9 +7,8 @@ import { groupBy } from '../../core/base/group-by';
 import { toExcerpt, toQuickPickText } from '../common/safe-text';
 import { showSuccess, showWarning } from '../common/vscode-helpers';
 import { showLocalEntry } from '../feed/entry-uri';
-import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
-import { retirePredecessors, saveContextFiles } from '../share/local-entry';
+import { saveContextFiles } from '../share/local-entry';
 import {
   type findUnsharedEntries,
   isEdit,
@@ -132,8 +131,6 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
 /** Asks again about an entry that changed while the checklist was open, because an agent or Git may have changed it. */
 async function sharePicked(app: App, project: Project, picked: readonly UnsharedEntry[]): Promise<void> {
   const { unchanged, changed } = matchPickedEntries(picked, (await loadShareable(app, project)).entries);
-  const newIds = unchanged.flatMap(({ id, versions }) => (versions.length === 0 ? id : []));
-  await retirePredecessors(project, await openEditorCheckout(project.paths), newIds);
   await app.sharing.share(
     project,
     await app.rules.plan(project.id, { kind: 'share', ids: unchanged.map(({ id }) => id) }),

@@ -21,7 +21,7 @@ import { openEditorCheckout } from '../project/open-checkout';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import { addCodeSelection, type CodeSelection } from '../share/code-selection';
-import { addLocally, retirePredecessors, saveAndFindEntry, saveContextFiles } from '../share/local-entry';
+import { addLocally, saveAndFindEntry, saveContextFiles } from '../share/local-entry';
 import type { Sharing } from '../share/sharing';
 import { catchEarlyTyping } from '../share/early-typing';
 import { insertTemplate, resumeTemplate } from '../share/insert-template';
@@ -259,7 +259,6 @@ async function shareLocalEntry(sharing: Sharing, project: Project, id: string, m
   const item = await checkout.findItem(id);
   const isNew = item?.versions.length === 0 && item.blocker === undefined;
   if (isNew && mayPrompt && !(await askForPredecessors(project, checkout, item))) return undefined;
-  if (isNew) await retirePredecessors(project, checkout, [id]);
   return sharing.share(project, await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true }));
 }
 

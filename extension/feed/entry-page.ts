@@ -6,7 +6,7 @@ import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import type { Lifecycle, Version } from '../../core/review/lifecycle';
 import { findReplacedReferences } from '../../core/review/references';
-import { buildVersionHistory, findBase, type VersionHistory } from '../../core/review/version-history';
+import { buildVersionHistory, listBaseVersions, type VersionHistory } from '../../core/review/version-history';
 import type { SavedShare } from '../language/share-states';
 import type { Project } from '../project/project';
 import { readCache, selectNewest } from '../project/read-cache';
@@ -83,6 +83,6 @@ export function findVersionChange({ versions }: Pick<SharedEntry, 'versions'>, i
   const after = versions[index];
   if (after === undefined) return undefined;
   const otherTexts = versions.slice(0, index).filter(({ content }) => content !== after.content);
-  const before = findBase([...otherTexts, after]);
+  const before = listBaseVersions([...otherTexts, after]).at(-1);
   return before && { before, after };
 }

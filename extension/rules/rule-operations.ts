@@ -7,30 +7,17 @@ import path from 'node:path';
 import type { CancellationToken } from 'vscode-languageserver';
 import { formatDraftProcedure } from '../../core/agent/draft-procedure';
 import { HubError } from '../../core/base/errors';
-import { syncRuleIndex } from '../../core/client/agent-files/write-rule-index';
 import { readRuleStates } from '../../core/client/share-states/rule-states';
 import { readRuleVersions } from '../../core/client/share-states/rule-versions';
-import { removeDeletedRuleExceptions, removeRuleExceptions, removeSource } from '../../core/client/follow/edit-rules';
-import {
-  listRuleOffers,
-  parseSourceArgument,
-  type RuleOffer,
-  writeFollowedSource,
-} from '../../core/client/follow/follow-source';
+import { listRuleOffers, parseSourceArgument, type RuleOffer } from '../../core/client/follow/follow-source';
 import type { FetchContext } from '../../core/client/follow/hub-source';
-import { reportAdoption } from '../../core/client/follow/report-adoption';
-import {
-  type PreparedUpdate,
-  prepareUpdate,
-  requireValidConfig,
-  withRulesLock,
-} from '../../core/client/follow/update-sources';
+import { type PreparedUpdate, prepareUpdate, requireValidConfig } from '../../core/client/follow/update-sources';
 import { readRetractedRules } from '../../core/client/follow/withdrawn-rules';
 import { findGuidelineSources } from '../../core/client/project/guideline-sources';
 import { projectPaths } from '../../core/client/project/project-directory';
 import type { Change, ChangeKind, Plan } from '../../core/client/operations/change';
-import type { PlanOf } from '../../core/client/operations/checkout';
-import { buildRuleFile, writeRuleFile } from '../../core/client/rules/create-rule';
+import type { Checkout, Deletion, PlanOf } from '../../core/client/operations/checkout';
+import { buildRuleFile } from '../../core/client/rules/create-rule';
 import type { ProjectRules } from '../../core/client/rules/load-rules';
 import { ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import { toRuleEntryId } from '../../core/entry/rule-id';
@@ -47,13 +34,12 @@ import { findRuleException, type RuleSet } from '../../core/rules/rule-set';
 import { formatCheckSummary } from '../../core/rules/formats/rule-summary';
 import type { SourceSettings } from '../../core/rules/following/source-update';
 import type { RuleAddress } from '../language/rule-links';
-import { changeRules } from '../language/rules/change-rules';
+import { changeRules, openRuleCheckout } from '../language/rules/change-rules';
 import { loadReadState } from '../feed/read-state';
 import { findEnclosingProjects } from '../language/rules/document-projects';
 import { findRuleMatches, type MatchList } from '../language/rules/rule-matches';
 import type { WatchedProjects } from '../language/rules/watched-projects';
 import type { SavedShares } from '../language/share-states';
-import { openEditorCheckout } from '../project/open-checkout';
 import { toSavedShares } from '../project/read-share-states';
 import { findUnsharedEntries, type UnsharedEntry } from '../share/unshared-entries';
 import type {
@@ -266,26 +252,18 @@ export class RuleOperations {
     { id, source }: Pick<PendingUpdate, 'id' | 'source'>,
     only?: readonly string[],
   ): Promise<boolean> {
-    return withRulesLock(projectPaths(root), async () => {
-      const fetchedUpdate = this.fetchedUpdates.get(path.join(root, getFollowedFile(source)));
-      if (
-        fetchedUpdate?.id !== id ||
-        fetchedUpdate.fingerprint !== computeFingerprint(root, requireValidConfig(root), source)
-      )
-        return false;
-      await writeFollowedSource(
-        root,
-        only === undefined ? fetchedUpdate.update : selectRules(fetchedUpdate.update, only),
-      );
-      return true;
-    });
+    const fetchedUpdate = this.fetchedUpdates.get(path.join(root, getFollowedFile(source)));
+    if (fetchedUpdate?.id !== id) return false;
+    const update = only === undefined ? fetchedUpdate.update : selectRules(fetchedUpdate.update, only);
+    const isStale = (): boolean =>
+      fetchedUpdate.fingerprint !== computeFingerprint(root, requireValidConfig(root), source);
+    return (await (await this.open(root)).changeRules({ kind: 'follow', update, isStale })).isChanged;
   }
 
   /** Writes a rule, under an unused name that is derived from its title. @returns the file's absolute path */
   async create(root: string, definition: RuleDefinition): Promise<string> {
-    const existingRules = this.getRules(root);
-    const { rule, text } = buildRuleFile(chooseRuleName(root, existingRules, definition), definition);
-    await writeRuleFile(root, rule, text, existingRules);
+    const { rule, text } = buildRuleFile(chooseRuleName(root, this.getRules(root), definition), definition);
+    await (await this.open(root)).changeRules({ kind: 'add', rule, text });
     return path.join(root, rule.file);
   }
 
@@ -294,30 +272,29 @@ export class RuleOperations {
     // A file outside the workspace has rule pages too, even in a trusted window.
     if (!this.context.trusts(root))
       throw new HubError('forbidden', "To turn on a rule, open its project's folder and trust it.");
-    return changeRules(this.getContext(root), () => removeRuleExceptions(root, id));
+    return changeRules(this.getContext(root), { kind: 'turn on', rule: id });
   }
 
   /** Plans a change that involves rules. The extension applies the plan, unless it deletes a rule. */
   async plan<K extends ChangeKind>(root: string, change: Change<K>): Promise<PlanOf<K>> {
-    return (await openEditorCheckout(projectPaths(root), this.context.env)).plan(change);
+    return (await this.open(root)).plan(change);
   }
 
-  /** Applies the plan to delete a rule, and deletes the rule's exceptions. @returns warnings for the user */
-  delete(root: string, name: string, plan: Plan): Promise<string[]> {
-    return changeRules(this.getContext(root), async () => {
-      await (await openEditorCheckout(projectPaths(root), this.context.env)).apply(plan);
-      await removeDeletedRuleExceptions(root, name);
-    });
+  /** Deletes a rule and its exceptions. */
+  async delete(root: string, plan: PlanOf<'delete'>): Promise<Deletion> {
+    const checkout = await this.open(root);
+    const deletion = await checkout.delete(plan);
+    return { ...deletion, warnings: [...deletion.warnings, ...(await checkout.reportAdoption())] };
   }
 
   /** @returns warnings for the user */
   unfollow(root: string, source: string): Promise<string[]> {
-    return changeRules(this.getContext(root), () => removeSource(root, source));
+    return changeRules(this.getContext(root), { kind: 'unfollow', source });
   }
 
   /** Regenerates the rule index in `AGENTS.md`. @returns warnings for the user */
   async updateIndex(root: string): Promise<readonly string[]> {
-    return (await withRulesLock(projectPaths(root), () => syncRuleIndex(root, this.context.env))).warnings;
+    return (await (await this.open(root)).changeRules({ kind: 'index' })).warnings;
   }
 
   /**
@@ -328,17 +305,14 @@ export class RuleOperations {
     if (!this.getRules(root).localRules.some((rule) => rule.name === name)) {
       throw new HubError('bad_data', `"${name}" is no longer a valid rule. Fix its file, then share it again.`);
     }
-    const [checkout, id] = [
-      await openEditorCheckout(projectPaths(root), this.context.env),
-      toRuleEntryId(name, sha256Hex),
-    ];
+    const [checkout, id] = [await this.open(root), toRuleEntryId(name, sha256Hex)];
     const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true });
     return { plan, previous: (await checkout.findItem(id))?.versions.at(-1)?.entry?.content };
   }
 
   /** Tells the hub which versions the project has pinned. @returns notices for the user */
-  reportAdoption(root: string): Promise<readonly string[]> {
-    return reportAdoption(this.getContext(root));
+  async reportAdoption(root: string): Promise<readonly string[]> {
+    return (await this.open(root)).reportAdoption();
   }
 
   /** Leaves out a convention that was never shared and has become a rule, which would otherwise be listed twice. */
@@ -389,6 +363,10 @@ export class RuleOperations {
 
   private getHubFolder(root: string): HubFolder {
     return ensureHubFolder(projectPaths(root), this.context.env);
+  }
+
+  private open(root: string): Promise<Checkout> {
+    return openRuleCheckout(this.getContext(root));
   }
 
   private getContext(root: string): FetchContext {

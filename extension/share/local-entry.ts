@@ -2,7 +2,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { describeConflict } from '../../core/client/project/local-entries';
-import { type EntryUpdate, requireAddedEntry } from '../../core/client/operations/change';
+import { requireAddedEntry } from '../../core/client/operations/change';
 import type { ContextEntry } from '../../core/markdown/model';
 import { parseContext } from '../../core/markdown/parse';
 import type { EntryType, StoredEntry } from '../../core/entry/entry';
@@ -10,9 +10,6 @@ import { saveDocument } from '../common/save-document';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
-import type { Checkout } from '../../core/client/operations/checkout';
-import { getEntryStatus } from '../../core/entry/status';
-import { findReplacedReferences } from '../../core/review/references';
 
 /** Saves the unsaved edits in a project's `.context` folder. */
 export async function saveContextFiles({ paths }: Project): Promise<void> {
@@ -38,31 +35,6 @@ export async function addLocally(
   );
   void showIgnoredWarning(project.paths, [file]);
   return id;
-}
-
-/**
- * Marks the entries that new ones replace as superseded in their files, as adding a replacement does. The retirements
- * are then shared together with the new entries.
- */
-export async function retirePredecessors(
-  project: Project,
-  checkout: Checkout,
-  newIds: readonly string[],
-): Promise<void> {
-  // A proposal replaces nothing until it is accepted.
-  const currentEntries = (await checkout.listEntries()).filter(({ entry }) => getEntryStatus(entry) === 'holds');
-  const updates: EntryUpdate[] = [];
-  for (const { id, entry } of currentEntries.filter((candidate) => newIds.includes(candidate.id))) {
-    for (const reference of findReplacedReferences(entry.content).filter(({ origin }) => origin === undefined)) {
-      const old = await checkout.findItem(reference.id);
-      if (old !== undefined && old.id !== id && currentEntries.some((candidate) => candidate.id === old.id))
-        updates.push({ id: old.id, verdict: { kind: 'retire', by: { id } } });
-    }
-  }
-  if (updates.length === 0) return;
-  await saveContextFiles(project);
-  checkout.reload();
-  await checkout.change({ kind: 'update', updates, isLocal: true });
 }
 
 /** Saves any unsaved edits to the file that a new entry goes into, to avoid a conflict. */

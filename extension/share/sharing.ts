@@ -14,6 +14,7 @@ import type { HubService } from '../hub/hub-service';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { showFollowUpOffers } from './follow-up-offers';
+import { saveContextFiles } from './local-entry';
 import type { WorkspaceProjects } from '../project/projects';
 import { type ConnectionInfo, isLocalHubStopped } from '../project/connection-status';
 import {
@@ -119,7 +120,7 @@ export class Sharing {
   }
 
   /**
-   * Applies a plan that only sends, in one request, and reports the result in one message.
+   * Applies a plan to share, in one request, and reports the result in one message.
    * @returns the outcome of the first step, or `undefined` if the project isn't connected or the user canceled
    */
   async share(project: Project, plan: Plan): Promise<ShareOutcome | undefined> {
@@ -132,6 +133,8 @@ export class Sharing {
     if (plan.steps.length === 0 || !(await this.confirmHub(project, connection))) return undefined;
     const isBulk = plan.steps.length > 1;
     const ask = (question: Question, step: Step): Promise<boolean> => confirmStep(project, question, step, isBulk);
+    // Sharing a replacement marks its predecessor, whose file may have unsaved changes.
+    if (plan.steps.some(({ edit }) => edit !== undefined)) await saveContextFiles(project);
     const checkout = await openEditorCheckout(project.paths);
     const result = await vscode.window.withProgress(
       { location: vscode.ProgressLocation.Window, title: 'Sharing' },

@@ -84,7 +84,7 @@ function crossesRuntime(file: string, target: string): boolean {
 
 /** What queues, sends or builds a version, or marks an entry on the hub. */
 const WRITE_PATH =
-  /^core\/client\/(?:outbox\/(?!(?:outbox-view|entry-versions|share-ledger)$)|operations\/(?:plan-|share-rules|edit-files|withdraw-|queue-and-send|flag-and-retract))/;
+  /^core\/client\/(?:follow\/report-adoption|outbox\/(?!(?:outbox-view|entry-versions|share-ledger)$)|operations\/(?:plan-|share-rules|edit-files|withdraw-|queue-and-send|flag-and-retract))/;
 
 /** Whether the CLI, the MCP server or the editor would go around `Checkout`. */
 const bypassesOperations = (file: string, target: string): boolean =>
@@ -179,6 +179,21 @@ describe('layers', () => {
     assert.deepEqual(
       listUsers(/\.(?:publish|mark)\(/).filter((file) => !inside(file, 'core')),
       [],
+    );
+  });
+
+  it('no surface calls a function that writes an entry or rule, or that sequences a change itself', () => {
+    const writers =
+      /(?<![.\w])(?:addEntr(?:y|ies)|updateContextFiles|updateLocalEntry|importSources|writeImportHistory|writeRuleFile|withRulesLock|prepareConfigEdit|(?:add|remove|removeDeleted)RuleExceptions?|removeSource|writeFollowedSource|writeUpdates|removeFollowedFiles|syncRuleIndex)\b/;
+    const surfaces = listSourceFiles().filter((file) => inside(file, 'cli') || inside(file, 'extension'));
+    assert.deepEqual(
+      surfaces.flatMap((file) => writers.exec(read(file))?.map((name) => `${file} uses ${name}`) ?? []),
+      [],
+    );
+    // Only "Needs you" retires an entry that was deleted by hand. After ctx deletes one, `Checkout.delete` plans that.
+    assert.deepEqual(
+      surfaces.filter((file) => read(file).includes("'share deletion'")),
+      ['extension/commands/resolve-entry.ts'],
     );
   });
 

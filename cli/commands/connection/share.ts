@@ -40,7 +40,14 @@ import { readImportEvidence, refreshImports } from '../../import/merged-imports'
 import { findStaleSources, listStaleSources } from '../../import/stale-imports';
 import type { CommandContext } from '../command-context';
 import { findOwnId, openCurrentCheckout } from '../own-item';
-import { formatMergedDrafts, reportHeld, reportShares, getShareExitCode, shareOutcomeToJson } from '../share-report';
+import {
+  formatMergedDrafts,
+  reportHeld,
+  reportShares,
+  reportSuperseded,
+  getShareExitCode,
+  shareOutcomeToJson,
+} from '../share-report';
 import {
   changesToJson,
   formatChangeLines,
@@ -288,7 +295,6 @@ async function shareById(reference: string, context: ShareContext): Promise<numb
       'usage',
       `"${sanitizeLine(reference)}" is not a valid entry ID. Use up to 128 characters from A-Z a-z 0-9 . _ : -`,
     );
-  await checkout.receiveIfUnknown([id]);
   const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true, shouldReplace });
   const { title = '', question, refusal } = plan.steps[0] ?? {};
   const prompt = `"${sanitizeTitle(title)}" was retracted, maybe because of a secret. Is your text safe to share?`;
@@ -320,6 +326,7 @@ async function sendAndPrintOutcomes(plan: Plan, context: ShareContext, jsonField
     ? sendInBulk(plan, context)
     : checkout.apply(plan, { ask: createAnswers(flags) }));
   const { outcomes } = result;
+  reportSuperseded(result, io);
   if (flags.json !== true) reportShares(outcomes, io);
   else io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...jsonFields }));
   reportHeld(result, io);

@@ -44,7 +44,7 @@ import {
 import { collectNews, formatNews, newsToJson } from './status-news';
 import { formatSubscription } from './subscription';
 import { SUMMARIES } from '../summaries';
-import { type DraftEntry, listDrafts } from '../../../core/client/share-states/drafts';
+import { type DraftEntry, listDrafts, omitIdleDrafts } from '../../../core/client/share-states/drafts';
 import { isOwnBusiness } from '../../../core/client/share-states/project-item';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
 import { readVersions } from '../../../core/client/outbox/entry-versions';
@@ -92,8 +92,9 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
     );
     return newest === undefined ? [] : { ...entry, newest, title: getTitle(newest.content) };
   };
+  const drafts = await listDrafts(folder, connection.project, await readVersions(folder));
   return {
-    drafts: (await listDrafts(folder, connection.project, await readVersions(folder))).flatMap(toOwnDraft),
+    drafts: (await omitIdleDrafts(folder, drafts)).flatMap(toOwnDraft),
     connection,
     cursor,
     hub,

@@ -1,16 +1,12 @@
 /** Implements `ctx rules off` and `ctx rules on`. */
 import { HubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
-import { addRuleException, removeRuleExceptions } from '../../../core/client/follow/edit-rules';
-import { reportAdoption } from '../../../core/client/follow/report-adoption';
-import { withRulesLock } from '../../../core/client/follow/update-sources';
 import { formatLocalDay } from '../../../core/markdown/draft';
 import { isExceptionDate } from '../../../core/rules/formats/config';
 import { splitGlobList } from '../../../core/rules/patterns/globs';
-import { RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
 import { type JsonFlag, printResult } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
-import { refreshRuleIndex } from '../../agent-setup/rule-index';
+import { changeRules, openRuleCheckout } from '../../common/open-checkout';
 import { toRuleReference } from './rule-identifier';
 import { printWarnings, toSafeLines } from './safe-lines';
 
@@ -31,15 +27,12 @@ function validateException(reason: string, { path: globs = [], until }: OffOptio
 
 export async function turnRuleOff(argument: string, reason: string, options: OffOptions, context: CommandContext) {
   validateException(reason, options);
-  const project = requireCurrentProject(context);
-  const { root } = project;
+  const checkout = await openRuleCheckout(requireCurrentProject(context), context.io);
   const reference = await toRuleReference(argument, context);
   const { until } = options;
   const paths = (options.path ?? []).flatMap(splitGlobList);
-  const { rule: ruleId, files } = await withRulesLock(project, async () => {
-    const rule = await addRuleException(root, reference, { reason, paths, until });
-    return { rule, files: [RULES_CONFIG_FILE, ...(await refreshRuleIndex(root, context.io))] };
-  });
+  const change = { kind: 'turn off', rule: reference, reason, paths, until } as const;
+  const { rule: ruleId = reference, files } = await changeRules(checkout, change, context.io);
   const scopeText = `${paths.length === 0 ? '' : ` for ${paths.join(', ')}`}${until === undefined ? '' : ` until ${until}`}`;
   const lines = [`Turned off ${ruleId}${scopeText}`, `Updated ${files.join(', ')}`];
   printResult(
@@ -49,26 +42,21 @@ export async function turnRuleOff(argument: string, reason: string, options: Off
     { rule: ruleId, reason, paths, until: until ?? null, files },
     toSafeLines(lines),
   );
-  printWarnings(context.io, await reportAdoption({ paths: project, env: context.io.env, signal: context.io.signal }));
+  printWarnings(context.io, await checkout.reportAdoption());
 }
 
 export async function turnRuleOn(argument: string, options: JsonFlag, context: CommandContext): Promise<void> {
-  const project = requireCurrentProject(context);
-  const { root } = project;
+  const checkout = await openRuleCheckout(requireCurrentProject(context), context.io);
   const reference = await toRuleReference(argument, context);
-  const result = await withRulesLock(project, async () => {
-    const { rule, removed } = await removeRuleExceptions(root, reference);
-    const files = removed === 0 ? [] : [RULES_CONFIG_FILE, ...(await refreshRuleIndex(root, context.io))];
-    return { rule, removed, files };
-  });
-  const { rule, removed: removedCount, files } = result;
+  const result = await changeRules(checkout, { kind: 'turn on', rule: reference }, context.io);
+  const { rule = reference, removedCount = 0, files } = result;
   const lines = [`Removed ${pluralize(removedCount, 'exception')} for ${rule}`, `Updated ${files.join(', ')}`];
   printResult(
     options,
     context.io,
     'rule_on',
-    result,
+    { rule, removed: removedCount, files },
     toSafeLines(removedCount === 0 ? [`${rule} is already on`] : lines),
   );
-  printWarnings(context.io, await reportAdoption({ paths: project, env: context.io.env, signal: context.io.signal }));
+  printWarnings(context.io, await checkout.reportAdoption());
 }

@@ -1,24 +1,19 @@
 /** Implements `ctx rules follow`, `unfollow` and `update`. */
 import { HubError, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
-import { removeSource, requireSource } from '../../../core/client/follow/edit-rules';
+import { requireSource } from '../../../core/client/follow/edit-rules';
 import {
   findReplacedSource,
   listRuleOffers,
   parseSourceArgument,
   type SourceOptions,
-  writeFollowedSource,
 } from '../../../core/client/follow/follow-source';
 import type { FetchContext } from '../../../core/client/follow/hub-source';
-import { reportAdoption } from '../../../core/client/follow/report-adoption';
 import {
   listChangedPinnedFiles,
   type PreparedUpdate,
   prepareUpdate,
-  removeFollowedFiles,
   requireValidConfig,
-  withRulesLock,
-  writeUpdates,
 } from '../../../core/client/follow/update-sources';
 import { listUnfollowedFiles } from '../../../core/client/rules/followed-rules';
 import { listStaleGeneratedFiles } from '../../../core/client/rules/instruction-source';
@@ -29,7 +24,7 @@ import { getFollowedFile } from '../../../core/rules/formats/followed-file';
 import { RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
 import type { SourceSettings } from '../../../core/rules/following/source-update';
 import { updateRuleIndex } from '../../../core/client/agent-files/write-rule-index';
-import { refreshRuleIndex } from '../../agent-setup/rule-index';
+import { changeRules, openRuleCheckout } from '../../common/open-checkout';
 import { type JsonFlag, printResult } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { toSafeLines, printWarnings } from './safe-lines';
@@ -112,15 +107,13 @@ export async function followSource(argument: string, options: FollowOptions, con
     printWarnings(io, listUpdateWarnings(update));
     return (await import('./try')).printDryRun(rules, options, context);
   }
-  const files = await withRulesLock(fetchContext.paths, async () => [
-    ...(await writeFollowedSource(root, update)),
-    ...(await refreshRuleIndex(root, io)),
-  ]);
+  const checkout = await openRuleCheckout(fetchContext.paths, io);
+  const { files } = await changeRules(checkout, { kind: 'follow', update }, io);
   const lines = [...formatUpdate(update), ...formatWrittenFiles(files)];
   printResult(options, io, 'rules_followed', { source: toUpdateJson(update), files }, toSafeLines(lines));
   printWarnings(io, [...listUpdateWarnings(update), ...listRuleSetWarnings(root)]);
   await warnIfIgnored(fetchContext.paths, [RULES_CONFIG_FILE, getFollowedFile(source.name)], io);
-  printWarnings(io, await reportAdoption(fetchContext));
+  printWarnings(io, await checkout.reportAdoption());
 }
 
 export async function unfollowSource(name: string, options: JsonFlag, context: CommandContext): Promise<void> {
@@ -128,10 +121,8 @@ export async function unfollowSource(name: string, options: JsonFlag, context: C
   const paths = requireCurrentProject(context);
   const { root } = paths;
   const sourceName = requireSource(requireValidConfig(root), name).name;
-  const files = await withRulesLock(paths, async () => {
-    await removeSource(root, sourceName);
-    return [RULES_CONFIG_FILE, getFollowedFile(sourceName), ...(await refreshRuleIndex(root, io))];
-  });
+  const checkout = await openRuleCheckout(paths, io);
+  const { files } = await changeRules(checkout, { kind: 'unfollow', source: sourceName }, io);
   printResult(
     options,
     io,
@@ -139,7 +130,7 @@ export async function unfollowSource(name: string, options: JsonFlag, context: C
     { source: sourceName, files },
     toSafeLines([`Stopped following ${sourceName}`, ...formatWrittenFiles(files)]),
   );
-  printWarnings(io, await reportAdoption(toFetchContext(context)));
+  printWarnings(io, await checkout.reportAdoption());
 }
 
 /** Fetches the sources a few at a time, and reports every source that failed. */
@@ -178,19 +169,15 @@ export async function applySourceUpdates(
   const selectedSources =
     names.length === 0 ? config.sources : [...new Set(names.map((name) => requireSource(config, name)))];
   const updates = isOffline ? [] : await prepareAllUpdates(selectedSources, fetchContext);
+  if (!isCheckOnly) {
+    const checkout = await openRuleCheckout(fetchContext.paths, io);
+    const { files, problems = [] } = await checkout.changeRules({ kind: 'update', updates });
+    return { updates, files, problems };
+  }
   const pinnedFiles = listChangedPinnedFiles(updates);
-  const applyUpdates = async () => {
-    const unfollowedFiles = listUnfollowedFiles(root, requireValidConfig(root));
-    if (!isCheckOnly) await writeUpdates(root, updates).then(() => removeFollowedFiles(root, unfollowedFiles));
-    // The index is built from the pinned files, so it can't be checked while those files are out of date.
-    const indexUpdate =
-      isCheckOnly && pinnedFiles.length > 0 ? undefined : await updateRuleIndex(root, io.env, isCheckOnly);
-    return {
-      files: [...pinnedFiles, ...unfollowedFiles, ...(indexUpdate?.files ?? [])],
-      problems: indexUpdate?.problems ?? [],
-    };
-  };
-  return { updates, ...(await (isCheckOnly ? applyUpdates() : withRulesLock(fetchContext.paths, applyUpdates))) };
+  // The index is built from the pinned files, so it can't be checked while those files are out of date.
+  const { files = [], problems = [] } = pinnedFiles.length > 0 ? {} : await updateRuleIndex(root, io.env, true);
+  return { updates, files: [...pinnedFiles, ...listUnfollowedFiles(root, config), ...files], problems };
 }
 
 /** Prints the warnings, and tells the sources' owners what the project follows. @throws HubError the first problem */
@@ -207,7 +194,8 @@ export async function finishUpdate(
     ...listRuleSetWarnings(root),
     ...listStaleGeneratedFiles(root),
   ]);
-  if (options.check !== true && options.offline !== true) printWarnings(io, await reportAdoption(fetchContext));
+  if (options.check !== true && options.offline !== true)
+    printWarnings(io, await (await openRuleCheckout(fetchContext.paths, io)).reportAdoption());
   if (result.problems[0] !== undefined) throw result.problems[0];
 }
 

@@ -67,11 +67,11 @@ export interface ChangeArguments {
   readonly restore: { readonly replacementIds: readonly string[]; readonly isLocal?: boolean };
   /** Writes a warning for readers into each shared entry that mentions deleted code. */
   readonly warn: object;
-  /** Removes an item from the files, and drops what it has queued. */
+  /** Removes an item from the files, and drops what it has queued. `Checkout.delete` applies its plan. */
   readonly delete: { readonly id: string };
   /** Drops the versions that an item has queued. */
   readonly withdraw: { readonly id: string };
-  /** Sends the whole text of items. */
+  /** Sends the whole text of items, and retires the entries that they now replace. */
   readonly share: {
     readonly ids: readonly string[];
     /** Whether the user picked the item in order to share it, which its author may do even after a retraction. */
@@ -82,6 +82,8 @@ export interface ChangeArguments {
     readonly isAddition?: boolean;
     /** The text before the edit, if ctx made the edit itself. */
     readonly originalText?: string | undefined;
+    /** The items that the user hasn't asked about. They get no step if they are only behind the hub. */
+    readonly optionalIds?: ReadonlySet<string> | undefined;
   };
   /** Sends all edits. @param kinds sends only these kinds, including items that were never shared */
   readonly 'share edits': { readonly kinds?: readonly EntryKind[] | undefined };
@@ -180,6 +182,8 @@ export interface StepResult extends Step {
   readonly isChanged: boolean;
   readonly added?: AddedEntry | undefined;
   readonly wasWithdrawn?: boolean;
+  /** What else was written because a rule's file has changed. */
+  readonly ruleUpdate?: { readonly files: readonly string[]; readonly warnings: readonly string[] };
   /** Undefined if nothing was to be sent, or the user declined. */
   readonly outcome?: ShareOutcome | undefined;
 }

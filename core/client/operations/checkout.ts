@@ -19,8 +19,10 @@ import type { ProjectPaths } from '../project/project-directory';
 import type { ProjectEntry } from '../query/load-entries';
 import { readProjectName } from '../state/connection-file';
 import type { Change, ChangeKind, ChangeResult, Plan, Policy, ShareOutcome, StepResult } from './change';
+import type { RuleChange, RuleChangeResult } from './change-rules';
 import { assertUnambiguous, editFiles } from './edit-files';
 import type { Identity } from './identify';
+import type { ImportInput, ImportResult } from './import-entries';
 import { type CheckoutOptions, LoadedProject } from './loaded-project';
 import type { SendOptions } from './send-steps';
 import type { EntryReference } from '../../review/references';
@@ -42,8 +44,8 @@ const PLANNERS = {
     const { type, title } = await loaded.requireItem(id);
     return { steps: [{ id, type, title, withdrawal: 'edited' }] };
   },
-  share: async (loaded, change) => (await import('./plan-share')).planShare(loaded, change),
-  'share edits': async (loaded, change) => (await import('./plan-share')).planEditShare(loaded, change),
+  share: async (...args) => (await import('./plan-share')).planShare(...args),
+  'share edits': async (...args) => (await import('./plan-share')).planEditShare(...args),
   'share merged': async (loaded, change) => (await import('./plan-merge')).planMergeShare(loaded, change),
   'share deletion': async (loaded, change) => (await import('./plan-unfiled')).planDeletionShare(loaded, change),
   publish: async (_, change) => (await import('./plan-share')).planPublication(change),
@@ -51,6 +53,12 @@ const PLANNERS = {
 } satisfies { readonly [K in ChangeKind]: Planner<K> };
 
 export type PlanOf<K extends ChangeKind> = Awaited<ReturnType<(typeof PLANNERS)[K]>>;
+
+/** Plain data, like a plan. */
+export interface Deletion extends Pick<RuleChangeResult, 'files' | 'warnings'> {
+  /** Has nothing to send if readers don't see the item as current, or already have its retirement as a draft. */
+  readonly retirement: Plan;
+}
 
 /** Short, because the user is waiting for the editor or the first question. */
 const LOOKUP_TIMEOUT_MS = 1_000;
@@ -78,13 +86,6 @@ export class Checkout {
     const { loaded, isCurrent } = await this.loaded.receive(timeoutMs);
     [this.loaded, this.hasReceived] = [loaded, true];
     return isCurrent;
-  }
-
-  /** Git may have brought entries that a teammate has shared since the last sync. The hub would reject them as new. */
-  async receiveIfUnknown(ids: readonly string[]): Promise<void> {
-    if (this.hasReceived || findRepositoryRoot(this.paths.root) === undefined) return;
-    const versions = await this.loaded.readVersions();
-    if (!ids.every((id) => versions.has(id))) await this.receive();
   }
 
   /** Call this after something else has changed the files. */
@@ -147,8 +148,9 @@ export class Checkout {
     return findFlaggedEdits(this.paths, this.loaded.options.env, outcomes, () => this.receive());
   }
 
-  /** Decides what a change would do. Writes and sends nothing. */
+  /** Decides what a change would do. Changes no entry, and sends nothing. */
   async plan<K extends ChangeKind>(change: Change<K>): Promise<PlanOf<K>> {
+    await this.receiveIfUnknown(change as Change);
     const { loaded } = this;
     const plan = (await (PLANNERS[change.kind] as Planner<K>)(loaded, change, this.policy)) as PlanOf<K>;
     const hasVersions = plan.steps.some(({ version }) => version !== undefined);
@@ -183,6 +185,42 @@ export class Checkout {
       );
       if (result !== undefined) return result;
     }
+  }
+
+  /**
+   * Deletes an item, and plans its retirement for readers. The caller applies that plan if the user agrees.
+   * @param mustRetire fails before deleting anything if the retirement can't be planned
+   */
+  async delete(plan: PlanOf<'delete'>, { mustRetire = false } = {}): Promise<Deletion> {
+    const { id, type, title } = plan.item;
+    const planRetirement = async (): Promise<Plan> =>
+      plan.canRetire ? this.plan({ kind: 'share deletion', id }) : { steps: [] };
+    if (mustRetire) await planRetirement();
+    const { files = [], warnings = [] } = (await this.apply(plan)).steps[0]?.ruleUpdate ?? {};
+    // Only now does the retirement repeat the shared text, and not an edit that was still queued.
+    const retirement = await planRetirement().catch(
+      onHubError(({ code, message }) => ({ steps: [{ id, type, title, refusal: { code, problem: message } }] })),
+    );
+    return { files, warnings, retirement };
+  }
+
+  /** Adds and updates the entries that other files contain. Sharing them is a change of its own. */
+  async import(input: ImportInput): Promise<ImportResult> {
+    const { signal } = this.loaded.options;
+    const { importSources } = await import('./import-entries');
+    const options = { project: this.project, ...(signal && { signal }) };
+    return importSources(this.paths, input, options).finally(() => this.reload());
+  }
+
+  /** Adds a rule, or changes which rules apply. Editing, deleting and sharing one are changes like those of entries. */
+  async changeRules(change: RuleChange): Promise<RuleChangeResult> {
+    return (await import('./change-rules')).changeRules(this.loaded, change).finally(() => this.reload());
+  }
+
+  /** Tells the owners of followed rules which of them apply here. @returns notices for the user */
+  async reportAdoption(): Promise<readonly string[]> {
+    const { env, signal = new AbortController().signal } = this.loaded.options;
+    return (await import('../follow/report-adoption')).reportAdoption({ paths: this.paths, env, signal });
   }
 
   /**
@@ -236,6 +274,14 @@ export class Checkout {
       restored.push({ id, title, unshared: !['local', 'shared', 'pending', 'retracted'].includes(state) });
     }
     return restored;
+  }
+
+  /** Git may have brought entries that a teammate has shared since the last sync. The hub would reject them as new. */
+  private async receiveIfUnknown(change: Change): Promise<void> {
+    if (change.kind !== 'share' || change.isAddition === true) return;
+    if (this.hasReceived || findRepositoryRoot(this.paths.root) === undefined) return;
+    const versions = await this.loaded.readVersions();
+    if (!change.ids.every((id) => versions.has(id))) await this.receive();
   }
 
   private async withdraw(step: StepResult): Promise<StepResult> {

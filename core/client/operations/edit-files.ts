@@ -1,8 +1,8 @@
 /** Makes a step's edit to the project's files, unless the item's text has changed since the step was planned. */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
-import { HubError } from '../../base/errors';
-import { isRuleEntryId } from '../../entry/rule-id';
+import { HubError, onHubError } from '../../base/errors';
+import { getRuleKey, isRuleEntryId } from '../../entry/rule-id';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
@@ -69,7 +69,12 @@ export async function editFiles(loaded: LoadedProject, step: Step): Promise<Step
   if (edit === undefined || location === undefined) return { ...step, isChanged: false };
   if (isRuleEntryId(step.id)) {
     await editRule(loaded, location, edit);
-    return { ...step, isChanged: true };
+    const { changeRules } = await import('./change-rules');
+    const ruleUpdate = await changeRules(
+      loaded,
+      edit.kind === 'delete' ? { kind: 'forget', rule: getRuleKey(step.id) } : { kind: 'index' },
+    ).catch(onHubError(({ message }) => ({ files: [], warnings: [message] })));
+    return { ...step, isChanged: true, ruleUpdate };
   }
   let saved = { id: step.id, location };
   const { changed } = await updateLocalEntry(paths, step.type, { project, ...writeOptions }, (entries) => {

@@ -78,10 +78,10 @@ async function findDraft(
 async function planCounting(
   loaded: LoadedProject,
   item: ProjectItem,
+  draft: SharedText | undefined,
   select: (draft: PublishedEntry) => string | undefined,
 ): Promise<Step | undefined> {
   const { type, versions, state } = item;
-  const draft = await findDraft(loaded, item);
   const content = draft && select(draft);
   if (draft === undefined || content === undefined) return undefined;
   const text = { id: draft.id, type, content, versions };
@@ -95,8 +95,8 @@ async function planCounting(
 }
 
 /** A draft counts together with the draft retirements of the entries that it replaces. */
-async function planDraft(loaded: LoadedProject, item: ProjectItem): Promise<readonly Step[]> {
-  const step = await planCounting(loaded, item, (draft) => {
+async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: SharedText): Promise<readonly Step[]> {
+  const step = await planCounting(loaded, item, draft, () => {
     const status = getEntryStatus(draft);
     return status === 'past'
       ? undefined
@@ -111,16 +111,17 @@ async function planDraft(loaded: LoadedProject, item: ProjectItem): Promise<read
     const predecessor = origin === undefined ? await loaded.findItem(id) : undefined;
     const retirement =
       predecessor &&
-      (await planCounting(loaded, predecessor, ({ content }) => (isSupersededBy(content, ids) ? content : undefined)));
+      (await planCounting(loaded, predecessor, await findDraft(loaded, predecessor), ({ content }) =>
+        isSupersededBy(content, ids) ? content : undefined,
+      ));
     if (retirement !== undefined) steps.push({ ...retirement, awaitedId: item.id });
   }
   return steps;
 }
 
 /** Nobody should accept a text without knowing that it isn't the one in front of them. */
-async function describeDraft(loaded: LoadedProject, item: ProjectItem): Promise<string | undefined> {
-  const draft = await findDraft(loaded, item);
-  if (draft === undefined || removeFormatting(draft.content) === removeFormatting(item.content ?? '')) return undefined;
+function describeDraft(item: ProjectItem, draft: SharedText): string | undefined {
+  if (removeFormatting(draft.content) === removeFormatting(item.content ?? '')) return undefined;
   const [author, branch] = [toSafeName(getPersonName(draft.client ?? '')), formatBranch(draft.meta?.draft ?? '')];
   const source = `Your files don't have the accepted text, which ${author} shared from ${branch}.`;
   return getEntryStatus(draft) === 'proposed'
@@ -149,10 +150,11 @@ export async function planAcceptance(
   if (type === 'task')
     throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });
   const status = content === undefined ? undefined : getEntryStatus({ type, content });
-  const draftSteps = status === 'proposed' || status === 'past' ? [] : await planDraft(loaded, item);
+  const draft = status === 'proposed' || status === 'past' ? undefined : await findDraft(loaded, item);
+  const draftSteps = draft === undefined ? [] : await planDraft(loaded, item, draft);
   const accepted = draftSteps[0]?.version?.content;
-  if (accepted !== undefined)
-    return { steps: draftSteps, was: 'draft', id, title: getTitle(accepted), note: await describeDraft(loaded, item) };
+  if (draft !== undefined && accepted !== undefined)
+    return { steps: draftSteps, was: 'draft', id, title: getTitle(accepted), note: describeDraft(item, draft) };
   if (status === undefined) {
     const advice = state === 'deleted' ? 'Restore it with Git first.' : 'Pull, or check out the branch that has it.';
     throw new HubError('bad_data', `${name} isn't in this folder's files.`, { advice });

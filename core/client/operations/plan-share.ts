@@ -1,19 +1,20 @@
-/** Plans the changes that only send: one item, all edits, a deletion, or text without a file. */
+/** Plans the changes that send: one item, all edits, a deletion, or text without a file. */
 import { v7 as uuid } from 'uuid';
 import { HubError } from '../../base/errors';
 import { checkPublishedEntry, normalizeContent } from '../../entry/entry';
 import { getEntryKind } from '../../entry/entry-kind';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { toSingleLine } from '../../entry/untrusted-text';
-import { isSupersededBy } from '../../review/references';
+import { findSuccessorReference } from '../../review/references';
 import type { ProjectItem } from '../share-states/project-item';
 import { isNewAndCurrent, type ProjectStates } from '../share-states/project-states';
 import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion } from '../outbox/build-version';
 import { viewOutbox } from '../outbox/outbox-view';
-import type { Change, Plan, Step } from './change';
+import type { Change, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { type ItemWithText, planOwnChange, planWholeText, toSendingStep, toVersionStep } from './share-rules';
+import { listReplacedIds, listRetirements, type Replacement } from './superseded-entries';
 
 /** A rule without a file sends its deletion. */
 async function addText(item: ProjectItem): Promise<ItemWithText> {
@@ -41,25 +42,68 @@ async function planById(loaded: LoadedProject, id: string, change: Change<'share
 }
 
 /** Plans the retirements that have waited for these new entries. */
-async function planRetirements(loaded: LoadedProject, steps: readonly Step[]): Promise<Step[]> {
-  const newIds = steps.flatMap(({ id, version, base }) => (version !== undefined && base === undefined ? id : []));
-  const mayReplace = (await loaded.readEntries()).some(({ entry }) => isSupersededBy(entry.content, newIds));
-  if (!mayReplace) return [];
+async function planWaitingRetirements(loaded: LoadedProject, steps: readonly Step[]): Promise<Step[]> {
+  const newIds = new Set(steps.flatMap(({ id, version, base }) => (version && base === undefined ? id : [])));
+  const isReplaced = (content = ''): boolean => newIds.has(findSuccessorReference(content)?.id ?? '');
+  if (!(await loaded.readEntries()).some(({ entry }) => isReplaced(entry.content))) return [];
+  const plannedIds = new Set(steps.map(({ id }) => id));
   const retirements: Step[] = [];
   const { items, blockedItems } = await loaded.readEntryStates();
   for (const candidate of [...items, ...blockedItems]) {
     const { id, awaitedId = '' } = candidate;
-    if (!newIds.includes(awaitedId) || steps.some((step) => step.id === id)) continue;
+    // The user has to learn that the retirement of a retracted entry isn't sent.
+    const isWaiting = newIds.has(awaitedId) || (candidate.state === 'retracted' && isReplaced(candidate.content));
+    if (!isWaiting || plannedIds.has(id)) continue;
     const item = await addText(candidate);
     retirements.push({ ...(await planOwnChange(loaded, { item, after: item, fields: ['status'] })), awaitedId });
   }
   return retirements;
 }
 
-export async function planShare(loaded: LoadedProject, change: Change<'share'>): Promise<Plan> {
+/** Finds the steps that send a `Replaces` field from a file, each with what its last shared text replaced. */
+async function listReplacements(loaded: LoadedProject, steps: readonly Step[]): Promise<Replacement[]> {
+  const replacements: Replacement[] = [];
+  for (const { id, type, version, location, refusal, base } of steps) {
+    if (version === undefined || location === undefined || refusal !== undefined) continue;
+    if (isRuleEntryId(id) || listReplacedIds(version).length === 0) continue;
+    const versions = (await loaded.readVersions()).get(base?.id ?? '') ?? [];
+    const content = (await loaded.getHistory().readNewestText(versions)) ?? '';
+    replacements.push({ id, type, content: version.content, earlierIds: listReplacedIds({ type, content }) });
+  }
+  return replacements;
+}
+
+/** Adds the retirements that go with these steps. A handwritten `Replaces` field then works like `--replaces`. */
+async function addRetirements(loaded: LoadedProject, steps: readonly Step[], policy: Policy): Promise<Step[]> {
+  const stepsById = new Map(
+    [...steps, ...(await planWaitingRetirements(loaded, steps))].map((step) => [step.id, step]),
+  );
+  const updates = await listRetirements(loaded, await listReplacements(loaded, steps));
+  if (updates.length === 0) return [...stepsById.values()];
+  const { steps: retirements } = await (
+    await import('./plan-update')
+  ).planUpdates(loaded, { updates, sentIds: new Set(stepsById.keys()) }, { ...policy, sendsEditsWithVerdict: false });
+  for (const [index, retirement] of retirements.entries()) {
+    const { id, edit, contents } = retirement;
+    const [verdict, ownStep] = [updates[index]?.verdict, stepsById.get(id)];
+    const awaitedId = verdict?.kind === 'retire' ? verdict.by?.id : undefined;
+    if (ownStep?.version === undefined || contents === undefined) stepsById.set(id, { ...retirement, awaitedId });
+    else {
+      // Its whole text was to be sent anyway, and now says that it is superseded.
+      const text = { ...(await loaded.requireItem(id)), content: contents.after, legacyContent: undefined };
+      stepsById.set(id, { ...ownStep, edit, contents, awaitedId, version: buildVersion(text, new Date()) });
+    }
+  }
+  return [...stepsById.values()];
+}
+
+export async function planShare(loaded: LoadedProject, change: Change<'share'>, policy: Policy): Promise<Plan> {
   const steps: Step[] = [];
-  for (const id of change.ids) steps.push(await planById(loaded, id, change));
-  return { steps: [...steps, ...(await planRetirements(loaded, steps))] };
+  for (const id of change.ids) {
+    if (change.optionalIds?.has(id) === true && (await loaded.findItem(id))?.state === 'behind') continue;
+    steps.push(await planById(loaded, id, change));
+  }
+  return { steps: await addRetirements(loaded, steps, policy) };
 }
 
 export interface EditsPlan extends Plan {
@@ -70,7 +114,11 @@ export interface EditsPlan extends Plan {
   readonly states: ProjectStates;
 }
 
-export async function planEditShare(loaded: LoadedProject, { kinds }: Change<'share edits'>): Promise<EditsPlan> {
+export async function planEditShare(
+  loaded: LoadedProject,
+  { kinds }: Change<'share edits'>,
+  policy: Policy,
+): Promise<EditsPlan> {
   const isRulesOnly = kinds?.every((kind) => kind === 'rule') === true;
   const states = await (isRulesOnly ? loaded.readRuleStates() : loaded.readStates());
   const candidates = states.items.filter((item) => kinds?.includes(getEntryKind(item)) !== false);
@@ -88,7 +136,7 @@ export async function planEditShare(loaded: LoadedProject, { kinds }: Change<'sh
   const leftOutItems = candidates.filter(
     ({ id, state }) => kinds !== undefined && state === 'local' && !sentIds.has(id),
   );
-  return { steps: [...steps, ...(await planRetirements(loaded, steps))], items, leftOutItems, states };
+  return { steps: await addRetirements(loaded, steps, policy), items, leftOutItems, states };
 }
 
 export function planPublication({ type, content }: Change<'publish'>): Plan {

@@ -20,7 +20,7 @@ import { requireConnection } from '../state/connection-file';
 import type { Change, EntryUpdate, Plan, Policy, Step, Verdict } from './change';
 import type { LoadedProject } from './loaded-project';
 import { holdRetirement, type ItemWithText, planOwnChange, toStep } from './share-rules';
-import { findPreviousStatus, hasLostReplacement, selectSuperseded } from './superseded-entries';
+import { findPreviousStatus, hasLostReplacement, listRetirements, selectSuperseded } from './superseded-entries';
 import { shellCommand } from '../../base/shell-quote';
 
 const getToday = (): string => formatLocalDay(new Date());
@@ -62,11 +62,17 @@ async function findAwaitedId(loaded: LoadedProject, verdict: Verdict | undefined
   return replacement === undefined || isNewAndCurrent(replacement) ? verdict.by.id : undefined;
 }
 
+interface UpdateOptions extends Omit<Change<'update'>, 'kind'> {
+  /** The entries that the same plan sends. A retirement in favor of one of them needn't wait. */
+  readonly sentIds?: ReadonlySet<string>;
+}
+
 async function planInFile(
   loaded: LoadedProject,
   item: ItemWithText,
   update: EntryUpdate,
-  { isLocal, policy }: { readonly isLocal: boolean; readonly policy: Policy },
+  { isLocal = false, sentIds }: UpdateOptions,
+  policy: Policy,
 ): Promise<Step> {
   const { verdict, state, correction } = update;
   if (state !== undefined && item.type !== 'task') throw new HubError('bad_data', 'Only tasks have a state.');
@@ -82,7 +88,8 @@ async function planInFile(
     const isTaskStateOnly = verdict === undefined && correction === undefined && update.fields === undefined;
     if (!isChanged || isLocal || (isTaskStateOnly && !policy.sharesTaskState)) return toStep(item);
     const awaitedId = item.versions.length === 0 ? undefined : await findAwaitedId(loaded, verdict);
-    if (awaitedId !== undefined && item.state !== 'retracted') return holdRetirement(item, awaitedId);
+    if (awaitedId !== undefined && sentIds?.has(awaitedId) !== true && item.state !== 'retracted')
+      return holdRetirement(item, awaitedId);
     const names = [
       ...(Object.keys(fields) as (keyof MetadataFields)[]),
       ...(state === undefined ? [] : ['status' as const]),
@@ -154,12 +161,10 @@ async function planWithoutFile(loaded: LoadedProject, item: ProjectItem, verdict
   return { ...(await planRetirement(loaded, item, status)), clearsFlag: hasFlag ? 'version' : undefined };
 }
 
-export async function planUpdates(
-  loaded: LoadedProject,
-  { updates, isLocal = false }: Omit<Change<'update'>, 'kind'>,
-  policy: Policy,
-): Promise<Plan> {
+export async function planUpdates(loaded: LoadedProject, options: UpdateOptions, policy: Policy): Promise<Plan> {
   const stepsById = new Map<string, Step>();
+  const updates = [...options.updates];
+  // The list grows during this loop.
   for (const update of updates) {
     const item = await loaded.requireItem(update.id);
     const { id, content } = item;
@@ -169,8 +174,10 @@ export async function planUpdates(
     const step =
       content === undefined || isRuleEntryId(id)
         ? await planWithoutFile(loaded, item, policy.decidesWithoutFile ? update.verdict : undefined)
-        : await planInFile(loaded, { ...item, content }, update, { isLocal, policy });
+        : await planInFile(loaded, { ...item, content }, update, options, policy);
     stepsById.set(id, step);
+    if (update.fields?.replaces !== undefined)
+      updates.push(...(await listRetirements(loaded, [{ id, type: item.type, content: step.contents?.after ?? '' }])));
   }
   return { steps: [...stepsById.values()] };
 }

@@ -1,13 +1,51 @@
-/** Finds the entries that another one replaced, and the status that they had before. */
-import type { EntryType } from '../../entry/entry';
+/** Finds the entries that another one replaces, and the status that they had before. */
+import type { EntryType, PublishedEntry } from '../../entry/entry';
+import { isRuleEntryId } from '../../entry/rule-id';
 import { getEntryStatus } from '../../entry/status';
 import { readCurrentBranch } from '../../git/default-branch';
 import { getMetadataField } from '../../markdown/metadata-fields';
-import { findUntitledReferences, isSupersededBy } from '../../review/references';
+import { findReplacedReferences, findUntitledReferences, isSupersededBy } from '../../review/references';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { LocalEntry } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';
+import type { EntryUpdate } from './change';
+import type { LoadedProject } from './loaded-project';
+
+type Text = Pick<PublishedEntry, 'type' | 'content'>;
+
+/** Lists the IDs in this project that a text replaces. A proposal replaces nothing until it is accepted. */
+export const listReplacedIds = (text: Text): string[] =>
+  text.content.includes('**Replaces') && getEntryStatus(text) === 'holds'
+    ? findReplacedReferences(text.content).flatMap(({ origin, id }) => (origin === undefined ? id : []))
+    : [];
+
+export interface Replacement extends Text {
+  readonly id: string;
+  /** The IDs that it already replaced before this change. If one of them is current, a user has restored it. */
+  readonly earlierIds?: readonly string[];
+}
+
+/** Lists the updates that mark the entries which these replace, and which their files still call current. */
+export async function listRetirements(
+  loaded: LoadedProject,
+  replacements: readonly Replacement[],
+): Promise<EntryUpdate[]> {
+  const successorIds = new Map<string, string>();
+  for (const replacement of replacements) {
+    const replacedIds = listReplacedIds(replacement).filter((id) => replacement.earlierIds?.includes(id) !== true);
+    for (const replacedId of replacedIds) {
+      const { id = '', type = replacement.type, content, blocker } = (await loaded.findItem(replacedId)) ?? {};
+      if (content === undefined || blocker !== undefined || isRuleEntryId(id) || successorIds.has(id)) continue;
+      // Entries that replace each other must not all become obsolete.
+      let successorId: string | undefined = replacement.id;
+      while (successorId !== undefined && successorId !== id) successorId = successorIds.get(successorId);
+      if (successorId === undefined && getEntryStatus({ type, content }) === 'holds')
+        successorIds.set(id, replacement.id);
+    }
+  }
+  return [...successorIds].map(([id, by]) => ({ id, verdict: { kind: 'retire', by: { id: by } } }));
+}
 
 /** @param ids the IDs of the replacement's versions */
 export const selectSuperseded = (entries: readonly LocalEntry[], ids: readonly string[]): LocalEntry[] =>
@@ -34,10 +72,11 @@ export async function findPreviousStatus(
   versions: readonly EntryVersion[],
 ): Promise<string> {
   const texts = await SharedTexts.load(folder, versions);
-  const branch = (await readCurrentBranch(folder.project.root)) ?? '';
   const activeTexts = versions
     .flatMap((version) => texts.get(version) ?? [])
     .filter(({ content }) => getEntryStatus({ type, content }) !== 'past');
+  const hasDrafts = activeTexts.some(({ meta }) => meta?.draft !== undefined);
+  const branch = (hasDrafts ? await readCurrentBranch(folder.project.root) : undefined) ?? '';
   // Another branch's draft has no say, unless the entry has never counted.
   const { content: lastCurrentText } =
     activeTexts.findLast(({ meta }) => (meta?.draft ?? branch) === branch) ?? activeTexts.at(-1) ?? {};

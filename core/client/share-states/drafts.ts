@@ -5,9 +5,8 @@ import { findDefaultBranch } from '../../git/default-branch';
 import { PLAIN_LOG } from '../../git/query';
 import { tryGit } from '../../git/stream';
 import { CachedVersions } from '../../machine/cache-db/version-source';
-import type { Sqlite } from '../../machine/database/sqlite';
 import { removeFormatting } from '../../markdown/formatting';
-import { listOpenDrafts, type Version } from '../../review/lifecycle';
+import { listOpenDrafts, type Version, type Versions } from '../../review/lifecycle';
 import { isRemoval } from '../../review/verdicts';
 import { findProjectCache } from '../cache/project-cache';
 import { readBranchTip } from '../history/entry-history';
@@ -91,14 +90,37 @@ export class MergedTexts {
 export interface DraftEntry extends VersionedItem {
   readonly title: string;
   readonly number: number;
+  readonly received: Versions;
   /** The latest of its open drafts. */
   readonly newest: Version;
-  /** All of them, from any branch, except one that would change nothing, such as a retirement for a withdrawn entry. */
+  /** All of them, from any branch. */
   readonly openDrafts: readonly Version[];
   /** The draft whose text the default branch has. */
   readonly merged: Version | undefined;
   /** Whether the default branch has the entry with text that was never shared, as after a reviewer's edit. */
   readonly isReworded: boolean;
+}
+
+async function readCache<T>(folder: HubFolder, read: (source: CachedVersions) => readonly T[]): Promise<readonly T[]> {
+  const cache = await findProjectCache(folder.project, folder.env, () => undefined).catch(onHubError(() => undefined));
+  return (await cache?.entries.read((sql) => read(new CachedVersions(sql)))) ?? [];
+}
+
+/** Leaves out each newest draft that would change nothing, such as a retirement in favor of a withdrawn entry. */
+export async function omitIdleDrafts(
+  folder: HubFolder,
+  entries: readonly DraftEntry[],
+): Promise<readonly DraftEntry[]> {
+  if (entries.length === 0) return [];
+  return readCache(folder, ({ lifecycles }) =>
+    entries.map((entry) => {
+      const isAnnounced = lifecycles.describe(entry.received).fields.draft !== undefined;
+      return {
+        ...entry,
+        openDrafts: entry.openDrafts.filter((draft) => isAnnounced || draft !== entry.received.at(-1)),
+      };
+    }),
+  );
 }
 
 /**
@@ -111,15 +133,12 @@ export async function listDrafts(
   index: VersionIndex,
   openMerged = (): Promise<MergedTexts | undefined> => MergedTexts.open(folder, project),
 ): Promise<readonly DraftEntry[]> {
-  const cache = await findProjectCache(folder.project, folder.env, () => undefined).catch(onHubError(() => undefined));
-  const readEntries = (sql: Sqlite) => {
-    const source = new CachedVersions(sql);
-    return source
-      .listEverDrafted(project)
-      .filter((versions) => listOpenDrafts(versions).length > 0)
-      .map((received) => ({ received, isAnnounced: source.lifecycles.describe(received).fields.draft !== undefined }));
-  };
-  const entries = (await cache?.entries.read(readEntries)) ?? [];
+  const entries = await readCache(folder, (source) =>
+    source.listEverDrafted(project).flatMap((received) => {
+      const openDrafts = listOpenDrafts(received);
+      return openDrafts.length === 0 ? [] : { received, openDrafts };
+    }),
+  );
   if (entries.length === 0) return [];
   const mergedTexts = await openMerged();
   const texts = await SharedTexts.load(
@@ -127,8 +146,8 @@ export async function listDrafts(
     entries.flatMap(({ received: [{ id }] }) => index.get(id) ?? []),
   );
   const drafts: DraftEntry[] = [];
-  for (const { received, isAnnounced } of entries) {
-    const [[first], last, openDrafts] = [received, received.at(-1), listOpenDrafts(received)];
+  for (const { received, openDrafts } of entries) {
+    const [[first], last] = [received, received.at(-1)];
     const newest = openDrafts.at(-1) ?? first;
     const item = { id: first.id, type: newest.type, versions: index.get(newest.id) ?? [] };
     // The ledger also knows of queued, hidden and retracted versions.
@@ -143,7 +162,8 @@ export async function listDrafts(
       title: getTitle(newest.content),
       number: first.sequence,
       newest,
-      openDrafts: openDrafts.filter((draft) => isAnnounced || draft !== last),
+      received,
+      openDrafts,
       merged,
       isReworded,
     });

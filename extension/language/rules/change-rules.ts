@@ -1,18 +1,15 @@
-/** Finishes a change to a project's rules the way that the CLI's commands do. */
-import { syncRuleIndex } from '../../../core/client/agent-files/write-rule-index';
+/** Changes a project's rules the way that the CLI's commands do. */
 import type { FetchContext } from '../../../core/client/follow/hub-source';
-import { reportAdoption } from '../../../core/client/follow/report-adoption';
-import { withRulesLock } from '../../../core/client/follow/update-sources';
+import { PERSON_POLICY } from '../../../core/client/operations/change';
+import type { RuleChange } from '../../../core/client/operations/change-rules';
+import { type Checkout, openCheckout } from '../../../core/client/operations/checkout';
 
-/**
- * Makes a change under the rules lock, updates the rule index for agents, and reports adoption to the hub.
- * @returns warnings for the user
- */
-export async function changeRules(context: FetchContext, change: () => Promise<unknown>): Promise<string[]> {
-  const { paths, env } = context;
-  const { warnings } = await withRulesLock(paths, async () => {
-    await change();
-    return syncRuleIndex(paths.root, env);
-  });
-  return [...warnings, ...(await reportAdoption(context))];
+export const openRuleCheckout = ({ paths, env, signal }: FetchContext): Promise<Checkout> =>
+  openCheckout(paths, { env, signal, tool: 'vscode' }, PERSON_POLICY);
+
+/** Makes a change, and reports adoption to the hub. @returns warnings for the user */
+export async function changeRules(context: FetchContext, change: RuleChange): Promise<string[]> {
+  const checkout = await openRuleCheckout(context);
+  const { warnings } = await checkout.changeRules(change);
+  return [...warnings, ...(await checkout.reportAdoption())];
 }

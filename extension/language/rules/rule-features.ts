@@ -221,11 +221,8 @@ export class RuleFeatures {
     if (reason === undefined) return;
     // Load the modules that write files and reach the hub on demand, because most sessions only check.
     const { changeRules } = await import('./change-rules');
-    const { addRuleException } = await import('../../../core/client/follow/edit-rules');
     const context = { paths: projectPaths(root), env: process.env, signal: this.server.signal };
-    const warnings = await changeRules(context, () =>
-      addRuleException(root, scope.rule, { reason, paths: scope.paths }),
-    );
+    const warnings = await changeRules(context, { kind: 'turn off', rule: scope.rule, reason, paths: scope.paths });
     this.projects.getFresh(root);
     await editor.showMessage(`Turned off ${scope.rule} in ${RULES_CONFIG_FILE}. ${warnings.join(' ')}`.trim());
   }

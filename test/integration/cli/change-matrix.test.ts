@@ -157,7 +157,7 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
       async run({ id, name, editor }) {
         const by = { id: `new-${name}` };
         await editor({ kind: 'add', entry: { ...by, type: 'decision', title: `After ${name}`, body: 'New.' } });
-        await editor({ kind: 'update', updates: [{ id, verdict: { kind: 'retire', by } }], isLocal: true });
+        await editor({ kind: 'update', updates: [{ ...by, fields: { replaces: `(${id})` } }], isLocal: true });
         await editor({ kind: 'share', ids: [by.id], isDeliberate: true });
       },
       arrives: SUPERSEDED,

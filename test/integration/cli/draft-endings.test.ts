@@ -4,24 +4,17 @@ import path from 'node:path';
 import { REMOVED_STATUS } from '../../../core/review/verdicts';
 import { startAgent } from '../../support/agent-client';
 import { commit, edit, git } from '../../support/git';
-import { type HubProcess, startHub } from '../../support/hub-process';
-import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
-import { type CliProject, connect, newProject, projectAt } from '../../support/projects';
-import { createTwoClones, json, output } from '../../support/two-clones';
+import { useDraftTeam } from '../../support/draft-team';
+import { tempDir } from '../../support/processes';
+import { type CliProject, connect, projectAt } from '../../support/projects';
+import { json, output } from '../../support/two-clones';
 
 describe('drafts that are withdrawn, accepted early or overtaken (needs Git)', () => {
-  let hub: HubProcess;
-  let reader: CliProject;
-  let count = 0;
+  const fixture = useDraftTeam();
 
-  const read = async (type = 'decision'): Promise<string[]> => {
-    const args = ['list', type, '--project', `shop${count}`];
-    const { entries } = await json<{ entries: Record<'stage' | 'title', string>[] }>(reader, ...args);
-    return entries.map(({ stage, title }) => `${stage}: ${title}`).sort();
-  };
+  const { readStages: read, setUp } = fixture;
   const addRival = (project: CliProject, ...flags: string[]): Promise<string> =>
     output(project, 'add', 'decision', 'Short timeout', '-m', 'Ten seconds.', '--id', 'short', ...flags);
-  const setUp = () => createTwoClones(hub, `shop${++count}`);
   /** Ada shares some work from the branch `try`, and returns to the default branch. */
   const setUpDraft = async (work: (ada: CliProject, id: string) => unknown) => {
     const team = await setUp();
@@ -33,17 +26,6 @@ describe('drafts that are withdrawn, accepted early or overtaken (needs Git)', (
     return team;
   };
 
-  before(async function () {
-    if (!hasGit) this.skip();
-    hub = await startHub();
-    reader = await newProject('web');
-    await connect(reader, hub);
-  });
-  after(async () => {
-    await (hub as HubProcess | undefined)?.stop();
-    removeTempDirs();
-  });
-
   for (const [change, work] of [
     ['edit', (ada: CliProject) => edit(ada, 'DECISIONS.md', 'thirty', 'ten')],
     ['retirement', (ada: CliProject, id: string) => output(ada, 'review', 'retire', id)],
@@ -53,7 +35,7 @@ describe('drafts that are withdrawn, accepted early or overtaken (needs Git)', (
       assert.match(await output(ada, 'status'), /Your drafts/);
       await output(ada, 'share', '--id', id);
       assert.deepEqual(await read(), ['current: Payment timeout']);
-      assert.doesNotMatch(await output(reader, 'show', `shop${count}/${id}`), /draft/i);
+      assert.doesNotMatch(await output(fixture.reader, 'show', `${fixture.project}/${id}`), /draft/i);
       assert.doesNotMatch(await output(ada, 'status'), /Your drafts/);
     });
 
@@ -94,11 +76,11 @@ describe('drafts that are withdrawn, accepted early or overtaken (needs Git)', (
     await output(ada, 'publish', 'decision', 'Long timeout');
     await addRival(ada);
     const { entries } = await json<{ entries: { id: string }[] }>(
-      reader,
+      fixture.reader,
       'search',
       'long',
       '--project',
-      `shop${count}`,
+      fixture.project,
     );
     const id = entries[0]?.id ?? '';
     for (const [replacement, message] of [
@@ -115,7 +97,7 @@ describe('drafts that are withdrawn, accepted early or overtaken (needs Git)', (
   it("shows the file's text in a search on the default branch, and labels a line that only a draft has", async () => {
     const { bob } = await setUpDraft((ada) => edit(ada, 'DECISIONS.md', 'thirty', 'ten'));
     await output(bob, 'sync');
-    const search = (words: string) => output(bob, 'search', words, '--project', `shop${count}`);
+    const search = (words: string) => output(bob, 'search', words, '--project', fixture.project);
     assert.match(await search('seconds'), /^ *Give up after thirty seconds/m);
     assert.match(await search('ten'), /\(draft\) Give up after ten seconds/);
   });
@@ -124,7 +106,7 @@ describe('drafts that are withdrawn, accepted early or overtaken (needs Git)', (
     const { ada, id } = await setUp();
     await output(ada, 'review', 'retire', id);
     await read();
-    const agent = await startAgent(reader);
+    const agent = await startAgent(fixture.reader);
     const text = await agent.call('get_team_entries', { ids: [id] }).finally(agent.close);
     assert.match(text, /The entry is obsolete\. To see what applies, read the ID \d+\./);
   });
@@ -132,9 +114,9 @@ describe('drafts that are withdrawn, accepted early or overtaken (needs Git)', (
   it("says that a change counts at once in a clone that doesn't show the default branch", async () => {
     const { ada, bob, remote } = await setUp();
     git(ada, 'push', '-q', 'origin', 'HEAD:try');
-    const single = projectAt(path.join(tempDir(), `shop${count}`));
+    const single = projectAt(path.join(tempDir(), fixture.project));
     git(ada, 'clone', '-q', '--single-branch', '--branch', 'try', remote.dir, single.dir);
-    await connect(single, hub);
+    await connect(single, fixture.hub);
     assert.match(await addRival(single, '--share'), /counts at once.*git remote set-branches origin "\*"/);
     git(single, 'remote', 'set-branches', 'origin', '*');
     git(single, 'fetch', '-q');
@@ -164,8 +146,8 @@ describe('drafts that are withdrawn, accepted early or overtaken (needs Git)', (
       assert.match(await output(ada, 'agent', '--json'), /Why so/);
       await output(ada, 'add', type, 'Write no status', '-m', 'It is implied.', '--replaces', 'old', '--share');
       const { entry } = await json<{ entry: { content: string; successor?: { title: string } } }>(
-        reader,
-        ...['show', `shop${count}/old`],
+        fixture.reader,
+        ...['show', `${fixture.project}/old`],
       );
       assert.ok(entry.content.includes(quoted), entry.content);
       assert.deepEqual(await read(type), ['current: Write no status', 'obsolete: Write a status']);

@@ -1,19 +1,16 @@
 /** Drafts and replacements in the less common orders, as a reader in another repository sees them. */
 import assert from 'node:assert/strict';
 import { commit, edit, git } from '../../support/git';
-import { type HubProcess, startHub } from '../../support/hub-process';
-import { hasGit, removeTempDirs } from '../../support/processes';
-import { type CliProject, connect, newProject } from '../../support/projects';
-import { createTwoClones, json, output } from '../../support/two-clones';
+import { useDraftTeam } from '../../support/draft-team';
+import type { CliProject } from '../../support/projects';
+import { json, output } from '../../support/two-clones';
 
 describe('reversals of decisions (needs Git)', () => {
-  let hub: HubProcess;
-  let reader: CliProject;
-  let count = 0;
+  const fixture = useDraftTeam();
 
   const listCurrent = async (): Promise<string[]> => {
-    const args = ['list', 'decision', '--project', `shop${count}`, '--status', 'current'];
-    return (await json<{ entries: { title: string }[] }>(reader, ...args)).entries.map(({ title }) => title);
+    const args = ['list', 'decision', '--project', fixture.project, '--status', 'current'];
+    return (await json<{ entries: { title: string }[] }>(fixture.reader, ...args)).entries.map(({ title }) => title);
   };
   const push = (project: CliProject): void => {
     commit(project);
@@ -25,22 +22,11 @@ describe('reversals of decisions (needs Git)', () => {
     env: { ...project.env, GIT_COMMITTER_DATE: new Date(Date.now() + 60_000).toISOString() },
   });
   const setUp = async () => {
-    const team = await createTwoClones(hub, `shop${++count}`);
+    const team = await fixture.setUp();
     const flags = ['-m', 'Give up after ten seconds.', '--id', 'short', '--replaces', team.id, '--share'];
     await output(team.ada, 'add', 'decision', 'Short timeout', ...flags);
     return team;
   };
-
-  before(async function () {
-    if (!hasGit) this.skip();
-    hub = await startHub();
-    reader = await newProject('web');
-    await connect(reader, hub);
-  });
-  after(async () => {
-    await (hub as HubProcess | undefined)?.stop();
-    removeTempDirs();
-  });
 
   it('counts a merged reversal, although the default branch never had the earlier ones', async () => {
     const { ada, id } = await setUp();
@@ -67,7 +53,7 @@ describe('reversals of decisions (needs Git)', () => {
     push(ada);
     git(ada, 'switch', '-qc', 'try');
     await output(ada, 'accept', id);
-    const packet = await output(reader, 'agent', '--include-hub', '--json');
+    const packet = await output(fixture.reader, 'agent', '--include-hub', '--json');
     assert.match(packet, /"counted":/);
     assert.doesNotMatch(packet, /How long do we wait/);
   });

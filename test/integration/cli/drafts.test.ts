@@ -11,11 +11,11 @@ import { withSession } from '../../../core/client/transport/hub-session';
 import { freePorts } from '../../support/cluster-processes';
 import { startAgent } from '../../support/agent-client';
 import { clone, commit, edit, git } from '../../support/git';
-import { type HubProcess, startHub } from '../../support/hub-process';
-import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
-import { type CliProject, connect, logOf, newProject, projectAt } from '../../support/projects';
+import { useDraftTeam } from '../../support/draft-team';
+import { tempDir } from '../../support/processes';
+import { type CliProject, connect, logOf, projectAt } from '../../support/projects';
 import { secretSamples } from '../../support/secret-samples';
-import { createTwoClones, json, output } from '../../support/two-clones';
+import { json, output } from '../../support/two-clones';
 
 interface ReadEntry {
   readonly stage: string;
@@ -24,14 +24,18 @@ interface ReadEntry {
 }
 
 describe('drafts and proposals (needs Git)', () => {
-  let hub: HubProcess;
-  let reader: CliProject;
-  let count = 0;
+  const fixture = useDraftTeam();
 
-  const listLines = () => logOf(hub).filter(({ origin }) => origin === `shop${count}`);
+  const listLines = () => logOf(fixture.hub).filter(({ origin }) => origin === fixture.project);
   /** Returns the stage and the first sentence that counts, for each of the project's decisions. */
   const read = async (): Promise<string[]> => {
-    const { entries } = await json<{ entries: ReadEntry[] }>(reader, 'list', 'decision', '--project', `shop${count}`);
+    const { entries } = await json<{ entries: ReadEntry[] }>(
+      fixture.reader,
+      'list',
+      'decision',
+      '--project',
+      fixture.project,
+    );
     return entries
       .map(({ stage, content, counted }) => `${stage}: ${(counted?.content ?? content).split('\n')[2] ?? ''}`)
       .sort();
@@ -63,21 +67,10 @@ describe('drafts and proposals (needs Git)', () => {
       ...flags,
     );
   const setUp = async () => {
-    const team = await createTwoClones(hub, `shop${++count}`);
+    const team = await fixture.setUp();
     git(team.ada, 'switch', '-qc', 'try');
     return team;
   };
-
-  before(async function () {
-    if (!hasGit) this.skip();
-    hub = await startHub();
-    reader = await newProject('web');
-    await connect(reader, hub);
-  });
-  after(async () => {
-    await (hub as HubProcess | undefined)?.stop();
-    removeTempDirs();
-  });
 
   it('replaces nothing until a clone finds it merged, which takes no command of its own', async () => {
     const { ada, bob, id } = await setUp();
@@ -270,7 +263,7 @@ describe('drafts and proposals (needs Git)', () => {
     push(ada);
     git(ada, 'branch', '-qf', 'main', 'try');
     const copy = clone(ada, { words: ['--branch', 'main'] });
-    await connect(copy, hub, ['--client', `copy@${count}`, '--project', `shop${count}`]);
+    await connect(copy, fixture.hub, ['--client', `copy@${fixture.project}`, '--project', fixture.project]);
     await output(copy, 'sync');
     assert.deepEqual(await read(), [`current: ${THIRTY}`, `draft: ${TEN}`]);
     await output(ada, 'retract', 'short');
@@ -310,7 +303,7 @@ describe('drafts and proposals (needs Git)', () => {
       /^No longer a draft: Short timeout.*\nRetired: Payment timeout/m,
     );
     assert.deepEqual(await read(), [`current: ${TEN}`, `obsolete: ${THIRTY}`]);
-    const history = await output(reader, 'history', `shop${count}/short`);
+    const history = await output(fixture.reader, 'history', `${fixture.project}/short`);
     assert.match(history, /ada accepted/);
     assert.doesNotMatch(history, /merged/);
   });
@@ -322,7 +315,7 @@ describe('drafts and proposals (needs Git)', () => {
     git(ada, 'switch', '-q', 'main');
     git(ada, 'branch', '-qD', 'try');
     await output(ada, 'delete', 'short', '--share', '--yes');
-    assert.doesNotMatch(await output(reader, 'show', `shop${count}/${id}`), /draft/i);
+    assert.doesNotMatch(await output(fixture.reader, 'show', `${fixture.project}/${id}`), /draft/i);
   });
 
   for (const retraction of ['before', 'after'])
@@ -345,7 +338,7 @@ describe('drafts and proposals (needs Git)', () => {
       edit(bob, 'DECISIONS.md', 'fifty', 'sixty');
       await addRival(bob, id);
       assert.deepEqual(await read(), [`current: ${TEN}`, 'obsolete: Give up after fifty seconds.']);
-      assert.match(await output(reader, 'history', `shop${count}/short`), /Replaces.*Payment timeout/is);
+      assert.match(await output(fixture.reader, 'history', `${fixture.project}/short`), /Replaces.*Payment timeout/is);
     });
 
   /** Ada has a draft on the branch `try`, and Bob then shares his own from the branch `other`. */
@@ -390,7 +383,10 @@ describe('drafts and proposals (needs Git)', () => {
     await output(ada, 'share', '--changed');
     git(bob, 'switch', '-q', 'other');
     assert.match(await output(bob, 'status'), /Your drafts[^]*Payment timeout, on the branch other/);
-    assert.match(await output(reader, 'history', `shop${count}/${id}`), /- Give up after ten[^]*\+ Give up after two/);
+    assert.match(
+      await output(fixture.reader, 'history', `${fixture.project}/${id}`),
+      /- Give up after ten[^]*\+ Give up after two/,
+    );
     await output(bob, 'accept', id);
     assert.deepEqual(await read(), ['current: Wait.']);
   });
@@ -439,7 +435,7 @@ describe('drafts and proposals (needs Git)', () => {
     edit(bob, 'DECISIONS.md', 'twice', 'forever');
     assert.equal((await bob.ctx(['share', '--id', 'retries'])).code, 75);
     await output(ada, 'add', 'decision', 'Retries', '-m', 'Retry once.', '--id', 'retries', '--share');
-    await updateConnection(paths, bob.env, await requireConnection(paths, bob.env), { hub_addr: hub.address });
+    await updateConnection(paths, bob.env, await requireConnection(paths, bob.env), { hub_addr: fixture.hub.address });
     assert.match((await bob.ctx(['share'])).stderr, /id_conflict/);
     assert.deepEqual(await read(), [`current: ${THIRTY}`, 'draft: Retry once.']);
   });
@@ -459,14 +455,18 @@ describe('drafts and proposals (needs Git)', () => {
       await queue('thirty', 'twenty');
       if (isResponseLost) {
         const entries = await new Outbox(ensureHubFolder(paths, bob.env)).listPending();
-        await withSession(openFirstReachable([hub.address], connection, 10_000), (session) => session.publish(entries));
+        await withSession(openFirstReachable([fixture.hub.address], connection, 10_000), (session) =>
+          session.publish(entries),
+        );
       }
       await queue('twenty', 'ten');
       push(bob);
       git(bob, 'switch', '-qc', 'try');
       await queue('ten', 'five');
       await queue('five', 'two');
-      await updateConnection(paths, bob.env, await requireConnection(paths, bob.env), { hub_addr: hub.address });
+      await updateConnection(paths, bob.env, await requireConnection(paths, bob.env), {
+        hub_addr: fixture.hub.address,
+      });
       await output(bob, 'sync');
       assert.deepEqual(await read(), [`current: ${TEN}`]);
       assert.deepEqual(

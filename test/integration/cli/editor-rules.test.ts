@@ -274,10 +274,10 @@ describe('rules in the editor', function () {
     succeeded(await shop.ctx(['rules', 'off', 'no-drop', 'Frozen', '--path', 'legacy/']));
     assert.match(readProjectFile(shop, 'AGENTS.md'), /\*\.sql/);
     const operations = operationsFor(shop);
-    const deleteRule = async (editMeanwhile: () => void): Promise<string[]> => {
+    const deleteRule = async (editMeanwhile: () => void): Promise<readonly string[]> => {
       const plan = await operations.plan(shop.dir, { kind: 'delete', id: 'rule:no-drop' });
       editMeanwhile();
-      return operations.delete(shop.dir, 'no-drop', plan);
+      return (await operations.delete(shop.dir, plan)).warnings;
     };
     await assert.rejects(
       deleteRule(() => writeRule(shop, 'no-drop', `${NO_DROP}\nData is lost.\n`)),

@@ -1,33 +1,46 @@
 /** Imports entries from other files, updates them when their source changes, and reports those that are gone from it. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { addEntries, type UpdateFileOptions, readContextFiles } from '../../core/client/project/context-file';
+import { addEntries, type UpdateFileOptions, readContextFiles } from '../project/context-file';
 import {
   createImportRecord,
   hashUnformatted,
   type ImportHistory,
   type ImportRecord,
   matchesImportRecord,
+  readImportHistory,
   writeImportHistory,
-} from '../../core/client/project/import-history';
-import { getLocalId } from '../../core/client/project/local-entries';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
-import type { AddedEntry } from '../../core/markdown/add-drafts';
-import { createLineCounter } from '../../core/base/blocks';
-import { compareStrings, toFieldKey } from '../../core/markdown/fields';
-import { type ContextEntry, deriveId, type Draft } from '../../core/markdown/model';
-import { getEntryHeading, hasContent, parseContext } from '../../core/markdown/parse';
-import { renderDraft } from '../../core/markdown/render';
-import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
-import { HubError } from '../../core/base/errors';
-import { groupBy } from '../../core/base/group-by';
-import { removeHeadingContext, addLegacyHeading } from '../../core/import/guideline-headings';
-import { matchDrafts, type SourceDraft } from '../../core/import/match-entries';
-import { isIndexFile } from '../../core/import/source-locations';
-import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from '../../core/import/convert-sources';
-import type { SourceFile } from './source-files';
-import { toRelativePath } from '../../core/machine/files/relative-path';
-import { sha256 } from '../../core/machine/files/sha256';
+} from '../project/import-history';
+import { getLocalId } from '../project/local-entries';
+import type { ProjectPaths } from '../project/project-directory';
+import type { AddedEntry } from '../../markdown/add-drafts';
+import { createLineCounter } from '../../base/blocks';
+import { compareStrings, toFieldKey } from '../../markdown/fields';
+import { type ContextEntry, deriveId, type Draft } from '../../markdown/model';
+import { getEntryHeading, hasContent, parseContext } from '../../markdown/parse';
+import { renderDraft } from '../../markdown/render';
+import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
+import { HubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
+import { removeHeadingContext, addLegacyHeading } from '../../import/guideline-headings';
+import { matchDrafts, type SourceDraft } from '../../import/match-entries';
+import { isIndexFile } from '../../import/source-locations';
+import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from '../../import/convert-sources';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { sha256 } from '../../machine/files/sha256';
+
+/** The files to import, and what they contain. */
+export interface ImportInput extends ParsedSources {
+  readonly files: readonly {
+    readonly file: string;
+    /** The path to show and record. */
+    readonly source: string;
+    /** Whether the user listed it explicitly. */
+    readonly isNamed: boolean;
+    /** Whether it is a handwritten `.context` file, which moves to `source`. */
+    readonly willMove?: boolean;
+  }[];
+}
 
 export interface ImportedEntry extends Pick<DraftFromSource, 'source' | 'draft'> {
   readonly addedEntry: AddedEntry;
@@ -294,17 +307,16 @@ async function reportRemovedEntries(
 }
 
 /**
- * Runs an import, writing each entry type's file only once.
+ * Runs an import, writing each entry type's file only once. Only `Checkout` calls this.
  * @throws HubError if a `.context` file isn't writable
  */
 export async function importSources(
   paths: ProjectPaths,
-  files: readonly SourceFile[],
-  parsedSources: ParsedSources,
-  history: ImportHistory,
+  { files, ...parsedSources }: ImportInput,
   options: ImportOptions,
 ): Promise<ImportResult> {
   const { drafts } = parsedSources;
+  const history = await readImportHistory(paths);
   const [skippedSources, notices] = [[...parsedSources.skippedSources], [...parsedSources.notices]];
   const reportedItems = [...skippedSources, ...notices];
   const namedSources = new Set(files.filter(({ isNamed }) => isNamed).map(({ source }) => source));
@@ -340,3 +352,7 @@ export async function importSources(
     if (unchangedSources.has(notice.source) || isIndexFile(path.posix.basename(notice.source))) quietItems.add(notice);
   return { entries, removedEntries, conflicts, skippedSources, notices, quietItems };
 }
+
+/** Finds out what an import would do. It writes nothing, so it also works outside a project. */
+export const previewImport = (paths: ProjectPaths, input: ImportInput, options: ImportOptions): Promise<ImportResult> =>
+  importSources(paths, input, { ...options, dryRun: true });
