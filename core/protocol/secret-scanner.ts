@@ -184,15 +184,30 @@ function getLinePrefix(fullText: string, offset: number): string {
   return precedingText.slice(precedingText.lastIndexOf('\n') + 1);
 }
 
+const GOOGLE_DOCUMENT = String.raw`(?:docs|drive|sites|colab\.research)\.google\.com/`;
+const DOCUMENT_ADDRESS = new RegExp(`^(?://)?${GOOGLE_DOCUMENT}`, 'i');
+/** Matches a link up to a parameter that only identifies the document or a place in it. */
+const DOCUMENT_PARAMETER = new RegExp(
+  String.raw`(?<![\w.-])${GOOGLE_DOCUMENT}[^\s"'<>]*[?&;#](?:resourcekey|id|heading|slide|disco)=$`,
+  'i',
+);
+const MAX_LINK_LENGTH = 400;
+
+const isInGoogleDocumentLink = ({ text, offset }: Candidate, fullText: string): boolean =>
+  fullText[offset - 1] === '='
+    ? DOCUMENT_PARAMETER.test(fullText.slice(Math.max(0, offset - MAX_LINK_LENGTH), offset))
+    : DOCUMENT_ADDRESS.test(text);
+
 /**
  * Returns the kind of secret if a value looks like one.
  * @param fullText the text that contains the value
  */
-function classifyCandidate({ text, offset, transitionCount }: Candidate, fullText: string): string | undefined {
+function classifyCandidate(candidate: Candidate, fullText: string): string | undefined {
+  const { text, offset, transitionCount } = candidate;
   // Compute the number of character class transitions per character. The ratio is at least 0.4 for random text and at
   // most 0.2 for identifiers.
   const transitionRatio = transitionCount / (text.length - 1);
-  if (transitionRatio < 0.08) return undefined;
+  if (transitionRatio < 0.08 || isInGoogleDocumentLink(candidate, fullText)) return undefined;
   const leadingText = text.slice(0, MAX_EXAMINED_LENGTH);
   const precedingText = getLinePrefix(fullText, offset);
   if (PASSWORD_LABEL.test(precedingText)) return isPlaceholder(leadingText) ? undefined : 'a password';
