@@ -8,6 +8,7 @@ import { blankFencedCode } from '../base/code-fence';
 import type { EntryType } from './entry-types';
 import { lazy } from '../base/lazy';
 import { maskOptionStatuses, startsOption } from './option-statuses';
+import { isAmendment, isPartialReplacement, markPartialReplacement } from './partial-replacement';
 import * as words from './status-words';
 import { buildPhrasePattern, foldText } from './status-words';
 
@@ -153,7 +154,9 @@ function memoize<T>(classify: (text: string) => T): (text: string) => T {
   };
 }
 
-const classifyWords = memoize((text) => (text === '' ? undefined : classifyClause(foldText(text))));
+const classifyWords = memoize((text) =>
+  text === '' ? undefined : classifyClause(markPartialReplacement(foldText(text))),
+);
 const readStatusCached = memoize(readStatus);
 
 /** Classifies free-form status text, such as a dated list. @returns `undefined` if no status word is recognized */
@@ -223,7 +226,8 @@ function readStatus(statusText: string): EntryStatus | undefined {
     .replaceAll(/^[ \t]*>+|[*_`]+|&\w+;/gm, ' ');
   const lines = foldText(plainText)
     .split(/[\n;;]|<br ?\/? ?/)
-    .map((line) => line.replaceAll(/(?<=\p{L})[-_]+(?=\p{L})|\s+/gu, ' ').trim());
+    .map((line) => line.replaceAll(/(?<=\p{L})[-_]+(?=\p{L})|\s+/gu, ' ').trim())
+    .map(markPartialReplacement);
   const statusSteps = removeRemarks(lines).flatMap(parseStatusStep);
   const areAllDated = statusSteps.length > 1 && statusSteps.every(({ day }) => day !== '000000');
   const orderedSteps = areAllDated ? statusSteps.toSorted((a, b) => a.day.localeCompare(b.day)) : statusSteps;
@@ -237,7 +241,7 @@ function readStatus(statusText: string): EntryStatus | undefined {
   );
   return (
     (['past', 'holds', 'proposed'] as const).find((candidate) => statuses.includes(candidate)) ??
-    (isCurrentStatusStruck ? 'past' : emojiStatus)
+    (lines.some(isAmendment) ? 'holds' : isCurrentStatusStruck ? 'past' : emojiStatus)
   );
 }
 
@@ -252,6 +256,12 @@ const STATUS_FIELD_NAME = new RegExp(`^(?:${STATUS_FIELD_NAMES})$`, 'iu');
 const SUCCESSOR_FIELD_NAME =
   / (?:by|durch|par|por|pel[ao]|da|door|przez)$|^(?:deprecated|obsolete|superseded|retired|withdrawn|veraltet)$/i;
 const EMPTY_VALUE = /^(?:no|none|false|na|never|nein|non|nie|nee|notyet)?$/i;
+
+const namesSuccessor = (value: string): boolean =>
+  !EMPTY_VALUE.test(value.replaceAll(/\W/g, '')) &&
+  ![`superseded ${value}`, `superseded by ${value}`].some((text) =>
+    isPartialReplacement(text.slice(0, MAX_SCAN_LENGTH)),
+  );
 
 function getTextBeforeOptions(text: string): string {
   const lines = text.slice(0, MAX_SCAN_LENGTH).split('\n');
@@ -273,7 +283,7 @@ function classifyFields(text: string): EntryStatus | undefined {
     // Code is an example, unless it is all that the field has.
     const value = prose === '' ? fullValue : prose;
     if (isStatusField) status ??= classifyStatusText(getTextBeforeOptions(value));
-    else if (!EMPTY_VALUE.test((value.split('\n', 1)[0] ?? '').replaceAll(/\W/g, ''))) return 'past';
+    else if (namesSuccessor(value.split('\n', 1)[0] ?? '')) return 'past';
   }
   return status;
 }
@@ -317,7 +327,7 @@ function isObsoleteNotice(line: string, title: string): boolean {
     .replaceAll(/[*_`]+/g, '')
     .replace(NOTICE_LABEL, '')
     .split(CLAUSE_SEPARATOR, 1);
-  return classifyClause(foldText(firstClause)) === 'past';
+  return classifyClause(foldText(firstClause)) === 'past' && !isPartialReplacement(line.slice(0, MAX_TITLE_LENGTH));
 }
 
 /** The inputs that determine an entry's status. An entry with a newer version is always obsolete. */

@@ -13,11 +13,13 @@ import { toLegacyDraft } from '../markdown/legacy-draft';
 import { deriveId, type Draft } from '../markdown/model';
 import type { Sha256 } from '../protocol/log-line';
 import { detectBomEncoding } from '../rules/base/decode';
-import { getFileNumber } from '../search/record-numbers';
+import { getFileNumber, type RecordNumber } from '../search/record-numbers';
 import { addHeadingContext } from './guideline-headings';
 import { parseImportFile } from './parse-file';
 import type { ParsedEntry } from './parsed-entries';
-import { createLinkRewriter } from './rewrite-links';
+import { readLeadingNumber } from './record-references';
+import { findClaims, type ReplacementClaim } from './replacement-claims';
+import { createLinkResolver } from './rewrite-links';
 
 export interface SkippedSource {
   readonly source: string;
@@ -44,6 +46,10 @@ export interface DraftFromSource {
   /** What 0.5.0 imported. It gave every current record the status "Accepted", and dropped the number in a heading. */
   readonly previousDraft?: Draft | undefined;
   readonly former?: ParsedEntry['former'];
+  /** The number by which other records refer to this one. */
+  readonly number?: RecordNumber | undefined;
+  /** What the record says about replacements. See `linkReplacements`. */
+  readonly claims?: readonly ReplacementClaim[];
 }
 
 export interface ParsedSources {
@@ -80,6 +86,7 @@ interface SourceEntry {
   readonly entry: ParsedEntry;
   /** The body with its links rewritten, which 0.4.0 and earlier also did in theme files. */
   readonly legacyBody: string | undefined;
+  readonly claims: readonly ReplacementClaim[];
 }
 
 const quote = (text: string): string => `"${toSingleLine(text, 60)}"`;
@@ -113,13 +120,8 @@ function parseEntries(
     const hasReportedSkip = parsedFile.skippedTexts.some(({ isForTools }) => isForTools !== true);
     if (parsedFile.entries.length === 0 && !hasReportedSkip)
       skipSource('No decision records, learnings or conventions found.', isNamed);
-    const rewriteLinks = createLinkRewriter(source, text, exists);
-    for (const { fields } of parsedFile.entries) {
-      const { status } = fields;
-      if (status === undefined || classifyStatusText(status) !== undefined) continue;
-      const warning = `the status ${quote(status)} was not recognized, so the record counts as current`;
-      notices.push({ source, text: warning, needsReview: true });
-    }
+    const links = createLinkResolver(source, text, exists);
+    const rewriteLinks = links.rewrite;
     return parsedFile.entries.map((entry) => {
       const fields = Object.fromEntries(
         Object.entries(entry.fields).map(([name, value]) => [name, rewriteLinks(value)]),
@@ -128,7 +130,15 @@ function parseEntries(
       const headings = entry.headings?.map(rewriteLinks) ?? [];
       // An entry in a theme file was written for `.context`, and goes back there as it is.
       const parts = entry.former === undefined ? rewrittenParts : {};
-      return { source, entry: { ...entry, ...parts, headings }, legacyBody: rewrittenParts.body };
+      const claims = entry.type === 'decision' && entry.isContextFormat !== true ? findClaims(entry, links) : [];
+      const { status } = entry.fields;
+      const isKnown = status === undefined || classifyStatusText(status) !== undefined;
+      // A status may only say what the record supersedes.
+      if (!isKnown && !claims.some(({ place }) => place === 'status')) {
+        const warning = `the status ${quote(status)} was not recognized, so the record counts as current`;
+        notices.push({ source, text: warning, needsReview: true });
+      }
+      return { source, entry: { ...entry, ...parts, headings }, legacyBody: rewrittenParts.body, claims };
     });
   } catch (error) {
     skipSource(getErrorMessage(error), true);
@@ -173,8 +183,17 @@ function createDateFinder(
 export const deriveImportId = (type: EntryType, source: string, key: string, sha256: Sha256): string =>
   deriveId('import', type, `${source}\n${key}`, sha256);
 
+/** A record in a log has its number in its heading, and any other in its title, its file's name or an `id` field. */
+function findRecordNumber(source: string, { key, number = '', fields }: ParsedEntry): RecordNumber | undefined {
+  const idNumber = readLeadingNumber(fields['id'] ?? fields['number'] ?? '');
+  if (key !== '') return readLeadingNumber(key) ?? idNumber;
+  const [titleNumber, fileNumber] = [readLeadingNumber(number), getFileNumber(source)];
+  // A copied record may still have the number of its original in its title.
+  return (fileNumber === undefined || fileNumber.value === titleNumber?.value ? titleNumber : fileNumber) ?? idNumber;
+}
+
 /** Builds a draft. Decisions record their source path, because other files refer to ADRs by path. */
-function buildDraft({ source, entry, legacyBody }: SourceEntry, date: string, sha256: Sha256): DraftFromSource {
+function buildDraft({ source, entry, legacyBody, claims }: SourceEntry, date: string, sha256: Sha256): DraftFromSource {
   const { type, key, fields, section } = entry;
   const { title, body } = addHeadingContext(entry);
   // If the file is outside this project, any ID that it contains belongs to another project.
@@ -197,7 +216,16 @@ function buildDraft({ source, entry, legacyBody }: SourceEntry, date: string, sh
     : cleanDraft({ ...previousDraft, fields: { ...addedFields, ...previousDraft.fields } });
   checkDraftStructure(draft);
   const legacyDraft = cleanDraft({ ...previousDraft, body: addHeadingContext({ ...entry, body: legacyBody }).body });
-  return { source, key, draft, previousDraft, legacyDraft: toLegacyDraft(legacyDraft), former: entry.former };
+  return {
+    source,
+    key,
+    draft,
+    previousDraft,
+    legacyDraft: toLegacyDraft(legacyDraft),
+    former: entry.former,
+    number: findRecordNumber(source, entry),
+    claims,
+  };
 }
 
 interface ConvertOptions {

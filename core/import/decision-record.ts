@@ -44,6 +44,8 @@ function splitOffRationale(fields: Record<string, string>): void {
   fields['rationale'] = /^(?:[-*+]|\d+[.)])\s/.test(reason) ? reason : `${capitalize(conjunction)} ${reason}`;
 }
 
+const MAX_MERGED_LENGTH = 4_000;
+
 /** The fallback field for sections whose heading isn't a valid field name. */
 const FALLBACK_FIELD = 'notes';
 
@@ -63,6 +65,32 @@ function toFieldName(heading: string) {
   return { field: isValidFieldName ? toDraftFieldName(name) : FALLBACK_FIELD, isLossless: isValidFieldName };
 }
 
+/** Returns a line's words without their markup, each followed by a space. A record's number has no padding. */
+const toStatusWords = (line: string): string =>
+  `${normalizeFieldName(line.replaceAll(/\]\([^()]{0,400}\)/g, '')).replaceAll(/\b(?:adr ?)?0*(?=\d)/g, '')} `;
+
+/** Joins two statuses, such as one in front matter and one in a section, without the lines that only repeat another. */
+function mergeStatuses(first: string, second: string): string {
+  // Comparing every pair of lines takes quadratic time.
+  if (first.length + second.length > MAX_MERGED_LENGTH) return `${first}\n\n${second}`;
+  const omitRepeated = (text: string, other: string): string => {
+    const otherLines = other.split('\n').map((line) => ` ${toStatusWords(line)}`);
+    const isRepeated = (line: string): boolean =>
+      /\p{L}/u.test(line) &&
+      otherLines.some((words) => words.replace(/^[ \d]+/, '').startsWith(toStatusWords(line))) &&
+      (!line.includes('](') || other.includes(/\]\([^()]*/.exec(line)?.[0] ?? ''));
+    return text
+      .split('\n')
+      .filter((line) => !isRepeated(line))
+      .join('\n')
+      .trim();
+  };
+  const firstRest = omitRepeated(first, second);
+  const merged = `${firstRest}\n\n${omitRepeated(second, firstRest)}`.trim();
+  // "Accepted" after a list of steps may be what makes the record current.
+  return classifyStatusText(merged) === classifyStatusText(`${first}\n\n${second}`) ? merged : `${first}\n\n${second}`;
+}
+
 function buildFields(parts: readonly LabeledPart[]): Record<string, string> {
   const fields: Record<string, string> = {};
   for (const { name, text } of parts) {
@@ -72,7 +100,9 @@ function buildFields(parts: readonly LabeledPart[]): Record<string, string> {
     const { field, isLossless } = isOneWordLabel ? { field: name.toLowerCase(), isLossless: true } : toFieldName(name);
     const value = isLossless ? text.trim() : `### ${name}\n\n${text.trim()}`;
     const existingValue = Object.hasOwn(fields, field) ? fields[field] : undefined;
-    if (text.trim() !== '') fields[field] = existingValue === undefined ? value : `${existingValue}\n\n${value}`;
+    if (text.trim() === '') continue;
+    if (existingValue === undefined) fields[field] = value;
+    else fields[field] = field === 'status' ? mergeStatuses(existingValue, value) : `${existingValue}\n\n${value}`;
   }
   if (fields['status'] !== undefined) fields['status'] = capitalize(fields['status']);
   splitOffRationale(fields);

@@ -84,6 +84,9 @@ const findStatusCell = (cells: readonly string[]): number =>
       !/ (?:by|on)\W*$/i.test(cell),
   );
 
+/** Matches the columns in which a record links to others. An index links to its records in any other. */
+const RELATION = /super[sc]ede|replace|amend|extend|relate|links|author|decider/i;
+
 /** Reads a single-row table, using its header cells as labels. */
 function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
   const [header = '', , row = ''] = lines;
@@ -93,8 +96,11 @@ function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
     findTableStart(lines) === 0 &&
     columnNames.some((name) => classifyFieldName(name) !== undefined);
   // A decision log can also have just one row.
-  const isDecisionLog =
-    columnNames.some((name) => classifyFieldName(name) === 'decision') || /\]\([^):]{0,400}\)/.test(row);
+  const isDecisionLog = columnNames.some(
+    (name, index) =>
+      classifyFieldName(name) === 'decision' ||
+      (/\]\([^):]{0,400}\)/.test(cells[index] ?? '') && classifyFieldName(name) !== 'status' && !RELATION.test(name)),
+  );
   if (!isSingleRowTable || isDecisionLog || classifyFieldName(cells[0] ?? '') !== undefined) return [];
   // In `| Status | Rejected |`, the header is the first property.
   if (findStatusCell(columnNames) === 1 && classifyStatusText(cells[0] ?? '') === undefined) return [];

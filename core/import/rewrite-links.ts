@@ -8,6 +8,7 @@ import { writeLink } from './markdown-writer';
 import { findCodeSpans } from '../markdown/code-spans';
 import { HTML_LINK, LINK_DESTINATION, unescapeDestination } from '../markdown/linked-paths';
 import { isInside } from '../markdown/outline';
+import type { LinkResolver } from './record-references';
 
 const LINK_DEFINITION = /^ {0,3}\[(?!\^)([^[\]\n]+)\]:[ \t]*(?:<([^<>\n]+)>|([^\s<>]+))(?:[ \t]+["'(].*)?$/gm;
 const LINK_TITLE = String.raw`(?:\s+(?:"[^"\n]{0,400}"|'[^'\n]{0,400}'))?`;
@@ -30,11 +31,7 @@ function createCodeTest(text: string): (offset: number) => boolean {
  * @param fileText the full file, which may contain link definitions
  * @param exists whether the repository has a file or folder
  */
-export function createLinkRewriter(
-  source: string,
-  fileText: string,
-  exists: (file: string) => boolean,
-): (text: string) => string {
+export function createLinkResolver(source: string, fileText: string, exists: (file: string) => boolean): LinkResolver {
   const targetsByLabel = new Map(
     [...fileText.matchAll(LINK_DEFINITION)].map(([, label = '', bracketed, target = bracketed ?? '']) => [
       label.toLowerCase(),
@@ -97,7 +94,7 @@ export function createLinkRewriter(
     });
   }
 
-  return (text) => {
+  function rewriteText(text: string): string {
     if (!/[[<]/.test(text)) return text;
     const isCode = createCodeTest(text);
     const textWithoutDefinitions = text.replaceAll(
@@ -106,5 +103,7 @@ export function createLinkRewriter(
         isCode(offset) || resolve(bracketed ?? target ?? '') === undefined ? line : '',
     );
     return rewriteTags(rewriteLinks(textWithoutDefinitions, true));
-  };
+  }
+
+  return { rewrite: rewriteText, resolve, exists, findDefinition: (label) => targetsByLabel.get(label.toLowerCase()) };
 }

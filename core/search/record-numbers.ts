@@ -10,7 +10,7 @@ export interface RecordNumber {
 
 const MAX_DIGITS = 5;
 /** These words stand for a record of any series. */
-const GENERAL_SERIES = /^(?:adr|dr|decision|record|)$/;
+export const isGeneralSeries = (series: string): boolean => /^(?:adr|dr|decision|record|)$/.test(series);
 const NUMBER_IN_QUERY = /(?<![\p{L}\p{N}])([a-z]{2,8})[-_ #]{0,2}(\d{1,5})(?![\p{L}\p{N}]|\.\d)|^\s*(\d{1,5})\s*$/giu;
 /** Each number adds terms to the search. */
 const MAX_QUERY_NUMBERS = 3;
@@ -56,6 +56,6 @@ export function hasRecordNumber(content: string, numbers: readonly RecordNumber[
   const candidates = numbers.filter(({ value }) => content.includes(String(value)));
   const own = candidates.length === 0 ? undefined : getRecordNumber(content);
   return candidates.some(
-    ({ series, value }) => value === own?.value && (series === own.series || GENERAL_SERIES.test(series)),
+    ({ series, value }) => value === own?.value && (series === own.series || isGeneralSeries(series)),
   );
 }

@@ -13,6 +13,7 @@ import { parseContext } from '../../core/markdown/parse';
 import { checkContent, type EntryType, normalizeContent, getTitle } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { renderUntrustedEntry, toSingleLine } from '../../core/entry/untrusted-text';
+import { parseSource } from '../../core/import/convert-sources';
 import { parseImportFile } from '../../core/import/parse-file';
 import { buildVersionChains } from '../../core/entry/version-chains';
 import {
@@ -70,6 +71,11 @@ const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
   'copying an entry': (text) => checkDraft(cleanDraft(draft('decision', parseContent('decision', text)))),
   'importing a decision record': (text) => parseImportFile('doc/adr/0001-x.md', `# 1. X\n\n${text}`),
   'importing what was decided': (text) => parseImportFile('doc/adr/0001-x.md', `# 1. X\n\n## Decision\n\n${text}`),
+  'reading a replacement': (text) =>
+    parseSource(
+      { source: 'adr/0001-x.md', text: `# X\n\n## Status\n\nSuperseded by ${text.slice(0, text.length / 4)}` },
+      () => false,
+    ),
   'importing guidelines': (text) => parseImportFile('AGENTS.md', `# A\n\n## B\n\n${text}`),
   'importing a log': (text) =>
     parseImportFile('decisionLog.md', `# Log\n\n2025-05-02: a\n2025-05-03: ${text.slice(0, text.length / 4)}`),

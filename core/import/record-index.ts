@@ -1,0 +1,128 @@
+/** Looks up the decision record that a reference means, in constant time. No I/O. */
+import path from 'node:path';
+import { getFileNumber, isGeneralSeries, type RecordNumber } from '../search/record-numbers';
+import { normalizeFieldName } from './field-names';
+import type { RecordReference } from './record-references';
+import { isDecisionsName, isIndexFile } from './source-locations';
+import { removeTitleNumber } from './titles';
+
+export interface IndexedRecord {
+  readonly source: string;
+  readonly title: string;
+  readonly number: RecordNumber | undefined;
+}
+
+/** Returns a path as links on a website may spell it: without an extension or `/README.md`. */
+function toStem(file: string): string {
+  const stem = isIndexFile(path.posix.basename(file)) ? path.posix.dirname(file) : file;
+  return stem
+    .replace(/\/$|\.(?:mdx?|markdown|adoc|asciidoc|rst|html)$/i, '')
+    .normalize('NFC')
+    .toLowerCase();
+}
+
+const getName = (file: string): string => path.posix.basename(toStem(file));
+const getFolder = (file: string): string => path.posix.dirname(toStem(file));
+/** Returns the words of a file's name, which survive renumbering. */
+const getSlug = (file: string): string => normalizeFieldName(getName(file).replace(/^\p{L}{0,8}[-_ ]?\d+/u, ''));
+const toTitleKey = (title: string): string => normalizeFieldName(removeTitleNumber(title.replaceAll(/[*`"]/g, '')));
+
+/** Returns the folder whose records share their numbers, although some have moved to a subfolder such as `archive`. */
+function getCollection(file: string): string {
+  const folders = getFolder(file).split('/');
+  const index = folders.findLastIndex((folder) => isDecisionsName(folder) || /^rfcs?$/.test(folder));
+  if (index !== -1) return folders.slice(0, index + 1).join('/');
+  return getFolder(file).replace(/\/(?:archived?|deprecated|superseded|obsolete|old|accepted|proposed|rejected)$/, '');
+}
+
+/** Where to look, nearest first, because each service in a repository may have an ADR 2 of its own. */
+const listScopes = (source: string): readonly string[] => [
+  `file ${toStem(source)}`,
+  `folder ${getFolder(source)}`,
+  `collection ${getCollection(source)}`,
+];
+
+const toNumberKey = ({ series, value }: RecordNumber): string =>
+  `number ${isGeneralSeries(series) ? '' : series} ${value}`;
+
+export class RecordIndex<R extends IndexedRecord> {
+  private readonly recordsByKey = new Map<string, R[]>();
+
+  constructor(records: readonly R[]) {
+    for (const record of records) {
+      const { source, title, number } = record;
+      const numberKeys = number === undefined ? [] : [toNumberKey(number), toNumberKey({ ...number, series: '' })];
+      const keys = [`name ${getName(source)}`, `slug ${getSlug(source)}`, `title ${toTitleKey(title)}`, ...numberKeys];
+      this.add(`path ${toStem(source)}`, record);
+      for (const key of new Set(keys))
+        for (const scope of [...listScopes(source), 'project']) this.add(`${scope}\n${key}`, record);
+    }
+  }
+
+  /** @returns the records that the reference may mean */
+  find(reference: RecordReference, { source }: R): readonly R[] {
+    const { target, exists } = reference;
+    if (target === undefined) return this.findByLabel(reference, listScopes(source), true);
+    if (/^[a-z][a-z\d+.-]*:/i.test(target)) return this.findByUrl(target);
+    const inFile = this.get(`path ${toStem(target)}`);
+    if (inFile.length > 1) {
+      const labeled = this.findByLabel(reference, [`file ${toStem(target)}`], false);
+      return labeled.length > 0 ? labeled : inFile;
+    }
+    if (inFile.length > 0 || exists === true || target.startsWith('../')) return inFile;
+    return this.findMoved(
+      reference,
+      target.includes('/') ? target : path.posix.join(getFolder(source), target),
+      source,
+    );
+  }
+
+  private add(key: string, record: R): void {
+    const records = this.recordsByKey.get(key) ?? [];
+    records.push(record);
+    this.recordsByKey.set(key, records);
+  }
+
+  private get(key: string): readonly R[] {
+    return this.recordsByKey.get(key) ?? [];
+  }
+
+  private findNearest(key: string, scopes: readonly string[]): readonly R[] {
+    return scopes.map((scope) => this.get(`${scope}\n${key}`)).find((records) => records.length > 0) ?? [];
+  }
+
+  private findByLabel({ number, title = '' }: RecordReference, scopes: readonly string[], mayWiden: boolean) {
+    if (number === undefined) return title === '' ? [] : this.findNearest(`title ${toTitleKey(title)}`, scopes);
+    // An ADR may replace "RFC 3" in another folder.
+    const isOtherSeries = mayWiden && !isGeneralSeries(number.series);
+    return this.findNearest(toNumberKey(number), isOtherSeries ? [...scopes, 'project'] : scopes);
+  }
+
+  /** A URL may lead to another repository, so it must end with the whole path of a record that has a name of its own. */
+  private findByUrl(url: string): readonly R[] {
+    const stem = toStem(url.replace(/[?#].*/, ''));
+    const records = getSlug(stem) === '' ? [] : this.get(`project\nname ${path.posix.basename(stem)}`);
+    return records.length > 1 ? records : records.filter(({ source }) => stem.endsWith(`/${toStem(source)}`));
+  }
+
+  /** Finds the record behind a broken link, if one of the two files was moved, renumbered or renamed. */
+  private findMoved({ title }: RecordReference, target: string, source: string): readonly R[] {
+    const scopes = listScopes(source).slice(1);
+    const [slug, number] = [getSlug(target), getFileNumber(target)];
+    // A link into another folder of records doesn't mean one of this folder's.
+    const isElsewhere =
+      isDecisionsName(getCollection(target)) && !getCollection(source).endsWith(getCollection(target));
+    if (isElsewhere) return [];
+    const keys = [`name ${getName(target)}`, slug && `slug ${slug}`, title && `title ${toTitleKey(title)}`];
+    const found = keys.map((key) => this.findNearest(key ?? '', scopes)).find((records) => records.length > 0);
+    if (found !== undefined || number === undefined) return found ?? [];
+    // The number may belong to another record by now.
+    const numbered = this.findNearest(toNumberKey({ ...number, series: '' }), scopes);
+    const words = new Set(slug.split(' ').filter((word) => word.length > 3));
+    const isSimilar = (record: R): boolean =>
+      getSlug(record.source)
+        .split(' ')
+        .some((word) => words.has(word));
+    return slug === '' || numbered.length > 1 ? numbered : numbered.filter(isSimilar);
+  }
+}
