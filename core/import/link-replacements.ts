@@ -5,6 +5,7 @@
 import { classifyStatusText, type EntryStatus, getEntryStatus } from '../entry/status';
 import { toSingleLine } from '../entry/untrusted-text';
 import { cleanDraft } from '../markdown/draft';
+import { compareStrings } from '../markdown/fields';
 import type { Draft } from '../markdown/model';
 import { renderDraft } from '../markdown/render';
 import { formatReference } from '../review/references';
@@ -172,8 +173,7 @@ class ReplacementLinker {
     for (const predecessor of record.predecessors) {
       const { successor, candidates } = predecessor;
       // The latest record wins, unless the old one names its successor.
-      if (successor === undefined || (!candidates.has(successor) && record.draft.date >= successor.draft.date))
-        predecessor.successor = record;
+      if (successor === undefined || !candidates.has(successor)) predecessor.successor = record;
     }
   }
 
@@ -244,12 +244,16 @@ export function linkReplacements(drafts: readonly DraftFromSource[]): {
     const links = { claims: [], candidates: new Set<LinkedRecord>(), predecessors: new Set<LinkedRecord>() };
     recordsByDraft.set(sourceDraft, { source, draft, number, title: draft.title, ...links });
   }
-  const records = [...recordsByDraft.values()];
+  // The result must not depend on the order of the files, or on dates, which a dry run doesn't look up.
+  const records = [...recordsByDraft.values()].sort(
+    (a, b) => (a.number?.value ?? 0) - (b.number?.value ?? 0) || compareStrings(a.source, b.source),
+  );
   const linker = new ReplacementLinker(new RecordIndex(records));
   const partialPairs = new Set<string>();
-  for (const [{ claims = [] }, record] of recordsByDraft) {
-    for (const claim of claims.map((unresolved) => linker.resolve(record, unresolved))) {
-      record.claims.push(claim);
+  for (const [{ claims = [] }, record] of recordsByDraft)
+    for (const claim of claims) record.claims.push(linker.resolve(record, claim));
+  for (const record of records) {
+    for (const claim of record.claims) {
       const stillApplies =
         claim.direction === 'successor' && claim.place !== 'prose' && !linker.isRetiring(record, claim);
       for (const target of stillApplies ? claim.targets : []) if (target) partialPairs.add(toPairKey(record, target));

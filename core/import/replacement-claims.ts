@@ -52,7 +52,7 @@ const SENTENCE_START = new RegExp(
   'iu',
 );
 const CLAUSE_START = new RegExp(
-  String.raw`(?:^[^\p{L}]*|(?:[.,;:(|→>~–—]| -|\d[-./]\d\d?[-./]\d{1,4}| and| but)[^\p{L}\p{N}]*)(${SUBJECT} )?${HELPING_WORDS}(${PARTLY})?$`,
+  String.raw`(?:^[^\p{L}]*|(?:[.,;:(|→>~–—]| -|\d[-./]\d\d?[-./]\d{1,4}| and| but)[^\p{L}\p{N}]{0,9})(${SUBJECT} )?${HELPING_WORDS}(${PARTLY})?$`,
   'iu',
 );
 /** Matches words after a reference that limit it, as in "ADR 4 §2", "ADR 4's retry rule" and "ADR 4 for uploads". */

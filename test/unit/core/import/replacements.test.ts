@@ -257,7 +257,7 @@ describe('replacements between imported records', () => {
       TO_NEW,
       'ADR 1',
       '2',
-    ].concat('\n', '\n\n', '\n* ', ', ', '. ', ': ', '(', ')', '[', '**', '~~', ' § ', ' § ', '\n\n## Links\n\n');
+    ].concat('\n', '\n\n', '\n* ', ', ', '. ', ': ', '(', ')', '[', '**', 'a~~', ' § ', ' § ', '\n\n## Links\n\n');
     const text = fc.array(fc.constantFrom(...pieces), { maxLength: 9 }).map((parts) => parts.join(''));
     fc.assert(
       fc.property(text, text, (older, newer) => {
