@@ -16,6 +16,7 @@ const ONNX_RUNTIME = 'node_modules/onnxruntime-web/dist/ort-wasm-simd-threaded.w
 /** Entry points of the minified bundles, by output name. The hub is built separately, because it embeds the web UI. */
 const products = {
   'page-index': 'hub/web-data/worker-main.ts',
+  mirror: 'hub/mirror/process/main.ts',
   extension: 'extension/extension.ts',
   'language-server': 'extension/server-main.ts',
   uninstall: 'extension/uninstall.ts',

@@ -129,6 +129,15 @@ groups:
           remedy: 'Restart it with its current options and --host 0.0.0.0.'
           runbook: docs/running-a-hub.md#restart-a-background-hub
 
+      - alert: CtxHubMirrorStale
+        expr: ctx_hub_trouble{name="mirror"} == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has a stale mirror, so readers may lack what was merged.'
+          remedy: 'Run "ctx hub mirror" there to see why.'
+          runbook: docs/mirrors.md#fix-a-stale-mirror
+
       - alert: CtxHubSemanticSearchDown
         expr: ctx_hub_trouble{name="semantic_search"} == 1
         for: 10m

@@ -8,6 +8,7 @@ import { addBackupCommand } from './commands/backup';
 import { addClientCommands } from './commands/client';
 import { addHubImportCommand, addRejectedCommand } from './commands/import';
 import { addMarkCommands } from './commands/redact-and-hide';
+import { addMirrorCommand } from './commands/mirror';
 import { addMoveCommand } from './commands/move-to-postgres';
 import { addPeerCommands } from './commands/peer';
 import { addPeopleCommands } from './commands/people';
@@ -34,7 +35,7 @@ function readEnvironment(command: Command, { env }: ProgramIo): void {
 
 /** The commands listed in `ctx hub --help`. */
 const GROUPS: CommandGroups = {
-  Run: ['start', 'stop', 'status', 'open'],
+  Run: ['start', 'stop', 'status', 'mirror', 'open'],
   Users: ['invite', 'people', 'role', 'remove', 'client', 'token', 'audit'],
   'Sign-in': ['address', 'link', 'unlink', 'identity'],
   Moderation: ['hide', 'unhide', 'redact'],
@@ -45,6 +46,7 @@ const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] 
   addStartCommand,
   addStopCommand,
   addHubStatusCommand,
+  addMirrorCommand,
   addPeopleCommands,
   addSignInCommands,
   addLinkCommands,

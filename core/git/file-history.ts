@@ -177,9 +177,9 @@ export async function listFileVersions(
  * Returns an ID that is the same in every clone, so that the hub can detect when two different repositories use the
  * same project name.
  */
-export async function readRepositoryId(root: string): Promise<string | undefined> {
+export async function readRepositoryId(root: string, folderPrefix?: string): Promise<string | undefined> {
   try {
-    const [isShallow, prefix] = await Promise.all([hasShallowHistory(root), readFolderPrefix(root)]);
+    const [isShallow, prefix] = await Promise.all([hasShallowHistory(root), folderPrefix ?? readFolderPrefix(root)]);
     if (isShallow) return undefined;
     const rootCommit = (await queryGit(root, ['rev-list', '--max-parents=0', 'HEAD'])).trim().split('\n').at(-1);
     return sha256Hex(`${rootCommit} ${prefix}`).slice(0, 16);

@@ -19,6 +19,7 @@ import {
   createNotRespondingError,
   createNotRunningError,
   parseHealth,
+  requestLocalHub,
 } from '../../core/machine/local-hub/control-client';
 import type { ProgramIo } from '../../core/base/program-io';
 import { CERTIFICATE_AUTHORITY, splitTrust } from '../../core/protocol/token';
@@ -26,6 +27,8 @@ import { parseStatus, type StatusInfo } from '../../core/protocol/responses';
 import type { PeerRow } from '../cluster/member-status';
 import { findAddressedDepartedHub, type HubFlags, openRemoteSession, readToken, addRemoteFlags } from './hub-request';
 import { addHubCommand, type HubCommandContext, type CommandRun } from './command-helpers';
+import type { MirrorStatus } from '../mirror/mirror-service';
+import { summarizeMirror } from './mirror-text';
 import { describeSemanticStatus } from './model-progress';
 import { requestPeers, formatPeerTable } from './peer';
 import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
@@ -43,6 +46,8 @@ interface Report {
   readonly location: string;
   readonly status?: StatusInfo | undefined;
   readonly peers?: readonly PeerRow[] | undefined;
+  /** Only the hub's machine learns what a mirror holds back. */
+  readonly mirrors?: readonly MirrorStatus[] | undefined;
   readonly error?: HubError;
   readonly waitReason?: string | undefined;
 }
@@ -70,6 +75,13 @@ const requestReport = (location: string, sessionPromise: Promise<HubSession>): P
     return { state: toHealthState(status.problems.length > 0), location: session.address, status };
   }).catch(onHubError((error) => ({ state: 'stopped', location, error })));
 
+/** If the list is unreadable, the status still names the mirrors, and `ctx hub mirror` says what is wrong. */
+const requestMirrors = (dataDir: string): Promise<Report['mirrors']> =>
+  requestLocalHub(dataDir, 'mirror_list').then(
+    (response) => (response as Pick<Report, 'mirrors'>).mirrors,
+    onHubError(() => undefined),
+  );
+
 async function getLocalReport(run: StatusRun): Promise<Report> {
   const { io, flags, dataDir } = run;
   const departedHub = await findAddressedDepartedHub(run);
@@ -96,7 +108,8 @@ async function getLocalReport(run: StatusRun): Promise<Report> {
       // A node that still runs a version before 0.4.0 raises no alerts about its peers.
       const hasPeerProblem = status.version !== CTX_VERSION && peers?.some(({ why }) => why !== undefined) === true;
       const state = toHealthState(status.problems.length > 0 || hasPeerProblem);
-      return { state, location: status.address, status, peers };
+      const mirrors = status.mirrors && (await requestMirrors(dataDir));
+      return { state, location: status.address, status, peers, mirrors };
     }
   }
 }
@@ -132,7 +145,7 @@ async function getRemoteReport(address: string, { io, flags }: StatusRun): Promi
   return { state, location, status: parseStatus(statusResponse.body) };
 }
 
-function formatReport({ status, waitReason, location, state, peers }: Report): string {
+function formatReport({ status, waitReason, location, state, peers, mirrors }: Report): string {
   if (waitReason !== undefined) return `Hub at ${location}: not part of a cluster yet. ${waitReason}\n`;
   if (status === undefined) {
     return `Hub at ${location}: ${state === 'stopped' ? 'not running' : `${state} (use --token-file for details)`}\n`;
@@ -147,6 +160,7 @@ function formatReport({ status, waitReason, location, state, peers }: Report): s
     ['Sessions', `${status.sessions} (${status.listeners} listening)`],
     ['Clients', `${status.clients} registered`],
     ['Search', status.semantic_search && describeSemanticStatus(status.semantic_search)],
+    ...(mirrors ?? status.mirrors ?? []).map((mirror) => ['Mirror', summarizeMirror(mirror)] as const),
     ['Data', data_dir],
     ['Process', `${status.pid}, since ${status.started_at}`],
     ...(troubles?.map(({ what, next, since }) => `${what} ${next} (since ${since})`) ?? problems).map(

@@ -15,6 +15,7 @@ export const ALERTS = {
   hub_log: "Free up space or check the file's permissions. Buffered lines will then be written.",
   search_index: "Check the index file's permissions, or delete it and the hub will rebuild it from the log.",
   semantic_search: "The hub will restart the process. If it keeps stopping, check the hub's log and free memory.",
+  mirror: "To see why, run this on the hub's machine: ctx hub mirror",
   certificate: 'Replace the certificate. The hub will load it within a minute.',
   sessions: 'Restart the hub with a higher --max-sessions.',
   loopback_only: 'Restart the hub with its current options and --host 0.0.0.0.',

@@ -11,6 +11,8 @@ import type { ControlAction } from '../server/http-routes';
 import { ADMIN_REQUESTS, type AdminContext, handleAdminRequest, type HubAdminRequest } from '../server/admin-requests';
 import { LOCAL_OPERATOR } from '../server/authenticator';
 import { mirrorRequestSchema, passReportSchema } from '../server/mirror-admin';
+import { createMirrorActions } from '../mirror/mirror-actions';
+import type { MirrorService } from '../mirror/mirror-service';
 import type { AccessChange } from '../state/commands';
 import type { OpenedEngine } from './open-engine';
 
@@ -19,6 +21,7 @@ const auditQuerySchema = z.object({ since: z.string().optional(), person: z.stri
 
 export interface ControlDeps extends AdminContext {
   readonly openedEngine: OpenedEngine;
+  readonly mirrors: MirrorService;
   /** Begins shutdown. The response is sent before the hub exits. */
   readonly stop: () => void;
   readonly rotateAdminToken: () => Promise<{ readonly token: string; readonly file: string }>;
@@ -76,9 +79,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
       results: await importEntries(deps.openedEngine.engine, entries as readonly StampedEntry[]),
     })),
     mirror_set: createAction(mirrorRequestSchema, (request) => deps.mirrorAdmin.set(request)),
-    mirror_remove: createAction(mirrorRequestSchema.pick({ project: true }), ({ project }) =>
-      deps.mirrorAdmin.remove(project),
-    ),
+    ...createMirrorActions(deps.mirrors),
     mirror_report: createAction(passReportSchema, (report) => deps.mirrorAdmin.report(report).then(() => ({}))),
     token_rotate: () => deps.rotateAdminToken(),
     page_code: () => Promise.resolve(deps.createSignInCode()),

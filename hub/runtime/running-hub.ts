@@ -48,6 +48,8 @@ import { PeopleAdmin } from '../server/people-admin';
 import { WebUiRoutes } from '../server/web-ui-routes';
 import { WebUiSignIn } from '../server/web-ui-sign-in';
 import { RateLimiter } from '../server/rate-limiter';
+import { MirrorService } from '../mirror/mirror-service';
+import { watchMirrors } from './mirror-health';
 import { SemanticService } from '../semantic/semantic-service';
 import { removeVectors } from '../semantic/vector-file';
 import { hashHostName } from '../../core/machine/host-name-hash';
@@ -111,6 +113,7 @@ export class RunningHub {
   private readonly sessions: SessionTable;
   private readonly server: HubServer;
   private readonly semantic: SemanticService | undefined;
+  private readonly mirrors: MirrorService;
   private readonly trustCheckTimer = setInterval(() => {
     if (this.deps.openedEngine.engine.getTokenTrustError() !== undefined) this.sessions.recheck();
     else this.sessions.closeExpired();
@@ -157,6 +160,7 @@ export class RunningHub {
       report: (cause) => alerts.report('search index', cause),
     });
     const semantic = (this.semantic = this.startSemanticSearch());
+    this.mirrors = new MirrorService(context, config.dataDir, log);
     const webUi = new WebUiRoutes(context, searchIndex, semantic, () => this.getOverview(context, stats));
     this.server = new HubServer({
       sessions,
@@ -171,6 +175,7 @@ export class RunningHub {
     const { gate, lastSeen, quota } = context;
     this.components = [gate, lastSeen, quota, searchIndex, semantic, stats, this.feed];
     this.registerMetrics(gate);
+    watchMirrors(engine.clients, this.mirrors, alerts, this.metrics);
     alerts.addSource(() => this.getSessionAlerts());
   }
 
@@ -295,6 +300,7 @@ export class RunningHub {
       control: createControlActions({
         ...context,
         openedEngine,
+        mirrors: this.mirrors,
         stop,
         createSignInCode,
         rotateAdminToken: () => this.rotateAdminToken(),
@@ -319,6 +325,7 @@ export class RunningHub {
   async listen(host: string, port: number): Promise<number> {
     const boundPort = await this.server.listen(host, port);
     this.address = createHubAddress(host, boundPort);
+    this.mirrors.start();
     return boundPort;
   }
 
@@ -371,6 +378,7 @@ export class RunningHub {
   /** Finishes in-flight requests, then closes the sessions and the log. */
   async close(): Promise<void> {
     const { engine } = this.deps.openedEngine;
+    await this.mirrors.close();
     await engine.handOver();
     this.isStopping = true;
     clearInterval(this.trustCheckTimer);

@@ -9,6 +9,7 @@ import { checkClients, encodeClients, withoutAppliedIndex } from '../data-dir/cl
 import { dataFiles, type DataFiles, writeHubId } from '../data-dir/data-directory';
 import { type Disk, type DiskFile, isDiskFull } from '../data-dir/disk';
 import { DATA_FORMAT, type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data-dir/meta-file';
+import { readPausedMirrors, writeMirrorList } from '../data-dir/mirror-list';
 import { closeAfter, copyRange, createFile, readWholeFile, writeFully, writeNewFile } from '../data-dir/durable-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
 import { emptyLogEnd, toWatermark } from './integrity/hash-chain';
@@ -19,7 +20,7 @@ import { redactCopy, getRedactedSequences, readRedactedSequences } from './redac
 import { shellQuote } from '../../core/base/shell-quote';
 
 const AUDIT_FILE_PATTERN = /^audit\.jsonl(\.\d)?$/;
-const BACKUP_FILE_PATTERN = /^(hub\.(id|key)|(clients|meta)\.json|entries\.jsonl|audit\.jsonl(\.\d)?)$/;
+const BACKUP_FILE_PATTERN = /^(hub\.(id|key)|(clients|meta|mirrors)\.json|entries\.jsonl|audit\.jsonl(\.\d)?)$/;
 
 interface BackupTarget {
   readonly disk: Disk;
@@ -59,6 +60,10 @@ async function copyAudit(disk: Disk, sourceDir: string, targetDir: string): Prom
     if (bytes !== undefined) await writeNewFile(disk, path.join(targetDir, name), bytes);
   }
 }
+
+/** The mirrors are paused, because a hub can also be started in the backup's folder, without a restore. */
+const copyMirrors = async (disk: Disk, sourceDir: string, targetDir: string): Promise<void> =>
+  writeMirrorList(disk, targetDir, await readPausedMirrors(disk, sourceDir));
 
 /** @param writeFiles writes everything except meta.json @throws HubError `bad_data` if the log is corrupt */
 async function backUp(
@@ -125,6 +130,7 @@ export async function backUpData(
     const clientsBytes =
       clients === undefined ? encodeClients(NO_CLIENTS) : withoutAppliedIndex(sourceFiles.clients, clients);
     await writeNewFile(disk, targetFiles.clients, clientsBytes);
+    await copyMirrors(disk, folder, targetFiles.folder);
     // Back up the hub key, because clients use it to recognize the restored hub.
     const key = await readWholeFile(disk, sourceFiles.hubKey);
     if (key !== undefined) await writeNewFile(disk, targetFiles.hubKey, key);
@@ -171,7 +177,10 @@ export function backUpLines(options: LinesBackup): Promise<BackupReport> {
     await writeHubId(disk, targetFiles, hubId);
     if (key !== undefined) await writeNewFile(disk, targetFiles.hubKey, key);
     await writeNewFile(disk, targetFiles.clients, encodeClients(clients));
-    if (folder !== undefined) await copyAudit(disk, folder, targetFiles.folder);
+    if (folder !== undefined) {
+      await copyAudit(disk, folder, targetFiles.folder);
+      await copyMirrors(disk, folder, targetFiles.folder);
+    }
     return { format: DATA_FORMAT, hub_id: hubId, created_at, closed: true, log_inode: 0, watermark: end, gaps };
   };
   return backUp(options, writeFiles, async () => new Set(getRedactedSequences((await options.marks()).map(parseMark))));

@@ -16,7 +16,9 @@ import {
   removeIfExists,
   replaceWholeFile,
 } from '../data-dir/durable-file';
+import { readPausedMirrors, writeMirrorList } from '../data-dir/mirror-list';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
+import { isActiveMirror } from '../state/mirrors';
 import { requireIntact } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
 import { readAuditHistory, listRotatedFiles } from './replay/audit-history';
@@ -53,6 +55,14 @@ const REPLACED_KEY: RedoItem = {
   message:
     'The hub key was replaced after the backup, so the old one was not restored. Copy the current hub.key into the data directory, or start the hub with --new-key.',
 };
+
+const createMirrorRedoItem = (project: string, isListed: boolean): RedoItem => ({
+  code: 'mirror',
+  subject: project,
+  message: isListed
+    ? `The mirror of ${project} is paused, because it would publish again what was redacted after the backup. Repeat those redactions, start the hub, and run: ctx hub mirror --resume`
+    : `${project} is still mirrored, but the backup lacks its mirror. Repeat any later redactions, and add it again: ctx hub mirror <url> --project ${project}`,
+});
 
 export type RestorePlan = Awaited<ReturnType<typeof planRestore>>;
 
@@ -104,6 +114,10 @@ export async function planRestore(
   const isKeyReplaced =
     key !== undefined && access.key !== undefined && parseHubKey(key.toString()).trust !== access.key;
   const hasAdminToken = (await disk.stat(targetFiles.adminToken)) !== undefined;
+  const mirroredProjects = access.table.records.filter(isActiveMirror).map(({ project }) => project);
+  const mirrors = (await readPausedMirrors(disk, backupDir, ...(isSameHub ? [dataDir] : []))).filter(({ project }) =>
+    mirroredProjects.includes(project),
+  );
   const accessSource = history.lastTime === '' ? 'the backup' : 'the backup and the audit log';
   return {
     backupFiles,
@@ -113,9 +127,16 @@ export async function planRestore(
     history,
     key: isKeyReplaced ? undefined : key,
     clients: access.table,
+    mirrors,
     clientsSource: survivingClients === undefined ? accessSource : 'the replaced hub',
     redoItems: [
       ...access.redoItems,
+      ...mirroredProjects.map((name) =>
+        createMirrorRedoItem(
+          name,
+          mirrors.some(({ project }) => project === name),
+        ),
+      ),
       ...(isKeyReplaced ? [REPLACED_KEY] : []),
       ...(hasAdminToken ? [] : [NEW_ADMIN_TOKEN]),
     ],
@@ -124,7 +145,7 @@ export async function planRestore(
 
 /** @returns the directory that the replaced files were moved to, if there were any */
 export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Promise<string | undefined> {
-  const { backupFiles, targetFiles, meta, end, key, clients } = plan;
+  const { backupFiles, targetFiles, meta, end, key, clients, mirrors } = plan;
   const temporaryFile = `${targetFiles.entries}.restoring`;
   await removeIfExists(disk, temporaryFile);
   await closeAfter(await disk.open(backupFiles.entries, 'read'), (log) =>
@@ -135,6 +156,7 @@ export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Pr
   await writeHubId(disk, targetFiles, meta.hub_id);
   if (key !== undefined) await replaceWholeFile(disk, targetFiles.hubKey, key);
   await writeClients(disk, targetFiles, clients);
+  await writeMirrorList(disk, targetFiles.folder, mirrors);
   const log_inode = (await disk.stat(targetFiles.entries))?.inode;
   const changes = { raft: undefined, closed: true, watermark: end, log_inode, clients: clients.version };
   await writeMeta(disk, targetFiles, { ...meta, ...changes });

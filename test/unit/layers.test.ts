@@ -79,7 +79,8 @@ const productOf = (folder: string): string => folder.split('/')[0] ?? '';
 /** Whether the import would pull server code into the browser, or the client library into the server. */
 function crossesRuntime(file: string, target: string): boolean {
   if (inside(file, 'hub/web-ui')) return !inside(target, 'hub/web-ui') && !inside(target, 'core');
-  return inside(file, 'hub') && !inside(file, 'hub/commands') && inside(target, 'core/client');
+  const isOwnProcess = inside(file, 'hub/commands') || inside(file, 'hub/mirror/process');
+  return inside(file, 'hub') && !isOwnProcess && inside(target, 'core/client');
 }
 
 /** What queues, sends or builds a version, or marks an entry on the hub. */

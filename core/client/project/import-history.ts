@@ -47,11 +47,14 @@ const readText = async (paths: ProjectPaths): Promise<string> =>
   (await readRegularFile(getImportHistoryPath(paths)))?.bytes.toString('utf8') ?? '';
 
 /** Ignores any lines that were corrupted by a Git merge. */
-export async function readImportHistory(paths: ProjectPaths): Promise<ImportHistory> {
-  const lines = (await readText(paths)).split('\n').filter((line) => line !== '');
+export function parseImportHistory(text: string): ImportHistory {
+  const lines = text.split('\n').filter((line) => line !== '');
   const records = lines.flatMap((line) => recordSchema.safeParse(tryParseJson(line)).data ?? []);
   return new Map(records.map((record) => [record.id, record]));
 }
+
+export const readImportHistory = async (paths: ProjectPaths): Promise<ImportHistory> =>
+  parseImportHistory(await readText(paths));
 
 export async function writeImportHistory(paths: ProjectPaths, history: ImportHistory): Promise<void> {
   const sortedRecords = [...history.values()].sort(

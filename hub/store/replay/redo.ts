@@ -20,6 +20,7 @@ export interface RedoItem {
     | 'machine_token'
     | 'invitation'
     | 'link'
+    | 'mirror'
     | 'identity'
     | 'read_limits'
     | 'mark'

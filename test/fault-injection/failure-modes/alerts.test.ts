@@ -21,6 +21,7 @@ import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { connect, newProject, type CliProject } from '../../support/projects';
 import { joined, operate } from '../../support/people';
 import { NETWORK_ADDRESS } from '../../support/ports';
+import { newUpstream } from '../../support/upstream';
 
 interface Made {
   readonly hub: HubProcess;
@@ -197,6 +198,21 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
         const hub = await startHub({ args: ['--semantic-search', '--semantic-model', tempDir('ctx-no-model')] });
         await meet(hub);
         return { hub };
+      },
+    },
+  ],
+  mirror: [
+    {
+      make: async (meet) => {
+        const [hub, { dir }] = [await startHub(), newUpstream('shop')];
+        await meet(hub);
+        await hubCommand(hub.dataDir, 'mirror', dir, '--yes');
+        const move = (from: string, to: string): Promise<unknown> => {
+          fs.renameSync(from, to);
+          return hubCommand(hub.dataDir, 'mirror', '--now');
+        };
+        await move(dir, `${dir}.away`);
+        return { hub, mend: () => move(`${dir}.away`, dir) };
       },
     },
   ],

@@ -43,6 +43,7 @@ const ALLOWED = [
   'dist/hub.js',
   'dist/language-server.js',
   'dist/mcp.js',
+  'dist/mirror.js',
   'dist/model.js',
   'dist/names.js',
   'dist/node-sqlite3-wasm.wasm',

@@ -1,0 +1,144 @@
+/** What `ctx hub mirror` prints. Paths, titles and Git's errors come from a repository, so they are escaped. */
+import { formatUtcTime, pluralize } from '../../core/base/units';
+import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
+import { hideLogins } from '../mirror/address';
+import type { FileProblem, PassReport } from '../mirror/messages';
+import type { MirrorStatus } from '../mirror/mirror-service';
+import type { MirrorPreview } from '../mirror/preview';
+import type { MirrorSettings } from '../data-dir/mirror-list';
+
+const MAX_LISTED = 10;
+const SHORT_COMMIT_LENGTH = 7;
+
+const countEntries = (count: number): string => pluralize(count, 'entry', 'entries');
+
+function formatList(heading: string, items: readonly string[]): string[] {
+  const rest = items.length > MAX_LISTED ? [`and ${items.length - MAX_LISTED} more (--json lists all)`] : [];
+  return items.length === 0 ? [] : [heading, ...[...items.slice(0, MAX_LISTED), ...rest].map((item) => `  ${item}`)];
+}
+
+const formatProblem = ({ file, message }: FileProblem): string => `${file}: ${message}`;
+
+const formatFindings = ({ held, problems }: PassReport): string[] => [
+  ...formatList(
+    'Held back (to publish one: ctx hub mirror --allow <id>):',
+    held.map((entry) => `${entry.id} in ${formatProblem(entry)}`),
+  ),
+  ...formatList('Problems (readers keep what they had):', problems.map(formatProblem)),
+];
+
+const formatLines = (heading: string, lines: readonly string[]): string =>
+  [heading, ...lines.map((line) => `  ${line}`)].map((line) => `${escapeLine(line)}\n`).join('');
+
+const formatSource = ({ url, folder }: MirrorSettings): string =>
+  hideLogins(url) + (folder === '' ? '' : `, folder ${folder}`);
+
+const formatBranch = (branch: string, commit: string | undefined): string =>
+  commit === undefined ? branch : `${branch} at ${commit.slice(0, SHORT_COMMIT_LENGTH)}`;
+
+const REPLACED_PUBLISHERS = {
+  token: "Revokes the project's repository token. Remove the share job from its CI.",
+  link: "Unlinks the project's CI jobs. Remove the share job, and give other jobs a read-only token.",
+  mirror: "Replaces the project's present mirror.",
+} as const;
+
+export function formatPreview(preview: MirrorPreview): string {
+  const { settings, commit, found, recordFolders, publishedIds, retired, notes, readers, replaces } = preview;
+  const folders = recordFolders.length === 0 ? '' : ` (in ${toSingleLine(recordFolders.join(', '), 300)})`;
+  const isEmpty = found.entries + found.records + found.rules === 0;
+  return formatLines(`Mirror ${formatSource(settings)} as the project ${settings.project}`, [
+    `Branch: ${formatBranch(settings.branch, commit)}`,
+    `Found: ${pluralize(found.records, 'decision record')}${folders}, ${countEntries(found.entries)} and ${pluralize(found.rules, 'rule')}`,
+    ...(isEmpty ? ['If the repository has ADRs, name their folder with --records.'] : []),
+    `To publish: ${publishedIds.length}`,
+    ...formatList(
+      `To retire, because the branch doesn't have them: ${retired.length}`,
+      retired.map(({ title }) => toSingleLine(title)),
+    ),
+    ...formatFindings(preview),
+    ...formatList('Notes:', notes.map(formatProblem)),
+    `Readers: ${readers.length === 0 ? '' : `${toSingleLine(readers.join(', '), 300)}, and `}anyone invited later without read limits`,
+    ...(replaces === undefined ? [] : [REPLACED_PUBLISHERS[replaces]]),
+    'Anyone who can merge can publish. Everything else becomes a draft.',
+  ]);
+}
+
+function describeState({ state, stale }: MirrorStatus): string {
+  if (state === 'elsewhere') return stale ? 'stale, and not run by this hub process' : 'run by another node';
+  return state === 'ok' ? 'up to date' : state;
+}
+
+/** @param isUpdate whether to say what the last pass has changed */
+export function formatMirror(status: MirrorStatus, isUpdate: boolean): string {
+  const { project, branch, commit, checked_at, settings, failure, lastPass, state, stale } = status;
+  const lastSuccess = checked_at === undefined ? 'no success yet' : `last success ${formatUtcTime(checked_at)}`;
+  const takeOver = `If its node is gone for good, add it here: ctx hub mirror <url> --project ${project}`;
+  const changes = lastPass && `Published ${lastPass.publishedIds.length}, retired ${lastPass.retired.length}.`;
+  return formatLines(`${project}: ${describeState(status)}`, [
+    ...(settings === undefined ? [] : [formatSource(settings)]),
+    `${formatBranch(branch, commit)}, ${lastSuccess}`,
+    ...(state === 'elsewhere' && stale ? [takeOver] : []),
+    ...[failure?.problem, failure?.advice, isUpdate && state === 'ok' ? changes : undefined].flatMap(
+      (line) => line ?? [],
+    ),
+    ...(lastPass === undefined ? [] : formatFindings(lastPass)),
+  ]);
+}
+
+/** Summarizes a mirror in one line, for `ctx hub status`. */
+export function summarizeMirror({ project, branch, commit, checked_at, stale, lastPass }: Omit<MirrorStatus, 'state'>) {
+  const { held = [], problems = [] } = lastPass ?? {};
+  const since = checked_at === undefined ? '' : ` since ${formatUtcTime(checked_at)}`;
+  const findings = [
+    ...(stale ? [`stale${since}`] : []),
+    ...(held.length > 0 ? [`${countEntries(held.length)} held back`] : []),
+    ...(problems.length > 0 ? [pluralize(problems.length, 'problem')] : []),
+  ];
+  return escapeLine([project, formatBranch(branch, commit), ...findings].join(', '));
+}
+
+function toReportJson({ found, recordFolders, publishedIds, retired, held, problems, notes }: PassReport) {
+  const heldEntries = held.map(({ id, file, reason, message }) => ({ id, file, reason, message }));
+  return {
+    found,
+    record_folders: recordFolders,
+    published: publishedIds.length,
+    retired,
+    held: heldEntries,
+    problems,
+    notes,
+  };
+}
+
+export function toMirrorJson(status: MirrorStatus): object {
+  const { project, state, stale, branch, commit, checked_at, settings, failure, lastPass } = status;
+  return {
+    project,
+    state,
+    stale,
+    url: settings && hideLogins(settings.url),
+    branch,
+    folder: status.folder ?? settings?.folder ?? '',
+    records: settings?.records,
+    commit,
+    checked_at,
+    error: failure && { code: failure.code, message: [failure.problem, failure.advice ?? ''].join(' ').trim() },
+    last_pass: lastPass && toReportJson(lastPass),
+  };
+}
+
+export function toPreviewJson(preview: MirrorPreview): object {
+  const { settings, commit, replaces, readers } = preview;
+  const { project, url, branch, folder, records } = settings;
+  return {
+    project,
+    url: hideLogins(url),
+    branch,
+    folder,
+    records,
+    commit,
+    replaces,
+    readers,
+    ...toReportJson(preview),
+  };
+}

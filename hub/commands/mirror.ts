@@ -1,0 +1,194 @@
+/** `ctx hub mirror`: adds, lists, updates and removes the repositories that the hub publishes itself. */
+import type { Command } from 'commander';
+import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
+import { HOUR_MS } from '../../core/base/units';
+import { requireProjectName } from '../../core/client/project/project-name';
+import { escapeLine } from '../../core/entry/untrusted-text';
+import { raceAbort } from '../../core/machine/deadline';
+import { requestLocalHub } from '../../core/machine/local-hub/control-client';
+import { promptConfirm } from '../../core/machine/terminal/process-io';
+import { parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../mirror/address';
+import type { MirrorStatus } from '../mirror/mirror-service';
+import type { MirrorPreview, PreviewRequest } from '../mirror/preview';
+import { addHubCommand, type CommandFlags, type CommandRun, type HubCommandContext } from './command-helpers';
+import { formatMirror, formatPreview, toMirrorJson, toPreviewJson } from './mirror-text';
+
+type MirrorFlags = CommandFlags<
+  'project' | 'branch' | 'folder' | 'allow' | 'remove',
+  'now' | 'resume' | 'yes' | 'dryRun'
+> & { readonly records?: readonly string[] };
+type MirrorRun = CommandRun<MirrorFlags>;
+
+/** The hub limits each step of a pass, so this only ends the wait for a hub that is hung. */
+const TIMEOUT_MS = HOUR_MS;
+
+const request = async <T>({ dataDir, io }: MirrorRun, action: string, parameters: object = {}): Promise<T> =>
+  (await raceAbort(io.signal, requestLocalHub(dataDir, `mirror_${action}`, parameters, TIMEOUT_MS))) as T;
+
+const requestMirrors = async (run: MirrorRun, action: string, parameters?: object): Promise<readonly MirrorStatus[]> =>
+  (await request<{ readonly mirrors: readonly MirrorStatus[] }>(run, action, parameters)).mirrors;
+
+const NO_MIRRORS = 'No repository is mirrored. To add one: ctx hub mirror <url>';
+
+function printMirrors(run: MirrorRun, mirrors: readonly MirrorStatus[], isUpdate: boolean): void {
+  const text = mirrors.map((mirror) => formatMirror(mirror, isUpdate)).join('\n');
+  run.printResult('hub_mirrors', { mirrors: mirrors.map(toMirrorJson) }, text || `${NO_MIRRORS}\n`);
+  const { failure } = mirrors.find((mirror) => mirror.failure !== undefined) ?? {};
+  if (isUpdate && failure !== undefined) run.exit.code = ERROR_CODE_INFO[failure.code].exit;
+}
+
+/** Shows what a mirror would do, asks, and adds it. @returns nothing in a dry run */
+async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readonly MirrorStatus[]> {
+  const { io, flags } = run;
+  if (io.stderrIsTty) io.stderr('Fetching the repository…\n');
+  const preview = await request<MirrorPreview>(run, 'preview', source);
+  let isConfirmed = false;
+  try {
+    // A mistyped folder would look like a repository without records.
+    const missingPath = preview.problems.find(
+      ({ file }) => flags.records !== undefined && source.records?.includes(file),
+    );
+    if (missingPath !== undefined)
+      throw new HubError('bad_data', escapeLine(`${missingPath.file}: ${missingPath.message} Nothing was changed.`));
+    if (flags.dryRun === true) {
+      run.printResult('hub_mirror_preview', toPreviewJson(preview), formatPreview(preview));
+      return [];
+    }
+    io.stderr(formatPreview(preview));
+    if (flags.yes !== true && !io.stdinIsTty)
+      throw new HubError('usage', 'Nothing was changed. To add the mirror without a prompt, pass --yes.');
+    isConfirmed = flags.yes === true || (await promptConfirm('Mirror it? [y/N] ', io.signal));
+    if (!isConfirmed) throw new HubError('usage', 'Nothing was changed.');
+  } finally {
+    if (!isConfirmed) await requestLocalHub(run.dataDir, 'mirror_discard', source).catch(() => undefined);
+  }
+  return requestMirrors(run, 'add', preview.settings);
+}
+
+async function runAdd(run: MirrorRun, address: string): Promise<void> {
+  const { project, branch, folder = '', records, dryRun } = run.flags;
+  const root = parseRepositoryPath(folder, '--folder');
+  const mirrors = await addMirror(run, {
+    url: parseMirrorAddress(address, run.io.cwd),
+    folder: root,
+    project: project === undefined ? undefined : requireProjectName(project),
+    branch: branch === undefined ? undefined : parseBranchName(branch),
+    // People also give the path from the repository's root.
+    records: records
+      ?.map((text) => parseRepositoryPath(text, '--records'))
+      .map((file) => (root !== '' && file.startsWith(`${root}/`) ? file.slice(root.length + 1) : file)),
+  });
+  if (dryRun !== true) printMirrors(run, mirrors, true);
+}
+
+async function runResume(run: MirrorRun): Promise<void> {
+  const paused = (await requestMirrors(run, 'list')).filter(({ state }) => state === 'paused');
+  if (paused.length === 0) throw new HubError('usage', 'No mirror is paused.');
+  const mirrors: MirrorStatus[] = [];
+  for (const mirror of paused) {
+    // One repository that is gone must not keep the others paused.
+    const keepPaused = ({ code, problem, advice }: HubError) => [{ ...mirror, failure: { code, problem, advice } }];
+    if (mirror.settings) mirrors.push(...(await addMirror(run, mirror.settings).catch(onHubError(keepPaused))));
+  }
+  printMirrors(run, mirrors, true);
+}
+
+async function runAllow(run: MirrorRun, name: string): Promise<void> {
+  const heldEntries = (await requestMirrors(run, 'list')).flatMap(({ project, lastPass }) =>
+    run.flags.project === undefined || requireProjectName(run.flags.project) === project
+      ? (lastPass?.held.map((held) => ({ ...held, project })) ?? [])
+      : [],
+  );
+  const exactMatches = heldEntries.filter(({ project, id, file }) => [id, `${project}/${id}`, file].includes(name));
+  const matches = exactMatches.length > 0 ? exactMatches : heldEntries.filter(({ id }) => name && id.startsWith(name));
+  const [held] = matches;
+  if (held === undefined)
+    throw new HubError(
+      'usage',
+      `No mirror holds back "${escapeLine(name)}". To list what is held back: ctx hub mirror`,
+    );
+  if (matches.length > 1) {
+    const names = matches.map(({ project, id }) => `${project}/${id}`).join(', ');
+    throw new HubError('usage', `"${escapeLine(name)}" matches several entries. Use one of: ${names}`);
+  }
+  const mirrors = await requestMirrors(run, 'allow', held);
+  printMirrors(run, mirrors, true);
+  if (!mirrors.some(({ lastPass, failure }) => !failure && lastPass?.held.some(({ id }) => id === held.id))) return;
+  run.io.stderr(`ctx: ${held.id} has changed since it was held back. Check the new text, and allow it again.\n`);
+  run.exit.code = ERROR_CODE_INFO.bad_data.exit;
+}
+
+async function runRemove(run: MirrorRun, name: string): Promise<void> {
+  const project = requireProjectName(name);
+  const { removed } = await request<{ readonly removed: boolean }>(run, 'remove', { project });
+  if (!removed) throw new HubError('usage', `${project} isn't mirrored. To list the mirrors: ctx hub mirror`);
+  const text = `Stopped mirroring ${project}. Its entries stay, drafts stay drafts, and people share as before.\n`;
+  run.printResult('hub_mirror_removed', { project }, text);
+}
+
+async function runList(run: MirrorRun): Promise<void> {
+  printMirrors(run, await requestMirrors(run, 'list'), false);
+}
+
+async function runNow(run: MirrorRun): Promise<void> {
+  const mirrors = await requestMirrors(run, 'update');
+  if (mirrors.length === 0) throw new HubError('usage', NO_MIRRORS);
+  printMirrors(run, mirrors, true);
+  if (mirrors.some(({ state }) => state !== 'elsewhere')) return;
+  run.io.stderr('ctx: Nothing was updated. Run this command on the node where the mirrors were added.\n');
+  run.exit.code = ERROR_CODE_INFO.config.exit;
+}
+
+function checkFlags(flags: MirrorFlags, address: string | undefined): void {
+  const { now, resume, allow, remove, project, branch, folder, records, dryRun } = flags;
+  if ([address, now, resume, allow, remove].filter((value) => value !== undefined).length > 1)
+    throw new HubError('usage', 'Use only one of an address, --now, --allow, --remove and --resume.');
+  const settings = [allow === undefined ? project : undefined, branch, folder, records, dryRun];
+  if (address === undefined && settings.some((value) => value !== undefined))
+    throw new HubError(
+      'usage',
+      "--project, --branch, --folder, --records and --dry-run need the repository's address.",
+    );
+}
+
+async function runMirror(run: MirrorRun, address?: string): Promise<void> {
+  const { now, resume, allow, remove } = run.flags;
+  checkFlags(run.flags, address);
+  if (address !== undefined) return runAdd(run, address);
+  if (allow !== undefined) return runAllow(run, allow);
+  if (remove !== undefined) return runRemove(run, remove);
+  if (resume === true) return runResume(run);
+  return now === true ? runNow(run) : runList(run);
+}
+
+const HELP = `
+The hub fetches the branch about once a minute, and publishes its entries, rules
+and ADRs. Anything else that people share in the project is a draft. Run this on
+the hub's machine, whose Git credentials it uses. Without arguments, it lists
+the mirrors. To change a mirror's options, add it again.
+
+Examples:
+  $ ctx hub mirror git@github.com:acme/shop.git
+  $ ctx hub mirror git@github.com:acme/mono.git --folder services/api
+  $ ctx hub mirror --now
+  $ ctx hub mirror --remove shop
+`;
+
+export function addMirrorCommand(hub: Command, context: HubCommandContext): void {
+  addHubCommand<MirrorFlags>(hub, context, 'mirror', 'Publish what is merged in a repository', HELP, runMirror)
+    .argument('[url]', 'Address of the Git repository to mirror')
+    .option('--project <name>', 'Project name (default: the one its clones use)')
+    .option('--branch <name>', 'Branch to follow (default: the default branch)')
+    .option('--folder <path>', "The project's folder in a monorepo")
+    .option(
+      '--records <path>',
+      'ADR folder to read instead of the usual ones (repeatable)',
+      (file: string, files: readonly string[] | undefined) => [...(files ?? []), file],
+    )
+    .option('--dry-run', 'Only show what the mirror would do')
+    .option('--yes', "Don't ask for confirmation")
+    .option('--now', 'Update all mirrors, wait, and fail if one fails')
+    .option('--allow <id>', 'Publish an entry that is held back')
+    .option('--remove <project>', 'Stop mirroring a project. Its entries stay')
+    .option('--resume', 'Resume the mirrors that a restore has paused');
+}

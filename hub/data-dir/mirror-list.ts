@@ -1,0 +1,74 @@
+/** `mirrors.json`: the repositories that this hub process mirrors. Their addresses stay out of the replicated state. */
+import path from 'node:path';
+import * as z from 'zod';
+import { HubError, onHubError } from '../../core/base/errors';
+import { tryParseJson } from '../../core/base/try-parse-json';
+import { projectSchema } from '../../core/protocol/schemas';
+import type { Disk } from './disk';
+import { readWholeFile, removeIfExists, replaceWholeFile } from './durable-file';
+
+const FORMAT = 1;
+
+export const mirrorSettingsSchema = z.object({
+  project: projectSchema,
+  url: z.string(),
+  branch: z.string(),
+  /** The project's folder in the repository, or '' for the root. */
+  folder: z.string(),
+  /** Where the decision records are, relative to the project. If empty, each pass looks for them. */
+  records: z.array(z.string()).readonly(),
+  /** The identifier that the repository's clones register with. */
+  repository: z.string().optional(),
+});
+export type MirrorSettings = Readonly<z.infer<typeof mirrorSettingsSchema>>;
+
+const storedMirrorSchema = mirrorSettingsSchema.extend({
+  /** The ID of the project's repository client. It changes when another node takes the mirror over. */
+  publisher: z.string(),
+  /** The log's head after the mirror last published. A log without this position has been restored. */
+  position: z.object({ sequence: z.number(), digest: z.string() }),
+  /** The keys of the held-back texts that an operator has released. */
+  allowed: z.array(z.string()).readonly(),
+  paused: z.boolean(),
+});
+export type StoredMirror = Readonly<z.infer<typeof storedMirrorSchema>>;
+
+const listSchema = z.object({ format: z.literal(FORMAT), mirrors: z.array(storedMirrorSchema) });
+
+const getListFile = (dataDir: string): string => path.join(dataDir, 'mirrors.json');
+
+/** @throws HubError `bad_data` if the file is invalid */
+export async function readMirrorList(disk: Disk, dataDir: string): Promise<readonly StoredMirror[]> {
+  const file = getListFile(dataDir);
+  const bytes = await readWholeFile(disk, file);
+  const mirrors = bytes === undefined ? [] : listSchema.safeParse(tryParseJson(bytes.toString())).data?.mirrors;
+  if (mirrors !== undefined) return mirrors;
+  throw new HubError('bad_data', `${file} is corrupt, or was written by a newer ctx, so no mirror is running.`, {
+    advice: 'Copy it from a backup, or delete it and add the mirrors again.',
+  });
+}
+
+export const writeMirrorList = (disk: Disk, dataDir: string, mirrors: readonly StoredMirror[]): Promise<void> =>
+  mirrors.length === 0
+    ? removeIfExists(disk, getListFile(dataDir))
+    : replaceWholeFile(
+        disk,
+        getListFile(dataDir),
+        Buffer.from(`${JSON.stringify({ format: FORMAT, mirrors }, null, 2)}\n`),
+      );
+
+/** An older log lacks later redactions, so a pass would publish their text again, all the more if it was once allowed. */
+export const pauseMirror = (mirror: StoredMirror): StoredMirror => ({ ...mirror, paused: true, allowed: [] });
+
+/**
+ * Reads the lists of several data directories, for a backup or a restore. An invalid list must not stop either.
+ * @param dataDirs the last one wins if several have the same project
+ */
+export async function readPausedMirrors(disk: Disk, ...dataDirs: readonly string[]): Promise<readonly StoredMirror[]> {
+  const mirrors = new Map<string, StoredMirror>();
+  for (const dataDir of dataDirs) {
+    for (const mirror of await readMirrorList(disk, dataDir).catch(onHubError(() => [], 'bad_data')))
+      mirrors.set(mirror.project, pauseMirror(mirror));
+  }
+  return [...mirrors.values()];
+}

@@ -1,0 +1,47 @@
+/** Validates what an operator types for a mirror, and keeps credentials out of what is shown. No I/O. */
+import path from 'node:path';
+import { HubError } from '../../core/base/errors';
+import { toSingleLine } from '../../core/entry/untrusted-text';
+import { findSecret } from '../../core/protocol/secret-scanner';
+
+const MAX_ADDRESS_LENGTH = 1_000;
+const URL_ADDRESS = /^(?:(?:https?|ssh|git):\/\/[^\s/-][^\s?#]*|file:\/\/.+)$/i;
+const SCP_ADDRESS = /^(?:\w[^\s@/:]*@)?(?:\w[\w.-]+|\[[\da-f:]+\]):(?![:-]|\/\/)\S+$/i;
+const PASSWORD = /^(?:[a-z+]+:\/\/[^/:@[]*:(?!\d+\/)|[^/:@]+:(?![^@]*\/))[^@]*@/i;
+
+/**
+ * @param cwd the folder that a relative path starts from
+ * @throws HubError `usage` for a password, and for anything that Git could take for an option or a helper program
+ */
+export function parseMirrorAddress(text: string, cwd: string): string {
+  const address = text.trim().replace(/^[a-z]+(?=:\/\/)/i, (scheme) => scheme.toLowerCase());
+  if (PASSWORD.test(address) || findSecret(address) !== undefined || /^https?:.*\?/.test(address)) {
+    throw new HubError('usage', 'The address contains a password, token or query, which would end up in backups.', {
+      advice: "Remove it, and give the hub's user an SSH key or a Git credential helper.",
+    });
+  }
+  if (address !== '' && address.length <= MAX_ADDRESS_LENGTH && !/\p{Cc}/u.test(address)) {
+    if (URL_ADDRESS.test(address) || SCP_ADDRESS.test(address)) return address;
+    if (path.isAbsolute(address) || !/^-|:/.test(address)) return path.resolve(cwd, address);
+  }
+  throw new HubError('usage', `"${toSingleLine(hideLogins(address), 200)}" is not a Git address.`, {
+    advice: 'Use the address that you would clone, such as git@github.com:acme/shop.git.',
+  });
+}
+
+/** Removes the login from each HTTP address in a text, because some hosts take a token as the user name. */
+export const hideLogins = (text: string): string => text.replaceAll(/\b(https?:\/\/)[^\s/]*@/gi, '$1');
+
+/** Normalizes a path in the repository, such as `./services\api/`. The root is ''. */
+export function parseRepositoryPath(text: string, flag: string): string {
+  const folder = path.posix.normalize(text.trim().replaceAll('\\', '/').replace(/^\/+/, '')).replace(/\/$/, '');
+  if (!/^\.\.(?:\/|$)|\p{Cc}/u.test(folder)) return folder === '.' ? '' : folder;
+  throw new HubError('usage', `${flag} must be a path inside the repository.`);
+}
+
+/** @throws HubError `usage` for a name that Git doesn't allow, or would take for a pattern */
+export function parseBranchName(text: string): string {
+  const branch = text.trim().replace(/^refs\/heads\//, '');
+  if (/^(?!-)[^\p{Cc} ~^:?*[\\]{1,200}$/u.test(branch) && !/\.\.|@\{/.test(branch)) return branch;
+  throw new HubError('usage', `"${toSingleLine(text)}" is not a valid branch name.`);
+}

@@ -1,0 +1,22 @@
+/** What a mirror may use. docs/mirrors.md lists these limits. */
+
+export const MIB = 1024 * 1024;
+
+export const MAX_MIRRORS = 200;
+export const CHECK_INTERVAL_MS = 60_000;
+
+export const CHECK_TIMEOUT_MS = 30_000;
+export const FETCH_TIMEOUT_MS = 10 * 60_000;
+export const READ_TIMEOUT_MS = 3 * 60_000;
+
+export const MAX_CLONE_BYTES = 2048 * MIB;
+/** A fetch stops before it takes the space that the hub needs for its log. */
+export const MIN_FREE_BYTES = 256 * MIB;
+
+/** The entries, records and rules of one project. */
+export const MAX_ITEMS = 10_000;
+/** The size of all files that a pass reads. */
+export const MAX_TIP_BYTES = 64 * MIB;
+/** The size of all versions of a project's entries. */
+export const MAX_PROJECT_LOG_BYTES = 256 * MIB;
+export const MAX_HEAP_MIB = 1024;

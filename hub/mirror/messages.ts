@@ -1,0 +1,101 @@
+/** The calls that the hub makes to the mirror process, and their results. */
+import type { ErrorCode } from '../../core/base/errors';
+import type { PublishedEntry } from '../../core/entry/entry';
+import type { MirrorSettings } from '../data-dir/mirror-list';
+
+export interface BranchTip {
+  readonly branch: string;
+  readonly commit: string;
+}
+
+/** What a commit says about the project in one of its folders. */
+export interface ProjectInfo {
+  readonly repository: string | undefined;
+  /** The name that a fresh clone would get. */
+  readonly defaultName: string;
+  /** The name in `.context/project.yml`. */
+  readonly recordedName: string | undefined;
+  /** Whether that file describes another repository or folder, as it does in a fork or a copy of a template. */
+  readonly isCopy: boolean;
+  readonly defaultBranch: string | undefined;
+}
+
+export interface ProjectLog {
+  /** The project's entries, as they are in `entries.jsonl`. */
+  readonly lines: Uint8Array;
+  /** The IDs of the versions that are retracted, redacted or hidden. */
+  readonly withheldIds: readonly string[];
+}
+
+export interface FileProblem {
+  /** Relative to the project. */
+  readonly file: string;
+  readonly message: string;
+}
+
+export interface HeldEntry {
+  readonly id: string;
+  readonly file: string;
+  readonly reason: 'secret' | 'withdrawn';
+  readonly message: string;
+  /** Identifies this text, and the retractions that it is held back for. */
+  readonly key: string;
+}
+
+export interface PassReport {
+  /** What the tip has. */
+  readonly found: Readonly<Record<'entries' | 'records' | 'rules', number>>;
+  readonly recordFolders: readonly string[];
+  readonly publishedIds: readonly string[];
+  readonly retired: readonly { readonly id: string; readonly title: string }[];
+  readonly held: readonly HeldEntry[];
+  /** Why readers may get something other than the tip. */
+  readonly problems: readonly FileProblem[];
+  /** Files that aren't records, and guesses that a conversion had to make. */
+  readonly notes: readonly FileProblem[];
+}
+
+export interface PassPlan extends PassReport {
+  readonly versions: readonly PublishedEntry[];
+}
+
+interface InClone {
+  /** The folder of the private clone. */
+  readonly clone: string;
+}
+
+export interface PlanRequest extends InClone {
+  readonly settings: MirrorSettings;
+  readonly log: ProjectLog;
+  readonly allowed: readonly string[];
+}
+
+export interface MirrorCalls {
+  /** Asks the server for a branch's commit. Without a branch, asks for the default one. */
+  readonly check: (request: InClone & { url: string; branch: string | undefined }) => Promise<BranchTip>;
+  /** Makes the branch's tip the clone's `HEAD`. It may be newer than `commit`. */
+  readonly fetch: (request: InClone & BranchTip & { url: string }) => Promise<BranchTip>;
+  readonly inspect: (request: InClone & Pick<MirrorSettings, 'url' | 'folder'>) => Promise<ProjectInfo>;
+  readonly plan: (request: PlanRequest) => Promise<PassPlan>;
+}
+
+export type CallName = keyof MirrorCalls;
+export type CallRequest<Name extends CallName> = Parameters<MirrorCalls[Name]>[0];
+export type CallResult<Name extends CallName> = Awaited<ReturnType<MirrorCalls[Name]>>;
+export type Call = { [Name in CallName]: { readonly name: Name; readonly request: CallRequest<Name> } }[CallName];
+
+export interface CallFailure {
+  readonly code: ErrorCode;
+  readonly problem: string;
+  readonly advice?: string | undefined;
+}
+
+export type CallOutcome = { readonly result: unknown } | { readonly failure: CallFailure };
+
+/** A message without a call cancels the call with that ID, which still responds. */
+export interface HubMessage {
+  readonly callId: number;
+  readonly call?: Call;
+}
+
+export type ProcessMessage = CallOutcome & { readonly callId: number };

@@ -1,0 +1,136 @@
+/** The process that runs Git and the parsers for all mirrors. It starts with the first call, and again after a crash. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import path from 'node:path';
+import { getErrorMessage, HubError } from '../../core/base/errors';
+import { formatSeconds } from '../../core/base/program-io';
+import { withTimeout } from '../../core/machine/deadline';
+import type { Env } from '../../core/machine/files/platform';
+import { CHECK_TIMEOUT_MS, FETCH_TIMEOUT_MS, READ_TIMEOUT_MS } from './limits';
+import type { Call, CallName, CallOutcome, CallRequest, CallResult, HubMessage, ProcessMessage } from './messages';
+import { Slots } from './slots';
+
+/** A process that takes this long to cancel a call or to exit is hung. */
+const HUNG_AFTER_MS = 10_000;
+const MAX_ERROR_LENGTH = 2_000;
+
+/** What Git, SSH and credential helpers need. The hub's own variables include secrets. */
+const PASSED_VARIABLE = new RegExp(
+  `^(?:${[
+    'PATH|HOME|USER|LOGNAME|TZ|TMPDIR|LANG|LC_\\w+|XDG_\\w+|DBUS_SESSION_BUS_ADDRESS|ELECTRON_RUN_AS_NODE',
+    'SSH_AUTH_SOCK|KRB5CCNAME|GIT_(?:SSH\\w*|SSL_\\w+|CONFIG_\\w+|EXEC_PATH|PROXY_\\w+)|GCM_\\w+|GH_CONFIG_DIR',
+    '(?:HTTPS?|ALL|NO)_PROXY|SSL_CERT_(?:FILE|DIR)|CURL_CA_BUNDLE',
+    'SYSTEMROOT|WINDIR|COMSPEC|PATHEXT|TE?MP|USER(?:PROFILE|NAME)|HOME(?:DRIVE|PATH)|(?:LOCAL)?APPDATA|PROGRAM(?:DATA|FILES)',
+  ].join('|')})$`,
+  'i',
+);
+
+export const selectGitVariables = (env: Env): Env =>
+  Object.fromEntries(Object.entries(env).filter(([name]) => PASSED_VARIABLE.test(name)));
+
+const READ_LIMIT = { timeoutMs: READ_TIMEOUT_MS, problem: 'Reading the repository took longer than' };
+const TIME_LIMITS: Readonly<Record<CallName, typeof READ_LIMIT>> = {
+  check: { timeoutMs: CHECK_TIMEOUT_MS, problem: "The repository's server didn't respond within" },
+  fetch: { timeoutMs: FETCH_TIMEOUT_MS, problem: 'Fetching the repository took longer than' },
+  inspect: READ_LIMIT,
+  plan: READ_LIMIT,
+};
+
+interface Child {
+  readonly process: ChildProcess;
+  readonly pendingCalls: Map<number, (outcome: CallOutcome) => void>;
+  readonly exited: Promise<void>;
+}
+
+export class MirrorProcess {
+  private child: Child | undefined;
+  private callCount = 0;
+  /** A server that hangs costs nothing, so its call gives up the slot after a moment. */
+  private readonly networkSlots = new Slots(8, 2_000);
+  private readonly readSlots = new Slots(2);
+
+  /** @param onCrash gets the end of the process's error output */
+  constructor(private readonly onCrash: (output: string) => void) {}
+
+  /** @throws HubError, or the signal's reason */
+  call<Name extends CallName>(name: Name, request: CallRequest<Name>, signal: AbortSignal): Promise<CallResult<Name>> {
+    const { timeoutMs, problem } = TIME_LIMITS[name];
+    const createTimeoutError = (): HubError => new HubError('timeout', `${problem} ${formatSeconds(timeoutMs)}.`);
+    const send = (limitedSignal: AbortSignal): Promise<unknown> => this.send({ name, request } as Call, limitedSignal);
+    const slots = name === 'check' || name === 'fetch' ? this.networkSlots : this.readSlots;
+    return slots.run(() => withTimeout(timeoutMs, createTimeoutError, signal, send)) as Promise<CallResult<Name>>;
+  }
+
+  /** Ends the process. A later call starts another one. */
+  async stop(): Promise<void> {
+    const { child } = this;
+    if (child === undefined) return;
+    this.child = undefined;
+    const watchdog = setTimeout(() => child.process.kill('SIGKILL'), HUNG_AFTER_MS);
+    if (child.process.connected) child.process.disconnect();
+    await child.exited;
+    clearTimeout(watchdog);
+  }
+
+  private async send(call: Call, signal: AbortSignal): Promise<unknown> {
+    signal.throwIfAborted();
+    const child = (this.child ??= this.start());
+    const callId = ++this.callCount;
+    // Sending fails only if the process is ending, which settles the call.
+    const post = (message: HubMessage): void => void child.process.send(message, () => undefined);
+    let watchdog: NodeJS.Timeout | undefined;
+    // Wait for the cancellation, so that the next pass has the clone to itself.
+    const cancel = (): void => {
+      post({ callId });
+      watchdog = setTimeout(() => child.process.kill('SIGKILL'), HUNG_AFTER_MS);
+    };
+    signal.addEventListener('abort', cancel);
+    const outcome = await new Promise<CallOutcome>((resolve) => {
+      child.pendingCalls.set(callId, resolve);
+      if (child.process.connected) post({ callId, call });
+    });
+    child.pendingCalls.delete(callId);
+    signal.removeEventListener('abort', cancel);
+    clearTimeout(watchdog);
+    signal.throwIfAborted();
+    if ('result' in outcome) return outcome.result;
+    const { code, problem, advice } = outcome.failure;
+    throw new HubError(code, problem, advice === undefined ? {} : { advice });
+  }
+
+  private start(): Child {
+    const childProcess = spawnMirror();
+    const pendingCalls: Child['pendingCalls'] = new Map();
+    let output = '';
+    childProcess.stderr
+      ?.setEncoding('utf8')
+      .on('data', (text: string) => (output = (output + text).slice(-MAX_ERROR_LENGTH)));
+    childProcess.on('message', (message: ProcessMessage) => pendingCalls.get(message.callId)?.(message));
+    const exited = new Promise<string>((resolve) => {
+      childProcess.on('error', (error) => resolve(error.message));
+      childProcess.once('exit', (code, signal) => resolve(signal ?? `exit code ${code ?? '?'}`));
+    }).then((reason) => {
+      if (this.child?.process === childProcess) {
+        this.child = undefined;
+        this.onCrash(output || reason);
+      }
+      const problem = `The mirror process stopped (${reason}).`;
+      for (const settle of pendingCalls.values())
+        settle({ failure: { code: 'going_away', problem, advice: 'The hub starts it again for the next pass.' } });
+    });
+    return { process: childProcess, pendingCalls, exited };
+  }
+}
+
+function spawnMirror(): ChildProcess {
+  try {
+    return spawn(process.execPath, [path.join(__dirname, 'mirror.js')], {
+      env: selectGitVariables(process.env),
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      serialization: 'advanced',
+      windowsHide: true,
+    });
+  } catch (error) {
+    // Node emits only some errors as events. It throws the others, such as a lack of memory.
+    throw new HubError('io_failed', `The mirror process can't be started (${getErrorMessage(error)}).`);
+  }
+}

@@ -1,0 +1,166 @@
+/** Decides what a pass publishes, retires and holds back. The tip always wins, and commit times play no part. No I/O. */
+import { HubError } from '../../../core/base/errors';
+import { deriveVersionId } from '../../../core/client/outbox/build-version';
+import { toAdoptionId } from '../../../core/entry/adoption-id';
+import { checkContent, getTitle, type PublishedEntry } from '../../../core/entry/entry';
+import { compareNewestFirst, toEntryTimestamp } from '../../../core/entry/entry-time';
+import { RECORD_TOOL } from '../../../core/entry/record-source';
+import { MIRROR_TOOL } from '../../../core/entry/stage';
+import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
+import { setStatusField } from '../../../core/markdown/metadata-fields';
+import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
+import { findSecret } from '../../../core/protocol/secret-scanner';
+import { isRemoval, REMOVED_STATUS } from '../../../core/review/verdicts';
+import { formatEndedAdoptionEntry } from '../../../core/rules/adoption/adoption-entry';
+import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
+import { formatDeletedRuleEntry } from '../../../core/rules/formats/rule-entry';
+import type { FileProblem, HeldEntry, PassPlan } from '../messages';
+import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
+
+export interface PassInput {
+  readonly project: string;
+  /** No two of them belong to the same chain. */
+  readonly items: readonly TipItem[];
+  readonly chains: ProjectChains;
+  /** Says why something that the tip lacks may only be out of reach, in which case it isn't retired. */
+  readonly findDoubt: (chain: Chain, shown: LoggedVersion) => FileProblem | undefined;
+  /** The keys that an operator has released. */
+  readonly allowed: ReadonlySet<string>;
+  /** The `meta.via` of entries, and that of rules and adoption reports. */
+  readonly via: Readonly<Record<'file' | 'commit', string>>;
+  readonly now: Date;
+}
+
+type Text = Pick<TipItem, 'kind' | 'id' | 'type' | 'content' | 'date' | 'ownId'>;
+
+/** Builds a version with an unused ID, because the hub would take any other for a duplicate, and keep its `draft`. */
+function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: PassInput) {
+  const { kind, id, ownId } = text;
+  const timestamp = now.toISOString();
+  if (chain === undefined) {
+    if (kind === 'adoption') return { id: toAdoptionId(id, '', text.content, sha256Hex), timestamp };
+    return { id, timestamp: toEntryTimestamp(text, now) };
+  }
+  let supersedes = (chain.versions.findLast(({ isWithheld }) => !isWithheld) ?? chain.versions.at(-1))?.id ?? id;
+  // Clones look a renamed entry up by this ID, and so does a later pass if the entry's text has been erased.
+  if (ownId !== undefined && chains.find(ownId) === undefined) return { id: ownId, supersedes, timestamp };
+  const deriveId = (): string =>
+    kind === 'adoption' ? toAdoptionId(id, supersedes, text.content, sha256Hex) : deriveVersionId(text, supersedes);
+  let versionId = deriveId();
+  for (let count = 2; chains.isUsed(versionId); count++) {
+    const isOwn = chain.versions.some((version) => version.id === versionId);
+    if (isOwn) supersedes = versionId;
+    versionId = isOwn ? deriveId() : deriveVersionId(text, `${supersedes} ${count}`);
+  }
+  return { id: versionId, supersedes, timestamp };
+}
+
+function buildMirrorVersion(text: Text, chain: Chain | undefined, input: PassInput): PublishedEntry {
+  const { kind, type, content } = text;
+  const via = kind === 'rule' || kind === 'adoption' ? input.via.commit : input.via.file;
+  return {
+    ...identifyVersion(text, chain, input),
+    type,
+    content,
+    meta: { tool: kind === 'record' ? RECORD_TOOL : MIRROR_TOOL, via },
+    ...(findSecret(content) !== undefined && { allow_secret: true }),
+  };
+}
+
+function isPublished(
+  { kind, type, content, ownId }: TipItem,
+  chain: Chain | undefined,
+  chains: ProjectChains,
+): boolean {
+  const { counting, versions = [] } = chain ?? {};
+  if (counting === undefined || counting.isWithheld || !isReviewedVersion(counting)) return false;
+  const hasNewHeading = kind === 'entry' && ownId !== undefined && chains.find(ownId) === undefined;
+  // Version 0.6.0 would try to make such a draft count after every sync.
+  const hasOpenDraft = versions.slice(versions.indexOf(counting) + 1).some((draft) => draft.content === content);
+  const isSameKind = (counting.meta?.tool === RECORD_TOOL) === (kind === 'record');
+  return counting.type === type && counting.content === content && isSameKind && !hasNewHeading && !hasOpenDraft;
+}
+
+/** Creates a function that says why an item must wait for an operator. */
+function createHoldFinder({ chains }: PassInput): (item: TipItem, chain: Chain | undefined) => HeldEntry | undefined {
+  const withheldTexts = new Map(
+    chains.versions.filter(({ isWithheld }) => isWithheld).map((version) => [version.content_sha256, version]),
+  );
+  return ({ id, file, content, formerIds = [] }, chain) => {
+    const counting = [chain, ...formerIds.map((formerId) => chains.find(formerId))].find(
+      (candidate) => candidate?.counting !== undefined,
+    )?.counting;
+    const isReadable = ({ isWithheld, content: text }: LoggedVersion): boolean => !isWithheld && text === content;
+    const sameText =
+      counting !== undefined && isReadable(counting)
+        ? undefined
+        : withheldTexts.get(hashContent(sha256, encodeJsonString(content)));
+    const withheldIds = [counting, sameText].flatMap((version) => (version?.isWithheld === true ? version.id : []));
+    const held = { id, file, key: sha256Hex([...withheldIds, content].join('\n')).slice(0, 32) };
+    if (withheldIds.length > 0) return { ...held, reason: 'withdrawn', message: 'It was retracted or hidden.' };
+    // If readers have this text already, its author has allowed it.
+    const secret = chain?.versions.some(isReadable) === true ? undefined : findSecret(content);
+    return secret && { ...held, reason: 'secret', message: `It may contain a secret (${secret.kind}).` };
+  };
+}
+
+/** @returns undefined if readers have been told already */
+function formatRemoval({ kind, id }: Chain, { content }: LoggedVersion, project: string): string | undefined {
+  if (kind === 'entry') return isRemoval(content) ? undefined : setStatusField(content, REMOVED_STATUS);
+  const removal = kind === 'rule' ? formatDeletedRuleEntry(id) : formatEndedAdoptionEntry(project, id);
+  return removal === content ? undefined : removal;
+}
+
+function findContentProblem({ file, content }: TipItem): FileProblem | undefined {
+  try {
+    checkContent(content);
+    return undefined;
+  } catch (error) {
+    if (error instanceof HubError) return { file, message: error.message };
+    throw error;
+  }
+}
+
+export function planPass(
+  input: PassInput,
+): Pick<PassPlan, 'versions' | 'publishedIds' | 'retired' | 'held' | 'problems'> {
+  const { project, items, chains, allowed } = input;
+  const findHold = createHoldFinder(input);
+  const versions: PublishedEntry[] = [];
+  const publishedIds: string[] = [];
+  const held: HeldEntry[] = [];
+  const problems: FileProblem[] = [];
+  const presentChains = new Set<Chain | undefined>();
+  // Oldest first, so that entries get their numbers in the order in which they were written.
+  for (const item of items.toSorted((a, b) => compareNewestFirst(b, a))) {
+    const chain = chains.find(item.id, item.kind);
+    presentChains.add(chain);
+    if (isPublished(item, chain, chains) || (item.isGuideline === true && chain === undefined)) continue;
+    const problem = findContentProblem(item);
+    const hold = problem === undefined ? findHold(item, chain) : undefined;
+    if (problem !== undefined) problems.push(problem);
+    else if (hold !== undefined && !allowed.has(hold.key)) held.push(hold);
+    else {
+      versions.push(buildMirrorVersion(item, chain, input));
+      publishedIds.push(item.id);
+    }
+  }
+
+  const retired: PassPlan['retired'][number][] = [];
+  for (const chain of chains.all) {
+    const { kind, id, shown } = chain;
+    const content = shown && !presentChains.has(chain) ? formatRemoval(chain, shown, project) : undefined;
+    if (shown === undefined || content === undefined) continue;
+    const doubt = input.findDoubt(chain, shown);
+    if (doubt !== undefined) {
+      problems.push(doubt);
+      continue;
+    }
+    const wasRecord = shown.meta?.tool === RECORD_TOOL;
+    versions.push(
+      buildMirrorVersion({ kind: wasRecord ? 'record' : kind, id, type: shown.type, content }, chain, input),
+    );
+    retired.push({ id, title: getTitle(shown.content) });
+  }
+  return { versions, publishedIds, retired, held, problems };
+}

@@ -1,0 +1,216 @@
+/** Reads a clone's `HEAD`, and gathers the facts from which a pass is planned. */
+import path from 'node:path';
+import { readCheckoutCommit } from '../../../core/client/history/checkout-commit';
+import { CONTEXT_DIR, transliterate } from '../../../core/client/project/project-directory';
+import { normalizeProjectName } from '../../../core/client/project/project-name';
+import { isProjectName, type StoredEntry, toProjectName } from '../../../core/entry/entry';
+import { findRecordPath } from '../../../core/entry/record-source';
+import { MIRROR_TOOL } from '../../../core/entry/stage';
+import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
+import { readRepositoryId } from '../../../core/git/file-history';
+import { MAX_PROJECT_FILE_BYTES, parseProjectFile, PROJECT_FILE } from '../../../core/git/project-settings';
+import { isSameRepository, normalizeRemoteUrl } from '../../../core/git/remote-url';
+import { deriveImportId } from '../../../core/import/convert-sources';
+import { isAdrDirFile } from '../../../core/import/find-records';
+import { isImportable } from '../../../core/import/source-locations';
+import { sha256 } from '../../../core/machine/files/sha256';
+import { isDerivedId } from '../../../core/markdown/model';
+import { parseContext } from '../../../core/markdown/parse';
+import { renderDraft } from '../../../core/markdown/render';
+import { LF } from '../../../core/protocol/log-line';
+import { isRemoval } from '../../../core/review/verdicts';
+import type { MirrorSettings } from '../../data-dir/mirror-list';
+import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
+import { matchEntries, type RecordName } from './match-entries';
+import { type PassInput, planPass } from './plan-pass';
+import { readTipEntries, type TipEntries } from './read-entries';
+import { findRecordFolder, readTipRecords, type TipRecords } from './read-records';
+import { readTipRules, type TipRules } from './read-rules';
+import { readFormerIds, readFormerPaths } from './renames';
+import { type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from './tip';
+import { LINK_MESSAGE, TipFiles, tryRead } from './tip-files';
+
+const toPrefix = (folder: string): string => (folder === '' ? '' : `${folder}/`);
+
+export async function inspectProject({ clone, url, folder }: CallRequest<'inspect'>): Promise<ProjectInfo> {
+  const files = await TipFiles.open(clone, folder);
+  const readFile = await files.readOne(PROJECT_FILE, MAX_PROJECT_FILE_BYTES);
+  const bytes = readFile && tryRead(readFile, () => undefined);
+  const readSetting = bytes && parseProjectFile(bytes);
+  const [name, origin] = [normalizeProjectName(readSetting?.('name') ?? ''), readSetting?.('origin')];
+  // The address of a local repository says nothing about where its clones push to.
+  const isOtherRepository = origin !== undefined && !/^file:|^\/|^\w:[\\/]/.test(url) && !isSameRepository(origin, url);
+  return {
+    repository: await readRepositoryId(clone, toPrefix(folder)),
+    defaultName: toProjectName(transliterate(path.posix.basename(folder || normalizeRemoteUrl(url)))),
+    recordedName: isProjectName(name) ? name : undefined,
+    isCopy: isOtherRepository || (readSetting?.('folder') ?? '') !== folder,
+    defaultBranch: readSetting?.('defaultBranch'),
+  };
+}
+
+function parseLog({ lines, withheldIds }: ProjectLog): ProjectChains {
+  const [bytes, withheld] = [Buffer.from(lines.buffer, lines.byteOffset, lines.length), new Set(withheldIds)];
+  const versions: LoggedVersion[] = [];
+  for (let start = 0, end = bytes.indexOf(LF); end !== -1; start = end + 1, end = bytes.indexOf(LF, start)) {
+    const version = JSON.parse(bytes.toString('utf8', start, end)) as StoredEntry;
+    const isWithheld = withheld.has(version.id);
+    versions.push({ ...version, content: isWithheld ? '' : version.content, isWithheld });
+  }
+  return new ProjectChains(versions);
+}
+
+interface Tip {
+  readonly files: TipFiles;
+  readonly entries: TipEntries;
+  readonly records: TipRecords;
+  readonly rules: TipRules;
+}
+
+type FormerPaths = ReadonlyMap<string, readonly string[]>;
+
+/** Reads Git's history only for what the hub doesn't know under its present name. */
+async function readRenames({ clone, settings }: PlanRequest, tip: Tip, chains: ProjectChains) {
+  const { entries, records, rules } = tip;
+  const prefix = toPrefix(settings.folder);
+  const hasPast = chains.all.length > 0 || entries.copyPaths.size > 0;
+  const isNew = (id: string): boolean => hasPast && chains.find(id)?.counting === undefined;
+  const knownPaths = new Set(chains.all.map(({ shown }) => shown && findRecordPath(shown)));
+  const isGone = (file: string | undefined): boolean => file !== undefined && !tip.files.exists(file);
+  const hasStrayCopy = [...entries.copyPaths.values()].some(isGone);
+  const files = [
+    ...records.drafts.flatMap(({ source }) => (hasPast && (hasStrayCopy || !knownPaths.has(source)) ? source : [])),
+    ...rules.items.flatMap(({ kind, id, file }) => (kind === 'rule' && isNew(id) ? file : [])),
+  ];
+  const isRecordGone = chains.all.some(
+    ({ shown }) => shown && !isRemoval(shown.content) && isGone(findRecordPath(shown)),
+  );
+  const renamedEntries = entries.items.filter(({ id }) => isDerivedId(id) && isNew(id));
+  return {
+    formerPaths: await readFormerPaths(clone, prefix, [...files, ...(isRecordGone ? records.failures.keys() : [])]),
+    formerIds: await readFormerIds(clone, prefix, settings.project, renamedEntries),
+  };
+}
+
+/** Lists the tip's items, each with the ID that the hub knows it by. */
+function identifyItems(
+  { entries, records, rules }: Tip,
+  chains: ProjectChains,
+  formerPaths: FormerPaths,
+  formerIds: ReadonlyMap<string, readonly string[]>,
+): readonly TipItem[] {
+  const recordNames = records.drafts.map(({ source, key, draft }): RecordName => {
+    const formerFiles = formerPaths.get(source) ?? [];
+    const ids = formerFiles.map((file) => deriveImportId(draft.type, file, key, sha256));
+    return { file: source, title: draft.title, ownId: draft.id, formerFiles, formerIds: ids };
+  });
+  const tipEntries = entries.items.map((item) => ({ ...item, formerIds: formerIds.get(item.id) }));
+  const matches = matchEntries(tipEntries, entries.copyPaths, recordNames, chains);
+  const drafts = records.drafts.map((record, index) => ({
+    ...record,
+    draft: { ...record.draft, id: matches.recordIds[index] ?? record.draft.id },
+  }));
+  const recordItems = drafts.map(({ source, draft }, index): TipItem => {
+    const { id, type, date } = draft;
+    const content = parseContext(type, renderDraft(draft)).entries[0]?.content ?? '';
+    const { ownId, formerIds: ids } = recordNames[index] ?? {};
+    return { kind: 'record', id, type, content, file: source, date, ownId, formerIds: ids };
+  });
+  const ruleItems = rules.items.map((item) => ({
+    ...item,
+    formerIds: formerPaths.get(item.file)?.flatMap((file) => rules.findRuleId(file) ?? []),
+  }));
+  return [...matches.entries, ...recordItems, ...ruleItems];
+}
+
+const reportMissingFolder = (file: string): FileProblem => ({
+  file,
+  message: 'It is missing, so nothing from it was retired. To retire all of it, commit the folder with only a README.',
+});
+
+function createDoubtFinder(tip: Tip, settings: MirrorSettings, formerPaths: FormerPaths): PassInput['findDoubt'] {
+  const { files, entries, records, rules } = tip;
+  const failures = new Map(
+    [...records.failures].flatMap(([file, message]) =>
+      [file, ...(formerPaths.get(file) ?? [])].map((name) => [name, { file, message }] as const),
+    ),
+  );
+  const findMissingFolder = (folder: string): FileProblem | undefined => {
+    const link = files.findLink(folder);
+    if (link !== undefined) return { file: link, message: LINK_MESSAGE };
+    return folder === '' || files.exists(folder) ? undefined : reportMissingFolder(folder);
+  };
+  return ({ kind }, shown) => {
+    if (kind !== 'entry')
+      return findMissingFolder(CONTEXT_DIR) ?? (kind === 'rule' ? rules.ruleProblems : rules.adoptionProblems)[0];
+    const file = findRecordPath(shown);
+    const doubt = entries.doubts.get(shown.type);
+    // A copy of a record was in `.context`, and a handwritten entry's `Source` may be anything.
+    if (file === undefined || shown.meta?.tool === MIRROR_TOOL || !isImportable(file) || /^\.\.\/|^\w+:/.test(file))
+      return findMissingFolder(CONTEXT_DIR) ?? doubt;
+    const adrDirProblem = records.problems.find((problem) => isAdrDirFile(problem.file));
+    return (
+      failures.get(file) ??
+      findMissingFolder(findRecordFolder(file, settings.records)) ??
+      (files.exists(file) ? adrDirProblem : undefined) ??
+      doubt
+    );
+  };
+}
+
+/** Only operators see the mirror's address, so files get links only if a clone has shared the same repository's page. */
+function findFilesUrl({ versions }: ProjectChains, url: string): string | undefined {
+  const prefix = `${normalizeRemoteUrl(url)}/`;
+  const vias = new Set(versions.filter(({ meta }) => meta?.draft === undefined).map(({ meta }) => meta?.via));
+  return [...vias]
+    .map((via) => parseFileVia(via)?.filesUrl)
+    .findLast((filesUrl) => filesUrl !== undefined && normalizeRemoteUrl(filesUrl).startsWith(prefix));
+}
+
+const omitRepeats = (problems: readonly FileProblem[]): FileProblem[] => [
+  ...new Map(problems.map((problem) => [`${problem.file}\n${problem.message}`, problem])).values(),
+];
+
+export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
+  const { clone, settings } = request;
+  const { project, folder, url, repository } = settings;
+  const now = new Date();
+  const files = await TipFiles.open(clone, folder);
+  const entries = await readTipEntries(files, project);
+  const rules = await readTipRules(files, project);
+  const records = await readTipRecords(files, clone, settings, now);
+  requireItemCount(entries.items.length - entries.copyPaths.size + rules.items.length + records.drafts.length);
+  const tip = { files, entries, records, rules };
+  const chains = parseLog(request.log);
+  const { formerPaths, formerIds } = await readRenames(request, tip, chains);
+  const items = identifyItems(tip, chains, formerPaths, formerIds);
+  const plan = planPass({
+    project,
+    items,
+    chains,
+    findDoubt: createDoubtFinder(tip, settings, formerPaths),
+    allowed: new Set(request.allowed),
+    via: {
+      file: formatFileVia({ repository, filesUrl: findFilesUrl(chains, url) }),
+      commit: (await readCheckoutCommit(clone))?.via ?? '',
+    },
+    now,
+  });
+  const count = (kind: TipItem['kind']): number => items.filter((item) => item.kind === kind).length;
+  const guidelineCount = items.filter(({ id, isGuideline }) => isGuideline === true && !chains.find(id)).length;
+  const guidelineNote = {
+    file: CONTEXT_DIR,
+    message: `Imported guidelines stay in their project until a user shares them (${guidelineCount}).`,
+  };
+  return {
+    ...plan,
+    found: { entries: count('entry') - guidelineCount, records: count('record'), rules: count('rule') },
+    recordFolders: [
+      ...new Set(records.drafts.map(({ source }) => findRecordFolder(source, settings.records) || source)),
+    ],
+    problems: omitRepeats(
+      [entries.problems, rules.ruleProblems, rules.adoptionProblems, records.problems, plan.problems].flat(),
+    ),
+    notes: omitRepeats([...records.notes, ...(guidelineCount > 0 ? [guidelineNote] : [])]),
+  };
+}

@@ -1,0 +1,116 @@
+/** Reads the entries in a commit's `.context`, as a clone reads them from its files. */
+import path from 'node:path';
+import { createLineCounter } from '../../../core/base/blocks';
+import { HubError } from '../../../core/base/errors';
+import { groupBy } from '../../../core/base/group-by';
+import { describeDuplicateId } from '../../../core/client/project/duplicate-ids';
+import { parseImportHistory } from '../../../core/client/project/import-history';
+import { getLocalId } from '../../../core/client/project/local-entries';
+import { CONTEXT_DIR, isEntryFileName } from '../../../core/client/project/project-directory';
+import { ENTRY_TYPES, type EntryType, isEntryId } from '../../../core/entry/entry';
+import { findRecordPath } from '../../../core/entry/record-source';
+import { getTypeInfo } from '../../../core/entry/entry-types';
+import { parseText } from '../../../core/markdown/add-drafts';
+import { findHiddenTextProblems } from '../../../core/markdown/diagnose';
+import { isDerivedId } from '../../../core/markdown/model';
+import { getSharedContent } from '../../../core/markdown/parse';
+import { MAX_TIP_BYTES } from '../limits';
+import type { FileProblem } from '../messages';
+import { type TipItem } from './tip';
+import { isInFolder, LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
+
+const ENTRIES_DIR = `${CONTEXT_DIR}/entries`;
+
+export const getMainFile = (type: EntryType): string => `${CONTEXT_DIR}/${getTypeInfo(type).file}`;
+export const getEntryFolder = (type: EntryType): string => `${ENTRIES_DIR}/${getTypeInfo(type).plural.toLowerCase()}`;
+
+export interface TipEntries {
+  readonly items: readonly TipItem[];
+  /** The path that each imported decision came from, by ID. */
+  readonly copyPaths: ReadonlyMap<string, string>;
+  readonly problems: readonly FileProblem[];
+  /** For each type, a problem that may hide some of its entries. */
+  readonly doubts: ReadonlyMap<EntryType, FileProblem>;
+}
+
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+function decode(bytes: Buffer): string {
+  try {
+    return decoder.decode(bytes);
+  } catch (cause) {
+    throw new HubError('bad_data', 'The file is not UTF-8 text. Save it as UTF-8.', { cause });
+  }
+}
+
+/** @param report gets each problem that may hide an entry */
+function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string) => void) {
+  const { text, outline, document } = parseText(type, decode(bytes));
+  const getLine = createLineCounter(text);
+  const [conflict] = document.conflicts;
+  if (conflict !== undefined)
+    throw new HubError('bad_data', `Line ${getLine(conflict.start)}: Unresolved merge conflict.`);
+  const [problem] = findHiddenTextProblems(document, text, outline);
+  if (problem !== undefined) report(`Line ${getLine(problem.span.start)}: ${problem.message}`);
+  // The entry that has an unclosed fence or comment would be published with all the entries below it.
+  const end = problem?.code.startsWith('unclosed') === true ? problem.span.start : Infinity;
+  return document.entries.filter(({ span }) => span.end <= end);
+}
+
+export async function readTipEntries(files: TipFiles, project: string): Promise<TipEntries> {
+  const historyFile = await files.readOne(`${CONTEXT_DIR}/imported.jsonl`, MAX_TIP_BYTES);
+  const problems: FileProblem[] = [];
+  const reportHistory = (message: string): number => problems.push({ file: `${CONTEXT_DIR}/imported.jsonl`, message });
+  const history = parseImportHistory((historyFile && tryRead(historyFile, reportHistory)?.toString()) ?? '');
+  const doubts = new Map<EntryType, FileProblem>();
+  const reportDoubt = (type: EntryType, problem: FileProblem): void => {
+    problems.push(problem);
+    doubts.set(type, problem);
+  };
+  const unreadFiles = new Set(files.paths.filter((file) => isInFolder(file, ENTRIES_DIR) && !file.includes('/.')));
+  const allItems: TipItem[] = [];
+  for (const type of ENTRY_TYPES) {
+    const folder = getEntryFolder(type);
+    const link = files.findLink(folder);
+    if (link !== undefined) reportDoubt(type, { file: link, message: LINK_MESSAGE });
+    const entryFiles = [...unreadFiles].filter(
+      (file) => file.startsWith(`${folder}/`) && (isEntryFileName(path.posix.basename(file)) || files.isLink(file)),
+    );
+    for (const [file, read] of await files.read([getMainFile(type), ...entryFiles], MAX_TIP_BYTES)) {
+      unreadFiles.delete(file);
+      const report = (message: string): void => reportDoubt(type, { file, message });
+      for (const entry of tryRead(() => parseEntryFile(type, read(), report), report) ?? []) {
+        const id = getLocalId(entry, project);
+        const isGuideline = type === 'convention' && history.has(id);
+        if (!isEntryId(id)) report('An entry has an invalid ID. Remove its ID comment.');
+        else
+          allItems.push({
+            kind: 'entry',
+            id,
+            type,
+            content: getSharedContent(entry),
+            file,
+            date: entry.date,
+            isGuideline,
+          });
+      }
+    }
+  }
+  for (const file of unreadFiles) {
+    if (/(?<!\/readme)\.(?:md|markdown|mdx|txt)$/i.test(file))
+      problems.push({ file, message: "It isn't read. An entry file must end in .md, and be in its type's folder." });
+  }
+
+  const items = [...groupBy(allItems, ({ id }) => id).values()].flatMap((group) => {
+    if (new Set(group.map(({ type, content }) => `${type} ${content}`)).size === 1) return group.slice(0, 1);
+    for (const { type, file } of group) reportDoubt(type, { file, message: describeDuplicateId(group) });
+    return [];
+  });
+  const copyPaths = new Map(
+    items.flatMap((item) => {
+      const file = history.get(item.id)?.source ?? (isDerivedId(item.id) ? findRecordPath(item) : undefined);
+      return item.type === 'decision' && file !== undefined ? [[item.id, file] as const] : [];
+    }),
+  );
+  return { items, copyPaths, problems, doubts };
+}

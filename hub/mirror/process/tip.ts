@@ -1,0 +1,98 @@
+/** What a pass compares: the items at the tip of the branch, and the versions that the hub has. No I/O. */
+import { HubError } from '../../../core/base/errors';
+import { getAdoptionKey } from '../../../core/entry/adoption-id';
+import type { EntryType, StoredEntry } from '../../../core/entry/entry';
+import { groupRuleVersions } from '../../../core/entry/rule-id';
+import { buildVersionChains } from '../../../core/entry/version-chains';
+import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
+import { MAX_ITEMS } from '../limits';
+
+export type ItemKind = 'entry' | 'record' | 'rule' | 'adoption';
+
+export interface TipItem {
+  readonly kind: ItemKind;
+  /** The ID of any of its versions, or the ID that its first one gets. For an adoption report, its key. */
+  readonly id: string;
+  readonly type: EntryType;
+  readonly content: string;
+  readonly file: string;
+  readonly date?: string | undefined;
+  /** The ID that its path or heading gives it now, if that isn't `id`. */
+  readonly ownId?: string | undefined;
+  /** The IDs that it had before Git shows a rename, newest first. */
+  readonly formerIds?: readonly string[] | undefined;
+  /** An imported guideline stays in its project, unless a user has shared it. */
+  readonly isGuideline?: boolean | undefined;
+}
+
+export interface LoggedVersion extends StoredEntry {
+  /** Whether it is retracted, redacted or hidden. Its content must then not be used. */
+  readonly isWithheld: boolean;
+}
+
+/** The versions of one entry, rule or adoption report. */
+export interface Chain {
+  readonly kind: Exclude<ItemKind, 'record'>;
+  /** The ID of the first version, or the key of an adoption report. */
+  readonly id: string;
+  /** Oldest first. */
+  readonly versions: readonly LoggedVersion[];
+  /** The last version that isn't a draft. */
+  readonly counting: LoggedVersion | undefined;
+  /** The last such version that readers receive. */
+  readonly shown: LoggedVersion | undefined;
+}
+
+function toChain(kind: Chain['kind'], id: string, versions: readonly LoggedVersion[]): Chain {
+  // Adoption reports aren't marked, because only the repository's count.
+  const finalVersions = versions.filter((version) =>
+    kind === 'adoption' ? isReviewedVersion(version) : version.meta?.draft === undefined,
+  );
+  const shown = finalVersions.findLast(({ isWithheld }) => !isWithheld);
+  return { kind, id, versions, counting: finalVersions.at(-1), shown };
+}
+
+export class ProjectChains {
+  readonly all: readonly Chain[];
+  private readonly entriesById = new Map<string, Chain>();
+  private readonly adoptionsByKey = new Map<string, Chain>();
+  private readonly usedIds: ReadonlySet<string>;
+
+  /** @param versions a project's versions, in log order */
+  constructor(readonly versions: readonly LoggedVersion[]) {
+    const adoptions = new Map<string, LoggedVersion[]>();
+    for (const version of versions) {
+      const key = getAdoptionKey(version);
+      if (key !== undefined) (adoptions.get(key) ?? adoptions.set(key, []).get(key))?.push(version);
+    }
+    const rules = groupRuleVersions(versions);
+    const otherVersions = new Set([...adoptions.values(), ...rules.values()].flat());
+    const entries = new Set(buildVersionChains(versions.filter((version) => !otherVersions.has(version))).values());
+    this.all = [
+      ...[...entries].map((chain) => toChain('entry', chain[0]?.supersedes ?? chain[0]?.id ?? '', chain)),
+      ...[...rules].map(([id, chain]) => toChain('rule', id, chain)),
+      ...[...adoptions].map(([key, chain]) => toChain('adoption', key, chain)),
+    ];
+    for (const chain of this.all) {
+      if (chain.kind === 'adoption') this.adoptionsByKey.set(chain.id, chain);
+      else for (const { id, supersedes = id } of chain.versions) this.entriesById.set(id, chain).set(supersedes, chain);
+    }
+    this.usedIds = new Set(versions.map(({ id }) => id));
+  }
+
+  find(id: string, kind: ItemKind = 'entry'): Chain | undefined {
+    return (kind === 'adoption' ? this.adoptionsByKey : this.entriesById).get(id);
+  }
+
+  /** Whether a version has this ID. */
+  isUsed(id: string): boolean {
+    return this.usedIds.has(id);
+  }
+}
+
+export function requireItemCount(count: number): void {
+  if (count <= MAX_ITEMS) return;
+  throw new HubError('too_large', `The project has more than ${MAX_ITEMS} entries, records and rules.`, {
+    advice: 'Select fewer with --records or --folder.',
+  });
+}

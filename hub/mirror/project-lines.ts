@@ -1,0 +1,72 @@
+/** Finds a project's lines in the log. It scans the log on first use, and then only its new lines. */
+import { HubError } from '../../core/base/errors';
+import { SerialQueue } from '../../core/base/serial-queue';
+import { isFlagKind } from '../../core/entry/entry';
+import { concatLines, type LogLine, type LogReader, parseMark, readPages } from '../store/log-reader';
+import { MAX_PROJECT_LOG_BYTES, MIB } from './limits';
+import type { ProjectLog } from './messages';
+
+const PAGE_BYTES = 64 * 1024;
+
+/** Both numbers only grow, so equal counts mean that nothing has changed for a pass. */
+export interface LineCounts {
+  readonly versions: number;
+  /** The marks that withhold a version, or show it again. */
+  readonly marks: number;
+}
+
+export class ProjectLines {
+  private readonly projects = new Map<string, { readonly sequences: number[]; markCount: number }>();
+  private lastSequence = 0;
+  private readonly scans = new SerialQueue();
+
+  constructor(
+    private readonly log: Pick<LogReader, 'head' | 'readAfter'>,
+    private readonly withheldSequences: ReadonlySet<number>,
+  ) {}
+
+  async count(project: string): Promise<LineCounts> {
+    await this.scans.run(() => this.scan());
+    const { sequences = [], markCount = 0 } = this.projects.get(project) ?? {};
+    return { versions: sequences.length, marks: markCount };
+  }
+
+  /** Reads the versions that {@link count} has counted. */
+  async read(project: string, { versions }: LineCounts): Promise<ProjectLog> {
+    const sequences = this.projects.get(project)?.sequences.slice(0, versions) ?? [];
+    const lines: Pick<LogLine, 'bytes'>[] = [];
+    const withheldIds: string[] = [];
+    let page = new Map<number, LogLine>();
+    let totalBytes = 0;
+    for (const sequence of sequences) {
+      if (!page.has(sequence))
+        page = new Map((await this.log.readAfter(sequence - 1, PAGE_BYTES)).map((line) => [line.sequence, line]));
+      const line = page.get(sequence);
+      if (line === undefined) throw new HubError('store_failed', `The hub's log lacks line ${sequence}.`);
+      totalBytes += line.bytes.length;
+      if (totalBytes > MAX_PROJECT_LOG_BYTES)
+        throw new HubError(
+          'too_large',
+          `The versions of ${project} take more than ${MAX_PROJECT_LOG_BYTES / MIB} MiB.`,
+        );
+      // A copy, because the line would keep its whole page in memory.
+      lines.push({ bytes: new Uint8Array(line.bytes) });
+      if (this.withheldSequences.has(sequence)) withheldIds.push(line.id);
+    }
+    return { lines: concatLines(lines), withheldIds };
+  }
+
+  private async scan(): Promise<void> {
+    for await (const lines of readPages(this.log, { afterSequence: this.lastSequence })) {
+      for (const line of lines) {
+        const mark = line.type === 'mark' ? parseMark(line) : undefined;
+        const { origin } = mark ?? line;
+        const project = this.projects.get(origin) ?? { sequences: [], markCount: 0 };
+        this.projects.set(origin, project);
+        if (mark === undefined) project.sequences.push(line.sequence);
+        else if (!isFlagKind(mark.kind) && mark.kind !== 'unflagged') project.markCount++;
+        this.lastSequence = line.sequence;
+      }
+    }
+  }
+}

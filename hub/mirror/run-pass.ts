@@ -1,0 +1,97 @@
+/** One pass of a mirror: compares the tip of its branch with the log, and publishes the difference. */
+import { HubError } from '../../core/base/errors';
+import { MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES } from '../../core/base/limits';
+import { pluralize } from '../../core/base/units';
+import type { PublishedEntry } from '../../core/entry/entry';
+import type { StoredMirror } from '../data-dir/mirror-list';
+import type { HubContext } from '../server/hub-context';
+import type { MirrorAdmin } from '../server/mirror-admin';
+import { handlePublish } from '../server/publish';
+import type { PassReport } from './messages';
+import type { MirrorProcess } from './mirror-process';
+import type { LineCounts, ProjectLines } from './project-lines';
+
+/** A user can take a version's ID, or retract an entry, between planning and publishing. */
+const MAX_ATTEMPTS = 4;
+
+export interface PassContext {
+  readonly hub: HubContext & { readonly mirrorAdmin: MirrorAdmin };
+  readonly process: MirrorProcess;
+  readonly lines: ProjectLines;
+  readonly getClone: (source: Pick<StoredMirror, 'url' | 'folder'>) => string;
+}
+
+export interface PassResult extends PassReport {
+  readonly commit: string;
+  /** The state of the log that needs no further pass. */
+  readonly counts: LineCounts;
+}
+
+function* splitIntoBatches(versions: readonly PublishedEntry[]): Generator<readonly PublishedEntry[]> {
+  let [batch, length]: [PublishedEntry[], number] = [[], 0];
+  for (const version of versions) {
+    if (batch.length === MAX_BATCH_ENTRIES || length >= MAX_CONTENT_BYTES) {
+      yield batch;
+      [batch, length] = [[], 0];
+    }
+    batch.push(version);
+    length += version.content.length;
+  }
+  if (batch.length > 0) yield batch;
+}
+
+/** @returns how many versions were stored @throws HubError if the hub rejects one */
+async function publish(
+  { hub, lines }: PassContext,
+  { project, publisher }: StoredMirror,
+  versions: readonly PublishedEntry[],
+  { marks }: LineCounts,
+  signal: AbortSignal,
+): Promise<number> {
+  const rejections: string[] = [];
+  let storedCount = 0;
+  for (const batch of splitIntoBatches(versions)) {
+    // The plan may republish what has just been retracted.
+    if ((await lines.count(project)).marks !== marks) break;
+    signal.throwIfAborted();
+    const identity = hub.mirrorAdmin.findPublisher(project, publisher);
+    if (identity === undefined) throw new HubError('forbidden', 'The mirror was removed or replaced on another node.');
+    for (const result of await handlePublish(hub, identity, batch)) {
+      if (!('error' in result)) storedCount += Number(!result.duplicate);
+      else if (result.error.code !== 'id_conflict') rejections.push(`${result.id}: ${result.error.message}`);
+    }
+  }
+  if (rejections.length === 0) return storedCount;
+  throw new HubError('invalid', `The hub rejected ${pluralize(rejections.length, 'version')}. ${rejections[0] ?? ''}`);
+}
+
+/** @param previous is returned as it is if neither the tip nor the log has changed since */
+export async function runPass(
+  context: PassContext,
+  mirror: StoredMirror,
+  previous: PassResult | undefined,
+  signal: AbortSignal,
+): Promise<PassResult> {
+  const { hub, process, lines } = context;
+  const { project, url, branch, allowed } = mirror;
+  const clone = context.getClone(mirror);
+  const tip = await process.call('check', { clone, url, branch }, signal);
+  const { versions: versionCount, marks } = await lines.count(project);
+  if (previous?.commit === tip.commit && previous.counts.versions === versionCount && previous.counts.marks === marks)
+    return previous;
+  const { commit } = await process.call('fetch', { ...tip, clone, url }, signal);
+  const [retired, publishedIds] = [new Map<string, PassReport['retired'][number]>(), new Set<string>()];
+  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+    await hub.engine.catchUp();
+    const counts = await lines.count(project);
+    const log = await lines.read(project, counts);
+    const { versions, ...report } = await process.call('plan', { clone, settings: mirror, log, allowed }, signal);
+    const storedCount = await publish(context, mirror, versions, counts, signal);
+    for (const entry of report.retired) retired.set(entry.id, entry);
+    for (const id of report.publishedIds) publishedIds.add(id);
+    if (storedCount < versions.length) continue;
+    const totals = { publishedIds: [...publishedIds], retired: [...retired.values()] };
+    return { ...report, ...totals, commit, counts: { ...counts, versions: counts.versions + storedCount } };
+  }
+  throw new HubError('timeout', "The project's entries kept changing during the pass. The hub will try again.");
+}

@@ -1,0 +1,26 @@
+/** The alert and the metrics for mirrors. Neither names a project, because users with read limits see alerts too. */
+import { pluralize } from '../../core/base/units';
+import type { MirrorService } from '../mirror/mirror-service';
+import type { Alerts } from '../monitoring/alerts';
+import type { ClientDirectory } from '../state/client-directory';
+import { describeMirror } from '../state/mirrors';
+import type { Metrics } from './metrics';
+
+export function watchMirrors(clients: ClientDirectory, service: MirrorService, alerts: Alerts, metrics: Metrics): void {
+  // This comes from the replicated state, so any node reports a mirror whose own node is down.
+  const countStale = (): number =>
+    clients.listMirrors().filter((record) => describeMirror(record, Date.now()).stale).length;
+  alerts.addSource(() => {
+    const count = countStale();
+    const what = `${pluralize(count, 'mirror is', 'mirrors are')} stale, so readers may lack what was merged.`;
+    return count === 0 ? [] : [{ name: 'mirror', what }];
+  });
+  const countFindings = (kind: 'held' | 'problems'): number =>
+    service.listPasses().reduce((count, pass) => count + pass[kind].length, 0);
+  metrics.addMetric('mirrors', 'Mirrored projects.', () => clients.listMirrors().length);
+  metrics.addMetric('mirrors_stale', 'Mirrors that have failed, are paused or have stopped.', countStale);
+  metrics.addMetric('mirror_held_entries', "Entries that this node's mirrors hold back.", () => countFindings('held'));
+  metrics.addMetric('mirror_problems', "Files and folders that this node's mirrors can't read.", () =>
+    countFindings('problems'),
+  );
+}

@@ -1,0 +1,76 @@
+/** What a mirror accepts from an operator, and what it may use. */
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import fs from 'node:fs';
+import path from 'node:path';
+import { hideLogins, parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../../../../hub/mirror/address';
+import { MIB } from '../../../../hub/mirror/limits';
+import { selectGitVariables } from '../../../../hub/mirror/mirror-process';
+import { checkBranch, fetchBranch } from '../../../../hub/mirror/process/clone';
+import { removeTempDirs, tempDir } from '../../../support/processes';
+import { newUpstream } from '../../../support/upstream';
+
+describe("a mirror's limits", () => {
+  after(removeTempDirs);
+
+  it('accepts the addresses that people clone', () => {
+    const addresses = [
+      'git@example.org:acme/shop.git',
+      'work:acme/shop',
+      'ssh://git@example.org:2222/acme/shop.git',
+      'https://acme@example.org/acme/My%20Shop/_git/shop',
+      'http://[::1]:3000/acme/shop',
+      'https://example.org:8443/@acme/shop',
+      'file:///srv/git/my shop.git',
+    ];
+    for (const address of addresses) assert.equal(parseMirrorAddress(` ${address}\n`, '/'), address);
+    assert.equal(parseMirrorAddress('../shop', path.resolve('/a/b')), path.resolve('/a/shop'));
+  });
+
+  it('rejects options, helper programs and passwords, and never repeats a password', () => {
+    const addresses = ['', '--upload-pack=x', 'ext::sh', 'ssh://-oProxyCommand=x/a', 'ftp://example.org/a', 'a\nb'];
+    for (const address of addresses)
+      assert.throws(() => parseMirrorAddress(address, '/'), /not a Git address/, address);
+    const withPasswords = [
+      'https://ada:hunter2@example.org/a',
+      'https://ada:hun/ter2@example.org/a',
+      'ada:hunter2@example.org:a',
+      'https://example.org/a?t=hunter2',
+    ];
+    for (const address of withPasswords)
+      assert.throws(() => parseMirrorAddress(address, '/'), /^(?!.*ter2).*contains a password/, address);
+    assert.equal(hideLogins("for 'https://token@example.org/a@b'"), "for 'https://example.org/a@b'");
+  });
+
+  it('accepts paths and branches as people type them, but nothing outside the repository', () => {
+    assert.deepEqual(
+      ['./a\\b/', '/a', '.', ''].map((text) => parseRepositoryPath(text, '--folder')),
+      ['a/b', 'a', '', ''],
+    );
+    assert.throws(() => parseRepositoryPath('a/../..', '--folder'), /inside the repository/);
+    assert.equal(parseBranchName('refs/heads/release/1.x'), 'release/1.x');
+    for (const name of ['', '-x', 'a:b', 'a*', 'a..b'])
+      assert.throws(() => parseBranchName(name), /not a valid branch/);
+  });
+
+  it("passes none of the hub's secrets to Git", () => {
+    const needed = { PATH: '/bin', HOME: '/home', SSH_AUTH_SOCK: 's', https_proxy: 'p', ELECTRON_RUN_AS_NODE: '1' };
+    const others = { CTX_HUB_ENGINE_URL: 'u', PGPASSWORD: 'p', GIT_DIR: 'd', GIT_ASKPASS: 'a', NODE_OPTIONS: 'o' };
+    assert.deepEqual(selectGitVariables({ ...needed, ...others }), needed);
+  });
+
+  it('replaces a broken clone, and deletes one that is too large', async () => {
+    const upstream = newUpstream('shop');
+    const { signal } = new AbortController();
+    const source = { clone: path.join(tempDir('ctx-clones'), 'shop'), url: upstream.dir, branch: undefined };
+    const fetch = async () => fetchBranch({ ...source, ...(await checkBranch(source, signal)) }, signal, MIB);
+    await fetch();
+    fs.writeFileSync(path.join(source.clone, '.git/HEAD.lock'), '');
+    upstream.merge({ 'a.md': 'a' });
+    assert.equal((await fetch()).commit, upstream.git('rev-parse', 'HEAD').trim());
+    assert.deepEqual(fs.readdirSync(source.clone), ['.git']);
+    upstream.merge({ 'video.bin': randomBytes(2 * MIB) });
+    await assert.rejects(fetch(), /larger than 1 MiB/);
+    assert.ok(!fs.existsSync(source.clone));
+  });
+});

@@ -1,0 +1,337 @@
+/** What a pass publishes, retires and holds back, for real commits and a log in memory. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { getTitle, type PublishedEntry, type StoredEntry } from '../../../../core/entry/entry';
+import { buildVersionChains } from '../../../../core/entry/version-chains';
+import { sha256 } from '../../../../core/machine/files/sha256';
+import { encodeJsonString, hashContent } from '../../../../core/protocol/log-line';
+import { isRemoval } from '../../../../core/review/verdicts';
+import { MAX_ITEMS } from '../../../../hub/mirror/limits';
+import type { PassPlan } from '../../../../hub/mirror/messages';
+import { inspectProject, planFromClone } from '../../../../hub/mirror/process/read-clone';
+import { removeTempDirs, tempDir } from '../../../support/processes';
+import { succeeded } from '../../../support/projects';
+import { secretSamples } from '../../../support/secret-samples';
+import { type Files, formatAdr, newUpstream, type Upstream } from '../../../support/upstream';
+
+const DECISIONS = '.context/DECISIONS.md';
+const RULE = '.context/rules/tests.md';
+const CRON = 'docs/adr/0001-cron.md';
+const QUEUE = 'docs/adr/0002-queue.md';
+const SECRET = secretSamples(1)[0]?.text ?? '';
+
+const formatDecision = (title: string, id?: string, text = 'Everyone knows it.'): string =>
+  `## [2025-01-05-101500] ${title}\n${id === undefined ? '' : `\n<!-- ctx:id=${id} -->\n`}\n${text}\n\n`;
+
+const listTitles = (versions: readonly Pick<PublishedEntry, 'content'>[]): string[] =>
+  versions.map(({ content }) => getTitle(content));
+
+class Mirror {
+  readonly upstream: Upstream;
+  readonly log: StoredEntry[] = [];
+  readonly allowed: string[] = [];
+  private readonly withheldIds: string[] = [];
+
+  constructor(
+    files: Files,
+    private readonly settings: { folder?: string; records?: string[] } = {},
+  ) {
+    this.upstream = newUpstream('shop', files);
+  }
+
+  /** Merges the files, runs a pass, and checks that a second pass has nothing left to do. */
+  async pass(files?: Files): Promise<PassPlan> {
+    if (files !== undefined) this.upstream.merge(files);
+    const plan = await this.plan();
+    for (const version of plan.versions) this.store(version, 'repository@@shop');
+    assert.deepEqual((await this.plan()).versions, []);
+    return plan;
+  }
+
+  store(version: Omit<PublishedEntry, 'timestamp'>, client = 'ada@laptop'): void {
+    assert.ok(!this.log.some(({ id }) => id === version.id), `${version.id} is taken`);
+    const content_sha256 = hashContent(sha256, encodeJsonString(version.content));
+    const stamps = { origin: 'shop', client, timestamp: '', received_at: '', digest: '' };
+    this.log.push({ ...version, ...stamps, content_sha256, sequence: this.log.length + 1 });
+  }
+
+  /** Retracts all versions so far. */
+  retractAll(): void {
+    this.withheldIds.push(...this.log.map(({ id }) => id));
+  }
+
+  /** The title of each entry that counts and wasn't removed, by its number. */
+  listShown(): Record<number, string> {
+    const chains = [...new Set(buildVersionChains(this.log).values())];
+    return Object.fromEntries(
+      chains.flatMap((chain) => {
+        const shown = chain.findLast(({ id, meta }) => meta?.draft === undefined && !this.withheldIds.includes(id));
+        return shown === undefined || isRemoval(shown.content) ? [] : [[chain[0]?.sequence, getTitle(shown.content)]];
+      }),
+    ) as Record<number, string>;
+  }
+
+  private plan(): Promise<PassPlan> {
+    const lines = Buffer.from(this.log.map((version) => `${JSON.stringify(version)}\n`).join(''));
+    const { dir } = this.upstream;
+    const settings = { project: 'shop', url: dir, branch: 'main', folder: '', records: [], ...this.settings };
+    return planFromClone({
+      clone: dir,
+      settings,
+      log: { lines, withheldIds: this.withheldIds },
+      allowed: this.allowed,
+    });
+  }
+}
+
+describe("a mirror's pass", () => {
+  after(removeTempDirs);
+
+  describe('the tip always wins', () => {
+    it('publishes entries, obsolete records and rules, and follows an edit, a revert and a force-push', async () => {
+      const mirror = new Mirror({
+        [DECISIONS]: formatDecision('Use REST', 'rest'),
+        '.context/TASKS.md': '# Tasks\n\n- [x] Rotate the keys\n',
+        [CRON]: formatAdr('Run jobs with cron', undefined, 'Deprecated'),
+        [RULE]: 'Add a test for every bug fix\n',
+      });
+      assert.deepEqual((await mirror.pass()).found, { entries: 2, records: 1, rules: 1 });
+      const first = mirror.listShown();
+      assert.equal(Object.keys(first).length, 4);
+      assert.deepEqual(listTitles((await mirror.pass({ [DECISIONS]: formatDecision('Use gRPC', 'rest') })).versions), [
+        'Use gRPC',
+      ]);
+      const { retired } = await mirror.pass({ [DECISIONS]: '# Decisions\n', [RULE]: undefined });
+      assert.deepEqual(retired.map(({ id }) => id).sort(), ['rest', 'rule:tests']);
+      mirror.upstream.git('reset', '--hard', 'HEAD~2');
+      await mirror.pass();
+      assert.deepEqual(mirror.listShown(), first);
+    });
+
+    it("restates a person's version and a merged draft under a new ID, and leaves other drafts alone", async () => {
+      const mirror = new Mirror({ [DECISIONS]: formatDecision('Use REST', 'rest') + formatDecision('Use UTC', 'utc') });
+      mirror.store({ id: 'rest', type: 'decision', content: 'Use REST\n\nEveryone knows it.' });
+      mirror.store({ id: 'utc', type: 'decision', content: 'Use UTC\n\nEveryone knows it.', meta: { draft: 'utc' } });
+      mirror.store({ id: 'kafka', type: 'task', content: 'Move to Kafka', meta: { draft: '' } });
+      mirror.store({ id: 'old', type: 'learning', content: 'Never committed' });
+      const { versions, retired } = await mirror.pass();
+      assert.deepEqual(versions.map(({ supersedes }) => supersedes).sort(), ['old', 'rest', 'utc']);
+      assert.deepEqual(retired, [{ id: 'old', title: 'Never committed' }]);
+      assert.deepEqual(mirror.listShown(), { 1: 'Use REST', 2: 'Use UTC' });
+    });
+
+    it('keeps two entries of the tip apart that a draft has linked', async () => {
+      const mirror = new Mirror({ [DECISIONS]: formatDecision('Use REST', 'rest') });
+      await mirror.pass();
+      mirror.store({ id: 'utc', supersedes: 'rest', type: 'decision', content: 'Use UTC', meta: { draft: '' } });
+      await mirror.pass({ [DECISIONS]: formatDecision('Use UTC', 'utc') + formatDecision('Use REST', 'rest') });
+      assert.deepEqual(mirror.listShown(), { 1: 'Use REST', 3: 'Use UTC' });
+    });
+
+    it('keeps the number of an entry without an ID comment when its title changes', async () => {
+      const mirror = new Mirror({ [DECISIONS]: formatDecision('Use REST') });
+      await mirror.pass();
+      mirror.upstream.merge({ [DECISIONS]: formatDecision('Prefer HTTP') });
+      await mirror.pass({ [DECISIONS]: formatDecision('Prefer plain JSON') });
+      assert.deepEqual(mirror.listShown(), { 1: 'Prefer plain JSON' });
+    });
+
+    it('reports what the project follows, and when it stops', async () => {
+      const source = newUpstream('platform', { [RULE]: 'Add a test for every bug fix\n' });
+      const mirror = new Mirror({ [DECISIONS]: '# Decisions\n' });
+      succeeded(await mirror.upstream.ctx(['rules', 'follow', source.dir]));
+      const [report] = (await mirror.pass({})).versions;
+      assert.match(report?.id ?? '', /^adoption:platform:/);
+      const [ending] = (await mirror.pass({ '.context/rules.yml': undefined })).versions;
+      assert.equal(ending?.supersedes, report?.id);
+    });
+  });
+
+  describe('records', () => {
+    const long = 'It retries, and it shows us what is waiting. '.repeat(10);
+    const moves: Readonly<Record<string, Files>> = {
+      'a new title': { [QUEUE]: formatAdr('Queue all jobs', long) },
+      'a new path and title': { [QUEUE]: undefined, 'docs/adr/0007-jobs.md': formatAdr('Queue all jobs', long) },
+      'a new path and text': { [QUEUE]: undefined, 'docs/adr/0007-jobs.md': formatAdr('Use a queue', 'Yes.') },
+      'a new folder': { docs: undefined, '.decisions/0002-queue.md': formatAdr('Use a queue', long) },
+      'a folder that .adr-dir names': {
+        docs: undefined,
+        '.adr-dir': 'why',
+        'why/0002-q.md': formatAdr('Use a queue', long),
+      },
+    };
+    for (const [name, files] of Object.entries(moves)) {
+      it(`keeps its number with ${name}`, async () => {
+        const mirror = new Mirror({ [QUEUE]: formatAdr('Use a queue', long) });
+        await mirror.pass();
+        const { publishedIds, problems } = await mirror.pass(files);
+        assert.deepEqual([publishedIds.length, problems, Object.keys(mirror.listShown())], [1, [], ['1']]);
+      });
+    }
+
+    it('gives a new record at a former path an entry of its own', async () => {
+      const mirror = new Mirror({ [QUEUE]: formatAdr('Use a queue', long) });
+      await mirror.pass();
+      await mirror.pass({ [QUEUE]: undefined, 'docs/adr/0003-queue.md': formatAdr('Use a queue', long) });
+      await mirror.pass({ [QUEUE]: formatAdr('Use Redis') });
+      assert.deepEqual(mirror.listShown(), { 1: 'Use a queue', 3: 'Use Redis' });
+    });
+
+    it('wins over a committed copy, which can be deleted unnoticed, and leaves imported guidelines out', async () => {
+      const mirror = new Mirror({
+        [CRON]: formatAdr('Run jobs with cron'),
+        'AGENTS.md': '# Style\n\n- Never use tabs in SQL files\n',
+      });
+      for (const args of [['init'], ['import', '--yes']]) succeeded(await mirror.upstream.ctx(args));
+      const copy = JSON.parse(succeeded(await mirror.upstream.ctx(['list', '--json'])).stdout) as {
+        entries: StoredEntry[];
+      };
+      assert.equal(copy.entries.length, 2);
+      const { versions } = await mirror.pass({});
+      const { id, content } = copy.entries.find(({ type }) => type === 'decision') ?? {};
+      assert.deepEqual(
+        versions.map((version) => [version.id, version.content]),
+        [[id, content]],
+      );
+      await mirror.pass({ [CRON]: undefined, 'docs/adr/0001-jobs.md': formatAdr('Run jobs with cron', 'Hourly.') });
+      assert.deepEqual(mirror.listShown(), { 1: 'Run jobs with cron' });
+      assert.deepEqual((await mirror.pass({ '.context': undefined })).versions, []);
+    });
+
+    it('reads only its folder and --records, and skips nested projects', async () => {
+      const files = {
+        [CRON]: formatAdr('At the root'),
+        'api/docs/adr/0001-a.md': formatAdr('Usual folder'),
+        'api/why/0001-a.md': formatAdr('Named folder'),
+        'api/sdk/.context/DECISIONS.md': formatDecision('Nested entry'),
+        'api/sdk/docs/adr/0001-a.md': formatAdr('Nested record'),
+      };
+      assert.deepEqual(listTitles((await new Mirror(files, { folder: 'api' }).pass()).versions), ['Usual folder']);
+      const named = new Mirror(files, { folder: 'api', records: ['why'] });
+      assert.deepEqual(listTitles((await named.pass()).versions), ['Named folder']);
+      await assert.rejects(named.pass({ api: undefined }), /has no folder "api"/);
+    });
+  });
+
+  describe('bad input is reported, and retires nothing', () => {
+    const outside = (): { link: string } => {
+      const folder = tempDir('ctx-outside');
+      fs.writeFileSync(path.join(folder, '0001-cron.md'), formatAdr('From outside'));
+      return { link: folder };
+    };
+    const rest = formatDecision('Use REST', 'rest');
+    const faults: readonly (readonly [string, RegExp, () => Files])[] = [
+      [
+        DECISIONS,
+        /Line 1: Unresolved merge conflict/,
+        () => ({ [DECISIONS]: `<<<<<<< a\n${rest}=======\n>>>>>>> b\n` }),
+      ],
+      [DECISIONS, /never closed/, () => ({ [DECISIONS]: `${formatDecision('Use UTC', 'utc', '```sh')}${rest}` })],
+      [DECISIONS, /not UTF-8/, () => ({ [DECISIONS]: Buffer.from(`${rest}café`, 'latin1') })],
+      [DECISIONS, /same ID/, () => ({ [DECISIONS]: rest + formatDecision('A copy', 'rest') })],
+      [DECISIONS, /larger than/, () => ({ [DECISIONS]: formatDecision('Use REST', 'rest', 'word '.repeat(250_000)) })],
+      [DECISIONS, /symbolic link/, () => ({ [DECISIONS]: { link: '../README.md' } })],
+      ['.context', /missing/, () => ({ '.context': undefined })],
+      ['.context', /symbolic link/, () => ({ '.context': outside() })],
+      [RULE, /Line \d+/, () => ({ [RULE]: '---\nforbid: [\n---\nAdd a test\n' })],
+      [RULE, /symbolic link/, () => ({ [RULE]: { link: '/etc/hostname' } })],
+      ['.context/rules.yml', /Line \d+/, () => ({ '.context/rules.yml': 'folders: [', [RULE]: undefined })],
+      [CRON, /not UTF-8/, () => ({ [CRON]: Buffer.from(formatAdr('Café'), 'latin1') })],
+      [CRON, /larger than/, () => ({ [CRON]: formatAdr('Cron', 'word '.repeat(250_000)) })],
+      [CRON, /No decision records/, () => ({ [CRON]: '' })],
+      [CRON, /merge conflict/, () => ({ [CRON]: formatAdr('Cron', '<<<<<<< a\nHourly.\n=======\nDaily.\n>>>>>>> b') })],
+      [CRON, /symbolic link/, () => ({ [CRON]: { link: path.join(outside().link, '0001-cron.md') } })],
+      ['docs/adr', /missing/, () => ({ docs: undefined })],
+      ['docs/adr', /symbolic link/, () => ({ 'docs/adr': outside() })],
+    ];
+    for (const [file, message, createFiles] of faults) {
+      it(`${file}: ${message.source}`, async () => {
+        const mirror = new Mirror({ [DECISIONS]: rest, [RULE]: 'Add a test\n', [CRON]: formatAdr('Cron') });
+        await mirror.pass();
+        const { versions, problems } = await mirror.pass({
+          ...createFiles(),
+          '.decisions/0009-a.md': formatAdr('Unharmed', 'It resembles no other file. '.repeat(20)),
+        });
+        assert.deepEqual(listTitles(versions), ['Unharmed']);
+        assert.ok(
+          problems.some((problem) => problem.file === file && message.test(problem.message)),
+          JSON.stringify(problems),
+        );
+      });
+    }
+
+    it('retires the records of a folder that has only a README left', async () => {
+      const mirror = new Mirror({ [CRON]: formatAdr('Cron') });
+      await mirror.pass();
+      assert.equal((await mirror.pass({ [CRON]: undefined, 'docs/adr/README.md': 'Moved.' })).retired.length, 1);
+    });
+
+    it('rejects a project with too many entries', async () => {
+      const tasks = Array.from({ length: MAX_ITEMS + 1 }, (_, index) => `- [ ] Task ${index}\n`);
+      await assert.rejects(new Mirror({ '.context/TASKS.md': tasks.join('') }).pass(), /more than 10000/);
+    });
+  });
+
+  describe('holding back', () => {
+    it('holds a suspected secret, and releases only the text that was allowed', async () => {
+      const mirror = new Mirror({ [CRON]: formatAdr('Cron', SECRET) });
+      const { versions, held } = await mirror.pass();
+      assert.deepEqual([versions, held.map(({ reason, file }) => [reason, file])], [[], [['secret', CRON]]]);
+      mirror.allowed.push(...held.map(({ key }) => key));
+      assert.equal((await mirror.pass()).versions[0]?.allow_secret, true);
+      assert.equal((await mirror.pass({ [CRON]: formatAdr('Cron', `${SECRET}\n\nMore.`) })).held.length, 1);
+      mirror.retractAll();
+      assert.equal((await mirror.pass({ [CRON]: formatAdr('Cron', SECRET) })).held[0]?.reason, 'withdrawn');
+    });
+
+    const text = 'The customer Initech pays late, so we check every invoice twice. '.repeat(5);
+    const changes: Readonly<Record<string, readonly [Files, Files]>> = {
+      'an edited entry': [
+        { [DECISIONS]: formatDecision('Late', 'late') },
+        { [DECISIONS]: formatDecision('Later', 'late') },
+      ],
+      'an entry with a new heading': [
+        { [DECISIONS]: formatDecision('Late') },
+        { [DECISIONS]: formatDecision('Check twice') },
+      ],
+      'a renamed record': [
+        { [CRON]: formatAdr('Late', text) },
+        { [CRON]: undefined, [QUEUE]: formatAdr('Later', text) },
+      ],
+      'a renamed rule': [{ [RULE]: text }, { [RULE]: undefined, '.context/rules/late.md': `${text}\n` }],
+    };
+    for (const [name, [before, after]] of Object.entries(changes)) {
+      it(`holds ${name} that was retracted, until it is allowed`, async () => {
+        const mirror = new Mirror(before);
+        await mirror.pass();
+        mirror.retractAll();
+        assert.deepEqual((await mirror.pass()).versions, []);
+        const { versions, held } = await mirror.pass(after);
+        assert.deepEqual([versions, held.map(({ reason }) => reason)], [[], ['withdrawn']]);
+        mirror.allowed.push(...held.map(({ key }) => key));
+        assert.equal((await mirror.pass()).versions.length, 1);
+      });
+    }
+
+    it("holds a retracted draft's text, but publishes the corrected one", async () => {
+      const mirror = new Mirror({ [DECISIONS]: formatDecision('Late', 'late') });
+      mirror.store({ id: 'late', type: 'decision', content: 'Late\n\nEveryone knows it.', meta: { draft: '' } });
+      mirror.retractAll();
+      assert.equal((await mirror.pass()).held.length, 1);
+      assert.deepEqual(listTitles((await mirror.pass({ [DECISIONS]: formatDecision('Fixed', 'late') })).versions), [
+        'Fixed',
+      ]);
+    });
+  });
+
+  it("tells a fork's project file from the repository's own", async () => {
+    const { dir } = newUpstream('shop', { '.context/project.yml': 'name: store\norigin: example.org/acme/shop\n' });
+    const inspect = async (url: string) => {
+      const { recordedName, isCopy } = await inspectProject({ clone: dir, url, folder: '' });
+      return [recordedName, isCopy];
+    };
+    assert.deepEqual(await inspect('git@example.org:acme/shop.git'), ['store', false]);
+    assert.deepEqual(await inspect('git@example.org:eve/shop.git'), ['store', true]);
+  });
+});
