@@ -43,7 +43,8 @@ Makes one of this project's entries current, and says what else that changes:
   - A draft counts now, without waiting for its branch to be merged
   - An obsolete entry is restored, and its successor is retired
 
-On a branch, accepting a proposal or restoring an entry is itself a draft.
+On a branch, accepting a proposal or restoring an entry is itself a draft. In a
+mirrored project, it always is, and only a merge makes a draft count.
 
 Example:
   $ ctx accept 12`;

@@ -45,7 +45,8 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   const [{ id, location }, kind] = [item, getEntryKind(item)];
   const prompter = createPrompter(flags, io);
   const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
-  if (location !== undefined && canRetire) warnAboutNewerVersion(item, io);
+  const isMirrored = await checkout.isMirrored();
+  if (location !== undefined && canRetire && !isMirrored) warnAboutNewerVersion(item, io);
   if (location !== undefined && !isInGit && flags.yes !== true) await confirmLoss(item, prompter);
   // A queued edit of a shared entry that has no file here is dropped only for a retirement.
   const isApplied = location !== undefined || isQueued || flags.share === true;
@@ -60,7 +61,8 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   if (isQueued) print('It was waiting in the outbox, and will not be sent.');
 
   const shouldRetire =
-    canRetire && (flags.share === true || (await prompter?.confirm('Retire it for other projects too?')) === true);
+    canRetire &&
+    (flags.share === true || (!isMirrored && (await prompter?.confirm('Retire it for other projects too?')) === true));
   const outcome = shouldRetire
     ? await checkout.apply(retirement).then(
         ({ outcomes }) => outcomes[0],
@@ -73,6 +75,7 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
     );
   else if (outcome !== undefined) context.exit.code = reportShares([outcome], io);
   else if (shouldRetire) print('Its retirement is already shared, as a draft.');
+  else if (canRetire && isMirrored && location !== undefined) print('Readers see it as retired once this is merged.');
   else if (canRetire) io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);
   else if (!isQueued && (location === undefined || flags.share === true))
     print("Other projects don't see it as current, so there is nothing to retire.");

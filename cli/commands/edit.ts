@@ -11,14 +11,22 @@ import { formatRetractionAdvice } from '../../core/client/outbox/entry-versions'
 import { requireConnection } from '../../core/client/state/connection-file';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import type { Prompter } from '../../core/machine/terminal/prompter';
-import { editText } from '../common/draft-file';
+import { editFile, editText } from '../common/draft-file';
 import { offerToClearFlags } from '../common/flag-offer';
-import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
+import {
+  addCommand,
+  createNoticePrinter,
+  formatJsonOutput,
+  printResult,
+  sanitizeLine,
+  sanitizeTitle,
+} from '../common/output';
 import { createPrompter, type InputFlags } from '../common/prompts';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
 import { reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
 import { SUMMARIES } from './summaries';
+import { readRegularFile } from '../../core/machine/files/regular-file';
 
 interface EditFlags extends InputFlags {
   readonly share?: boolean;
@@ -62,12 +70,31 @@ async function shareEdit(
   return result.outcomes;
 }
 
+/** A record isn't an entry until the mirror has converted it, so it is edited in place, and nothing is shared. */
+async function editRecord({ id, title }: ProjectItem, file: string, flags: EditFlags, io: ProgramIo): Promise<void> {
+  const name = sanitizeLine(path.relative(io.cwd, file));
+  const readText = async (): Promise<string | undefined> => (await readRegularFile(file))?.bytes.toString();
+  const oldText = await readText();
+  if (oldText === undefined) {
+    const advice = 'Pull, or check out the default branch.';
+    throw new HubError('bad_data', `"${sanitizeTitle(title)}" comes from ${name}, which isn't in this folder.`, {
+      advice,
+    });
+  }
+  await editFile(file, `Edit ${name} directly, and merge the change.`, flags, io);
+  const changed = (await readText()) !== oldText;
+  const text = changed ? `Saved ${name}. Readers get the change once it is merged.` : `${name} is unchanged.`;
+  printResult(flags, io, 'edited', { id, title, file, line: 1, changed, withdrawn: false }, `${text}\n`);
+}
+
 async function runEdit(reference: string, flags: EditFlags, context: CommandContext): Promise<void> {
   const { io } = context;
   const checkout = await openCurrentCheckout(context);
   await checkout.receive();
   const item = await checkout.findItemToEdit(await requireOwnId(checkout, reference, 'edit', io));
   const [{ id }, kind] = [item, getEntryKind(item)];
+  const record = await checkout.findRecord(item);
+  if (record !== undefined) return editRecord(item, path.join(checkout.paths.root, record), flags, io);
   if (item.location === undefined) {
     const advice = `If it is on another branch, merge that first. To retire it: ctx delete ${id} --share`;
     throw new HubError('bad_data', "This project shared it, but it isn't in this folder's files.", { advice });
@@ -107,7 +134,8 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   // A conflict means that the queued text is another branch's, and not the text that was just edited.
   const isHeldBack = shouldShare === false || (outcome?.kind === 'refused' && outcome.error.code !== 'id_conflict');
   const withdrawn = isHeldBack && !isQueuedFromElsewhere(item) && (await withdrawPreviousText(checkout, id, io));
-  if (shouldShare === false)
+  if (shouldShare === false && (await checkout.isMirrored())) io.stderr('Readers get the edit once it is merged.\n');
+  else if (shouldShare === false)
     io.stderr(
       `${withdrawn ? '' : 'Other projects still have the previous version. '}To share yours: ctx share --id ${id}\n`,
     );

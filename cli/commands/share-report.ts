@@ -27,6 +27,7 @@ export function shareOutcomeToJson(outcome: ShareOutcome): object {
 
 /** Prints a reminder to share the given entries if they now differ from their shared versions. */
 export async function printShareHint(checkout: Checkout, changedIds: readonly string[], io: ProgramIo): Promise<void> {
+  if (await checkout.isMirrored()) return;
   for (const id of changedIds) {
     const { versions = [], state = 'local' } = (await checkout.findItem(id)) ?? {};
     if (versions.length === 0 || ['shared', 'pending', 'retracted'].includes(state)) continue;

@@ -59,6 +59,23 @@ function watchForSave(file: string): () => boolean {
 const describeEarlyReturn = ({ command }: Editor): string =>
   `The editor (${command}) returned immediately. If it is still open, add its option to wait for the file, such as --wait.`;
 
+/** @param alternative what to do instead, if there is no editor */
+async function requireEditor(alternative: string, flags: InputFlags, io: ProgramIo) {
+  const editorOptions = { env: io.env, cwd: io.cwd, isAttended: isAttended(flags, io) };
+  const editor = await findEditor(io.env, editorOptions.isAttended, () => readGitEditor(io.cwd, io.env));
+  if (editor !== undefined) return { editor, editorOptions };
+  const problem = editorOptions.isAttended
+    ? 'No editor was found. Set VISUAL or EDITOR.'
+    : "An editor can't be opened without a terminal.";
+  throw new HubError('usage', problem, { advice: alternative });
+}
+
+/** Opens one of the user's own files in their editor, and waits for it. */
+export async function editFile(file: string, alternative: string, flags: InputFlags, io: ProgramIo): Promise<void> {
+  const { editor, editorOptions } = await requireEditor(alternative, flags, io);
+  await runEditor(editor.command, file, editorOptions);
+}
+
 /**
  * Opens text in the user's editor and saves the result. If that fails, offers to edit it again.
  * @returns undefined if the user left the file empty or unchanged
@@ -69,14 +86,7 @@ export async function editText<T>(
   io: ProgramIo,
   prompter: Prompter | undefined,
 ): Promise<T | undefined> {
-  const editorOptions = { env: io.env, cwd: io.cwd, isAttended: isAttended(flags, io) };
-  const editor = await findEditor(io.env, editorOptions.isAttended, () => readGitEditor(io.cwd, io.env));
-  if (editor === undefined) {
-    const problem = editorOptions.isAttended
-      ? 'No editor was found. Set VISUAL or EDITOR.'
-      : "An editor can't be opened without a terminal.";
-    throw new HubError('usage', problem, { advice: alternative });
-  }
+  const { editor, editorOptions } = await requireEditor(alternative, flags, io);
   // Reading the signal installs its handlers, so Ctrl-C in the editor doesn't end ctx before it names the draft.
   const { signal } = io;
   const file = writeDraftFile(fileName, text);

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { findTrackedFile } from '../../core/client/project/hub-directory';
-import { readProjectName } from '../../core/client/state/connection-file';
+import { isMirrored, readProjectName } from '../../core/client/state/connection-file';
 import { findHubFolder } from '../../core/client/state/hub-folder';
 import { KEY_BYTES, userKeyPath } from '../../core/client/state/signed-file';
 import { viewOutbox } from '../../core/client/outbox/outbox-view';
@@ -22,7 +22,7 @@ import { ctxHome, isMarkedReadOnly, isOpenToOthers } from '../../core/machine/fi
 import type { ProgramIo } from '../../core/base/program-io';
 import { findCtxOnPath, canWrite } from '../agent-setup/path-check';
 import { formatStaleSource } from '../../core/import/stale-source';
-import { findStaleSources } from '../import/stale-imports';
+import { findStaleSources, omitRecords } from '../import/stale-imports';
 import { describeUnimportedThemes } from '../import/unimported-themes';
 import { pluralize, sanitizeLine } from '../common/output';
 import { failedResult, type CheckResult, okResult, skippedResult, warningResult } from './check-result';
@@ -193,10 +193,10 @@ export async function checkGit(paths: ProjectPaths): Promise<CheckResult> {
   return failedResult(`${sanitizeLine(trackedFile)} is tracked, so ctx won't write to .context/hub`, advice, 'config');
 }
 
-export async function checkImports(paths: ProjectPaths, { signal }: ProgramIo): Promise<CheckResult> {
+export async function checkImports(paths: ProjectPaths, { env, signal }: ProgramIo): Promise<CheckResult> {
   const themeWarning = await describeUnimportedThemes(paths, signal);
   if (themeWarning !== undefined) return warningResult(themeWarning.problem, themeWarning.advice);
-  const staleSources = await findStaleSources(paths, signal);
+  const staleSources = omitRecords(await findStaleSources(paths, signal), await isMirrored(paths, env));
   if (staleSources.length === 0) return okResult('imported entries match their sources');
   const lines = staleSources.slice(0, MAX_PROBLEMS).map((source) => `\n${sanitizeLine(formatStaleSource(source))}`);
   const message = `${pluralize(staleSources.length, 'file has', 'files have')} changed since the last import:`;
@@ -232,7 +232,7 @@ export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Prom
   const { items, conflicts } = await readProjectEntryStates(folder, project);
   const [conflict] = conflicts;
   if (conflict !== undefined) return warningResult(sanitizeLine(conflict), 'See all unshared changes: ctx status');
-  const unsharedCount = items.filter(({ versions, isMirrored }) => versions.length === 0 && isMirrored !== true).length;
+  const unsharedCount = items.filter((item) => item.versions.length === 0 && item.isMirrored !== true).length;
   return okResult(
     unsharedCount === 0 ? 'empty' : `empty; ${pluralize(unsharedCount, 'entry was', 'entries were')} never shared`,
   );

@@ -8,6 +8,7 @@ import { formatLocalDate } from '../../core/markdown/draft';
 import { compareStrings } from '../../core/markdown/fields';
 import type { Checkout } from '../../core/client/operations/checkout';
 import type { ImportResult } from '../../core/client/operations/import-entries';
+import { isGuidelineFile } from '../../core/import/source-locations';
 
 const NOTHING_IMPORTED: ImportResult = {
   entries: [],
@@ -62,6 +63,10 @@ export function listStaleSources({ entries, removedEntries, conflicts }: ImportR
 /** Checks the sources without writing anything. */
 export const findStaleSources = async (paths: ProjectPaths, signal: AbortSignal): Promise<readonly StaleSource[]> =>
   listStaleSources(await reimport(paths, signal));
+
+/** A mirror reads the records themselves, so outdated copies of them need no attention. */
+export const omitRecords = (sources: readonly StaleSource[], isMirrored: boolean): readonly StaleSource[] =>
+  sources.filter(({ source }) => !isMirrored || isGuidelineFile(source));
 
 /**
  * Leaves out the entries that are behind the hub because the after-merge job has imported their changed source. That

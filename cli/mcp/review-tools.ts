@@ -173,7 +173,7 @@ export function describeUnsent({ outcome, held, version }: StepResult): string {
 export function describeDraft({ version, warning }: StepResult): string {
   const branch = version?.meta?.draft;
   if (warning !== undefined) return ` ${warning}`;
-  return branch === undefined ? '' : ` It is a draft until ${formatBranch(branch)} is merged.`;
+  return branch === undefined ? '' : ` It is a draft until ${branch === '' ? 'it' : formatBranch(branch)} is merged.`;
 }
 
 /** Updates an entry, and says what changed, where the entry is, and whether the change was shared. */

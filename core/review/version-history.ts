@@ -3,7 +3,7 @@ import { ACCEPT_TOOL, type RelatedEntry } from '../entry/stage';
 import { getEntryStatus } from '../entry/status';
 import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
 import { getPersonName } from '../entry/entry';
-import { formatBranch } from '../entry/stage-notes';
+import { formatBranchSuffix } from '../entry/stage-notes';
 import { toSafeName } from '../entry/untrusted-text';
 
 type Change =
@@ -112,6 +112,6 @@ export function describeVersionChange({
   // Whichever clone first sees a merge reports it, so its user is of no interest.
   if (change === 'merged') return change;
   const action = change === 'repeated' ? 'went back to the text that counts' : change;
-  const draftNote = branch === undefined ? '' : `, as a draft on ${formatBranch(branch)}`;
+  const draftNote = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
   return `${toSafeName(getPersonName(client))} ${action}${draftNote}`;
 }

@@ -30,7 +30,7 @@ import {
 import { trySync } from '../../common/hub-operations';
 import type { StaleSource } from '../../../core/import/stale-source';
 import { fetchWithdrawnRules } from '../../../core/client/follow/withdrawn-rules';
-import { findStaleSources, omitStaleImports } from '../../import/stale-imports';
+import { findStaleSources, omitRecords, omitStaleImports } from '../../import/stale-imports';
 import type { CommandContext } from '../command-context';
 import {
   changesToJson,
@@ -45,12 +45,19 @@ import { collectNews, formatNews, newsToJson } from './status-news';
 import { formatSubscription } from './subscription';
 import { SUMMARIES } from '../summaries';
 import { type DraftEntry, listDrafts, omitIdleDrafts } from '../../../core/client/share-states/drafts';
-import { isOwnBusiness } from '../../../core/client/share-states/project-item';
+import { isLeftToMirror, isOwnBusiness } from '../../../core/client/share-states/project-item';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
 import { readVersions } from '../../../core/client/outbox/entry-versions';
 import { toCheckoutOptions } from '../../common/checkout-options';
+import { describeMirrorState } from '../../../core/entry/mirror-notes';
+import type { MirrorInfo } from '../../../core/protocol/mirror';
 
 const SYNC_TIMEOUT_MS = 1_000;
+
+const omitLeftToMirror = (states: ProjectStates): ProjectStates => ({
+  ...states,
+  items: states.items.filter((item) => !isLeftToMirror(item)),
+});
 
 /**
  * Collects the data for both status commands.
@@ -92,7 +99,10 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
     );
     return newest === undefined ? [] : { ...entry, newest, title: getTitle(newest.content) };
   };
-  const drafts = await listDrafts(folder, connection.project, await readVersions(folder));
+  const isMirrored = hub instanceof HubError ? connection.mirrored === true : hub.hello.mirrored === true;
+  const openMerged = isMirrored ? () => Promise.resolve(undefined) : undefined;
+  const drafts = await listDrafts(folder, connection.project, await readVersions(folder), openMerged);
+  const { mirrors = [] } = hub instanceof HubError || hub.status instanceof HubError ? {} : hub.status;
   return {
     drafts: (await omitIdleDrafts(folder, drafts)).flatMap(toOwnDraft),
     connection,
@@ -102,8 +112,9 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
     isSyncIncomplete: syncResult?.failure !== undefined && !isHarmlessTimeout,
     pendingEntries: await outbox.listPending(),
     rejections: await outbox.listRejected(),
-    states: await readStates(),
-    staleImports,
+    states: omitLeftToMirror(await readStates()),
+    mirror: mirrors.find(({ project }) => project === connection.project),
+    staleImports: omitRecords(staleImports, isMirrored),
     news: await collectNews(paths, !(hub instanceof HubError), io),
     /** The number of outbox lines that weren't signed with this user's key. */
     unverifiedCount: (await outbox.listUnverifiedLines()).length,
@@ -125,6 +136,7 @@ function hubToJson(hub: ProjectStatus['hub']): object {
 }
 
 function statusToJson({
+  mirror,
   drafts,
   connection,
   cursor,
@@ -143,6 +155,7 @@ function statusToJson({
     client,
     address: isOffline ? hub_addr : hub.address,
     peers,
+    mirror,
     types,
     from: origins,
     days,
@@ -204,6 +217,7 @@ function formatDetails(status: ProjectStatus): string[] {
     `Address:  ${[connection.hub_addr, ...(connection.peers ?? [])].join(', ')}`,
     `Receives: ${formatSubscription(connection)}`,
     ...formatHubLines(status),
+    ...(status.mirror === undefined ? [] : [`Source:   ${describeMirrorState(status.mirror)}`]),
     `Local at: ${formatPosition(cursor)}`,
     `Outbox:   ${pendingEntries.length === 0 ? 'empty' : `${pendingEntries.length} pending`}${unverifiedNote}`,
     ...rejections.map(({ entry, error }) => `Rejected: ${entry.id} (${error.code}): ${error.message}`),
@@ -212,10 +226,16 @@ function formatDetails(status: ProjectStatus): string[] {
   ];
 }
 
+const formatMirrorLines = (mirror: MirrorInfo): string[] => [
+  `This project is ${describeMirrorState(mirror)}.`,
+  ...(mirror.stale ? ['Readers may lack what was merged. An operator can see why: ctx hub mirror'] : []),
+];
+
 /**
  * Formats a summary in the style of `git status`: the client, the connection state and the entries that need attention.
  */
 function formatSummary({
+  mirror,
   drafts,
   connection,
   states,
@@ -231,17 +251,18 @@ function formatSummary({
   const unsettledItems = states.items.filter(
     (item) => !['shared', 'local', 'retracted'].includes(item.state) && isOwnBusiness(item),
   );
-  const needsAttention = [
-    pendingEntries,
-    rejections,
-    unsettledItems,
-    drafts.filter(({ isReworded }) => isReworded),
-    states.conflicts,
-    staleImports,
-    news.flags,
-    news.dropped,
-    news.outdatedSources,
-  ].some((items) => items.length > 0);
+  const needsAttention =
+    [
+      pendingEntries,
+      rejections,
+      unsettledItems,
+      drafts.filter(({ isReworded }) => isReworded),
+      states.conflicts,
+      staleImports,
+      news.flags,
+      news.dropped,
+      news.outdatedSources,
+    ].some((items) => items.length > 0) || mirror?.stale === true;
   const isLeaderless = !isOffline && hub.hello.leaderless === true;
   const syncLabel =
     isSyncIncomplete || isLeaderless ? 'connected, but not synced' : needsAttention ? 'connected' : 'up to date';
@@ -255,6 +276,7 @@ function formatSummary({
   return [
     `${project || 'Outside a project, reading the hub'} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${connectionLabel}`,
     ...explanationLines,
+    ...(mirror === undefined ? [] : formatMirrorLines(mirror)),
     ...(isLeaderless ? [LEADERLESS_WARNING] : []),
     ...formatStaleImports(staleImports),
     ...formatChangeLines(states, !isOffline && !isSyncIncomplete),

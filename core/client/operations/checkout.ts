@@ -34,7 +34,7 @@ const PLANNERS = {
   copy: async (loaded, change) => (await import('./plan-add')).planCopy(loaded, change),
   edit: (_, { item: { id, type, title, location }, text }): Promise<Plan> =>
     Promise.resolve({ steps: [{ id, type, title, location, edit: { kind: 'replace', text } }] }),
-  update: async (...args) => (await import('./plan-update')).planUpdates(...args),
+  update: async (...args) => (await import('./plan-update')).planRequestedUpdates(...args),
   accept: async (...args) => (await import('./plan-accept')).planAcceptance(...args),
   promote: async (loaded) => (await import('./plan-promotion')).planPromotions(loaded),
   restore: async (...args) => (await import('./plan-update')).planRestore(...args),
@@ -130,6 +130,16 @@ export class Checkout {
     const item = await this.loaded.requireItem(id);
     await assertUnambiguous(this.loaded, item.id);
     return item;
+  }
+
+  /** Returns the path of the decision record that a mirror has converted an item from, relative to the project. */
+  async findRecord(item: ProjectItem): Promise<string | undefined> {
+    return (await import('./mirrored-records')).findRecord(this.loaded, item);
+  }
+
+  /** Whether the hub publishes what is merged, so that nothing has to be shared. */
+  isMirrored(): Promise<boolean> {
+    return this.loaded.isMirrored();
   }
 
   /** Lists the entries in the files, without comparing them with anything. */

@@ -16,6 +16,7 @@ import { isWithheldText } from '../outbox/build-version';
 import type { LocalEntry } from '../project/local-entries';
 import { type Change, type EntryUpdate, type Plan, type Policy, type Step, toError } from './change';
 import type { LoadedProject } from './loaded-project';
+import { assertNotRecord } from './mirrored-records';
 import { planUpdates } from './plan-update';
 import { toSendingStep } from './share-rules';
 import { buildCountingVersion } from './plan-promotion';
@@ -149,10 +150,16 @@ export async function planAcceptance(
     throw new HubError('usage', 'A rule applies for as long as its file exists, so there is nothing to accept.');
   if (type === 'task')
     throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });
+  await assertNotRecord(loaded, item, 'accept');
+  const isMirrored = await loaded.isMirrored();
   const status = content === undefined ? undefined : getEntryStatus({ type, content });
   const draft = status === 'proposed' || status === 'past' ? undefined : await findDraft(loaded, item);
   const draftSteps = draft === undefined ? [] : await planDraft(loaded, item, draft);
   const accepted = draftSteps[0]?.version?.content;
+  if (isMirrored && accepted !== undefined) {
+    const advice = `${loaded.project} is mirrored, so a draft counts once it is merged. To warn readers now, flag the entry that it replaces.`;
+    throw new HubError('usage', `${name} has a draft, which can't be accepted here.`, { advice });
+  }
   if (draft !== undefined && accepted !== undefined)
     return { steps: draftSteps, was: 'draft', id, title: getTitle(accepted), note: describeDraft(item, draft) };
   if (status === undefined) {
@@ -165,7 +172,7 @@ export async function planAcceptance(
   const lacksOnlyAcceptance =
     newerVersion?.merged !== true &&
     newerVersion?.content === replaceStatusField(content ?? '', getAcceptedStatus(item));
-  if (isBehind && !lacksOnlyAcceptance) throw createBehindError(title);
+  if (isBehind && !lacksOnlyAcceptance && !isMirrored) throw createBehindError(title);
 
   const acceptance: EntryUpdate[] = status === 'holds' ? [] : [{ id, fields: { status: getAcceptedStatus(item) } }];
   const retirements = (await findRivals(loaded, item)).map((rival): EntryUpdate => ({

@@ -18,6 +18,7 @@ import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import type { Change, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
+import { assertNotRecord } from './mirrored-records';
 import { toSendingStep, toStep } from './share-rules';
 import { isSuperseded } from './superseded-entries';
 import { assertUnambiguous } from './edit-files';
@@ -65,6 +66,7 @@ export async function isCurrentOnHub(loaded: LoadedProject, item: ProjectItem): 
 
 export async function planDeletion(loaded: LoadedProject, { id }: Change<'delete'>): Promise<DeletionPlan> {
   const item = await loaded.requireItem(id);
+  await assertNotRecord(loaded, item, 'delete');
   await assertUnambiguous(loaded, item.id);
   const { location, content = '', versions } = item;
   const isQueued = versions.length > 0 && versions.every(({ sequence }) => sequence === undefined);

@@ -19,6 +19,7 @@ import { loadFlags } from '../query/open-flags';
 import { requireConnection } from '../state/connection-file';
 import type { Change, EntryUpdate, Plan, Policy, Step, Verdict } from './change';
 import type { LoadedProject } from './loaded-project';
+import { assertNotRecord } from './mirrored-records';
 import { holdRetirement, type ItemWithText, planOwnChange, toStep } from './share-rules';
 import { findPreviousStatus, hasLostReplacement, listRetirements, selectSuperseded } from './superseded-entries';
 import { shellCommand } from '../../base/shell-quote';
@@ -180,6 +181,19 @@ export async function planUpdates(loaded: LoadedProject, options: UpdateOptions,
       updates.push(...(await listRetirements(loaded, [{ id, type: item.type, content: step.contents?.after ?? '' }])));
   }
   return { steps: [...stepsById.values()] };
+}
+
+/** Plans the updates that a user or an agent has asked for. Confirming a record only clears its flag. */
+export async function planRequestedUpdates(
+  loaded: LoadedProject,
+  change: Change<'update'>,
+  policy: Policy,
+): Promise<Plan> {
+  for (const { id, verdict, correction } of change.updates) {
+    if (verdict?.kind !== 'retire' && correction === undefined) continue;
+    await assertNotRecord(loaded, await loaded.requireItem(id), verdict?.kind === 'retire' ? 'retire' : 'edit');
+  }
+  return planUpdates(loaded, change, policy);
 }
 
 export async function planRestore(loaded: LoadedProject, change: Change<'restore'>, policy: Policy): Promise<Plan> {
