@@ -55,6 +55,9 @@ async function shareImportedEntries(
   io: ProgramIo,
 ) {
   const sourcesById = new Map(entries.map(({ addedEntry, source }) => [addedEntry.id, source]));
+  // The user hasn't named a linked record, so it stays private if it was never shared.
+  for (const { addedEntry } of entries.filter(({ isLinked }) => isLinked === true))
+    if ((await checkout.findItem(addedEntry.id))?.versions.length === 0) sourcesById.delete(addedEntry.id);
   // With --changed, the user hasn't asked about an unchanged record, so its conflict isn't an error.
   const optionalIds = new Set(
     entries.flatMap(({ addedEntry: { id, added, updated } }) => (isChangedOnly && !added && !updated ? id : [])),
@@ -266,6 +269,19 @@ async function findFiles(
   return [...standardFiles, ...importedFiles.filter(({ source }) => !sources.has(source))];
 }
 
+/** Finds the files that were imported before, apart from these. */
+async function findOtherFiles(
+  paths: ProjectPaths,
+  history: ImportHistory,
+  files: readonly SourceFile[],
+): Promise<readonly SourceFile[]> {
+  const sources = new Set([...history.values()].map(({ source }) => source));
+  for (const { source } of files) sources.delete(source);
+  return sources.size === 0
+    ? []
+    : (await findImportedFiles(paths, history)).filter(({ source }) => sources.has(source));
+}
+
 /** A dry run writes nothing, so it also works before `ctx init`. */
 const findTargetProject = ({ dryRun }: ImportFlags, io: ProgramIo): ProjectPaths =>
   dryRun === true
@@ -284,7 +300,12 @@ async function runImport(
   const options = { now: formatLocalDate(new Date()), dryRun, project, signal: io.signal };
   const history = await readImportHistory(paths);
   const files = await findFiles(paths, history, pathArguments, flags, io.cwd);
-  const input = { files, ...(await readSources(paths, files, options)) };
+  const parsedSources = await readSources(paths, files, options);
+  // A new record may replace one that was imported earlier.
+  const hasDecisions = parsedSources.drafts.some(({ draft }) => draft.type === 'decision');
+  const otherFiles = hasDecisions && pathArguments.length > 0 ? await findOtherFiles(paths, history, files) : [];
+  const { drafts: otherDrafts } = await readSources(paths, otherFiles, options);
+  const input = { files, ...parsedSources, otherDrafts };
   const isDiscovery = pathArguments.length === 0 && flags.changed !== true;
   if (isDiscovery) {
     const preview = await previewImport(paths, input, options);

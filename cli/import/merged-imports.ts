@@ -40,17 +40,21 @@ function findGuidelinesToShare(entries: readonly ImportedEntry[], versions: Vers
 
 /** Tells the job what to share, given what {@link refreshImports} has read. */
 export async function readImportEvidence(folder: HubFolder, { entries }: ImportResult): Promise<ImportEvidence> {
-  const sourcesById = new Map(entries.map(({ addedEntry, source }) => [addedEntry.id, source]));
+  // A record's text also changes when another record replaces it.
+  const sourcesById = new Map(
+    entries.map(({ addedEntry, source, linkedSources = [] }) => [addedEntry.id, [source, ...linkedSources]]),
+  );
   return {
     sharedGuidelineIds: findGuidelinesToShare(entries, await readVersions(folder)),
     // What an earlier job imported was never committed, so the history of `.context` can't tell which text is newer.
     // The date of the source's last commit can.
     async isSourceNewer({ id, versions }) {
-      const [source, newestVersion] = [sourcesById.get(id), versions.at(-1)];
-      if (source === undefined || newestVersion === undefined) return false;
-      const commit = await readLastCommit(folder.project.root, [`:(literal)${source}`]).catch(
-        onHubError(() => undefined),
-      );
+      const [sources, newestVersion] = [sourcesById.get(id), versions.at(-1)];
+      if (sources === undefined || newestVersion === undefined) return false;
+      const commit = await readLastCommit(
+        folder.project.root,
+        sources.map((source) => `:(literal)${source}`),
+      ).catch(onHubError(() => undefined));
       return isCommittedAfter(newestVersion, commit?.timeMs);
     },
   };

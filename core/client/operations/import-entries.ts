@@ -23,7 +23,8 @@ import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { HubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { removeHeadingContext, addLegacyHeading } from '../../import/guideline-headings';
-import { matchDrafts, type SourceDraft } from '../../import/match-entries';
+import { type LinkedDraft, linkReplacements } from '../../import/link-replacements';
+import { type ExistingEntry, matchDrafts, type SourceDraft } from '../../import/match-entries';
 import { isIndexFile } from '../../import/source-locations';
 import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from '../../import/convert-sources';
 import { toRelativePath } from '../../machine/files/relative-path';
@@ -40,10 +41,14 @@ export interface ImportInput extends ParsedSources {
     /** Whether it is a handwritten `.context` file, which moves to `source`. */
     readonly willMove?: boolean;
   }[];
+  /** The drafts of the other files that were imported before. One is updated only if it is linked to these files. */
+  readonly otherDrafts?: readonly DraftFromSource[];
 }
 
-export interface ImportedEntry extends Pick<DraftFromSource, 'source' | 'draft'> {
+export interface ImportedEntry extends Pick<LinkedDraft, 'source' | 'draft' | 'linkedSources'> {
   readonly addedEntry: AddedEntry;
+  /** Whether the user didn't ask for this record, but it replaces an imported one, or is replaced by one. */
+  readonly isLinked?: boolean;
 }
 
 export interface ImportResult {
@@ -91,6 +96,30 @@ function reuseIdsOfRenamedFiles(
   });
 }
 
+/** Gives a record the ID that its entry has kept since its file was renamed, because other records refer to that ID. */
+function reuseIdsOfSameFiles(
+  existingEntries: readonly ExistingEntry[],
+  drafts: readonly DraftFromSource[],
+): readonly DraftFromSource[] {
+  const [entryIds, draftIds] = [
+    new Set(existingEntries.map(({ id }) => id)),
+    new Set(drafts.map(({ draft }) => draft.id)),
+  ];
+  const unclaimedEntries = existingEntries.filter(({ id = '' }) => !draftIds.has(id));
+  const entriesBySource = groupBy(unclaimedEntries, ({ source }) => source);
+  const entriesByTitle = groupBy(unclaimedEntries, ({ source = '', title }) => `${source}\n${title}`);
+  return drafts.map((sourceDraft) => {
+    const { source, key, draft } = sourceDraft;
+    if (entryIds.has(draft.id) || draft.fields['source'] === undefined) return sourceDraft;
+    // Only a record that is a whole file has no key.
+    const [{ id } = { id: undefined }, otherEntry] =
+      (key === '' ? entriesBySource.get(source) : entriesByTitle.get(`${source}\n${draft.title}`)) ?? [];
+    if (id === undefined || otherEntry !== undefined || draftIds.has(id)) return sourceDraft;
+    draftIds.add(id);
+    return { ...sourceDraft, draft: { ...draft, id } };
+  });
+}
+
 /** Returns the content that the parser will read back once the draft has been written. */
 const predictContent = (draft: Draft): string => parseContext(draft.type, renderDraft(draft)).entries[0]?.content ?? '';
 
@@ -106,6 +135,8 @@ interface ImportRun {
    * Files that the user listed explicitly. Importing such a file restores any of its entries that were deleted locally.
    */
   readonly namedSources: ReadonlySet<string>;
+  /** The files that this import has read. */
+  readonly sources: ReadonlySet<string>;
   readonly history: ImportHistory;
   /** The import history to save for the next run. */
   readonly records: Map<string, ImportRecord>;
@@ -113,6 +144,7 @@ interface ImportRun {
   readonly conflicts: string[];
   readonly entries: ImportedEntry[];
   readonly skippedSources: SkippedSource[];
+  readonly notices: ImportNotice[];
   readonly quietItems: Set<SkippedSource | ImportNotice>;
 }
 
@@ -179,9 +211,10 @@ function recordSkip(run: ImportRun, source: string, reason: string, isQuiet: boo
   if (isQuiet) run.quietItems.add(skippedSource);
 }
 
-function recordImportedEntry(run: ImportRun, sourceDraft: SourceDraft, addedEntry: AddedEntry): void {
-  const { source, draft } = sourceDraft;
-  run.entries.push({ source, draft, addedEntry });
+function recordImportedEntry(run: ImportRun, sourceDraft: Omit<LinkedDraft, 'key'>, addedEntry: AddedEntry): void {
+  const { source, draft, linkedSources = [] } = sourceDraft;
+  const isLinked = !run.sources.has(source);
+  if (!isLinked || addedEntry.updated) run.entries.push({ source, draft, addedEntry, isLinked, linkedSources });
   // A copy of the same text in another file doesn't become the entry's source.
   const isSource = addedEntry.id === draft.id || addedEntry.added || addedEntry.updated;
   if (isSource) run.records.set(addedEntry.id, createImportRecord(addedEntry.id, source, addedEntry.entry.ownContent));
@@ -229,13 +262,32 @@ function createDeletedRecordFinder(
       : (recordsByKey.get(draft.id) ?? recordsByKey.get(hashUnformatted(content)));
 }
 
+/** Links the records that replace each other, and leaves out those of other files that this import doesn't affect. */
+function linkRecords(
+  { sources, namedSources, history, notices }: ImportRun,
+  entries: readonly ContextEntry[],
+  drafts: readonly DraftFromSource[],
+): readonly DraftFromSource[] {
+  const ids = new Set(entries.map(({ id }) => id));
+  // A reference to an entry that won't be written would lead nowhere.
+  const willExist = ({ source, draft: { id } }: DraftFromSource): boolean =>
+    ids.has(id) || namedSources.has(source) || (sources.has(source) && !history.has(id));
+  const linked = linkReplacements(drafts.filter(willExist));
+  notices.push(...linked.notices.filter(({ source }) => sources.has(source)));
+  const affectedDrafts = linked.drafts.filter(({ source, linkedSources = [] }) =>
+    [source, ...linkedSources].some((file) => sources.has(file)),
+  );
+  return [...affectedDrafts, ...drafts.filter((draft) => sources.has(draft.source) && !willExist(draft))];
+}
+
 async function importType(type: EntryType, allDrafts: readonly DraftFromSource[], run: ImportRun): Promise<void> {
   const { paths, options, history } = run;
   const draftsOfType = allDrafts.filter(({ draft }) => draft.type === type);
   if (draftsOfType.length === 0) return;
   const existingEntries = await readExistingEntries(run, type);
   const entries = existingEntries.map(({ entry }) => entry);
-  const drafts = reuseIdsOfRenamedFiles(paths, entries, keepFormerIds(run, existingEntries, draftsOfType))
+  const renamedDrafts = reuseIdsOfRenamedFiles(paths, entries, keepFormerIds(run, existingEntries, draftsOfType));
+  const drafts = linkRecords(run, entries, reuseIdsOfSameFiles(existingEntries, renamedDrafts))
     .map((sourceDraft) => {
       const { draft, previousDraft = draft, legacyDraft = draft } = sourceDraft;
       const previousContent = previousDraft === draft ? undefined : predictContent(previousDraft);
@@ -284,19 +336,15 @@ function keepRecordsOfOtherSources(drafts: readonly DraftFromSource[], run: Impo
   }
 }
 
-/** Reports entries that are no longer in their source file. @param scannedSources the source files that this import has read */
-async function reportRemovedEntries(
-  scannedSources: ReadonlySet<string>,
-  notices: ImportNotice[],
-  run: ImportRun,
-): Promise<void> {
+/** Reports entries that are no longer in their source file. */
+async function reportRemovedEntries(notices: ImportNotice[], run: ImportRun): Promise<void> {
   const { paths, history, records } = run;
   const sourcesWithEntries = new Set([...records.values(), ...run.entries].map(({ source }) => source));
   for (const type of history.size === 0 ? [] : ENTRY_TYPES) {
     for (const { id = '', title, file, line, source } of await readExistingEntries(run, type)) {
       if (source === undefined || records.has(id)) continue;
       keepRecord(run, id);
-      if (!scannedSources.has(source) && fs.existsSync(path.join(paths.root, source))) continue;
+      if (!run.sources.has(source) && fs.existsSync(path.join(paths.root, source))) continue;
       // Deleting or emptying a whole source file usually means that the team has switched to `.context`.
       if (sourcesWithEntries.has(source)) run.removedEntries.push({ id, type, source });
       const location = `${toRelativePath(paths.root, file)}:${line}`;
@@ -312,7 +360,7 @@ async function reportRemovedEntries(
  */
 export async function importSources(
   paths: ProjectPaths,
-  { files, ...parsedSources }: ImportInput,
+  { files, otherDrafts = [], ...parsedSources }: ImportInput,
   options: ImportOptions,
 ): Promise<ImportResult> {
   const { drafts } = parsedSources;
@@ -332,23 +380,26 @@ export async function importSources(
     paths,
     options,
     namedSources,
+    sources: new Set(files.map(({ source }) => source)),
     history,
     records: new Map(),
     entries: [],
     removedEntries: [],
     conflicts: [],
     skippedSources,
+    notices: [],
     quietItems: new Set(),
   };
-  for (const type of ENTRY_TYPES) await importType(type, drafts, run);
-  await reportRemovedEntries(new Set(files.map(({ source }) => source)), notices, run);
+  for (const type of ENTRY_TYPES) await importType(type, [...drafts, ...otherDrafts], run);
+  notices.push(...run.notices);
+  await reportRemovedEntries(notices, run);
   keepRecordsOfOtherSources(drafts, run);
   const { entries, records, removedEntries, conflicts, quietItems } = run;
   if (!options.dryRun) await writeImportHistory(paths, records);
   const unchangedSources = new Set([...entries, ...history.values()].map(({ source }) => source));
   for (const { source, addedEntry } of entries)
     if (addedEntry.added || addedEntry.updated) unchangedSources.delete(source);
-  for (const notice of reportedItems)
+  for (const notice of [...reportedItems, ...run.notices])
     if (unchangedSources.has(notice.source) || isIndexFile(path.posix.basename(notice.source))) quietItems.add(notice);
   return { entries, removedEntries, conflicts, skippedSources, notices, quietItems };
 }
