@@ -60,9 +60,9 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   if (files.length > 0) print(`Updated ${sanitizeLine(files.join(', '))}`);
   if (isQueued) print('It was waiting in the outbox, and will not be sent.');
 
+  const asker = isMirrored ? undefined : prompter;
   const shouldRetire =
-    canRetire &&
-    (flags.share === true || (!isMirrored && (await prompter?.confirm('Retire it for other projects too?')) === true));
+    canRetire && (flags.share === true || (await asker?.confirm('Retire it for other projects too?')) === true);
   const outcome = shouldRetire
     ? await checkout.apply(retirement).then(
         ({ outcomes }) => outcomes[0],
