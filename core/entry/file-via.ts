@@ -7,6 +7,8 @@ export interface FileVia {
   readonly repository?: string | undefined;
   /** The project's folder on its code host, with a trailing slash. Any client can claim any HTTPS address. */
   readonly filesUrl?: string | undefined;
+  /** The folder in the project at which the entry's links start, with a trailing slash. */
+  readonly linkFolder?: string | undefined;
 }
 
 const FILE_VIA = /^file(?: in repository ([\da-f]+))?(?: at (\S+))?$/;
@@ -17,13 +19,37 @@ export function formatFileVia({ repository, filesUrl }: FileVia): string {
   return viaWithUrl.length <= MAX_META_VALUE_BYTES ? viaWithUrl : via;
 }
 
+/**
+ * Adds the folder of an entry's file, as a detour such as `.context/../`. Hubs accept no new field in `meta`, and the
+ * links of earlier clients still lead to the same pages.
+ */
+export function addLinkFolder(via: string, linkFolder: string | undefined): string {
+  if (linkFolder === undefined || !FILE_VIA.test(via)) return via;
+  const names = linkFolder.split('/').slice(0, -1);
+  const detour = `${names.map(encodeURIComponent).join('/')}/${'../'.repeat(names.length)}`;
+  const longerVia = `${via}${via.includes(' at ') ? '' : ' at '}${detour}`;
+  return longerVia.length <= MAX_META_VALUE_BYTES ? longerVia : via;
+}
+
+const DETOUR = /(?<=^|\/)(\.context\/(?:(?!\.\.\/)[^/]+\/)*)(?:\.\.\/)+$/;
+
+function parseLinkFolder(urlText: string): string | undefined {
+  const [, folder] = DETOUR.exec(urlText) ?? [];
+  try {
+    return folder && decodeURIComponent(folder);
+  } catch {
+    return undefined;
+  }
+}
+
 /** @returns `undefined` if the version wasn't shared from a file, or doesn't say */
 export function parseFileVia(via = ''): FileVia | undefined {
   const [match, repository, urlText = ''] = FILE_VIA.exec(via) ?? [];
   if (match === undefined) return undefined;
-  const url = toSafeLink(urlText);
+  const url = toSafeLink(urlText.replace(DETOUR, ''));
   const isFolder = url?.pathname.endsWith('/') === true && url.href === url.origin + url.pathname;
-  return { repository, filesUrl: isFolder ? url.href : undefined };
+  const linkFolder = parseLinkFolder(urlText);
+  return { repository, filesUrl: isFolder ? url.href : undefined, ...(linkFolder !== undefined && { linkFolder }) };
 }
 
 /** The path from a repository's page to its files on GitLab, GitHub, Gitea and Bitbucket, and the path to a branch. */

@@ -270,12 +270,14 @@ export function linkReplacements(drafts: readonly DraftFromSource[]): {
     const draft = record && linker.write(record);
     if (record === undefined || draft === undefined || draft === record.draft) return sourceDraft;
     const others = [...record.predecessors, ...record.candidates, ...(record.successor ? [record.successor] : [])];
+    // `Source` stays the last field.
+    const { source: ownSource = '', ...otherFields } = draft.fields;
     // What earlier versions imported lacks the references, so it doesn't count as the same text.
     const earlierDrafts = { previousDraft: undefined, legacyDraft: undefined };
     return {
       ...sourceDraft,
       ...earlierDrafts,
-      draft: cleanDraft(draft),
+      draft: cleanDraft({ ...draft, fields: { ...otherFields, source: ownSource } }),
       linkedSources: others.map(({ source }) => source),
     };
   });

@@ -45,16 +45,31 @@ export const HTML_LINK =
 
 export const unescapeDestination = (text: string): string => text.replaceAll(/\\([()_*[\]#])/g, '$1');
 
-/** A link in an entry's file starts at `.context/`, or at `.context/entries/<type>/` or any folder below it. */
-function parseHref(href: string): LinkedPath | undefined {
-  const text = unescapeDestination(href)
-    .replace(/^(?:(?:\.\.\/){3,}|\.\.\/)/, '')
-    .replace(/\?.*|#(?!L\d).*/, '');
+/** @returns `undefined` if the link leaves the project */
+function resolveHref(href: string, folder: string): string | undefined {
+  const [upwardSteps = ''] = /^(?:\.\.?\/)*/.exec(href) ?? [];
+  const names = folder.split('/').slice(0, -1);
+  const depth = names.length - (upwardSteps.split('../').length - 1);
+  return depth < 0 ? undefined : [...names.slice(0, depth), href.slice(upwardSteps.length)].join('/');
+}
+
+function decodeHref(href: string): string {
+  const text = unescapeDestination(href).replace(/\?.*|#(?!L\d).*/, '');
   try {
-    return toLinkedPath(decodeURIComponent(text));
+    return decodeURIComponent(text);
   } catch {
-    return toLinkedPath(text); // A percent sign that isn't an escape.
+    return text; // A percent sign that isn't an escape.
   }
+}
+
+/**
+ * Without the folder of the entry's file, a link is taken to lead to the project's root, from `.context/`, from
+ * `.context/entries/<type>/` or from any folder below that.
+ */
+function parseHref(href: string, folder: string | undefined): LinkedPath | undefined {
+  const text = decodeHref(href);
+  const resolved = folder === undefined || /^(?:$|[/#])/.test(text) ? undefined : resolveHref(text, folder);
+  return toLinkedPath(resolved ?? text.replace(/^(?:(?:\.\.\/){3,}|\.\.\/)/, ''));
 }
 
 /** A footnote isn't a link definition, and neither is a line with more than a destination and a title. */
@@ -75,13 +90,17 @@ function parseCodeSpan(text: string): LinkedPath | undefined {
   return linkedPath && /\/|.\.[a-z]/.test(linkedPath.path) ? { ...linkedPath, isUncertain: true } : undefined;
 }
 
-/** @returns the paths by the text that stands for them: a word, the text of a code span, or a link's destination */
-export function findLinkedPaths(content: string): ReadonlyMap<string, LinkedPath> {
+/**
+ * @param linkFolder see {@link findLinkFolder}
+ * @returns the paths by the text that stands for them: a word, the text of a code span, or a link's destination
+ */
+export function findLinkedPaths(content: string, linkFolder?: string): ReadonlyMap<string, LinkedPath> {
   const paths = new Map<string, LinkedPath>();
   const add = (text: string, parse = toLinkedPath): void => {
     const linkedPath = paths.size < MAX_LINKED_PATHS && !paths.has(text) ? parse(text) : undefined;
     if (linkedPath !== undefined) paths.set(text, linkedPath);
   };
+  const parseLink = (href: string): LinkedPath | undefined => parseHref(href, linkFolder);
   const source = getSourcePath(content) ?? '';
   if (/\.\w+$/.test(source)) add(source);
   const text = content.slice(0, MAX_SCANNED_LENGTH);
@@ -91,8 +110,8 @@ export function findLinkedPaths(content: string): ReadonlyMap<string, LinkedPath
   const markdown = blankFencedCode(text);
   const prose = markdown.replaceAll(CODE_SPAN, ' ');
   for (const [, bracketedHref, href = bracketedHref ?? ''] of prose.matchAll(HREF))
-    add(unescapeDestination(href), parseHref);
-  for (const [, , , href = ''] of prose.matchAll(HTML_LINK)) add(href, parseHref);
+    add(unescapeDestination(href), parseLink);
+  for (const [, , , href = ''] of prose.matchAll(HTML_LINK)) add(href, parseLink);
   // A part of a link's destination isn't a path of its own.
   const words = prose.replaceAll(HREF, ' ').replaceAll(HTML_LINK, ' ');
   for (const { 0: word, index } of words.matchAll(PATH_WORD)) {
@@ -101,6 +120,25 @@ export function findLinkedPaths(content: string): ReadonlyMap<string, LinkedPath
   }
   for (const [, code = ''] of markdown.matchAll(CODE_SPAN)) add(code, parseCodeSpan);
   return paths;
+}
+
+/** A quick test that rules out most entries before {@link findLinkFolder}. */
+export const mayHaveRelativeLink = (content: string): boolean =>
+  /(?:\]\(|\]: {0,9}|(?:href|src)=)["'<]?(?!["'<]?(?:[/# ]|https?:))/.test(content);
+
+/**
+ * Returns the folder of an entry's file if readers need it, because a link leads from there to a neighbor. Many people
+ * write links from the project's root instead, so the neighbor must exist.
+ * @param file a path in the project, with `/` separators
+ */
+export function findLinkFolder(content: string, file: string, exists: (file: string) => boolean): string | undefined {
+  if (!mayHaveRelativeLink(content)) return undefined;
+  const folder = file.slice(0, file.lastIndexOf('/') + 1);
+  const guessedPaths = findLinkedPaths(content);
+  const isNeeded = [...findLinkedPaths(content, folder)].some(
+    ([text, { path }]) => path !== guessedPaths.get(text)?.path && exists(path),
+  );
+  return isNeeded ? folder : undefined;
 }
 
 /** @param filesUrl see `FileVia` */

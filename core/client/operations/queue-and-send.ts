@@ -15,6 +15,7 @@ import { type BatchOutcome, type RejectedResult, toStoredCopy } from '../../sync
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
+import { addLinkFolder } from '../../entry/file-via';
 import { describeFileProvenance } from '../history/provenance';
 import { ensureHubFolder, type HubFolder } from '../state/hub-folder';
 import { Outbox } from '../outbox/outbox';
@@ -59,6 +60,8 @@ interface ShareOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onNotice?: ((message: string) => void) | undefined;
   readonly bulk?: BulkOptions | undefined;
+  /** See `findLinkFolder`. The keys are the IDs of the entries. */
+  readonly linkFolders?: ReadonlyMap<string, string>;
   /** See `Outbox.add`. */
   readonly assertCurrent?: () => Promise<void>;
 }
@@ -85,11 +88,16 @@ export interface ShareResult {
 export async function share(
   projectDir: string,
   entries: readonly PublishedEntry[],
-  { env, tool, timeoutMs = REQUEST_TIMEOUT_MS, signal, onNotice, bulk, assertCurrent }: ShareOptions,
+  { env, tool, timeoutMs = REQUEST_TIMEOUT_MS, signal, onNotice, bulk, linkFolders, assertCurrent }: ShareOptions,
 ): Promise<ShareResult> {
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), env), { onNotice });
   const meta = tool !== undefined && entries.length > 0 && { tool, via: await describeFileProvenance(outbox.folder) };
-  const stampedEntries = meta ? entries.map((entry) => ({ ...entry, meta: { ...meta, ...entry.meta } })) : entries;
+  const stampedEntries = meta
+    ? entries.map((entry) => ({
+        ...entry,
+        meta: { tool: meta.tool, via: addLinkFolder(meta.via, linkFolders?.get(entry.id)), ...entry.meta },
+      }))
+    : entries;
   const { queuedEntries, rejections } = await queueEntries(outbox, stampedEntries, assertCurrent);
   if (onNotice !== undefined)
     (await describeOmittedFooters(outbox.folder.project, entries)).forEach((text) => onNotice(text));

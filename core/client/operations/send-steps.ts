@@ -10,6 +10,8 @@ import { getFirstNumber, readVersions } from '../outbox/entry-versions';
 import { type BulkOptions, share } from './queue-and-send';
 import { type ChangeResult, type Plan, type Question, type Step, type StepResult, toError } from './change';
 import { createChangedError } from './edit-files';
+import { mayHaveRelativeLink } from '../../markdown/linked-paths';
+import { findLocalLinkFolder } from '../project/link-folder';
 import type { LoadedProject } from './loaded-project';
 import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
 
@@ -89,6 +91,18 @@ async function assertSameBases(loaded: LoadedProject, steps: readonly Step[]): P
   }
 }
 
+/** Finds the versions that link to a neighbor of their file, and that file's folder. */
+async function findLinkFolders(loaded: LoadedProject, steps: readonly StepResult[]): Promise<Map<string, string>> {
+  const linkFolders = new Map<string, string>();
+  for (const { id, version, location } of steps) {
+    if (version === undefined || !mayHaveRelativeLink(version.content)) continue;
+    const { file } = location ?? (await loaded.findItem(id))?.location ?? {};
+    const linkFolder = file && findLocalLinkFolder(loaded.paths, version.content, file);
+    if (linkFolder !== undefined) linkFolders.set(version.id, linkFolder);
+  }
+  return linkFolders;
+}
+
 export async function sendSteps(
   loaded: LoadedProject,
   { isResend = false }: Plan,
@@ -111,6 +125,7 @@ export async function sendSteps(
       ...(isResend && { tool: undefined }),
       timeoutMs: options.timeoutMs,
       bulk: options.bulk,
+      linkFolders: await findLinkFolders(loaded, sendingSteps),
       assertCurrent: () => assertSameBases(loaded, sendingSteps),
     },
   );

@@ -46,14 +46,17 @@ function selectRecords(sql: Sqlite, origin: string, files: readonly string[]): R
 
 /**
  * @param sql `undefined` if the reader has no cache, or may not read decisions
+ * @param localLinkFolder see `findLinkFolder`, for a text that the reader has in a file
  * @returns the targets by the text that stands for them
  */
 export function resolvePathTargets(
   sql: Sqlite | undefined,
   { origin, content, meta }: Pick<StoredEntry, 'origin' | 'content' | 'meta'>,
+  localLinkFolder?: string,
 ): ReadonlyMap<string, PathTarget> {
-  const paths = [...findLinkedPaths(content)];
-  const [source, filesUrl] = [getSourcePath(content), parseFileVia(meta?.via)?.filesUrl];
+  const { filesUrl, linkFolder = localLinkFolder } = parseFileVia(meta?.via) ?? {};
+  const paths = [...findLinkedPaths(content, linkFolder)];
+  const source = getSourcePath(content);
   const documents = paths.map(([, { path }]) => path).filter((path) => isImportable(path) && path !== source);
   const records = sql && selectRecords(sql, origin, documents);
   return new Map(

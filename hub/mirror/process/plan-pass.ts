@@ -12,6 +12,7 @@ import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
 import { findSecret } from '../../../core/protocol/secret-scanner';
 import { isRemoval, REMOVED_STATUS } from '../../../core/review/verdicts';
 import { formatEndedAdoptionEntry } from '../../../core/rules/adoption/adoption-entry';
+import { addLinkFolder } from '../../../core/entry/file-via';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../../core/rules/formats/rule-entry';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
@@ -31,7 +32,7 @@ export interface PassInput {
   readonly now: Date;
 }
 
-type Text = Pick<TipItem, 'kind' | 'id' | 'type' | 'content' | 'date' | 'ownId'>;
+type Text = Pick<TipItem, 'kind' | 'id' | 'type' | 'content' | 'date' | 'ownId' | 'linkFolder'>;
 
 /** Builds a version with an unused ID, because the hub would take any other for a duplicate, and keep its `draft`. */
 function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: PassInput) {
@@ -57,7 +58,8 @@ function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: 
 
 function buildMirrorVersion(text: Text, chain: Chain | undefined, input: PassInput): PublishedEntry {
   const { kind, type, content } = text;
-  const via = kind === 'rule' || kind === 'adoption' ? input.via.commit : input.via.file;
+  const via =
+    kind === 'rule' || kind === 'adoption' ? input.via.commit : addLinkFolder(input.via.file, text.linkFolder);
   return {
     ...identifyVersion(text, chain, input),
     type,

@@ -6,6 +6,8 @@ import { normalizeProjectName } from '../../../core/client/project/project-name'
 import { isProjectName, type StoredEntry, toProjectName } from '../../../core/entry/entry';
 import { findRecordPath } from '../../../core/entry/record-source';
 import { MIRROR_TOOL } from '../../../core/entry/stage';
+import { linkReplacements } from '../../../core/import/link-replacements';
+import { findLinkFolder } from '../../../core/markdown/linked-paths';
 import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
 import { readRepositoryId } from '../../../core/git/file-history';
 import { MAX_PROJECT_FILE_BYTES, parseProjectFile, PROJECT_FILE } from '../../../core/git/project-settings';
@@ -24,7 +26,7 @@ import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, Proj
 import { matchEntries, type RecordName } from './match-entries';
 import { type PassInput, planPass } from './plan-pass';
 import { readTipEntries, type TipEntries } from './read-entries';
-import { findRecordFolder, readTipRecords, type TipRecords } from './read-records';
+import { findRecordFolder, readTipRecords, type TipRecords, toNote } from './read-records';
 import { readTipRules, type TipRules } from './read-rules';
 import { readFormerIds, readFormerPaths } from './renames';
 import { type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from './tip';
@@ -94,23 +96,28 @@ async function readRenames({ clone, settings }: PlanRequest, tip: Tip, chains: P
 
 /** Lists the tip's items, each with the ID that the hub knows it by. */
 function identifyItems(
-  { entries, records, rules }: Tip,
+  { files, entries, records, rules }: Tip,
   chains: ProjectChains,
   formerPaths: FormerPaths,
   formerIds: ReadonlyMap<string, readonly string[]>,
-): readonly TipItem[] {
+): { readonly items: readonly TipItem[]; readonly notes: readonly FileProblem[] } {
   const recordNames = records.drafts.map(({ source, key, draft }): RecordName => {
     const formerFiles = formerPaths.get(source) ?? [];
     const ids = formerFiles.map((file) => deriveImportId(draft.type, file, key, sha256));
     return { file: source, title: draft.title, ownId: draft.id, formerFiles, formerIds: ids };
   });
-  const tipEntries = entries.items.map((item) => ({ ...item, formerIds: formerIds.get(item.id) }));
+  const tipEntries = entries.items.map((item) => ({
+    ...item,
+    formerIds: formerIds.get(item.id),
+    linkFolder: findLinkFolder(item.content, item.file, files.exists),
+  }));
   const matches = matchEntries(tipEntries, entries.copyPaths, recordNames, chains);
   const drafts = records.drafts.map((record, index) => ({
     ...record,
     draft: { ...record.draft, id: matches.recordIds[index] ?? record.draft.id },
   }));
-  const recordItems = drafts.map(({ source, draft }, index): TipItem => {
+  const linked = linkReplacements(drafts);
+  const recordItems = linked.drafts.map(({ source, draft }, index): TipItem => {
     const { id, type, date } = draft;
     const content = parseContext(type, renderDraft(draft)).entries[0]?.content ?? '';
     const { ownId, formerIds: ids } = recordNames[index] ?? {};
@@ -120,7 +127,7 @@ function identifyItems(
     ...item,
     formerIds: formerPaths.get(item.file)?.flatMap((file) => rules.findRuleId(file) ?? []),
   }));
-  return [...matches.entries, ...recordItems, ...ruleItems];
+  return { items: [...matches.entries, ...recordItems, ...ruleItems], notes: linked.notices.map(toNote) };
 }
 
 const reportMissingFolder = (file: string): FileProblem => ({
@@ -183,7 +190,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const tip = { files, entries, records, rules };
   const chains = parseLog(request.log);
   const { formerPaths, formerIds } = await readRenames(request, tip, chains);
-  const items = identifyItems(tip, chains, formerPaths, formerIds);
+  const { items, notes } = identifyItems(tip, chains, formerPaths, formerIds);
   const plan = planPass({
     project,
     items,
@@ -211,6 +218,6 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     problems: omitRepeats(
       [entries.problems, rules.ruleProblems, rules.adoptionProblems, records.problems, plan.problems].flat(),
     ),
-    notes: omitRepeats([...records.notes, ...(guidelineCount > 0 ? [guidelineNote] : [])]),
+    notes: omitRepeats([...records.notes, ...notes, ...(guidelineCount > 0 ? [guidelineNote] : [])]),
   };
 }

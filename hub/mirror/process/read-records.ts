@@ -7,6 +7,7 @@ import {
   convertSources,
   decodeSource,
   type DraftFromSource,
+  type ImportNotice,
   listUndatedSources,
   parseSource,
 } from '../../../core/import/convert-sources';
@@ -21,6 +22,7 @@ import {
 import { sha256 } from '../../../core/machine/files/sha256';
 import { findConflicts } from '../../../core/markdown/conflict-markers';
 import { formatLocalDate } from '../../../core/markdown/draft';
+import { capitalize } from '../../../core/markdown/fields';
 import type { MirrorSettings } from '../../data-dir/mirror-list';
 import type { FileProblem } from '../messages';
 import { requireItemCount } from './tip';
@@ -76,6 +78,11 @@ function decodeRecord(bytes: Buffer): string {
   return text;
 }
 
+export const toNote = ({ source, text }: ImportNotice): FileProblem => ({
+  file: source,
+  message: `${capitalize(text)}.`,
+});
+
 export async function readTipRecords(
   files: TipFiles,
   clone: string,
@@ -103,11 +110,7 @@ export async function readTipRecords(
   requireItemCount(drafts.length);
 
   const sources = new Set(drafts.map(({ source }) => source));
-  const notes = converted.notices.flatMap(({ source, text, needsReview }) =>
-    needsReview && sources.has(source)
-      ? { file: source, message: `${text.replace(/^./, (c) => c.toUpperCase())}.` }
-      : [],
-  );
+  const notes = converted.notices.filter(({ source, needsReview }) => needsReview && sources.has(source)).map(toNote);
   for (const { source: file, reason: message, isError } of converted.skippedSources) {
     if (isError || !sources.has(file)) failures.set(file, message);
     if (isError) problems.push({ file, message });

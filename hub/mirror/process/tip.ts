@@ -21,6 +21,8 @@ export interface TipItem {
   readonly ownId?: string | undefined;
   /** The IDs that it had before Git shows a rename, newest first. */
   readonly formerIds?: readonly string[] | undefined;
+  /** See `findLinkFolder`. */
+  readonly linkFolder?: string | undefined;
   /** An imported guideline stays in its project, unless a user has shared it. */
   readonly isGuideline?: boolean | undefined;
 }

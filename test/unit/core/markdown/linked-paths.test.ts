@@ -1,9 +1,9 @@
 /** Which text in an entry counts as a path, and where a code host link may lead. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { formatFileVia, parseFileVia } from '../../../../core/entry/file-via';
+import { addLinkFolder, formatFileVia, parseFileVia } from '../../../../core/entry/file-via';
 import { splitAtPaths } from '../../../../core/entry/path-words';
-import { findLinkedPaths, toCodeHostUrl } from '../../../../core/markdown/linked-paths';
+import { findLinkedPaths, findLinkFolder, toCodeHostUrl } from '../../../../core/markdown/linked-paths';
 import { scaled } from '../../../support/scale';
 
 const pathsIn = (text: string): string[] =>
@@ -29,6 +29,28 @@ describe('the paths in an entry', () => {
     ['**About**: ../x, a\\..\\..\\x, ~/x, src/*.ts, `a/.. /x`\n\n**Source**: https://a.example/x.md'],
   ] as const)
     it(JSON.stringify(text), () => assert.deepEqual(pathsIn(text), expected));
+
+  for (const [file, href, expected] of [
+    ['entries/decisions/a.md', 'b.md#why', '.context/entries/decisions/b.md'],
+    ['entries/decisions/pay é/a.md', './img/b%20c.png', '.context/entries/decisions/pay é/img/b c.png'],
+    ['entries/decisions/a.md', '../learnings/b.md', '.context/entries/learnings/b.md'],
+    ['entries/decisions/a.md', '../../TASKS.md', '.context/TASKS.md'],
+    ['DECISIONS.md', 'LEARNINGS.md', '.context/LEARNINGS.md'],
+    ['entries/decisions/a.md', 'docs/b.md', 'docs/b.md'],
+    ['entries/decisions/a.md', '../docs/b.md', 'docs/b.md'],
+  ] as const)
+    it(`leads from ${file} to ${href}, for a reader who has only the version`, () => {
+      const content = `Title\n\n[a](${href}) [b](/README.md) [c](https://a.example/x.md) [d](#top)`;
+      const linkFolder = findLinkFolder(content, `.context/${file}`, (path) => path === expected);
+      for (const filesUrl of [undefined, 'https://host.example/a/']) {
+        const via = parseFileVia(addLinkFolder(formatFileVia({ filesUrl }), linkFolder));
+        assert.equal(via?.filesUrl, filesUrl);
+        assert.deepEqual(
+          [...findLinkedPaths(content, via?.linkFolder).values()].map(({ path }) => path),
+          [expected, 'README.md'],
+        );
+      }
+    });
 
   it('splits prose at a path, but not at a word that is also a folder', () => {
     const targets = new Map([
