@@ -28,8 +28,12 @@ export async function syncOnce(projectDir: string, io: ProgramIo): Promise<Catch
 }
 
 /** See {@link attemptSync}. */
-export const trySync = (projectDir: string, { env, stderr }: SyncIo, timeoutMs?: number, isReceiveOnly?: boolean) =>
-  attemptSync(projectDir, { env, log: (message) => stderr(`${message}\n`) }, timeoutMs, isReceiveOnly);
+export const trySync = (
+  projectDir: string,
+  { env, stderr, signal }: SyncIo & Partial<Pick<ProgramIo, 'signal'>>,
+  timeoutMs?: number,
+  isReceiveOnly?: boolean,
+) => attemptSync(projectDir, { env, signal, log: (message) => stderr(`${message}\n`) }, timeoutMs, isReceiveOnly);
 
 /** Idle sessions are closed after this time, because they count against the hub's session limit. */
 const IDLE_TIMEOUT_MS = 60_000;

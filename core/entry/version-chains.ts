@@ -17,8 +17,9 @@ interface Version {
  */
 export function buildVersionChains<V extends Version>(versions: Iterable<V>): ReadonlyMap<string, readonly V[]> {
   const chains = new Map<string, V[]>();
-  const orderedVersions = [...versions];
-  for (const version of orderedVersions) {
+  const positions = new Map<V, number>();
+  for (const version of versions) {
+    positions.set(version, positions.size);
     const { id, supersedes = id } = version;
     const [chain = [], laterChain = chain] = [chains.get(supersedes), chains.get(id)].filter(
       (knownChain) => knownChain !== undefined,
@@ -26,7 +27,7 @@ export function buildVersionChains<V extends Version>(versions: Iterable<V>): Re
     // After a restore, a version can arrive after its successor and connect two chains.
     if (laterChain !== chain) {
       chain.push(...laterChain);
-      chain.sort((a, b) => orderedVersions.indexOf(a) - orderedVersions.indexOf(b));
+      chain.sort((a, b) => (positions.get(a) ?? 0) - (positions.get(b) ?? 0));
       for (const laterVersion of laterChain)
         chains.set(laterVersion.id, chain).set(laterVersion.supersedes ?? laterVersion.id, chain);
     }

@@ -15,13 +15,15 @@ const TOTAL_TIMEOUT_FACTOR = 4;
  * @param timeoutMs how long to wait for each response from the hub. The whole sync may take up to four times as long.
  * @param isReceiveOnly whether to receive entries without sending pending ones
  * @returns the final sync state, or the reason for the failure
+ * @throws the signal's reason, because a user who interrupts the sync doesn't want the rest of the command either
  */
 export async function attemptSync(
   projectDir: string,
-  { env, log }: Pick<SyncOptions, 'env' | 'log'>,
+  { env, log, signal }: Pick<SyncOptions, 'env' | 'log'> & { readonly signal?: AbortSignal | undefined },
   timeoutMs = SYNC_TIMEOUT_MS,
   isReceiveOnly = false,
 ): Promise<{ readonly snapshot?: SyncSnapshot; readonly failure?: string; readonly isTimeout?: boolean }> {
+  signal?.throwIfAborted();
   const timeoutController = new AbortController();
   const silence = `The hub did not respond within ${formatSeconds(timeoutMs)}.`;
   let timeoutMessage = addMoveAdvice(new HubError('timeout', silence, { step: 'tcp' }), false).message;
@@ -37,13 +39,14 @@ export async function attemptSync(
   try {
     return await catchUp(projectDir, {
       env,
-      signal: timeoutController.signal,
+      signal: signal === undefined ? timeoutController.signal : AbortSignal.any([timeoutController.signal, signal]),
       log,
       onProgress,
       isReader: isReceiveOnly,
       closeGraceMs: 0,
     });
   } catch (error) {
+    signal?.throwIfAborted();
     return { failure: asHubError(error).message, isTimeout: timeoutController.signal.aborted };
   } finally {
     clearTimeout(totalTimer);

@@ -117,13 +117,13 @@ export class LoadedProject {
    * @returns the project as it is afterward, and whether it is up to date
    */
   async receive(timeoutMs?: number): Promise<{ readonly loaded: LoadedProject; readonly isCurrent: boolean }> {
-    const { env, log = () => undefined } = this.options;
+    const { env, signal, log = () => undefined } = this.options;
     if ((await readConnection(this.paths, env).catch(onHubError(() => undefined))) === undefined)
       return { loaded: this, isCurrent: false };
     const earlierVersions = this.earlierVersions ?? (await this.readVersions());
     const { failure } = await (
       await import('../cache/try-sync')
-    ).attemptSync(this.paths.root, { env, log }, timeoutMs, true);
+    ).attemptSync(this.paths.root, { env, log, signal }, timeoutMs, true);
     return {
       loaded: new LoadedProject(this.paths, this.project, this.options, earlierVersions),
       isCurrent: failure === undefined,

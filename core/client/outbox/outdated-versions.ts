@@ -3,6 +3,7 @@
  * machine may have shared a newer version since the last sync.
  */
 import { isEntryType, type PublishedEntry } from '../../entry/entry';
+import { buildVersionChains } from '../../entry/version-chains';
 import { HubError, onHubError } from '../../base/errors';
 import { MAX_SYNC_IDS } from '../../base/limits';
 import type { Cursor } from '../../protocol/log-line';
@@ -54,6 +55,11 @@ function listDraftAncestors(pendingEntries: readonly PublishedEntry[], ledger: L
   return [...ids].filter((id) => firstIds.has(id) || (ledger.has(id) && ledger.get(id)?.redacted !== true));
 }
 
+function areUnrelated(entries: readonly PublishedEntry[], ledger: Ledger): boolean {
+  const chains = buildVersionChains([...ledger.values(), ...entries]);
+  return new Set(entries.map(({ id }) => chains.get(id))).size === entries.length;
+}
+
 /** Detects outdated versions. Use one instance per outbox drain, so that each batch fetches only new hub entries. */
 export class OutdatedVersions {
   private readonly hubVersions = new Map<string, HubVersion>();
@@ -68,6 +74,11 @@ export class OutdatedVersions {
   private trackedIds: ReadonlySet<string> = new Set();
   private cursor: Cursor | undefined;
   private hasWholeLog = false;
+  /**
+   * The queued entries in which the last check found no conflict, if each belongs to another entry. Sending some of them
+   * then doesn't affect the others, so that result stands until the hub has anything else.
+   */
+  private clearedIds: ReadonlySet<string> = new Set();
 
   constructor(
     private readonly session: HubSession,
@@ -115,6 +126,11 @@ export class OutdatedVersions {
     const { folder } = this.outbox;
     const isBackfill = isBackfilling(folder);
     if (!isBackfill && pendingEntries.every(({ supersedes }) => supersedes === undefined)) return [];
+    const isCleared = (): boolean => pendingEntries.every(({ id }) => this.clearedIds.has(id));
+    if (!isBackfill && isCleared()) {
+      await this.fetchVersions(undefined).catch(onHubError(() => undefined, 'forbidden'));
+      if (isCleared()) return [];
+    }
     const savedLedger = await readLedger(folder);
     // A backfill requeues entries before it clears the ledger, whose sequence numbers belong to the lost log.
     const isLedgerStale = isBackfill && pendingEntries.some(({ id }) => savedLedger.has(id));
@@ -136,6 +152,8 @@ export class OutdatedVersions {
     if (retractedEdits.length > 0) return retractedEdits;
 
     const { outdatedEntries, gaps } = this.findConflicts(pendingEntries, ledger);
+    const isClear = outdatedEntries.length + gaps.length === 0 && this.cursor !== undefined;
+    if (isClear && areUnrelated(pendingEntries, ledger)) this.clearedIds = pendingIds;
     // In a mirrored project, these are drafts, which overwrite nothing.
     const rejections = (this.session.hello.mirrored === true ? [] : outdatedEntries).map(
       ({ entry, newerVersion, rootId }) => createRejection(entry, newerVersion, rootId),
@@ -184,6 +202,7 @@ export class OutdatedVersions {
     this.trackedIds = new Set(ids);
     this.cursor = undefined;
     this.hasWholeLog = false;
+    this.clearedIds = new Set();
   }
 
   private findConflicts(entries: readonly PublishedEntry[], ledger: Ledger): VersionConflicts {
@@ -210,6 +229,7 @@ export class OutdatedVersions {
     for await (const page of readSyncPages(this.session, { ...filter, since: startTime, cursor: this.cursor })) {
       for (const entry of page.entries) {
         const { type, mark } = entry;
+        if (!this.clearedIds.has(entry.id)) this.clearedIds = new Set();
         if (mark?.origin === origin && (mark.kind === 'redacted' || mark.kind === 'hidden'))
           for (const id of mark.ids) this.withheldIds.add(id);
         if (mark?.origin === origin && mark.kind === 'redacted')

@@ -24,6 +24,8 @@ function estimateWriteTimesMs(date: string | undefined, commitMs: number | undef
 const ignoreGitError = <T>(gitQuery: Promise<readonly T[]>): Promise<readonly T[]> =>
   gitQuery.catch(onHubError(() => []));
 
+const CONFIRMED_LINE = /^\s*\*\*confirmed/i;
+
 const needsGit = ({ date = '', content }: ProjectEntry): boolean =>
   !/-\d{6}$/.test(date) || getMetadataField(content, 'confirmed') !== undefined;
 
@@ -42,18 +44,20 @@ export async function readReviewDates(
   const versions = undatedEntries.every(isInMainFile) ? [] : await ignoreGitError(listFileVersions(paths.root, folder));
   const versionsByFile = groupBy(versions, ({ file }) => file);
 
-  const getCommits = (entry: ProjectEntry) => {
+  const getCommits = (entry: ProjectEntry, isConfirmed: boolean) => {
     if (!isInMainFile(entry)) {
       const commits = versionsByFile.get(toRelativePath(paths.root, entry.file));
       return { added: commits?.at(-1), confirmed: commits?.[0] };
     }
     const lines = blameByFile.get(entry.file) ?? [];
-    const confirmedLine = lines.find(({ text }, index) => index >= entry.line && /^\s*\*\*confirmed/i.test(text));
-    return { added: lines[entry.line - 1], confirmed: confirmedLine };
+    // An entry that has the field ends the search within its own lines.
+    let index = isConfirmed ? entry.line : lines.length;
+    while (index < lines.length && !CONFIRMED_LINE.test(lines[index]?.text ?? '')) index++;
+    return { added: lines[entry.line - 1], confirmed: lines[index] };
   };
   return (entry) => {
-    const commits = getCommits(entry);
     const confirmedDate = getMetadataField(entry.content, 'confirmed');
+    const commits = getCommits(entry, confirmedDate !== undefined);
     const timesMs = [
       ...estimateWriteTimesMs(entry.date, commits.added?.timeMs, entry.id),
       ...(confirmedDate === undefined ? [] : estimateWriteTimesMs(confirmedDate, commits.confirmed?.timeMs)),

@@ -146,8 +146,10 @@ async function loadUnchangedEntries(
         ? ((await ignoreGitError(queryGit(paths.root, ['show', `${ref}:./${relativePath}`]))) ?? '')
         : undefined;
       const baseContents =
-        baseText === undefined ? undefined : parseContext(type, baseText).entries.map(({ content }) => content);
-      unchangedEntries.push(...fileEntries.filter(({ content }) => baseContents?.includes(content) !== false));
+        baseText === undefined
+          ? undefined
+          : new Set(parseContext(type, baseText).entries.map(({ content }) => content));
+      unchangedEntries.push(...fileEntries.filter(({ content }) => baseContents?.has(content) !== false));
     }
   }
   return unchangedEntries;

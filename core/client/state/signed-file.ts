@@ -5,7 +5,7 @@ import path from 'node:path';
 import { appendLines, splitCompleteLines } from '../../machine/files/append-file';
 import { createOnce, writeFileAtomic } from '../../machine/files/atomic-file';
 import { withFileErrors } from '../../machine/files/file-errors';
-import { createParseCache, readRegularFile } from '../../machine/files/regular-file';
+import { createParseCache, type ParsedBytes, readRegularFile } from '../../machine/files/regular-file';
 import {
   ctxHome,
   type Env,
@@ -35,13 +35,16 @@ export class SignedFile {
 
   async read(): Promise<SignedLines> {
     const { bytes = Buffer.alloc(0) } = (await readRegularFile(this.file)) ?? {};
-    return parseCached(`${this.signer.id} ${this.file}`, bytes, () => this.verifyLines(bytes));
+    return parseCached(`${this.signer.id} ${this.file}`, bytes, (previous) => this.verifyLines(bytes, previous));
   }
 
-  private verifyLines(bytes: Buffer): SignedLines {
-    const values: object[] = [];
-    const unverifiedLines: string[] = [];
-    for (const line of splitCompleteLines(bytes)) {
+  /** Sending and syncing read a file after each batch that they append, so this verifies only the new lines. */
+  private verifyLines(bytes: Buffer, previous: ParsedBytes<SignedLines> | undefined): SignedLines {
+    const knownBytes = previous?.bytes.subarray(0, previous.bytes.lastIndexOf('\n') + 1) ?? Buffer.alloc(0);
+    const known = knownBytes.equals(bytes.subarray(0, knownBytes.length)) ? previous?.value : undefined;
+    const values = [...(known?.values ?? [])];
+    const unverifiedLines = [...(known?.unverifiedLines ?? [])];
+    for (const line of splitCompleteLines(known === undefined ? bytes : bytes.subarray(knownBytes.length))) {
       const value = this.signer.verify(this.name, line);
       if (value === undefined) unverifiedLines.push(line);
       else values.push(value);

@@ -4,6 +4,7 @@
  * resync.
  */
 import fs from 'node:fs';
+import { groupBy } from '../../base/group-by';
 import { changesFlag, entryKey, type StoredEntry, getTitle } from '../../entry/entry';
 import type { Cursor } from '../../protocol/log-line';
 import { buildVersionChains, selectFairShare } from '../../entry/version-chains';
@@ -92,24 +93,28 @@ const createProgress = (overrides: Partial<SyncProgress>): SyncProgress => ({
   ...overrides,
 });
 
-/** Links all versions of an entry to the last one in the log, regardless of the order in which they arrive. */
-function linkVersions(sql: Sqlite, entry: StoredEntry): void {
-  const { origin, id, supersedes = id } = entry;
-  const successorQuery = 'select 1 from entries where origin = ? and supersedes = ? limit 1';
-  // Fast path: almost every entry has only one version.
-  if (entry.supersedes === undefined && sql.all(successorQuery, origin, id).length === 0) return;
+/**
+ * Links all versions of an entry to the last one in the log, regardless of the order in which they arrive.
+ * @param versions those that were just inserted
+ */
+function linkVersions(sql: Sqlite, origin: string, versions: readonly StoredEntry[]): void {
+  const ids = new Set(versions.flatMap(({ id, supersedes = id }) => [id, supersedes]));
   // The unary plus stops SQLite from using the index on `origin`. With that index, the query would scan all of the
   // project's entries.
-  const newestIdsQueryPrefix = 'select coalesce(newest, id) from entries where';
-  const chainHeadsQuery = `${newestIdsQueryPrefix} +origin = ? and id in (?, ?) union ${newestIdsQueryPrefix} origin = ? and supersedes in (?, ?)`;
-  const rows = sql.all(
-    `select id from entries where +origin = ? and id in (${chainHeadsQuery}) order by sequence desc`,
-    ...[origin, origin, id, supersedes, origin, id, supersedes],
+  const headsQuery = `select coalesce(newest, id) head from entries where +origin = ?1 and id = ?2
+    union select coalesce(newest, id) from entries where origin = ?1 and supersedes = ?2`;
+  const headIds = new Set([...ids].flatMap((id) => sql.all(headsQuery, origin, id).map(({ head }) => String(head))));
+  // Fast path: almost every entry has only one version.
+  if (headIds.size === 1) return;
+  const heads = [...headIds].flatMap((id) =>
+    sql.all('select id, sequence from entries where +origin = ? and id = ?', origin, id),
   );
-  const [newestId, ...olderIds] = rows.map((row) => String(row['id']));
+  const [newestId = '', ...olderIds] = heads
+    .sort((a, b) => Number(b['sequence']) - Number(a['sequence']))
+    .map(({ id }) => String(id));
   for (const olderId of olderIds) {
-    sql.run('update entries set newest = ? where +origin = ? and id = ?', newestId ?? id, origin, olderId);
-    sql.run('update entries set newest = ? where origin = ? and newest = ?', newestId ?? id, origin, olderId);
+    sql.run('update entries set newest = ? where +origin = ? and id = ?', newestId, origin, olderId);
+    sql.run('update entries set newest = ? where origin = ? and newest = ?', newestId, origin, olderId);
   }
 }
 
@@ -140,9 +145,10 @@ function withOriginalTimestamp(sql: Sqlite, entry: StoredEntry): StoredEntry {
   return isEdit ? { ...entry, timestamp: previousVersion.timestamp } : entry;
 }
 
-function insertEntry(sql: Sqlite, receivedEntry: StoredEntry): void {
+/** @returns whether the entry is new */
+function insertEntry(sql: Sqlite, receivedEntry: StoredEntry): boolean {
   const { sequence, id, origin, type, supersedes } = receivedEntry;
-  if (sql.all('select 1 from entries where sequence = ?', sequence).length > 0) return;
+  if (sql.all('select 1 from entries where sequence = ?', sequence).length > 0) return false;
   const entry = withOriginalTimestamp(sql, receivedEntry);
   const line = serializeEntry(entry);
   const values = [
@@ -161,7 +167,19 @@ function insertEntry(sql: Sqlite, receivedEntry: StoredEntry): void {
   sql.run('insert into copied values (?, ?, ?, ?)', type, sequence, origin, Math.ceil(line.length / SLOT_LENGTH));
   addToIndex(sql, entry);
   markStatusChecked(sql, sequence);
-  linkVersions(sql, entry);
+  return true;
+}
+
+/** Inserts entries, and then links each one's versions once, because linking rewrites all of the earlier versions. */
+function insertEntries(sql: Sqlite, entries: readonly StoredEntry[]): void {
+  const insertedEntries = entries.filter((entry) => insertEntry(sql, entry));
+  for (const [origin, projectEntries] of groupBy(insertedEntries, (entry) => entry.origin)) {
+    const chains = buildVersionChains(projectEntries);
+    // Stored versions may connect several chains. Starting with the latest one moves those versions only once.
+    const orderedChains = new Set(projectEntries.toReversed().map(({ id }) => chains.get(id) ?? []));
+    for (const chain of orderedChains) linkVersions(sql, origin, chain);
+  }
+  trimExportSet(sql);
 }
 
 /** Trims the set of exported entries. To amortize the cost, the set is trimmed only when it's 50% over its limit. */
@@ -211,17 +229,19 @@ function relinkVersions(sql: Sqlite, origin: string): void {
   const chains = buildVersionChains(
     versionRows as unknown as readonly { readonly id: string; readonly supersedes: string }[],
   );
-  for (const { id, sequence } of sql.all(
-    'select id, sequence from entries where origin = ? and newest > ?',
+  for (const { id, sequence, newest } of sql.all(
+    'select id, sequence, newest from entries where origin = ? and newest > ?',
     origin,
     '',
   )) {
     const newestId = chains.get(String(id))?.at(-1)?.id;
     const newerId = newestId === id ? undefined : newestId;
-    sql.run('update entries set newest = ? where sequence = ?', newerId ?? null, Number(sequence));
+    if (newerId !== newest)
+      sql.run('update entries set newest = ? where sequence = ?', newerId ?? null, Number(sequence));
   }
 }
 
+/** After a mark that removes entries, call {@link relinkVersions}. */
 function applyMark(sql: Sqlite, sequencedMark: SequencedMark): void {
   const { kind, origin, ids } = sequencedMark;
   const flag = markToFlag(sequencedMark);
@@ -231,7 +251,6 @@ function applyMark(sql: Sqlite, sequencedMark: SequencedMark): void {
     if (flag !== undefined) sql.run('insert into flags values (?, ?, ?)', origin, id, JSON.stringify(flag));
     if (kind === 'redacted' || kind === 'hidden') removeEntry(sql, origin, id);
   }
-  if (kind === 'redacted' || kind === 'hidden') relinkVersions(sql, origin);
   if (kind === 'redacted')
     sql.run('insert into taken_back values (?, ?, ?)', origin, sequencedMark.at, JSON.stringify(ids));
 }
@@ -253,8 +272,10 @@ function addUnlessRetracted(sql: Sqlite, entries: readonly StoredEntry[]): void 
   const retractedKeys = new Set(
     selectRetractions(sql).flatMap(({ origin, ids }) => ids.map((id) => entryKey({ origin, id }))),
   );
-  for (const entry of entries) if (!retractedKeys.has(entryKey(entry))) insertEntry(sql, entry);
-  trimExportSet(sql);
+  insertEntries(
+    sql,
+    entries.filter((entry) => !retractedKeys.has(entryKey(entry))),
+  );
 }
 
 type EntryPredicate = (entry: StoredEntry) => boolean;
@@ -340,11 +361,15 @@ export class EntryCache {
         );
         return 'behind';
       }
-      for (const entry of entries) if (entry.sequence > cachedSequence) insertEntry(sql, entry);
-      trimExportSet(sql);
+      insertEntries(
+        sql,
+        entries.filter(({ sequence }) => sequence > cachedSequence),
+      );
       // Skip old `hidden` marks: the full resync already omitted the entries that are still hidden.
-      for (const newMark of newMarks)
-        if (newMark.kind !== 'hidden' || newMark.sequence > lastUnhideSequence) applyMark(sql, newMark);
+      const appliedMarks = newMarks.filter(({ kind, sequence }) => kind !== 'hidden' || sequence > lastUnhideSequence);
+      for (const appliedMark of appliedMarks) applyMark(sql, appliedMark);
+      const removals = appliedMarks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
+      for (const origin of new Set(removals.map((removal) => removal.origin))) relinkVersions(sql, origin);
       saveProgress(sql, { ...progress, cursor, at: new Date().toISOString() });
       return 'taken';
     });
@@ -452,11 +477,13 @@ export class EntryCache {
   async erase(retractions: readonly Retraction[]): Promise<void> {
     if (!fs.existsSync(this.file)) return;
     await this.write((sql) => {
+      const changedOrigins = new Set<string>();
       for (const { origin, ids } of retractions) {
         const removedIds = ids.filter((id) => removeEntry(sql, origin, id));
         for (const id of removedIds) sql.run('delete from flags where origin = ? and id = ?', origin, id);
-        if (removedIds.length > 0) relinkVersions(sql, origin);
+        if (removedIds.length > 0) changedOrigins.add(origin);
       }
+      for (const origin of changedOrigins) relinkVersions(sql, origin);
     });
   }
 

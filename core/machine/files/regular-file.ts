@@ -69,15 +69,20 @@ export function listDirectory(dir: string): readonly string[] {
   }
 }
 
+export interface ParsedBytes<T> {
+  readonly bytes: Buffer;
+  readonly value: T;
+}
+
 /**
  * Creates a cache for files that are read several times during one query. A file is parsed again only if its content
- * changes.
+ * changes. `parse` then gets the previous content and its result.
  */
-export function createParseCache<T>(): (key: string, bytes: Buffer, parse: () => T) => T {
-  const cache = new Map<string, { readonly bytes: Buffer; readonly value: T }>();
+export function createParseCache<T>(): (key: string, bytes: Buffer, parse: (previous?: ParsedBytes<T>) => T) => T {
+  const cache = new Map<string, ParsedBytes<T>>();
   return (key, bytes, parse) => {
     let cachedFile = cache.get(key);
-    if (cachedFile?.bytes.equals(bytes) !== true) cache.set(key, (cachedFile = { bytes, value: parse() }));
+    if (cachedFile?.bytes.equals(bytes) !== true) cache.set(key, (cachedFile = { bytes, value: parse(cachedFile) }));
     return cachedFile.value;
   };
 }

@@ -339,9 +339,9 @@ export const mutants = [
     tests: ['test/integration/cli/changed-entries.test.ts'],
     grep: 'claims to supersede',
     edits: [
-      ['linkVersions', '`${newestIdsQueryPrefix} +origin = ?', '`${newestIdsQueryPrefix} (origin = ? or 1)'],
-      ['linkVersions', 'select id from entries where +origin = ?', 'select id from entries where (origin = ? or 1)'],
-      ['linkVersions', 'where +origin = ? and id = ?', 'where (origin = ? or 1) and id = ?'],
+      ['linkVersions', 'head from entries where +origin = ?1', 'head from entries where (origin = ?1 or 1)'],
+      ['linkVersions', 'sequence from entries where +origin = ?', 'sequence from entries where (origin = ? or 1)'],
+      ['linkVersions', 'newest = ? where +origin = ? and id = ?', 'newest = ? where (origin = ? or 1) and id = ?'],
     ],
   },
   {
