@@ -118,7 +118,7 @@ export const PROPOSED_WORDS = `
  * follow a negation or another status word.
  */
 export const CURRENT_WORDS = `
-  accepted, accpeted, approved, adopted, agreed, active, valid, current, in force, in effect, effective, implemented, decided, ratified,
+  accepted, accpeted, approved, adopted, agreed, active, valid, current, in force, in effect, effective, implemented, implementable, decided, ratified,
   confirmed, released, ready for release, shipped, deployed, completed, final, finalized, done, merged, endorsed, enacted, used, in use, applicable, chosen, relevant, resolved, passed, reinstated, used, followed, binding, supported, needed, required, maintained, recommended,
   accurate, true, correct, pursued, selected, up to date, signed off, live, official, taken, applied, enforced, ok, good, wanted, doable, viable, possible, feasible
   angenommen*, akzeptiert*, beschlossen*, genehmigt*, gültig*, aktuell, aktiv*, in kraft, umgesetzt*, entschieden*, verabschiedet*,
@@ -166,7 +166,7 @@ export const LEADING_WORDS = `
 export const TRAILING_WORDS = `
   by, in, on, at, since, as, with, for, from, due, because, after, before, until, to, see, use, per, via, and, but, or, now, then, later, again, once,
   when, already, without, under, during, following, pending, if, while, it, this, anymore, any more, together, along, except, out, instead,
-  unanimously, adr*, rfc*, pr, tep*, soon, today, yesterday, approval, review, please, v
+  unanimously, provisional, adr*, rfc*, pr, tep*, soon, today, yesterday, approval, review, please, v
   durch, von, vom, am, im, in, seit, wegen, weil, da, zu, zum, zur, für, mit, bei, auf, nach, ab, und, aber, oder, siehe, zugunsten, ohne, per, bis,
   einstimmig, worden, laut, aus, aufgrund, mangels, bitte
   par, le, en, depuis, pour, car, a, au, suite, voir, avec, et, mais, du, de, faute, sans, apres, des

@@ -27,12 +27,9 @@ export async function listIgnoredPaths(root: string): Promise<readonly string[]>
   return splitNonEmpty(await queryGit(root, args).catch(() => ''), '\0');
 }
 
-/** Returns a pathspec that matches the file in any folder, in case its folder was renamed. */
-const toAnyFolderPathspec = (file: string): string =>
-  `:(top,glob)**/${path.posix.basename(file).replaceAll(/[*?[\]\\]/g, String.raw`\$&`)}`;
-
-/** Above this number of paths, it's faster to run Git without a pathspec. */
-const MAX_PATHS = 200;
+/** Returns a pathspec for all files with this one's extension. It follows renames, and one for each file is far slower. */
+const toExtensionPathspec = (file: string): string =>
+  `:(top)*${(path.posix.extname(file) || path.posix.basename(file)).replaceAll(/[*?[\]\\]/g, String.raw`\$&`)}`;
 
 /** Returns each file's first commit date, following renames. @param files `/`-separated paths relative to `root` */
 export async function readFirstCommitDates(
@@ -44,7 +41,7 @@ export async function readFirstCommitDates(
     const [isShallow, prefix] = await Promise.all([hasShallowHistory(root), readFolderPrefix(root)]);
     if (isShallow) return datesByFile;
     const filesByHistoricalPath = new Map(files.map((file) => [`${prefix}${file}`, file]));
-    const pathspecs = files.length > MAX_PATHS ? [] : [...new Set(files.map(toAnyFolderPathspec))];
+    const pathspecs = [...new Set(files.map(toExtensionPathspec))];
     const logOptions = ['--no-relative', '--name-status', '-M', '--diff-filter=AR', '--date=short', '--format=%x01%ad'];
     let day = '';
     for (const line of splitNonEmpty(await queryGit(root, [...PLAIN_LOG, ...logOptions, '--', ...pathspecs]), '\n')) {

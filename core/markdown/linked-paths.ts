@@ -53,8 +53,7 @@ function resolveHref(href: string, folder: string): string | undefined {
   return depth < 0 ? undefined : [...names.slice(0, depth), href.slice(upwardSteps.length)].join('/');
 }
 
-function decodeHref(href: string): string {
-  const text = unescapeDestination(href).replace(/\?.*|#(?!L\d).*/, '');
+function decodeHref(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -67,9 +66,9 @@ function decodeHref(href: string): string {
  * `.context/entries/<type>/` or from any folder below that.
  */
 function parseHref(href: string, folder: string | undefined): LinkedPath | undefined {
-  const text = decodeHref(href);
-  const resolved = folder === undefined || /^(?:$|[/#])/.test(text) ? undefined : resolveHref(text, folder);
-  return toLinkedPath(resolved ?? text.replace(/^(?:(?:\.\.\/){3,}|\.\.\/)/, ''));
+  const text = unescapeDestination(href).replace(/\?.*|#(?!L\d).*/, '');
+  const resolved = folder === undefined || /^(?:$|[/#])/.test(text) ? undefined : resolveHref(decodeHref(text), folder);
+  return toLinkedPath(resolved ?? decodeHref(text.replace(/^(?:(?:\.\.\/){3,}|\.\.\/)/, '')));
 }
 
 /** A footnote isn't a link definition, and neither is a line with more than a destination and a title. */

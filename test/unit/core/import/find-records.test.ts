@@ -5,7 +5,14 @@ import { findRecords, isAdrDirFile } from '../../../../core/import/find-records'
 describe('finding decision records', () => {
   it('finds the usual folders, also hidden ones, but no instructions or test data', () => {
     const records = ['.adr/0001-a.md', '.decisions/0001-a.md', 'api/.decisions/0002-b.md', 'docs/adr/0001-a.md'];
-    const others = ['AGENTS.md', '.decisions/CLAUDE.md', 'test/.decisions/0001-a.md', '.context/decisions/a.md'];
+    const others = [
+      'AGENTS.md',
+      '.decisions/CLAUDE.md',
+      'test/.decisions/0001-a.md',
+      '.context/decisions/a.md',
+      'plugin/skills/adr/SKILL.md',
+      '.claude/skills/write-adr/contract.md',
+    ];
     assert.deepEqual(findRecords([...others, ...records], new Map()), { records, problems: [] });
   });
 
