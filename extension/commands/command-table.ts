@@ -24,6 +24,7 @@ import { filterFeed, setProjectHidden } from './filter-feed';
 import * as follow from './follow-rules';
 import * as hub from './hub-commands';
 import { runImport } from './import-entries';
+import { mirrorRepository } from './mirror';
 import { newRule, turnIntoRule, turnRowIntoRule } from './new-rule';
 import { openRule, updateRuleIndexCommand } from './rule-files';
 import { acceptEntry, deleteEntry, editEntry } from './own-entries';
@@ -103,6 +104,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.startLocalHub': () => hub.startLocalHubCommand(app),
     'ctxHub.stopLocalHub': () => hub.stopLocalHubCommand(app),
     'ctxHub.inviteTeammate': inNamedProject(inviteTeammate),
+    'ctxHub.mirrorRepository': inNamedProject(mirrorRepository),
     'ctxHub.openHubPage': inConnectedProject(hub.openWebUi),
     'ctxHub.chooseSubscriptions': inConnectedProject(hub.chooseSubscriptions),
     'ctxHub.setUpAgents': inNamedProject(setUpAgents),

@@ -38,6 +38,7 @@ export async function showMenu({ projects, hub, rules }: App): Promise<void> {
     ['Hub'],
     ['$(broadcast) Start Sharing on This Machine', 'ctxHub.startSharing', !isConnected],
     ['$(plug) Connect to a Hub…', 'ctxHub.connect'],
+    ['$(mirror) Mirror This Repository…', 'ctxHub.mirrorRepository', runningHub !== undefined],
     ['$(person-add) Invite a Teammate…', 'ctxHub.inviteTeammate'],
     ['$(globe) Open Web UI', 'ctxHub.openHubPage', isConnected],
     ['$(filter) Choose Subscriptions…', 'ctxHub.chooseSubscriptions', isConnected],

@@ -97,6 +97,7 @@ async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<v
     io.stderr(
       `\nSend ${name} the command (for a terminal) or the link (for VS Code). In Cursor or VSCodium, paste either one into "Connect to a Hub…". The invitation works once, until ${formatUtcTime(expires_at)}.\n`,
     );
+    io.stderr("To give readers whatever is merged, run this on the hub's machine: ctx hub mirror <url>\n");
   }
   if (adoptedClients.length > 0) {
     io.stderr(

@@ -1,6 +1,7 @@
 // `npm start`: a tour of the main features. One project shares a decision, which appears in another project's feed, and
-// then a rule, which `ctx check` applies there. `npm start -- --keep` leaves everything running.
-import { spawn } from 'node:child_process';
+// then a rule, which `ctx check` applies there. A third is mirrored, so its ADR arrives when it is merged.
+// `npm start -- --keep` leaves everything running.
+import { execFileSync, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -109,7 +110,60 @@ const RULE = [
   ...['timestamptz', 'Use TIMESTAMPTZ, never TIMESTAMP'],
   ...['--globs', '**/*.sql', '--forbid', String.raw`(?i)\bTIMESTAMP\b`, '--severity', 'error'],
 ];
+const ADR = `# Retry payments with an idempotency key
+
+## Status
+
+Accepted
+
+## Context
+
+A timeout made us charge a customer twice.
+
+## Decision
+
+Every retry of a payment sends the key of its first attempt.
+`;
 const QUERY = 'how do we store timestamps';
+
+/** Mirrors a repository that has never seen ctx, and merges an ADR into it. */
+async function showMerge(reader) {
+  const dir = path.join(tourDir, 'payments');
+  const settings = [
+    'user.name=Ada',
+    'user.email=ada@example.org',
+    'commit.gpgSign=false',
+    `core.hooksPath=${os.devNull}`,
+  ];
+  const gitEnv = Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith('GIT_')));
+  const git = (...args) =>
+    execFileSync('git', [...settings.flatMap((setting) => ['-c', setting]), ...args], {
+      cwd: dir,
+      env: gitEnv,
+      stdio: 'pipe',
+    });
+  const commit = (file, text) => {
+    fs.mkdirSync(path.dirname(path.join(dir, file)), { recursive: true });
+    fs.writeFileSync(path.join(dir, file), text);
+    git('add', '--all');
+    git('commit', '--message', `Add ${file}`);
+  };
+  fs.mkdirSync(dir);
+  git('init', '--initial-branch=main');
+  commit('README.md', '# Payments\n');
+
+  printStep('Mirror a third repository, "payments". It has no .context, and its team doesn\'t use ctx.');
+  await runAndPrint(['hub', 'mirror', 'payments', '--yes'], tourDir);
+
+  printStep('Its team merges an ADR, which reaches "billing". The hub checks once a minute, and --now skips the wait.');
+  git('switch', '--create', 'retries');
+  commit('docs/adr/0001-retry-payments.md', ADR);
+  git('switch', 'main');
+  printIndented('$ git merge retries');
+  git('merge', '--no-edit', 'retries');
+  await runAndPrint(['hub', 'mirror', '--now'], tourDir);
+  await runAndPrint(['search', 'retry a payment'], reader);
+}
 
 async function tour() {
   printStep('Start a hub on a free port, with its data in a temporary folder.');
@@ -141,6 +195,8 @@ async function tour() {
   printStep('A new migration in "billing" breaks the rule, so the check fails.');
   fs.writeFileSync(path.join(billing, 'invoices.sql'), 'ALTER TABLE invoices ADD paid_at TIMESTAMP;\n');
   await runAndPrint(['check'], billing, 1);
+
+  await showMerge(billing);
   return { address, shop, billing };
 }
 
@@ -152,7 +208,7 @@ async function stop() {
 function printNextSteps(running) {
   console.log(`
 Next steps
-  npm start -- --keep         Run this tour, and keep the hub and both projects running
+  npm start -- --keep         Run this tour, and keep the hub and its projects running
   npm test                    Run the tests (a few minutes)
   npm run package             Build the VS Code extension, ctx-hub.vsix
   npm run package:cli         Build the CLI package, and print its name for npm install -g
