@@ -16,6 +16,7 @@ import { deriveImportId } from '../../../core/import/convert-sources';
 import { isAdrDirFile } from '../../../core/import/find-records';
 import { isImportable } from '../../../core/import/source-locations';
 import { sha256 } from '../../../core/machine/files/sha256';
+import { formatLocalDay } from '../../../core/markdown/draft';
 import { isDerivedId } from '../../../core/markdown/model';
 import { parseContext } from '../../../core/markdown/parse';
 import { renderDraft } from '../../../core/markdown/render';
@@ -28,7 +29,7 @@ import { type PassInput, planPass } from './plan-pass';
 import { readTipEntries, type TipEntries } from './read-entries';
 import { findRecordFolder, readTipRecords, type TipRecords, toNote } from './read-records';
 import { readTipRules, type TipRules } from './read-rules';
-import { readFormerIds, readFormerPaths } from './renames';
+import { createHistoryReader, type HistoryReader, readFormerIds } from './renames';
 import { type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from './tip';
 import { LINK_MESSAGE, TipFiles, tryRead } from './tip-files';
 
@@ -71,27 +72,35 @@ interface Tip {
 
 type FormerPaths = ReadonlyMap<string, readonly string[]>;
 
-/** Reads Git's history only for what the hub doesn't know under its present name. */
-async function readRenames({ clone, settings }: PlanRequest, tip: Tip, chains: ProjectChains) {
-  const { entries, records, rules } = tip;
-  const prefix = toPrefix(settings.folder);
-  const hasPast = chains.all.length > 0 || entries.copyPaths.size > 0;
-  const isNew = (id: string): boolean => hasPast && chains.find(id)?.counting === undefined;
-  const knownPaths = new Set(chains.all.map(({ shown }) => shown && findRecordPath(shown)));
-  const isGone = (file: string | undefined): boolean => file !== undefined && !tip.files.exists(file);
-  const hasStrayCopy = [...entries.copyPaths.values()].some(isGone);
-  const files = [
-    ...records.drafts.flatMap(({ source }) => (hasPast && (hasStrayCopy || !knownPaths.has(source)) ? source : [])),
-    ...rules.items.flatMap(({ kind, id, file }) => (kind === 'rule' && isNew(id) ? file : [])),
+const listKnownPaths = ({ all }: ProjectChains): ReadonlySet<string> =>
+  new Set(all.flatMap(({ shown }) => (shown && !isRemoval(shown.content) ? (findRecordPath(shown) ?? []) : [])));
+
+/** Only an entry's first version has its date, so the history is needed only for new records. */
+async function findDates(files: readonly string[], chains: ProjectChains, readHistory: HistoryReader, now: Date) {
+  const knownPaths = listKnownPaths(chains);
+  const { firstDays } = await readHistory(files.filter((file) => !knownPaths.has(file)));
+  return new Map(files.map((file) => [file, firstDays.get(file) ?? formatLocalDay(now)]));
+}
+
+/** Reads Git's history only if something that the hub or a copy knows may have been renamed. */
+async function readRenames(
+  { clone, settings }: PlanRequest,
+  tip: Tip,
+  chains: ProjectChains,
+  readHistory: HistoryReader,
+) {
+  const { files, entries, records, rules } = tip;
+  const hasErasedEntry = chains.all.some(({ counting }) => counting?.isWithheld === true);
+  const isPathGone = [...listKnownPaths(chains), ...entries.copyPaths.values()].some((file) => !files.exists(file));
+  const tipPaths = [
+    ...records.drafts.map(({ source }) => source),
+    ...records.failures.keys(),
+    ...rules.items.map(({ file }) => file),
   ];
-  const isRecordGone = chains.all.some(
-    ({ shown }) => shown && !isRemoval(shown.content) && isGone(findRecordPath(shown)),
-  );
-  const renamedEntries = entries.items.filter(({ id }) => isDerivedId(id) && isNew(id));
-  return {
-    formerPaths: await readFormerPaths(clone, prefix, [...files, ...(isRecordGone ? records.failures.keys() : [])]),
-    formerIds: await readFormerIds(clone, prefix, settings.project, renamedEntries),
-  };
+  const { formerPaths } = await readHistory(hasErasedEntry || isPathGone ? tipPaths : []);
+  const newEntries = entries.items.filter(({ id }) => chains.all.length > 0 && isDerivedId(id) && !chains.find(id));
+  const formerIds = await readFormerIds(clone, toPrefix(settings.folder), settings.project, newEntries);
+  return { formerPaths, formerIds };
 }
 
 /** Lists the tip's items, each with the ID that the hub knows it by. */
@@ -151,7 +160,7 @@ function createDoubtFinder(tip: Tip, settings: MirrorSettings, formerPaths: Form
     if (kind !== 'entry')
       return findMissingFolder(CONTEXT_DIR) ?? (kind === 'rule' ? rules.ruleProblems : rules.adoptionProblems)[0];
     const file = findRecordPath(shown);
-    const doubt = entries.doubts.get(shown.type);
+    const doubt = entries.doubts.get(shown.type) ?? entries.findMove(shown.content);
     // A copy of a record was in `.context`, and a handwritten entry's `Source` may be anything.
     if (file === undefined || shown.meta?.tool === MIRROR_TOOL || !isImportable(file) || /^\.\.\/|^\w+:/.test(file))
       return findMissingFolder(CONTEXT_DIR) ?? doubt;
@@ -185,11 +194,17 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const files = await TipFiles.open(clone, folder);
   const entries = await readTipEntries(files, project);
   const rules = await readTipRules(files, project);
-  const records = await readTipRecords(files, clone, settings, now);
+  const chains = parseLog(request.log);
+  const readHistory = createHistoryReader(clone, toPrefix(folder));
+  const records = await readTipRecords(
+    files,
+    settings.records,
+    (undated) => findDates(undated, chains, readHistory, now),
+    now,
+  );
   requireItemCount(entries.items.length - entries.copyPaths.size + rules.items.length + records.drafts.length);
   const tip = { files, entries, records, rules };
-  const chains = parseLog(request.log);
-  const { formerPaths, formerIds } = await readRenames(request, tip, chains);
+  const { formerPaths, formerIds } = await readRenames(request, tip, chains, readHistory);
   const { items, notes } = identifyItems(tip, chains, formerPaths, formerIds);
   const plan = planPass({
     project,

@@ -7,9 +7,10 @@ import { describeDuplicateId } from '../../../core/client/project/duplicate-ids'
 import { parseImportHistory } from '../../../core/client/project/import-history';
 import { getLocalId } from '../../../core/client/project/local-entries';
 import { CONTEXT_DIR, isEntryFileName } from '../../../core/client/project/project-directory';
-import { ENTRY_TYPES, type EntryType, isEntryId } from '../../../core/entry/entry';
+import { ENTRY_TYPES, type EntryType, getTitle, isEntryId } from '../../../core/entry/entry';
 import { findRecordPath } from '../../../core/entry/record-source';
 import { getTypeInfo } from '../../../core/entry/entry-types';
+import { isInThemeFolder } from '../../../core/import/source-locations';
 import { parseText } from '../../../core/markdown/add-drafts';
 import { findHiddenTextProblems } from '../../../core/markdown/diagnose';
 import { isDerivedId } from '../../../core/markdown/model';
@@ -21,6 +22,8 @@ import { isInFolder, LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
 
 const ENTRIES_DIR = `${CONTEXT_DIR}/entries`;
 
+const MISPLACED_MESSAGE = "It isn't read. An entry file must end in .md, and be in its type's folder.";
+
 export const getMainFile = (type: EntryType): string => `${CONTEXT_DIR}/${getTypeInfo(type).file}`;
 export const getEntryFolder = (type: EntryType): string => `${ENTRIES_DIR}/${getTypeInfo(type).plural.toLowerCase()}`;
 
@@ -31,6 +34,8 @@ export interface TipEntries {
   readonly problems: readonly FileProblem[];
   /** For each type, a problem that may hide some of its entries. */
   readonly doubts: ReadonlyMap<EntryType, FileProblem>;
+  /** Finds the file that an entry was moved to, if ctx doesn't read that file. */
+  readonly findMove: (content: string) => FileProblem | undefined;
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -55,6 +60,19 @@ function parseEntryFile(type: EntryType, bytes: Buffer, report: (message: string
   // The entry that has an unclosed fence or comment would be published with all the entries below it.
   const end = problem?.code.startsWith('unclosed') === true ? problem.span.start : Infinity;
   return document.entries.filter(({ span }) => span.end <= end);
+}
+
+async function createMoveFinder(files: TipFiles, unreadFiles: readonly string[]): Promise<TipEntries['findMove']> {
+  const texts = [...(await files.read(unreadFiles, MAX_TIP_BYTES))].map(([file, read]) => ({
+    file,
+    text: tryRead(read, () => undefined)?.toString() ?? '',
+  }));
+  return (content) => {
+    const { file } = texts.find(({ text }) => text.includes(getTitle(content))) ?? {};
+    if (file === undefined) return undefined;
+    const message = 'It has entries that were moved there, and is not read. Run "ctx import", and commit the result.';
+    return { file, message: isInThemeFolder(file) ? message : MISPLACED_MESSAGE };
+  };
 }
 
 export async function readTipEntries(files: TipFiles, project: string): Promise<TipEntries> {
@@ -96,10 +114,9 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
       }
     }
   }
-  for (const file of unreadFiles) {
-    if (/(?<!\/readme)\.(?:md|markdown|mdx|txt)$/i.test(file))
-      problems.push({ file, message: "It isn't read. An entry file must end in .md, and be in its type's folder." });
-  }
+  const misplacedFiles = [...unreadFiles].filter((file) => /(?<!\/readme)\.(?:md|markdown|mdx|txt)$/i.test(file));
+  for (const file of misplacedFiles) problems.push({ file, message: MISPLACED_MESSAGE });
+  const findMove = await createMoveFinder(files, [...misplacedFiles, ...files.paths.filter(isInThemeFolder)]);
 
   const items = [...groupBy(allItems, ({ id }) => id).values()].flatMap((group) => {
     if (new Set(group.map(({ type, content }) => `${type} ${content}`)).size === 1) return group.slice(0, 1);
@@ -112,5 +129,5 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
       return item.type === 'decision' && file !== undefined ? [[item.id, file] as const] : [];
     }),
   );
-  return { items, copyPaths, problems, doubts };
+  return { items, copyPaths, problems, doubts, findMove };
 }

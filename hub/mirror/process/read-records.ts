@@ -2,7 +2,6 @@
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import { MAX_CONTENT_BYTES } from '../../../core/base/limits';
-import { readFirstCommitDates } from '../../../core/git/file-history';
 import {
   convertSources,
   decodeSource,
@@ -23,7 +22,6 @@ import { sha256 } from '../../../core/machine/files/sha256';
 import { findConflicts } from '../../../core/markdown/conflict-markers';
 import { formatLocalDate } from '../../../core/markdown/draft';
 import { capitalize } from '../../../core/markdown/fields';
-import type { MirrorSettings } from '../../data-dir/mirror-list';
 import type { FileProblem } from '../messages';
 import { requireItemCount } from './tip';
 import { isInFolder, LINK_MESSAGE, listParents, type TipFiles, tryRead } from './tip-files';
@@ -85,8 +83,8 @@ export const toNote = ({ source, text }: ImportNotice): FileProblem => ({
 
 export async function readTipRecords(
   files: TipFiles,
-  clone: string,
-  { folder, records: namedPaths }: MirrorSettings,
+  namedPaths: readonly string[],
+  findDates: (undatedFiles: readonly string[]) => Promise<ReadonlyMap<string, string>>,
   now: Date,
 ): Promise<TipRecords> {
   const problems: FileProblem[] = [];
@@ -101,10 +99,7 @@ export async function readTipRecords(
     return tryRead(() => parseSource({ source, text: decodeRecord(read()) }, files.exists), report) ?? [];
   });
 
-  const prefix = folder === '' ? '' : `${folder}/`;
-  const undatedFiles = listUndatedSources(parsedFiles).map((file) => prefix + file);
-  const dates = undatedFiles.length === 0 ? [] : [...(await readFirstCommitDates(clone, undatedFiles))];
-  const commitDates = new Map(dates.map(([file, day]) => [file.slice(prefix.length), day]));
+  const commitDates = await findDates(listUndatedSources(parsedFiles));
   const converted = convertSources(parsedFiles, { now: formatLocalDate(now), commitDates, sha256 });
   const drafts = converted.drafts.filter(({ draft }) => draft.type === 'decision');
   requireItemCount(drafts.length);

@@ -1,4 +1,5 @@
 /** Finds in Git's history what files and entries were called before. */
+import { lazy } from '../../../core/base/lazy';
 import { getLocalId } from '../../../core/client/project/local-entries';
 import { ENTRY_TYPES, type EntryType } from '../../../core/entry/entry';
 import { PLAIN_LOG } from '../../../core/git/query';
@@ -23,33 +24,50 @@ class FormerNames {
     this.currentNames = new Map(names.map((name) => [name, name]));
   }
 
-  /** @param oldName undefined if this is where the name began */
-  add(name: string, oldName: string | undefined): void {
+  /**
+   * @param oldName undefined if this is where the name began
+   * @returns the current name, if it is one of those that are followed
+   */
+  add(name: string, oldName: string | undefined): string | undefined {
     const currentName = this.currentNames.get(name);
-    if (currentName === undefined) return;
+    if (currentName === undefined) return undefined;
     this.currentNames.delete(name);
-    if (oldName === undefined) return;
+    if (oldName === undefined) return currentName;
     this.currentNames.set(oldName, currentName);
     this.byName.set(currentName, [...(this.byName.get(currentName) ?? []), oldName]);
+    return currentName;
   }
 }
 
-/** Returns each file's former paths, newest first. All paths are relative to the project. */
-export async function readFormerPaths(
-  clone: string,
-  prefix: string,
-  files: readonly string[],
-): Promise<ReadonlyMap<string, readonly string[]>> {
-  const formerPaths = new FormerNames(files);
-  if (files.length === 0) return formerPaths.byName;
+export interface FileHistories {
+  /** Newest first. */
+  readonly formerPaths: ReadonlyMap<string, readonly string[]>;
+  /** The day on which each file was first committed, under any path. */
+  readonly firstDays: ReadonlyMap<string, string>;
+}
+
+export type HistoryReader = (files: readonly string[]) => Promise<FileHistories>;
+
+/** Walks the history at most once, which takes seconds in a large repository. Paths are relative to the project. */
+export function createHistoryReader(clone: string, prefix: string): HistoryReader {
   const pathspecs = DOCUMENT_EXTENSIONS.map((extension) => `:(icase)*.${extension}`);
-  const options = ['-z', '--name-status', '--diff-filter=AR', `--relative=${prefix}`];
-  const fields = splitNul(await readGit(clone, [...LOG, ...options, 'HEAD', '--', ...pathspecs])).values();
-  for (const status of fields) {
-    const oldPath = status.trim().startsWith('R') ? fields.next().value : undefined;
-    formerPaths.add(fields.next().value ?? '', oldPath);
-  }
-  return formerPaths.byName;
+  const options = ['-z', '--name-status', '--diff-filter=AR', '--format=%as', `--relative=${prefix}`];
+  const readFields = lazy(async () => splitNul(await readGit(clone, [...LOG, ...options, 'HEAD', '--', ...pathspecs])));
+  return async (files) => {
+    const formerPaths = new FormerNames(files);
+    const firstDays = new Map<string, string>();
+    const fields = (files.length === 0 ? [] : await readFields()).values();
+    let day = '';
+    for (const field of fields) {
+      const status = field.trim();
+      if (/^\d/.test(status)) day = status;
+      if (!/^[AR]/.test(status)) continue;
+      const oldPath = status.startsWith('R') ? fields.next().value : undefined;
+      const file = formerPaths.add(fields.next().value ?? '', oldPath);
+      if (file !== undefined) firstDays.set(file, day);
+    }
+    return { formerPaths: formerPaths.byName, firstDays };
+  };
 }
 
 /** Pairs the entries whose first lines a hunk has replaced: those that have kept their date, or most of their title. */

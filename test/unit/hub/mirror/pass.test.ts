@@ -170,6 +170,14 @@ describe("a mirror's pass", () => {
       });
     }
 
+    it('dates an undated record by its first commit, also in a folder and after a rename', async () => {
+      const text = formatAdr('Use a queue', long).replace(/^Date: .*$/m, '');
+      const mirror = new Mirror({ [`api/${QUEUE}`]: text }, { folder: 'api' });
+      mirror.upstream.git('commit', '--amend', '--no-edit', '--date=2021-03-04T12:00:00Z');
+      const { versions } = await mirror.pass({ [`api/${QUEUE}`]: undefined, [`api/${CRON}`]: text });
+      assert.equal(versions[0]?.timestamp.slice(0, 10), '2021-03-04');
+    });
+
     it('gives a new record at a former path an entry of its own', async () => {
       const mirror = new Mirror({ [QUEUE]: formatAdr('Use a queue', long) });
       await mirror.pass();
@@ -232,6 +240,12 @@ describe("a mirror's pass", () => {
       [DECISIONS, /same ID/, () => ({ [DECISIONS]: rest + formatDecision('A copy', 'rest') })],
       [DECISIONS, /larger than/, () => ({ [DECISIONS]: formatDecision('Use REST', 'rest', 'word '.repeat(250_000)) })],
       [DECISIONS, /symbolic link/, () => ({ [DECISIONS]: { link: '../README.md' } })],
+      [
+        '.context/entries/decision/a.md',
+        /isn't read/,
+        () => ({ [DECISIONS]: '', '.context/entries/decision/a.md': rest }),
+      ],
+      ['.context/decisions/api.md', /moved there/, () => ({ [DECISIONS]: '', '.context/decisions/api.md': rest })],
       ['.context', /missing/, () => ({ '.context': undefined })],
       ['.context', /symbolic link/, () => ({ '.context': outside() })],
       [RULE, /Line \d+/, () => ({ [RULE]: '---\nforbid: [\n---\nAdd a test\n' })],
