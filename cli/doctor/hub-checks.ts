@@ -36,6 +36,8 @@ import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { openWithRenewal } from '../../core/client/transport/sign-in-renewal';
 import type { PublicAddress } from '../../core/protocol/public-address';
 import { LOCKOUT_ALERT, readLocalStatus } from '../../core/machine/local-hub/private-hub';
+import { describeMirrorState } from '../../core/entry/mirror-notes';
+import type { StatusInfo } from '../../core/protocol/responses';
 import { escapeLine } from '../../core/entry/untrusted-text';
 
 export async function checkConnection(
@@ -74,6 +76,17 @@ export async function findHubToCheck(
     : undefined;
 }
 
+/** The alert only counts the stale mirrors, and may come after other alerts. */
+function warnAboutMirrors({ mirrors = [], troubles = [] }: StatusInfo): CheckResult | undefined {
+  const staleMirrors = mirrors.filter(({ stale }) => stale);
+  if (staleMirrors.length === 0) return undefined;
+  const problems = [
+    ...troubles.filter(({ name }) => name !== 'mirror').map(({ what }) => what),
+    staleMirrors.map((mirror) => `${mirror.project} is ${describeMirrorState(mirror)}`).join('; '),
+  ];
+  return warningResult(escapeLine(problems.join(' ')), "To see why, run this on the hub's machine: ctx hub mirror");
+}
+
 /** Checks the hub on this machine, if any. Local access reveals details that clients can't see. */
 export async function checkLocalHub(
   connection: Connection | HubError | undefined,
@@ -93,11 +106,12 @@ export async function checkLocalHub(
     );
   const advice = 'Check "ctx hub status" and the hub log.';
   if (hub.kind !== 'running') return warningResult(`${sanitizeLine(hub.file.address)} is not ready`, advice);
-  const { address, engine, database, problems, troubles } = await readLocalStatus(dataDir, hub.file);
+  const status = await readLocalStatus(dataDir, hub.file);
+  const { address, engine, database, problems, troubles } = status;
   const lockout = troubles?.find(({ name }) => name === LOCKOUT_ALERT);
   if (lockout !== undefined) return warningResult(sanitizeLine(lockout.what), escapeLine(lockout.next));
   const [problem] = problems;
-  if (problem !== undefined) return warningResult(sanitizeLine(problem), advice);
+  if (problem !== undefined) return warnAboutMirrors(status) ?? warningResult(sanitizeLine(problem), advice);
   return okResult(sanitizeLine(`${address}, engine ${engine}${database === undefined ? '' : `, ${database}`}`));
 }
 
@@ -182,6 +196,8 @@ function checkRole({ hello: { role }, status }: HubProbe): CheckResult {
     return warningResult(`${role}; could not get the hub's status: ${sanitizeLine(status.message)}`, 'Try again.');
   const [[problem], [alert] = [], version] = [status.problems, status.troubles, status.version];
   if (problem === undefined) return okResult(`${role}, version ${sanitizeLine(version)}`);
+  const mirrorWarning = warnAboutMirrors(status);
+  if (mirrorWarning !== undefined) return mirrorWarning;
   if (alert === undefined)
     return warningResult(`the hub reports: ${sanitizeLine(problem)}`, 'Ask the hub operator to run "ctx hub status".');
   return warningResult(

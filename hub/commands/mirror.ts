@@ -42,26 +42,23 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   const { io, flags } = run;
   if (io.stderrIsTty) io.stderr('Fetching the repository…\n');
   const preview = await request<MirrorPreview>(run, 'preview', source);
-  let isConfirmed = false;
-  try {
-    // A mistyped folder would look like a repository without records.
-    const missingPath = preview.problems.find(
-      ({ file }) => flags.records !== undefined && source.records?.includes(file),
-    );
-    if (missingPath !== undefined)
-      throw new HubError('bad_data', escapeLine(`${missingPath.file}: ${missingPath.message} Nothing was changed.`));
-    if (flags.dryRun === true) {
-      run.printResult('hub_mirror_preview', toPreviewJson(preview), formatPreview(preview));
-      return [];
-    }
-    io.stderr(formatPreview(preview));
-    if (flags.yes !== true && !io.stdinIsTty)
-      throw new HubError('usage', 'Nothing was changed. To add the mirror without a prompt, pass --yes.');
-    isConfirmed = flags.yes === true || (await promptConfirm('Mirror it? [y/N] ', io.signal));
-    if (!isConfirmed) throw new HubError('usage', 'Nothing was changed.');
-  } finally {
-    if (!isConfirmed) await requestLocalHub(run.dataDir, 'mirror_discard', source).catch(() => undefined);
+  if (flags.dryRun === true) {
+    run.printResult('hub_mirror_preview', toPreviewJson(preview), formatPreview(preview));
+    return [];
   }
+  const giveUp = async (error: HubError): Promise<never> => {
+    await request(run, 'discard', source);
+    throw error;
+  };
+  // A mistyped folder would look like a repository without records.
+  const missing = preview.problems.find(({ file }) => flags.records !== undefined && source.records?.includes(file));
+  if (missing !== undefined)
+    return giveUp(new HubError('bad_data', escapeLine(`${missing.file}: ${missing.message} Nothing was changed.`)));
+  io.stderr(formatPreview(preview));
+  if (flags.yes !== true && !io.stdinIsTty)
+    throw new HubError('usage', 'Nothing was changed. To add the mirror without a prompt, pass --yes.');
+  if (flags.yes !== true && !(await promptConfirm('Mirror it? [y/N] ', io.signal)))
+    return giveUp(new HubError('usage', 'Nothing was changed.'));
   return requestMirrors(run, 'add', preview.settings);
 }
 

@@ -27,6 +27,9 @@ const REST_FACTOR = 4;
 /** Spreads the mirrors' checks after a start. */
 const START_GAP_MS = 250;
 
+/** How long a preview's clone waits for the mirror to be added. */
+const PREVIEW_KEPT_MS = 10 * 60_000;
+
 export interface MirrorStatus extends MirrorInfo {
   /** `elsewhere` if the project is mirrored, but not by this process. */
   readonly state: 'ok' | 'starting' | 'failing' | 'paused' | 'elsewhere';
@@ -115,8 +118,13 @@ export class MirrorService {
   async preview(request: PreviewRequest): Promise<MirrorPreview> {
     await this.load();
     const existing = this.findByClone(request, request.project);
+    const discardLater = (): void => void this.discard(request).catch(() => undefined); // The next start deletes it.
     try {
-      return await this.withClone(request, () => previewMirror(this.context, request, existing, this.closing.signal));
+      const preview = await this.withClone(request, () =>
+        previewMirror(this.context, request, existing, this.closing.signal),
+      );
+      setTimeout(discardLater, PREVIEW_KEPT_MS).unref();
+      return preview;
     } catch (error) {
       await this.discard(request);
       throw error;

@@ -36,3 +36,13 @@ export function newUpstream(name: string, firstFiles: Files = {}): Upstream {
 
 export const formatAdr = (title: string, decision = `We will do this: ${title}.`, status = 'Accepted'): string =>
   `# ${title}\n\nDate: 2025-01-05\n\n## Status\n\n${status}\n\n## Context\n\nThe old way is too slow.\n\n## Decision\n\n${decision}\n`;
+
+/** The output of `ctx hub mirror --json`, as far as tests read it. */
+export interface MirrorList {
+  readonly mirrors: readonly {
+    readonly project: string;
+    readonly state: string;
+    readonly error?: { readonly message: string };
+    readonly last_pass?: { readonly published: number };
+  }[];
+}
