@@ -12,6 +12,7 @@ import { editorGroup } from './groups/editor';
 import { fanOutGroup } from './groups/fanout';
 import { idleGroup } from './groups/idle';
 import { memoryGroup } from './groups/memory';
+import { mirrorGroup } from './groups/mirror';
 import { pageGroup } from './groups/page';
 import { postgresGroup } from './groups/postgres';
 import { promptsGroup } from './groups/prompts';
@@ -42,6 +43,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   semantic: semanticGroup,
   prompts: promptsGroup,
   idle: idleGroup,
+  mirror: mirrorGroup,
   page: pageGroup,
   adoption: adoptionGroup,
   'share-to-seen': shareToSeenGroup,

@@ -24,14 +24,18 @@ const NOBODY = { uid: 65_534, gid: 65_534 };
 const GITEA_WAIT_MS = 120_000;
 
 /** Turns off everything that contacts another server: the update check, avatars, mirrors, webhooks and OpenID. */
-const formatSettings = (dir: string, port: number, isProvider: boolean): string => `
+const formatSettings = (dir: string, port: number, isProvider: boolean, sshPort: number | undefined): string => `
 RUN_MODE = prod
 WORK_PATH = ${dir}
 [server]
 HTTP_ADDR = 127.0.0.1
 HTTP_PORT = ${port}
 ROOT_URL = http://127.0.0.1:${port}/
-DISABLE_SSH = true
+DISABLE_SSH = ${sshPort === undefined}
+START_SSH_SERVER = true
+SSH_LISTEN_HOST = 127.0.0.1
+SSH_PORT = ${sshPort ?? 0}
+BUILTIN_SSH_SERVER_USER = git
 OFFLINE_MODE = true
 [database]
 DB_TYPE = sqlite3
@@ -69,22 +73,24 @@ export class GiteaServer {
 
   private constructor(
     readonly url: string,
+    /** The port of its SSH server, if it has one. */
+    readonly sshPort: number,
     private readonly process: Running,
   ) {}
 
   /** @param isProvider whether Gitea is also an OpenID provider. The operator then administers its users. */
-  static async start({ isProvider = false } = {}): Promise<GiteaServer> {
+  static async start({ isProvider = false, hasSsh = false } = {}): Promise<GiteaServer> {
     const dir = tempDir('ctx-gitea');
-    const [port = 0] = await freePorts(1);
+    const [port = 0, sshPort = 0] = await freePorts(2);
     // Gitea refuses to run as root, and another user may not be able to read the folder where it is installed.
     const owner = process.getuid?.() === 0 ? NOBODY : undefined;
     const [program, settings] = [path.join(dir, 'gitea'), path.join(dir, 'app.ini')];
     fs.copyFileSync(path.join(CONDA_BIN, 'gitea'), program);
-    fs.writeFileSync(settings, formatSettings(dir, port, isProvider));
+    fs.writeFileSync(settings, formatSettings(dir, port, isProvider, hasSsh ? sshPort : undefined));
     if (owner !== undefined) for (const file of [dir, settings]) fs.chownSync(file, owner.uid, owner.gid);
     const env = { HOME: dir, USER: 'gitea', PATH: '/usr/local/bin:/usr/bin:/bin', GITEA_WORK_DIR: dir };
     const options = { cwd: dir, env, owner };
-    const gitea = new GiteaServer(`http://127.0.0.1:${port}`, run([program, '-c', settings, 'web'], options));
+    const gitea = new GiteaServer(`http://127.0.0.1:${port}`, sshPort, run([program, '-c', settings, 'web'], options));
     const isUp = async (): Promise<boolean> => {
       assert.equal(gitea.process.process.exitCode, null, gitea.log());
       return fetch(`${gitea.url}/api/healthz`).then(

@@ -1,0 +1,211 @@
+/** Measures mirrors of repositories that are served over HTTPS: a first pass, idle mirrors, and a merge's delay. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import https from 'node:https';
+import type { AddressInfo } from 'node:net';
+import path from 'node:path';
+import { rootCertificates } from 'node:tls';
+import { createGunzip } from 'node:zlib';
+import { requestLocalHub } from '../../../core/machine/local-hub/control-client';
+import { CHECK_INTERVAL_MS } from '../../../hub/mirror/limits';
+import type { MirrorPreview } from '../../../hub/mirror/preview';
+import { makeAuthority, makePair } from '../../support/certificates';
+import { listChildProcesses, peakMib } from '../../support/process-stats';
+import { type Bench, Closer } from '../bench';
+import { pause, startChild } from '../children';
+import { CTX, type Hub, startHub } from '../hub';
+import { hasProc, residentBytes } from '../machine';
+import { atMost, figureRow, missingRow, type Row } from '../report';
+import { median } from '../statistics';
+
+const GROUP = 'mirror';
+const FACTS = { group: GROUP, durability: '' };
+const MIB = 1024 * 1024;
+const IDLE_MIRRORS = 50;
+const TIMEOUT_MS = 600_000;
+
+const formatRecord = (number: number): string =>
+  `# ${number}. Use option ${number}\n\nDate: 2025-01-05\n\n## Status\n\nAccepted\n\n## Context\n\n` +
+  `${`Service ${number} is too slow when the queue is full, and its users have noticed. `.repeat(15)}\n\n` +
+  `## Decision\n\n${`We move job ${number} to a worker, and retry it three times. `.repeat(15)}\n`;
+
+/** A code host with Git's smart protocol. Its own work isn't counted. */
+class CodeHost {
+  private constructor(
+    private readonly folder: string,
+    private readonly server: https.Server,
+    /** The usual root certificates and the host's, because loading them is much of what a check costs. */
+    readonly caFile: string,
+  ) {}
+
+  static async start(folder: string): Promise<CodeHost> {
+    const authority = await makeAuthority(folder, 'bench');
+    const { certFile, keyFile } = await makePair(folder, 'host', { authority });
+    const caFile = path.join(folder, 'roots.pem');
+    fs.writeFileSync(caFile, [...rootCertificates, authority.pem].join('\n'));
+    const credentials = { cert: fs.readFileSync(certFile), key: fs.readFileSync(keyFile) };
+    const server = https.createServer(credentials, (request, response) => {
+      const isListing = request.method === 'GET';
+      const repository = path.join(folder, request.url?.split('/')[1] ?? '');
+      const args = ['upload-pack', '--stateless-rpc', ...(isListing ? ['--advertise-refs'] : []), repository];
+      const git = spawn('git', args, { env: { ...process.env, GIT_PROTOCOL: 'version=2' } });
+      response.setHeader('content-type', `application/x-git-upload-pack-${isListing ? 'advertisement' : 'result'}`);
+      (request.headers['content-encoding'] === 'gzip' ? request.pipe(createGunzip()) : request).pipe(git.stdin);
+      git.stdout.pipe(response);
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    return new CodeHost(folder, server, caFile);
+  }
+
+  /** Commits records to a repository, which is created if needed. @returns its address */
+  merge(name: string, firstNumber: number, count: number): string {
+    const cwd = path.join(this.folder, name);
+    fs.mkdirSync(path.join(cwd, 'docs/adr'), { recursive: true });
+    for (let number = firstNumber; number < firstNumber + count; number++)
+      fs.writeFileSync(path.join(cwd, `docs/adr/${String(number).padStart(4, '0')}-option.md`), formatRecord(number));
+    const settings = ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', '-c', 'commit.gpgSign=false'];
+    for (const args of [
+      ['init', '-b', 'main'],
+      ['add', '.'],
+      ['commit', '-m', name],
+    ])
+      execFileSync('git', [...settings, ...args], { cwd, stdio: 'ignore' });
+    return `https://127.0.0.1:${(this.server.address() as AddressInfo).port}/${name}`;
+  }
+
+  close(): void {
+    this.server.closeAllConnections();
+    this.server.close();
+  }
+}
+
+class MirroringHub {
+  private constructor(
+    readonly hub: Hub,
+    private readonly dataDir: string,
+  ) {}
+
+  static async start(bench: Bench, { caFile }: CodeHost): Promise<MirroringHub> {
+    const home = bench.place.dir('home');
+    // This variable would win over any setting.
+    process.env['GIT_SSL_CAINFO'] = caFile;
+    const dataDir = path.join(home, 'data');
+    return new MirroringHub(await startHub(dataDir), dataDir);
+  }
+
+  /** The hub and its mirror process. */
+  get pids(): readonly number[] {
+    return [this.hub.child.pid, ...listChildProcesses(this.hub.child.pid, 'mirror.js')];
+  }
+
+  /** Includes the Git processes that have ended. */
+  readCpuSeconds(): number {
+    const ticks = this.pids.flatMap((pid) =>
+      fs
+        .readFileSync(`/proc/${pid}/stat`, 'utf8')
+        .replace(/^.*\) /s, '')
+        .split(' ')
+        .slice(11, 15),
+    );
+    return ticks.reduce((sum, count) => sum + Number(count), 0) / 100;
+  }
+
+  /** Does what `ctx hub mirror <url> --yes` does: a preview, and the first pass. */
+  async add(url: string): Promise<void> {
+    const preview = await requestLocalHub(this.dataDir, 'mirror_preview', { url, folder: '' }, TIMEOUT_MS);
+    await requestLocalHub(this.dataDir, 'mirror_add', (preview as MirrorPreview).settings, TIMEOUT_MS);
+  }
+
+  /** Starts `ctx listen` in a new project. @returns a function that waits until it has printed a text */
+  async listen(closer: Closer): Promise<(text: string) => Promise<unknown>> {
+    const cwd = path.join(path.dirname(this.dataDir), 'reader');
+    fs.mkdirSync(cwd);
+    const options = {
+      cwd,
+      env: { ...process.env, HOME: cwd, CTX_HOME: path.join(cwd, 'home'), CTX_HUB_DATA_DIR: this.dataDir },
+    };
+    execFileSync(process.execPath, [CTX, 'init', '--share'], { ...options, stdio: 'pipe' });
+    const reader = await startChild('ctx listen', process.execPath, [CTX, 'listen'], options);
+    closer.add({ close: () => reader.stop() });
+    return (text) => reader.says(new RegExp(text), TIMEOUT_MS);
+  }
+
+  close(): Promise<void> {
+    return this.hub.close();
+  }
+}
+
+async function measureFirstPass(bench: Bench, host: CodeHost, count: number): Promise<readonly Row[]> {
+  bench.say(`mirror, first pass of ${count} records`);
+  const url = host.merge(`records-${count}`, 1, count);
+  const runs: Record<'cpu' | 'time' | 'memory', number>[] = [];
+  for (let run = 0; run < (bench.quick ? 1 : 3); run++) {
+    const hub = await MirroringHub.start(bench, host);
+    try {
+      const [cpuBefore, startedAt] = [hub.readCpuSeconds(), performance.now()];
+      await hub.add(url);
+      const time = (performance.now() - startedAt) / 1000;
+      runs.push({ cpu: hub.readCpuSeconds() - cpuBefore, time, memory: peakMib(hub.pids[1]) ?? NaN });
+      const { sequence } = (await hub.hub.openSession()).hello.head;
+      if (sequence !== count) throw new Error(`${sequence} of ${count} records were published`);
+    } finally {
+      await hub.close();
+    }
+  }
+  const figures = [
+    ['cpu', 'CPU time', 's'],
+    ['time', 'time', 's'],
+    ['memory', 'peak of the mirror process', 'MiB'],
+  ] as const;
+  return figures.map(([key, name, unit]) =>
+    figureRow({ ...FACTS, name: `adding ${count} records: ${name}`, unit, ours: median(runs.map((run) => run[key])) }),
+  );
+}
+
+async function measureManyMirrors(bench: Bench, host: CodeHost, closer: Closer): Promise<readonly Row[]> {
+  const hub = closer.add(await MirroringHub.start(bench, host));
+  const waitForText = await hub.listen(closer);
+  const count = bench.quick ? 5 : IDLE_MIRRORS;
+  bench.say(`mirror, ${count} idle mirrors`);
+  for (let index = 0; index < count; index++) await hub.add(host.merge(`service-${index}`, 1, 10));
+  const [cpuBefore, startedAt] = [hub.readCpuSeconds(), performance.now()];
+  await pause((bench.quick ? 1 : 3) * CHECK_INTERVAL_MS);
+  const percent = ((hub.readCpuSeconds() - cpuBefore) / ((performance.now() - startedAt) / 1000)) * 100;
+  const memory = hub.pids.reduce((bytes, pid) => bytes + residentBytes(pid), 0) / MIB;
+
+  bench.say('mirror, merges without --now');
+  // The merges are spread over one interval, so that one of them just misses its mirror's check.
+  const mergeCount = Math.min(count, 20);
+  const delays = await Promise.all(
+    Array.from({ length: mergeCount }, async (_, index) => {
+      await pause((index * CHECK_INTERVAL_MS) / mergeCount);
+      host.merge('service-0', 100 + index, 1);
+      const mergedAt = performance.now();
+      await waitForText(`Use option ${100 + index}`);
+      return (performance.now() - mergedAt) / 1000;
+    }),
+  );
+  const idle = `${count} idle mirrors, with the hub and Git`;
+  return [
+    figureRow({ ...FACTS, name: `${idle}: CPU usage`, unit: '% of a core', ours: percent, goal: atMost(5) }),
+    figureRow({ ...FACTS, name: `${idle}: memory`, unit: 'MiB', ours: memory, goal: atMost(200) }),
+    figureRow({ ...FACTS, name: 'merge to reader, median', unit: 's', ours: median(delays) }),
+    figureRow({ ...FACTS, name: 'merge to reader, slowest', unit: 's', ours: Math.max(...delays), goal: atMost(90) }),
+  ];
+}
+
+export async function mirrorGroup(bench: Bench): Promise<readonly Row[]> {
+  if (!hasProc) return [missingRow({ group: GROUP, name: 'mirrors', note: 'measuring CPU time requires /proc' })];
+  const closer = new Closer();
+  try {
+    const host = closer.add(await CodeHost.start(bench.place.dir('code-host')));
+    return [
+      ...(await measureFirstPass(bench, host, 300)),
+      ...(await measureFirstPass(bench, host, 3_000)),
+      ...(await measureManyMirrors(bench, host, closer)),
+    ];
+  } finally {
+    await closer.closeAll();
+  }
+}
