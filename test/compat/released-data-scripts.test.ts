@@ -17,6 +17,8 @@ for (const [release, checkCount] of [
   ['43802b8', 39],
   // Saved hub options, a moved hub, worktrees with queued entries, outbox tombstones and share states.
   ['529f3d2', 46],
+  // Drafts in a single hub and a cluster, proposals, restored decisions, `defaultBranch` and other markups' records.
+  ['9576f88', 41],
 ] as const)
   describe(`data of release ${release}`, () => {
     let releasePorts: (() => void) | undefined;
