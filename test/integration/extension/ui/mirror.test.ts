@@ -26,12 +26,12 @@ describe('mirroring a repository', function () {
     await window.ready();
     await window.openFeed();
     await window.palette('Start Sharing on This Machine');
-    await window.status(/only on this machine/);
+    await window.connected();
     const { stdout } = succeeded(await terminal.ctx(['hub', 'status', '--json']));
     const dataDir = (JSON.parse(stdout) as { status: { data_dir: string } }).status.data_dir;
 
     for (const button of ['Cancel', 'Mirror']) {
-      await window.palette('Mirror This Repository');
+      await window.moreCommand('Mirror This Repository');
       await window.dialog('merged into main, which is now 1 decision record').waitFor({ timeout: 60_000 });
       assert.deepEqual(logOf({ dataDir }), []);
       await window.screenshot('mirror-preview');
