@@ -23,10 +23,10 @@ import {
   isGuidelineFile,
   isUnsupportedFormat,
   isImportable,
-  isNumberedName,
 } from '../../core/import/source-locations';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { toRelativePath } from '../../core/machine/files/relative-path';
+import { listNewAdrs } from '../../core/client/project/new-records';
 import { listThemeFiles } from '../../core/client/project/theme-files';
 
 interface FoundFile {
@@ -159,18 +159,6 @@ async function isHandwritten(paths: ProjectPaths, type: EntryType): Promise<bool
   return findHiddenTextProblems(contextFile.document, contextFile.text, contextFile.outline).some(
     ({ code }) => code === 'not-read',
   );
-}
-
-const compareNaturally = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
-
-/** Lists the numbered records that come after the last imported one. Earlier ones may have been left out on purpose. */
-function listNewAdrs(root: string, folder: string, importedSources: readonly string[]): readonly string[] {
-  const names = importedSources.map((source) => path.posix.basename(source));
-  const lastAdr = names.filter(isNumberedName).sort(compareNaturally).at(-1);
-  if (lastAdr === undefined) return [];
-  return listDirectory(path.join(root, folder))
-    .filter((name) => isNumberedName(name) && isImportable(name) && compareNaturally(name, lastAdr) > 0)
-    .map((name) => path.posix.join(folder, name));
 }
 
 /** Finds the files that were imported before and still exist, and new decision records in the same folders. */

@@ -38,6 +38,8 @@ export interface ImportNotice {
 
 export interface DraftFromSource {
   readonly source: string;
+  /** The whole file. */
+  readonly sourceText: string;
   /** Identifies the entry within its file. */
   readonly key: string;
   readonly draft: Draft;
@@ -83,6 +85,7 @@ export interface SourceText {
 
 interface SourceEntry {
   readonly source: string;
+  readonly sourceText: string;
   readonly entry: ParsedEntry;
   /** The body with its links rewritten, which 0.4.0 and earlier also did in theme files. */
   readonly legacyBody: string | undefined;
@@ -138,7 +141,13 @@ function parseEntries(
         const warning = `the status ${quote(status)} was not recognized, so the record counts as current`;
         notices.push({ source, text: warning, needsReview: true });
       }
-      return { source, entry: { ...entry, ...parts, headings }, legacyBody: rewrittenParts.body, claims };
+      return {
+        source,
+        sourceText: text,
+        entry: { ...entry, ...parts, headings },
+        legacyBody: rewrittenParts.body,
+        claims,
+      };
     });
   } catch (error) {
     skipSource(getErrorMessage(error), true);
@@ -193,7 +202,11 @@ function findRecordNumber(source: string, { key, number = '', fields }: ParsedEn
 }
 
 /** Builds a draft. Decisions record their source path, because other files refer to ADRs by path. */
-function buildDraft({ source, entry, legacyBody, claims }: SourceEntry, date: string, sha256: Sha256): DraftFromSource {
+function buildDraft(
+  { source, sourceText, entry, legacyBody, claims }: SourceEntry,
+  date: string,
+  sha256: Sha256,
+): DraftFromSource {
   const { type, key, fields, section } = entry;
   const { title, body } = addHeadingContext(entry);
   // If the file is outside this project, any ID that it contains belongs to another project.
@@ -218,6 +231,7 @@ function buildDraft({ source, entry, legacyBody, claims }: SourceEntry, date: st
   const legacyDraft = cleanDraft({ ...previousDraft, body: addHeadingContext({ ...entry, body: legacyBody }).body });
   return {
     source,
+    sourceText,
     key,
     draft,
     previousDraft,

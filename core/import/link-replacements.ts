@@ -225,6 +225,8 @@ const toPairKey = (older: LinkedRecord, newer: LinkedRecord): string => `${older
 export interface LinkedDraft extends DraftFromSource {
   /** The sources of the records that this one replaces, or that replace it. */
   readonly linkedSources?: readonly string[];
+  /** The draft as its own file has it, if linking has changed it. */
+  readonly unlinkedDraft?: Draft;
 }
 
 /**
@@ -277,6 +279,7 @@ export function linkReplacements(drafts: readonly DraftFromSource[]): {
     return {
       ...sourceDraft,
       ...earlierDrafts,
+      unlinkedDraft: record.draft,
       draft: cleanDraft({ ...draft, fields: { ...otherFields, source: ownSource } }),
       linkedSources: others.map(({ source }) => source),
     };

@@ -2,7 +2,10 @@
 import { groupBy } from '../base/group-by';
 import { removeFormatting } from '../markdown/formatting';
 import type { Draft } from '../markdown/model';
+import { parseContext } from '../markdown/parse';
+import { renderDraft } from '../markdown/render';
 import { computeSimilarity } from '../search/query';
+import type { DraftFromSource } from './convert-sources';
 import { removeHeadingContext, addLegacyHeading } from './guideline-headings';
 
 export interface SourceDraft {
@@ -14,6 +17,26 @@ export interface SourceDraft {
   readonly previousContent?: string | undefined;
   /** The content that 0.4.0 and earlier wrote for the same text. */
   readonly legacyContent: string;
+}
+
+/** Returns the content that the parser will read back once the draft has been written. */
+export const predictContent = (draft: Draft): string =>
+  parseContext(draft.type, renderDraft(draft)).entries[0]?.content ?? '';
+
+/** Lists the contents that this version and earlier ones write for the same text. */
+export function listContentVariants({
+  draft,
+  previousDraft = draft,
+  legacyDraft = draft,
+}: Pick<DraftFromSource, 'draft' | 'previousDraft' | 'legacyDraft'>): readonly string[] {
+  const content = predictContent(draft);
+  return [
+    content,
+    predictContent(previousDraft),
+    predictContent(legacyDraft),
+    removeHeadingContext(content),
+    addLegacyHeading(content, draft.section),
+  ];
 }
 
 export interface ExistingEntry {

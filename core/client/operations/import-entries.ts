@@ -16,15 +16,19 @@ import type { ProjectPaths } from '../project/project-directory';
 import type { AddedEntry } from '../../markdown/add-drafts';
 import { createLineCounter } from '../../base/blocks';
 import { compareStrings, toFieldKey } from '../../markdown/fields';
-import { type ContextEntry, deriveId, type Draft } from '../../markdown/model';
-import { getEntryHeading, hasContent, parseContext } from '../../markdown/parse';
-import { renderDraft } from '../../markdown/render';
+import { type ContextEntry, deriveId } from '../../markdown/model';
+import { getEntryHeading, hasContent } from '../../markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { HubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { removeHeadingContext, addLegacyHeading } from '../../import/guideline-headings';
 import { type LinkedDraft, linkReplacements } from '../../import/link-replacements';
-import { type ExistingEntry, matchDrafts, type SourceDraft } from '../../import/match-entries';
+import {
+  type ExistingEntry,
+  listContentVariants,
+  matchDrafts,
+  predictContent,
+  type SourceDraft,
+} from '../../import/match-entries';
 import { isIndexFile } from '../../import/source-locations';
 import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from '../../import/convert-sources';
 import { toRelativePath } from '../../machine/files/relative-path';
@@ -120,9 +124,6 @@ function reuseIdsOfSameFiles(
   });
 }
 
-/** Returns the content that the parser will read back once the draft has been written. */
-const predictContent = (draft: Draft): string => parseContext(draft.type, renderDraft(draft)).entries[0]?.content ?? '';
-
 interface ImportOptions extends UpdateFileOptions {
   /** The project's name, from which the IDs of handwritten entries are derived. A dry run doesn't need it. */
   readonly project?: string | undefined;
@@ -211,38 +212,46 @@ function recordSkip(run: ImportRun, source: string, reason: string, isQuiet: boo
   if (isQuiet) run.quietItems.add(skippedSource);
 }
 
-function recordImportedEntry(run: ImportRun, sourceDraft: Omit<LinkedDraft, 'key'>, addedEntry: AddedEntry): void {
-  const { source, draft, linkedSources = [] } = sourceDraft;
+function recordImportedEntry(
+  run: ImportRun,
+  sourceDraft: Omit<LinkedDraft, 'key' | 'sourceText'>,
+  addedEntry: AddedEntry,
+): void {
+  const { source, draft, linkedSources = [], unlinkedDraft } = sourceDraft;
   const isLinked = !run.sources.has(source);
   if (!isLinked || addedEntry.updated) run.entries.push({ source, draft, addedEntry, isLinked, linkedSources });
   // A copy of the same text in another file doesn't become the entry's source.
   const isSource = addedEntry.id === draft.id || addedEntry.added || addedEntry.updated;
-  if (isSource) run.records.set(addedEntry.id, createImportRecord(addedEntry.id, source, addedEntry.entry.ownContent));
+  if (isSource)
+    run.records.set(
+      addedEntry.id,
+      createImportRecord(
+        addedEntry.id,
+        source,
+        addedEntry.entry.ownContent,
+        unlinkedDraft && predictContent(unlinkedDraft),
+      ),
+    );
   else keepRecord(run, addedEntry.id);
 }
 
-function recordFailure(run: ImportRun, sourceDraft: Omit<DraftFromSource, 'key'>, error: HubError): void {
-  const { source, draft, previousDraft = draft, legacyDraft = draft } = sourceDraft;
+function recordFailure(run: ImportRun, sourceDraft: Omit<LinkedDraft, 'key' | 'sourceText'>, error: HubError): void {
+  const { source, draft, unlinkedDraft } = sourceDraft;
   const { id } = draft;
   if (error.code !== 'id_conflict') {
     run.skippedSources.push({ source, reason: error.message, isError: true });
     keepRecord(run, id);
     return;
   }
-  const content = predictContent(draft);
   const record = run.history.get(id);
-  const contentVariants = [
-    content,
-    predictContent(previousDraft),
-    predictContent(legacyDraft),
-    removeHeadingContext(content),
-    addLegacyHeading(content, draft.section),
-  ];
-  const isSourceUnchanged = contentVariants.some((text) => matchesImportRecord(record, text));
+  const isSourceUnchanged = listContentVariants(sourceDraft).some((text) => matchesImportRecord(record, text));
   const reason = `Already imported as ${id}, but the source or the entry has changed since. The entry was not updated.`;
   recordSkip(run, source, reason, isSourceUnchanged);
   if (!isSourceUnchanged && record !== undefined) run.conflicts.push(source);
-  run.records.set(id, createImportRecord(id, source, content));
+  run.records.set(
+    id,
+    createImportRecord(id, source, predictContent(draft), unlinkedDraft && predictContent(unlinkedDraft)),
+  );
 }
 
 /** Creates a function that finds a draft's record if the draft was imported before, and its entry was deleted since. */
@@ -395,7 +404,11 @@ export async function importSources(
   await reportRemovedEntries(notices, run);
   keepRecordsOfOtherSources(drafts, run);
   const { entries, records, removedEntries, conflicts, quietItems } = run;
-  if (!options.dryRun) await writeImportHistory(paths, records);
+  const textsBySource = new Map(drafts.map(({ source, sourceText }) => [source, sourceText]));
+  // These files still differ from their entries.
+  for (const { source } of [...removedEntries, ...skippedSources.filter(({ isError }) => isError)])
+    textsBySource.delete(source);
+  if (!options.dryRun) await writeImportHistory(paths, records, textsBySource);
   const unchangedSources = new Set([...entries, ...history.values()].map(({ source }) => source));
   for (const { source, addedEntry } of entries)
     if (addedEntry.added || addedEntry.updated) unchangedSources.delete(source);

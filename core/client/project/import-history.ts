@@ -4,11 +4,12 @@
  */
 import path from 'node:path';
 import * as z from 'zod';
+import { groupBy } from '../../base/group-by';
 import { tryParseJson } from '../../base/try-parse-json';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256 } from '../../machine/files/sha256';
-import { compareStrings } from '../../markdown/fields';
+import { compareStrings, toLf } from '../../markdown/fields';
 import { removeFormatting } from '../../markdown/formatting';
 import type { ProjectPaths } from './project-directory';
 
@@ -18,7 +19,11 @@ const recordSchema = z.object({
   source: z.string(),
   sha256: z.string(),
   unformatted: z.string().optional(),
+  /** The `unformatted` hash without the references to other records, if the content has any. */
+  unlinked: z.string().optional(),
 });
+
+const sourceSchema = z.object({ source: z.string() });
 
 export type ImportRecord = Readonly<z.infer<typeof recordSchema>>;
 
@@ -30,11 +35,17 @@ const hashContent = (content: string): string => sha256('hex', content).slice(0,
 /** Returns a record's `unformatted` hash, which stays the same when a formatter rewrites the content. */
 export const hashUnformatted = (content: string): string => hashContent(removeFormatting(content));
 
-export const createImportRecord = (id: string, source: string, content: string): ImportRecord => ({
+export const createImportRecord = (
+  id: string,
+  source: string,
+  content: string,
+  unlinkedContent?: string,
+): ImportRecord => ({
   id,
   source,
   sha256: hashContent(content),
   unformatted: hashUnformatted(content),
+  ...(unlinkedContent !== undefined && { unlinked: hashUnformatted(unlinkedContent) }),
 });
 
 /** Whether the content is what the record describes, apart from formatting. */
@@ -43,7 +54,11 @@ export const matchesImportRecord = (record: ImportRecord | undefined, content: s
 
 export const getImportHistoryPath = ({ contextDir }: ProjectPaths): string => path.join(contextDir, 'imported.jsonl');
 
-const readText = async (paths: ProjectPaths): Promise<string> =>
+/** Returns the line that records a source's text, so that readers can tell without parsing it that it hasn't changed. */
+export const formatSourceLine = (source: string, text: string): string =>
+  `${JSON.stringify({ source, file: hashContent(toLf(text)) })}\n`;
+
+export const readImportHistoryText = async (paths: ProjectPaths): Promise<string> =>
   (await readRegularFile(getImportHistoryPath(paths)))?.bytes.toString('utf8') ?? '';
 
 /** Ignores any lines that were corrupted by a Git merge. */
@@ -54,12 +69,31 @@ export function parseImportHistory(text: string): ImportHistory {
 }
 
 export const readImportHistory = async (paths: ProjectPaths): Promise<ImportHistory> =>
-  parseImportHistory(await readText(paths));
+  parseImportHistory(await readImportHistoryText(paths));
 
-export async function writeImportHistory(paths: ProjectPaths, history: ImportHistory): Promise<void> {
+/** @param textsBySource the files that this import has read */
+export async function writeImportHistory(
+  paths: ProjectPaths,
+  history: ImportHistory,
+  textsBySource: ReadonlyMap<string, string>,
+): Promise<void> {
+  const oldText = await readImportHistoryText(paths);
+  const sourceLines = new Map(
+    (oldText.match(/^\{"source":.*/gm) ?? []).map((line) => [
+      sourceSchema.safeParse(tryParseJson(line)).data?.source,
+      `${line}\n`,
+    ]),
+  );
+  for (const [source, text] of textsBySource) sourceLines.set(source, formatSourceLine(source, text));
   const sortedRecords = [...history.values()].sort(
     (a, b) => compareStrings(a.source, b.source) || compareStrings(a.id, b.id),
   );
-  const text = sortedRecords.map((record) => `${JSON.stringify(record)}\n`).join('');
-  if (text !== (await readText(paths))) await writeFileAtomic(getImportHistoryPath(paths), text);
+  // A line of its own keeps the records of unchanged entries out of Git's merges.
+  const text = [...groupBy(sortedRecords, ({ source }) => source)]
+    .flatMap(([source, records]) => [
+      ...records.map((record) => `${JSON.stringify(record)}\n`),
+      sourceLines.get(source),
+    ])
+    .join('');
+  if (text !== oldText) await writeFileAtomic(getImportHistoryPath(paths), text);
 }

@@ -1,0 +1,58 @@
+/** Compares imported entries with what an import would make of their sources now. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { groupBy } from '../../base/group-by';
+import { convertSources, type DraftFromSource, parseSource } from '../../import/convert-sources';
+import { linkReplacements } from '../../import/link-replacements';
+import { listContentVariants } from '../../import/match-entries';
+import { sha256 } from '../../machine/files/sha256';
+import { formatLocalDate } from '../../markdown/draft';
+import { hashUnformatted, type ImportRecord, matchesImportRecord } from './import-history';
+
+interface ImportedSource {
+  readonly source: string;
+  readonly text: string;
+  /** The records of the entries to compare. */
+  readonly records: readonly ImportRecord[];
+  /** Whether the text differs from that of the last import, if only in its formatting or in other entries. */
+  readonly isChanged: boolean;
+}
+
+const isSameText = (record: ImportRecord, sourceDraft: DraftFromSource): boolean =>
+  listContentVariants(sourceDraft).some(
+    (content) => matchesImportRecord(record, content) || record.unlinked === hashUnformatted(content),
+  );
+
+/**
+ * @param newTexts the records in the same folder that were never imported, by path
+ * @returns see `findStaleCopies`
+ */
+export function compareWithSources(
+  root: string,
+  sources: readonly ImportedSource[],
+  newTexts: ReadonlyMap<string, string>,
+): Map<string, string> {
+  const files = [...sources, ...[...newTexts].map(([source, text]) => ({ source, text }))];
+  const { drafts } = convertSources(
+    files.map((file) => parseSource(file, (target) => fs.existsSync(path.join(root, target)))),
+    { now: formatLocalDate(new Date()), commitDates: new Map(), sha256 },
+  );
+  const draftsBySource = groupBy(drafts, ({ source }) => source);
+  const replacingFiles = new Map<string, string | undefined>();
+  for (const { source, key, draft, linkedSources } of newTexts.size === 0 ? [] : linkReplacements(drafts).drafts) {
+    const successor = draft.fields['status']?.startsWith('Superseded by (') === true ? linkedSources?.at(-1) : '';
+    if (key === '' && newTexts.has(successor ?? '')) replacingFiles.set(source, successor);
+  }
+  const changedFiles = new Map<string, string>();
+  for (const { source, records, isChanged } of sources) {
+    const ownDrafts = draftsBySource.get(source) ?? [];
+    for (const record of ownDrafts.length === 0 ? [] : records) {
+      // A reworded guideline has kept its earlier ID, so any draft may be the entry's.
+      const candidates = [...ownDrafts.filter(({ draft }) => draft.id === record.id), ...ownDrafts];
+      const isBehind = isChanged && !candidates.some((candidate) => isSameText(record, candidate));
+      const file = isBehind ? source : replacingFiles.get(source);
+      if (file !== undefined) changedFiles.set(record.id, file);
+    }
+  }
+  return changedFiles;
+}

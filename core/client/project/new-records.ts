@@ -1,0 +1,18 @@
+/** Finds the decision records that were added to a folder after it was imported. */
+import path from 'node:path';
+import { isImportable, isNumberedName } from '../../import/source-locations';
+import { listDirectory } from '../../machine/files/regular-file';
+
+/** Lists the numbered records that come after the last imported one. Earlier ones may have been left out on purpose. */
+export function listNewAdrs(root: string, folder: string, importedSources: readonly string[]): readonly string[] {
+  const names = new Set(importedSources.map((source) => path.posix.basename(source)));
+  const otherNames = listDirectory(path.join(root, folder)).filter(
+    (name) => !names.has(name) && isNumberedName(name) && isImportable(name),
+  );
+  // A collator is slow to create, and a search gets here.
+  if (otherNames.length === 0) return [];
+  const { compare } = new Intl.Collator('en', { numeric: true });
+  const lastAdr = [...names].filter(isNumberedName).sort(compare).at(-1);
+  if (lastAdr === undefined) return [];
+  return otherNames.filter((name) => compare(name, lastAdr) > 0).map((name) => path.posix.join(folder, name));
+}

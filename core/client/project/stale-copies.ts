@@ -1,0 +1,71 @@
+/**
+ * Tells whether the few imported entries that a reader is about to see are behind their sources. It reads the import
+ * history and those sources, and parses a source only if its text has changed.
+ */
+import fsp from 'node:fs/promises';
+import path from 'node:path';
+import { onHubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
+import { tryParseJson } from '../../base/try-parse-json';
+import { readRegularFile } from '../../machine/files/regular-file';
+import { decodeTextFile } from '../../rules/base/decode';
+import { formatSourceLine, type ImportRecord, parseImportHistory, readImportHistoryText } from './import-history';
+import { listNewAdrs } from './new-records';
+import type { ProjectPaths } from './project-directory';
+
+/** More than this many new records mean that nobody imports the folder any longer, or wants all of it. */
+const MAX_NEW_RECORDS = 50;
+
+function findRecord(historyText: string, id: string): ImportRecord | undefined {
+  const start = historyText.lastIndexOf(`{"id":${JSON.stringify(id)},`);
+  if (start === -1) return undefined;
+  const end = historyText.indexOf('\n', start);
+  return parseImportHistory(historyText.slice(start, end === -1 ? undefined : end)).get(id);
+}
+
+/** The history comes from the repository, so it must not make a search read files outside the project. */
+async function readSource(root: string, source: string): Promise<string | undefined> {
+  const file = await fsp.realpath(path.join(root, source)).catch(() => '');
+  if (!file.startsWith(path.join(await fsp.realpath(root), path.sep))) return undefined;
+  const { bytes } = (await readRegularFile(file).catch(onHubError(() => undefined))) ?? {};
+  return bytes && decodeTextFile(bytes);
+}
+
+async function readNewRecords(root: string, folder: string, historyText: string): Promise<Map<string, string>> {
+  const prefix = JSON.stringify(folder === '.' ? '' : `${folder}/`).slice(0, -1);
+  const importedSources = (historyText.match(/(?<="source":)"(?:[^"\\\n]|\\.)*"/g) ?? [])
+    .filter((json) => json.startsWith(prefix) && !json.includes('/', prefix.length))
+    .map((json) => String(tryParseJson(json)));
+  const texts = new Map<string, string>();
+  for (const source of listNewAdrs(root, folder, importedSources).slice(-MAX_NEW_RECORDS)) {
+    const text = await readSource(root, source);
+    if (text !== undefined) texts.set(source, text);
+  }
+  return texts;
+}
+
+/**
+ * @param ids the IDs of entries in the project's files
+ * @returns for each entry that is behind, the file that has changed it: its source, or a new record that replaces it
+ */
+export async function findStaleCopies(paths: ProjectPaths, ids: readonly string[]): Promise<Map<string, string>> {
+  const changedFiles = new Map<string, string>();
+  const historyText = ids.length === 0 ? '' : await readImportHistoryText(paths).catch(onHubError(() => ''));
+  const allRecords = ids.flatMap((id) => findRecord(historyText, id) ?? []);
+  for (const [folder, folderRecords] of groupBy(allRecords, ({ source }) => path.posix.dirname(source))) {
+    const isInProject = !folder.startsWith('..');
+    const newTexts = isInProject ? await readNewRecords(paths.root, folder, historyText) : new Map<string, string>();
+    const sources = [];
+    for (const [source, records] of groupBy(folderRecords, (record) => record.source)) {
+      // A deleted source usually means that the team has switched to `.context`.
+      const text = await readSource(paths.root, source);
+      if (text === undefined) continue;
+      sources.push({ source, text, records, isChanged: !historyText.includes(formatSourceLine(source, text).trim()) });
+    }
+    if (newTexts.size === 0 && sources.every(({ isChanged }) => !isChanged)) continue;
+    // The parsers are slow to load.
+    const { compareWithSources } = await import('./compare-copies');
+    for (const [id, file] of compareWithSources(paths.root, sources, newTexts)) changedFiles.set(id, file);
+  }
+  return changedFiles;
+}
