@@ -17,6 +17,7 @@ import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../../core/rules/formats/rule-entry';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
 import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
+import { buildVersionChains } from '../../../core/entry/version-chains';
 
 export interface PassInput {
   readonly project: string;
@@ -42,7 +43,10 @@ function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: 
     if (kind === 'adoption') return { id: toAdoptionId(id, '', text.content, sha256Hex), timestamp };
     return { id, timestamp: toEntryTimestamp(text, now) };
   }
-  let supersedes = (chain.versions.findLast(({ isWithheld }) => !isWithheld) ?? chain.versions.at(-1))?.id ?? id;
+  // After a restore, a rule's draft may follow a version that was lost. Readers don't link that draft to the others.
+  const ruleChains = kind === 'rule' ? buildVersionChains(chain.versions) : undefined;
+  const linked = ruleChains?.get(chain.counting?.id ?? '') ?? chain.versions;
+  let supersedes = (linked.findLast(({ isWithheld }) => !isWithheld) ?? linked.at(-1))?.id ?? id;
   // Clones look a renamed entry up by this ID, and so does a later pass if the entry's text has been erased.
   if (ownId !== undefined && chains.find(ownId) === undefined) return { id: ownId, supersedes, timestamp };
   const deriveId = (): string =>
@@ -93,10 +97,10 @@ function createHoldFinder({ chains }: PassInput): (item: TipItem, chain: Chain |
       (candidate) => candidate?.counting !== undefined,
     )?.counting;
     const isReadable = ({ isWithheld, content: text }: LoggedVersion): boolean => !isWithheld && text === content;
+    // A text that has counted since, or that was never taken from readers, needs no second release.
+    const hasCounted = chain?.versions.some((version) => version.meta?.draft === undefined && isReadable(version));
     const sameText =
-      counting !== undefined && isReadable(counting)
-        ? undefined
-        : withheldTexts.get(hashContent(sha256, encodeJsonString(content)));
+      hasCounted === true ? undefined : withheldTexts.get(hashContent(sha256, encodeJsonString(content)));
     const withheldIds = [counting, sameText].flatMap((version) => (version?.isWithheld === true ? version.id : []));
     const held = { id, file, key: sha256Hex([...withheldIds, content].join('\n')).slice(0, 32) };
     if (withheldIds.length > 0) return { ...held, reason: 'withdrawn', message: 'It was retracted or hidden.' };
