@@ -10,7 +10,6 @@ import { importEntries, importSchema } from '../engine/propose-entries';
 import type { ControlAction } from '../server/http-routes';
 import { ADMIN_REQUESTS, type AdminContext, handleAdminRequest, type HubAdminRequest } from '../server/admin-requests';
 import { LOCAL_OPERATOR } from '../server/authenticator';
-import { mirrorRequestSchema, passReportSchema } from '../server/mirror-admin';
 import { createMirrorActions } from '../mirror/mirror-actions';
 import type { MirrorService } from '../mirror/mirror-service';
 import type { AccessChange } from '../state/commands';
@@ -78,9 +77,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     import: createAction(importSchema, async ({ entries }) => ({
       results: await importEntries(deps.openedEngine.engine, entries as readonly StampedEntry[]),
     })),
-    mirror_set: createAction(mirrorRequestSchema, (request) => deps.mirrorAdmin.set(request)),
     ...createMirrorActions(deps.mirrors),
-    mirror_report: createAction(passReportSchema, (report) => deps.mirrorAdmin.report(report).then(() => ({}))),
     token_rotate: () => deps.rotateAdminToken(),
     page_code: () => Promise.resolve(deps.createSignInCode()),
     peer_list: async () => ({ cluster: requireCluster().identity.cluster, peers: await requireCluster().members() }),

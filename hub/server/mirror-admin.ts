@@ -1,17 +1,19 @@
 /** Starts and ends the mirroring of a project, and records its passes. Only the hub's machine can call this. */
 import { randomBytes } from 'node:crypto';
-import * as z from 'zod';
-import { commitSchema, mirrorSourceSchema } from '../../core/protocol/mirror';
+import type { MirrorSource } from '../../core/protocol/mirror';
 import { isRepositoryClient } from '../../core/protocol/roles';
-import { projectSchema } from '../../core/protocol/schemas';
 import { executeCommand } from '../engine/log-engine';
 import { PASS_RECORD_INTERVAL_MS } from '../state/mirrors';
 import type { ClientRecord } from '../state/records';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
 
-export const mirrorRequestSchema = mirrorSourceSchema.extend({ project: projectSchema });
-export const passReportSchema = z.object({ project: projectSchema, ok: z.boolean(), commit: commitSchema.optional() });
+interface PassReport {
+  readonly project: string;
+  readonly ok: boolean;
+  /** The commit that is published in full. */
+  readonly commit?: string | undefined;
+}
 
 type PublisherKind = 'token' | 'link' | 'mirror';
 
@@ -22,7 +24,7 @@ export class MirrorAdmin {
    * Makes a new mirror the project's only publisher.
    * @throws HubError `unsupported_version` if a node is too old
    */
-  async set({ project, ...source }: z.infer<typeof mirrorRequestSchema>) {
+  async set({ project, ...source }: MirrorSource & { readonly project: string }) {
     const { engine, audit } = this.context;
     await engine.catchUp();
     const [previous, replaced] = [this.findRepositoryClient(project), this.findPublisherKind(project)];
@@ -60,7 +62,7 @@ export class MirrorAdmin {
   }
 
   /** Call this after every check of the repository. It writes only what changes the answer that clients get. */
-  async report({ project, ok, commit }: z.infer<typeof passReportSchema>): Promise<void> {
+  async report({ project, ok, commit }: PassReport): Promise<void> {
     const { engine } = this.context;
     const mirror = engine.clients.findMirror(project);
     if (mirror === undefined) return;

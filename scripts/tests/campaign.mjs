@@ -26,6 +26,7 @@ const STAGES = [
     jobs: [
       tests('promises', 'unit', 'integration/cli', 'integration/agents', 'compat'),
       tests('team', 'fault-injection/team'),
+      tests('mirror', 'fault-injection/mirror'),
       { name: 'current-git', run: () => testWithCurrentGit('current-git') },
       tests('failure-modes', 'fault-injection/failure-modes'),
       tests('simulation', 'fault-injection/simulation', 'integration/conformance/engine'),

@@ -140,6 +140,7 @@ export const CI = stages(
     ...folder('integration/cluster', 5),
     ...folder('integration/postgres', 4),
     ...folder('fault-injection/team'),
+    ...folder('fault-injection/mirror'),
     ...folder('compat', 5),
     ...folder('fault-injection/failure-modes'),
     ...folder('security'),

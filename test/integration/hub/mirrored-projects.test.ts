@@ -6,10 +6,10 @@ import { type HubSession, openSession, withSession } from '../../../core/client/
 import { ENTRY_TYPES, type PublishedEntry } from '../../../core/entry/entry';
 import { backupTarget, hubCommand, logEntries, published } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
-import { clearMirrored, reportPass, setMirrored } from '../../support/mirrored-project';
 import { removeTempDirs } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { rawSession } from '../../support/raw-session';
+import { newUpstream, type Upstream } from '../../support/upstream';
 
 describe('a mirrored project on the hub', () => {
   let hub: HubProcess;
@@ -18,6 +18,13 @@ describe('a mirrored project on the hub', () => {
     await hub.kill9();
     removeTempDirs();
   });
+
+  async function mirror(project: string): Promise<Upstream> {
+    const upstream = newUpstream(project);
+    succeeded(await hubCommand(hub.dataDir, 'mirror', `file://${upstream.dir}`, '--project', project, '--yes'));
+    return upstream;
+  }
+  const unmirror = async (project: string) => succeeded(await hubCommand(hub.dataDir, 'mirror', '--remove', project));
 
   async function connect(project: string) {
     const { token, clientId } = await registerClient(hub, project);
@@ -35,11 +42,13 @@ describe('a mirrored project on the hub', () => {
     };
   }
   const readMarks = (project: string) =>
-    logEntries(hub.dataDir).flatMap(({ origin, meta }) => (origin === project ? [meta?.draft] : []));
+    logEntries(hub.dataDir).flatMap(({ origin, client, meta }) =>
+      origin === project && client === 'tester@here' ? [meta?.draft] : [],
+    );
 
   it('marks every type and rules as drafts, keeps a branch name, and leaves adoption reports and other projects alone', async () => {
     const [shop, web] = [await connect('shop'), await connect('web')];
-    await setMirrored(hub, 'shop');
+    await mirror('shop');
     await shop.publish(
       ...ENTRY_TYPES.map((type) => ({ ...published(type), type })),
       { ...published('rule:tests'), type: 'convention' },
@@ -54,10 +63,10 @@ describe('a mirrored project on the hub', () => {
   it('reports the mark that a version was stored with, also for a duplicate and after the mirror is removed', async () => {
     const { publishMarks } = await connect('api');
     await publishMarks(published('before'));
-    await setMirrored(hub, 'api');
+    await mirror('api');
     assert.deepEqual(await publishMarks(published('before'), published('during')), [undefined, '']);
     assert.deepEqual(await publishMarks(published('during')), ['']);
-    await clearMirrored(hub, 'api');
+    await unmirror('api');
     await publishMarks(published('after'));
     assert.deepEqual(readMarks('api'), [undefined, '', undefined]);
   });
@@ -66,7 +75,7 @@ describe('a mirrored project on the hub', () => {
     const { publish, publishMarks } = await connect('docs');
     const promotion = (id: string, tool: string): PublishedEntry => ({ ...published(id), meta: { tool } });
     await publish(promotion('old', 'ctx-merge'));
-    await setMirrored(hub, 'docs');
+    await mirror('docs');
     const promotions = [promotion('old', 'ctx-merge'), promotion('a', 'ctx-merge'), promotion('b', 'ctx-accept')];
     assert.deepEqual(await publishMarks(...promotions), [undefined, 'id_conflict', 'id_conflict']);
     assert.match(JSON.stringify(await publish(promotion('a', 'ctx-merge'))), /docs is mirrored.*once it is merged/);
@@ -76,7 +85,11 @@ describe('a mirrored project on the hub', () => {
     const { stdout } = succeeded(await hubCommand(hub.dataDir, 'invite', '--repository', 'app', '--json'));
     const token = (JSON.parse(stdout) as { line: string }).line.split('/').at(-1) ?? '';
     await (await openSession({ address: hub.address, token })).close();
-    const { client_id } = (await setMirrored(hub, 'app')) as { client_id: string };
+    await mirror('app');
+    const { clients } = JSON.parse(succeeded(await hubCommand(hub.dataDir, 'client', 'list', '--json')).stdout) as {
+      clients: { client: string; client_id: string }[];
+    };
+    const { client_id = '' } = clients.findLast(({ client }) => client === 'repository@@app') ?? {};
     await assert.rejects(openSession({ address: hub.address, token }), { code: 'unauthenticated' });
     for (const args of [
       ['invite', '--repository', 'app'],
@@ -84,7 +97,7 @@ describe('a mirrored project on the hub', () => {
       ['remove', 'repository@@app'],
     ])
       assert.match((await hubCommand(hub.dataDir, ...args)).stderr, /app is mirrored.*ctx hub mirror --remove app/);
-    await clearMirrored(hub, 'app');
+    await unmirror('app');
     succeeded(await hubCommand(hub.dataDir, 'invite', '--repository', 'app'));
     const { stdout: audit } = succeeded(await hubCommand(hub.dataDir, 'audit', '--json'));
     assert.match(audit, /"mirror".*"app".*"unmirror".*"app"/s);
@@ -94,27 +107,28 @@ describe('a mirrored project on the hub', () => {
     const [own, reader, limited] = [await connect('pay'), await connect('news'), await connect('guest')];
     succeeded(await hubCommand(hub.dataDir, 'client', 'grant', limited.clientId, '--origins', 'news'));
     const listener = await rawSession(hub.address, own.token);
-    await setMirrored(hub, 'pay');
+    const upstream = await mirror('pay');
     assert.equal((await listener.closed).code, 1001);
     const readPay = async ({ readMirrors }: typeof own) =>
       (await readMirrors()).find(({ project }) => project === 'pay');
-    const commit = 'a'.repeat(40);
-    await reportPass(hub, 'pay', true, commit);
+    const commit = upstream.git('rev-parse', 'HEAD').trim();
     assert.deepEqual([(await readPay(own))?.commit, (await readPay(own))?.stale], [commit, false]);
-    await reportPass(hub, 'pay', false);
+    fs.renameSync(upstream.dir, `${upstream.dir}.gone`);
+    await hubCommand(hub.dataDir, 'mirror', '--now');
     assert.deepEqual([(await readPay(own))?.commit, (await readPay(reader))?.stale], [commit, true]);
     assert.equal(await readPay(limited), undefined);
-    await reportPass(hub, 'pay', true);
+    fs.renameSync(`${upstream.dir}.gone`, upstream.dir);
+    await hubCommand(hub.dataDir, 'mirror', '--now');
     assert.equal((await readPay(reader))?.stale, false);
   });
 
   it('restores which projects were mirrored after the backup, from the audit log alone', async () => {
     const [early, late] = [await connect('early'), await connect('late')];
-    await setMirrored(hub, 'early');
+    await mirror('early');
     const backup = backupTarget();
     succeeded(await hubCommand(hub.dataDir, 'backup', backup));
-    await clearMirrored(hub, 'early');
-    await setMirrored(hub, 'late');
+    await unmirror('early');
+    await mirror('late');
     await hub.stop();
     const { dataDir } = hub;
     const auditFile = path.join(backup, '..', 'audit.jsonl');

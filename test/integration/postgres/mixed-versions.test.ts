@@ -14,6 +14,7 @@ import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { unpackReleasedProgram } from '../../support/released';
 import { joinTeam, mergeBranch, readDecisions, startBranch, startProject } from '../../support/team';
+import { MirroredRepository } from '../../support/mirrored-repository';
 
 describe('hubs of mixed versions over PostgreSQL (not run where there is none: install the package postgresql)', () => {
   const started: HubProcess[] = [];
@@ -85,6 +86,29 @@ describe('hubs of mixed versions over PostgreSQL (not run where there is none: i
     mergeBranch(shop);
     await shop.print('sync');
     assert.deepEqual(await readDecisions(reader, 'shop'), ['current: Use trains.', 'obsolete: Use trucks.']);
+  });
+
+  it('mirrors once the last hub of 0.6.0 has stopped, marks drafts on every hub, and locks 0.6.0 out meanwhile', async () => {
+    const [urlFile, previousProgram] = [urlFileFor('mirrors'), unpackReleasedProgram('9576f88')];
+    const previous = await start(urlFile, previousProgram);
+    const [publisher, repository] = [await start(urlFile), await MirroredRepository.create('shop')];
+    assert.match((await repository.add(publisher)).stderr, /runs an older ctx/);
+    await previous.stop();
+    succeeded(await repository.add(publisher));
+    await assert.rejects(start(urlFile, previousProgram), /written by a newer hub/);
+
+    const other = await start(urlFile);
+    const laptop = await repository.connect(await joinTeam(other, 'ada', previousProgram), previousProgram);
+    const reader = await startProject(await joinTeam(other, 'bob'), 'web');
+    await laptop.print('add', 'decision', 'Rail', '-m', 'Use trains.', '--share');
+    assert.deepEqual(await readDecisions(reader, 'shop'), ['current: Use trucks.', 'draft: Use trains.']);
+    await repository.merge(publisher, laptop);
+    const isMerged = async () => (await readDecisions(reader, 'shop')).includes('current: Use trains.');
+    await until('the other hub has the merge', isMerged);
+    assert.match(await reader.print('projects'), /shop .* mirrored from main at \w{7}\n/);
+
+    succeeded(await hubCommand(other.dataDir, 'mirror', '--remove', 'shop', '--yes'));
+    await start(urlFile, previousProgram);
   });
 
   it('locks old hubs out of a database in which release a40b16b issued such a token', async () => {

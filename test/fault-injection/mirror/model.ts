@@ -1,0 +1,72 @@
+/** What readers must get. Drafts have no part in it, and it imports nothing from the product. */
+import { getKey, type Text, type Tree } from './texts';
+
+/** A version that the repository has published. It has no text if the branch had deleted the topic. */
+interface Published {
+  readonly text: Text | undefined;
+  readonly isErased: boolean;
+}
+
+const hasKey = ({ text }: Published, key: string): boolean => text !== undefined && getKey(text) === key;
+
+export class Model {
+  /** Each topic's versions, oldest first. */
+  private readonly histories: Map<string, readonly Published[]>;
+  /** The keys of the erased texts, including those of drafts. */
+  private readonly erasedKeys: Set<string>;
+
+  constructor(other?: Model) {
+    this.histories = new Map(other?.histories);
+    this.erasedKeys = new Set(other?.erasedKeys);
+  }
+
+  /** Lists the texts that count. */
+  listCounting(): readonly Text[] {
+    return [...this.histories.keys()].flatMap((topic) => this.findCounting(topic) ?? []);
+  }
+
+  /**
+   * @param allowedTopic a held topic that an operator has released
+   * @returns the texts that the pass must hold back
+   */
+  runPass(tip: Tree, allowedTopic?: string): readonly Text[] {
+    for (const { topic } of this.listCounting()) if (!tip.has(topic)) this.publish(topic, undefined);
+    const held = [...tip.values()].filter((text) => text.topic !== allowedTopic && this.isHeld(text));
+    for (const text of tip.values()) if (!held.includes(text)) this.publish(text.topic, text);
+    return held;
+  }
+
+  /** Records that a text is gone from the hub. @param hadCounted whether the repository's version is gone too */
+  erase(topic: string, key: string, hadCounted: boolean): void {
+    this.erasedKeys.add(key);
+    if (hadCounted) this.eraseVersions(topic, (version) => hasKey(version, key));
+  }
+
+  /** Records that an operator has erased every version of a topic. */
+  redact(topic: string): void {
+    this.eraseVersions(topic, () => true);
+  }
+
+  private getHistory(topic: string): readonly Published[] {
+    return this.histories.get(topic) ?? [];
+  }
+
+  private findCounting(topic: string): Text | undefined {
+    return this.getHistory(topic).findLast(({ isErased }) => !isErased)?.text;
+  }
+
+  private publish(topic: string, text: Text | undefined): void {
+    this.histories.set(topic, [...this.getHistory(topic), { text, isErased: false }]);
+  }
+
+  private eraseVersions(topic: string, isSelected: (version: Published) => boolean): void {
+    const erase = (version: Published): Published => (isSelected(version) ? { ...version, isErased: true } : version);
+    this.histories.set(topic, this.getHistory(topic).map(erase));
+  }
+
+  private isHeld(text: Text): boolean {
+    const [history, key] = [this.getHistory(text.topic), getKey(text)];
+    if (history.at(-1)?.isErased === true) return true;
+    return this.erasedKeys.has(key) && !history.some((version) => !version.isErased && hasKey(version, key));
+  }
+}
