@@ -14,6 +14,8 @@ services:
       - 9900:9900
     volumes:
       - hub:/data
+      # For mirrors over SSH: a folder with a deploy key and known_hosts, owned by the user with ID 1000.
+      # - ./ssh:/home/node/.ssh:ro
 
 volumes:
   hub:
