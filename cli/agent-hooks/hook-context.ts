@@ -1,12 +1,10 @@
 /** What every hook works with. */
 import type { ProgramIo } from '../../core/base/program-io';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { type ProjectEntry, queryEntries } from '../../core/client/query/load-entries';
-import type { EntryType } from '../../core/entry/entry';
-import { isLeftBehind } from '../../core/entry/share-notes';
-import { getStage } from '../../core/entry/stage';
 import type { HookInput } from './hook-input';
 import type { ConversationState } from './hook-state';
+import { Catalog } from '../../core/client/catalog/catalog';
+import { readProjectName } from '../../core/client/state/connection-file';
 
 export interface HookContext {
   readonly input: HookInput;
@@ -18,25 +16,7 @@ export interface HookContext {
   readonly warn: (error: unknown) => void;
 }
 
-/**
- * Loads the local entries that are current, not flagged, and not retired by a teammate. Agents may act on an entry after reading only its title, so
- * questionable entries are omitted.
- */
-export async function loadCurrentEntries(
-  { paths, io }: HookContext,
-  types: readonly EntryType[],
-  project: string,
-): Promise<ProjectEntry[]> {
-  const scope = {
-    types,
-    project,
-    env: io.env,
-    includesArchived: false,
-    needsLineNumbers: false,
-    onWarning: () => undefined,
-  };
-  const { localEntries } = await queryEntries(paths, scope, () => []);
-  return localEntries.filter(
-    (entry) => entry.flag === undefined && getStage(entry) === 'current' && !isLeftBehind(entry),
-  );
+/** @param reader the project whose cache is read */
+export async function openHookCatalog({ paths, io: { env }, warn }: HookContext, reader = paths): Promise<Catalog> {
+  return new Catalog({ paths, reader, env, project: await readProjectName(paths, env, warn), onWarning: warn });
 }

@@ -1,17 +1,11 @@
 /** The hooks that run when a session or a subagent starts. */
 import * as z from 'zod';
 import { formatSessionStart, formatSubagentStart, NEWS_TYPES } from '../../core/agent/session-start';
-import { readProjectCache } from '../../core/client/cache/project-cache';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
-import { readProjectName } from '../../core/client/state/connection-file';
-import { entryKey } from '../../core/entry/entry';
-import { selectSyncProgress } from '../../core/machine/cache-db/entry-cache';
-import { selectFlags } from '../../core/machine/cache-db/flag-queries';
-import { selectEntriesSince } from '../../core/machine/cache-db/queries';
 import { cursorSchema } from '../../core/protocol/schemas';
 import { syncBeforeRead } from '../common/sync-before-read';
-import { type HookContext, loadCurrentEntries } from './hook-context';
+import { type HookContext, openHookCatalog } from './hook-context';
 import {
   type ConversationState,
   getHookStateFile,
@@ -20,8 +14,8 @@ import {
   writeHookState,
 } from './hook-state';
 import { startTurn } from './stop-hook';
-import { CachedVersions } from '../../core/machine/cache-db/version-source';
-import { toReaderFields } from '../../core/review/lifecycle';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { isReliable } from '../../core/view/entry-view';
 
 /** The sync timeout. It is short because the agent's session is blocked until the hook exits. */
 const SYNC_TIMEOUT_MS = 400;
@@ -45,6 +39,11 @@ async function findRuleUpdates({ paths, io }: HookContext, readerPaths: ProjectP
   return countPendingUpdates(paths.root, readerPaths, io.env);
 }
 
+async function loadDecisions(catalog: Catalog) {
+  const { entries } = await catalog.list({ source: 'local', types: ['decision'] });
+  return { project: catalog.project, decisions: entries.filter(isReliable) };
+}
+
 /** @param isCompacted whether the session continues after compaction, in which case it gets the same entries again */
 async function describeSession(context: HookContext, isCompacted: boolean): Promise<string> {
   const { paths, io, warn } = context;
@@ -55,31 +54,17 @@ async function describeSession(context: HookContext, isCompacted: boolean): Prom
   const elapsedMs = now.getTime() - Date.parse(lastSession?.at ?? '');
   const isRepeat = isCompacted || (elapsedMs >= 0 && elapsedMs < CONCURRENT_WINDOW_MS);
   const startCursor = (isRepeat ? lastSession?.from : lastSession?.to) ?? undefined;
-  const project = await readProjectName(paths, io.env, warn);
   const readerPaths = await syncBeforeRead(paths, io, SYNC_TIMEOUT_MS);
-  const cacheResult = await readProjectCache(readerPaths, io.env, warn, (sql, view) => {
-    const newsView = { ...view, types: view.types.filter((type) => NEWS_TYPES.includes(type)) };
-    const { lifecycles } = new CachedVersions(sql);
-    const flags = selectFlags(sql);
-    const entries = selectEntriesSince(sql, newsView, startCursor, MAX_NEWS_CANDIDATES).entries.flatMap((entry) => {
-      const lifecycle = lifecycles.find(entry);
-      if (lifecycle === undefined || flags[entryKey(entry)] !== undefined) return [];
-      // A draft edit isn't news, but the text that counts may be.
-      const isOldText = lifecycle.shown.id !== entry.id && lifecycle.shown.sequence <= (startCursor?.sequence ?? 0);
-      return isOldText ? [] : { ...entry, ...toReaderFields(lifecycle) };
-    });
-    return { entries, head: selectSyncProgress(sql)?.cursor };
-  });
-  const endCursor = cacheResult?.head;
+  const catalog = await openHookCatalog(context, readerPaths);
+  const { entries: newEntries, head: endCursor } = await catalog.listNews(startCursor, NEWS_TYPES, MAX_NEWS_CANDIDATES);
   if (endCursor !== undefined && !isCompacted)
     await writeHookState(stateFile, { from: startCursor ?? null, to: endCursor, at: now.toISOString() }, io.env).catch(
       warn,
     );
   return formatSessionStart({
-    project,
-    decisions: await loadCurrentEntries(context, ['decision'], project),
+    ...(await loadDecisions(catalog)),
     ruleUpdates: await findRuleUpdates(context, readerPaths),
-    receivedEntries: cacheResult?.entries ?? [],
+    receivedEntries: newEntries.filter(({ flag }) => flag === undefined),
     nowMs: now.getTime(),
     isFirst: startCursor === undefined,
   });
@@ -100,6 +85,5 @@ export async function runSessionHook(context: HookContext): Promise<string> {
 }
 
 export async function runSubagentHook(context: HookContext): Promise<string> {
-  const project = await readProjectName(context.paths, context.io.env, context.warn);
-  return formatSubagentStart({ project, decisions: await loadCurrentEntries(context, ['decision'], project) });
+  return formatSubagentStart(await loadDecisions(await openHookCatalog(context)));
 }

@@ -3,9 +3,7 @@ import path from 'node:path';
 import { Option, type Command } from 'commander';
 import { type ChangeResult, type NewEntry, requireAddedEntry } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import type { EntryReference } from '../../core/review/references';
-import { findSimilarEntries } from '../../core/client/query/entry-search';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
+import type { EntryReference } from '../../core/lifecycle/references';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
@@ -28,6 +26,8 @@ import { openCurrentCheckout, requireReference } from './own-item';
 import { reportHeld, reportShares, shareOutcomeToJson } from './share-report';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { SUMMARIES } from './summaries';
+import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
+import type { EntryView } from '../../core/view/entry-view';
 
 /**
  * Shares the new entry, and the retirement of those that it replaces. A failure is only a warning, because the entry is
@@ -60,14 +60,13 @@ async function shareNewEntry(id: string, checkout: Checkout, options: AddFlags, 
 async function findSimilar(
   { id, entry: { title, content } }: AddedEntry,
   replacedEntries: readonly EntryReference[],
-  { paths, project }: Checkout,
-  { env }: ProgramIo,
-): Promise<readonly ProjectEntry[]> {
-  const similarEntries = await findSimilarEntries(paths, { id, title, content }, { project, env });
+  { catalog }: Checkout,
+): Promise<readonly EntryView[]> {
+  const similarEntries = await findSimilarEntries(catalog, { id, title, content });
   return similarEntries.filter((similarEntry) => !replacedEntries.some((replaced) => replaced.id === similarEntry.id));
 }
 
-function formatSimilarEntries(similarEntries: readonly ProjectEntry[]): string {
+function formatSimilarEntries(similarEntries: readonly EntryView[]): string {
   if (similarEntries.length === 0) return '';
   const lines = similarEntries.map(
     ({ id, name = id, title, origin = 'this project' }) => `  ${name}  ${origin}  ${toSingleLine(title)}\n`,
@@ -124,7 +123,7 @@ async function runAdd(type: EntryType, titleArgument: string | undefined, option
   const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
   printText(`${isAdded ? `Added ${type} to ${location}` : `Already in ${location}`}: ${title} (${id})\n`);
   await warnIfIgnored(paths, [file], io);
-  const similarEntries = isAdded ? await findSimilar(addedEntry, replaces, checkout, io) : [];
+  const similarEntries = isAdded ? await findSimilar(addedEntry, replaces, checkout) : [];
   printText(formatSimilarEntries(similarEntries));
   const shouldShare = options.share ?? (prompter !== undefined && (await askToShare(id, paths, io, prompter)));
   const shareResult = shouldShare ? await shareNewEntry(id, checkout, options, io) : undefined;

@@ -9,24 +9,21 @@ import {
   rankLocalEntries,
   rankSharedEntries,
 } from '../../core/agent/context-packet';
-import { searchEntries } from '../../core/client/query/entry-search';
-import { loadEntries, type ProjectEntry, queryEntries, type EntryScope } from '../../core/client/query/load-entries';
 import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../core/git/diff';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { isActiveEntry } from '../../core/client/query/review';
-import { loadRuleEntries, withoutRuleCopies } from '../../core/client/query/rule-entries';
-import { addRuleShareFields } from '../../core/client/query/share-fields';
 import { removeQuestions } from '../../core/markdown/metadata-fields';
-import { ENTRY_TYPES, utf8Length } from '../../core/entry/entry';
+import { utf8Length } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { parseStrictQuery, type Query, extractTopic } from '../../core/search/search';
 import { searchWithNewerVersions } from '../../core/search/newer-versions';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
-import { printResult, type JsonFlag, createNoticePrinter, sanitizeLine } from '../common/output';
+import { printResult, type JsonFlag, sanitizeLine } from '../common/output';
 import { type CommandContext, requireCurrentProject } from './command-context';
-import { resolveProjectName } from './entry-lookup';
-import { getStage, pickLifecycleFields, toReleasedText } from '../../core/entry/stage';
+import { getStage } from '../../core/entry/stage';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { toReleasedText, pickLifecycleFields } from '../../core/view/entry-json';
+import type { EntryView } from '../../core/view/entry-view';
+import { openCatalog } from '../common/open-catalog';
 
 export interface PacketOptions extends JsonFlag {
   readonly budget: string;
@@ -36,7 +33,7 @@ export interface PacketOptions extends JsonFlag {
   readonly diff?: string | true;
 }
 
-const toPacketEntry = (entry: ProjectEntry): PacketEntry => ({
+const toPacketEntry = (entry: EntryView): PacketEntry => ({
   ...entry,
   content: removeQuestions(entry.content),
   proposed: entry.proposed && { ...entry.proposed, content: removeQuestions(entry.proposed.content) },
@@ -81,24 +78,20 @@ function packetToJson({
 }
 
 /** Includes an entry that a teammate has made current again. */
-const isActiveForTeam = (entry: ProjectEntry): boolean =>
-  isActiveEntry(entry) || (entry.share_state === 'behind' && entry.newer_version?.standing === 'holds');
+const isActiveForTeam = (entry: EntryView): boolean =>
+  getStage(entry) !== 'obsolete' || (entry.share_state === 'behind' && entry.newer_version?.standing === 'holds');
 
 type EntrySelection = Pick<PacketRequest, 'local' | 'matchingCount' | 'shared' | 'isForTask'>;
 
 /** Selects the newest entries of every type. Used when no task was specified. */
-async function selectNewestEntries(
-  paths: ProjectPaths,
-  scope: EntryScope,
-  includeHub: boolean,
-): Promise<EntrySelection> {
-  const activeEntries = (await loadEntries(paths, scope)).filter(isActiveForTeam);
+async function selectNewestEntries(catalog: Catalog, includeHub: boolean): Promise<EntrySelection> {
+  // Skip the archive. It never holds any of the newest 1,000 entries, so an archived entry can supersede only other
+  // archived entries.
+  const { entries } = await (includeHub ? catalog.list({}, 'in effect') : catalog.list({ source: 'local' }));
+  const activeEntries = entries.filter((entry) => entry.rule === undefined && isActiveForTeam(entry));
   const localEntries = activeEntries.filter(({ source }) => source === 'local').map(toPacketEntry);
   if (!includeHub) return { local: rankLocalEntries(localEntries), shared: undefined, isForTask: false };
-  const hubEntries = activeEntries.filter(({ source }) => source === 'hub');
-  const sharedEntries = withoutRuleCopies(hubEntries, await loadRuleEntries(paths.root, scope.project)).map(
-    toPacketEntry,
-  );
+  const sharedEntries = activeEntries.filter(({ source }) => source === 'hub').map(toPacketEntry);
   return {
     local: rankLocalEntries(localEntries),
     shared: rankSharedEntries(sharedEntries, localEntries, Date.now()),
@@ -112,34 +105,22 @@ const MAX_SHARED_CANDIDATES = 100;
 /** The number of best local matches, and of best rule matches, that no shared entry can crowd out. */
 const MAX_GUARANTEED_MATCHES = 5;
 
-async function selectRelevantEntries(paths: ProjectPaths, scope: EntryScope, query: Query): Promise<EntrySelection> {
-  const localEntries = (await queryEntries(paths, scope, () => [])).localEntries.filter(isActiveForTeam);
-  const rules = await loadRuleEntries(paths.root, scope.project);
-  const findMatches = (entries: readonly ProjectEntry[]) =>
-    searchWithNewerVersions(query, entries).map(({ entry }) => entry);
+async function selectRelevantEntries(catalog: Catalog, query: Query): Promise<EntrySelection> {
+  const { entries } = await catalog.list({}, 'in effect');
+  const localEntries = entries.filter(
+    (entry) => entry.source === 'local' && entry.rule === undefined && isActiveForTeam(entry),
+  );
+  const findMatches = (candidates: readonly EntryView[]) =>
+    searchWithNewerVersions(query, candidates).map(({ entry }) => entry);
   const localMatches = findMatches(localEntries);
-  const ruleMatches = findMatches(await addRuleShareFields(rules.entries, paths, scope));
+  const ruleMatches = findMatches(entries.filter(({ rule }) => rule !== undefined));
   const guaranteedMatches = [
     ...localMatches.slice(0, MAX_GUARANTEED_MATCHES),
     ...ruleMatches.slice(0, MAX_GUARANTEED_MATCHES),
   ];
   const matches = new Set([...guaranteedMatches, ...localMatches, ...ruleMatches]);
   const otherEntries = localEntries.filter((entry) => !matches.has(entry)).map(toPacketEntry);
-  const adjustEntries = (entries: readonly ProjectEntry[]) =>
-    withoutRuleCopies(
-      entries.filter(({ source }) => source === 'hub'),
-      rules,
-    );
-  const searchScope = {
-    ...scope,
-    includesArchived: true,
-    // The project's entries that no file has get their share state only along with the local ones.
-    includesLocal: true,
-    onWarning: () => undefined,
-    includesReceived: true,
-    adjustCandidates: adjustEntries,
-  };
-  const hits = await searchEntries(paths, query, searchScope, { limit: MAX_SHARED_CANDIDATES });
+  const hits = await catalog.search(query, { source: 'hub', limit: MAX_SHARED_CANDIDATES }, { rules: 'in effect' });
   const sharedPacketEntries = hits.map(({ entry, score }) => ({ entry: toPacketEntry(entry), score }));
   const localPacketEntries = [...[...matches].map(toPacketEntry), ...rankLocalEntries(otherEntries)];
   return {
@@ -174,24 +155,14 @@ export async function printAgentPacket(options: PacketOptions, context: CommandC
     throw new HubError('usage', `--budget must be a whole number of tokens, at least ${MIN_BUDGET_TOKENS}.`);
   const query = await buildQuery(options, io);
   const paths = requireCurrentProject(context);
-  const project = await resolveProjectName(paths, context);
   const includeHub = options.includeHub === true || options.diff !== undefined;
   const readerPaths = includeHub || query !== undefined ? await syncBeforeRead(paths, io) : paths;
   if (options.includeHub === true) await warnIfNeverConnected(paths, io);
-  // Skip the archive. It never holds any of the newest 1,000 entries, so an archived entry can supersede only other
-  // archived entries.
-  const scope = {
-    types: ENTRY_TYPES,
-    project,
-    includesArchived: false,
-    includesUnfiled: true,
-    reader: readerPaths,
-    env: io.env,
-    onWarning: createNoticePrinter(io),
-  };
+  const catalog = await openCatalog(paths, io, { reader: readerPaths });
+  const { project } = catalog;
   const selection = await (query === undefined
-    ? selectNewestEntries(paths, scope, includeHub)
-    : selectRelevantEntries(paths, scope, query));
+    ? selectNewestEntries(catalog, includeHub)
+    : selectRelevantEntries(catalog, query));
   const packet = buildAgentPacket({ project, ...selection, budgetBytes: budgetTokens * BYTES_PER_TOKEN });
   printResult(options, io, 'agent_packet', { project, budget: budgetTokens, ...packetToJson(packet) }, packet.text);
 }

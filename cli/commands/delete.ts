@@ -4,7 +4,6 @@ import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import type { ProjectItem } from '../../core/client/share-states/project-item';
-import { toShareFields } from '../../core/client/query/share-fields';
 import { getShareNote } from '../../core/entry/share-notes';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import { getEntryKind } from '../../core/entry/entry-kind';
@@ -31,7 +30,8 @@ async function confirmLoss(item: ProjectItem, prompter: Prompter | undefined): P
 
 /** Retiring applies to the newest version, which the user may not have seen. */
 function warnAboutNewerVersion(item: ProjectItem, io: ProgramIo): void {
-  const { summary } = getShareNote({ type: item.type, ...toShareFields(item) }) ?? {};
+  const { summary } =
+    getShareNote({ type: item.type, share_state: item.state, newer_version: item.newerVersion }) ?? {};
   if (summary !== undefined)
     createNoticePrinter(io)(`${summary}. Your file doesn't have it, but retiring the entry retires that version too.`);
 }

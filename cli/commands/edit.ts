@@ -7,7 +7,6 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { isQueuedFromElsewhere, type ProjectItem } from '../../core/client/share-states/project-item';
 import type { ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { formatRetractionAdvice } from '../../core/client/outbox/entry-versions';
 import { requireConnection } from '../../core/client/state/connection-file';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import type { Prompter } from '../../core/machine/terminal/prompter';
@@ -27,6 +26,7 @@ import { openCurrentCheckout, requireOwnId } from './own-item';
 import { reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
 import { SUMMARIES } from './summaries';
 import { readRegularFile } from '../../core/machine/files/regular-file';
+import { formatRetractionAdvice } from '../../core/entry/shared-versions';
 
 interface EditFlags extends InputFlags {
   readonly share?: boolean;

@@ -2,24 +2,25 @@
 import { DAY_MS } from '../../core/base/units';
 import { groupBy } from '../../core/base/group-by';
 import { defuseForHost, quoteForHost } from '../../core/ci/host-markdown';
-import { describeFlagAnswer } from '../../core/client/feed/flag-answer';
-import type { FeedItem, FeedPage } from '../../core/client/feed/load-feed';
+import { describeFlagAnswer } from '../../core/client/catalog/flag-answer';
+import type { UserFeed } from '../../core/client/catalog/user-feed';
 import { CLOCK_SKEW_LABEL } from '../../core/entry/clock-skew';
-import { getTitle } from '../../core/entry/entry';
 import { getKindInfo, getPreviewText } from '../../core/entry/entry-kind';
 import { listLabels as listStageLabels } from '../../core/entry/entry-warnings';
 import { getStage } from '../../core/entry/stage';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import type { Backlog } from '../../core/machine/cache-db/feed-queries';
-import type { FlagAnswer } from '../../core/machine/cache-db/flag-queries';
+import type { Backlog, FlagAnswer } from '../../core/client/catalog/catalog';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { WEEKDAYS } from '../common/parse-since';
 import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../common/terminal-style';
+import { type FeedReader, isChangedRule } from '../../core/entry/read-mark';
+import type { ReceivedView } from '../../core/view/entry-view';
+import { FIELD_NAMES } from '../../core/markdown/field-table';
 
 /** Leaves out the retirement of an entry whose replacement is in the list, because one row tells both. */
-export function foldReplacedItems(items: readonly FeedItem[]): readonly FeedItem[] {
-  const replacedSequences = new Set(items.flatMap(({ replaces }) => replaces));
+export function foldReplacedItems(items: readonly ReceivedView[]): readonly ReceivedView[] {
+  const replacedSequences = new Set(items.flatMap(({ predecessors }) => predecessors.map(({ sequence }) => sequence)));
   return items.filter((item) => getStage(item) !== 'obsolete' || !replacedSequences.has(item.sequence));
 }
 
@@ -30,18 +31,18 @@ function formatDay(time: string, now: Date): string {
   return ['Today', 'Yesterday'][daysAgo] ?? (daysAgo < 7 ? (WEEKDAYS[date.getDay()] ?? day) : day);
 }
 
-function listChangeLabels(item: FeedItem): string[] {
-  const { type, supersedes, merged, needsUpdate } = item;
+function listChangeLabels(item: ReceivedView, reader: FeedReader): string[] {
+  const { type, supersedes, merged } = item;
   if (type === 'task' && getStage(item) === 'obsolete') return ['closed'];
   const stageLabels = listStageLabels(item, getStageNotes(item));
   if (merged === true) return ['merged', ...stageLabels];
-  return stageLabels.length > 0 || supersedes === undefined || needsUpdate ? stageLabels : ['updated'];
+  return stageLabels.length > 0 || supersedes === undefined || isChangedRule(item, reader) ? stageLabels : ['updated'];
 }
 
-function listLabels(item: FeedItem): string[] {
+function listLabels(item: ReceivedView, reader: FeedReader): string[] {
   const { flag, clock_skew_ms } = item;
   return [
-    ...listChangeLabels(item),
+    ...listChangeLabels(item, reader),
     ...(flag === undefined ? [] : [flag.kind]),
     ...(clock_skew_ms === undefined ? [] : [CLOCK_SKEW_LABEL]),
   ];
@@ -49,12 +50,11 @@ function listLabels(item: FeedItem): string[] {
 
 const MAX_REPLACED_NUMBERS = 3;
 
-const getNumber = ({ number, sequence }: FeedItem): number => number ?? sequence;
-
-function formatNote({ needsUpdate, replacedNumbers, successor }: FeedItem): string {
-  if (needsUpdate) return ' (run "ctx rules update")';
+function formatNote(item: ReceivedView, reader: FeedReader): string {
+  const { predecessors, successor } = item;
+  if (isChangedRule(item, reader)) return ' (run "ctx rules update")';
   if (successor?.number !== undefined) return ` (replaced by #${successor.number})`;
-  const numbers = replacedNumbers.slice(0, MAX_REPLACED_NUMBERS).map((number) => `#${number}`);
+  const numbers = predecessors.slice(0, MAX_REPLACED_NUMBERS).map(({ number }) => `#${number}`);
   return numbers.length === 0 ? '' : ` (replaces ${numbers.join(', ')})`;
 }
 
@@ -67,26 +67,31 @@ export const formatImports = (imports: readonly Backlog[]): string =>
 export const formatAnswers = (answers: readonly FlagAnswer[]): string =>
   answers
     .map((answer) => {
-      const { sequence, origin, content } = answer.entry;
-      return `  #${sequence}  ${origin}  ${toPlainTitle(getTitle(content))}\n    ${describeFlagAnswer(answer)}\n`;
+      const { number, origin, title } = answer.entry;
+      return `  #${number}  ${origin}  ${toPlainTitle(title)}\n    ${describeFlagAnswer(answer)}\n`;
     })
     .join('');
 
 const MIN_TITLE_WIDTH = 16;
 
 /** The number, kind and project come before the title, so that a title can't spoof them. */
-export function formatFeedRows(items: readonly FeedItem[], now: Date, style: TerminalStyle): string {
-  const getWidth = (getText: (item: FeedItem) => string): number =>
+export function formatFeedRows(
+  items: readonly ReceivedView[],
+  reader: FeedReader,
+  now: Date,
+  style: TerminalStyle,
+): string {
+  const getWidth = (getText: (item: ReceivedView) => string): number =>
     items.reduce((width, item) => Math.max(width, getText(item).length), 0);
-  const numberWidth = getWidth((item) => `#${getNumber(item)}`);
+  const numberWidth = getWidth((item) => `#${item.number}`);
   const [kindWidth, originWidth] = [getWidth(({ kind }) => kind), getWidth(({ origin }) => origin)];
-  const formatItem = (item: FeedItem): string => {
-    const number = `  ${`#${getNumber(item)}`.padEnd(numberWidth)}  `;
+  const formatItem = (item: ReceivedView): string => {
+    const number = `  ${`#${item.number}`.padEnd(numberWidth)}  `;
     const [kind, origin] = [`${item.kind.padEnd(kindWidth)}  `, `${item.origin.padEnd(originWidth)}  `];
-    const labels = listLabels(item)
+    const labels = listLabels(item, reader)
       .map((label) => `[${label}] `)
       .join('');
-    const note = formatNote(item);
+    const note = formatNote(item, reader);
     const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(number + kind + origin + labels + note));
     const title = fitToWidth(toPlainTitle(item.title), titleWidth);
     return formatRow(
@@ -94,7 +99,7 @@ export function formatFeedRows(items: readonly FeedItem[], now: Date, style: Ter
       style,
     );
   };
-  const days = [...groupBy(items, ({ receivedAt }) => formatDay(receivedAt, now))];
+  const days = [...groupBy(items, ({ received_at }) => formatDay(received_at, now))];
   return days.map(([day, dayItems]) => formatRow([[day, 'bold']], style) + dayItems.map(formatItem).join('')).join('');
 }
 
@@ -102,11 +107,10 @@ export function formatFeedRows(items: readonly FeedItem[], now: Date, style: Ter
 const quoteForChat = (text: string): string => defuseForHost(quoteForHost(text)).replaceAll('<', '<\u200B');
 
 const MAX_SENTENCE_LENGTH = 200;
-const METADATA_LINE =
-  /^\*\*(?:Status|Replaces|Source|Questions|About|Confirmed|Not confirmed|Copied from)\*\*:|^(?:#|<!--|\||---)/i;
+const METADATA_LINE = new RegExp(String.raw`^\*\*(?:${FIELD_NAMES.join('|')})\*\*:|^(?:#|<!--|\||---)`, 'i');
 
 /** Returns the first sentence of an entry's prose. */
-function getFirstSentence({ kind, content }: FeedItem): string {
+function getFirstSentence({ kind, content }: ReceivedView): string {
   const [, ...lines] = getPreviewText(kind, content)
     .slice(0, 50 * MAX_SENTENCE_LENGTH)
     .split('\n');
@@ -120,17 +124,17 @@ function getFirstSentence({ kind, content }: FeedItem): string {
 
 /** Formats a digest, in which other people's text can't become a link, a mention or markup. */
 export function formatFeedDigest(
-  { items, imports, hasMore }: Pick<FeedPage, 'items' | 'imports' | 'hasMore'>,
+  { entries: items, imports, hasMore, reader }: Pick<UserFeed, 'entries' | 'imports' | 'hasMore' | 'reader'>,
   since: Date | undefined,
 ): string {
-  const formatItem = (item: FeedItem): string => {
-    const labels = listLabels(item)
+  const formatItem = (item: ReceivedView): string => {
+    const labels = listLabels(item, reader)
       .map((label) => ` (${label})`)
       .join('');
     const details = [
       quoteForChat(toPlainTitle(item.title)),
       ...listCredits(item).map(quoteForChat),
-      `\`ctx show ${getNumber(item)}\``,
+      `\`ctx show ${item.number}\``,
     ];
     const sentence = getFirstSentence(item);
     const summary = sentence === '' ? '' : `  ${quoteForChat(sentence)}\n`;

@@ -2,34 +2,31 @@
 import { type Command, Option } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import { loadReadMark } from '../../core/client/cache/read-marks';
-import { type FeedItem, type FeedPage, loadFeed, markAsRead, markReadUpTo } from '../../core/client/feed/load-feed';
+import { type UserFeed, markAsRead, markReadUpTo, loadUserFeed } from '../../core/client/catalog/user-feed';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import {
   describeMissingConnection,
   requireReadableProject,
   resolveReaderProject,
-} from '../../core/client/query/reader-project';
-import { getTitle } from '../../core/entry/entry';
+} from '../../core/client/setup/reader-project';
 import { ENTRY_KINDS } from '../../core/entry/entry-kind';
 import { formatLocalDay } from '../../core/markdown/draft';
 import type { ProgramIo } from '../../core/base/program-io';
-import {
-  addFilterOptions,
-  type EntryFilter,
-  type FilterOptions,
-  parseFilter,
-  parseKindArgument,
-} from '../common/entry-options';
+import { addFilterOptions, type FilterOptions, parseKindArgument, parseEntryQuery } from '../common/entry-options';
 import { describeEmptyFilter } from '../common/entry-output';
-import { formatOpenFlags, toFlagJson } from '../common/flag-report';
+import { formatOpenFlags } from '../common/flag-report';
 import { addCommand, createNoticePrinter, formatJsonOutput, type JsonFlag } from '../common/output';
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatRow, getTerminalStyle, TERMINAL_ROWS } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { foldReplacedItems, formatAnswers, formatFeedDigest, formatFeedRows, formatImports } from './feed-text';
 import { SUMMARIES } from './summaries';
-import { pickLifecycleFields, toReleasedText } from '../../core/entry/stage';
 import { formatTimeAgo } from '../../core/entry/stage-notes';
+import { isChangedRule } from '../../core/entry/read-mark';
+import { toReleasedText, toFeedJson, toFlagJson } from '../../core/view/entry-json';
+import type { EntryQuery } from '../../core/view/entry-query';
+import type { ReceivedView } from '../../core/view/entry-view';
+import { openCatalog } from '../common/open-catalog';
 
 interface FeedOptions extends JsonFlag, FilterOptions {
   readonly markdown?: boolean;
@@ -41,34 +38,22 @@ const LATEST_ROWS = 5;
 /** Longer than for a search, because a partial feed would look complete. */
 const SYNC_TIMEOUT_MS = 3_000;
 
-function toItemJson(item: FeedItem): object {
-  const { id, type, kind, origin, client, sequence, supersedes, replaces, flag } = item;
-  const state = {
-    received_at: item.receivedAt,
-    clock_skew_ms: item.clock_skew_ms,
-    unread: item.isUnread,
-    needs_update: item.needsUpdate,
-  };
-  const version = { id, type, kind, origin, client, sequence, ...toReleasedText(item), supersedes, replaces, flag };
-  return { ...version, ...state, ...pickLifecycleFields(item) };
-}
-
-const toImportJson = ({ origin, client, receivedAt, sequences }: FeedPage['imports'][number]): object => ({
+const toImportJson = ({ origin, client, received_at, sequences }: UserFeed['imports'][number]): object => ({
   origin,
   client,
   count: sequences.length,
-  received_at: receivedAt,
+  received_at,
 });
 
-function toAnswerJson({ entry, flag, answer, client, at }: FeedPage['answers'][number]): object {
-  const { id, type, origin, sequence, content } = entry;
-  return { id, type, origin, sequence, title: getTitle(content), flag, answer, client, at };
+function toAnswerJson({ entry, flag, answer, client, at }: UserFeed['answers'][number]): object {
+  const { id, type, origin, sequence } = entry;
+  return { id, type, origin, sequence, title: toReleasedText(entry).title, flag, answer, client, at };
 }
 
-const isEmpty = ({ items, imports, answers }: FeedPage): boolean =>
+const isEmpty = ({ entries: items, imports, answers }: UserFeed): boolean =>
   items.length + imports.length + answers.length === 0;
 
-function formatHeading(page: FeedPage, { since, project, kind }: EntryFilter, now: Date): string {
+function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, now: Date): string {
   const { lookedAt } = page;
   if (since !== undefined) return `${isEmpty(page) ? 'Nothing new since' : 'Since'} ${formatLocalDay(since)}`;
   const isFiltered = (project ?? kind) !== undefined;
@@ -79,14 +64,14 @@ function formatHeading(page: FeedPage, { since, project, kind }: EntryFilter, no
 }
 
 /** @param latestItems entries that were already read, to show in place of unread ones */
-function printFeed(page: FeedPage, latestItems: readonly FeedItem[], filter: EntryFilter, io: ProgramIo): void {
-  const { items, imports, answers, flags, reader, hasMore } = page;
+function printFeed(page: UserFeed, latestItems: readonly ReceivedView[], filter: EntryQuery, io: ProgramIo): void {
+  const { entries: items, imports, answers, flags, reader, hasMore } = page;
   const [now, style] = [new Date(), getTerminalStyle(io)];
   const shownItems = foldReplacedItems(items.length > 0 ? items : latestItems);
   const flagLines = formatOpenFlags(flags, reader.project).map((line) => `${line}\n`);
   const sections = [
     `${formatHeading(page, filter, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
-    formatFeedRows(shownItems, now, style) + formatImports(imports),
+    formatFeedRows(shownItems, reader, now, style) + formatImports(imports),
     answers.length === 0 ? '' : formatRow([['Answers to your flags', 'bold']], style) + formatAnswers(answers),
     flags.length === 0 ? '' : formatRow([['Flags on your entries', 'bold']], style) + flagLines.join(''),
   ];
@@ -97,19 +82,19 @@ function printFeed(page: FeedPage, latestItems: readonly FeedItem[], filter: Ent
       io.stderr(`${describeEmptyFilter(filter)}\n`);
     return;
   }
-  if (io.stdoutIsTty) io.stderr(`\nTo read an entry: ctx show ${firstItem.number ?? firstItem.sequence}\n`);
+  if (io.stdoutIsTty) io.stderr(`\nTo read an entry: ctx show ${firstItem.number}\n`);
   const canContinue = io.stdoutIsTty && filter.since === undefined;
   if (hasMore)
     io.stderr(`There are more. ${canContinue ? 'Run this command again, or raise' : 'Raise'} --limit to see them.\n`);
 }
 
 /** A filtered or partial feed marks only the entries that it has shown. */
-function markShownItems(page: FeedPage, { since, project, kind }: EntryFilter, reader: ProjectPaths, io: ProgramIo) {
+function markShownItems(page: UserFeed, { since, project, kind }: EntryQuery, reader: ProjectPaths, io: ProgramIo) {
   const isComplete = !page.hasMore && (since ?? project ?? kind) === undefined;
-  return isComplete ? markReadUpTo(reader, io.env, page.lastSequence) : markAsRead(reader, io.env, page.items);
+  return isComplete ? markReadUpTo(reader, io.env, page.lastSequence) : markAsRead(reader, io.env, page.entries);
 }
 
-async function runFeed(filter: EntryFilter, options: FeedOptions, { io }: CommandContext): Promise<void> {
+async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: CommandContext): Promise<void> {
   const { env } = io;
   const paths = await requireReadableProject(io.cwd, env);
   const reader = await resolveReaderProject(paths, env);
@@ -121,21 +106,21 @@ async function runFeed(filter: EntryFilter, options: FeedOptions, { io }: Comman
   const isForPerson = io.stdoutIsTty && options.json !== true && options.markdown !== true;
   const query = {
     ...filter,
-    sinceMs: filter.since?.getTime(),
     limit: filter.limit ?? (isForPerson ? TERMINAL_ROWS : PIPED_ROWS),
     // A script that asks for unread entries gets only those.
-    reportsBacklog: filter.since !== undefined || options.json !== true,
-  };
-  const page = await loadFeed(paths, env, query, reader);
+    backlog: filter.since !== undefined || options.json !== true ? 'fold' : 'skip',
+  } as const;
+  const catalog = await openCatalog(paths, io, { reader });
+  const page = await loadUserFeed(catalog, query);
   if (page === undefined)
     throw new HubError('unreachable', 'There is no feed yet, because nothing was received.', {
       advice: 'Run "ctx sync".',
     });
-  const { items, imports, answers, hasMore, flags } = page;
+  const { entries: items, imports, answers, hasMore, flags } = page;
   if (options.json === true) {
     io.stdout(
       formatJsonOutput('feed', {
-        entries: items.map(toItemJson),
+        entries: items.map((entry) => toFeedJson(entry, page.isUnread(entry), isChangedRule(entry, page.reader))),
         more: hasMore,
         flags: flags.map(toFlagJson),
         imports: imports.map(toImportJson),
@@ -143,18 +128,12 @@ async function runFeed(filter: EntryFilter, options: FeedOptions, { io }: Comman
       }),
     );
   } else if (options.markdown !== true) {
-    const latestQuery = {
-      ...query,
-      sinceMs: 0,
-      limit: filter.limit ?? LATEST_ROWS,
-      includesBacklog: true,
-      reportsBacklog: false,
-    };
+    const latestQuery = { ...query, since: new Date(0), limit: filter.limit ?? LATEST_ROWS, backlog: 'list' } as const;
     const latestPage =
-      isEmpty(page) && filter.since === undefined ? await loadFeed(paths, env, latestQuery, reader) : undefined;
-    printFeed(page, latestPage?.items ?? [], filter, io);
+      isEmpty(page) && filter.since === undefined ? await loadUserFeed(catalog, latestQuery) : undefined;
+    printFeed(page, latestPage?.entries ?? [], filter, io);
   } else if (items.length + imports.length > 0)
-    io.stdout(formatFeedDigest({ ...page, items: foldReplacedItems(items) }, filter.since));
+    io.stdout(formatFeedDigest({ ...page, entries: foldReplacedItems(items) }, filter.since));
   else io.stderr('Nothing new, so the digest is empty.\n');
   if (isForPerson)
     await markShownItems(page, filter, reader, io).catch(
@@ -181,6 +160,6 @@ export function addTo(program: Command, context: CommandContext): void {
     .addOption(new Option('--markdown', 'Print a digest to post to a chat').conflicts('json'))
     .option('--json', 'Print the result as JSON')
     .action((type: string | undefined, options: FeedOptions) =>
-      runFeed(parseFilter(parseKindArgument(type, 'feed'), options), options, context),
+      runFeed(parseEntryQuery(parseKindArgument(type, 'feed'), options), options, context),
     );
 }

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { describeQuotingEntries, REMAINING_COPIES_NOTICE } from '../../core/client/operations/find-quoting-entries';
-import { parseIdentifier } from '../../core/client/query/find-entry';
+import { parseIdentifier } from '../../core/client/catalog/find-entry';
 import { isFlagKind } from '../../core/entry/entry';
 import { getRuleEntryId } from '../../core/entry/rule-id';
 import { shellQuote } from '../../core/base/shell-quote';
@@ -114,7 +114,7 @@ async function runFlag(
   const flagChange = kind === 'none' ? 'unflagged' : kind;
   if (flagChange !== 'unflagged' && !isFlagKind(flagChange)) throw createFlagKindError(idArgument, kindArgument);
   const checkout = await openCurrentCheckout({ io });
-  const entry = await resolveEntry(idArgument, { io });
+  const { entry } = await resolveEntry(idArgument, { io });
   const { id, type, origin = checkout.project } = entry;
   // The hub may have a followed rule that this project doesn't subscribe to, so only the hub can tell.
   const explainMissingRule = (cause: HubError): never => {

@@ -1,20 +1,18 @@
 /** `ctx history`: lists an entry's shared versions, what it replaced, and what replaced it. */
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
-import { findProjectCache } from '../../core/client/cache/project-cache';
-import { getTitle } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
-import { pickLifecycleFields, type RelatedEntry } from '../../core/entry/stage';
+import type { RelatedEntry } from '../../core/entry/stage';
 import { listCredits } from '../../core/entry/stage-notes';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
-import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import { formatLocalDay } from '../../core/markdown/draft';
-import { buildVersionHistory, describeVersionChange, type VersionChange } from '../../core/review/version-history';
+import { describeVersionChange, type VersionChange } from '../../core/lifecycle/version-history';
 import { IDENTIFIER_HELP } from '../common/entry-options';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../common/output';
 import { formatRow, getTerminalStyle, type TerminalStyle } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { resolveEntryOrLink } from './entry-lookup';
+import { pickLifecycleFields } from '../../core/view/entry-json';
 
 const MAX_LINES = 20;
 const MAX_LINE_LENGTH = 1_000;
@@ -39,26 +37,16 @@ const formatRelated = (label: string, entries: readonly RelatedEntry[]): string 
     .join('');
 
 async function runHistory(reference: string, options: JsonFlag, { io }: CommandContext): Promise<void> {
-  const { newestEntry, scope } = await resolveEntryOrLink(reference, { io });
-  const { origin = scope.project, id, first_id: firstId = id, kind } = newestEntry;
-  const cache = await findProjectCache(scope.reader, io.env, scope.onWarning);
-  const result = await cache?.entries.read((sql) => {
-    const { lifecycles } = new CachedVersions(sql);
-    const lifecycle = lifecycles.find({ origin, id: firstId });
-    return lifecycle && { lifecycle, history: buildVersionHistory(lifecycles, lifecycle) };
-  });
+  const { entry, catalog } = await resolveEntryOrLink(reference, { io });
+  const { origin = catalog.project, id, first_id: firstId = id, kind } = entry;
+  const result = await catalog.history({ origin, id: firstId });
   if (result === undefined) {
     const advice = 'For the history of its file, run: git log -p -- .context';
     throw new HubError('bad_data', `This machine has no shared version of "${sanitizeLine(reference)}".`, { advice });
   }
-  const { lifecycle, history } = result;
-  const { fields, shown } = lifecycle;
-  const [title, style] = [getTitle(shown.content), getTerminalStyle(io)];
-  const heading = [
-    `${getKindInfo(kind).name} #${fields.number ?? ''} from ${origin}`,
-    fields.stage,
-    ...listCredits(fields),
-  ];
+  const { entry: fields, changes: history, shown } = result;
+  const [title, style] = [fields.title, getTerminalStyle(io)];
+  const heading = [`${getKindInfo(kind).name} #${fields.number} from ${origin}`, fields.stage, ...listCredits(fields)];
   const sections = [
     formatRow([[heading.join(' · '), 'dim']], style) + formatRow([[`  ${toPlainTitle(title)}`, 'bold']], style),
     history.versions.map((version) => formatChange(version, style)).join(''),

@@ -14,17 +14,18 @@ import {
 import { requireProjectName } from '../../core/client/project/project-name';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { ENTRY_TYPES } from '../../core/entry/entry';
 import { formatEntryLines } from '../common/entry-output';
 import { addCommand, printResult, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
-import { collectListing } from './entry-lookup';
 import { warnAboutThemes } from '../import/unimported-themes';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { SUMMARIES } from './summaries';
 import { type InputFlags } from '../common/prompts';
 import { connectToHub } from './init-connect';
 import { shellQuote } from '../../core/base/shell-quote';
+import { requireReadableProject } from '../../core/client/setup/reader-project';
+import { openCatalog } from '../common/open-catalog';
+import { syncBeforeRead } from '../common/sync-before-read';
 
 interface InitFlags extends InputFlags {
   readonly share?: boolean;
@@ -36,8 +37,10 @@ const MAX_SHOWN_ENTRIES = 5;
 
 /** Prints the latest entries from other projects, so that a new user immediately sees what the hub is for. */
 async function printNewestEntries(io: ProgramIo): Promise<void> {
-  const { entries, scope } = await collectListing(ENTRY_TYPES, { hub: true }, false, { io });
-  const hubEntries = entries.filter(({ origin }) => origin !== scope.project);
+  const paths = await requireReadableProject(io.cwd, io.env);
+  const catalog = await openCatalog(paths, io, { reader: await syncBeforeRead(paths, io) });
+  const { entries } = await catalog.list({ source: 'hub' });
+  const hubEntries = entries.filter(({ origin }) => origin !== catalog.project);
   if (hubEntries.length === 0) return;
   const newestEntries = hubEntries
     .toSorted((a, b) => (b.sequence ?? 0) - (a.sequence ?? 0))

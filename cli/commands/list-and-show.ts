@@ -4,17 +4,12 @@ import type { Command } from 'commander';
 import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
 import { describeUnreadEntryFiles } from '../../core/client/project/entry-files';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
-import { resolveTitles } from '../../core/client/query/reference-titles';
-import { loadRuleEntries, withUnlistedRules } from '../../core/client/query/rule-entries';
-import { parseIdentifier } from '../../core/client/query/find-entry';
-import { addRuleShareFields } from '../../core/client/query/share-fields';
+import { resolveTitles } from '../../core/client/catalog/reference-titles';
+import { parseIdentifier, getRequestedVersion } from '../../core/client/catalog/find-entry';
 import { getShareNote, renderNewerVersion } from '../../core/entry/share-notes';
-import { compareNewestFirst } from '../../core/entry/entry-time';
-import { formatLocalDay } from '../../core/markdown/draft';
 import { onHubError } from '../../core/base/errors';
-import { ENTRY_TYPES, isEntryType } from '../../core/entry/entry';
-import { ENTRY_KINDS, type EntryKind, toEntryType } from '../../core/entry/entry-kind';
+import { isEntryType } from '../../core/entry/entry';
+import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
 import { formatWarning, getWarnings, renderSharedEntry } from '../../core/entry/entry-warnings';
 import { formatFlag, toPlainTitle } from '../../core/entry/untrusted-text';
 import { buildEntryLink, formatEntryLink } from '../../core/protocol/entry-link';
@@ -25,17 +20,12 @@ import {
   type BrowseOptions,
   type FilterOptions,
   IDENTIFIER_HELP,
-  parseFilter,
   parseKindArgument,
   toKindFilter,
+  parseEntryQuery,
+  toRuleMode,
 } from '../common/entry-options';
-import {
-  createEntryTest,
-  describeEmptyFilter,
-  formatEntryRows,
-  toEntryJson,
-  withInferredDate,
-} from '../common/entry-output';
+import { describeEmptyFilter, formatEntryRows } from '../common/entry-output';
 import { formatFlagAnswers } from '../common/flag-report';
 import { TERMINAL_ROWS } from '../common/terminal-style';
 import {
@@ -47,44 +37,33 @@ import {
   sanitizeLine,
   sanitizeBlock,
 } from '../common/output';
-import type { CommandContext } from './command-context';
-import { collectListing, requireEntryNumber, resolveEntryOrLink } from './entry-lookup';
-import { warnIfNeverConnected } from '../common/sync-before-read';
+import { type CommandContext, requireCurrentProject } from './command-context';
+import { requireEntryNumber, resolveEntryOrLink } from './entry-lookup';
+import { warnIfNeverConnected, syncBeforeRead } from '../common/sync-before-read';
 import { warnAboutThemes } from '../import/unimported-themes';
 import { SUMMARIES } from './summaries';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
+import { requireReadableProject } from '../../core/client/setup/reader-project';
+import { toEntryJson } from '../../core/view/entry-json';
+import { sortNewestFirst, listActiveFilters } from '../../core/view/entry-query';
+import { type EntryView, getNewestSequence, getEntryNumber } from '../../core/view/entry-view';
+import { openCatalog } from '../common/open-catalog';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
 type ListOptions = BrowseOptions & FilterOptions;
 
 /** Warns about entry files that were copied with their ID, or moved to a folder that isn't read. */
-function warnAboutEntryFiles(entries: readonly ProjectEntry[], paths: ProjectPaths, context: IoContext): void {
-  const duplicateGroups = findDuplicateIds(entries.filter(({ source }) => source === 'local'));
+function warnAboutEntryFiles(entries: readonly EntryView[], paths: ProjectPaths, context: IoContext): void {
+  const duplicateGroups = findDuplicateIds(entries.filter(({ source, kind }) => source === 'local' && kind !== 'rule'));
   const messages = [...duplicateGroups.map(describeDuplicateId), ...describeUnreadEntryFiles(paths)];
   const [firstMessage, ...otherMessages] = messages;
   const moreHint = otherMessages.length === 0 ? '' : ` (and ${otherMessages.length} more: run "ctx doctor")`;
   if (firstMessage !== undefined) createNoticePrinter(context.io)(firstMessage + moreHint);
 }
 
-const getNumber = ({ sequence, shared_as }: ProjectEntry): number =>
-  sequence ?? shared_as?.at(-1) ?? Number.MAX_SAFE_INTEGER;
-
-/** Compares days, because a received entry's date has no time. The hub's numbers decide within a day. */
-function sortNewestFirst(entries: readonly ProjectEntry[]): ProjectEntry[] {
-  const datedEntries = entries.map((entry) => ({ entry, dated: withInferredDate(entry) }));
-  const getDay = ({ date = '' }: ProjectEntry): string => date.slice(0, 10);
-  datedEntries.sort(
-    ({ dated: a }, { dated: b }) =>
-      Number(getDay(b) > getDay(a)) - Number(getDay(b) < getDay(a)) ||
-      getNumber(b) - getNumber(a) ||
-      compareNewestFirst(a, b),
-  );
-  return datedEntries.map(({ entry }) => entry);
-}
-
 /** Lists this project's entries first. If there are too many, they share the rows with the latest of the others. */
-function selectTerminalRows(entries: readonly ProjectEntry[]): readonly ProjectEntry[] {
+function selectTerminalRows(entries: readonly EntryView[]): readonly EntryView[] {
   const localEntries = entries.filter(({ source }) => source === 'local');
   const receivedEntries = sortNewestFirst(entries.filter(({ source }) => source === 'hub'));
   const localCount = Math.max(TERMINAL_ROWS / 2, TERMINAL_ROWS - receivedEntries.length);
@@ -93,41 +72,33 @@ function selectTerminalRows(entries: readonly ProjectEntry[]): readonly ProjectE
 }
 
 export async function runList(kind: EntryKind | undefined, options: ListOptions, { io }: IoContext): Promise<void> {
-  const filter = parseFilter(kind, options);
-  const { project, limit } = filter;
-  const since = filter.since && formatLocalDay(filter.since);
+  const { limit, ...query } = parseEntryQuery(kind, options);
   const warnings: string[] = [];
   const stderr = (text: string): void => {
     warnings.push(text);
     io.stderr(text);
   };
   const context = { io: { ...io, stderr } };
-  const types = kind === undefined ? ENTRY_TYPES : [toEntryType(kind)];
-  const isSelected = createEntryTest(filter);
-  const isFiltered = (project ?? since ?? isSelected) !== undefined;
-  // The archive can be very large, so only `--all` reads all of it.
-  const listing = await collectListing(types, options, options.all === true || isFiltered, context, { project, since });
-  const { entries, isPartial, paths, scope } = listing;
-  const entriesOfKind = entries.filter((entry) => entry.kind === (toKindFilter(kind, options) ?? entry.kind));
-  // Rules are in their own files, so a listing of entries has only the shared ones.
-  const rules = kind === 'rule' && options.hub !== true ? await loadRuleEntries(paths.root, scope.project) : undefined;
-  const matchingEntries = (
-    rules ? withUnlistedRules(entriesOfKind, rules, options.local === true) : entriesOfKind
-  ).filter(
-    (entry) =>
-      isSelected?.(entry) !== false &&
-      (project === undefined || project === (entry.origin ?? scope.project)) &&
-      (since === undefined || entry.source === 'hub' || (withInferredDate(entry).date ?? '') >= since),
-  );
+  const isLocalOnly = query.source === 'local';
+  const paths = isLocalOnly ? requireCurrentProject(context) : await requireReadableProject(io.cwd, io.env);
+  const reader = isLocalOnly ? paths : await syncBeforeRead(paths, context.io);
+  const catalog = await openCatalog(paths, context.io, { reader, needsLineNumbers: options.json === true });
+  const isFiltered = listActiveFilters(query).some((name) => !['source', 'types', 'kind'].includes(name));
+  // The archive can be very large, so only `--all` or a filter reads all of it.
+  const listQuery = {
+    ...query,
+    kind: toKindFilter(kind, options),
+    includesArchived: options.all === true || isFiltered,
+  };
+  const { entries: matchingEntries, isPartial } = await catalog.list(listQuery, toRuleMode(query));
   if (options.hub === true) await warnIfNeverConnected(paths, context.io);
-  else warnAboutEntryFiles(entries, paths, context);
+  else warnAboutEntryFiles(matchingEntries, paths, context);
   if (options.hub !== true) await warnAboutThemes(paths, context.io);
   const isCapped = io.stdoutIsTty && options.json !== true && options.all !== true;
   const unlimitedEntries = isCapped ? selectTerminalRows(matchingEntries) : matchingEntries;
-  const selectedEntries = limit === undefined ? unlimitedEntries : sortNewestFirst(matchingEntries).slice(0, limit);
-  const listedEntries = await addRuleShareFields(selectedEntries, paths, scope);
+  const listedEntries = limit === undefined ? unlimitedEntries : sortNewestFirst(matchingEntries).slice(0, limit);
   if (options.json === true) io.stdout(formatJsonOutput('entries', { entries: listedEntries.map(toEntryJson) }));
-  else io.stdout((await formatEntryRows(listedEntries, listing, io)).join(''));
+  else io.stdout((await formatEntryRows(catalog, listedEntries, query, io)).join(''));
   const { length: total } = matchingEntries;
   if (listedEntries.length < total)
     stderr(
@@ -137,7 +108,7 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
   // If there were warnings, some entries may have failed to parse.
   if (options.json === true || total > 0 || warnings.length > 0) return;
   const emptyText = `There are no ${kind === undefined ? 'entries' : `${kind}s`} yet. To add one, see "ctx add --help".`;
-  io.stderr(`${isFiltered ? describeEmptyFilter(filter) : emptyText}\n`);
+  io.stderr(`${isFiltered ? describeEmptyFilter(query) : emptyText}\n`);
 }
 
 /** Formats one `name: value` line for each defined field. */
@@ -148,7 +119,7 @@ function formatFieldLines(fields: Readonly<Record<string, string | undefined>>):
   return lines.join('');
 }
 
-function formatEntry(entry: ProjectEntry, requestedEntry: ProjectEntry, cwd: string): string {
+function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): string {
   const {
     kind,
     id,
@@ -197,7 +168,7 @@ function formatEntry(entry: ProjectEntry, requestedEntry: ProjectEntry, cwd: str
  * Puts the note on an entry's share state first, and adds a teammate's newer version to the file's text.
  * @param reference what the user asked for. If that is the newer version, it comes before the file.
  */
-function addShareDetails(text: string, entry: ProjectEntry, reference: string): string {
+function addShareDetails(text: string, entry: EntryView, reference: string): string {
   const note = getShareNote(entry)?.text;
   if (note === undefined) return text;
   // A rule is shown from the hub, so it is the newer version itself.
@@ -209,14 +180,14 @@ function addShareDetails(text: string, entry: ProjectEntry, reference: string): 
 }
 
 /** Whether `ctx show` prints the text of the entry's newest shared version. */
-const showsNewestVersion = ({ source, share_state: state, newer_version: newerVersion }: ProjectEntry): boolean =>
+const showsNewestVersion = ({ source, share_state: state, newer_version: newerVersion }: EntryView): boolean =>
   source === 'hub' || state === 'shared' || newerVersion?.content !== undefined;
 
 async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
-  const { newestEntry, scope } = await resolveEntryOrLink(id, { io });
+  const { entry: newestEntry, catalog } = await resolveEntryOrLink(id, { io });
   const sequence = requireEntryNumber(newestEntry);
-  const { loadLinkedHub } = await import('../../core/client/query/entry-links');
-  const hub = await loadLinkedHub(scope.reader, io.env);
+  const { loadLinkedHub } = await import('../../core/client/catalog/entry-links');
+  const hub = await loadLinkedHub(catalog.reader, io.env);
   const { number = sequence, first_id: firstId, newer_version: newerVersion, title } = newestEntry;
   const plainTitle = toPlainTitle(newerVersion?.title ?? title);
   const stableText = formatEntryLink(hub, number, plainTitle, firstId);
@@ -229,30 +200,27 @@ async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Pr
 }
 
 async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
-  const { requestedEntry, newestEntry, paths, scope } = await resolveEntryOrLink(id, { io });
-  const fields = {
-    entry: toEntryJson(newestEntry),
-    ...(requestedEntry === newestEntry ? {} : { asked: toEntryJson(requestedEntry) }),
-  };
-  // An entry's number stands for the entry. Its first version is still available by its ID.
-  const askedEntry = parseIdentifier(id).id === String(newestEntry.number) ? newestEntry : requestedEntry;
-  const titledEntries = await resolveTitles([...new Set([newestEntry, askedEntry])], paths, scope);
+  const { catalog, ...found } = await resolveEntryOrLink(id, { io });
+  const { entry: newestEntry, version } = found;
+  const fields = { entry: toEntryJson(newestEntry), ...(version && { asked: toEntryJson(version) }) };
+  const askedEntry = getRequestedVersion(id, found);
+  const titledEntries = await resolveTitles(catalog, [...new Set([newestEntry, askedEntry])]);
   if (io.stdoutIsTty && options.json !== true) {
     const [entry = newestEntry, olderVersion] = titledEntries;
     const { showInTerminal } = await import('./show-in-terminal');
-    await showInTerminal(entry, olderVersion, { ...scope, paths }, io);
+    await showInTerminal(entry, olderVersion, catalog.options, io);
   } else {
     const texts = titledEntries.map((entry) => formatEntry(entry, askedEntry, io.cwd));
     printResult(options, io, 'entry', fields, addShareDetails(texts.join('\n'), newestEntry, id));
   }
   if (options.json === true) return;
-  const { kind, flag, origin = scope.project, id: newestId, sequence, shared_as } = newestEntry;
-  const number = sequence ?? shared_as?.at(-1);
-  if (flag !== undefined && origin === scope.project)
-    io.stderr(`${formatFlagAnswers(kind, newestEntry.number ?? number ?? newestId)}\n`);
+  const { kind, flag, origin = catalog.project, id: newestId } = newestEntry;
+  const number = getNewestSequence(newestEntry);
+  if (flag !== undefined && origin === catalog.project)
+    io.stderr(`${formatFlagAnswers(kind, getEntryNumber(newestEntry) ?? newestId)}\n`);
   if (!io.stdoutIsTty || number === undefined || !showsNewestVersion(newestEntry)) return;
-  const { markVersionRead } = await import('../../core/client/feed/load-feed');
-  await markVersionRead(scope.reader, io.env, number).catch(
+  const { markVersionRead } = await import('../../core/client/catalog/user-feed');
+  await markVersionRead(catalog.reader, io.env, number).catch(
     onHubError(({ message }) => createNoticePrinter(io)(`This entry stays unread. ${message}`)),
   );
 }

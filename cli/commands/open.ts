@@ -1,7 +1,7 @@
 /** `ctx open`: opens the hub's web UI, or one entry in it, in a browser. */
 import type { Command } from 'commander';
 import type { ProgramIo } from '../../core/base/program-io';
-import { requireReadableProject, resolveReaderProject } from '../../core/client/query/reader-project';
+import { requireReadableProject, resolveReaderProject } from '../../core/client/setup/reader-project';
 import { createWebUiLink, buildSignInLink } from '../../core/client/setup/web-ui-link';
 import { openInBrowser } from '../../core/machine/terminal/browser';
 import { toLatestVersionPath } from '../../core/protocol/entry-link';
@@ -24,8 +24,8 @@ Examples:
 async function findPage(id: string | undefined, io: ProgramIo) {
   if (id === undefined)
     return { paths: await resolveReaderProject(await requireReadableProject(io.cwd, io.env), io.env), page: '' };
-  const { newestEntry, scope } = await resolveEntryOrLink(id, { io });
-  return { paths: scope.reader, page: toLatestVersionPath(requireEntryNumber(newestEntry)) };
+  const { entry, catalog } = await resolveEntryOrLink(id, { io });
+  return { paths: catalog.reader, page: toLatestVersionPath(requireEntryNumber(entry)) };
 }
 
 export function addTo(program: Command, { io }: CommandContext): void {

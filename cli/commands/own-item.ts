@@ -3,7 +3,6 @@ import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellQuote } from '../../core/base/shell-quote';
 import type { Checkout } from '../../core/client/operations/checkout';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { getRuleEntryId, getRuleKey } from '../../core/entry/rule-id';
 import { formatCommandInFolder } from '../common/folder-command';
 import { openCommandCheckout } from '../common/open-checkout';
@@ -11,7 +10,8 @@ import { sanitizeLine, sanitizeTitle } from '../common/output';
 import { warnIfNeverConnected } from '../common/sync-before-read';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { createUnknownIdError } from './entry-lookup';
-import type { EntryReference } from '../../core/review/references';
+import type { EntryReference } from '../../core/lifecycle/references';
+import type { EntryView } from '../../core/view/entry-view';
 
 export const openCurrentCheckout = (context: Pick<CommandContext, 'io'>): Promise<Checkout> =>
   openCommandCheckout(requireCurrentProject(context), context.io);
@@ -27,14 +27,14 @@ type OwnCommand =
   | 'review retire'
   | `task ${string}`;
 
-async function createOwnerError(checkout: Checkout, entry: ProjectEntry, command: OwnCommand): Promise<HubError> {
-  const { id, kind, origin = '', sequence } = entry;
+async function createOwnerError(checkout: Checkout, entry: EntryView, command: OwnCommand): Promise<HubError> {
+  const { id, kind, origin = '', number } = entry;
   // These commands were released with this exit code.
   const code = /^(?:retract|share|task)/.test(command) ? 'bad_data' : 'usage';
   const verb = /^(?:review|task)/.test(command) ? 'edit' : command.replace(/ .*/, '');
   const problem = `This ${kind === 'rule' || /^(?:edit|delete)$/.test(command) ? kind : 'entry'} belongs to ${sanitizeLine(origin)}, so you can't ${verb} it`;
   const ruleId = getRuleEntryId(id);
-  const name = sanitizeLine(String(sequence ?? shellQuote(`${origin}/${ruleId ?? id}`)));
+  const name = sanitizeLine(String(number ?? shellQuote(`${origin}/${ruleId ?? id}`)));
   const redaction =
     command === 'retract' ? ` An operator can run "ctx hub redact ${sanitizeLine(`${origin}/${id}`)}".` : '';
   const otherRoot = await checkout.findOwnerFolder(entry);

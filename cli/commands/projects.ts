@@ -1,18 +1,18 @@
 /** `ctx projects`: lists the projects on the hub, from the local cache. */
 import type { Command } from 'commander';
-import { onHubError } from '../../core/base/errors';
 import { openProjectSession } from '../../core/client/transport/address-failover';
 import { withSession } from '../../core/client/transport/hub-session';
 import { describeMirrorState } from '../../core/entry/mirror-notes';
 import type { MirrorInfo } from '../../core/protocol/mirror';
-import { readProjectCache } from '../../core/client/cache/project-cache';
-import { requireReadableProject } from '../../core/client/query/reader-project';
 import { requireConnection } from '../../core/client/state/connection-file';
-import { type ProjectTotals, selectProjectTotals } from '../../core/machine/cache-db/project-totals';
+import type { ProjectTotals } from '../../core/client/catalog/catalog';
 import { formatLocalDate } from '../../core/markdown/draft';
 import { addCommand, createNoticePrinter, type JsonFlag, printResult, sanitizeLine } from '../common/output';
 import { syncBeforeRead } from '../common/sync-before-read';
 import type { CommandContext } from './command-context';
+import { onHubError } from '../../core/base/errors';
+import { openCatalog } from '../common/open-catalog';
+import { requireReadableProject } from '../../core/client/setup/reader-project';
 
 type ListedProject = ProjectTotals & { readonly mirror: MirrorInfo | undefined };
 
@@ -42,7 +42,11 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
   const paths = await syncBeforeRead(await requireReadableProject(io.cwd, io.env), io);
   const connection = await requireConnection(paths, io.env);
   const { project: currentName, types, origins, days } = connection;
-  const totals = (await readProjectCache(paths, io.env, createNoticePrinter(io), selectProjectTotals)) ?? [];
+  const warn = onHubError(({ message }) => {
+    createNoticePrinter(io)(message);
+    return [];
+  });
+  const totals = await (await openCatalog(paths, io)).listProjects().catch(warn);
   // A mirror goes stale without any change to the log. If the hub is unreachable, the sync has already said so.
   const session = openProjectSession({ paths, env: io.env }, connection, MIRRORS_TIMEOUT_MS, io.signal);
   const status = await withSession(session, (hub) => hub.status()).catch(onHubError(() => undefined));

@@ -3,7 +3,6 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
 import type { EntryUpdate } from '../../core/client/operations/change';
 import {
   decodeSpreadsheet,
@@ -11,39 +10,26 @@ import {
   type SheetLayout,
   type SheetRecord,
 } from '../../core/command-line/spreadsheet';
-import { ENTRY_TYPES, isEntryId } from '../../core/entry/entry';
+import { isEntryId } from '../../core/entry/entry';
 import { getRuleEntryId } from '../../core/entry/rule-id';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { getMetadataField } from '../../core/markdown/metadata-fields';
-import {
-  isActiveEntry,
-  reviewDiff,
-  reviewProject,
-  addFlagFindings,
-  findUnmergedFindings,
-} from '../../core/client/query/review';
+import { reviewDiff, reviewProject, addFlagFindings, findUnmergedFindings } from '../../core/client/review/review';
 import { formatDiffReview } from '../../core/review/diff-relevance';
 import type { ReviewFinding } from '../../core/review/findings';
 import { parseLimit } from '../common/entry-options';
-import { toEntryJson } from '../common/entry-output';
 import { formatFlagAnswers } from '../common/flag-report';
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatUnmergedAnswers } from '../common/unmerged-answers';
-import {
-  printResult,
-  formatJsonOutput,
-  type JsonFlag,
-  createNoticePrinter,
-  pluralize,
-  sanitizeLine,
-  sanitizeBlock,
-} from '../common/output';
+import { printResult, formatJsonOutput, type JsonFlag, pluralize, sanitizeLine, sanitizeBlock } from '../common/output';
 import { readFileOrStdin } from './add-input';
 import { type CommandContext, requireCurrentProject } from './command-context';
-import { collectEntries, resolveProjectName } from './entry-lookup';
 import { openCurrentCheckout, requireOwnId } from './own-item';
 import { reportHeld, reportShares } from './share-report';
-import { addUnmergedWork } from '../../core/client/query/unmerged-work';
+import { addUnmergedWork } from '../../core/client/review/unmerged-work';
+import { toEntryJson } from '../../core/view/entry-json';
+import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
+import { openCatalog } from '../common/open-catalog';
 
 export interface ReviewOptions extends JsonFlag {
   readonly questions?: boolean;
@@ -57,10 +43,7 @@ export interface ReviewOptions extends JsonFlag {
 /** The sync timeout for `--diff`. It is long because CI jobs start with an empty cache. */
 const DIFF_SYNC_TIMEOUT_MS = 60_000;
 
-const collectLocalEntries = (context: CommandContext): Promise<ProjectEntry[]> =>
-  collectEntries(ENTRY_TYPES, { local: true }, false, context);
-
-type EntryLocation = Pick<ProjectEntry, 'file' | 'line' | 'sequence' | 'number'>;
+type EntryLocation = Pick<EntryView, 'file' | 'line' | 'sequence' | 'number'>;
 
 const formatLocation = ({ file, line, sequence, number = sequence }: EntryLocation, { io }: CommandContext): string =>
   sequence === undefined ? sanitizeLine(`${path.relative(io.cwd, file)}:${line}`) : `ctx show ${number}`;
@@ -81,15 +64,10 @@ async function collectFindings(base: string | undefined, context: CommandContext
   const { io } = context;
   const paths = requireCurrentProject(context);
   const readerPaths = await syncBeforeRead(paths, io, base === undefined ? undefined : DIFF_SYNC_TIMEOUT_MS);
-  const scope = {
-    project: await resolveProjectName(paths, context),
-    reader: readerPaths,
-    env: io.env,
-    onWarning: createNoticePrinter(io),
-  };
-  if (base !== undefined) return reviewDiff(paths, base, scope);
-  const findings = [...(await findUnmergedFindings(paths, scope)), ...(await reviewProject(paths, scope, new Date()))];
-  return addFlagFindings(await addUnmergedWork(findings, paths, scope), paths, scope);
+  const catalog = await openCatalog(paths, io, { reader: readerPaths, needsLineNumbers: true });
+  if (base !== undefined) return reviewDiff(catalog, base);
+  const findings = [...(await findUnmergedFindings(catalog)), ...(await reviewProject(catalog, new Date()))];
+  return addFlagFindings(catalog, await addUnmergedWork(catalog, findings));
 }
 
 /** Describes the entries that relate to the changes since a commit, for a pull request. */
@@ -101,7 +79,7 @@ export async function formatDiffAsMarkdown(base: string, context: CommandContext
 }
 
 function printFindings(
-  findings: readonly ReviewFinding<ProjectEntry>[],
+  findings: readonly ReviewFinding<EntryView>[],
   limit: number,
   flags: JsonFlag,
   context: CommandContext,
@@ -121,11 +99,11 @@ function printFindings(
     for (const reason of reasons) if (reason !== '') io.stdout(`    ${sanitizeLine(reason)}\n`);
     if (entry.share_state === 'unmerged' && about === undefined && hasBranch !== true) {
       const id = getRuleEntryId(entry.id) ?? entry.id;
-      for (const line of formatUnmergedAnswers(id, entry.sequence, entry.newer_version !== undefined))
+      for (const line of formatUnmergedAnswers(id, entry.sequence && entry.number, entry.newer_version !== undefined))
         io.stdout(`    ${line}\n`);
     }
     if (entry.flag !== undefined && about === undefined)
-      io.stdout(`    ${formatFlagAnswers(entry.kind, entry.sequence ?? entry.shared_as?.at(-1) ?? entry.id)}\n`);
+      io.stdout(`    ${formatFlagAnswers(entry.kind, getEntryNumber(entry) ?? entry.id)}\n`);
   }
   if (shownFindings.length === 0) io.stderr('No entries need review.\n');
   else if (findings.length > shownFindings.length)
@@ -139,8 +117,9 @@ async function listEntriesWithoutQuestions(
   context: CommandContext,
 ): Promise<void> {
   const { io } = context;
-  const matchingEntries = (await collectLocalEntries(context)).filter(
-    (entry) => isActiveEntry(entry) && getMetadataField(entry.content, 'questions') === undefined,
+  const catalog = await openCatalog(requireCurrentProject(context), io);
+  const matchingEntries = (await catalog.list({ source: 'local' })).entries.filter(
+    (entry) => entry.stage !== 'obsolete' && getMetadataField(entry.content, 'questions') === undefined,
   );
   const shownEntries = matchingEntries.slice(0, limit);
   if (json === true) {

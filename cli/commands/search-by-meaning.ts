@@ -1,14 +1,14 @@
 /** The part of `ctx search` that involves the hub's model: asks for consent, and limits how long the search waits. */
-import { readSemanticAccess, getSemanticAccess, type SemanticAccess } from '../../core/client/query/semantic-access';
-import type { SimilarResponse } from '../../core/client/query/similar-request';
+import { readSemanticAccess, getSemanticAccess, type SemanticAccess } from '../../core/client/catalog/semantic-access';
+import type { SimilarResponse } from '../../core/client/catalog/similar-request';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { resolveReaderProject } from '../../core/client/query/reader-project';
+import { resolveReaderProject } from '../../core/client/setup/reader-project';
 import { explainConsent, saveConsent } from '../../core/client/state/semantic-consent';
 import type { ProgramIo } from '../../core/base/program-io';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
 import { isSemanticQuery } from '../../core/search/meaning';
-import type { SearchFilter } from '../../core/search/search';
+import type { EntryQuery } from '../../core/view/entry-query';
 
 /** How much longer than a keyword search the user waits. */
 const MAX_WAIT_MS = 200;
@@ -35,15 +35,15 @@ async function askForConsent(access: SemanticAccess, flags: InputFlags, io: Prog
  */
 export async function syncAndFindSimilar(
   paths: ProjectPaths,
-  { text, filter, flags }: { readonly text: string; readonly filter: SearchFilter; readonly flags: InputFlags },
+  { text, query, flags }: { readonly text: string; readonly query: EntryQuery; readonly flags: InputFlags },
   io: ProgramIo,
   sync: () => Promise<ProjectPaths>,
 ): Promise<[ProjectPaths, MeaningResult]> {
   if (!isSemanticQuery(text)) return [await sync(), {}];
   const deadline = new AbortController();
   const send = async (access: SemanticAccess): Promise<() => Promise<SimilarResponse>> => {
-    const { requestSimilar } = await import('../../core/client/query/similar-request');
-    const response = requestSimilar(access, text, filter, deadline.signal);
+    const { requestSimilar } = await import('../../core/client/catalog/similar-request');
+    const response = requestSimilar(access, text, query, deadline.signal);
     return () => {
       const timer = setTimeout(() => deadline.abort(), MAX_WAIT_MS);
       return response.finally(() => clearTimeout(timer));

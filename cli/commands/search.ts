@@ -1,12 +1,8 @@
 /** `ctx search`: searches local and received entries. Only semantic search sends the query to the hub. */
 import type { Command } from 'commander';
-import { requireReadableProject } from '../../core/client/query/reader-project';
-import { checkProjectFilter, prepareSearch } from '../../core/client/query/entry-search';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
-import { loadRuleEntries, withUnlistedRules } from '../../core/client/query/rule-entries';
-import { formatLocalDay } from '../../core/markdown/draft';
-import { ENTRY_TYPES, entryKey } from '../../core/entry/entry';
-import { ENTRY_KINDS, toEntryType } from '../../core/entry/entry-kind';
+import { requireReadableProject } from '../../core/client/setup/reader-project';
+import { entryKey } from '../../core/entry/entry';
+import { ENTRY_KINDS } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { describeCorrections, listCorrections } from '../../core/entry/search-corrections';
@@ -17,18 +13,22 @@ import {
   addStageOptions,
   type BrowseOptions,
   type FilterOptions,
-  parseFilter,
   parseKind,
   toKindFilter,
+  parseEntryQuery,
+  toRuleMode,
 } from '../common/entry-options';
-import { createEntryTest, formatEntryRows, toEntryJson, withInferredDate } from '../common/entry-output';
+import { formatEntryRows } from '../common/entry-output';
 import { formatRow, getTerminalStyle, type TerminalStyle } from '../common/terminal-style';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
 import { addCommand, formatJsonOutput, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
-import { resolveProjectName } from './entry-lookup';
 import { syncAndFindSimilar } from './search-by-meaning';
 import { SUMMARIES } from './summaries';
+import { checkProjectName } from '../../core/client/catalog/catalog';
+import { toEntryJson } from '../../core/view/entry-json';
+import type { EntryView } from '../../core/view/entry-view';
+import { openCatalog } from '../common/open-catalog';
 
 interface SearchOptions extends BrowseOptions, FilterOptions {
   readonly type?: string;
@@ -38,24 +38,24 @@ interface SearchOptions extends BrowseOptions, FilterOptions {
 /** The default number of results. Refining the query works better than reading a longer list. */
 const DEFAULT_LIMIT = 20;
 
-function formatMatch({ line, via }: Hit<ProjectEntry>, style: TerminalStyle): string {
+function formatMatch({ line, via }: Hit<EntryView>, style: TerminalStyle): string {
   const text = `${via === 'meaning' ? '(related) ' : ''}${toSingleLine(line)}`.trimEnd();
   return text === '' ? '' : formatRow([[`    ${text}`, 'dim']], style);
 }
 
-const isKeywordMatch = ({ via }: Hit<ProjectEntry>): boolean => via === undefined;
+const isKeywordMatch = ({ via }: Hit<EntryView>): boolean => via === undefined;
 
 /** Returns the keyword matches whose places other results took. A program that reads only `entries` still needs them. */
-function findDisplacedHits(hits: readonly Hit<ProjectEntry>[], keywordHits: readonly Hit<ProjectEntry>[]) {
-  const getKey = ({ entry: { origin = '', id } }: Hit<ProjectEntry>): string => entryKey({ origin, id });
+function findDisplacedHits(hits: readonly Hit<EntryView>[], keywordHits: readonly Hit<EntryView>[]) {
+  const getKey = ({ entry: { origin = '', id } }: Hit<EntryView>): string => entryKey({ origin, id });
   const shownKeys = new Set(hits.map(getKey));
   const displacedCount = hits.length - hits.filter(isKeywordMatch).length;
   return keywordHits.filter((hit) => !shownKeys.has(getKey(hit))).slice(0, displacedCount);
 }
 
 /** Keeps `entries` to the keyword matches and their scores, which is what released versions put there. */
-function toSearchJson(hits: readonly Hit<ProjectEntry>[]) {
-  const toJson = ({ entry, line }: Hit<ProjectEntry>, score: number) => ({
+function toSearchJson(hits: readonly Hit<EntryView>[]) {
+  const toJson = ({ entry, line }: Hit<EntryView>, score: number) => ({
     ...toEntryJson(entry),
     score: Number(score.toFixed(3)),
     match: line,
@@ -76,67 +76,35 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   const kind = options.type === undefined ? undefined : parseKind(options.type);
   if (text.trim() === '*') return (await import('./list-and-show')).runList(kind, options, context);
   const defaultLimit = options.allWords === true ? Infinity : DEFAULT_LIMIT;
-  const entryFilter = parseFilter(kind, options);
-  const { project: projectFilter, since, limit = defaultLimit } = entryFilter;
-  const types = kind === undefined ? ENTRY_TYPES : [toEntryType(kind)];
+  const { limit = defaultLimit, ...filters } = parseEntryQuery(kind, options);
+  // Fetch one extra result to find out whether there are more.
+  const query = { ...filters, kind: toKindFilter(kind, options), limit: limit + 1 };
+  const { project: projectFilter, source } = query;
   const paths = await requireReadableProject(io.cwd, io.env);
-  const project = await resolveProjectName(paths, context);
-  const includesReceived = options.local !== true;
-  const includesLocal = options.hub !== true && (projectFilter === undefined || projectFilter === project);
-  // Reading the rule files would slow down every search, so only a search for rules includes unshared ones.
-  const rules = kind === 'rule' && options.hub !== true ? await loadRuleEntries(paths.root, project) : undefined;
-  const filter = {
-    project: projectFilter,
-    kind: toKindFilter(kind, options),
-    since: since && formatLocalDay(since),
-    includesSuperseded: options.all,
-    // Fetch one extra result to find out whether there are more.
-    limit: limit + 1,
-  };
-  const sync = async () => (includesReceived ? syncBeforeRead(paths, io) : paths);
+  const sync = async () => (source === 'local' ? paths : syncBeforeRead(paths, io));
   const [reader, { similar, notice, hint }] =
-    includesReceived && options.allWords !== true
-      ? await syncAndFindSimilar(paths, { text, filter: { ...filter, types }, flags: options }, io, sync)
+    source !== 'local' && options.allWords !== true
+      ? await syncAndFindSimilar(paths, { text, query, flags: options }, io, sync)
       : [await sync(), {}];
   if (notice !== undefined) io.stderr(`ctx: warning: ${notice}\n`);
-  const scope = {
-    project,
-    types,
-    includesArchived: true,
-    needsLineNumbers: options.json === true,
-    includesReceived,
-    reader,
-    meaning: similar && { text, similar },
-    includesLocal,
-    isSelected: createEntryTest(entryFilter),
-    includesUnfiled: includesLocal && includesReceived,
-    env: io.env,
-    onWarning: createNoticePrinter(io),
-    adjustCandidates(entries: readonly ProjectEntry[]) {
-      const candidates = rules
-        ? withUnlistedRules(entries, rules, !includesReceived || projectFilter === project)
-        : entries;
-      return since === undefined ? candidates : candidates.map(withInferredDate);
-    },
-  };
-  const query = (options.allWords === true ? parseAllWordsQuery : parseQuery)(text);
-  const rank = await prepareSearch(paths, query, scope, filter);
-  const allHits = await rank();
+  const catalog = await openCatalog(paths, io, { reader, needsLineNumbers: options.json === true });
+  const [words, rules] = [(options.allWords === true ? parseAllWordsQuery : parseQuery)(text), toRuleMode(query)];
+  const allHits = await catalog.search(words, query, { rules, meaning: similar && { text, similar } });
   const hits = allHits.slice(0, limit);
-  if (includesReceived && projectFilter !== project && (hits.length === 0 || !scope.includesLocal))
+  const wantsOnlyOthers = source === 'hub' || projectFilter !== undefined;
+  if (source !== 'local' && projectFilter !== catalog.project && (hits.length === 0 || wantsOnlyOthers))
     await warnIfNeverConnected(paths, io);
   const projectWarning =
-    hits.length === 0 && projectFilter !== undefined
-      ? await checkProjectFilter(projectFilter, scope.reader, scope)
-      : undefined;
-  if (projectWarning !== undefined) scope.onWarning(projectWarning);
+    hits.length === 0 && projectFilter !== undefined ? await checkProjectName(catalog, projectFilter) : undefined;
+  if (projectWarning !== undefined) createNoticePrinter(io)(projectWarning);
   if (options.json === true) {
-    const keywordHits = allHits.length > limit && !hits.every(isKeywordMatch) ? await rank({ isAsTyped: true }) : [];
+    const hasDisplaced = allHits.length > limit && !hits.every(isKeywordMatch);
+    const keywordHits = hasDisplaced ? await catalog.search({ ...words, words: [] }, query, { rules }) : [];
     io.stdout(formatJsonOutput('entries', toSearchJson([...hits, ...findDisplacedHits(hits, keywordHits)])));
     return;
   }
   const hitEntries = hits.map(({ entry }) => entry);
-  const lines = await formatEntryRows(hitEntries, { paths, scope }, io);
+  const lines = await formatEntryRows(catalog, hitEntries, query, io);
   const style = getTerminalStyle(io);
   const correctionNote = describeCorrections(hits);
   if (correctionNote !== '') io.stderr(`${sanitizeLine(correctionNote)}\n`);

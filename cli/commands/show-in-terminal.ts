@@ -4,9 +4,7 @@
  */
 import path from 'node:path';
 import type { ProgramIo } from '../../core/base/program-io';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
-import { loadPathTargets, type PathReader } from '../../core/client/query/local-paths';
-import { getEntryNumber } from '../../core/client/query/short-ids';
+import { loadPathTargets, type PathReader } from '../../core/client/catalog/local-paths';
 import { getTitle } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
@@ -19,6 +17,7 @@ import { printPaged } from '../../core/machine/terminal/pager';
 import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle, wrapParts } from '../common/terminal-markdown';
 import { getTerminalStyle, paint, type TerminalStyle } from '../common/terminal-style';
+import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
 
 /** Longer lines are hard to read. */
 const MAX_WIDTH = 100;
@@ -40,7 +39,7 @@ function renderVersion(content: string, header: string, notes: readonly string[]
   ];
 }
 
-function formatHeader(entry: ProjectEntry, project: string): string {
+function formatHeader(entry: EntryView, project: string): string {
   const { kind, origin = project, client, date, state, section, tags } = entry;
   const number = getEntryNumber(entry);
   const [author, ...edits] = entry.superseded_by === undefined ? listCredits(entry, new Date()) : [client];
@@ -56,7 +55,7 @@ function formatHeader(entry: ProjectEntry, project: string): string {
 }
 
 /** Says how to open each path in an entry that leads somewhere. */
-async function renderLinks(entry: ProjectEntry, reader: PathReader, cwd: string, style: TerminalStyle) {
+async function renderLinks(entry: EntryView, reader: PathReader, cwd: string, style: TerminalStyle) {
   const { origin = reader.project, id, content, newer_version: newerVersion } = entry;
   const texts = [content, newerVersion?.content ?? ''];
   const targets = await loadPathTargets(reader, { origin, id, content: texts.join('\n\n') });
@@ -77,15 +76,15 @@ async function renderLinks(entry: ProjectEntry, reader: PathReader, cwd: string,
 
 /** The newest text comes last, next to the prompt, because a long entry scrolls the rest out of view. */
 export async function showInTerminal(
-  entry: ProjectEntry,
-  olderVersion: ProjectEntry | undefined,
+  entry: EntryView,
+  olderVersion: EntryView | undefined,
   reader: PathReader,
   io: ProgramIo,
 ): Promise<void> {
   const terminalStyle = getTerminalStyle(io);
   const style = { ...terminalStyle, width: Math.min(terminalStyle.width, MAX_WIDTH) };
   const { source, id, file, line, newer_version: newerVersion } = entry;
-  const render = (version: ProjectEntry, notes: readonly string[]): string[] =>
+  const render = (version: EntryView, notes: readonly string[]): string[] =>
     renderVersion(version.content, formatHeader(version, reader.project), notes, style);
   const number = getEntryNumber(entry) ?? newerVersion?.sequence;
   const footer = joinDetails([

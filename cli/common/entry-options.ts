@@ -1,13 +1,15 @@
 /** Command-line options and arguments that select entries. */
 import { Option, type Command } from 'commander';
 import { ENTRY_TYPES, type EntryType, isEntryType, isProjectName } from '../../core/entry/entry';
-import type { EntryKind } from '../../core/entry/entry-kind';
+import { type EntryKind, toEntryType } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
 import { normalizeProjectName } from '../../core/client/project/project-name';
 import { type JsonFlag, sanitizeLine } from './output';
 import { parseSinceTime } from './parse-since';
 import { type Stage, STAGES, STAGES_BY_STATUS } from '../../core/entry/stage';
 import { classifyStatusText } from '../../core/entry/status';
+import type { RuleMode } from '../../core/client/catalog/rule-entries';
+import type { EntryQuery } from '../../core/view/entry-query';
 
 export const IDENTIFIER_HELP = 'Entry number (12 for #12), ID, ID prefix or rule name';
 
@@ -60,15 +62,6 @@ export interface FilterOptions {
   readonly author?: string;
 }
 
-export interface EntryFilter {
-  readonly kind: EntryKind | undefined;
-  readonly project: string | undefined;
-  readonly since: Date | undefined;
-  readonly limit: number | undefined;
-  readonly stage?: Stage | undefined;
-  readonly author?: string | undefined;
-}
-
 /** Accepts the status that people write in their files, and the released values of `standing`, too. */
 function parseStage(text: string): Stage {
   const word = text.trim().toLowerCase();
@@ -92,17 +85,20 @@ export const addFilterOptions = (command: Command, limitHelp = 'Maximum number o
     .option('--limit <count>', limitHelp);
 
 /** @throws HubError `usage` */
-export const parseFilter = (
-  kind: EntryKind | undefined,
-  { project, since, limit, status, author }: FilterOptions,
-): EntryFilter => ({
-  kind,
-  project: project === undefined || project === '' ? undefined : normalizeProjectName(project),
-  since: since === undefined ? undefined : parseSinceTime(since, new Date()),
-  limit: limit === undefined ? undefined : parseLimit(limit),
-  stage: status === undefined ? undefined : parseStage(status),
-  author: author?.trim().toLowerCase(),
-});
+export function parseEntryQuery(kind: EntryKind | undefined, options: BrowseOptions & FilterOptions): EntryQuery {
+  const { local, hub, all, project, since, limit, status, author } = options;
+  return {
+    source: local === true ? 'local' : hub === true ? 'hub' : undefined,
+    types: kind && [toEntryType(kind)],
+    kind,
+    project: project === undefined || project === '' ? undefined : normalizeProjectName(project),
+    since: since === undefined ? undefined : parseSinceTime(since, new Date()),
+    stage: status === undefined ? undefined : parseStage(status),
+    author: author?.trim().toLowerCase(),
+    includesEarlierVersions: all,
+    limit: limit === undefined ? undefined : parseLimit(limit),
+  };
+}
 
 export const addSourceOptions = (command: Command): Command =>
   command
@@ -110,6 +106,10 @@ export const addSourceOptions = (command: Command): Command =>
     .addOption(new Option('--local', 'Only entries from this project').conflicts('hub'))
     .option('--hub', 'Only entries from other projects')
     .option('--all', 'Include archived entries and earlier versions');
+
+/** Rules are in their own files, which are slow to read, so only a query for rules includes the unshared ones. */
+export const toRuleMode = ({ kind, source }: EntryQuery): RuleMode =>
+  kind === 'rule' && source !== 'hub' ? 'unshared too' : 'shared';
 
 /** Returns the kind to filter by. In JSON, a rule still has the type `convention`, and programs select it that way. */
 export const toKindFilter = (kind: EntryKind | undefined, { json }: JsonFlag): EntryKind | undefined =>

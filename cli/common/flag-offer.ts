@@ -16,10 +16,11 @@ export async function offerToClearFlags(
   const warn = onHubError(({ message }) => createNoticePrinter(io)(message));
   const flaggedEdits = (await checkout.listFlaggedEdits(outcomes).catch(warn)) ?? [];
   const prompter = flaggedEdits.length === 0 ? undefined : createPrompter(flags, io);
-  for (const { entry, title, flag, isSent } of flaggedEdits) {
+  for (const { entry, isSent } of flaggedEdits) {
+    const { title, flag, number } = entry;
     io.stderr(`"${sanitizeTitle(title)}" is still flagged. ${formatFlag(flag)}\n`);
     if (isSent && (await prompter?.confirm('Does this version fix that? Clear the flag?')) === true)
       await checkout.flag(entry, 'unflagged').then(() => io.stdout('The flag is cleared.\n'), warn);
-    else io.stderr(`If this version fixes that, clear the flag: ctx flag ${entry.sequence} none\n`);
+    else io.stderr(`If this version fixes that, clear the flag: ctx flag ${number} none\n`);
   }
 }

@@ -1,7 +1,7 @@
 /** Shows flags to the owner of the flagged entries, with the commands that answer them. */
-import type { OpenFlag } from '../../core/client/query/open-flags';
 import type { EntryKind } from '../../core/entry/entry-kind';
 import { formatFlag, toSingleLine } from '../../core/entry/untrusted-text';
+import type { FlaggedView } from '../../core/view/entry-view';
 
 /** @param id an identifier that is safe to print */
 export function formatFlagAnswers(kind: EntryKind, id: string | number): string {
@@ -12,24 +12,14 @@ export function formatFlagAnswers(kind: EntryKind, id: string | number): string 
 const MAX_LISTED_FLAGS = 10;
 
 /** Formats the lines below a heading. Outside a project, each flag names the project in which to answer it. */
-export function formatOpenFlags(flags: readonly OpenFlag[], project: string): string[] {
+export function formatOpenFlags(flags: readonly FlaggedView[], project: string): string[] {
   const lines = flags
     .slice(0, MAX_LISTED_FLAGS)
-    .flatMap(({ entry: { sequence, origin }, kind, title, flag }) => [
-      `  #${sequence}  ${kind}  ${origin === project ? '' : `${origin}  `}${toSingleLine(title)}`,
+    .flatMap(({ number, origin, kind, title, flag }) => [
+      `  #${number}  ${kind}  ${origin === project ? '' : `${origin}  `}${toSingleLine(title)}`,
       `    ${formatFlag(flag)}`,
-      `    ${formatFlagAnswers(kind, sequence)}${origin === project ? '' : ` (in ${origin})`}`,
+      `    ${formatFlagAnswers(kind, number)}${origin === project ? '' : ` (in ${origin})`}`,
     ]);
   const moreCount = flags.length - MAX_LISTED_FLAGS;
   return moreCount > 0 ? [...lines, `  and ${moreCount} more: ctx review --limit ${flags.length}`] : lines;
 }
-
-export const toFlagJson = ({ entry: { id, type, origin, sequence }, kind, title, flag }: OpenFlag): object => ({
-  id,
-  type,
-  kind,
-  origin,
-  sequence,
-  title,
-  flag,
-});

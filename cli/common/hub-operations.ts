@@ -3,12 +3,17 @@ import { EventEmitter, once } from 'node:events';
 import { catchUp, type CatchUpResult } from '../../core/client/cache/catch-up';
 import { assertNotTracked } from '../../core/client/project/hub-directory';
 import { projectPaths } from '../../core/client/project/project-directory';
-import type { CacheFreshness } from '../../core/client/query/knowledge-base';
 import { SyncClient } from '../../core/client/cache/sync-client';
 import { showProgress } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
 import { LEADERLESS_WARNING, type SyncSnapshot } from '../../core/sync/sync-state';
 import { attemptSync } from '../../core/client/cache/try-sync';
+
+export interface CacheFreshness {
+  readonly isCurrent: boolean;
+  /** Why the last attempt to sync failed. */
+  readonly failure?: string | undefined;
+}
 
 type SyncIo = Pick<ProgramIo, 'env' | 'stderr'>;
 

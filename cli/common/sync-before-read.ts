@@ -5,8 +5,7 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import type { CacheFreshness } from '../../core/client/query/knowledge-base';
-import { describeMissingConnection, resolveReaderProject } from '../../core/client/query/reader-project';
+import { describeMissingConnection, resolveReaderProject } from '../../core/client/setup/reader-project';
 import { type Connection, readConnection } from '../../core/client/state/connection-file';
 import { CONNECTION_FILE, findHubFolder, ensureHubFolder, listOtherFolders } from '../../core/client/state/hub-folder';
 import { loadLastSync } from '../../core/client/cache/not-modified-check';
@@ -27,6 +26,7 @@ import { LEADERLESS_WARNING } from '../../core/sync/sync-state';
 import { createNoticePrinter } from './output';
 import { promoteDrafts } from '../../core/client/operations/promote-drafts';
 import { toCheckoutOptions } from './checkout-options';
+import type { CacheFreshness } from './hub-operations';
 
 /** The default timeout. It is short because a user or agent is waiting. */
 const TIMEOUT_MS = 1_000;

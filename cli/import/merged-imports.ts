@@ -5,10 +5,10 @@ import type { ImportEvidence } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { isCommittedAfter } from '../../core/client/share-states/version-base';
 import { readLastCommit } from '../../core/git/file-history';
-import { readVersions, type VersionIndex } from '../../core/client/outbox/entry-versions';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import type { ImportedEntry, ImportResult } from '../../core/client/operations/import-entries';
 import { reimport } from './stale-imports';
+import { readVersionIds, type VersionIds } from '../../core/client/outbox/outbox-view';
 
 /**
  * Updates the working tree from the imported files. An entry that is gone from its source gets a warning for readers
@@ -20,7 +20,7 @@ export async function refreshImports(
   signal: AbortSignal,
 ): Promise<ImportResult> {
   const result = await reimport(checkout.paths, signal, checkout);
-  const versions = await readVersions(folder);
+  const versions = await readVersionIds(folder);
   const updates = result.removedEntries
     .filter(({ id }) => versions.has(id))
     .map(({ id, source }) => ({ id, fields: { 'not confirmed': `Removed from ${source}.` } }));
@@ -29,7 +29,7 @@ export async function refreshImports(
 }
 
 /** Lists the new guidelines in files whose other guidelines are all shared, and which are thus meant for everyone. */
-function findGuidelinesToShare(entries: readonly ImportedEntry[], versions: VersionIndex): ReadonlySet<string> {
+function findGuidelinesToShare(entries: readonly ImportedEntry[], versions: VersionIds): ReadonlySet<string> {
   const entriesPerFile = [...groupBy(entries, ({ source }) => source).values()];
   const fullySharedGroups = entriesPerFile.filter((fileEntries) => {
     const existingEntries = fileEntries.filter(({ addedEntry }) => !addedEntry.added);
@@ -45,7 +45,7 @@ export async function readImportEvidence(folder: HubFolder, { entries }: ImportR
     entries.map(({ addedEntry, source, linkedSources = [] }) => [addedEntry.id, [source, ...linkedSources]]),
   );
   return {
-    sharedGuidelineIds: findGuidelinesToShare(entries, await readVersions(folder)),
+    sharedGuidelineIds: findGuidelinesToShare(entries, await readVersionIds(folder)),
     // What an earlier job imported was never committed, so the history of `.context` can't tell which text is newer.
     // The date of the source's last commit can.
     async isSourceNewer({ id, versions }) {

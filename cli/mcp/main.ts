@@ -6,8 +6,8 @@ import { exitWhenSafe } from '../../core/machine/terminal/exit-guard';
 import { createProcessIo } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
 import { createMcpServer } from './tools';
-import { preloadDatabase } from '../../core/machine/database/database';
 import { warnIfHomeIsRelative } from '../../core/machine/files/home-warning';
+import { preloadCatalog } from '../../core/client/catalog/catalog';
 
 export function serve(io: ProgramIo = createProcessIo(), project?: string): void {
   // The server receives no signal when its client is killed, so exit when stdin closes.
@@ -15,6 +15,6 @@ export function serve(io: ProgramIo = createProcessIo(), project?: string): void
   io.signal.addEventListener('abort', () => exitWhenSafe(0));
   warnIfHomeIsRelative(io);
   // An agent can keep this server running for days, and an update may remove its files in the meantime.
-  preloadDatabase();
+  preloadCatalog();
   serveStdio(() => createMcpServer(io, project), { onerror: (error) => io.stderr(`ctx mcp: ${error.message}\n`) });
 }

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { McpServer } from '@modelcontextprotocol/server';
-import { requireReadableProject } from '../../core/client/query/reader-project';
+import { requireReadableProject } from '../../core/client/setup/reader-project';
 import { findProject } from '../../core/client/project/project-directory';
 import { HubError, onHubError } from '../../core/base/errors';
 import { userHome } from '../../core/machine/files/platform';

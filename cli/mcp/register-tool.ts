@@ -4,11 +4,13 @@ import * as z from 'zod';
 import { toToolResult } from '../../core/agent/tool-results';
 import { toInputSchema } from '../../core/agent/tool-definitions';
 import { HubError } from '../../core/base/errors';
-import type { KnowledgeBase } from '../../core/client/query/knowledge-base';
+import type { KnowledgeBase } from './knowledge-base';
 import { AGENT_POLICY } from '../../core/client/operations/change';
 import { type Checkout, openCheckout } from '../../core/client/operations/checkout';
 import { toCheckoutOptions } from '../common/checkout-options';
 import type { ProgramIo } from '../../core/base/program-io';
+import { getRequestedVersion } from '../../core/client/catalog/find-entry';
+import type { EntryView } from '../../core/view/entry-view';
 
 /** A tool's arguments, plus the optional project folder. */
 export type ToolArgs<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>> & {
@@ -56,4 +58,13 @@ export function requireMatch<T>(match: T | undefined): T {
     'bad_data',
     'No entry has this ID. Use search_team_knowledge or review_team_knowledge to find IDs.',
   );
+}
+
+/** Syncs, and finds the entry that a tool is to change. @throws HubError `bad_data` if there is none */
+export async function requireEntry(
+  knowledgeBase: KnowledgeBase,
+  { id, folder }: { readonly id: string; readonly folder?: string | undefined },
+): Promise<EntryView> {
+  const { catalog } = await knowledgeBase.open(folder);
+  return getRequestedVersion(id, requireMatch((await catalog.get([id], AGENT_POLICY))[0]));
 }

@@ -7,15 +7,15 @@ import type { Checkout } from '../../core/client/operations/checkout';
 import { isRetiredWithoutSuccessor } from '../../core/client/operations/superseded-entries';
 import { HubError } from '../../core/base/errors';
 import { escapeLine, wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
-import type { KnowledgeBase } from '../../core/client/query/knowledge-base';
-import { isActiveEntry, reviewProject } from '../../core/client/query/review';
+import type { KnowledgeBase } from './knowledge-base';
+import { reviewProject } from '../../core/client/review/review';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { getShareNote } from '../../core/entry/share-notes';
 import { getEntryStatus } from '../../core/entry/status';
 import { formatLineDiff } from '../common/output';
 import { READ_ONLY } from '../../core/agent/tool-definitions';
-import { openAgentCheckout, requireMatch, type ToolArgs } from './register-tool';
+import { openAgentCheckout, requireMatch, type ToolArgs, requireEntry } from './register-tool';
 import { compareNewestFirst } from '../../core/entry/entry-time';
 import { formatBranch } from '../../core/entry/stage-notes';
 
@@ -41,15 +41,15 @@ export const REVIEW_INPUT = {
 export async function runReviewTool(
   { questions: onlyWithoutQuestions, after: skipCount, folder }: ToolArgs<typeof REVIEW_INPUT>,
   knowledgeBase: KnowledgeBase,
-  io: ProgramIo,
 ): Promise<string> {
-  const { paths, project } = await openAgentCheckout(knowledgeBase, folder, io);
-  const { entries } = await knowledgeBase.loadRecentEntries(folder);
-  const scope = { project, env: io.env, onWarning: () => undefined };
-  const findings = await reviewProject(paths, scope, new Date());
+  knowledgeBase.requireWritableProject(folder);
+  const { catalog } = await knowledgeBase.open(folder);
+  const findings = await reviewProject(catalog, new Date());
   const reasonsById = new Map(findings.map(({ entry, why: reasons }) => [entry.id, reasons]));
-  const localEntries = entries.filter(({ source }) => source === 'local');
-  const activeEntries = localEntries.filter(isActiveEntry).toSorted((a, b) => compareNewestFirst(b, a));
+  const { entries: localEntries } = await catalog.list({ source: 'local' });
+  const activeEntries = localEntries
+    .filter(({ stage }) => stage !== 'obsolete')
+    .toSorted((a, b) => compareNewestFirst(b, a));
   const reviewEntries = onlyWithoutQuestions
     ? activeEntries.filter(({ content }) => getMetadataField(content, 'questions') === undefined)
     : [...findings.map(({ entry }) => entry), ...activeEntries.filter(({ id }) => !reasonsById.has(id))];
@@ -137,8 +137,7 @@ const STILL_FLAGGED_NOTICE =
   'The entry is still flagged. If this edit fixes the problem, call this again with holds = true.';
 
 export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBase, io: ProgramIo): Promise<string> {
-  // This also waits for the sync.
-  const entry = requireMatch((await knowledgeBase.findEntries([args.id], args.folder))[0]);
+  const entry = await requireEntry(knowledgeBase, args);
   const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
   if ((entry.origin ?? checkout.project) !== checkout.project) {
     const otherRoot = await checkout.findOwnerFolder(entry);

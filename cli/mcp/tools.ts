@@ -13,21 +13,18 @@ import { getTypeInfo } from '../../core/entry/entry-types';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
 import { formatFullEntries, formatHitList, formatNothingFound, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
 import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
-import { type ChangeResult, requireAddedEntry } from '../../core/client/operations/change';
+import { type ChangeResult, requireAddedEntry, AGENT_POLICY } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
-import type { EntryReference } from '../../core/review/references';
-import { KnowledgeBase } from '../../core/client/query/knowledge-base';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
-import { loadRuleEntries, type RuleEntries, withoutRuleCopies } from '../../core/client/query/rule-entries';
+import type { EntryReference } from '../../core/lifecycle/references';
+import { KnowledgeBase } from './knowledge-base';
 import { orderByPrecedence } from '../../core/agent/precedence';
 import { findRepositoryRoot } from '../../core/git/repository';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { userHome } from '../../core/machine/files/platform';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
-import { findSimilarEntries } from '../../core/client/query/entry-search';
-import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 import { parseQuery } from '../../core/search/search';
-import { createBackgroundSync, describeCacheAge } from '../common/sync-before-read';
+import { createBackgroundSync } from '../common/sync-before-read';
 import { createProjectResolver } from './project-folder';
 import { DAY_MS } from '../../core/base/units';
 import {
@@ -42,10 +39,15 @@ import {
   UPDATE_INPUT,
   UPDATE_TOOL,
 } from './review-tools';
-import { type ToolArgs, createToolRegistrar, openAgentCheckout, requireMatch } from './register-tool';
-import { compareNewestFirst } from '../../core/entry/entry-time';
+import { type ToolArgs, createToolRegistrar, openAgentCheckout, requireMatch, requireEntry } from './register-tool';
 import { findIgnoredFiles } from '../../core/client/project/ignored-files';
 import { isRuleReference } from '../../core/entry/rule-id';
+import { checkProjectName } from '../../core/client/catalog/catalog';
+import { getRequestedVersion } from '../../core/client/catalog/find-entry';
+import { resolveTitles } from '../../core/client/catalog/reference-titles';
+import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
+import { sortNewestFirst } from '../../core/view/entry-query';
+import { parseSinceTime } from '../common/parse-since';
 
 declare const CTX_VERSION: string;
 
@@ -54,42 +56,24 @@ const requiredFieldHints = ENTRY_TYPES.filter((type) => getTypeInfo(type).requir
   (type) => `a ${type} needs ${getTypeInfo(type).requiredFields.join(', ')}`,
 );
 
-const getDateDaysAgo = (days: number): string => new Date(Date.now() - days * DAY_MS).toISOString().slice(0, 10);
-
 /** The minimum number of results to fetch, so that a local entry is found even if many others match better. */
 const MIN_CANDIDATES = 30;
-
-async function loadRules(knowledgeBase: KnowledgeBase, folder: string | undefined): Promise<RuleEntries> {
-  const { paths, project } = await knowledgeBase.resolveReadableProject(folder);
-  return loadRuleEntries(paths.root, project);
-}
-
-/** Tells the agent how current the entries from other projects are, or why there are none. */
-async function describeFreshness(knowledgeBase: KnowledgeBase, folder: string | undefined): Promise<string> {
-  const connectionProblem = await knowledgeBase.explainMissingConnection(folder);
-  if (connectionProblem !== undefined) return connectionProblem;
-  const cacheAgeNote = describeCacheAge(await knowledgeBase.readLastSyncTime(folder));
-  const failure = knowledgeBase.getSyncFailure(folder);
-  return failure === undefined ? cacheAgeNote : `${cacheAgeNote} Syncing failed: ${escapeLine(failure)}`;
-}
 
 async function runSearchTool(
   { query, type, project, since, limit, folder }: ToolArgs<typeof SEARCH_INPUT>,
   knowledgeBase: KnowledgeBase,
 ) {
-  const filter = { types: type && [type], project, since, limit: Math.max(limit, MIN_CANDIDATES) };
-  const rules = await loadRules(knowledgeBase, folder);
-  const adjustEntries = (entries: readonly ProjectEntry[], isLocalOnly: boolean): ProjectEntry[] => [
-    ...rules.entries.filter(({ origin }) => !isLocalOnly || origin === undefined),
-    ...withoutRuleCopies(entries, rules),
-  ];
-  const hits = orderByPrecedence(await knowledgeBase.search(parseQuery(query), filter, folder, adjustEntries), limit);
+  const { catalog, freshnessNote } = await knowledgeBase.open(folder);
+  const entryQuery = {
+    ...{ types: type && [type], project, limit: Math.max(limit, MIN_CANDIDATES) },
+    since: since === undefined ? undefined : parseSinceTime(since, new Date()),
+  };
+  const hits = orderByPrecedence(await catalog.search(parseQuery(query), entryQuery, { rules: 'in effect' }), limit);
   const isReordered =
     hits.some(({ entry }) => entry.source === 'local') && hits.some(({ entry }) => entry.source === 'hub');
   const orderLabel = isReordered ? "this project's first, then most relevant first" : 'most relevant first';
-  const freshnessNote = await describeFreshness(knowledgeBase, folder);
   if (hits.length > 0) return `${formatHitList(hits, orderLabel)}\n\n${freshnessNote}`;
-  const projectWarning = project === undefined ? undefined : await knowledgeBase.checkProjectFilter(project, folder);
+  const projectWarning = project === undefined ? undefined : await checkProjectName(catalog, project);
   return `${formatNothingFound(projectWarning)} ${freshnessNote}`;
 }
 
@@ -97,21 +81,21 @@ async function runReadTool(
   { ids, folder }: ToolArgs<typeof READ_INPUT>,
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
-  const rules = ids.some(isRuleReference) ? (await loadRules(knowledgeBase, folder)).entries : [];
-  const findRule = (id: string) => rules.find((rule) => (rule.name ?? rule.id) === id);
+  const { catalog, connectionProblem } = await knowledgeBase.open(folder);
+  const ruleQuery = { types: ['convention'], kind: 'rule' } as const;
+  const rules = ids.some(isRuleReference) ? (await catalog.list(ruleQuery, 'in effect')).entries : [];
+  const findRule = (id: string) => rules.find((entry) => entry.rule !== undefined && (entry.name ?? entry.id) === id);
   // The rule in effect takes precedence over its copy on the hub.
   const otherIds = ids.filter((id) => findRule(id) === undefined);
-  const otherEntries = otherIds.length === 0 ? [] : await knowledgeBase.findEntries(otherIds, folder);
-  const entriesByPosition = ids.map((id) => findRule(id) ?? otherEntries[otherIds.indexOf(id)]);
+  const results = await catalog.get(otherIds, AGENT_POLICY);
+  const entriesByPosition = ids.map((id) => {
+    const found = results[otherIds.indexOf(id)];
+    return findRule(id) ?? (found && getRequestedVersion(id, found));
+  });
   const foundEntries = entriesByPosition.flatMap((entry) => entry ?? []);
   const missingIds = ids.filter((_, index) => entriesByPosition[index] === undefined);
-  if (foundEntries.length === 0)
-    throw new HubError(
-      'bad_data',
-      [NO_SUCH_ENTRY, await knowledgeBase.explainMissingConnection(folder)].join(' ').trimEnd(),
-    );
-  const entries = await knowledgeBase.addRuleStates(foundEntries, folder);
-  return formatFullEntries(await knowledgeBase.addTitles(entries, folder), missingIds);
+  if (foundEntries.length === 0) throw new HubError('bad_data', [NO_SUCH_ENTRY, connectionProblem].join(' ').trimEnd());
+  return formatFullEntries(await resolveTitles(catalog, foundEntries), missingIds);
 }
 
 const RECENT_TOOL = {
@@ -131,15 +115,10 @@ async function runRecentTool(
   { days, type, folder }: ToolArgs<typeof RECENT_INPUT>,
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
-  const listing = await knowledgeBase.loadRecentEntries(folder);
-  const entries = withoutRuleCopies(listing.entries, await loadRules(knowledgeBase, folder));
-  const since = getDateDaysAgo(days);
-  const recentEntries = entries
-    .filter((entry) => (entry.date ?? '') >= since && entry.superseded_by === undefined)
-    .filter((entry) => type === undefined || entry.type === type)
-    .toSorted((a, b) => compareNewestFirst(a, b) || (b.sequence ?? 0) - (a.sequence ?? 0));
-  const freshnessNote =
-    (await describeFreshness(knowledgeBase, folder)) + (listing.isPartial ? ` ${ARCHIVE_NOTE}` : '');
+  const { catalog, freshnessNote: syncNote } = await knowledgeBase.open(folder);
+  const query = { types: type && [type], since: new Date(Date.now() - days * DAY_MS) };
+  const { entries, isPartial } = await catalog.list(query, 'in effect');
+  const [recentEntries, freshnessNote] = [sortNewestFirst(entries), syncNote + (isPartial ? ` ${ARCHIVE_NOTE}` : '')];
   if (recentEntries.length === 0) return `Nothing new in ${days} days. ${freshnessNote}`;
   const hits = recentEntries.map((entry) => ({ entry, line: '' }));
   return `${formatHitList(hits, 'newest first')}\n\n${freshnessNote}`;
@@ -170,10 +149,9 @@ const ADD_INPUT = {
 /** Lists the most similar local entries, since the new entry may replace one of them. */
 async function describeSimilarEntries(
   { id, entry: { title, content } }: AddedEntry,
-  { paths, project }: Checkout,
-  io: ProgramIo,
+  { catalog }: Checkout,
 ): Promise<string> {
-  const similarEntries = await findSimilarEntries(paths, { id, title, content }, { project, env: io.env });
+  const similarEntries = await findSimilarEntries(catalog, { id, title, content });
   const localEntries = similarEntries.filter(({ source }) => source === 'local');
   if (localEntries.length === 0) return '';
   const entryList = localEntries.map((entry) => `${entry.name ?? entry.id} "${toSingleLine(entry.title)}"`).join(', ');
@@ -216,7 +194,7 @@ async function runAddTool(
   const { id, file, line } = addedEntry;
   const ignoreWarning = await findIgnoredFiles(checkout.paths, [file]);
   const warning = ignoreWarning === undefined ? '' : ` ${ignoreWarning.problem}. Tell the user.`;
-  const similarNote = replaces.length > 0 ? '' : await describeSimilarEntries(addedEntry, checkout, io);
+  const similarNote = replaces.length > 0 ? '' : await describeSimilarEntries(addedEntry, checkout);
   const savedMessage = `Written to ${file}:${line} as ${id}.${warning}${similarNote}`;
   if (!args.share) return `${savedMessage} Not shared with other projects.${result.steps.map(describeUnsent).join('')}`;
   // Report that the entry was saved even if sharing fails. Otherwise, the agent would add the entry again.
@@ -245,7 +223,7 @@ async function runFlagTool(
   knowledgeBase: KnowledgeBase,
   io: ProgramIo,
 ): Promise<string> {
-  const { origin, type, id } = requireMatch((await knowledgeBase.findEntries([args.id], args.folder))[0]);
+  const { origin, type, id } = await requireEntry(knowledgeBase, args);
   const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
   const reason = args.flag === 'harmful' ? `harmful: ${args.reason}` : args.reason;
   if (origin === undefined)

@@ -10,11 +10,12 @@ import { addShareNote, formatShareNote, getShareNote, renderNewerVersion } from 
 import { DAY_MS } from '../base/units';
 import type { Searchable } from '../search/search';
 import { toCodeSpan } from '../rules/base/inline-markdown';
-import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE, type RuleProvenance } from './precedence';
+import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './precedence';
 import { compareNewestFirst } from '../entry/entry-time';
 import { listLabels, renderSharedEntry } from '../entry/entry-warnings';
 import { getStage } from '../entry/stage';
 import { getStageNotes } from '../entry/stage-notes';
+import type { RuleProvenance } from '../view/entry-view';
 
 export interface PacketEntry extends Searchable {
   /** The entry's ID prefixed with its project name. Set when the ID alone is ambiguous. */

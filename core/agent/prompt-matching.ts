@@ -1,15 +1,11 @@
 /** Finds entries that clearly match a user's prompt and lists them briefly for the agent. No I/O. */
 import { type EntryType, getTitle, utf8Length } from '../entry/entry';
 import { wrapInFence, toSingleLine } from '../entry/untrusted-text';
-import {
-  type CorpusStats,
-  extractQueryTerms,
-  splitSearchFields,
-  type Query,
-  computeTermWeight,
-} from '../search/search';
+import { type CorpusStats, extractQueryTerms, splitSearchFields, type Query } from '../search/search';
 import { createTermFinder } from '../search/query';
-import { getPrecedence, isOtherProjectConvention, type RuleProvenance } from './precedence';
+import { getPrecedence, isOtherProjectConvention } from './precedence';
+import { weighTerm } from '../search/rank';
+import type { RuleProvenance } from '../view/entry-view';
 
 /** The number of prompt characters to read. A prompt may include a whole log, but the request usually comes first. */
 const MAX_PROMPT_LENGTH = 2_000;
@@ -102,7 +98,7 @@ interface Match<E> {
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 const getTitleTerms = (match: Match<PromptCandidate>): readonly string[] =>
-  (match.titleTerms ??= extractQueryTerms(getTitle(match.entry.content).slice(0, MAX_PROMPT_LENGTH)));
+  (match.titleTerms ??= toSubject(getTitle(match.entry.content)).terms);
 
 /** A term of a passage, and where an entry has it. */
 interface TermMatch {
@@ -150,10 +146,7 @@ function scoreMatches<E extends PromptCandidate>(
     const documentFrequency = parsedEntries.filter(
       ({ entry, termFactors }) => entry.isGuideline !== true && termFactors[index] !== 0,
     ).length;
-    return computeTermWeight(
-      Math.max(corpusStats.documentFrequencies[index] ?? 0, documentFrequency),
-      Math.max(corpusStats.entries, entries.length),
-    );
+    return weighTerm(index, documentFrequency, entries.length, corpusStats).weight;
   });
   const passages = [query, ...query.sentences]
     .map((passage) => ({ ...passage, termIndexes: passage.terms.map((term) => terms.indexOf(term)) }))
@@ -180,20 +173,31 @@ function scoreMatches<E extends PromptCandidate>(
     .sort((a, b) => b.totalWeight - a.totalWeight);
 }
 
+function measureTitleOverlap(terms: readonly string[], otherTerms: readonly string[]): number {
+  const sharedTermCount = terms.filter((term) => otherTerms.includes(term)).length;
+  return sharedTermCount < 2 ? 0 : sharedTermCount / Math.min(terms.length, otherTerms.length);
+}
+
+/** Whether a title is on the subject of another, given as a query. */
+export const isOnSubject = (title: string, subject: Query): boolean =>
+  measureTitleOverlap(toSubject(title).terms, subject.terms) >= MIN_TITLE_OVERLAP;
+
+export const toSubject = (title: string): Query => ({
+  terms: extractQueryTerms(title.slice(0, MAX_PROMPT_LENGTH)),
+  phrases: [],
+});
+
 /** Finds the local entry, rule or guideline that is closest to the subject of another project's entry, if any is close. */
 function findCounterpart<E extends PromptCandidate>(
   otherMatch: Match<E>,
   localMatches: readonly Match<E>[],
 ): Match<E> | undefined {
-  const otherTerms = new Set(getTitleTerms(otherMatch));
   const scoredMatches = localMatches.map((match) => {
     const promptOverlap =
       sum(otherMatch.weights.map((weight, index) => Math.min(weight, match.weights[index] ?? 0))) /
       otherMatch.totalWeight;
     // Opposite conventions share words that the prompt may not contain.
-    const terms = getTitleTerms(match);
-    const sharedTermCount = terms.filter((term) => otherTerms.has(term)).length;
-    const titleOverlap = sharedTermCount < 2 ? 0 : sharedTermCount / Math.min(terms.length, otherTerms.size);
+    const titleOverlap = measureTitleOverlap(getTitleTerms(match), getTitleTerms(otherMatch));
     return {
       match,
       score:
@@ -215,6 +219,8 @@ const isRepositorySpecific = ({ content, isImported }: PromptCandidate): boolean
   (isImported === true && !content.includes('**Questions**')) ||
   [...getTitle(content).matchAll(/`([^`]{1,200})`/g)].some(([, code = '']) => REPOSITORY_DETAIL.test(code));
 
+const isLocal = ({ entry }: Match<PromptCandidate>): boolean => entry.origin === undefined || entry.rule !== undefined;
+
 /**
  * Returns the entries that clearly match the query, in order of precedence. If another project's entry matches, this
  * project's entry on the same subject comes with it, or replaces it if the other entry is a convention.
@@ -226,7 +232,6 @@ export function findRelevantEntries<E extends PromptCandidate>(
   corpusStats: CorpusStats,
 ): E[] {
   const matches = scoreMatches(query, entries, corpusStats);
-  const isLocal = ({ entry }: Match<E>): boolean => entry.origin === undefined || entry.rule !== undefined;
   const localMatches = matches.filter(isLocal);
   const selectedMatches = new Set(
     localMatches.filter(({ entry, isClearMatch }) => isClearMatch && entry.isGuideline !== true),

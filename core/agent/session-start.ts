@@ -5,11 +5,12 @@
  */
 import { groupBy } from '../base/group-by';
 import { DAY_MS, pluralize } from '../base/units';
-import { type EntryType, type StoredEntry, getTitle } from '../entry/entry';
+import type { EntryType } from '../entry/entry';
 import { wrapInFence, toSingleLine } from '../entry/untrusted-text';
 import { formatNewerVersionTag, type ShareFields } from '../entry/share-notes';
-import { getStage, getStageLabel, type LifecycleFields } from '../entry/stage';
+import { getStage, getStageLabel } from '../entry/stage';
 import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
+import type { ReceivedView } from '../view/entry-view';
 
 const MAX_DECISIONS = 5;
 const MAX_NEWS_ENTRIES = 5;
@@ -40,13 +41,11 @@ interface LocalDecisions {
   readonly decisions: readonly (DatedEntry & ShareFields & { readonly title: string })[];
 }
 
-type NewsEntry = StoredEntry & LifecycleFields;
-
 interface SessionStart extends LocalDecisions {
   /** The number of changed rules in each followed source that has changes. */
   readonly ruleUpdates: readonly { readonly source: string; readonly count: number }[];
   /** Entries received from other projects since the last session, newest first. */
-  readonly receivedEntries: readonly NewsEntry[];
+  readonly receivedEntries: readonly ReceivedView[];
   readonly isFirst: boolean;
   readonly nowMs: number;
 }
@@ -70,10 +69,10 @@ function formatRuleUpdates({ ruleUpdates }: SessionStart): string {
 }
 
 /** Returns the entries that are really new, taking them from each project in turn. */
-function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): NewsEntry[] {
+function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): ReceivedView[] {
   // An undated document gets the date of its import, so its age doesn't give it away.
   const importedEntries = receivedEntries.filter(({ content }) => /^\*\*Source\*\*:/m.test(content));
-  const isBulkImport = (entry: StoredEntry): boolean =>
+  const isBulkImport = (entry: ReceivedView): boolean =>
     importedEntries.includes(entry) &&
     importedEntries.filter(
       ({ origin, received_at: receivedAt }) =>
@@ -84,7 +83,7 @@ function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): NewsEntr
     if (getStage(entry) === 'obsolete') return !isFirst && entry.supersedes !== undefined;
     // An agent may act on a title alone.
     if (getStage(entry) !== 'current') return false;
-    const ageMs = (isFirst ? nowMs : Date.parse(entry.received_at)) - Date.parse(entry.timestamp);
+    const ageMs = (isFirst ? nowMs : Date.parse(entry.received_at)) - Date.parse(entry.createdAt);
     return ageMs <= MAX_NEWS_AGE_MS && !isBulkImport(entry);
   });
   return [...groupBy(newsEntries, ({ origin }) => origin).values()]
@@ -93,11 +92,11 @@ function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): NewsEntr
     .map(({ entry }) => entry);
 }
 
-function formatNewsLine(entry: NewsEntry): string {
-  const { sequence, number = sequence, type, origin, timestamp, content } = entry;
+function formatNewsLine(entry: ReceivedView): string {
+  const { number, type, origin, date } = entry;
   const label = getStageLabel(entry);
-  const title = (label === undefined ? '' : `[${label}] `) + toSingleLine(getTitle(content));
-  return [number, type, origin, timestamp.slice(0, 10), title].join('  ');
+  const title = (label === undefined ? '' : `[${label}] `) + toSingleLine(entry.title);
+  return [number, type, origin, date, title].join('  ');
 }
 
 function formatNews(session: SessionStart): string {

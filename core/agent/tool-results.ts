@@ -2,7 +2,7 @@
  * Formats MCP tool results for a model: trusted text first, then untrusted entries in a code fence. A result never
  * exceeds the size limit. No I/O.
  */
-import { utf8Length } from '../entry/entry';
+import { utf8Length, entryKey } from '../entry/entry';
 import { HubError } from '../base/errors';
 import { removeQuestions } from '../markdown/metadata-fields';
 import { wrapInFence, renderFencedEntry, formatFlag, toSingleLine, formatReplacedBy } from '../entry/untrusted-text';
@@ -14,7 +14,9 @@ import { getStaleNote } from '../entry/stale-note';
 import { toCodeSpan } from '../rules/base/inline-markdown';
 import { type Corrected, describeCorrections } from '../entry/search-corrections';
 import type { PacketEntry } from './context-packet';
-import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE, type RuleProvenance } from './precedence';
+import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './precedence';
+import { getEntryKind } from '../entry/entry-kind';
+import type { RuleProvenance } from '../view/entry-view';
 
 interface ResultEntry extends PacketEntry {
   /** Set if the entry has none of the query's words, but a similar meaning. */
@@ -75,22 +77,18 @@ function describeTrust(entries: readonly ResultEntry[], reportHint: string): str
   );
 }
 
+/** Another project's rule always gets that project's name, because rule names often recur. */
+function getName(entry: ResultEntry): string {
+  const { id, name, origin } = entry;
+  return origin !== undefined && getEntryKind(entry) === 'rule' ? entryKey({ origin, id }) : (name ?? id);
+}
+
 function formatSummary(entry: ResultEntry, matchingLine: string): string {
-  const {
-    id,
-    name = id,
-    type,
-    origin = 'this project',
-    date,
-    title,
-    superseded_by: newerId,
-    flag,
-    replaced_for,
-  } = entry;
+  const { type, origin = 'this project', date, title, superseded_by: newerId, flag, replaced_for } = entry;
   const stageLabel = getStageLabel(entry);
   const staleNote = getStaleNote(entry.content);
   const fields = [
-    name,
+    getName(entry),
     ...(entry.rule === undefined ? [type, origin, date?.slice(0, 10) ?? 'no date'] : describeRule(entry.rule)),
     ...(isOtherProjectConvention(entry) ? [formatPractice(origin)] : []),
     ...(entry.isRelated === true ? ['related by meaning'] : []),

@@ -3,6 +3,7 @@
  * generated ID (a UUIDv7) contains the exact time. Comparing the two reveals the writer's UTC offset.
  */
 import { DAY_MS } from '../base/units';
+import type { StoredEntry } from './entry';
 
 export interface DatedEntry {
   readonly id?: string | undefined;
@@ -51,6 +52,25 @@ export function toEntryTimestamp(entry: DatedEntry, now: Date): string {
   // East of UTC, the author's day starts before the UTC day does.
   const utcOffset = new Date(midnightMs - timeMs).toISOString().slice(11, 16);
   return new Date(midnightMs).toISOString().replace('Z', `+${utcOffset}`);
+}
+
+type ReceivedTimes = Pick<StoredEntry, 'timestamp' | 'received_at'>;
+
+/**
+ * Returns a UTC timestamp that sorts correctly as text. The timestamp is capped at the time when the hub received the
+ * entry, so that an incorrect clock can't keep an entry above newer ones.
+ */
+export function getUtcTimestamp({ timestamp, received_at }: ReceivedTimes): string {
+  return new Date(Math.min(Date.parse(timestamp), Date.parse(received_at))).toISOString();
+}
+
+/** The most by which {@link getCreationTime} is later than {@link getUtcTimestamp}. */
+export const MAX_CREATION_DELAY_MS = DAY_MS / 2;
+
+/** Returns when a shared entry was written. Noon stands for a date without a time, which may be as late as its arrival. */
+export function getCreationTime(entry: ReceivedTimes): string {
+  const [written, received] = [getUtcTimestamp(entry), new Date(entry.received_at).toISOString()];
+  return written === `${received.slice(0, 'YYYY-MM-DD'.length)}T12:00:00.000Z` ? received : written;
 }
 
 /** Sorts entries newest first. Dates in other formats are compared as text, so undated entries come last. */

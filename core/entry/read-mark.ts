@@ -1,8 +1,9 @@
 /** Decides which entries are unread. The editor's feed and `ctx feed` both use this module, so they agree. No I/O. */
 import { DAY_MS } from '../base/units';
-import { entryKey, toUserAndMachine } from './entry';
-import type { EntryKind } from './entry-kind';
+import { entryKey, toUserAndMachine, type StoredEntry } from './entry';
+import { type EntryKind, getEntryKind } from './entry-kind';
 import { getRuleEntryId } from './rule-id';
+import { getCreationTime } from './entry-time';
 
 /** A sequence number up to which all entries are read, plus any later entries that the user has read. */
 export interface ReadMark {
@@ -41,25 +42,28 @@ export const ANONYMOUS_READER: FeedReader = {
   changedRules: new Set(),
 };
 
-export interface ArrivedEntry {
-  readonly id: string;
+/** What decides whether a version is news. It is quick to get, without the entry's other versions. */
+export interface ArrivedEntry extends Pick<StoredEntry, 'id' | 'origin' | 'client' | 'sequence' | 'received_at'> {
   readonly kind: EntryKind;
-  readonly origin: string;
-  readonly client?: string | undefined;
-  readonly sequence: number;
   readonly supersedes?: string | undefined;
-  readonly writtenAt: string;
-  readonly receivedAt: string;
+  /** When the entry was written (RFC 3339, in UTC). */
+  readonly createdAt: string;
+}
+
+export function toArrivedEntry(entry: StoredEntry): ArrivedEntry {
+  const { id, origin, client, sequence, supersedes, received_at } = entry;
+  const [kind, createdAt] = [getEntryKind(entry), getCreationTime(entry)];
+  return { id, kind, origin, client, sequence, supersedes, createdAt, received_at };
 }
 
 export const isWrittenBy = ({ client }: Pick<ArrivedEntry, 'client'>, reader: Pick<FeedReader, 'client'>): boolean =>
-  client !== undefined && toUserAndMachine(client) === toUserAndMachine(reader.client);
+  toUserAndMachine(client) === toUserAndMachine(reader.client);
 
 /** An entry that is already this old when it is first shared comes from an import or a backlog, so it counts as read. */
 export const BACKLOG_AGE_MS = 30 * DAY_MS;
 
-export const isBacklog = ({ supersedes, writtenAt, receivedAt }: ArrivedEntry): boolean =>
-  supersedes === undefined && Date.parse(receivedAt) - Date.parse(writtenAt) > BACKLOG_AGE_MS;
+export const isBacklog = ({ supersedes, createdAt, received_at: receivedAt }: ArrivedEntry): boolean =>
+  supersedes === undefined && Date.parse(receivedAt) - Date.parse(createdAt) > BACKLOG_AGE_MS;
 
 const isFollowedRule = ({ kind, origin }: ArrivedEntry, { followedProjects }: FeedReader): boolean =>
   kind === 'rule' && followedProjects.has(origin);

@@ -79,10 +79,6 @@ export function listCredits({ author, imported, edited }: LifecycleFields, now?:
   return [...credits, `edited by ${toName(edited.client)}, ${time}`];
 }
 
-/** Whether a name, such as `ada` or `ada@laptop`, is that of the entry's author. */
-export const isAuthor = (name: string, { author }: LifecycleFields): boolean =>
-  author !== undefined && [author, getPersonName(author)].includes(name);
-
 /** Renders the text of a draft edit in a fence, or returns an empty string. */
 export function renderProposedText({ proposed, number = 0 }: LifecycleFields, maxBytes?: number): string {
   if (proposed === undefined) return '';

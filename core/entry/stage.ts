@@ -1,4 +1,4 @@
-/** An entry's lifecycle stage. `core/review/lifecycle.ts` computes these fields, and every surface shows them. No I/O. */
+/** An entry's lifecycle stage. `core/lifecycle/lifecycle.ts` computes these fields, and every surface shows them. No I/O. */
 import type { EntryType } from './entry-types';
 import { type EntryStatus, getEntryStatus } from './status';
 
@@ -47,7 +47,7 @@ export interface LifecycleFields {
   readonly draft?:
     | { readonly client: string; readonly branch?: string | undefined; readonly url?: string | undefined }
     | undefined;
-  /** The text of that version, if the entry has an earlier text that counts. In JSON, see {@link toReleasedText}. */
+  /** The text of that version, if the entry has an earlier text that counts. In JSON, see `toReleasedText`. */
   readonly proposed?: VersionText | undefined;
   /** For an obsolete entry, the end of its chain of successors. */
   readonly successor?: RelatedEntry | undefined;
@@ -70,19 +70,6 @@ export function getStageLabel(entry: StagedEntry): string | undefined {
   return stage === 'current' ? undefined : stage;
 }
 
-/** Copies only the lifecycle fields that JSON output lists. */
-export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
-  const { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with } = entry;
-  return { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with };
-}
-
-/**
- * Returns the text fields of JSON output. Inside ctx, an entry has the text that counts. Released fields hold the newest
- * version's text, so the text that counts gets a field of its own.
- */
-export function toReleasedText(
-  entry: StagedEntry & Pick<LifecycleFields, 'proposed'> & { readonly title: string },
-): VersionText & { readonly counted?: VersionText; readonly proposed?: undefined } {
-  const text = { title: entry.title, content: entry.content, standing: getEntryStatus(entry) };
-  return entry.proposed === undefined ? text : { ...entry.proposed, counted: text, proposed: undefined };
-}
+/** Whether a draft edit or retirement is waiting to be merged. */
+export const hasDraftChange = ({ draft, proposed }: LifecycleFields): boolean =>
+  proposed !== undefined && draft?.branch !== undefined;

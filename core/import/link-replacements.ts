@@ -8,10 +8,10 @@ import { cleanDraft } from '../markdown/draft';
 import { compareStrings } from '../markdown/fields';
 import type { Draft } from '../markdown/model';
 import { renderDraft } from '../markdown/render';
-import { formatReference } from '../review/references';
 import type { DraftFromSource, ImportNotice } from './convert-sources';
 import { type IndexedRecord, RecordIndex } from './record-index';
 import type { ReplacementClaim } from './replacement-claims';
+import { formatReference } from '../lifecycle/references';
 
 interface LinkedRecord extends IndexedRecord {
   readonly draft: Draft;

@@ -4,21 +4,11 @@ import { removeHtmlComments } from './comments';
 import { isPlaceholder, toFieldKey } from './fields';
 import type { ContextField, Draft } from './model';
 import { hasHeadingEntries } from './parse';
-
-/** Fields that describe an entry instead of explaining it. */
-const METADATA_KEYS: ReadonlySet<string> = new Set([
-  'status',
-  'date',
-  'questions',
-  'about',
-  'replaces',
-  'confirmed',
-  'not confirmed',
-]);
+import { isBookkeepingField } from './field-table';
 
 /** Leaves out each empty label that only introduces the author's own, as `**Consequences**:` does above `**Good**:`. */
 export function omitGroupLabels(type: Draft['type'], fields: readonly ContextField[]): ContextField[] {
-  const isOwnLabel = (key: string): boolean => !METADATA_KEYS.has(key) && !getTypeInfo(type).fields.includes(key);
+  const isOwnLabel = (key: string): boolean => !isBookkeepingField(key) && !getTypeInfo(type).fields.includes(key);
   return fields.filter(({ value }, index) => {
     const nextField = fields[index + 1];
     return value !== '' || nextField === undefined || !isOwnLabel(toFieldKey(nextField.name));
@@ -38,6 +28,6 @@ export function hasExplanation({
   return Object.entries(fields).some(([name, value]) => {
     const key = toFieldKey(name);
     // Version 0.4.0 and earlier copied the title to this field.
-    return !METADATA_KEYS.has(key) && !(key === 'decision' && value === title) && isSentence(value);
+    return !isBookkeepingField(key) && !(key === 'decision' && value === title) && isSentence(value);
   });
 }

@@ -10,9 +10,8 @@ import { capitalize, toFieldKey, toLf } from './fields';
 import { detectLineEnding } from './insert';
 import type { ContextEntry, Draft, Splice } from './model';
 import { hasHeadingEntries } from './parse';
+import { type MetadataFieldName, METADATA_FIELD_NAMES } from './field-table';
 
-export const METADATA_FIELD_NAMES = ['questions', 'about', 'replaces', 'confirmed', 'not confirmed', 'status'] as const;
-type MetadataFieldName = (typeof METADATA_FIELD_NAMES)[number];
 export type MetadataFields = Readonly<Partial<Record<MetadataFieldName, string>>>;
 
 /** Builds a pattern for a `**Name**: …` paragraph, up to the next field or blank line. */

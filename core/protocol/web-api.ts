@@ -147,7 +147,7 @@ export interface EntryDetail extends EntryLink, LifecycleFields {
   readonly others: readonly EntryLink[];
 }
 
-export interface EntryQuery {
+export interface WebQuery {
   readonly q: string;
   readonly type?: EntryType | undefined;
   /** Unlike `type`, this tells rules from conventions. */

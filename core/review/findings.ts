@@ -5,8 +5,9 @@ import type { EntryType, Flag } from '../entry/entry';
 import { formatFlag, formatReplacedBy, toSingleLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
 import { getShareNote, isLeftBehind, type ShareFields } from '../entry/share-notes';
-import { getStage, type LifecycleFields } from '../entry/stage';
+import type { LifecycleFields } from '../entry/stage';
 import { findMissingFiles, type FileHistory, type MissingFile } from './missing-files';
+import { getEntryStatus } from '../entry/status';
 
 interface EntryIdentity {
   readonly id: string;
@@ -114,8 +115,9 @@ export function computeFindings<E extends ReviewedEntry>(
 ): readonly ReviewFinding<E>[] {
   return entries
     .map((entry) => {
+      // An entry that another has replaced needs review until its own text says so.
       const isInactive =
-        getStage(entry) === 'obsolete' || entry.state === 'done' || entry.state === 'skipped' || isLeftBehind(entry);
+        getEntryStatus(entry) === 'past' || entry.state === 'done' || entry.state === 'skipped' || isLeftBehind(entry);
       const reasons = [
         ...(isInactive ? [] : listReasons(entry, context)),
         ...(context.includesShareStates ? listShareReasons(entry) : []),

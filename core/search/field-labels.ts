@@ -4,12 +4,12 @@
  */
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
 import { capitalize } from '../markdown/fields';
-import { METADATA_FIELD_NAMES } from '../markdown/metadata-fields';
+import { FIELD_NAMES } from '../markdown/field-table';
 
 export const STANDARD_LABELS: readonly string[] = [
   ...new Set(ENTRY_TYPES.flatMap((type) => getTypeInfo(type).fields)),
-  ...METADATA_FIELD_NAMES,
-  ...['consequences', 'source', 'record', 'date', 'copied from', 'applies to'],
+  ...FIELD_NAMES,
+  ...['consequences', 'applies to'],
 ].map(capitalize);
 
 const LABEL = String.raw`[ \t]*\*\*(?:${STANDARD_LABELS.join('|')})(?:\*\*[ \t]*:|:[ \t]*\*\*)`;

@@ -65,6 +65,10 @@ export function toCompoundSuffixes(word: string): readonly string[] {
   return suffixes;
 }
 
+/** Whether one of a noun's suffixes starts with the needle. @param noun the first of {@link toCompoundSuffixes} */
+export const hasCompoundPart = (noun: string, needle: string): boolean =>
+  noun.startsWith(needle) || noun.includes(needle, MIN_OTHER_PART_LENGTH);
+
 /** Each word is compared with each term, so the number of terms is limited. */
 const MAX_TERMS = 100;
 
@@ -75,9 +79,9 @@ export function createGermanMatcher(terms: readonly string[]): (word: string) =>
   return memoizeByWord((word) => {
     const wordStem = toGermanStem(stemWord(word));
     if (wordStem === undefined) return [];
-    const suffixes = toCompoundSuffixes(word);
+    const [noun = ''] = toCompoundSuffixes(word);
     const isCompoundPart = (needle: string | undefined): boolean =>
-      needle !== undefined && suffixes.some((suffix) => suffix.startsWith(needle));
+      needle !== undefined && hasCompoundPart(noun, needle);
     analyzedTerms ??= terms.slice(0, MAX_TERMS).map(analyzeTerm);
     return analyzedTerms
       .filter(

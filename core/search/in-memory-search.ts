@@ -151,13 +151,18 @@ class Search<E extends Searchable> {
   private scoreAlternatives(alternatives: readonly Alternative[]): AlternativeScores {
     const termGroups = alternatives.map(({ terms }) => terms);
     const postings = collectPostings(termGroups, this.entries);
-    const { alternativeFrequencies } = this.corpusStats;
+    const { alternativeFrequencies, omitted } = this.corpusStats;
     const documentFrequencies = termGroups.map((terms) =>
       terms.reduce((max, term) => Math.max(max, alternativeFrequencies?.get(term) ?? 0), 0),
     );
     const entryIndexSets = postings.map((values) => new Set(values.filter((_, offset) => offset % 2 === 0)));
+    const stats = {
+      ...this.corpusStats,
+      documentFrequencies,
+      omitted: omitted && { ...omitted, documentFrequencies: [] },
+    };
     return {
-      ...scoreEntries(postings, this.entryLengths, { ...this.corpusStats, documentFrequencies }),
+      ...scoreEntries(postings, this.entryLengths, stats),
       terms: termGroups.flat(),
       listAlternatives: (entryIndex) => alternatives.filter((_, index) => entryIndexSets[index]?.has(entryIndex)),
     };

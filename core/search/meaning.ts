@@ -28,7 +28,7 @@ export interface Meaning {
 interface Numbered extends Searchable {
   readonly sequence?: number | undefined;
   /** The sequence numbers of a local entry's shared versions. */
-  readonly shared_as?: readonly number[];
+  readonly shared_as?: readonly number[] | undefined;
 }
 
 /** Returns a test for the matches that the user evidently asked for by name. */

@@ -20,9 +20,10 @@ export function searchWithNewerVersions<E extends Searchable>(
   }
   if (originals.size === 0) return searchInMemory(query, entries, filter, corpusStats);
   const { limit = Infinity } = filter;
+  const isMatch = (text: Searchable): boolean => filter.isMatch?.(originals.get(text as E) ?? text) !== false;
   const candidates = [...originals.keys(), ...entries];
   const hitsByEntry = new Map<E, Hit<E>>();
-  for (const hit of searchInMemory(query, candidates, { ...filter, limit: 2 * limit }, corpusStats)) {
+  for (const hit of searchInMemory(query, candidates, { ...filter, isMatch, limit: 2 * limit }, corpusStats)) {
     const entry = originals.get(hit.entry) ?? hit.entry;
     if (hitsByEntry.has(entry)) continue;
     const isProposedLine = hit.entry.stage === 'draft' && hit.entry !== entry && hit.line !== '';

@@ -40,6 +40,8 @@ export interface SearchFilter {
   readonly until?: string | undefined;
   /** Include superseded versions, which rank lower. */
   readonly includesSuperseded?: boolean | undefined;
+  /** Any further test that a result must pass. */
+  readonly isMatch?: ((entry: Searchable) => boolean) | undefined;
   readonly limit?: number | undefined;
   /**
    * The minimum fraction of the query's weight that a strong match has, from 0 to 1. The default suits ordinary
@@ -74,15 +76,18 @@ const MAX_HITS_PER_PROJECT = 4;
 /** Discounts each additional hit from a project, so that equally good hits are spread across projects. */
 const REPEAT_PROJECT_DISCOUNT = 0.95;
 /** Discounts drafts, proposals and obsolete entries, which are still useful but should rank below current ones. */
-const OBSOLETE_DISCOUNT = 0.5;
+export const OBSOLETE_DISCOUNT = 0.5;
 
 /** Returns the searchable text outside an entry's content: its project, section and tags. */
-export const getSearchLabels = ({ origin = '', section = '', tags = [] }: Searchable): string =>
-  [origin, section, ...tags].join(' ');
+export const getSearchLabels = ({
+  origin = '',
+  section = '',
+  tags = [],
+}: Pick<Searchable, 'origin' | 'section' | 'tags'>): string => [origin, section, ...tags].join(' ');
 
 export function matchesFilter(entry: Searchable, phrases: readonly RegExp[], filter: SearchFilter): boolean {
   const { types, kind, project, origins, since, includesSuperseded = false } = filter;
-  if (types?.includes(entry.type) === false) return false;
+  if (filter.isMatch?.(entry) === false || types?.includes(entry.type) === false) return false;
   if (kind !== undefined && getEntryKind(entry) !== kind) return false;
   if (project !== undefined && entry.origin !== project) return false;
   if (origins?.has(entry.origin ?? '') === false) return false;
@@ -194,6 +199,13 @@ export function splitSearchFields(content: string): readonly [headline: string, 
 /** A term's postings, as flat pairs of entry index and term frequency. */
 export type Postings = readonly number[];
 
+/** Describes the local entries that were left out of a search's candidates, so that this changes no score. */
+export interface OmittedStats {
+  readonly entries: number;
+  readonly length: number;
+  readonly documentFrequencies: readonly number[];
+}
+
 /** Statistics that determine how rare a term is, including entries that aren't being scored. */
 export interface CorpusStats {
   readonly entries: number;
@@ -205,6 +217,7 @@ export interface CorpusStats {
   readonly knownTerms?: ReadonlySet<string>;
   /** The document frequencies of the terms that an unfinished or mistyped word may stand for. */
   readonly alternativeFrequencies?: ReadonlyMap<string, number>;
+  readonly omitted?: OmittedStats | undefined;
 }
 
 export const EMPTY_CORPUS_STATS: CorpusStats = { entries: 0, length: 0, documentFrequencies: [] };
@@ -216,6 +229,15 @@ export const EMPTY_CORPUS_STATS: CorpusStats = { entries: 0, length: 0, document
 export function computeTermWeight(documentFrequency: number, entryCount: number): number {
   const corpusSize = Math.max(entryCount, MIN_CORPUS_SIZE);
   return Math.log(1 + (corpusSize - documentFrequency + 0.5) / (documentFrequency + 0.5));
+}
+
+/** Returns a term's weight. @param matchCount how many of the scored entries, of which there are `scoredCount`, have it */
+export function weighTerm(termIndex: number, matchCount: number, scoredCount: number, stats: CorpusStats) {
+  const { omitted = EMPTY_CORPUS_STATS } = stats;
+  const listedFrequency = matchCount + (omitted.documentFrequencies[termIndex] ?? 0);
+  const documentFrequency = Math.max(listedFrequency, stats.documentFrequencies[termIndex] ?? 0);
+  const weight = computeTermWeight(documentFrequency, Math.max(scoredCount + omitted.entries, stats.entries));
+  return { weight, documentFrequency };
 }
 
 export interface Scores {
@@ -233,18 +255,16 @@ export function scoreEntries(
   entryLengths: readonly number[],
   corpusStats: CorpusStats,
 ): Scores {
-  const entryCount = Math.max(entryLengths.length, corpusStats.entries);
-  const totalLength = entryLengths.reduce((sum, length) => sum + length, 0);
+  const { omitted = EMPTY_CORPUS_STATS } = corpusStats;
+  const listedCount = entryLengths.length + omitted.entries;
+  const totalLength = entryLengths.reduce((sum, length) => sum + length, omitted.length);
   const averageLength =
-    corpusStats.entries > entryLengths.length
-      ? corpusStats.length / corpusStats.entries
-      : totalLength / entryLengths.length;
+    corpusStats.entries > listedCount ? corpusStats.length / corpusStats.entries : totalLength / listedCount;
   const scores = new Float64Array(entryLengths.length);
   const matchedWeights = new Float64Array(entryLengths.length);
   let queryWeight = 0;
   for (const [termIndex, postings] of termPostings.entries()) {
-    const documentFrequency = Math.max(postings.length / 2, corpusStats.documentFrequencies[termIndex] ?? 0);
-    const weight = computeTermWeight(documentFrequency, entryCount);
+    const { weight, documentFrequency } = weighTerm(termIndex, postings.length / 2, entryLengths.length, corpusStats);
     // Ignore terms that no entry contains. Agents often add synonyms that the team doesn't use.
     if (documentFrequency > 0) queryWeight += weight;
     for (let offset = 0; offset < postings.length; offset += 2) {

@@ -23,7 +23,6 @@ export { splitWords } from './words';
 export {
   type SearchFilter,
   type Hit,
-  EMPTY_CORPUS_STATS,
   type CorpusStats,
   splitSearchFields,
   type Searchable,

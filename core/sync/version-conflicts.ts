@@ -4,8 +4,8 @@
  */
 import type { PublishedEntry } from '../entry/entry';
 import { buildVersionChains } from '../entry/version-chains';
-import { isDraft } from '../review/lifecycle';
-import { isRemoval } from '../review/verdicts';
+import { isDraft } from '../lifecycle/lifecycle';
+import { isRemoval } from '../lifecycle/verdicts';
 
 export interface KnownVersion {
   readonly id: string;

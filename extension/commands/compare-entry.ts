@@ -1,17 +1,18 @@
 /** Compare and Show History, which open VS Code's diff editor. */
 import * as vscode from 'vscode';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { describeVersionChange } from '../../core/review/version-history';
+import { describeVersionChange } from '../../core/lifecycle/version-history';
 import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
 import { createAction, showInfo } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { showComparison } from '../feed/entry-diff';
-import { findOpenChange, findVersionChange, type SharedEntry } from '../feed/entry-page';
+import { findOpenChange, findVersionChange } from '../feed/entry-page';
 import { readEntry, type ReadEntry } from '../feed/entry-reader';
 import { MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
 import { formatDay } from '../feed/page-markdown';
 import type { App } from './app';
 import { NOT_SHARED_MESSAGE } from './feed-commands';
+import type { EntryHistory } from '../../core/client/catalog/catalog';
 
 async function readShared({ projects }: App, { source, entry }: SelectedEntry) {
   const page = await readEntry(projects, { ...entry, source });
@@ -34,8 +35,8 @@ export async function compareEntry(app: App, selected: SelectedEntry): Promise<v
     );
 }
 
-async function pickVersion({ history }: SharedEntry, title: string): Promise<string | undefined> {
-  const items = history.versions.toReversed().map((version) => ({
+async function pickVersion({ changes }: EntryHistory, title: string): Promise<string | undefined> {
+  const items = changes.versions.toReversed().map((version) => ({
     label: withoutIcons(describeVersionChange(version)),
     description: `#${version.sequence} · ${formatDay(version.received_at)}`,
     detail: toExcerpt(version.added.join('\n'), toQuickPickText(title)),

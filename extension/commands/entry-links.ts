@@ -1,20 +1,18 @@
 /** Copies a link to an entry, and opens the links that teammates send. */
 import * as vscode from 'vscode';
-import { getErrorMessage } from '../../core/base/errors';
+import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { catchUp } from '../../core/client/cache/catch-up';
-import { readProjectCache } from '../../core/client/cache/project-cache';
-import { projectPaths, type ProjectPaths } from '../../core/client/project/project-directory';
-import { findLinkedProject, loadLinkedHub } from '../../core/client/query/entry-links';
-import { getTitle, type StoredEntry } from '../../core/entry/entry';
+import { projectPaths } from '../../core/client/project/project-directory';
+import { findLinkedProject, loadLinkedHub } from '../../core/client/catalog/entry-links';
+import { getTitle } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { selectEntriesByReference } from '../../core/machine/cache-db/queries';
 import { describeRenumberedLink, formatEntryLink, parseEntryLink } from '../../core/protocol/entry-link';
 import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
-import { findNewestVersion } from '../project/read-cache';
-import { readEntry } from '../feed/entry-reader';
+import { readEntry, findReader } from '../feed/entry-reader';
 import { entryUri, showEntry } from '../feed/entry-uri';
 import { type App, requireTrust } from './app';
+import { findHistory } from '../feed/entry-page';
 
 const { env } = process;
 const SYNC_TIMEOUT_MS = 5_000;
@@ -31,14 +29,6 @@ export async function copyLink(app: App, { source, entry }: SelectedEntry): Prom
   showSuccess('Link copied');
 }
 
-async function findByNumber(paths: ProjectPaths, sequence: number): Promise<StoredEntry | undefined> {
-  const ignore = (): void => undefined;
-  const matches = await readProjectCache(paths, env, ignore, (sql, { types }) =>
-    selectEntriesByReference(sql, { types, localSequences: [] }, String(sequence)),
-  );
-  return matches?.find(({ entry }) => entry.sequence === sequence)?.entry;
-}
-
 export async function openEntryLink(app: App, uri: vscode.Uri): Promise<void> {
   const link = parseEntryLink(uri.toString(true));
   if (link === undefined) return showWarning('This link is incomplete. Ask for it again.');
@@ -53,18 +43,17 @@ export async function openEntryLink(app: App, uri: vscode.Uri): Promise<void> {
         .then(() => undefined)
         .catch(getErrorMessage),
   );
-  const version = await findByNumber(paths, link.sequence);
+  const catalog = (await findReader(app.projects, paths.root))?.openCatalog();
+  const version = await catalog?.getVersion(link.sequence).catch(onHubError(() => undefined));
   if (version !== undefined && version.id !== (link.id ?? version.id))
     return showWarning(describeRenumberedLink(link.sequence));
-  const entry = version && (await findNewestVersion(paths, version));
+  const entry = catalog && version && (await findHistory(catalog, version))?.entry;
   if (syncProblem !== undefined) {
     const result = entry === undefined ? `Couldn't get entry #${link.sequence}.` : 'This version may be out of date.';
     void showWarning(`${result} ${syncProblem}`);
   } else if (entry === undefined)
     void showInfo(`Entry #${link.sequence} doesn't exist, or your access or subscriptions don't include it.`);
   if (entry === undefined) return;
-  await showEntry(
-    entryUri(paths.root, { ...entry, title: getTitle(entry.content), number: link.sequence, firstId: version?.id }),
-  );
+  await showEntry(entryUri(paths.root, entry));
   await app.feed.markRead(entry);
 }

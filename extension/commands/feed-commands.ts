@@ -167,16 +167,13 @@ export async function clearFlag(app: App, { source, entry }: SelectedEntry): Pro
   const project = app.projects.findOwner(source, entry.origin) ?? app.projects.byId(source);
   if (project === undefined || !(await requireTrust())) return;
   const { shared } = (await readEntry(app.projects, { ...entry, source })) ?? {};
-  // While a draft edit waits, the flag may be on the text that counts.
-  const versions = shared === undefined ? [entry] : [shared.newest, shared.shown];
-  const flagged = versions.find((version) => project.getReports(version).flag !== undefined) ?? entry;
-  const { flag } = project.getReports(flagged);
+  const { flag } = shared?.entry ?? {};
   if (flag === undefined || !canClearFlag(app.projects, source, entry, flag)) {
     void showInfo(
       flag === undefined ? "This entry isn't flagged." : `Ask ${flag.client} or the entry's author to clear this flag.`,
     );
     return;
   }
-  await (await openEditorCheckout(project.paths)).flag(flagged, 'unflagged');
+  await (await openEditorCheckout(project.paths)).flag(shared?.newest ?? entry, 'unflagged');
   showSuccess('Flag cleared');
 }

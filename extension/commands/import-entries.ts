@@ -2,7 +2,6 @@
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
-import { loadLocalEntries } from '../../core/client/query/load-entries';
 import type { EntryType } from '../../core/entry/entry';
 import type { StaleSource } from '../../core/import/stale-source';
 import { showIgnoredWarning } from '../project/ignored-warning';
@@ -43,12 +42,10 @@ export const findImportable = async (app: App, project: Project): Promise<Import
 const formatCounts = (entries: ImportResult['entries']): string =>
   [...groupBy(entries, ({ type }) => type)].map(([type, { length }]) => pluralize(length, type)).join(', ');
 
-async function showFirstImported({ paths, origin }: Project, result: ImportResult): Promise<void> {
+async function showFirstImported(project: Project, result: ImportResult): Promise<void> {
   const [firstEntry] = listChangedEntries(result);
   if (firstEntry === undefined) return;
-  const entry = (await loadLocalEntries(paths, firstEntry.type, origin, () => undefined)).find(
-    ({ id }) => id === firstEntry.id,
-  );
+  const entry = (await project.openCatalog().listFiles()).find(({ id }) => id === firstEntry.id);
   if (entry !== undefined) await showLocalEntry(entry);
 }
 

@@ -1,7 +1,6 @@
 /** Searches all projects in the window as the user types, using the same ranking as `ctx search`. */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { entryKey } from '../../core/entry/entry';
 import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { getKindInfo } from '../../core/entry/entry-kind';
@@ -16,6 +15,8 @@ import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
 import type { App } from './app';
 import { MAX_SEARCH_HITS, searchAsTyped, toSearchText } from './search-batches';
 import { findProjectToOffer, findSimilar, toggleSemanticSearch } from './semantic-search';
+import { getRequestedVersion } from '../../core/client/catalog/find-entry';
+import type { EntryView } from '../../core/view/entry-view';
 
 /** Debounces the preview, so that typing or holding down an arrow key doesn't open every result. */
 const PREVIEW_DELAY_MS = 300;
@@ -31,7 +32,7 @@ let lastQuery = '';
 /** A search hit and the workspace project it was found in. */
 interface ProjectHit {
   readonly project: Project;
-  readonly hit: Pick<Hit<ProjectEntry>, 'entry' | 'line' | 'via' | 'corrections' | 'score'>;
+  readonly hit: Pick<Hit<EntryView>, 'entry' | 'line' | 'via' | 'corrections' | 'score'>;
 }
 
 interface HitItem extends vscode.QuickPickItem, Corrected {
@@ -44,7 +45,7 @@ const describeResults = (items: readonly HitItem[]): string | undefined =>
   items.length === 0 ? 'No results. Try different keywords.' : describeCorrections(items) || undefined;
 
 function toHitItem({ project, hit: { entry, line, via, corrections } }: ProjectHit): HitItem {
-  const { kind, title, origin = project.origin, date, first_id: firstId } = entry;
+  const { kind, title, origin = project.origin, date } = entry;
   const warnings = getWarnings(entry);
   const labels = listLabels(entry, warnings);
   if (via === 'meaning') labels.unshift('related');
@@ -52,7 +53,7 @@ function toHitItem({ project, hit: { entry, line, via, corrections } }: ProjectH
     warnings.length === 0 ? toExcerpt(line, title) : withoutIcons(warnings.map(formatWarning).join(' · '));
   const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
   const details = [origin, day, excerpt].filter((detail) => detail !== '');
-  const uri = entryUri(project.id, { ...entry, origin, firstId });
+  const uri = entryUri(project.id, { ...entry, origin });
   return {
     uri,
     corrections,
@@ -86,13 +87,9 @@ async function searchProjects(
 ): Promise<readonly ProjectHit[]> {
   const hitsByProject = await Promise.all(
     projects.map(async (project) => {
-      const hits = await project.knowledge.search(
-        query,
-        { limit: MAX_SEARCH_HITS },
-        undefined,
-        undefined,
-        getMeaning?.(project),
-      );
+      const hits = await project
+        .openCatalog()
+        .search(query, { limit: MAX_SEARCH_HITS }, { meaning: getMeaning?.(project) });
       return hits.map((hit): ProjectHit => ({ project, hit }));
     }),
   );
@@ -107,7 +104,8 @@ async function findByNumber(projects: readonly Project[], text: string): Promise
   if (!ENTRY_NUMBER.test(text)) return [];
   const hits = await Promise.all(
     projects.map(async (project) => {
-      const [entry] = await project.knowledge.findEntries([text]);
+      const [found] = await project.openCatalog().get([text], { requiresFullId: true });
+      const entry = found && getRequestedVersion(text, found);
       return entry === undefined
         ? []
         : { project, hit: { entry, line: entry.content.slice(entry.title.length), score: 0 } };

@@ -1,8 +1,8 @@
 /** Semantic search in the editor: asking the hubs, asking the user for consent, and turning it on for the local hub. */
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
-import { allowQueries, readSemanticAccess, type SemanticAccess } from '../../core/client/query/semantic-access';
-import { requestSimilar, type SimilarResponse } from '../../core/client/query/similar-request';
+import { allowQueries, readSemanticAccess, type SemanticAccess } from '../../core/client/catalog/semantic-access';
+import { requestSimilar, type SimilarResponse } from '../../core/client/catalog/similar-request';
 import { updateConnection } from '../../core/client/state/connection-file';
 import { explainConsent, forgetConsent } from '../../core/client/state/semantic-consent';
 import { hashHostName } from '../../core/machine/host-name-hash';

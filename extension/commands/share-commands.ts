@@ -2,7 +2,6 @@
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
-import { findSimilarEntries } from '../../core/client/query/entry-search';
 import { prepareFileForDraft } from '../../core/client/project/context-file';
 import { getLocalId } from '../../core/client/project/local-entries';
 import type { Checkout } from '../../core/client/operations/checkout';
@@ -13,8 +12,7 @@ import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { HubError } from '../../core/base/errors';
-import { type EntryReference, findReplacedReferences, formatReference } from '../../core/review/references';
-import { getEntryStatus } from '../../core/entry/status';
+import { type EntryReference, findReplacedReferences, formatReference } from '../../core/lifecycle/references';
 import { belongsToProject, classifyContextFile } from '../language/context-file';
 import { createEmptyDraft } from '../language/snippets';
 import { openEditorCheckout } from '../project/open-checkout';
@@ -37,6 +35,7 @@ import { addMetadataFields } from '../../core/markdown/metadata-fields';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
+import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
 
 type FieldValues = Readonly<Record<string, string>>;
 
@@ -282,10 +281,9 @@ async function pickReplacedEntries(
   project: Project,
   { id, title, content = '' }: ProjectItem,
 ): Promise<readonly EntryReference[] | undefined> {
-  const { paths, origin } = project;
-  const similarEntries = await findSimilarEntries(paths, { id, title, content }, { project: origin, env: process.env });
+  const similarEntries = await findSimilarEntries(project.openCatalog(), { id, title, content });
   const candidates = similarEntries.filter(
-    (candidate) => candidate.source === 'local' && getEntryStatus(candidate) !== 'past',
+    (candidate) => candidate.source === 'local' && candidate.stage !== 'obsolete',
   );
   if (candidates.length === 0) return [];
   const items = candidates.map((candidate) => ({

@@ -3,7 +3,17 @@ import { type EntryName, type Flag, getPersonName } from '../../core/entry/entry
 import type { SavedShare } from '../language/share-states';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
-import type { FeedEntry, LocalAddress, SourceId } from './feed-entry';
+import { hasDraftChange } from '../../core/entry/stage';
+import type { EntryView } from '../../core/view/entry-view';
+
+/** Identifies one project's connection, by the project's folder. */
+export type SourceId = string;
+
+/** Identifies an entry in the files of one of the workspace's projects. */
+export interface LocalAddress {
+  readonly source: SourceId;
+  readonly id: string;
+}
 
 /** What a command needs to know about its entry. A row, a lens or a page passes it. */
 export interface SelectedEntry {
@@ -12,7 +22,7 @@ export interface SelectedEntry {
   readonly entry: EntryName & {
     readonly title: string;
     readonly number?: number | undefined;
-    readonly firstId?: string | undefined;
+    readonly first_id?: string | undefined;
   };
   readonly needsUpdate?: boolean;
 }
@@ -53,14 +63,14 @@ export function canClearFlag(
  * @param share the entry's state in the files. A file that lacks the version that counts has to be pulled first.
  */
 export function listStageActions(
-  { kind, stage, hasDraftChange }: Pick<FeedEntry, 'kind' | 'stage' | 'hasDraftChange'>,
+  { kind, stage, ...fields }: Pick<EntryView, 'kind' | 'stage' | 'draft' | 'proposed'>,
   isInFile: boolean,
   share: SavedShare | undefined,
 ): readonly ('accept' | 'restore' | 'replace')[] {
   if (kind === 'rule' || kind === 'task') return [];
   const canChangeFile = isInFile && (share?.newerVersion === undefined || share.newerVersion.draft !== undefined);
   const actions = {
-    accept: stage === 'draft' || hasDraftChange || (stage === 'proposed' && canChangeFile),
+    accept: stage === 'draft' || hasDraftChange(fields) || (stage === 'proposed' && canChangeFile),
     restore: stage === 'obsolete' && canChangeFile,
     replace: stage === 'current' && canChangeFile && kind !== 'convention',
   };

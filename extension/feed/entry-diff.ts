@@ -5,14 +5,14 @@ import { readContextFile } from '../../core/client/project/context-file';
 import { getLocalId } from '../../core/client/project/local-entries';
 import { getPersonName, getTitle } from '../../core/entry/entry';
 import { escapeInvisible, removeInvisible, toSafeName } from '../../core/entry/untrusted-text';
-import { isDraft, type Version } from '../../core/review/lifecycle';
+import { isDraft, type Version } from '../../core/lifecycle/lifecycle';
 import { toTabName } from '../common/safe-text';
 import type { WorkspaceProjects } from '../project/projects';
-import { findVersion } from '../project/read-cache';
 import type { Comparison } from './entry-page';
 import { findReader, readEntry, type ReadEntry } from './entry-reader';
 import { type EntryAddress, parseEntryUri } from './entry-uri';
 import { putVersionInFile } from './version-in-file';
+import { onHubError } from '../../core/base/errors';
 
 export const VERSION_SCHEME = 'ctx-hub-version';
 
@@ -25,7 +25,14 @@ interface VersionAddress extends EntryAddress {
 export async function renderVersion(projects: WorkspaceProjects, uri: vscode.Uri): Promise<string | undefined> {
   const address = parseEntryUri(uri);
   const reader = address && (await findReader(projects, address.source));
-  const version = address && reader && (await findVersion(reader.paths, address));
+  const history =
+    address &&
+    reader &&
+    (await reader
+      .openCatalog()
+      .history(address)
+      .catch(onHubError(() => undefined)));
+  const version = history?.versions.find(({ id }) => id === address?.id);
   if (address === undefined || version === undefined) return undefined;
   const { isInFile } = (tryParseJson(uri.query) ?? {}) as Partial<VersionAddress>;
   const { local } = (isInFile === true ? await readEntry(projects, address) : undefined) ?? {};

@@ -2,16 +2,25 @@
 import * as vscode from 'vscode';
 import type { EntryName } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
-import { getWarnings } from '../../core/entry/entry-warnings';
+import { getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { isBacklog } from '../../core/entry/read-mark';
 import { escapeLine, toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { getBadgeUri } from '../common/row-badges';
 import type { SavedShare } from '../language/share-states';
 import type { WorkspaceProjects } from '../project/projects';
-import { canClearFlag, findLocalAddress, listCopyTargets, listStageActions } from './entry-actions';
-import type { FeedEntry, LocalAddress, SourceId } from './feed-entry';
+import {
+  canClearFlag,
+  findLocalAddress,
+  listCopyTargets,
+  listStageActions,
+  type SourceId,
+  type LocalAddress,
+} from './entry-actions';
 import type { EntryRow } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
+import { hasDraftChange } from '../../core/entry/stage';
+import { getStageNotes } from '../../core/entry/stage-notes';
+import type { ReceivedView } from '../../core/view/entry-view';
 
 const UNREAD_COLOR = 'list.highlightForeground';
 const OBSOLETE_COLOR = 'descriptionForeground';
@@ -48,9 +57,9 @@ export const createLoadMoreItem = (group: string): vscode.TreeItem =>
   });
 
 /** Without "written", an age of three years would contradict the heading "Today". */
-function describeTime(entry: FeedEntry): readonly [prefix: string, timestamp: string] {
-  if (isBacklog(entry)) return ['written ', entry.writtenAt];
-  return [entry.isMerged ? 'merged ' : entry.supersedes === undefined ? '' : 'updated ', entry.receivedAt];
+function describeTime(entry: ReceivedView): readonly [prefix: string, timestamp: string] {
+  if (isBacklog(entry)) return ['written ', entry.createdAt];
+  return [entry.merged === true ? 'merged ' : entry.supersedes === undefined ? '' : 'updated ', entry.received_at];
 }
 
 /** Lists the words that the manifest's menus test. */
@@ -85,20 +94,23 @@ function listCapabilities(
 export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, initials?: string): vscode.TreeItem {
   const { source, entry, unread, needsUpdate = false, needsAnswer = false } = row;
   const { kind, origin, stage, flag, title } = entry;
-  const warnings = getWarnings({ flag, replaced_for: projects.byId(source)?.getReports(entry).replaced_for });
+  const warnings = getWarnings({ flag, replaced_for: entry.replaced_for });
   const local = findLocalAddress(projects, source, entry);
   const share = local && projects.byId(local.source)?.shares.states[local.id];
   const labels = [
     ...(needsUpdate ? ['update available'] : []),
-    ...entry.labels,
+    ...listLabels(entry, getStageNotes(entry)),
     ...warnings.map(({ label, text }) => (needsAnswer ? text : label)),
     // The other share states have a row under "Needs you".
-    ...(share?.state === 'behind' && !entry.hasDraftChange ? ['not in your files yet'] : []),
+    ...(share?.state === 'behind' && !hasDraftChange(entry) ? ['not in your files yet'] : []),
   ];
-  const [prefix, timestamp] = initials === undefined ? ['', entry.writtenAt] : describeTime(entry);
+  const [prefix, timestamp] =
+    initials === undefined
+      ? ['', entry.supersedes === undefined ? entry.createdAt : entry.received_at]
+      : describeTime(entry);
   const timeArguments = [timestamp, Date.now(), vscode.env.language] as const;
   const details = [...(initials === undefined ? [] : [escapeLine(origin)]), prefix + formatShortAge(...timeArguments)];
-  const stateIcon = needsUpdate ? 'sync' : STAGE_ICONS[entry.hasDraftChange ? 'draft' : stage];
+  const stateIcon = needsUpdate ? 'sync' : STAGE_ICONS[hasDraftChange(entry) ? 'draft' : stage];
   const icon = (warnings.length > 0 ? 'warning' : stateIcon) ?? getKindInfo(kind).icon;
   const color = unread ? UNREAD_COLOR : stage === 'obsolete' ? OBSOLETE_COLOR : undefined;
   const iconColor = needsAnswer ? ATTENTION_COLOR : color && new vscode.ThemeColor(color);

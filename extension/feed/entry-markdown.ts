@@ -9,7 +9,7 @@ import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
 import { splitAtPaths } from '../../core/entry/path-words';
 import { decodeText, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { wrapInFence, escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
-import { type EntryReference, splitAtReferences } from '../../core/review/references';
+import { type EntryReference, splitAtReferences } from '../../core/lifecycle/references';
 
 /** An entry that the rendered entry refers to. */
 export type LinkedEntry = EntryName & { readonly title: string };

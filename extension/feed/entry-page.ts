@@ -1,27 +1,17 @@
 /** Loads what an entry's page shows: the team's reading of it, and its text in the files. Does not import `vscode`. */
-import type { ProjectPaths } from '../../core/client/project/project-directory';
-import { loadLocalEntries, type ProjectEntry } from '../../core/client/query/load-entries';
-import type { EntryName, StoredEntry } from '../../core/entry/entry';
-import { CachedVersions } from '../../core/machine/cache-db/version-source';
-import type { Sqlite } from '../../core/machine/database/sqlite';
-import type { Lifecycle, Version } from '../../core/review/lifecycle';
-import { findReplacedReferences } from '../../core/review/references';
-import { buildVersionHistory, listBaseVersions, type VersionHistory } from '../../core/review/version-history';
+import type { EntryName } from '../../core/entry/entry';
 import type { SavedShare } from '../language/share-states';
 import type { Project } from '../project/project';
-import { readCache, selectNewest } from '../project/read-cache';
-
-export interface SharedEntry extends Lifecycle {
-  readonly newest: StoredEntry;
-  readonly history: VersionHistory;
-  /** The text that counts of the first entry that the `Replaces` field names, whether or not that has taken effect. */
-  readonly predecessor: Version | undefined;
-}
+import { onHubError } from '../../core/base/errors';
+import type { Catalog, EntryHistory } from '../../core/client/catalog/catalog';
+import type { FileEntry } from '../../core/view/entry-view';
+import type { Version } from '../../core/lifecycle/lifecycle';
+import { listBaseVersions } from '../../core/lifecycle/version-history';
 
 /** At least one of `shared` and `local` is set. */
 export interface EntryPage {
-  readonly shared: SharedEntry | undefined;
-  readonly local: ProjectEntry | undefined;
+  readonly shared: EntryHistory | undefined;
+  readonly local: FileEntry | undefined;
   readonly share: SavedShare | undefined;
 }
 
@@ -32,32 +22,28 @@ export interface Comparison {
   readonly after: Version | 'file';
 }
 
-function selectSharedEntry(sql: Sqlite, name: EntryName): SharedEntry | undefined {
-  const [newest, { lifecycles }] = [selectNewest(sql, name), new CachedVersions(sql)];
-  const lifecycle = newest && lifecycles.find(newest);
-  if (newest === undefined || lifecycle === undefined) return undefined;
-  const [replaced] = findReplacedReferences(lifecycle.shown.content);
-  const predecessor = replaced && lifecycles.find({ origin: replaced.origin ?? name.origin, id: replaced.id })?.shown;
-  return { ...lifecycle, newest, history: buildVersionHistory(lifecycles, lifecycle), predecessor };
+/** Treats an unusable cache as empty. The feed logs the reason. @param name any of the entry's versions */
+export async function findHistory(catalog: Catalog, name: EntryName): Promise<EntryHistory | undefined> {
+  const history = await catalog.history(name).catch(onHubError(() => undefined));
+  return history?.entry.type === name.type ? history : undefined;
 }
 
 /**
- * @param paths the project whose cache is read
+ * @param catalog the catalog of the project through which the entry is read
  * @param owner the project that the entry belongs to, if it is in this window
  * @returns `undefined` if the entry no longer exists
  */
 export async function loadEntryPage(
-  paths: ProjectPaths,
+  catalog: Catalog,
   name: EntryName,
-  owner?: Pick<Project, 'paths' | 'shares'>,
+  owner?: Pick<Project, 'openCatalog' | 'shares'>,
 ): Promise<EntryPage | undefined> {
   const fileId = owner?.shares.fileIds.get(name.id) ?? name.id;
-  const localEntries = owner && (await loadLocalEntries(owner.paths, name.type, name.origin, () => undefined));
-  const local = localEntries?.find(({ id }) => id === fileId);
+  const local = (await owner?.openCatalog().listFiles())?.find(({ id, type }) => id === fileId && type === name.type);
   const share = local && owner?.shares.states[fileId];
   // The file keeps the ID of the first version, which may have been retracted.
   const newestName = { ...name, id: share?.newest?.id ?? name.id };
-  const shared = await readCache(paths, (sql) => selectSharedEntry(sql, name) ?? selectSharedEntry(sql, newestName));
+  const shared = (await findHistory(catalog, name)) ?? (await findHistory(catalog, newestName));
   return (shared ?? local) && { shared, local, share };
 }
 
@@ -69,7 +55,7 @@ export const hasUnsentText = ({ share }: EntryPage): boolean =>
 export function findOpenChange(page: EntryPage): Comparison | undefined {
   const { shared, share } = page;
   if (shared === undefined) return undefined;
-  const { newest, shown, fields, predecessor } = shared;
+  const { newest, shown, entry: fields, predecessor } = shared;
   if (hasUnsentText(page) || share?.state === 'diverged') return { before: newest, after: 'file' };
   if (fields.draft !== undefined && fields.proposed !== undefined) return { before: shown, after: newest };
   if (share?.newerVersion !== undefined) return { before: 'file', after: newest };
@@ -78,7 +64,7 @@ export function findOpenChange(page: EntryPage): Comparison | undefined {
 }
 
 /** Finds what a version has changed. For one that only merges or repeats a text, that is the change that led to it. */
-export function findVersionChange({ versions }: Pick<SharedEntry, 'versions'>, id: string): Comparison | undefined {
+export function findVersionChange({ versions }: Pick<EntryHistory, 'versions'>, id: string): Comparison | undefined {
   const index = versions.findIndex((version) => version.id === id);
   const after = versions[index];
   if (after === undefined) return undefined;

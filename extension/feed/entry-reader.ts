@@ -2,31 +2,31 @@
 import * as vscode from 'vscode';
 import { onHubError } from '../../core/base/errors';
 import { projectPaths } from '../../core/client/project/project-directory';
-import { loadReports } from '../../core/client/query/load-reports';
 import { readConnection } from '../../core/client/state/connection-file';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { loadEntryPage } from './entry-page';
 import type { EntryAddress } from './entry-uri';
-import type { SourceId } from './feed-entry';
+import { Catalog } from '../../core/client/catalog/catalog';
+import type { SourceId } from './entry-actions';
 
-export type EntryReader = Pick<Project, 'id' | 'paths' | 'origin' | 'getReports'>;
+export type ReadingProject = Pick<Project, 'id' | 'paths' | 'origin' | 'openCatalog'>;
 
 /** A link from a chat opens in whichever window was used last, so its hub may be that of a project elsewhere. */
-export async function findReader(projects: WorkspaceProjects, source: SourceId): Promise<EntryReader | undefined> {
+export async function findReader(projects: WorkspaceProjects, source: SourceId): Promise<ReadingProject | undefined> {
   const project = projects.byId(source);
   if (project !== undefined || !vscode.workspace.isTrusted) return project;
   const paths = projectPaths(source);
   const connection = await readConnection(paths, process.env).catch(onHubError(() => undefined));
   if (connection === undefined) return undefined;
-  const getReports = await loadReports(paths, connection.project, process.env);
-  return { id: source, paths, origin: connection.project, getReports };
+  const { project: origin } = connection;
+  return { id: source, paths, origin, openCatalog: () => new Catalog({ paths, project: origin, env: process.env }) };
 }
 
 /** Loads an entry together with the project through which it is read. @returns `undefined` if it no longer exists */
 export async function readEntry(projects: WorkspaceProjects, { source, ...name }: EntryAddress) {
   const [reader, owner] = [await findReader(projects, source), projects.findOwner(source, name.origin)];
-  const page = reader && (await loadEntryPage(reader.paths, name, owner));
+  const page = reader && (await loadEntryPage(reader.openCatalog(), name, owner));
   return reader && page && { ...page, reader, owner };
 }
 

@@ -1,20 +1,18 @@
 /** Renders an entry for its page or its hover, with links to the entries and files that it mentions. */
-import { loadPathTargets } from '../../core/client/query/local-paths';
-import { loadReferencedEntries } from '../../core/client/query/reference-titles';
-import { ENTRY_TYPES, getTitle, type StoredEntry } from '../../core/entry/entry';
+import { loadPathTargets } from '../../core/client/catalog/local-paths';
+import { loadReferencedEntries } from '../../core/client/catalog/reference-titles';
+import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { getStage } from '../../core/entry/stage';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { toReaderFields } from '../../core/review/lifecycle';
-import { findReferences } from '../../core/review/references';
+import { findReferences } from '../../core/lifecycle/references';
 import { toMessageText } from '../common/safe-text';
 import { describeShare } from '../language/share-states';
 import { listStageActions } from './entry-actions';
 import type { EntryLinks, PathLink } from './entry-markdown';
 import { findOpenChange, hasUnsentText } from './entry-page';
-import type { EntryReader, ReadEntry } from './entry-reader';
+import type { ReadingProject, ReadEntry } from './entry-reader';
 import { buildEntryHref } from './entry-uri';
-import { hasDraftChange } from './feed-entry';
 import { buildActionHref, buildFileHref, type PageAction } from './page-links';
 import { type PageExtras, renderEntryDocument, renderEntryMarkdown } from './page-markdown';
 
@@ -28,20 +26,19 @@ const ACTION_TITLES = {
 
 /** Looks up the entries that an entry refers to, among those that the project can read. */
 async function loadReferences(
-  { paths, origin: project }: EntryReader,
+  reader: ReadingProject,
   { origin: owner, content }: Pick<StoredEntry, 'origin' | 'content'>,
 ): Promise<EntryLinks['resolve']> {
-  const scope = { types: ENTRY_TYPES, project, includesArchived: true, env: process.env, onWarning: () => undefined };
-  const findReferenced = await loadReferencedEntries(findReferences(content), paths, scope);
-  return ({ origin = owner, id }) => {
-    const referencedEntry = findReferenced(origin, id);
-    return referencedEntry && { ...referencedEntry, origin };
+  const findReferenced = await loadReferencedEntries(reader.openCatalog(), findReferences(content), owner);
+  return (reference) => {
+    const referencedEntry = findReferenced(reference);
+    return referencedEntry && { ...referencedEntry, origin: reference.origin ?? owner };
   };
 }
 
 /** A path leads to a shared record, or else to the local file, or else to the code host. */
 async function loadPathLinks(
-  { id: source, paths, origin: project }: EntryReader,
+  { id: source, paths, origin: project }: ReadingProject,
   entry: Pick<StoredEntry, 'origin' | 'id' | 'content'>,
 ): Promise<ReadonlyMap<string, PathLink>> {
   const pathLinks = new Map<string, PathLink>();
@@ -63,8 +60,7 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   const { shared, local, owner } = entry;
   const text = shared?.newest ?? local;
   if (text === undefined) return [];
-  const fields = shared?.fields ?? { stage: getStage(text) };
-  const facts = { kind: getEntryKind(text), stage: fields.stage, hasDraftChange: hasDraftChange(fields) };
+  const facts = shared?.entry ?? { kind: getEntryKind(text), stage: getStage(text) };
   return [
     ...(findOpenChange(entry) === undefined ? [] : (['compare'] as const)),
     ...(local === undefined ? [] : (['edit'] as const)),
@@ -77,7 +73,7 @@ function explainText(entry: ReadEntry): string | undefined {
   const { shared, local, owner, share } = entry;
   if (shared === undefined || getEntryKind(shared.newest) === 'rule') return undefined;
   if (hasUnsentText(entry)) return 'This page shows your text.';
-  if (shared.fields.draft !== undefined && shared.fields.proposed !== undefined)
+  if (shared.entry.draft !== undefined && shared.entry.proposed !== undefined)
     return 'This page shows the text that still applies. Select Compare to see the change.';
   if (share?.state === 'diverged') return 'This page shows the shared text. Select Compare to resolve the conflict.';
   if (owner !== undefined && local === undefined)
@@ -92,9 +88,9 @@ export async function renderEntry(entry: ReadEntry, getExcerpt?: (content: strin
   const version = shared?.newest ?? (local && { ...local, origin: owner?.origin ?? reader.origin });
   if (version === undefined) return '';
   const { origin, type, id } = version;
-  const fields = shared && toReaderFields(shared);
+  const fields = shared?.entry;
   const fullText = (hasUnsentText(entry) ? local?.content : undefined) ?? fields?.content ?? version.content;
-  const { flag = shared && reader.getReports(shared.shown).flag, replaced_for } = reader.getReports(version);
+  const { flag, replaced_for } = fields ?? {};
   // The note on a draft already says what a newer version did.
   const isExplained = share?.state === 'behind' && fields?.draft !== undefined;
   const shown = {
@@ -109,10 +105,10 @@ export async function renderEntry(entry: ReadEntry, getExcerpt?: (content: strin
         getHref: (linked) => buildEntryHref(reader.id, linked),
         paths: await loadPathLinks(reader, { ...shown, id }),
       };
-  const { number, first_id: firstId } = fields ?? {};
+  const { number, first_id } = fields ?? {};
   const selected = {
     source: reader.id,
-    entry: { origin, type, id, number, firstId, title: getTitle(shared?.shown.content ?? fullText) },
+    entry: { origin, type, id, number, first_id, title: getTitle(shared?.shown.content ?? fullText) },
   };
   const extras: PageExtras = getExcerpt
     ? {}
@@ -120,12 +116,12 @@ export async function renderEntry(entry: ReadEntry, getExcerpt?: (content: strin
         notice: explainText(entry),
         actions: listActions(entry).map((action) => [ACTION_TITLES[action], buildActionHref(action, selected)]),
         history: shared && {
-          ...shared.history,
+          ...shared.changes,
           getHref: (versionId) => buildActionHref('history', selected, versionId),
         },
       };
   if (shared !== undefined)
-    return renderEntryDocument({ ...shared.newest, ...fields, ...shown }, links, {
+    return renderEntryDocument({ ...shared.entry, timestamp: shared.newest.timestamp, ...shown }, links, {
       ...extras,
       isOwn: owner !== undefined,
     });

@@ -4,9 +4,8 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import { type EntryName, isEntryType } from '../../core/entry/entry';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { toTabName } from '../common/safe-text';
-import type { SelectedEntry } from './entry-actions';
+import type { SelectedEntry, SourceId } from './entry-actions';
 import type { LinkedEntry } from './entry-markdown';
-import type { SourceId } from './feed-entry';
 
 export const ENTRY_SCHEME = 'ctx-hub-entry';
 /** The custom editor that shows a rule's page. */
@@ -33,7 +32,7 @@ export function buildEntryHref(source: SourceId, { type, origin, id, title }: Li
 
 /** All versions of an entry get the same URI, as far as the caller knows its first one. */
 export function entryUri(source: SourceId, entry: SelectedEntry['entry']): vscode.Uri {
-  const { type, origin, title, firstId: id = entry.id } = entry;
+  const { type, origin, title, first_id: id = entry.id } = entry;
   const query = JSON.stringify({ source, type, origin, id } satisfies EntryAddress);
   const path = `/${entry.number ?? 0}/${toTabName(title) || type}.md`;
   return vscode.Uri.from({ scheme: ENTRY_SCHEME, path, query });

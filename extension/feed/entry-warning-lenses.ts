@@ -11,7 +11,7 @@ import { throttle } from '../common/throttle';
 import { classifyContextFile } from '../language/context-file';
 import type { WorkspaceProjects } from '../project/projects';
 import { entryUri } from './entry-uri';
-import type { SourceId } from './feed-entry';
+import type { SourceId } from './entry-actions';
 
 const SELECTOR: vscode.DocumentSelector = { scheme: 'file', pattern: '**/.context/**/*.md' };
 const REFRESH_MS = 300;
@@ -27,9 +27,11 @@ function findWarnings(projects: WorkspaceProjects, document: vscode.TextDocument
   const file = classifyContextFile(document.uri.fsPath);
   const project = file === undefined ? undefined : projects.findByUri(document.uri);
   if (file === undefined || file.role === 'mirror' || project === undefined) return [];
+  const { reported, shares } = project;
+  const reportsById = new Map(reported.map((entry) => [shares.fileIds.get(entry.id) ?? entry.first_id, entry]));
   return parseContext(file.type, document.getText()).entries.flatMap((localEntry) => {
     const entry = { origin: project.origin, type: localEntry.type, id: getLocalId(localEntry, project.origin) };
-    const { flag, replaced_for: replacements = [] } = project.getReports(entry);
+    const { flag, replaced_for: replacements = [] } = reportsById.get(entry.id) ?? {};
     if (flag === undefined && replacements.length === 0) return [];
     const { range } = document.lineAt(document.positionAt(localEntry.span.start));
     // As in `ctx review`, confirming or retiring an entry dismisses earlier replacements.

@@ -1,7 +1,7 @@
 /** Keeps the feed's pages in step with the projects' caches, and tracks which entries the user has read. */
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { markAsRead, markReadUpTo } from '../../core/client/feed/load-feed';
+import { markAsRead, markReadUpTo } from '../../core/client/catalog/user-feed';
 import type { EntryName } from '../../core/entry/entry';
 import { coalesce } from '../common/coalesce';
 import { toMessageText } from '../common/safe-text';
@@ -12,7 +12,6 @@ import { isLeftToMirror } from '../../core/client/share-states/project-item';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { findUnsharedEntries } from '../share/unshared-entries';
-import { findCache } from '../project/read-cache';
 import { type FeedFilter, SHOW_ALL } from './feed-filter';
 import type { FeedModel } from './feed-model';
 import { EMPTY_PAGE, loadFeedPage } from './feed-page';
@@ -152,14 +151,12 @@ export class FeedController {
 
   private async loadPage(project: Project): Promise<void> {
     this.loadErrors.delete(project);
-    const page = await findCache(project.paths)
-      .then((cache) => (cache ? loadFeedPage(cache, this.model.getQuery(project.id)) : EMPTY_PAGE))
-      .catch((error: unknown) => {
-        // The project's status already explains an unusable connection.
-        if (project.connection !== undefined) this.loadErrors.set(project, getErrorMessage(error));
-        this.services.log.warn(`${project.name}: can't load the feed: ${getErrorMessage(error)}`);
-        return EMPTY_PAGE;
-      });
+    const page = await loadFeedPage(project.openCatalog(), this.model.getQuery(project.id)).catch((error: unknown) => {
+      // The project's status already explains an unusable connection.
+      if (project.connection !== undefined) this.loadErrors.set(project, getErrorMessage(error));
+      this.services.log.warn(`${project.name}: can't load the feed: ${getErrorMessage(error)}`);
+      return EMPTY_PAGE;
+    });
     if (!this.feeds.has(project)) return;
     this.model.setPage(project.id, page);
     this.showPages();

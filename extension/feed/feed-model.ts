@@ -15,10 +15,12 @@ import {
   mergeReadMarks,
   type ReadMark,
 } from '../../core/entry/read-mark';
-import type { FeedEntry, SourceId } from './feed-entry';
 import { type FeedFilter, SHOW_ALL } from './feed-filter';
-import { EMPTY_PAGE, type FeedImport, type FeedPage, type FeedPageQuery, getImportKey } from './feed-page';
+import { EMPTY_PAGE, type FeedImport, type FeedPage, type FeedPageQuery } from './feed-page';
 import { assignInitials } from './project-initials';
+import { getImportKey } from '../../core/client/catalog/feed';
+import type { ReceivedView } from '../../core/view/entry-view';
+import type { SourceId } from './entry-actions';
 
 interface RowIdentity {
   /** It is the same in all projects that use one hub, and doesn't change when the entry is edited. */
@@ -28,7 +30,7 @@ interface RowIdentity {
 
 export interface EntryRow extends RowIdentity {
   readonly kind: 'entry';
-  readonly entry: FeedEntry;
+  readonly entry: ReceivedView;
   readonly unread: boolean;
   /** Whether the entry is the project's own, and has a flag that the project has yet to answer. */
   readonly needsAnswer?: boolean;
@@ -55,7 +57,7 @@ interface FeedSource {
   readonly reader: FeedReader;
 }
 
-type Arrival = Pick<ArrivedEntry, 'origin' | 'client' | 'sequence' | 'receivedAt'>;
+type Arrival = Pick<ArrivedEntry, 'origin' | 'client' | 'sequence' | 'received_at'>;
 
 /** The feed as it was when the user started to browse it. */
 interface Hold {
@@ -236,7 +238,7 @@ export class FeedModel {
     return items.map((item) => {
       if ('count' in item) return { kind: 'import', key: `${hubId} ${getImportKey(item)}`, source: id, ...item };
       const needsUpdate = item.kind === 'rule' && isChangedRule(item, source.reader);
-      const key = `${hubId} ${entryKey({ origin: item.origin, id: item.firstId })}`;
+      const key = `${hubId} ${entryKey({ origin: item.origin, id: item.first_id })}`;
       return { kind: 'entry', key, source: id, entry: item, unread: isUnread(item), needsUpdate };
     });
   }
@@ -257,7 +259,7 @@ export class FeedModel {
     return dropDuplicates(this.listLoadedRows().filter((row) => !this.isDeferred(row)))
       .filter((row) => !flaggedKeys.has(row.key))
       .map((row) => ({ row, ...this.getArrival(row) }))
-      .sort((a, b) => Date.parse(b.receivedAt) - Date.parse(a.receivedAt) || b.sequence - a.sequence)
+      .sort((a, b) => Date.parse(b.received_at) - Date.parse(a.received_at) || b.sequence - a.sequence)
       .map(({ row }) => row);
   }
 }

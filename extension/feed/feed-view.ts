@@ -15,8 +15,13 @@ import { createEntryItem, createLoadMoreItem } from './entry-item';
 import { describeFilter } from './feed-filter';
 import { FeedModel, type FeedRow, type ImportRow } from './feed-model';
 import { type Group, GroupStates } from './group-states';
-import { createSummaryItem, createUnsharedItem, summarizeRows } from './needs-you-items';
-import type { SummaryRow, UnsharedRow } from './needs-you-items';
+import {
+  createSummaryItem,
+  createUnsharedItem,
+  summarizeRows,
+  type SummaryRow,
+  type UnsharedRow,
+} from './needs-you-items';
 import { formatShortAge, getPeriod } from './relative-time';
 import { TreeChanges } from './tree-changes';
 
@@ -46,7 +51,7 @@ function createImportItem(row: ImportRow, initials: string): vscode.TreeItem {
   return Object.assign(new vscode.TreeItem(label), {
     id: row.key,
     resourceUri: getBadgeUri(initials),
-    description: `${project} · ${formatShortAge(row.receivedAt, Date.now(), vscode.env.language)}`,
+    description: `${project} · ${formatShortAge(row.received_at, Date.now(), vscode.env.language)}`,
     tooltip: `${label} into ${project}. Select to browse that project.`,
     accessibilityInformation: { label: `${label} into ${project}` },
     iconPath: new vscode.ThemeIcon('files'),
@@ -205,12 +210,12 @@ export class FeedView implements vscode.Disposable {
   private buildPeriods(): FeedNode[] {
     const { model } = this;
     const now = new Date();
-    const periods = [...groupBy(model.rows, (row) => getPeriod(model.getArrival(row).receivedAt, now))];
+    const periods = [...groupBy(model.rows, (row) => getPeriod(model.getArrival(row).received_at, now))];
     if (periods.length === 0)
       return model.isEmpty || describeFilter(model.filter) === '' ? [] : [{ kind: 'noMatches' }];
     return periods.map(([name, rows], index): GroupNode => {
       const newestUnread = rows.find((row) => row.kind === 'entry' && row.unread);
-      const unreadTime = newestUnread && model.getArrival(newestUnread).receivedAt;
+      const unreadTime = newestUnread && model.getArrival(newestUnread).received_at;
       const more = index === periods.length - 1 && model.hasMore ? [{ kind: 'more', group: name } as const] : [];
       return { kind: 'group', name, nodes: [...rows, ...more], isOpen: name !== 'Earlier' || index === 0, unreadTime };
     });

@@ -2,15 +2,9 @@
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
-import { readProjectCache } from '../../core/client/cache/project-cache';
-import { loadLocalEntries } from '../../core/client/query/load-entries';
-import { ENTRY_TYPES, type EntryName, getTitle } from '../../core/entry/entry';
-import { getEntryKind } from '../../core/entry/entry-kind';
+import type { EntryName } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
-import { getStage } from '../../core/entry/stage';
-import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { selectNewestEntries } from '../../core/machine/cache-db/queries';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { isNamedByAbout, listAboutPaths } from '../../core/markdown/about-paths';
 import { toQuickPickText } from '../common/safe-text';
@@ -19,6 +13,7 @@ import { getSetting, showInfo } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { entryUri, showEntry } from './entry-uri';
+import { isLeftBehind } from '../../core/entry/share-notes';
 
 const REFRESH_MS = 500;
 const MAX_TOOLTIP_TITLES = 10;
@@ -30,24 +25,16 @@ interface EntryAboutFiles extends EntryName {
 }
 
 /** Includes what teammates have shared from their clones, even if it hasn't been pulled yet. */
-async function loadEntriesAboutFiles({ id: source, paths, origin, shares }: Project): Promise<EntryAboutFiles[]> {
-  const ignore = (): void => undefined;
-  const localEntries = await Promise.all(ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, ignore)));
-  const cachedEntries = await readProjectCache(paths, process.env, ignore, (sql, view) => {
-    const versions = new CachedVersions(sql);
-    return selectNewestEntries(sql, view, true, { project: origin }).flatMap((cachedEntry) =>
-      cachedEntry.newestId === undefined ? { ...cachedEntry.entry, ...versions.describe(cachedEntry) } : [],
-    );
-  });
-  const entries = [
-    ...localEntries.flat().map((entry) => ({ ...entry, ...shares.states[entry.id]?.newerVersion, id: entry.id })),
-    ...(cachedEntries ?? []).filter(({ stage }) => stage !== 'draft'),
-  ];
+async function loadEntriesAboutFiles(project: Project): Promise<EntryAboutFiles[]> {
+  const { id: source, origin } = project;
+  const { entries } = await project.openCatalog().list({ project: origin, includesArchived: true });
   return entries.flatMap((entry) => {
-    const { type, id, content } = entry;
+    const { type, id, kind, stage, newer_version: newerVersion } = entry;
+    const { title = entry.title, content = entry.content } = newerVersion ?? {};
     const about = listAboutPaths(content);
-    const isListed = about.length > 0 && getEntryKind(entry) !== 'rule' && getStage(entry) !== 'obsolete';
-    return isListed ? { source, origin, type, id, about, title: getTitle(content) } : [];
+    const isListed =
+      about.length > 0 && kind !== 'rule' && ['current', 'proposed'].includes(stage) && !isLeftBehind(entry);
+    return isListed ? { source, origin, type, id, about, title } : [];
   });
 }
 

@@ -8,7 +8,7 @@ import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
 import type { Project } from '../project/project';
 import type { UnsharedEntry } from '../share/unshared-entries';
 import { ATTENTION_COLOR, createOpenCommand, toRowLabel } from './entry-item';
-import type { SourceId } from './feed-entry';
+import type { SourceId } from './entry-actions';
 
 export interface UnsharedRow extends Pick<UnsharedEntry, 'state' | 'isUnfinished'> {
   readonly kind: 'unshared';

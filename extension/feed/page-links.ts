@@ -8,13 +8,12 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import { findInCheckouts, listCheckouts, type LocalPathTarget } from '../../core/client/query/local-paths';
+import { findInCheckouts, listCheckouts, type LocalPathTarget } from '../../core/client/catalog/local-paths';
 import { showInfo, showWarning } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
 import { findReader } from './entry-reader';
-import type { SelectedEntry } from './entry-actions';
+import type { SelectedEntry, SourceId } from './entry-actions';
 import { ENTRY_SCHEME, entryUri, showEntry } from './entry-uri';
-import type { SourceId } from './feed-entry';
 
 const FILE_PREFIX = '/file-';
 const ACTION_PREFIX = '/action-';

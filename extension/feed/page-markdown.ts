@@ -9,8 +9,7 @@ import { getStage, type RelatedEntry, type Stage } from '../../core/entry/stage'
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
 import { capitalize } from '../../core/markdown/fields';
-import { describeVersion } from '../../core/review/lifecycle';
-import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/review/version-history';
+import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
 import {
   type EntryLinks,
   escapeMarkdown,
@@ -46,7 +45,9 @@ const STAGE_TEXTS: Readonly<Record<Exclude<Stage, 'current'>, string>> = {
 /** A warning is shown if the author's clock was ahead of the hub's clock by more than this threshold. */
 const SKEW_THRESHOLD_MS = 5 * 60_000;
 
-function describeClockSkew(entry: StoredEntry): string {
+type SharedVersion = Pick<StoredEntry, 'id' | 'client' | 'sequence' | 'timestamp' | 'received_at'>;
+
+function describeClockSkew(entry: SharedVersion): string {
   const aheadMs = Date.parse(entry.timestamp) - Date.parse(entry.received_at);
   // An entry can be shared long after it was written, so only a timestamp in the future indicates clock skew.
   if (!(aheadMs > SKEW_THRESHOLD_MS)) return '';
@@ -139,11 +140,10 @@ export function renderEntryMarkdown(
 
 /** Renders a received entry, always identifying the project and client that shared it. */
 export function renderEntryDocument(
-  version: StoredEntry & EntryReports & ShareFields,
+  entry: ShownEntry & SharedVersion,
   links?: EntryLinks,
   { isOwn = false, ...extras }: PageExtras & { readonly isOwn?: boolean } = {},
 ): string {
-  const entry = version.stage === undefined ? { ...version, ...describeVersion(version).fields } : version;
   const { client, timestamp, received_at: receivedAt, sequence, number = sequence, author, imported, edited } = entry;
   const source = `From ${isOwn ? 'this' : 'another'} project · #${number} · ${number === sequence ? 'Shared' : 'Last shared'} by ${escapeMarkdown(escapeLine(client))} on ${formatDay(receivedAt)}.`;
   return renderEntryMarkdown(

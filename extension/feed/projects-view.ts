@@ -3,9 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { pluralize } from '../../core/base/units';
-import type { ProjectCache } from '../../core/client/cache/project-cache';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
-import { reviewProject } from '../../core/client/query/review';
+import { reviewProject } from '../../core/client/review/review';
 import type { EntryName } from '../../core/entry/entry';
 import { getKindInfo, isEntryKind } from '../../core/entry/entry-kind';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
@@ -19,12 +17,13 @@ import type { WorkspaceProjects } from '../project/projects';
 import { addHover } from './entry-hover';
 import { createEntryItem, createLoadMoreItem, createOpenCommand, toRowLabel } from './entry-item';
 import type { FeedController } from './feed-controller';
-import { loadFeedEntries, type SourceId } from './feed-entry';
 import type { EntryRow, FeedModel } from './feed-model';
 import type { FeedView } from './feed-view';
-import { type Category, loadProjectContents } from './project-contents';
 import { TreeChanges } from './tree-changes';
-import { findCache } from '../project/read-cache';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import type { Category } from '../../core/client/catalog/project-contents';
+import type { EntryView } from '../../core/view/entry-view';
+import type { SourceId } from './entry-actions';
 
 const RELOAD_THROTTLE_MS = 1_000;
 /** Finding the entries that need review scans Git's history, which is slow. */
@@ -49,7 +48,7 @@ interface CategoryNode {
 }
 
 /** A local entry that may be out of date. */
-interface ReviewNode extends Pick<ReviewFinding<ProjectEntry>, 'why'> {
+interface ReviewNode extends Pick<ReviewFinding<EntryView>, 'why'> {
   readonly kind: 'review';
   readonly source: SourceId;
   readonly entry: EntryName & { readonly title: string };
@@ -83,11 +82,11 @@ const createReviewItem = ({ source, entry, why }: ReviewNode): vscode.TreeItem =
   });
 
 /** Requires workspace trust, because a repository's Git config can run arbitrary commands. */
-async function listStaleEntries({ id: source, paths, origin }: Project): Promise<ReviewNode[]> {
+async function listStaleEntries(project: Project): Promise<ReviewNode[]> {
   if (!vscode.workspace.isTrusted) return [];
-  const scope = { project: origin, env: process.env, onWarning: () => undefined };
+  const { id: source, origin } = project;
   // The feed has rows for the share states.
-  const findings = await reviewProject(paths, scope, new Date(), false);
+  const findings = await reviewProject(project.openCatalog(), new Date(), false);
   return findings.map(({ entry: { id, type, title }, why }) => ({
     kind: 'review',
     source,
@@ -227,14 +226,13 @@ export class ProjectsView implements vscode.Disposable {
       total > limit ? [...nodes, { kind: 'more', group: node.id }] : nodes;
     if (node.kind === 'reviewGroup') return addMore(node.nodes.slice(0, limit), node.nodes.length);
     const { source } = node;
-    const paths = this.projects.byId(source)?.paths;
-    const cache = paths && (await findCache(paths));
-    if (cache === undefined) return [];
+    const catalog = this.projects.byId(source)?.openCatalog();
+    if (catalog === undefined) return [];
     if (node.kind === 'category') {
-      const entries = await loadFeedEntries(cache, node.sequences.slice(0, limit));
+      const entries = await catalog.getShared(node.sequences.slice(0, limit));
       const rows = entries.map((entry): EntryRow => ({
         kind: 'entry',
-        key: `${node.id} ${entry.firstId}`,
+        key: `${node.id} ${entry.first_id}`,
         source,
         entry,
         unread: false,
@@ -246,14 +244,14 @@ export class ProjectsView implements vscode.Disposable {
     const stale = this.staleNodes.filter((candidate) => candidate.source === ownerId);
     const reviewGroups =
       stale.length === 0 ? [] : [{ kind: 'reviewGroup', id: `${node.id} review`, nodes: stale } as const];
-    return [...(await this.loadCategories(cache, node)), ...reviewGroups];
+    return [...(await this.loadCategories(catalog, node)), ...reviewGroups];
   }
 
-  private async loadCategories(cache: ProjectCache, { id, source, origin }: ProjectNode): Promise<CategoryNode[]> {
-    const position = JSON.stringify([source, (await cache.entries.progress())?.cursor]);
+  private async loadCategories(catalog: Catalog, { id, source, origin }: ProjectNode): Promise<CategoryNode[]> {
+    const position = JSON.stringify([source, (await catalog.readSummary())?.progress?.cursor]);
     const known = this.contents.get(id);
     if (known?.position === position) return known.nodes;
-    const nodes = (await loadProjectContents(cache, origin)).map(([category, sequences]): CategoryNode => ({
+    const nodes = (await catalog.listContents(origin)).map(([category, sequences]): CategoryNode => ({
       kind: 'category',
       id: `${id} ${category}`,
       source,

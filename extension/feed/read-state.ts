@@ -1,12 +1,12 @@
 /** Loads what `ctx feed` knows about a project's reader and read mark. Does not import `vscode`. */
 import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
-import { describeFlagAnswer } from '../../core/client/feed/flag-answer';
-import { loadFeed } from '../../core/client/feed/load-feed';
+import { describeFlagAnswer } from '../../core/client/catalog/flag-answer';
+import { loadUserFeed } from '../../core/client/catalog/user-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
-import { getTitle } from '../../core/entry/entry';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import type { FeedReadState } from './feed-model';
+import { Catalog } from '../../core/client/catalog/catalog';
 
 export interface LoadedReadState extends FeedReadState {
   /** The file that changes when the user reads an entry in another window or a terminal. */
@@ -19,8 +19,8 @@ export interface LoadedReadState extends FeedReadState {
 export async function loadReadState(root: string): Promise<LoadedReadState | undefined> {
   const [paths, env] = [projectPaths(root), process.env];
   const connection = await readConnection(paths, env);
-  const page =
-    connection && (await loadFeed(paths, env, { project: connection.project, limit: 0, includesAllAnswers: true }));
+  const catalog = connection && new Catalog({ paths, project: connection.project, env });
+  const page = catalog && (await loadUserFeed(catalog, { limit: 0 }));
   const mark = await loadReadMark(paths, env);
   if (connection === undefined || page === undefined || mark === undefined) return undefined;
   const { answers, reader } = page;
@@ -28,7 +28,7 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
     markFile: getReadMarksPath(env, connection.hub_id),
     answers: answers.map((answer) => ({
       sequence: answer.sequence,
-      message: `"${toPlainTitle(getTitle(answer.entry.content))}" from ${answer.entry.origin}: ${describeFlagAnswer(answer)}`,
+      message: `"${toPlainTitle(answer.entry.title)}" from ${answer.entry.origin}: ${describeFlagAnswer(answer)}`,
     })),
     mark,
     reader: { ...reader, followedProjects: [...reader.followedProjects], changedRules: [...reader.changedRules] },

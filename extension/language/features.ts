@@ -25,7 +25,7 @@ import { getMetadataField, type MetadataFields, setMetadataFields } from '../../
 import { getSharedContent } from '../../core/markdown/parse';
 import { getLocalId } from '../../core/client/project/local-entries';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
+import { buildConfirmedFields, buildRetiredFields } from '../../core/lifecycle/verdicts';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { getEntryStatus } from '../../core/entry/status';
 import { FOOTER_NOTICE } from '../../core/markdown/entry-bounds';

@@ -17,13 +17,11 @@ import { listRefFiles } from '../../core/git/refs-stamp';
 import { getFileStamp, watchFiles } from '../../core/machine/files/file-watch';
 import { findHubFolder, ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import { userKeyPath } from '../../core/client/state/signed-file';
-import { loadReports, type ReportLookup } from '../../core/client/query/load-reports';
-import { KnowledgeBase } from '../../core/client/query/knowledge-base';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { getConnectionKey } from '../../core/client/cache/active-connection';
 import { SyncClient } from '../../core/client/cache/sync-client';
 import { ENTRY_TYPES, type StoredEntry } from '../../core/entry/entry';
-import { HubError, getErrorMessage } from '../../core/base/errors';
+import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import type { SequencedMark } from '../../core/sync/validate-incoming';
 import type { HubService } from '../hub/hub-service';
@@ -33,6 +31,8 @@ import { NO_SHARES, readShares, type Shares } from './read-share-states';
 import { type ConnectionInfo, type ProjectStatus } from './connection-status';
 import { promoteDrafts } from '../../core/client/operations/promote-drafts';
 import { toSingleLine } from '../../core/entry/untrusted-text';
+import { Catalog } from '../../core/client/catalog/catalog';
+import type { ReceivedView } from '../../core/view/entry-view';
 
 const shownRenewalWarnings = new Set<string>();
 
@@ -69,14 +69,13 @@ export type Project = Readonly<OpenProject>;
 export class OpenProject {
   status: ProjectStatus = { kind: 'noContext' };
   shares: Shares = NO_SHARES;
-  /** Looks up an entry's flag and its replacements in other projects. */
-  getReports: ReportLookup = () => ({});
+  /** The project's shared entries that have a flag or a replacement. */
+  reported: readonly ReceivedView[] = [];
   readonly id: string;
-  /** All local and received entries available to the project. */
-  readonly knowledge: KnowledgeBase;
   private readonly watchers: vscode.Disposable[];
   private readonly logInfo: (message: string) => void;
   private activeSync: { readonly client: SyncClient; readonly key: string } | undefined;
+  private readonly warnings = new Set<string>();
   private readonly jobQueue = new SerialQueue();
   private connectionWatcher: { readonly file: string; readonly stop: () => void } | undefined;
   /** Reports load in their own queue, so that a slow cache doesn't delay sharing or connecting. */
@@ -98,7 +97,6 @@ export class OpenProject {
     this.id = paths.root;
     this.storedName = name;
     this.logInfo = (message) => services.log.info(`${name}: ${message}`);
-    this.knowledge = new KnowledgeBase({ cwd: paths.root, env, onWarning: this.logInfo });
     this.watchers = [
       watchFolder(paths.contextDir, '{*.md,entries/**,rules/**/*.md}', () => this.refresh()),
       watchFolder(paths.hubDir, '*/connection.jsonl', () => this.refresh()),
@@ -120,6 +118,15 @@ export class OpenProject {
   /** The project's name on the hub. */
   get origin(): string {
     return this.connection?.project ?? this.storedName;
+  }
+
+  /** Opens the local and received entries as they are now. The log gets each warning once. */
+  openCatalog(): Catalog {
+    const onWarning = (message: string): void => {
+      if (!this.warnings.has(message)) this.logInfo(message);
+      this.warnings.add(message);
+    };
+    return new Catalog({ paths: this.paths, project: this.origin, env, onWarning });
   }
 
   /**
@@ -246,7 +253,9 @@ export class OpenProject {
     if (this.reportQueue.size > 1) return;
     const reload = async (): Promise<void> => {
       if (this.isClosed) return;
-      this.getReports = await loadReports(this.paths, this.origin, env);
+      this.reported = await this.openCatalog()
+        .listReported(this.origin)
+        .catch(onHubError(() => []));
       this.emit({ kind: 'marked', marks: [] });
     };
     this.reportQueue.run(reload).catch((error: unknown) => this.logInfo(getErrorMessage(error)));

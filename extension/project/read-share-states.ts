@@ -1,15 +1,12 @@
 /** Reads the share state of the entries in a project's files. Does not import `vscode`. */
-import { readEntryStates } from '../../core/client/share-states/entry-states';
-import { readVersions } from '../../core/client/outbox/entry-versions';
 import { viewOutbox } from '../../core/client/outbox/outbox-view';
-import { loadLocalEntries } from '../../core/client/query/load-entries';
-import { readProjectName } from '../../core/client/state/connection-file';
 import type { HubFolder } from '../../core/client/state/hub-folder';
-import { ENTRY_TYPES } from '../../core/entry/entry';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { SavedShare, SavedShares } from '../language/share-states';
 import type { ProjectItem } from '../../core/client/share-states/project-item';
-import { getFirstNumber } from '../../core/client/outbox/entry-versions';
+import { Catalog } from '../../core/client/catalog/catalog';
+import { readProjectName } from '../../core/client/state/connection-file';
+import { getFirstNumber } from '../../core/entry/shared-versions';
 
 export interface Shares {
   readonly pending: number;
@@ -50,10 +47,9 @@ export const toSavedShares = (items: readonly ProjectItem[]): SavedShares =>
   );
 
 export async function readShares(folder: HubFolder): Promise<Shares> {
-  const project = await readProjectName(folder.project, folder.env, () => undefined);
-  const loads = ENTRY_TYPES.map((type) => loadLocalEntries(folder.project, type, project, () => undefined));
-  const [entries, versions] = [(await Promise.all(loads)).flat(), await readVersions(folder)];
-  const items = await readEntryStates({ folder, project, versions, entries, types: ENTRY_TYPES });
+  const { project: paths, env } = folder;
+  const catalog = new Catalog({ paths, env, project: await readProjectName(paths, env, () => undefined) });
+  const items = await catalog.listShareStates();
   const fileIds = items
     .filter(({ content }) => content !== undefined)
     .flatMap((item) => [item, ...item.versions].map(({ id }) => [id, item.id] as const));

@@ -5,7 +5,6 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import { getWarnings } from '../../core/entry/entry-warnings';
 import { getPersonName } from '../../core/protocol/roles';
 import { coalesce } from '../common/coalesce';
-import { findNewestVersion } from '../project/read-cache';
 import { parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-uri';
 import { findReader } from '../feed/entry-reader';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
@@ -16,6 +15,7 @@ import type { RuleDetails, RulePageData, RuleReference } from './rule-info';
 import { type FileRange, PAGE_COMMANDS, renderRulePage, type RulePageContent } from './rule-page-html';
 import { WITHDRAWN_NOTE } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
+import { findHistory } from '../feed/entry-page';
 
 interface PageSubject extends Pick<RulePageContent, 'root' | 'details' | 'warnings'> {
   readonly reference: RuleReference;
@@ -178,12 +178,13 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     }
     const address = parseEntryUri(uri);
     const project = address && (await findReader(this.projects, address.source));
-    const entry = address && project && (await findNewestVersion(project.paths, address));
-    if (project === undefined || entry === undefined) return undefined;
-    const { content, origin, client, received_at: receivedAt } = entry;
+    const history = address && project && (await findHistory(project.openCatalog(), address));
+    if (project === undefined || history === undefined) return undefined;
+    const { content, origin, client, received_at: receivedAt } = history.newest;
+    const { flag, replaced_for } = history.entry;
     const day = new Date(receivedAt).toLocaleDateString('en-US', { dateStyle: 'medium' });
     const source = `Hub project ${origin}, shared by ${getPersonName(client)} on ${day}`;
-    const warnings = getWarnings(project.getReports(entry)).map(({ text }) => text);
+    const warnings = getWarnings({ flag, replaced_for }).map(({ text }) => text);
     return { root: project.id, reference: { content, origin, source }, warnings, fallback: content };
   }
 }

@@ -6,11 +6,12 @@ import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { saveContextFiles } from './local-entry';
-import { readVersions } from '../../core/client/outbox/entry-versions';
+import { readVersionIds } from '../../core/client/outbox/outbox-view';
 
 async function showFlagOffers({ paths }: Project, outcomes: readonly ShareOutcome[]): Promise<void> {
   const checkout = await openEditorCheckout(paths);
-  for (const { entry, title, flag, isSent } of await checkout.listFlaggedEdits(outcomes)) {
+  for (const { entry, isSent } of await checkout.listFlaggedEdits(outcomes)) {
+    const { title, flag } = entry;
     if (!isSent) continue;
     void showInfo(`"${toPlainTitle(title)}" is still flagged. ${formatFlag(flag)}`, {
       title: 'Clear Flag',
@@ -42,7 +43,7 @@ export async function showFollowUpOffers(project: Project, { steps, outcomes }: 
     ({ version, outcome }) =>
       version !== undefined && outcome?.kind !== 'refused' && isRetiredWithoutSuccessor(version),
   );
-  const versions = retirements.length === 0 ? undefined : await readVersions(project.folder);
+  const versions = retirements.length === 0 ? undefined : await readVersionIds(project.folder);
   const retiredIds = retirements.flatMap(({ id }) => (versions?.get(id) ?? []).map((version) => version.id));
   if (retiredIds.length > 0) await showRestoreOffer(project, retiredIds, true);
   await showFlagOffers(project, outcomes);

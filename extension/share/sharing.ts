@@ -3,7 +3,7 @@
  * outage.
  */
 import * as vscode from 'vscode';
-import { getErrorMessage } from '../../core/base/errors';
+import { getErrorMessage, onHubError } from '../../core/base/errors';
 import type { ChangeResult, Plan, Question, ShareOutcome, Step } from '../../core/client/operations/change';
 import { pluralize } from '../../core/base/units';
 import { isRuleEntryId } from '../../core/entry/rule-id';
@@ -30,7 +30,6 @@ import {
 import { toMessageText } from '../common/safe-text';
 import { formatDraftNote } from '../../core/entry/stage-notes';
 import { getPersonName } from '../../core/entry/entry';
-import { findNewestVersion } from '../project/read-cache';
 
 const TRUSTED_HUBS_KEY = 'namedHubs';
 const WARN_SETTING = 'ctxHub.connection.warnWhenUnreachable';
@@ -59,7 +58,12 @@ function confirmSecret({ title, version }: Step, isOneOfMany: boolean): Promise<
 /** Offers Compare first, because overwriting a text that the user hasn't seen would lose a teammate's work. */
 async function confirmOverwrite(project: Project, { id, type, title, base }: Step): Promise<boolean> {
   const { client } =
-    (await findNewestVersion(project.paths, { origin: project.origin, type, id: base?.id ?? id })) ?? {};
+    (
+      await project
+        .openCatalog()
+        .history({ origin: project.origin, id: base?.id ?? id })
+        .catch(onHubError(() => undefined))
+    )?.newest ?? {};
   const [editor, isRule] = [client === undefined ? 'Someone' : toSafeName(getPersonName(client)), isRuleEntryId(id)];
   const detail = `Your text is saved locally, but it isn't based on that version. Overwriting replaces it for all ${isRule ? 'followers' : 'readers'}.`;
   const [compare, overwrite] = ['Compare', 'Overwrite with My Version'];

@@ -5,7 +5,7 @@
  */
 import { entryKey, isEntryType, type StoredEntry } from '../../core/entry/entry';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { QUOTE_MARKERS, findQuotedKeys } from '../../core/review/references';
+import { QUOTE_MARKERS, findQuotedKeys } from '../../core/lifecycle/references';
 import { type LogLine, type LogReader, readPages, parseLineTail } from '../store/log-reader';
 
 /** The maximum number of quotations indexed per entry, which limits memory use. */

@@ -10,7 +10,7 @@ import type { MarkRequest } from '../../core/protocol/requests';
 import { RULE_ID_PREFIX, toRuleEntryId } from '../../core/entry/rule-id';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { isRuleName } from '../../core/rules/formats/model';
-import { getQuoteKeys } from '../../core/review/references';
+import { getQuoteKeys } from '../../core/lifecycle/references';
 import type { MarkedEntry, MarkReport } from '../../core/protocol/responses';
 import { createUnknownEntryError } from '../state/hub-state';
 import type { Withdrawals } from '../store/import';

@@ -1,7 +1,6 @@
 /** The entries' vectors in memory, kept in step with the log. A query is compared with every entry that its reader can see. */
 import { entryKey, ENTRY_TYPES, type EntryType, type StoredEntry } from '../../core/entry/entry';
 import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
-import { getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { SimilarEntries, SimilarEntry, SimilarFilter } from '../../core/protocol/semantic-search';
@@ -9,6 +8,7 @@ import { listEmbeddingTexts } from '../../core/search/embedding-text';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
 import { MODEL_ID } from './model-files';
 import { computeCosine, type StoredVector } from './vectors';
+import { getUtcTimestamp } from '../../core/entry/entry-time';
 
 /** Enough for a page of related entries, and for the keyword matches that deserve to move up. */
 const MAX_SIMILAR_ENTRIES = 100;

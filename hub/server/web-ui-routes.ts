@@ -7,7 +7,7 @@ import { gzipSync } from 'node:zlib';
 import { isEntryType, isProjectName } from '../../core/entry/entry';
 import { isEntryKind } from '../../core/entry/entry-kind';
 import {
-  type EntryQuery,
+  type WebQuery,
   type HubOverview,
   WEB_UI_HOST,
   type ProjectRow,
@@ -118,7 +118,7 @@ export function rejectUnknownUrl(request: IncomingMessage, response: ServerRespo
 }
 
 /** Parses a query string. @returns undefined for a query that the web UI would never send */
-function parseQuery(params: URLSearchParams): EntryQuery | undefined {
+function parseQuery(params: URLSearchParams): WebQuery | undefined {
   const [type, kind, project, from, to] = ['type', 'kind', 'project', 'from', 'to'].map(
     (name) => params.get(name) ?? undefined,
   );

@@ -15,7 +15,6 @@ import {
 } from '../../core/agent/tool-results';
 import { ENTRY_TYPES, entryKey, type StoredEntry, getTitle } from '../../core/entry/entry';
 import { getEntryKind, getPreviewText, toEntryType } from '../../core/entry/entry-kind';
-import type { EntryReports } from '../../core/entry/entry-warnings';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine, escapeInvisible } from '../../core/entry/untrusted-text';
 import type { Cursor } from '../../core/protocol/log-line';
@@ -25,13 +24,13 @@ import {
   selectEntriesByReference,
   type CachedEntry,
 } from '../../core/machine/cache-db/queries';
-import { selectSyncProgress, EntryCache, getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
+import { selectSyncProgress, EntryCache } from '../../core/machine/cache-db/entry-cache';
 import { removeAdoptionEntries } from '../../core/machine/cache-db/remove-adoption';
 import {
   MAX_SEARCH_RESULTS,
   type EntryLink,
   type EntryList,
-  type EntryQuery,
+  type WebQuery,
   type EntryRow,
   type Overview,
   type ProjectRow,
@@ -44,18 +43,9 @@ import { type Hit, highlightTerms, parseQuery, type Query, type SearchFilter } f
 import { type Meaning, searchWithMeaning } from '../../core/search/meaning';
 import { addSimilarCandidates } from '../../core/machine/cache-db/similar-candidates';
 import { describeUnknownProject } from '../../core/search/unknown-project';
-import { getEntryStatus } from '../../core/entry/status';
 import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
-import {
-  createReportLookup,
-  findLifecycle,
-  type ReportLookup,
-  toLinkedParts,
-  toPageHistory,
-  toPathLinks,
-  toWarningRows,
-} from './entry-reports';
+import { toLinkedParts, toPageHistory, toPathLinks, toWarningRows } from './entry-reports';
 import { extractSummary, parseEntryFields, extractPassage } from './excerpts';
 import {
   sumByKind,
@@ -81,14 +71,16 @@ import {
   addReferenceTitles,
 } from './index-queries';
 import { readSharedRule } from './rule-details';
-import { CachedVersions } from '../../core/machine/cache-db/version-source';
 import { searchWithNewerVersions } from '../../core/search/newer-versions';
-import { getStage, pickLifecycleFields } from '../../core/entry/stage';
-import { buildVersionHistory } from '../../core/review/version-history';
+import { getStage } from '../../core/entry/stage';
+import { getUtcTimestamp } from '../../core/entry/entry-time';
+import { EntryReader } from '../../core/machine/cache-db/entry-reader';
+import { pickLifecycleFields } from '../../core/view/entry-json';
+import type { ReceivedView } from '../../core/view/entry-view';
 
 const MAX_OTHER_ENTRIES = 3;
 
-type EntryFilter = Omit<EntryQuery, 'q'>;
+type EntryFilter = Omit<WebQuery, 'q'>;
 
 const matchesFilter = ({ type, kind, origin, day }: EntryCount, entryFilter: EntryFilter): boolean =>
   (entryFilter.type ?? type) === type &&
@@ -118,38 +110,28 @@ export interface AgentResult {
 interface ReaderView {
   readonly sql: Sqlite;
   readonly reader: ReadFilter;
-  readonly source: CachedVersions;
-  readonly getReports: ReportLookup;
+  readonly entries: EntryReader;
   readonly meaning: Meaning | undefined;
 }
 
 function createReaderView(sql: Sqlite, reader: ReadFilter, meaning?: Meaning): ReaderView {
-  const source = new CachedVersions(sql, { canRead: (entry) => canRead(reader, entry) });
-  return { sql, meaning, reader, source, getReports: createReportLookup(sql, source) };
+  return { sql, meaning, reader, entries: new EntryReader(sql, { canRead: (entry) => canRead(reader, entry) }) };
 }
 
-/** Gives an entry's newest version the text that counts. */
-const toShownEntry = ({ getReports }: ReaderView, entry: StoredEntry) => ({ ...entry, ...getReports(entry) });
+/** An entry with the fields of its line in the log, such as the digest. */
+type ShownEntry = StoredEntry & Omit<ReceivedView, 'supersedes'>;
 
-/** Returns the ID of the newest version that is visible to the reader. */
-function getVisibleNewestId(
-  sql: Sqlite,
-  entry: StoredEntry,
-  newestVersionId: string | undefined,
-  reader: ReadFilter,
-): string | undefined {
-  return newestVersionId !== undefined && (reader.types === undefined || selectNewestVersion(sql, entry, reader))
-    ? newestVersionId
-    : undefined;
-}
+const toShownEntry = ({ entries }: ReaderView, entry: StoredEntry): ShownEntry =>
+  ({ ...entry, ...entries.describeVersion(entry) }) as ShownEntry;
 
 /** Searches the index and returns the most relevant entries first. */
 function search(
-  { sql, reader, source, getReports, meaning }: ReaderView,
+  view: ReaderView,
   searchQuery: Query,
   entryFilter: EntryFilter,
   limit = entryFilter.after + MAX_SEARCH_RESULTS,
-): Hit<StoredEntry & EntryReports & { readonly superseded_by: string | undefined }>[] {
+): Hit<ShownEntry>[] {
+  const { sql, reader, meaning } = view;
   const { kind, type = kind && toEntryType(kind), project, from: since, to } = entryFilter;
   // Append `~`, which sorts after any time of day, so that the range includes the entire end date.
   const until = to && `${to}~`;
@@ -160,25 +142,15 @@ function search(
   const filter = { types, kind, project, origins: reader.origins, since, until, limit };
   const cacheView = { localSequences: [], types };
   const { candidates, corpusStats } = selectSearchCandidates(sql, searchQuery, filter, cacheView);
-  const entries = source
+  const entries = view.entries.shared
     .addDraftEdits(addSimilarCandidates(sql, candidates, meaning?.similar, cacheView))
-    .flatMap(({ entry, newestId: newestVersionId, status }) => {
-      const timestamp = getUtcTimestamp(entry);
-      if (!isWithinDays(timestamp.slice(0, 10), entryFilter)) return [];
-      return [
-        {
-          ...entry,
-          standing: status,
-          ...getReports(entry),
-          date: timestamp,
-          superseded_by: getVisibleNewestId(sql, entry, newestVersionId, reader),
-        },
-      ];
-    });
+    .filter(({ entry }) => canRead(reader, entry) && isWithinDays(getUtcTimestamp(entry).slice(0, 10), entryFilter))
+    .map(({ entry }) => toShownEntry(view, entry));
+  const rankFilter = { ...filter, since: undefined };
   const searchKeywords = (keywordFilter: SearchFilter) =>
     searchWithNewerVersions(searchQuery, entries, keywordFilter, corpusStats);
-  const hits = searchWithMeaning(searchKeywords, entries, filter, meaning);
-  return putReplacementsFirst(hits.filter(({ entry }) => canRead(reader, entry)));
+  const hits = searchWithMeaning(searchKeywords, entries, rankFilter, meaning);
+  return putReplacementsFirst(hits);
 }
 
 function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
@@ -193,13 +165,12 @@ const resolveReference = (sql: Sqlite, reference: string, reader: ReadFilter): r
     ({ entry }) => [entry.id, entryKey(entry), String(entry.sequence)].includes(reference) && canRead(reader, entry),
   );
 
-function toAgentEntry<E extends StoredEntry>({ sql, reader, getReports }: ReaderView, entry: E) {
-  const name = resolveReference(sql, entry.id, reader).length > 1 ? entryKey(entry) : entry.id;
-  return { ...entry, name, title: getTitle(entry.content), date: getUtcTimestamp(entry), ...getReports(entry) };
+function toAgentEntry({ sql, reader }: ReaderView, entry: ShownEntry): ShownEntry {
+  return { ...entry, name: resolveReference(sql, entry.id, reader).length > 1 ? entryKey(entry) : entry.id };
 }
 
 function createRowBuilder(
-  { sql, reader, getReports }: ReaderView,
+  view: ReaderView,
   searchQuery: Query | undefined,
   hits: readonly Hit<StoredEntry>[],
 ): (entry: StoredEntry) => EntryRow {
@@ -211,7 +182,7 @@ function createRowBuilder(
   const findTerms = searchQuery && createTermFinder([...terms]);
   const highlight = (text: string): readonly string[] => highlightTerms(text, terms);
   return (version) => {
-    const entry = { ...version, ...getReports(version) };
+    const entry = toShownEntry(view, version);
     const { origin, proposed } = entry;
     const link = toEntryLink(entry);
     const content = getPreviewText(link.kind, entry.content);
@@ -219,7 +190,7 @@ function createRowBuilder(
     const isRelated = hit?.via === 'meaning';
     const passage =
       findTerms === undefined || isRelated ? extractSummary(content) : extractPassage(content, findTerms, highlight);
-    const [status, warnings] = [proposed?.standing ?? getEntryStatus(entry), toWarningRows(sql, entry, reader)];
+    const [status, warnings] = [proposed?.standing ?? entry.standing, toWarningRows(view.sql, entry, view.reader)];
     const corrections = listCorrections(hit === undefined ? [] : [hit]);
     return {
       ...link,
@@ -282,7 +253,7 @@ export class EntryIndex {
     return this.cache.backfill(skipWithheldVersions(parseLogLines(lines).receivedEntries, withheld));
   }
 
-  list(query: EntryQuery, reader: ReadFilter, meaning?: Meaning): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
+  list(query: WebQuery, reader: ReadFilter, meaning?: Meaning): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
     const { q, type, kind, project, after } = query;
     const searchQuery = parseQuery(q);
     const isSearch = searchQuery.terms.length > 0 || searchQuery.phrases.length > 0;
@@ -330,8 +301,8 @@ export class EntryIndex {
 
   overview(nowMs: number, reader: ReadFilter): Promise<Overview> {
     return this.read((sql) => {
-      const view = createReaderView(sql, reader);
-      return buildOverview(sql, this.getEntryCounts(sql, reader), nowMs, reader, (entry) => toShownEntry(view, entry));
+      const { entries } = createReaderView(sql, reader);
+      return buildOverview(sql, this.getEntryCounts(sql, reader), nowMs, reader, entries);
     });
   }
 
@@ -370,17 +341,13 @@ export class EntryIndex {
     return this.read((sql) => {
       const view = createReaderView(sql, reader);
       const matchesById = ids.map((id) => resolveReference(sql, id, reader));
-      const entries = matchesById.flat().map(({ entry: version, newestId: newestVersionId }) => {
+      const entries = matchesById.flat().map(({ entry: version }) => {
         // An entry's number stands for the entry, and not for its first version.
-        const { number } = view.getReports(version);
+        const { number } = toShownEntry(view, version);
         const isEntryNumber = number === version.sequence && ids.includes(String(number));
         const newestVersion = isEntryNumber ? selectNewestVersion(sql, version, reader) : undefined;
-        const entry = toAgentEntry(view, newestVersion ?? version);
-        return {
-          ...entry,
-          content: addReferenceTitles(sql, entry, reader),
-          superseded_by: newestVersion ? undefined : getVisibleNewestId(sql, entry, newestVersionId, reader),
-        };
+        const entry = toAgentEntry(view, toShownEntry(view, newestVersion ?? version));
+        return { ...entry, content: addReferenceTitles(sql, entry, reader) };
       });
       if (entries.length === 0) throw new HubError('bad_data', NO_SUCH_ENTRY);
       const missingIds = ids.filter((_, index) => matchesById[index]?.length === 0);
@@ -409,7 +376,7 @@ export class EntryIndex {
   }
 
   private buildEntryDetail(view: ReaderView, version: StoredEntry, isHidden = false): EntryDetail {
-    const { sql, reader, source } = view;
+    const { sql, reader } = view;
     const entry = toShownEntry(view, version);
     const { id, origin, client, timestamp, digest, sequence, supersedes, content } = entry;
     const selectLinks = (condition: string, value: SqlValue): readonly EntryLink[] =>
@@ -441,10 +408,10 @@ export class EntryIndex {
       paths: toPathLinks(sql, entry, reader),
       warnings: toWarningRows(sql, entry, reader),
       last: selectSyncProgress(sql)?.cursor?.sequence ?? sequence,
-      standing: entry.proposed?.standing ?? getEntryStatus(entry),
+      standing: entry.proposed?.standing ?? entry.standing,
       ...pickLifecycleFields(entry),
       proposed_text: entry.draft && entry.proposed && escapeInvisible(entry.proposed.content),
-      history: toPageHistory(buildVersionHistory(source.lifecycles, findLifecycle(source, version))),
+      history: toPageHistory(view.entries.listChanges(version)),
       flags: [...(isHidden ? (['hidden'] as const) : []), ...flags],
       replaces: supersedes === undefined ? undefined : selectLinks(`id = ? and ${READABLE_CONDITION}`, supersedes)[0],
       replaced_by: newestVersion && toEntryLink(newestVersion),

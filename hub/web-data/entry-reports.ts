@@ -1,43 +1,15 @@
-/** Looks up the stages, flags, replacements and references of indexed entries, limited to what one reader may see. */
-import { lazy } from '../../core/base/lazy';
-import { entryKey, type StoredEntry } from '../../core/entry/entry';
+/** Converts an entry's warnings, references and history for the web UI, limited to what one reader may see. */
+import type { StoredEntry } from '../../core/entry/entry';
 import { type EntryReports, getWarnings } from '../../core/entry/entry-warnings';
-import { selectFlags } from '../../core/machine/cache-db/flag-queries';
 import { resolvePathTargets } from '../../core/machine/cache-db/path-targets';
-import type { CachedVersions } from '../../core/machine/cache-db/version-source';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { EntryDetail, EntryField, WarningRow } from '../../core/protocol/web-api';
-import {
-  describeVersion,
-  type Lifecycle,
-  type ReaderFields,
-  toProjectReplacements,
-  toVersionFields,
-} from '../../core/review/lifecycle';
-import { splitAtReferences } from '../../core/review/references';
+import { splitAtReferences } from '../../core/lifecycle/references';
 import { selectReferencedEntry, toEntryLink } from './index-queries';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import type { RelatedEntry } from '../../core/entry/stage';
-import { describeVersionChange, type VersionHistory } from '../../core/review/version-history';
-
-export type ReportLookup = (entry: StoredEntry) => EntryReports & ReaderFields;
-
-/** An operator can open a hidden entry, which isn't in the index. */
-export const findLifecycle = ({ lifecycles }: CachedVersions, entry: StoredEntry): Lifecycle =>
-  lifecycles.find(entry) ?? describeVersion(entry);
-
-/** Creates a lookup that is valid for one query. It loads nothing until it is first used. */
-export function createReportLookup(sql: Sqlite, source: CachedVersions): ReportLookup {
-  const getFlags = lazy(() => selectFlags(sql));
-  return (entry) => {
-    const lifecycle = findLifecycle(source, entry);
-    const fields = toVersionFields(lifecycle, entry);
-    const flag = getFlags()[entryKey(entry)] ?? (fields.proposed && getFlags()[entryKey(lifecycle.shown)]);
-    const replacements = toProjectReplacements(lifecycle);
-    return { ...fields, ...(flag && { flag }), ...(replacements.length > 0 && { replaced_for: replacements }) };
-  };
-}
+import { describeVersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
 
 export const toWarningRows = (sql: Sqlite, reports: EntryReports, reader: ReadFilter): readonly WarningRow[] =>
   getWarnings(reports).map(({ label, text, replacement }) => {

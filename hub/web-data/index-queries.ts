@@ -3,16 +3,14 @@
  */
 import type { ReadFilter } from '../../core/protocol/read-access';
 import { getMetadataField } from '../../core/markdown/metadata-fields';
-import { ENTRY_TYPES, entryKey, type EntryType, type Flag, type StoredEntry, getTitle } from '../../core/entry/entry';
+import { ENTRY_TYPES, type EntryType, type StoredEntry, getTitle } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind, getEntryKind, toEntryType } from '../../core/entry/entry-kind';
 import { toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
-import { parseStoredEntry, getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
 import { buildKindCondition, RULE_SEQUENCES } from '../../core/machine/cache-db/queries';
-import { selectFlags } from '../../core/machine/cache-db/flag-queries';
 import {
   type EntryLink,
-  type EntryQuery,
+  type WebQuery,
   type Overview,
   OVERVIEW_WEEKS,
   type OverviewRow,
@@ -21,9 +19,13 @@ import {
 } from '../../core/protocol/web-api';
 import { DAY_MS } from '../../core/base/units';
 import { computeFindings } from '../../core/review/findings';
-import { insertReferenceTitles } from '../../core/review/references';
+import { insertReferenceTitles } from '../../core/lifecycle/references';
 import type { LifecycleFields } from '../../core/entry/stage';
 import { groupBy } from '../../core/base/group-by';
+import { getUtcTimestamp } from '../../core/entry/entry-time';
+import { parseStoredEntry } from '../../core/machine/cache-db/stored-line';
+import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
+import type { ReceivedView } from '../../core/view/entry-view';
 
 /** Covering indexes, so that lists and counts never read entry text. */
 export const INDEX_STATEMENTS = `
@@ -58,7 +60,7 @@ export const selectEntriesWhere = (
     .all(`${READER_CTE} select line from entries where ${condition}`, ...toLimitParams(reader), ...values)
     .map(({ line }) => parseStoredEntry(line));
 
-export function toEntryLink(entry: StoredEntry & LifecycleFields): EntryLink {
+export function toEntryLink(entry: (StoredEntry & LifecycleFields) | ReceivedView): EntryLink {
   const { sequence, type, content, received_at, supersedes, stage, edited } = entry;
   return {
     sequence,
@@ -67,7 +69,7 @@ export function toEntryLink(entry: StoredEntry & LifecycleFields): EntryLink {
     kind: getEntryKind(entry),
     updated: stage === undefined ? supersedes !== undefined : edited !== undefined,
     received_at,
-    written_at: getUtcTimestamp(entry),
+    written_at: 'timestamp' in entry ? getUtcTimestamp(entry) : entry.createdAt,
     title: toPlainTitle(getTitle(content)),
   };
 }
@@ -124,7 +126,7 @@ export const sumByKind = (counts: readonly EntryCount[]): (readonly [EntryKind, 
 export const OVERVIEW_ROWS = 24;
 
 /** Selects the {@link OVERVIEW_ROWS} most recently written entries, newest first. */
-export function selectRecentEntries(sql: Sqlite, filter: Omit<EntryQuery, 'q'>, reader: ReadFilter): StoredEntry[] {
+export function selectRecentEntries(sql: Sqlite, filter: Omit<WebQuery, 'q'>, reader: ReadFilter): StoredEntry[] {
   const { type = null, kind, project = null, from: fromDay = '', to: toDay = '9', after: offset } = filter;
   const order = 'order by written desc, sequence desc';
   const subquery = `select sequence from entries indexed by by_time where ${CURRENT_CONDITION} and written between ? and ? || 'U'
@@ -207,7 +209,7 @@ export function buildOverview(
   allCounts: readonly EntryCount[],
   nowMs: number,
   reader: ReadFilter,
-  toShown: (entry: StoredEntry) => StoredEntry & LifecycleFields,
+  entries: EntryReader,
 ): Overview {
   const firstWeek = toWeekNumber(nowMs) - OVERVIEW_WEEKS + 1;
   const weeks = Array.from({ length: OVERVIEW_WEEKS }, (_, index) => ({
@@ -223,9 +225,9 @@ export function buildOverview(
     week.counts[typeIndex] = (week.counts[typeIndex] ?? 0) + count;
     week.kinds[kindIndex] = (week.kinds[kindIndex] ?? 0) + count;
   }
-  const reviewRows = findEntriesToReview(sql, nowMs, reader);
+  const reviewRows = findEntriesToReview(sql, nowMs, reader, entries);
   const recentDecisions = selectRecentEntries(sql, { kind: 'decision', after: 0 }, reader)
-    .map(toShown)
+    .map((entry) => entries.describeVersion(entry))
     .filter((entry) => entry.stage === 'current' && !reviewRows.some(({ sequence }) => sequence === entry.sequence))
     .slice(0, MAX_RECENT_DECISIONS)
     .map((entry) => ({ ...toEntryLink(entry), origin: entry.origin, note: describeReplacedEntry(sql, entry, reader) }));
@@ -249,14 +251,18 @@ export function selectReferencedEntry(
 }
 
 /** Returns the content for display, adding the title of each referenced entry that is visible to the reader. */
-export const addReferenceTitles = (sql: Sqlite, entry: StoredEntry, reader: ReadFilter): string =>
+export const addReferenceTitles = (
+  sql: Sqlite,
+  entry: Pick<StoredEntry, 'origin' | 'content'>,
+  reader: ReadFilter,
+): string =>
   insertReferenceTitles(entry.content, ({ origin = entry.origin, id }) => {
     const referencedEntry = selectReferencedEntry(sql, { origin, id }, reader);
     return referencedEntry && getTitle(referencedEntry.content);
   });
 
 /** Describes the older entry that the given entry replaces. Returns undefined if both have the same title. */
-function describeReplacedEntry(sql: Sqlite, entry: StoredEntry, reader: ReadFilter): string | undefined {
+function describeReplacedEntry(sql: Sqlite, entry: ReceivedView, reader: ReadFilter): string | undefined {
   const { origin, supersedes, content } = entry;
   const replacedTitle = getMetadataField(addReferenceTitles(sql, entry, reader), 'replaces')?.replace(
     /(?:^| )\([^()]*\)$/,
@@ -270,32 +276,34 @@ function describeReplacedEntry(sql: Sqlite, entry: StoredEntry, reader: ReadFilt
 }
 
 /** Finds entries that need review, using the `ctx review` rules that don't depend on project files. */
-function findEntriesToReview(sql: Sqlite, nowMs: number, reader: ReadFilter): readonly OverviewRow[] {
-  const flags = selectFlags(sql);
-  const flagKeys = JSON.stringify(Object.keys(flags).map((key) => key.split('/')));
-  const flaggedQuery =
-    'select sequence from json_each(?) name cross join entries e on e.id = name.value ->> 1 and +e.origin = name.value ->> 0';
-  const flaggedCondition = `sequence in (${flaggedQuery}) and ${CURRENT_CONDITION} limit ${MAX_SCANNED_ROWS}`;
+function findEntriesToReview(
+  sql: Sqlite,
+  nowMs: number,
+  reader: ReadFilter,
+  entries: EntryReader,
+): readonly OverviewRow[] {
   const taskCondition = `type = 'task' and ${CURRENT_CONDITION} order by written limit ${MAX_SCANNED_ROWS}`;
-  const candidates = new Map<number, StoredEntry & { readonly title: string; readonly flag: Flag | undefined }>();
-  for (const entry of [
-    ...selectEntriesWhere(sql, reader, taskCondition),
-    ...selectEntriesWhere(sql, reader, flaggedCondition, flagKeys),
-  ]) {
-    candidates.set(entry.sequence, { ...entry, title: getTitle(entry.content), flag: flags[entryKey(entry)] });
-  }
-  const findings = computeFindings([...candidates.values()], {
-    history: undefined,
-    getConfirmedMs: (entry) => {
-      const [day = ''] = [getUtcTimestamp(entry), getMetadataField(entry.content, 'confirmed') ?? '']
-        .toSorted()
-        .toReversed();
-      return Date.parse(`${day.slice(0, 10)}T23:59:59`);
+  const tasks = selectEntriesWhere(sql, reader, taskCondition).map((task) => entries.describeVersion(task));
+  const flagged = entries
+    .listFlagged()
+    .sort((a, b) => a.sequence - b.sequence)
+    .slice(0, MAX_SCANNED_ROWS);
+  const candidates = new Map([...tasks, ...flagged].map((entry) => [entry.sequence, entry]));
+  const findings = computeFindings(
+    [...candidates.values()].filter(({ stage }) => stage !== 'obsolete'),
+    {
+      history: undefined,
+      getConfirmedMs: (entry) => {
+        const [day = ''] = [entry.createdAt, getMetadataField(entry.content, 'confirmed') ?? '']
+          .toSorted()
+          .toReversed();
+        return Date.parse(`${day.slice(0, 10)}T23:59:59`);
+      },
+      getReplacements: () => [],
+      includesShareStates: false,
+      now: new Date(nowMs),
     },
-    getReplacements: () => [],
-    includesShareStates: false,
-    now: new Date(nowMs),
-  });
+  );
   return findings.map(({ entry, why: reasons }) => ({
     ...toEntryLink(entry),
     origin: entry.origin,

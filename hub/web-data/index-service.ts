@@ -10,7 +10,7 @@ import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { StoredEntry } from '../../core/entry/entry';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
-import type { EntryList, EntryQuery, Overview, ProjectRow, EntryDetail } from '../../core/protocol/web-api';
+import type { EntryList, WebQuery, Overview, ProjectRow, EntryDetail } from '../../core/protocol/web-api';
 import { isValidEntry } from '../../core/sync/validate-incoming';
 import type { AlertCause } from '../monitoring/alerts';
 import { readFreeBytes } from '../data-dir/disk';
@@ -87,7 +87,7 @@ export class IndexService {
     if (fs.existsSync(file)) void this.update();
   }
 
-  async list(query: EntryQuery, reader: ReadFilter, findSimilar?: SimilarFinder): Promise<EntryList> {
+  async list(query: WebQuery, reader: ReadFilter, findSimilar?: SimilarFinder): Promise<EntryList> {
     const { meaning, notice } = await findMeaningForList(query, findSimilar);
     const entryList = await this.runQuery(() => this.worker.call('list', query, reader, meaning));
     const { log, hiddenSequences } = this.deps;

@@ -6,7 +6,7 @@ import {
   type SimilarFinder,
   STILL_INDEXING_NOTICE,
 } from '../../core/protocol/semantic-search';
-import type { EntryQuery } from '../../core/protocol/web-api';
+import type { WebQuery } from '../../core/protocol/web-api';
 import { isSemanticQuery, type Meaning } from '../../core/search/meaning';
 import type { AgentSearch } from './entry-index';
 
@@ -30,7 +30,7 @@ async function findMeaning(
 const toList = <T>(value: T | undefined): T[] | undefined => (value === undefined ? undefined : [value]);
 
 /** The list also counts the matches for other kinds and projects than the selected ones. */
-export function findMeaningForList({ q, type, kind, project, from, to }: EntryQuery, findSimilar?: SimilarFinder) {
+export function findMeaningForList({ q, type, kind, project, from, to }: WebQuery, findSimilar?: SimilarFinder) {
   const [days, byKind, byProject] = [
     { since: from, until: to },
     { types: toList(type), kind },

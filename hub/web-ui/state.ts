@@ -29,7 +29,7 @@ export const screen = computed(
 export const selectedSequence = computed(() => Number(/^\/e\/(\d+)$/.exec(currentUrl.value.pathname)?.[1] ?? 0));
 
 /** To a user, a rule is a type like any other, so `type` in the page's URL is the API's `kind`. */
-type Filters = Omit<page.EntryQuery, 'after' | 'type' | 'kind'> & { readonly type?: EntryKind | undefined };
+type Filters = Omit<page.WebQuery, 'after' | 'type' | 'kind'> & { readonly type?: EntryKind | undefined };
 
 export const filters = computed<Filters>(() => {
   const params = currentUrl.value.searchParams;

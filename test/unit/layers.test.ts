@@ -83,13 +83,16 @@ function crossesRuntime(file: string, target: string): boolean {
   return inside(file, 'hub') && !isOwnProcess && inside(target, 'core/client');
 }
 
-/** What queues, sends or builds a version, or marks an entry on the hub. */
+/** The outbox and the ledger, and what queues, sends or builds a version, or marks an entry on the hub. */
 const WRITE_PATH =
-  /^core\/client\/(?:follow\/report-adoption|outbox\/(?!(?:outbox-view|entry-versions|share-ledger)$)|operations\/(?:plan-|share-rules|edit-files|withdraw-|queue-and-send|flag-and-retract))/;
+  /^core\/client\/(?:follow\/report-adoption|outbox\/(?!outbox-view$)|operations\/(?:plan-|share-rules|edit-files|withdraw-|queue-and-send|flag-and-retract))/;
 
-/** Whether the CLI, the MCP server or the editor would go around `Checkout`. */
-const bypassesOperations = (file: string, target: string): boolean =>
-  (inside(file, 'cli') || inside(file, 'extension')) && WRITE_PATH.test(target);
+/** The cache's database, the index of local entries, and what `Catalog` uses to read them. */
+const STORAGE = /^core\/(?:machine\/(?:cache-db|database)\/|client\/(?:local-index\/|catalog\/catalog-source$))/;
+
+/** Whether the CLI, the MCP server or the editor would go around `Checkout` or `Catalog`. */
+const bypassesDoors = (file: string, target: string): boolean =>
+  (inside(file, 'cli') || inside(file, 'extension')) && (WRITE_PATH.test(target) || STORAGE.test(target));
 
 function violations(file: string, code: string): string[] {
   const rule = RULES.find((layer) => inside(file, layer.folder));
@@ -101,7 +104,7 @@ function violations(file: string, code: string): string[] {
     const into = path.posix.dirname(target);
     const isBelow = LAYERS.includes(into) && LAYERS.indexOf(into) <= LAYERS.indexOf(folder);
     const isOwn = into === folder || (rule.alone !== true && ['core', productOf(folder)].includes(productOf(into)));
-    return isBelow && isOwn && !crossesRuntime(file, target) && !bypassesOperations(file, target)
+    return isBelow && isOwn && !crossesRuntime(file, target) && !bypassesDoors(file, target)
       ? []
       : [`${file} imports ${target}`];
   });
@@ -198,6 +201,25 @@ describe('layers', () => {
     );
   });
 
+  it('only the catalog opens the cache for a reader, and stages and flags are each worked out in one place', () => {
+    const listUsers = (pattern: RegExp): string[] => listSourceFiles().filter((file) => pattern.test(read(file)));
+    const opensCache = /\b(?:(?:find|read|open|create)ProjectCache|buildCacheView)\b/;
+    assert.deepEqual(
+      listUsers(opensCache).filter((file) => inside(file, 'cli') || inside(file, 'extension')),
+      [],
+    );
+    assert.deepEqual(listUsers(/new Lifecycles\(/), [
+      'core/lifecycle/lifecycle.ts',
+      'core/machine/cache-db/version-source.ts',
+    ]);
+    assert.deepEqual(listUsers(/ resolveFlag\(/), ['core/machine/cache-db/flag-queries.ts']);
+    // The cache also copies flags to another cache.
+    assert.deepEqual(listUsers(/import .*\bselectFlags\b/), [
+      'core/machine/cache-db/entry-cache.ts',
+      'core/machine/cache-db/entry-reader.ts',
+    ]);
+  });
+
   it('scripts import only built-ins, because they run before packages are installed', () => {
     const wrong = fs
       .readdirSync(path.join(root, 'scripts'), { encoding: 'utf8', recursive: true })
@@ -228,7 +250,7 @@ describe('layers', () => {
   for (const [file, specifier] of [
     ['core/base/example.ts', '../entry/entry'],
     ['core/client/state/example.ts', '../transport/hub-session'],
-    ['core/client/cache/example.ts', '../query/load-entries'],
+    ['core/client/cache/example.ts', '../catalog/catalog'],
     ['hub/monitoring/example.ts', '../server/session'],
     ['hub/server/example.ts', '../../core/client/outbox/outbox'],
     ['hub/web-ui/example.ts', '../state/people'],
@@ -236,6 +258,9 @@ describe('layers', () => {
     ['cli/mcp/example.ts', '../../core/client/operations/queue-and-send'],
     ['cli/commands/example.ts', '../../core/client/outbox/build-version'],
     ['extension/share/example.ts', '../../core/client/outbox/outbox'],
+    ['extension/feed/example.ts', '../../core/machine/cache-db/queries'],
+    ['cli/commands/example.ts', '../../core/client/outbox/share-ledger'],
+    ['cli/agent-hooks/example.ts', '../../core/client/local-index/local-index'],
   ] as const) {
     it(`the check rejects an import of ${specifier} in ${path.posix.dirname(file)}`, () => {
       const target = path.posix.join(path.posix.dirname(file), specifier);

@@ -12,10 +12,10 @@ import { getEntryStatus } from '../../../core/entry/status';
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers } from '../../common/unmerged-answers';
-import { getFirstNumber, isOwnRetraction } from '../../../core/client/outbox/entry-versions';
 import { isOwnBusiness, type ProjectItem } from '../../../core/client/share-states/project-item';
 import type { DraftEntry } from '../../../core/client/share-states/drafts';
 import { formatBranchSuffix } from '../../../core/entry/stage-notes';
+import { getFirstNumber, isOwnRetraction } from '../../../core/entry/shared-versions';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID_LENGTH = 13;

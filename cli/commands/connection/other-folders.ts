@@ -1,15 +1,14 @@
 /** The part of `ctx status` and `ctx sync` that reports pending entries and open flags in the user's other folders. */
 import { onHubError } from '../../../core/base/errors';
-import { createProjectCache } from '../../../core/client/cache/project-cache';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
-import { selectOpenFlags } from '../../../core/client/query/open-flags';
 import { listConnectedProjects } from '../../../core/client/state/connected-projects';
 import { type Connection, readConnection } from '../../../core/client/state/connection-file';
 import { findHubFolder } from '../../../core/client/state/hub-folder';
 import type { Env } from '../../../core/machine/files/platform';
 import { formatCommandInFolder } from '../../common/folder-command';
 import { pluralize, sanitizeLine } from '../../common/output';
+import { countOpenFlags } from '../../../core/client/catalog/catalog';
 
 interface WaitingFolder {
   readonly project: string;
@@ -20,11 +19,6 @@ interface WaitingFolder {
 }
 
 const getProjectKey = ({ hub_id, project }: Connection): string => `${hub_id} ${project}`;
-
-async function countOpenFlags(env: Env, connection: Connection): Promise<number> {
-  const { entries } = createProjectCache(env, connection, () => undefined);
-  return (await entries.read((sql) => selectOpenFlags(sql, connection).length)) ?? 0;
-}
 
 /** Reads only local files. A project's flags are counted once, however many clones and worktrees it has. */
 export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise<readonly WaitingFolder[]> {
@@ -43,7 +37,7 @@ export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise
     const pendingCount = await viewOutbox(backup)
       .count()
       .catch(onHubError(() => 0));
-    const flagCount = isCounted ? 0 : await countOpenFlags(env, connection).catch(onHubError(() => 0));
+    const flagCount = isCounted ? 0 : await countOpenFlags(connection, env).catch(onHubError(() => 0));
     if (pendingCount + flagCount === 0) continue;
     const { waiting = 0, flags = 0 } = waitingByRoot.get(root) ?? {};
     const counts = { waiting: waiting + pendingCount, flags: flags + flagCount };

@@ -8,7 +8,7 @@ import {
   readConnection,
   requireConnection,
 } from '../../../core/client/state/connection-file';
-import { requireReadableProject, resolveReaderProject } from '../../../core/client/query/reader-project';
+import { requireReadableProject, resolveReaderProject } from '../../../core/client/setup/reader-project';
 import { migrateMovedProject } from '../../../core/client/setup/moved-project';
 import { Journal } from '../../../core/client/cache/journal';
 import { recordJournal } from '../../../core/client/cache/journal-list';

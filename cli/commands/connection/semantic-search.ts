@@ -1,8 +1,8 @@
 /** `ctx connection semantic-search`: shows or changes whether this user's searches go to the hub. */
 import type { Command } from 'commander';
 import { HubError } from '../../../core/base/errors';
-import { requireReadableProject } from '../../../core/client/query/reader-project';
-import { allowQueries, getSemanticAccess, type SemanticAccess } from '../../../core/client/query/semantic-access';
+import { requireReadableProject } from '../../../core/client/setup/reader-project';
+import { allowQueries, getSemanticAccess, type SemanticAccess } from '../../../core/client/catalog/semantic-access';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../../common/output';
 import { syncBeforeRead } from '../../common/sync-before-read';

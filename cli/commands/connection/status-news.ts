@@ -1,19 +1,24 @@
 /** The part of `ctx status` that is about other people: flags, followed rules that are behind, and unread entries. */
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { loadFeed } from '../../../core/client/feed/load-feed';
-import type { OutdatedSource } from '../../../core/client/follow/pending-updates';
+import { loadUserFeed } from '../../../core/client/catalog/user-feed';
+import {
+  type OutdatedSource,
+  countPendingUpdates,
+  fetchPendingUpdates,
+} from '../../../core/client/follow/pending-updates';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../../core/client/rules/has-rule-files';
 import { ENTRY_KINDS } from '../../../core/entry/entry-kind';
 import { loadRulesConfig } from '../../../core/client/rules/rule-files';
-import { countPendingUpdates, fetchPendingUpdates } from '../../../core/client/follow/pending-updates';
-import { formatOpenFlags, toFlagJson } from '../../common/flag-report';
+import { formatOpenFlags } from '../../common/flag-report';
 import { createNoticePrinter, pluralize } from '../../common/output';
 import { foldReplacedItems } from '../feed-text';
 import { formatHeading } from './change-report';
 import { findDroppedEntries, formatDroppedEntries } from './dropped-entries';
 import { findWaitingFolders, formatWaitingFolders } from './other-folders';
+import { toFlagJson } from '../../../core/view/entry-json';
+import { openCatalog } from '../../common/open-catalog';
 
 const MAX_COUNTED_ENTRIES = 1_000;
 
@@ -30,13 +35,13 @@ async function checkSources(paths: ProjectPaths, isOnline: boolean, { env, signa
 }
 
 export async function collectNews(paths: ProjectPaths, isOnline: boolean, io: ProgramIo) {
-  const page = await loadFeed(paths, io.env, { limit: MAX_COUNTED_ENTRIES }).catch(
+  const page = await loadUserFeed(await openCatalog(paths, io), { limit: MAX_COUNTED_ENTRIES }).catch(
     onHubError(({ message }) => {
       createNoticePrinter(io)(message);
       return undefined;
     }),
   );
-  const { items = [], hasMore = false, flags = [] } = page ?? {};
+  const { entries: items = [], hasMore = false, flags = [] } = page ?? {};
   return {
     unreadItems: foldReplacedItems(items),
     hasMore,

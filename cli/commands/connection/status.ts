@@ -12,7 +12,7 @@ import { explainWorktreeName } from '../../../core/client/project/worktree-name'
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { type ProjectStates, readProjectStates, usesRules } from '../../../core/client/share-states/project-states';
 import { readCursor } from '../../../core/client/cache/project-cache';
-import { requireReadableProject } from '../../../core/client/query/reader-project';
+import { requireReadableProject } from '../../../core/client/setup/reader-project';
 import { getPersonName, getTitle } from '../../../core/entry/entry';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
@@ -47,7 +47,6 @@ import { SUMMARIES } from '../summaries';
 import { type DraftEntry, listDrafts, omitIdleDrafts } from '../../../core/client/share-states/drafts';
 import { isLeftToMirror, isOwnBusiness } from '../../../core/client/share-states/project-item';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
-import { readVersions } from '../../../core/client/outbox/entry-versions';
 import { toCheckoutOptions } from '../../common/checkout-options';
 import { describeMirrorState } from '../../../core/entry/mirror-notes';
 import type { MirrorInfo } from '../../../core/protocol/mirror';
@@ -101,7 +100,7 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   };
   const isMirrored = hub instanceof HubError ? connection.mirrored === true : hub.hello.mirrored === true;
   const openMerged = isMirrored ? () => Promise.resolve(undefined) : undefined;
-  const drafts = await listDrafts(folder, connection.project, await readVersions(folder), openMerged);
+  const drafts = await listDrafts(folder, connection.project, openMerged);
   const { mirrors = [] } = hub instanceof HubError || hub.status instanceof HubError ? {} : hub.status;
   return {
     drafts: (await omitIdleDrafts(folder, drafts)).flatMap(toOwnDraft),

@@ -7,12 +7,12 @@ import {
   type ProjectStates,
   readProjectStates,
 } from '../../../core/client/share-states/project-states';
-import { readVersions } from '../../../core/client/outbox/entry-versions';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { getEntryKind } from '../../../core/entry/entry-kind';
 import { createNoticePrinter, pluralize } from '../../common/output';
+import { readVersionIds } from '../../../core/client/outbox/outbox-view';
 
 export interface UnsharedSummary {
   /** The number of shared entries and rules that were edited or deleted since. */
@@ -43,7 +43,7 @@ export async function summarizeUnshared(
     // What is merged reaches readers by itself.
     if (mirrored === true) return undefined;
     // Parsing the entry files is most of the cost, and only a shared entry can have an unshared edit.
-    if (!includesNew && (await readVersions(folder)).size === 0) return undefined;
+    if (!includesNew && (await readVersionIds(folder)).size === 0) return undefined;
     return readProjectStates(folder, project);
   };
   const states = await readStates().catch(

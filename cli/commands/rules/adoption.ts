@@ -2,7 +2,7 @@
 import { HubError } from '../../../core/base/errors';
 import { withReaderSession } from '../../../core/client/follow/hub-source';
 import { normalizeProjectName } from '../../../core/client/project/project-name';
-import { requireReadableProject } from '../../../core/client/query/reader-project';
+import { requireReadableProject } from '../../../core/client/setup/reader-project';
 import { readAdoptionInput } from '../../../core/client/rules/read-adoption';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import type { AdoptionQuery, SourceAdoption } from '../../../core/protocol/adoption-api';

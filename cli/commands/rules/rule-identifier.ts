@@ -14,7 +14,8 @@ type IoContext = Pick<CommandContext, 'io'>;
 /** Turns `#12` or `12` into a reference such as `web/rule:no-console`. @throws HubError `usage` for another entry */
 export async function resolveRuleNumber(text: string, context: IoContext): Promise<string> {
   if (!/^#?\d+$/.test(text)) return text;
-  const { id, kind, origin = '' } = await (await import('../entry-lookup')).resolveEntry(text, context);
+  const { entry } = await (await import('../entry-lookup')).resolveEntry(text, context);
+  const { id, kind, origin = '' } = entry;
   if (kind !== 'rule') throw new HubError('usage', `#${text.replace('#', '')} is a ${kind}, not a rule.`);
   return `${origin}/${getRuleEntryId(id) ?? id}`;
 }

@@ -25,6 +25,7 @@ import { Outbox } from '../outbox/outbox';
 import { getExportPath, writeExport } from './markdown-export';
 import { isSameHub, getCachePath, createProjectCache, type ProjectCache } from './project-cache';
 import { applyRetraction } from '../outbox/apply-retraction';
+import { removeIndexFiles } from '../local-index/index-file';
 
 type RetractedIds = Pick<Retraction, 'origin' | 'ids'>;
 type LinePredicate = (line: string) => boolean;
@@ -146,6 +147,8 @@ export async function eraseRetracted(
     await collectFailure(folder.project.hubDir, eraseFromExport(folder, env, connection, isRetracted));
     await collectFailure(folder.dir, eraseFromLegacyMirror(folder, retractions));
   }
+  // An index that is built from now on finds the retraction in its ledger, and leaves the text out.
+  await collectFailure(ctxHome(env, 'index'), removeIndexFiles(env));
   return failures;
 }
 

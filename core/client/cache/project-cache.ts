@@ -5,7 +5,6 @@ import type { Cursor } from '../../protocol/log-line';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { onHubError } from '../../base/errors';
 import { ENTRY_TYPES } from '../../entry/entry';
-import { getSharedContent } from '../../markdown/parse';
 import { buildVersionChains } from '../../entry/version-chains';
 import { sha256Hex } from '../../machine/files/sha256';
 import { ctxHome, type Env } from '../../machine/files/platform';
@@ -17,9 +16,10 @@ import { type Connection, readConnection, writeConnection } from '../state/conne
 import { readLegacyMirror, removeLegacyMirror } from './legacy-mirror';
 import { findHubFolder, ensureHubFolder, getArchivedLedgerName, type HubFolder } from '../state/hub-folder';
 import { readBranchIds } from '../history/entry-history';
-import { readLocalEntries, getLocalId } from '../project/local-entries';
+import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import { readVersions } from '../outbox/entry-versions';
+import { LocalIndex } from '../local-index/local-index';
 
 const getHubIdentity = ({ hub_id, trust, hub_addr }: Connection): readonly string[] => [
   hub_id,
@@ -139,20 +139,26 @@ export async function buildCacheView(
   const { project, types = ENTRY_TYPES, origins } = connection;
   const projectNames = listProjectNames(folder, connection);
   // Unreadable files are reported when the entries are loaded.
-  const localEntries = await readLocalEntries(folder.project, project).catch(() => []);
-  const localTexts = new Map(
-    localEntries.flatMap(({ entry }) =>
-      projectNames.map((name) => [getLocalId(entry, name), getSharedContent(entry)] as const),
+  const index = await LocalIndex.load(folder.project, project, folder.env).catch(onHubError(() => undefined));
+  const hashesById = new Map<string, string>();
+  for (const entry of index?.entries ?? []) {
+    hashesById.set(entry.id, entry.sha256);
+    for (const name of entry.isIdDerived === true ? projectNames.slice(1) : [])
+      hashesById.set(getLocalId({ ...entry, id: undefined }, name), entry.sha256);
+  }
+  const candidates = await cache.read((sql) =>
+    selectPossiblyLocalEntries(
+      sql,
+      projectNames,
+      [...hashesById.keys()].filter((id) => !isRuleEntryId(id)),
+      afterSequence,
     ),
   );
-  const candidates = await cache.read((sql) =>
-    selectPossiblyLocalEntries(sql, projectNames, [...localTexts.keys()], afterSequence),
-  );
   if (candidates === undefined) return { localSequences: [], types };
-  const versions = await readVersions(folder);
+  const versions = index?.versions ?? (await readVersions(folder));
   const isLocalId = (id: string): boolean =>
-    localTexts.has(id) ||
-    versions.get(id)?.some((version) => version.entry !== undefined || localTexts.has(version.id)) === true;
+    hashesById.has(id) ||
+    versions.get(id)?.some((version) => version.entry !== undefined || hashesById.has(version.id)) === true;
   // Don't classify rules as local. Search doesn't read rule files, so it can find the project's own rules only if they
   // are treated as received entries.
   const sameOriginEntries = candidates.sameOriginVersions.filter(({ id }) => !isRuleEntryId(id));
@@ -165,21 +171,24 @@ export async function buildCacheView(
     return sameOriginEntries.filter((entry) => !recognizedEntries.has(entry));
   };
   const isInFiles = (id: string): boolean =>
-    localTexts.has(id) || versions.get(id)?.some((version) => localTexts.has(version.id)) === true;
+    hashesById.has(id) || versions.get(id)?.some((version) => hashesById.has(version.id)) === true;
   const needsBranchIds =
     origins?.includes(project) !== false && listUnrecognizedEntries(findsUnfiled ? isInFiles : isLocalId).length > 0;
+  // A shallow clone can't tell which entries it once had, so it shows all that it lacks.
   const branchIds = needsBranchIds ? await readBranchIds(folder, projectNames) : undefined;
   const listUnlessCommitted = (isRecognized: (id: string) => boolean): typeof sameOriginEntries =>
-    branchIds === undefined ? [] : listUnrecognizedEntries((id) => isRecognized(id) || branchIds.has(id));
+    needsBranchIds ? listUnrecognizedEntries((id) => isRecognized(id) || branchIds?.has(id) === true) : [];
   const nonLocalEntries = new Set(listUnlessCommitted(isLocalId));
   const unfiledEntries = findsUnfiled
     ? listUnlessCommitted(isInFiles).filter((entry) => !nonLocalEntries.has(entry))
     : [];
   // IDs are unique only within a project, so also compare the text of entries from other projects.
-  const forkCopies = candidates.sameIdEntries.filter(({ id, content }) => localTexts.get(id) === content);
+  const forkCopies = candidates.sameIdEntries.filter(({ id, content }) => hashesById.get(id) === sha256Hex(content));
   return {
-    localSequences: [...sameOriginEntries.filter((entry) => !nonLocalEntries.has(entry)), ...forkCopies].map(
-      ({ sequence }) => sequence,
+    localSequences: candidates.localSequences.concat(
+      [...sameOriginEntries.filter((entry) => !nonLocalEntries.has(entry)), ...forkCopies].map(
+        ({ sequence }) => sequence,
+      ),
     ),
     unfiledSequences: unfiledEntries.map(({ sequence }) => sequence),
     localRuleSequences: candidates.sameOriginVersions
@@ -198,12 +207,11 @@ export async function readProjectCache<T>(
   env: Env,
   onWarning: (message: string) => void,
   query: (sql: Sqlite, view: CacheView) => T,
-  findsUnfiled = false,
 ): Promise<T | undefined> {
   const readCache = async (): Promise<T | undefined> => {
     const cache = await findProjectCache(paths, env, onWarning);
     if (cache === undefined) return undefined;
-    const view = await buildCacheView(ensureHubFolder(paths, env), cache.connection, cache.entries, 0, findsUnfiled);
+    const view = await buildCacheView(ensureHubFolder(paths, env), cache.connection, cache.entries);
     return cache.entries.read((sql) => query(sql, view));
   };
   return readCache().catch(

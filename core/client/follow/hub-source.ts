@@ -19,7 +19,7 @@ import {
   type SourceSettings,
 } from '../../rules/following/source-update';
 import type { ProjectPaths } from '../project/project-directory';
-import { resolveReaderProject } from '../query/reader-project';
+import { resolveReaderProject } from '../setup/reader-project';
 import { readRuleLog } from '../rules/rule-log';
 import { readConnection } from '../state/connection-file';
 import { openProjectSession } from '../transport/address-failover';

@@ -16,7 +16,6 @@ import { findRepositoryRoot } from '../../git/repository';
 import type { ProjectItem } from '../share-states/project-item';
 import type { LocalEntry } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
-import type { ProjectEntry } from '../query/load-entries';
 import { readProjectName } from '../state/connection-file';
 import type { Change, ChangeKind, ChangeResult, Plan, Policy, ShareOutcome, StepResult } from './change';
 import type { RuleChange, RuleChangeResult } from './change-rules';
@@ -25,7 +24,9 @@ import type { Identity } from './identify';
 import type { ImportInput, ImportResult } from './import-entries';
 import { type CheckoutOptions, LoadedProject } from './loaded-project';
 import type { SendOptions } from './send-steps';
-import type { EntryReference } from '../../review/references';
+import type { EntryReference } from '../../lifecycle/references';
+import type { EntryView } from '../../view/entry-view';
+import type { Catalog } from '../catalog/catalog';
 
 type Planner<K extends ChangeKind> = (loaded: LoadedProject, change: Change<K>, policy: Policy) => Promise<Plan>;
 
@@ -116,7 +117,7 @@ export class Checkout {
   }
 
   /** Finds the folder on this machine in which the user can change another project's entry. */
-  async findOwnerFolder(entry: ProjectEntry): Promise<string | undefined> {
+  async findOwnerFolder(entry: EntryView): Promise<string | undefined> {
     return (await import('./identify')).findOwnerFolder(this.loaded, entry);
   }
 
@@ -152,10 +153,15 @@ export class Checkout {
     return (await import('./superseded-entries')).selectSuperseded(await this.listEntries(), replacementIds);
   }
 
+  /** Reads the project as it is after the last change. */
+  get catalog(): Catalog {
+    return this.loaded.getCatalog();
+  }
+
   /** Lists the entries that are still flagged after these versions. An edit alone doesn't clear a flag. */
   async listFlaggedEdits(outcomes: readonly ShareOutcome[]) {
     const { findFlaggedEdits } = await import('./flagged-edits');
-    return findFlaggedEdits(this.paths, this.loaded.options.env, outcomes, () => this.receive());
+    return findFlaggedEdits(this.catalog, outcomes, () => this.receive());
   }
 
   /** Decides what a change would do. Changes no entry, and sends nothing. */

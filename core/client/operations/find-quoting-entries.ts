@@ -2,16 +2,15 @@
  * Finds the entries that still contain the title or text of a retracted entry, and tells users how to remove that text.
  */
 import path from 'node:path';
-import { ENTRY_TYPES } from '../../entry/entry';
 import { escapeLine } from '../../entry/untrusted-text';
 import type { Env } from '../../machine/files/platform';
-import { getQuoteKeys, findQuotedKeys } from '../../review/references';
+import { getQuoteKeys, findQuotedKeys } from '../../lifecycle/references';
 import type { MarkedEntry } from '../../protocol/responses';
 import { readProjectName } from '../state/connection-file';
 import { ensureHubFolder } from '../state/hub-folder';
-import { loadLocalEntries } from '../query/load-entries';
 import { projectPaths } from '../project/project-directory';
 import { readVersions } from '../outbox/entry-versions';
+import { Catalog } from '../catalog/catalog';
 
 export interface QuotingEntry {
   readonly origin: string;
@@ -42,9 +41,7 @@ export async function findQuotingEntries(
     [{ id }, ...(versions.get(id) ?? [])].flatMap((version) => getQuoteKeys({ ...version, origin })),
   );
   const isCopy = (content: string): boolean => findQuotedKeys(content, origin).some((key) => quoteKeys.has(key));
-  const localEntries = await Promise.all(
-    ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, () => undefined)),
-  );
+  const localEntries = await new Catalog({ paths, project: origin, env }).listFiles();
   const sentCopies = [...new Set(versions.values())]
     .flat()
     .filter(
@@ -53,7 +50,6 @@ export async function findQuotingEntries(
     );
   return [
     ...localEntries
-      .flat()
       .filter(({ content }) => isCopy(content))
       .map(({ id, file, line }) => ({ origin, id, place: `${path.relative(paths.root, file)}:${line}` })),
     ...sentCopies.map(({ id, sequence }) =>

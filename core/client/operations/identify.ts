@@ -1,16 +1,15 @@
 /** Finds which of a project's own entries and rules an identifier means, even if only the hub or the outbox has it. */
 import { onHubError } from '../../base/errors';
-import { ENTRY_TYPES } from '../../entry/entry';
 import { getRuleEntryId, isRuleEntryId } from '../../entry/rule-id';
 import { viewOutbox } from '../outbox/outbox-view';
-import { type LookupPolicy, lookUpEntries, matchEntry, parseIdentifier, toRuleId } from '../query/find-entry';
-import type { ProjectEntry } from '../query/load-entries';
-import { MIN_PREFIX_LENGTH } from '../query/short-ids';
+import { type LookupPolicy, matchEntry, parseIdentifier, toRuleId } from '../catalog/find-entry';
+import { MIN_PREFIX_LENGTH } from '../catalog/short-ids';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import { listConnectedProjects } from '../state/connected-projects';
 import { readConnection } from '../state/connection-file';
 import { findHubFolder } from '../state/hub-folder';
 import { LoadedProject } from './loaded-project';
+import type { EntryView } from '../../view/entry-view';
 
 export type Identity =
   | {
@@ -19,7 +18,7 @@ export type Identity =
       /** Whether the text is only a prefix that no list prints, as a mistyped number or the word "rule" can be. */
       readonly isLoose: boolean;
     }
-  | { readonly owner: 'another project'; readonly entry: ProjectEntry };
+  | { readonly owner: 'another project'; readonly entry: EntryView };
 
 async function listCandidates(loaded: LoadedProject) {
   const versions = await loaded.readVersions();
@@ -65,20 +64,12 @@ async function matchOwn(loaded: LoadedProject, text: string, policy: LookupPolic
 
 /** @throws HubError `usage` if several entries match, even if only one is this project's */
 export async function lookUpAnywhere(
-  { paths, project, options: { env } }: LoadedProject,
+  loaded: LoadedProject,
   reference: string,
   policy: LookupPolicy,
-): Promise<ProjectEntry | undefined> {
-  const scope = {
-    types: ENTRY_TYPES,
-    project,
-    env,
-    includesArchived: true,
-    includesUnfiled: true,
-    needsLineNumbers: false,
-    onWarning: () => undefined,
-  };
-  return (await lookUpEntries([reference], paths, scope, policy))[0]?.entry;
+): Promise<EntryView | undefined> {
+  const [found] = await loaded.getCatalog().get([reference], policy);
+  return found?.version ?? found?.entry;
 }
 
 /**
@@ -115,7 +106,7 @@ export async function identify(
 }
 
 /** Finds the folder on this machine in which the user can change another project's entry. Prefers one that has it. */
-export async function findOwnerFolder({ paths, options }: LoadedProject, { origin = '', id }: ProjectEntry) {
+export async function findOwnerFolder({ paths, options }: LoadedProject, { origin = '', id }: EntryView) {
   const { env } = options;
   const currentConnection = await readConnection(paths, env).catch(onHubError(() => undefined));
   const folders = (await listConnectedProjects(env))

@@ -14,6 +14,7 @@ import { type LocalEntry, readLocalEntries } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import { isMirrored, readConnection } from '../state/connection-file';
 import { ensureHubFolder, findHubFolder, type HubFolder } from '../state/hub-folder';
+import { Catalog } from '../catalog/catalog';
 
 export interface CheckoutOptions {
   readonly env: Env;
@@ -55,6 +56,7 @@ export class LoadedProject {
   readonly getFolder = lazy((): HubFolder => ensureHubFolder(this.paths, this.options.env));
 
   readonly isMirrored = lazy(() => isMirrored(this.paths, this.options.env));
+  readonly getCatalog = lazy(() => new Catalog({ paths: this.paths, project: this.project, env: this.options.env }));
 
   readonly getHistory = lazy(() => new VersionHistory(this.getFolder(), this.project));
 

@@ -7,7 +7,7 @@ import { findDefaultBranch, findMainRemote, readCurrentBranch } from '../../git/
 import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../git/repository';
 import { readGitLines, tryGit } from '../../git/stream';
 import { findSecret } from '../../protocol/secret-scanner';
-import { isRemoval } from '../../review/verdicts';
+import { isRemoval } from '../../lifecycle/verdicts';
 import { MergedTexts } from '../share-states/drafts';
 import { SharedTexts } from '../share-states/shared-texts';
 import { VIA_NO_FILE } from '../history/provenance';

@@ -8,7 +8,7 @@ import { getEntryStatus } from '../../entry/status';
 import { toSafeName, toSingleLine } from '../../entry/untrusted-text';
 import { removeFormatting } from '../../markdown/formatting';
 import { replaceStatusField } from '../../markdown/metadata-fields';
-import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../review/references';
+import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../lifecycle/references';
 import type { ProjectItem } from '../share-states/project-item';
 import { type SharedText, SharedTexts } from '../share-states/shared-texts';
 import { VIA_NO_FILE } from '../history/provenance';

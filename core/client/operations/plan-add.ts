@@ -5,7 +5,7 @@ import { checkDraft, cleanDraft, copyEntryToDraft, formatLocalDate } from '../..
 import { addMetadataFields } from '../../markdown/metadata-fields';
 import type { Draft } from '../../markdown/model';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { type EntryReference, formatReference } from '../../review/references';
+import { type EntryReference, formatReference } from '../../lifecycle/references';
 import { getLayout } from '../project/context-file';
 import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';

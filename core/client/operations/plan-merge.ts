@@ -8,7 +8,7 @@ import type { PublishedEntry } from '../../entry/entry';
 import { isBehindDefaultBranch } from '../../git/default-branch';
 import { sha256Hex } from '../../machine/files/sha256';
 import { setStatusField } from '../../markdown/metadata-fields';
-import { REMOVED_STATUS } from '../../review/verdicts';
+import { REMOVED_STATUS } from '../../lifecycle/verdicts';
 import {
   isCorrectedAfterRetraction,
   isNewAndCurrent,

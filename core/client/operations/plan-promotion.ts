@@ -38,6 +38,6 @@ export async function planPromotions(loaded: LoadedProject, isMerged = false): P
       : new Map(entries.map(({ id, entry }) => [id, getTextForms(entry)]));
     return new MergedTexts(folder, loaded.project, 'HEAD', () => Promise.resolve(texts));
   };
-  const drafts = await listDrafts(folder, loaded.project, index, isMerged ? openFiles : undefined);
+  const drafts = await listDrafts(folder, loaded.project, isMerged ? openFiles : undefined);
   return { steps: drafts.flatMap((draft) => toPromotion(draft, index)) };
 }

@@ -5,7 +5,6 @@ import { checkPublishedEntry, normalizeContent } from '../../entry/entry';
 import { getEntryKind } from '../../entry/entry-kind';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { toSingleLine } from '../../entry/untrusted-text';
-import { findSuccessorReference } from '../../review/references';
 import type { ProjectItem } from '../share-states/project-item';
 import { isNewAndCurrent, type ProjectStates } from '../share-states/project-states';
 import { VIA_NO_FILE } from '../history/provenance';
@@ -15,6 +14,7 @@ import type { Change, Plan, Policy, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { type ItemWithText, planOwnChange, planWholeText, toSendingStep, toVersionStep } from './share-rules';
 import { listReplacedIds, listRetirements, type Replacement } from './superseded-entries';
+import { findSuccessorReference } from '../../lifecycle/references';
 
 /** A rule without a file sends its deletion. */
 async function addText(item: ProjectItem): Promise<ItemWithText> {

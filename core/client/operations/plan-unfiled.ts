@@ -10,7 +10,7 @@ import { queryGit } from '../../git/query';
 import { sha256Hex } from '../../machine/files/sha256';
 import { toLf } from '../../markdown/fields';
 import { setStatusField } from '../../markdown/metadata-fields';
-import { REMOVED_STATUS } from '../../review/verdicts';
+import { REMOVED_STATUS } from '../../lifecycle/verdicts';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { isQueuedFromElsewhere, type ItemLocation, type ProjectItem } from '../share-states/project-item';
 import { isFromOwnFile } from '../share-states/version-base';

@@ -1,6 +1,5 @@
 /** Plans the changes to parts of entries: a task's state, a correction, a verdict, or a field that ctx maintains. */
 import { HubError, onHubError } from '../../base/errors';
-import { entryKey } from '../../entry/entry';
 import { isWrittenBy } from '../../entry/read-mark';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { getStaleNote } from '../../entry/stale-note';
@@ -9,13 +8,12 @@ import { toSingleLine } from '../../entry/untrusted-text';
 import { formatLocalDay } from '../../markdown/draft';
 import { getMetadataField, type MetadataFields } from '../../markdown/metadata-fields';
 import { updateEntry } from '../../markdown/update-entry';
-import { buildConfirmedFields, buildRetiredFields } from '../../review/verdicts';
+import { buildConfirmedFields, buildRetiredFields } from '../../lifecycle/verdicts';
 import type { ProjectItem } from '../share-states/project-item';
 import { isNewAndCurrent } from '../share-states/project-states';
 import { SharedTexts } from '../share-states/shared-texts';
 import { getTextForms } from '../project/legacy-text';
 import { getLocalId } from '../project/local-entries';
-import { loadFlags } from '../query/open-flags';
 import { requireConnection } from '../state/connection-file';
 import type { Change, EntryUpdate, Plan, Policy, Step, Verdict } from './change';
 import type { LoadedProject } from './loaded-project';
@@ -26,11 +24,14 @@ import { shellCommand } from '../../base/shell-quote';
 
 const getToday = (): string => formatLocalDay(new Date());
 
-async function isFlagged({ paths, project, options }: LoadedProject, { versions }: ProjectItem): Promise<boolean> {
+async function isFlagged(loaded: LoadedProject, { versions }: ProjectItem): Promise<boolean> {
   const { id } = versions.findLast(({ sequence = 0 }) => sequence > 0) ?? {};
   if (id === undefined) return false;
-  const flags = await loadFlags(paths, options.env).catch(onHubError(() => undefined));
-  return flags?.[entryKey({ origin: project, id })] !== undefined;
+  const history = await loaded
+    .getCatalog()
+    .history({ origin: loaded.project, id })
+    .catch(onHubError(() => undefined));
+  return history?.entry.flag !== undefined;
 }
 
 /**
@@ -122,7 +123,8 @@ async function assertMayRetire(loaded: LoadedProject, { state, versions }: Proje
   const newestVersions = versions.slice(-1);
   const texts = await SharedTexts.load(loaded.getFolder(), newestVersions);
   const [client] = newestVersions.map((version) => texts.get(version)?.client);
-  if (isWrittenBy({ client }, await requireConnection(loaded.paths, loaded.options.env))) return;
+  if (client !== undefined && isWrittenBy({ client }, await requireConnection(loaded.paths, loaded.options.env)))
+    return;
   const advice = 'Pull or check out the branch that has it, or use "ctx flag" to report it as outdated.';
   throw new HubError('usage', `${client ?? 'Another user'} shared this entry, and it isn't in your files.`, { advice });
 }
@@ -206,9 +208,8 @@ export async function planRestore(loaded: LoadedProject, change: Change<'restore
 }
 
 export async function planWarnings(loaded: LoadedProject, policy: Policy): Promise<Plan> {
-  const { paths, project, options } = loaded;
-  const { reviewProject } = await import('../query/review');
-  const findings = await reviewProject(paths, { project, env: options.env, onWarning: () => undefined }, new Date());
+  const { reviewProject } = await import('../review/review');
+  const findings = await reviewProject(loaded.getCatalog(), new Date());
   const updates = findings.flatMap(({ entry: { id, content, shared_as: numbers }, warning }) =>
     warning === undefined || getStaleNote(content) !== undefined || numbers === undefined
       ? []

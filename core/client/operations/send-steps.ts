@@ -6,7 +6,7 @@ import { toSingleLine } from '../../entry/untrusted-text';
 import { findSecret } from '../../protocol/secret-scanner';
 import { decodeTextFile } from '../../rules/base/decode';
 import { startBackfill } from '../outbox/backfill-marker';
-import { getFirstNumber, readVersions } from '../outbox/entry-versions';
+import { readVersions } from '../outbox/entry-versions';
 import { type BulkOptions, share } from './queue-and-send';
 import { type ChangeResult, type Plan, type Question, type Step, type StepResult, toError } from './change';
 import { createChangedError } from './edit-files';
@@ -14,6 +14,7 @@ import { mayHaveRelativeLink } from '../../markdown/linked-paths';
 import { findLocalLinkFolder } from '../project/link-folder';
 import type { LoadedProject } from './loaded-project';
 import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
+import { getFirstNumber } from '../../entry/shared-versions';
 
 export interface SendOptions {
   /**

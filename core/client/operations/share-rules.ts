@@ -14,12 +14,13 @@ import { type MetadataFields, removeMetadataField } from '../../markdown/metadat
 import type { ProjectItem } from '../share-states/project-item';
 import { findFetchCommand } from '../history/missing-history';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
-import { formatOverwriteAdvice, formatRetractionAdvice, isOwnRetraction } from '../outbox/entry-versions';
+import { formatOverwriteAdvice } from '../outbox/entry-versions';
 import { listForms, type TextForms } from '../project/legacy-text';
 import type { ChangeArguments, Refusal, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { isOnDefaultBranch } from '../../git/default-branch';
 import { SharedTexts } from '../share-states/shared-texts';
+import { isOwnRetraction, formatRetractionAdvice } from '../../entry/shared-versions';
 
 /** An item with the text that it would send. */
 export type ItemWithText = ProjectItem & TextForms;

@@ -4,13 +4,13 @@ import { isRuleEntryId } from '../../entry/rule-id';
 import { getEntryStatus } from '../../entry/status';
 import { readCurrentBranch } from '../../git/default-branch';
 import { getMetadataField } from '../../markdown/metadata-fields';
-import { findReplacedReferences, findUntitledReferences, isSupersededBy } from '../../review/references';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { LocalEntry } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';
 import type { EntryUpdate } from './change';
 import type { LoadedProject } from './loaded-project';
+import { findReplacedReferences, isSupersededBy, findUntitledReferences } from '../../lifecycle/references';
 
 type Text = Pick<PublishedEntry, 'type' | 'content'>;
 

@@ -7,12 +7,12 @@ import { getEntryStatus } from '../../entry/status';
 import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
 import { removeMetadataField, replaceStatusField } from '../../markdown/metadata-fields';
-import { isSupersededBy } from '../../review/references';
 import { buildVersion } from '../outbox/build-version';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import type { HubFolder } from '../state/hub-folder';
 import { findPreviousStatus, isSuperseded } from './superseded-entries';
+import { isSupersededBy } from '../../lifecycle/references';
 
 /** Runs `task` while nothing can be sent, unless there is nothing to send anyway. */
 async function withUnsent<T>(

@@ -9,9 +9,10 @@ import { getRuleEntryId } from '../../entry/rule-id';
 import type { RejectedResult } from '../../sync/outbox-batches';
 import { readBranchHistory } from '../history/entry-history';
 import { readProjectName } from '../state/connection-file';
-import { formatRetractionAdvice, readVersions } from './entry-versions';
+import { readVersions } from './entry-versions';
 import type { Outbox } from './outbox';
 import { deriveVersionId } from './build-version';
+import { formatRetractionAdvice } from '../../entry/shared-versions';
 
 /**
  * Finds the queued edits of retracted versions that this folder never received. Their text can have arrived through

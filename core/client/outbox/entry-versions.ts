@@ -38,19 +38,6 @@ export function formatOverwriteAdvice(id: string, fetchCommand?: string): string
     : `This clone lacks history that may show otherwise. To fetch it, run "${fetchCommand}". ${advice}`;
 }
 
-/** Whether the newest version was retracted, and is one that this folder shared. Its user knows what has to go. */
-export function isOwnRetraction(chain: readonly EntryVersion[] = []): boolean {
-  const { redacted, sha256, received_at: receivedAt } = chain.at(-1) ?? {};
-  return redacted === true && sha256 !== '' && receivedAt === undefined;
-}
-
-/** Returns the command that shares an entry again after its retraction. */
-const formatReshareCommand = (id: string, chain: readonly EntryVersion[] | undefined): string =>
-  `ctx share --id ${id}${isOwnRetraction(chain) ? '' : ' --replace'}`;
-
-export const formatRetractionAdvice = (id: string, chain: readonly EntryVersion[] | undefined): string =>
-  `If your text is safe to share, run: ${formatReshareCommand(id, chain)}`;
-
 /** Lists the withheld versions of which this folder knows only the ID. */
 export const listUnseenIds = (chains: Iterable<readonly EntryVersion[]>): ReadonlySet<string> =>
   new Set(
@@ -58,7 +45,3 @@ export const listUnseenIds = (chains: Iterable<readonly EntryVersion[]>): Readon
       (chain[0]?.sequence === 0 ? chain : []).flatMap(({ id, sequence }) => (sequence === 0 ? id : [])),
     ),
   );
-
-/** Returns the number by which people know an entry, which is that of the first version that they can read. */
-export const getFirstNumber = (versions: readonly EntryVersion[] = []): number | undefined =>
-  versions.find(({ sequence = 0, redacted }) => sequence > 0 && redacted !== true)?.sequence;

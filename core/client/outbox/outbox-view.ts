@@ -1,7 +1,32 @@
 import type { HubFolder } from '../state/hub-folder';
 import { Outbox } from './outbox';
+import { getTitle } from '../../entry/entry';
+import { readVersions } from './entry-versions';
+import { readLedger } from './share-ledger';
 
 /** Opens a folder's outbox for reading. Only `core/client/operations` adds to it. */
 export const viewOutbox = (
   folder: HubFolder,
 ): Pick<Outbox, 'count' | 'listPending' | 'listRejected' | 'listUnverifiedLines'> => new Outbox(folder);
+
+export interface DroppedEntry {
+  readonly id: string;
+  readonly sequence: number;
+  readonly title: string;
+}
+
+/** Lists the entries that a repair dropped from the hub, unless the hub has a newer version. */
+export async function listDroppedEntries(folder: HubFolder): Promise<readonly DroppedEntry[]> {
+  const records = [...(await readLedger(folder)).values()];
+  const replacedIds = new Set(records.map(({ supersedes }) => supersedes));
+  return records.flatMap(({ id, sequence, entry, dropped }) =>
+    dropped !== true || entry === undefined || replacedIds.has(id)
+      ? []
+      : { id, sequence, title: getTitle(entry.content) },
+  );
+}
+
+/** The IDs of each entry's shared and queued versions, oldest first, by the ID of any of them. */
+export type VersionIds = ReadonlyMap<string, readonly { readonly id: string }[]>;
+
+export const readVersionIds = (folder: HubFolder): Promise<VersionIds> => readVersions(folder);

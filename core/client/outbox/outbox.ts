@@ -14,7 +14,6 @@ import { buildVersionChains } from '../../entry/version-chains';
 import { pluralize } from '../../base/units';
 import { getEntryStatus } from '../../entry/status';
 import { removeMetadataField } from '../../markdown/metadata-fields';
-import { isDraft } from '../../review/lifecycle';
 import { type RejectedResult, type SharedResult, toStoredCopy } from '../../sync/outbox-batches';
 import { appendLines } from '../../machine/files/append-file';
 import { withLock } from '../../machine/files/file-lock';
@@ -35,6 +34,7 @@ import {
   createWithheldRecord,
 } from './share-ledger';
 import { shellQuote } from '../../base/shell-quote';
+import { isDraft } from '../../lifecycle/lifecycle';
 
 /** A line in the outbox file: either an entry or a tombstone for an earlier entry. */
 type OutboxLine = PublishedEntry | { readonly settled: string } | ReplacedVersion;

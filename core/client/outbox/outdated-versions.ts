@@ -11,7 +11,7 @@ import { groupBy } from '../../base/group-by';
 import { sha256Hex } from '../../machine/files/sha256';
 import { DAY_MS } from '../../base/units';
 import { findSecret } from '../../protocol/secret-scanner';
-import { isDraft } from '../../review/lifecycle';
+import { isDraft } from '../../lifecycle/lifecycle';
 import type { RejectedResult } from '../../sync/outbox-batches';
 import { findVersionConflicts, type HubVersion, type VersionConflicts } from '../../sync/version-conflicts';
 import { isBackfilling } from './backfill-marker';

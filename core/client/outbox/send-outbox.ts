@@ -14,7 +14,7 @@ import type { Outbox } from './outbox';
 import { OutdatedVersions } from './outdated-versions';
 import { rebaseVersion } from './replace-queued';
 import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
-import { isDraft } from '../../review/lifecycle';
+import { isDraft } from '../../lifecycle/lifecycle';
 
 const LOCK_TIMEOUT_MS = 6_000;
 /** Several nodes may go down in a row while entries are being sent. */

@@ -32,7 +32,7 @@ export function describeConflict(file: string, text: string, conflicts = findCon
   );
 }
 
-export const getLocalId = (entry: ContextEntry, project: string): string =>
+export const getLocalId = (entry: Pick<ContextEntry, 'id' | 'type' | 'title' | 'date'>, project: string): string =>
   entry.id ?? deriveId(project, entry.type, getEntryHeading(entry), sha256);
 
 /** @param skipsUnreadable leaves out a type if one of its files isn't UTF-8, instead of failing */

@@ -7,7 +7,6 @@ import path from 'node:path';
 import { groupBy } from '../../base/group-by';
 import { getAdoptionKey, isAdoptionIdOf, toAdoptionId, toAdoptionKey } from '../../entry/adoption-id';
 import type { PublishedEntry, StoredEntry } from '../../entry/entry';
-import { getUtcTimestamp } from '../../machine/cache-db/entry-cache';
 import { sha256Hex } from '../../machine/files/sha256';
 import { formatAdoptionEntry, formatEndedAdoptionEntry } from '../../rules/adoption/adoption-entry';
 import { describeAdoption } from '../../rules/adoption/adoption-facts';
@@ -27,6 +26,7 @@ import { readLastCommit } from '../../git/file-history';
 import { readFollowedFile } from '../rules/followed-rules';
 import { loadLocalRules } from '../rules/rule-files';
 import type { ProjectLog } from '../rules/rule-log';
+import { getUtcTimestamp } from '../../entry/entry-time';
 
 export interface AdoptionReporter {
   readonly root: string;

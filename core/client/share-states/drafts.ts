@@ -6,16 +6,16 @@ import { PLAIN_LOG } from '../../git/query';
 import { tryGit } from '../../git/stream';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import { removeFormatting } from '../../markdown/formatting';
-import { listOpenDrafts, type Version, type Versions } from '../../review/lifecycle';
-import { isRemoval } from '../../review/verdicts';
 import { findProjectCache } from '../cache/project-cache';
 import { readBranchTip } from '../history/entry-history';
-import type { VersionIndex } from '../outbox/entry-versions';
+import { readVersions } from '../outbox/entry-versions';
 import { listForms, type TextForms } from '../project/legacy-text';
 import type { HubFolder } from '../state/hub-folder';
 import type { ItemFacts } from './project-item';
 import { SharedTexts } from './shared-texts';
 import { listVersionIds, VersionHistory } from './version-base';
+import { type Versions, type Version, listOpenDrafts } from '../../lifecycle/lifecycle';
+import { isRemoval } from '../../lifecycle/verdicts';
 
 type VersionedItem = Pick<ItemFacts, 'id' | 'type' | 'versions'>;
 type TipReader = (type: EntryType) => Promise<ReadonlyMap<string, TextForms> | undefined>;
@@ -130,7 +130,6 @@ export async function omitIdleDrafts(
 export async function listDrafts(
   folder: HubFolder,
   project: string,
-  index: VersionIndex,
   openMerged = (): Promise<MergedTexts | undefined> => MergedTexts.open(folder, project),
 ): Promise<readonly DraftEntry[]> {
   const entries = await readCache(folder, (source) =>
@@ -140,6 +139,7 @@ export async function listDrafts(
     }),
   );
   if (entries.length === 0) return [];
+  const index = await readVersions(folder);
   const mergedTexts = await openMerged();
   const texts = await SharedTexts.load(
     folder,

@@ -5,7 +5,7 @@ import { getEntryStatus } from '../../entry/status';
 import { removeFormatting } from '../../markdown/formatting';
 import { isDerivedId, type TaskState } from '../../markdown/model';
 import { getSharedContent } from '../../markdown/parse';
-import { isRemoval } from '../../review/verdicts';
+import { isRemoval } from '../../lifecycle/verdicts';
 import { computeSimilarity } from '../../search/query';
 import { isDeletedInCommits, readBranchIds, readBranchTip } from '../history/entry-history';
 import { getProvenance } from '../history/provenance';
@@ -20,7 +20,7 @@ import type { ProjectItem, ItemFacts } from './project-item';
 import { listVersionIds, VersionHistory } from './version-base';
 import { isWithheldText } from '../outbox/build-version';
 
-interface FileEntry {
+interface ComparedEntry {
   readonly id: string;
   readonly type: EntryType;
   readonly title: string;
@@ -34,17 +34,20 @@ export interface StateQuery {
   /** The project's name on the hub. */
   readonly project: string;
   readonly versions: VersionIndex;
-  /** All of the project's entries of these types. */
-  readonly entries: readonly FileEntry[];
+  /** All of the project's entries of these types, except for those in `settledIds`. */
+  readonly entries: readonly ComparedEntry[];
+  /** The entries whose files are known to have the newest shared text. They need no comparison, and get no state. */
+  readonly settledIds?: readonly string[];
   readonly types: readonly EntryType[];
 }
 
-function createComparer({ folder, project, versions, entries }: StateQuery, history: VersionHistory): ItemComparer {
+function createComparer(query: StateQuery, history: VersionHistory): ItemComparer {
+  const { folder, project, versions, entries, settledIds = [] } = query;
   const readIds = lazy(() => readBranchIds(folder, [project]));
   const tips = new Map<EntryType, ReturnType<typeof readBranchTip>>();
   const checkouts = new Map<string, ReturnType<typeof readLocalEntries>>();
   const readKnownClients = lazy(async () => {
-    const knownVersions = entries.flatMap(({ id }) => versions.get(id) ?? []);
+    const knownVersions = [...entries.map(({ id }) => id), ...settledIds].flatMap((id) => versions.get(id) ?? []);
     const texts = await SharedTexts.load(folder, knownVersions);
     return new Set([texts.ownClient, ...knownVersions.map((version) => texts.get(version)?.client)]);
   });
@@ -101,8 +104,14 @@ function createComparer({ folder, project, versions, entries }: StateQuery, hist
  */
 const MIN_RENAME_SIMILARITY = 0.5;
 
-function listMissingItems({ versions, types }: StateQuery, fileItems: readonly ItemFacts[]): ItemFacts[] {
-  const presentChains = new Set(fileItems.map((item) => item.versions));
+function listMissingItems(
+  { versions, types, settledIds = [] }: StateQuery,
+  fileItems: readonly ItemFacts[],
+): ItemFacts[] {
+  const presentChains = new Set([
+    ...fileItems.map((item) => item.versions),
+    ...settledIds.map((id) => versions.get(id)),
+  ]);
   return [...new Set(versions.values())].flatMap((chain) => {
     const newest = chain.at(-1);
     if (newest === undefined || presentChains.has(chain) || newest.redacted === true) return [];

@@ -12,7 +12,7 @@ import { findRepositoryRoot } from '../../git/repository';
 import { tryGit } from '../../git/stream';
 import { listOtherWorktrees } from '../../git/worktrees';
 import { repositoryClientName } from '../../protocol/roles';
-import { isRemoval } from '../../review/verdicts';
+import { isRemoval } from '../../lifecycle/verdicts';
 import { listStashCommits } from '../history/entry-history';
 import { getProvenance, readCachedRepositoryId } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';

@@ -4,7 +4,7 @@
  */
 import { ENTRY_TYPES } from '../../entry/entry';
 import { getEntryStatus } from '../../entry/status';
-import { findUntitledReferences, isSupersededBy } from '../../review/references';
+import { findUntitledReferences, isSupersededBy } from '../../lifecycle/references';
 import { sha256Hex } from '../../machine/files/sha256';
 import { comesFromRuleFiles, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { readImportHistory } from '../project/import-history';

@@ -8,7 +8,7 @@ import { removeMetadataField } from '../../markdown/metadata-fields';
 import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
-import { isRemoval } from '../../review/verdicts';
+import { isRemoval } from '../../lifecycle/verdicts';
 import { countDifferingTerms, includesChange } from '../../sync/text-changes';
 import {
   type BranchHistory,

@@ -16,6 +16,8 @@ import type { Sqlite } from '../database/sqlite';
 import { saveMarkPosition, selectFlags } from './flag-queries';
 import { addToIndex, markStatusChecked, removeFromIndex, updateIndex, updateIndexUnlessReadOnly } from './index-writer';
 import { CLEAR_STATEMENTS, CACHE_SCHEMA } from './schema';
+import { getUtcTimestamp } from '../../entry/entry-time';
+import { parseStoredEntry, serializeEntry } from './stored-line';
 
 /** The cache's position in the hub's log, and the range that was requested. */
 export interface SyncProgress {
@@ -74,10 +76,6 @@ const EXPORT_SLOTS = 1_000;
 /** The size of one export slot. A longer entry takes several slots. */
 const SLOT_LENGTH = 32 * 1024;
 
-/** Serializes an entry for the cache and the export. */
-const serializeEntry = (entry: StoredEntry): string => JSON.stringify({ ...entry, content_sha256: undefined });
-export const parseStoredEntry = (line: unknown): StoredEntry => JSON.parse(String(line)) as StoredEntry;
-
 export function selectSyncProgress(sql: Sqlite): SyncProgress | undefined {
   const [row] = sql.all('select value from state');
   return row === undefined ? undefined : (JSON.parse(String(row['value'])) as SyncProgress);
@@ -116,14 +114,6 @@ function linkVersions(sql: Sqlite, origin: string, versions: readonly StoredEntr
     sql.run('update entries set newest = ? where +origin = ? and id = ?', newestId, origin, olderId);
     sql.run('update entries set newest = ? where origin = ? and newest = ?', newestId, origin, olderId);
   }
-}
-
-/**
- * Returns a UTC timestamp that sorts correctly as text. The timestamp is capped at the time when the hub received the
- * entry, so that an incorrect clock can't keep an entry above newer ones.
- */
-export function getUtcTimestamp({ timestamp, received_at }: Pick<StoredEntry, 'timestamp' | 'received_at'>): string {
-  return new Date(Math.min(Date.parse(timestamp), Date.parse(received_at))).toISOString();
 }
 
 /**

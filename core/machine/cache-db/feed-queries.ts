@@ -3,8 +3,8 @@ import { DAY_MS } from '../../base/units';
 import type { EntryType, StoredEntry } from '../../entry/entry';
 import { BACKLOG_AGE_MS } from '../../entry/read-mark';
 import type { Sqlite } from '../database/sqlite';
-import { parseStoredEntry } from './entry-cache';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';
+import { parseStoredEntry } from './stored-line';
 
 const PAGE_SIZE = 100;
 const LAST = Number.MAX_SAFE_INTEGER - 1;
@@ -52,7 +52,7 @@ export const MAX_LISTED_BACKLOG = 5;
 export interface Backlog {
   readonly origin: string;
   readonly client: string;
-  readonly receivedAt: string;
+  readonly received_at: string;
   readonly sequences: readonly number[];
 }
 
@@ -80,11 +80,11 @@ export function selectBacklogs(
   return sql
     .all(query, afterSequence, upToSequence, writtenBefore, JSON.stringify(types), origin ?? null, receivedSince)
     .map((row) => {
-      const { client, received_at: receivedAt } = selectEntryUpTo(sql, Number(row['last'])) ?? lastEntry;
+      const { client, received_at } = selectEntryUpTo(sql, Number(row['last'])) ?? lastEntry;
       return {
         origin: String(row['origin']),
         client,
-        receivedAt,
+        received_at,
         sequences: JSON.parse(String(row['sequences'])) as number[],
       };
     });

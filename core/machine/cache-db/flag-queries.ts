@@ -4,9 +4,14 @@ import { entryKey, type Flag, type StoredEntry } from '../../entry/entry';
 import { getEntryStatus } from '../../entry/status';
 import { removeMetadataField } from '../../markdown/metadata-fields';
 import { getPersonName } from '../../protocol/roles';
-import { type EntryFlags, type FlagMark, resolveFlag } from '../../sync/entry-flags';
+import type { EntryFlags } from '../../sync/entry-flags';
 import type { SequencedMark } from '../../sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
+import { type FlagMark, resolveFlag } from '../../lifecycle/flags';
+import { isDraft } from '../../lifecycle/lifecycle';
+import { findSuccessorReference } from '../../lifecycle/references';
+import type { ReceivedView } from '../../view/entry-view';
+import { CachedVersions } from './version-source';
 
 /** A flag without its reason, and where in the log it was set. */
 type PastFlag = Pick<Flag, 'kind' | 'client'> & { readonly sequence: number };
@@ -79,6 +84,11 @@ function selectMarks(sql: Sqlite, versions: readonly StoredEntry[], flags: Entry
   });
 }
 
+function createPrematurityTest(sql: Sqlite): (version: StoredEntry) => boolean {
+  const { lifecycles } = new CachedVersions(sql);
+  return (version) => findSuccessorReference(version.content) !== undefined && lifecycles.isPremature(version);
+}
+
 /** Selects each entry's current flag, under the key of every version. */
 export function selectFlags(sql: Sqlite): EntryFlags {
   const rows = sql.all('select origin, id, flag from flags where instr(id, ?) = 0', POSITION_SUFFIX);
@@ -88,10 +98,11 @@ export function selectFlags(sql: Sqlite): EntryFlags {
   const flaggedVersions = sql
     .all(FLAGGED_VERSIONS)
     .map(({ head, line }) => ({ head: String(head), entry: JSON.parse(String(line)) as StoredEntry }));
+  const isPremature = createPrematurityTest(sql);
   // A flag never moves to a version of another type, whose readers may not be allowed to read the flag.
   for (const chain of groupBy(flaggedVersions, ({ head, entry }) => `${entry.origin} ${entry.type} ${head}`).values()) {
     const versions = chain.map(({ entry }) => entry);
-    const flag = resolveFlag(versions, selectMarks(sql, versions, storedFlags));
+    const flag = resolveFlag(versions, selectMarks(sql, versions, storedFlags), isPremature);
     for (const key of versions.map(entryKey)) {
       if (flag === undefined) currentFlags.delete(key);
       else currentFlags.set(key, flag);
@@ -100,9 +111,9 @@ export function selectFlags(sql: Sqlite): EntryFlags {
   return Object.fromEntries(currentFlags);
 }
 
-export interface FlagAnswer {
+export interface FlagAnswer<Entry = ReceivedView> {
   /** The entry's newest version. */
-  readonly entry: StoredEntry;
+  readonly entry: Entry;
   readonly flag: Flag['kind'];
   /** `cleared` means that the text stayed as it was. */
   readonly answer: 'corrected' | 'confirmed' | 'retired' | 'cleared';
@@ -123,7 +134,7 @@ function findAnswer(
   origin: string,
   id: string,
   { kind, client, sequence }: PastFlag,
-): FlagAnswer | undefined {
+): FlagAnswer<StoredEntry> | undefined {
   const versions = sql.all(VERSIONS_OF_ENTRY, origin, id).map(({ line }) => JSON.parse(String(line)) as StoredEntry);
   const [entry, flaggedVersion] = [versions.at(-1), versions.find((version) => version.id === id)];
   if (entry === undefined || flaggedVersion === undefined) return undefined;
@@ -143,13 +154,14 @@ function findAnswer(
   const getWording = ({ content }: StoredEntry): string =>
     removeMetadataField(removeMetadataField(content, 'confirmed'), 'not confirmed');
   const unchangedAnswer = answeringVersion === undefined ? 'cleared' : 'confirmed';
-  const currentAnswer = getWording(entry) === getWording(flaggedVersion) ? unchangedAnswer : 'corrected';
-  const answer = getEntryStatus(entry) === 'past' ? 'retired' : currentAnswer;
+  const counted = versions.findLast((version) => !isDraft(version)) ?? entry;
+  const currentAnswer = getWording(counted) === getWording(flaggedVersion) ? unchangedAnswer : 'corrected';
+  const answer = getEntryStatus(counted) === 'past' ? 'retired' : currentAnswer;
   return { entry, flag: kind, answer, client: event.client ?? '', sequence: event.sequence, at: event.at ?? '' };
 }
 
 /** Selects what other users did about a person's flags, newest first. @param currentFlags see {@link selectFlags} */
-export function selectFlagAnswers(sql: Sqlite, client: string, currentFlags: EntryFlags): FlagAnswer[] {
+export function selectFlagAnswers(sql: Sqlite, client: string, currentFlags: EntryFlags): FlagAnswer<StoredEntry>[] {
   const person = getPersonName(client);
   const answers = sql
     .all('select origin, id from flags where instr(id, ?) > 0 and instr(flag, ?) > 0', POSITION_SUFFIX, person)

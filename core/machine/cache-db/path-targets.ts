@@ -10,7 +10,7 @@ import {
   toCodeHostUrl,
 } from '../../markdown/linked-paths';
 import type { Sqlite } from '../database/sqlite';
-import { parseStoredEntry } from './entry-cache';
+import { parseStoredEntry } from './stored-line';
 
 export interface PathTarget extends LinkedPath {
   /** The newest version of the decision that was imported from this file. */

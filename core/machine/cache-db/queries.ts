@@ -12,8 +12,10 @@ import { splitWords } from '../../search/words';
 import type { SqlRow, Sqlite, SqlValue } from '../database/sqlite';
 import { lookUpAlternatives } from './alternative-terms';
 import { joinWithOr, buildMatchExpression, lookUpTerms, quoteTerm, type TermLookup } from './full-text-index';
-import { parseStoredEntry } from './entry-cache';
 import { REPLACING_CONDITION } from './schema';
+import { lazy } from '../../base/lazy';
+import { mapEntryTypes } from '../../entry/entry-types';
+import { parseStoredEntry } from './stored-line';
 
 export interface CachedEntry {
   readonly entry: StoredEntry;
@@ -67,8 +69,6 @@ export const toCachedEntry = ({ line, newest, standing: status }: SqlRow): Cache
 /** Selects the newest entries of each type, which are the entries included in the export. */
 const EXPORTED_ENTRIES = 'copied cross join entries using (sequence, type, origin)';
 
-export type ListFilter = Pick<SearchFilter, 'project' | 'since'>;
-
 /**
  * Selects entries in log order.
  * @param includesArchived whether to include older entries that aren't in the export (see
@@ -78,7 +78,7 @@ export function selectNewestEntries(
   sql: Sqlite,
   view: CacheView,
   includesArchived = false,
-  { project, since }: ListFilter = {},
+  { project, since }: Pick<SearchFilter, 'project' | 'since'> = {},
 ): CachedEntry[] {
   const condition = `${buildViewCondition(view)} and written >= ?${project === undefined ? '' : ' and origin = ?'}`;
   const query = `select ${CACHED_ENTRY_COLUMNS} from ${includesArchived ? 'entries' : EXPORTED_ENTRIES} where ${condition} order by sequence`;
@@ -108,12 +108,7 @@ export function selectExportedSequences(
 ): readonly number[] {
   const supersededQuery = `select 1 from entries indexed by replacing where ${REPLACING_CONDITION} and sequence = copied.sequence and newest > ''`;
   const sequencesQuery = `select sequence from copied where type = ? and ${NOT_LOCAL_CONDITION} and not exists (${supersededQuery}) order by sequence`;
-  const [row] = sql.all(
-    `select json_group_array(sequence) all_of_type from (${sequencesQuery})`,
-    type,
-    JSON.stringify(localSequences),
-  );
-  return JSON.parse(String(row?.['all_of_type'])) as readonly number[];
+  return selectSequences(sql, `from (${sequencesQuery})`, type, JSON.stringify(localSequences));
 }
 
 /** Selects entries as their stored JSON lines. */
@@ -122,13 +117,21 @@ export const selectLines = (sql: Sqlite, sequences: readonly number[]): readonly
     .all('select line from json_each(?) cross join entries on sequence = value', JSON.stringify(sequences))
     .map(({ line }) => String(line));
 
+/** Selects versions in the given order. */
+export const selectRows = (sql: Sqlite, sequences: readonly number[]): CachedEntry[] =>
+  sql
+    .all(
+      `select ${CACHED_ENTRY_COLUMNS} from json_each(?) cross join entries on sequence = value`,
+      JSON.stringify(sequences),
+    )
+    .map(toCachedEntry);
+
 /** Creates a function that returns an entry's 1-based line number in the export, or 0 if the entry isn't exported. */
 export function createExportLineLookup(sql: Sqlite, view: CacheView): (entry: StoredEntry) => number {
-  const sequenceLinePairs = view.types.flatMap((type) =>
-    selectExportedSequences(sql, view, type).map((sequence, index) => [sequence, index + 1] as const),
+  const lineNumbers = mapEntryTypes((type) =>
+    lazy(() => new Map(selectExportedSequences(sql, view, type).map((sequence, index) => [sequence, index + 1]))),
   );
-  const lineNumbers = new Map(sequenceLinePairs);
-  return ({ sequence }) => lineNumbers.get(sequence) ?? 0;
+  return ({ type, sequence }) => (view.types.includes(type) ? lineNumbers[type]().get(sequence) : undefined) ?? 0;
 }
 
 /**
@@ -140,23 +143,16 @@ function selectNewestRoundRobin(
   condition: string,
   values: readonly SqlValue[],
   limit: number,
-): StoredEntry[] {
+): CachedEntry[] {
   const rankedQuery = `select sequence, row_number() over (partition by origin order by sequence desc) turn
     from entries where ${condition}`;
   const sequencesQuery = `select sequence from (${rankedQuery}) order by turn, sequence desc limit ?`;
-  const query = `select line from entries where sequence in (${sequencesQuery}) order by sequence desc`;
-  return sql.all(query, ...values, limit).map(({ line }) => parseStoredEntry(line));
-}
-
-export interface NewEntries {
-  /** The new entries, excluding superseded versions. They are selected from each project in turn. */
-  readonly entries: readonly StoredEntry[];
-  /** The total number of new entries. */
-  readonly count: number;
+  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where sequence in (${sequencesQuery}) order by sequence desc`;
+  return sql.all(query, ...values, limit).map(toCachedEntry);
 }
 
 /**
- * Selects entries after a cursor.
+ * Selects the newest versions after a cursor, from each project in turn.
  * @param reportedCursor the last position reported. If it's from another log, all entries are new.
  */
 export function selectEntriesSince(
@@ -164,7 +160,7 @@ export function selectEntriesSince(
   view: CacheView,
   reportedCursor: Cursor | undefined,
   limit: number,
-): NewEntries {
+): CachedEntry[] {
   const cursorRow =
     reportedCursor && sql.all('select line from entries where sequence = ?', reportedCursor.sequence)[0];
   const [lastRow] = sql.all('select max(sequence) last from entries');
@@ -178,8 +174,7 @@ export function selectEntriesSince(
     ...getViewValues({ ...view, localSequences: [...view.localSequences, ...(view.localRuleSequences ?? [])] }),
     afterSequence,
   ];
-  const count = Number(sql.all(`select count(*) n from entries where ${newEntryCondition}`, ...values)[0]?.['n']);
-  return { entries: selectNewestRoundRobin(sql, `${newEntryCondition} and newest is null`, values, limit), count };
+  return selectNewestRoundRobin(sql, `${newEntryCondition} and newest is null`, values, limit);
 }
 
 /**
@@ -224,37 +219,62 @@ export function selectAmbiguousIds(
   // Find duplicate IDs using only the index.
   const duplicatesQuery =
     'select value from json_each(?) where (select count(*) from entries where entries.id = value) > 1';
-  const query = `select id from entries where id in (select value from json_each(?)) and ${NOT_LOCAL_CONDITION} union
-    select id from entries where id in (${duplicatesQuery}) group by id having count(distinct origin) > 1`;
-  const [localIds = '', ids = ''] = [localEntries, receivedEntries].map((entries) =>
-    JSON.stringify(entries.map(({ id }) => id)),
-  );
-  return new Set(sql.all(query, localIds, JSON.stringify(view.localSequences), ids).map(({ id }) => id));
+  const receivedQuery = `select id from entries where id in (${duplicatesQuery}) group by id having count(distinct origin) > 1`;
+  const localQuery =
+    'select entries.id, sequence from json_each(?) cross join entries indexed by by_id on entries.id = value';
+  const select = (query: string, entries: readonly EntryWithId[]): readonly SqlRow[] =>
+    entries.length === 0 ? [] : sql.all(query, JSON.stringify(entries.map(({ id }) => id)));
+  const localSequences = lazy(() => new Set(view.localSequences));
+  const rivals = select(localQuery, localEntries).filter(({ sequence }) => !localSequences().has(Number(sequence)));
+  return new Set([...rivals, ...select(receivedQuery, receivedEntries)].map(({ id }) => id));
 }
 
-/** Selects entries that may belong to the project, because they have a matching origin or ID. */
+/** Returns a query's only column, which is far quicker to pass as one JSON array than row by row. */
+function selectSequences(sql: Sqlite, clauses: string, ...values: readonly SqlValue[]): number[] {
+  return JSON.parse(
+    String(sql.all(`select json_group_array(sequence) list ${clauses}`, ...values)[0]?.['list']),
+  ) as number[];
+}
+
+/** The entries that may belong to a project, because they have a matching origin or ID. */
+interface PossiblyLocalEntries {
+  /** The versions that have both. They are found in the indexes, because a project may have thousands. */
+  readonly localSequences: readonly number[];
+  readonly sameOriginVersions: readonly EntryVersion[];
+  readonly sameIdEntries: readonly StoredEntry[];
+}
+
 export function selectPossiblyLocalEntries(
   sql: Sqlite,
   projectNames: readonly string[],
   ids: readonly string[],
   afterSequence: number,
-): { readonly sameOriginVersions: readonly EntryVersion[]; readonly sameIdEntries: readonly StoredEntry[] } {
-  const byOriginQuery = `select id, origin, sequence, supersedes from entries where origin in (${toPlaceholders(projectNames)}) and sequence > ? order by sequence`;
-  const byIdQuery = `select line from entries where id in (select value from json_each(?)) and origin not in (${toPlaceholders(projectNames)})`;
+): PossiblyLocalEntries {
+  const byOrigin = `from entries indexed by by_origin where origin in (${toPlaceholders(projectNames)})`;
+  const sameOrigin = selectSequences(sql, byOrigin, ...projectNames);
+  const sameId = new Set(
+    selectSequences(
+      sql,
+      'from json_each(?) cross join entries indexed by by_id on entries.id = value',
+      JSON.stringify(ids),
+    ),
+  );
+  const [localSequences, otherSequences]: [number[], number[]] = [[], []];
+  for (const sequence of sameOrigin) {
+    const sequences = sameId.delete(sequence) ? localSequences : otherSequences;
+    if (sequence > afterSequence) sequences.push(sequence);
+  }
+  const versionsQuery =
+    'select entries.id, origin, sequence, supersedes from json_each(?) cross join entries on sequence = value';
   return {
-    sameOriginVersions: sql.all(byOriginQuery, ...projectNames, afterSequence).map(({ supersedes, ...row }) => ({
+    localSequences,
+    sameOriginVersions: sql.all(versionsQuery, JSON.stringify(otherSequences)).map(({ supersedes, ...row }) => ({
       ...(row as unknown as EntryVersion),
       ...(supersedes === null ? {} : { supersedes: String(supersedes) }),
     })),
-    sameIdEntries: sql.all(byIdQuery, JSON.stringify(ids), ...projectNames).map(({ line }) => parseStoredEntry(line)),
+    sameIdEntries: selectLines(sql, [...sameId]).map(parseStoredEntry),
   };
 }
-
-/** Lists the projects that have entries of the view's types. */
-export const selectProjectNames = (sql: Sqlite, { types }: CacheView): string[] =>
-  sql
-    .all(`select distinct origin from entries indexed by by_type where type in (${toPlaceholders(types)})`, ...types)
-    .map(({ origin }) => String(origin));
 
 /** Selects one project's entries, excluding the given IDs. */
 export function selectProjectEntries(sql: Sqlite, origin: string, excludedIds: ReadonlySet<string>): StoredEntry[] {

@@ -1,7 +1,8 @@
 /** Cleans up after older versions of ctx, which cache adoption entries as ordinary conventions. */
 import { ADOPTION_ID_PREFIX, isAdoptionEntry } from '../../entry/adoption-id';
 import { groupBy } from '../../base/group-by';
-import { type EntryCache, parseStoredEntry } from './entry-cache';
+import type { EntryCache } from './entry-cache';
+import { parseStoredEntry } from './stored-line';
 
 /** @returns whether the cache contained any adoption entry */
 export async function removeAdoptionEntries(cache: EntryCache): Promise<boolean> {

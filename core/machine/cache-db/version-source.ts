@@ -4,30 +4,28 @@ import { entryKey, type StoredEntry } from '../../entry/entry';
 import {
   isDraft,
   Lifecycles,
-  type ReaderFields,
-  toVersionFields,
   type Version,
   type VersionName,
   type Versions,
   type VersionSource,
-} from '../../review/lifecycle';
-import { findReplacedReferences } from '../../review/references';
+} from '../../lifecycle/lifecycle';
+import { findReplacedReferences } from '../../lifecycle/references';
 import type { Sqlite, SqlValue } from '../database/sqlite';
-import { getUtcTimestamp } from './entry-cache';
 import { selectVersion } from './feed-queries';
 import { CACHED_ENTRY_COLUMNS, type CachedEntry, toCachedEntry } from './queries';
 import { REPLACING_CONDITION } from './schema';
+import { getUtcTimestamp } from '../../entry/entry-time';
 
 /** The entries in the reader's own checkout, which take the place of their shared versions. */
 export interface CheckoutEntries {
   readonly find: (name: VersionName) => Versions | undefined;
   /** The entries that may have a `Replaces` field. */
-  readonly claimants: readonly Version[];
+  readonly listClaimants: () => readonly Version[];
   readonly listIds: (versions: Versions) => readonly string[];
 }
 
 interface SourceOptions {
-  readonly canRead?: (entry: StoredEntry) => boolean;
+  readonly canRead?: ((entry: StoredEntry) => boolean) | undefined;
   readonly checkout?: CheckoutEntries;
 }
 
@@ -88,14 +86,9 @@ export class CachedVersions implements VersionSource {
     return fileIds ?? [...this.listMissingFirstId(versions), ...versions.map(({ id }) => id)];
   }
 
-  /** Returns the fields that readers get for a version. */
-  describe(cachedEntry: CachedEntry): ReaderFields {
-    const versions = this.loadVersions(cachedEntry);
-    return versions === undefined ? {} : toVersionFields(this.lifecycles.describe(versions), cachedEntry.entry);
-  }
-
   /** Loads many entries with one query. */
   loadBySequence(sequences: readonly number[]): readonly Versions[] {
+    if (sequences.length === 0) return [];
     return this.loadAll('where sequence in (select value from json_each(?))', JSON.stringify(sequences));
   }
 
@@ -163,7 +156,7 @@ export class CachedVersions implements VersionSource {
   private readonly indexClaimants = lazy(() => {
     const rows = this.select(`indexed by replacing where ${REPLACING_CONDITION} and instr(line, '**Replaces')`);
     const claimants = new Map<string, VersionName[]>();
-    for (const claimant of [...(this.options.checkout?.claimants ?? []), ...rows.map(({ entry }) => entry)]) {
+    for (const claimant of [...(this.options.checkout?.listClaimants() ?? []), ...rows.map(({ entry }) => entry)]) {
       for (const { origin = claimant.origin, id } of findReplacedReferences(claimant.content)) {
         const names = claimants.get(entryKey({ origin, id })) ?? [];
         names.push({ origin: claimant.origin, id: claimant.id });

@@ -111,8 +111,10 @@ function loadWasmBuild(): SqliteBuild {
   const { Database } = require('node-sqlite3-wasm') as {
     readonly Database: new (file: string, options: { readonly readOnly: boolean }) => DatabaseHandle;
   };
-  // Trigger lazy compilation now, so that it doesn't happen later while other processes are waiting for the lock.
-  probeFeatures(new Database(':memory:', { readOnly: false }));
+  // Compile what every query needs now, so that it doesn't happen while other processes are waiting for the lock.
+  const warmUp = new Database(':memory:', { readOnly: false });
+  warmUp.exec('select 1 from sqlite_master');
+  warmUp.close();
   return {
     open: (file, readOnly) => {
       const handle = new Database(file, { readOnly });

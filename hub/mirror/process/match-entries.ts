@@ -3,8 +3,8 @@ import { groupBy } from '../../../core/base/group-by';
 import { getTitle } from '../../../core/entry/entry';
 import { findRecordPath } from '../../../core/entry/record-source';
 import { toPlainTitle } from '../../../core/entry/untrusted-text';
-import { isRemoval } from '../../../core/review/verdicts';
 import { type Chain, type ProjectChains, type TipItem } from './tip';
+import { isRemoval } from '../../../core/lifecycle/verdicts';
 
 export interface RecordName {
   readonly file: string;

@@ -10,7 +10,6 @@ import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
 import { setStatusField } from '../../../core/markdown/metadata-fields';
 import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
 import { findSecret } from '../../../core/protocol/secret-scanner';
-import { isRemoval, REMOVED_STATUS } from '../../../core/review/verdicts';
 import { formatEndedAdoptionEntry } from '../../../core/rules/adoption/adoption-entry';
 import { addLinkFolder } from '../../../core/entry/file-via';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
@@ -18,6 +17,7 @@ import { formatDeletedRuleEntry } from '../../../core/rules/formats/rule-entry';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
 import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
 import { buildVersionChains } from '../../../core/entry/version-chains';
+import { isRemoval, REMOVED_STATUS } from '../../../core/lifecycle/verdicts';
 
 export interface PassInput {
   readonly project: string;

@@ -21,7 +21,6 @@ import { isDerivedId } from '../../../core/markdown/model';
 import { parseContext } from '../../../core/markdown/parse';
 import { renderDraft } from '../../../core/markdown/render';
 import { LF } from '../../../core/protocol/log-line';
-import { isRemoval } from '../../../core/review/verdicts';
 import type { MirrorSettings } from '../../data-dir/mirror-list';
 import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
 import { matchEntries, type RecordName } from './match-entries';
@@ -32,6 +31,7 @@ import { readTipRules, type TipRules } from './read-rules';
 import { createHistoryReader, type HistoryReader, readFormerIds } from './renames';
 import { type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from './tip';
 import { LINK_MESSAGE, TipFiles, tryRead } from './tip-files';
+import { isRemoval } from '../../../core/lifecycle/verdicts';
 
 const toPrefix = (folder: string): string => (folder === '' ? '' : `${folder}/`);
 

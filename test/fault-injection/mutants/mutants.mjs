@@ -625,7 +625,7 @@ export const mutants = [
   {
     name: 'feed: grows without limit',
     tests: ['test/integration/cli/editor-feed.test.ts'],
-    edits: [['loadUnread', 'MAX_UNREAD_COUNT - unread.length', 'Infinity']],
+    edits: [['loadFeedPage', 'MAX_UNREAD_COUNT', 'Infinity']],
   },
   {
     name: 'state: a rejection looks like an outage',
@@ -671,7 +671,7 @@ export const mutants = [
   {
     name: 'finds nothing instead of reporting a cache that cannot be opened',
     tests: ['test/integration/cli/sqlite-fallback.test.ts'],
-    edits: [['prepareSearch', '!wasCacheSearched', 'false']],
+    edits: [['searchEntries', '!wasCacheSearched', 'false']],
   },
   ...[
     ['reopens a hub that nobody was invited to', 'stays private', ['chooseHost', '|| isNeeded', '|| true']],

@@ -1,7 +1,7 @@
 /** What becomes of a draft that isn't simply merged, and of entries that quote ctx's own fields. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import { REMOVED_STATUS } from '../../../core/review/verdicts';
+import { REMOVED_STATUS } from '../../../core/lifecycle/verdicts';
 import { startAgent } from '../../support/agent-client';
 import { commit, edit, git } from '../../support/git';
 import { useDraftTeam } from '../../support/draft-team';

@@ -1,14 +1,11 @@
 /** What the editor's feed and Projects view load from a real cache, which must agree with the CLI. */
 import assert from 'node:assert/strict';
 import { DAY_MS } from '../../../core/base/units';
-import { findProjectCache, type ProjectCache } from '../../../core/client/cache/project-cache';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import type { PublishedEntry } from '../../../core/entry/entry';
 import { ANONYMOUS_READER } from '../../../core/entry/read-mark';
-import { loadFeedEntries } from '../../../extension/feed/feed-entry';
 import { type FeedFilter, SHOW_ALL } from '../../../extension/feed/feed-filter';
 import { type FeedPage, type FeedPageQuery, loadFeedPage } from '../../../extension/feed/feed-page';
-import { loadProjectContents } from '../../../extension/feed/project-contents';
 import { MAX_UNREAD_COUNT } from '../../../extension/project/connection-status';
 import { createRuleEntry, publishProjects } from '../../support/adoption-entries';
 import { type HubProcess, startHub } from '../../support/hub-process';
@@ -16,6 +13,7 @@ import { removeTempDirs } from '../../support/processes';
 import { type CliProject, connect, newProject } from '../../support/projects';
 import { story } from '../../support/story';
 import { json, output } from '../../support/two-clones';
+import { Catalog } from '../../../core/client/catalog/catalog';
 
 const create = (id: string, more: Partial<PublishedEntry> = {}, text = ''): PublishedEntry => ({
   ...{ id, type: 'decision', content: `${id}\n\nSome reason.${text}`, timestamp: new Date().toISOString() },
@@ -42,10 +40,10 @@ const SHOP = [
 story("the editor's feed and Projects view", () => {
   let hub: HubProcess;
   let web: CliProject;
-  let cache: ProjectCache;
+  const open = (): Catalog => new Catalog({ paths: projectPaths(web.dir), project: 'web', env: web.env });
 
   const load = (filter: Partial<FeedFilter> = {}, more: Partial<FeedPageQuery> = {}): Promise<FeedPage> =>
-    loadFeedPage(cache, {
+    loadFeedPage(open(), {
       ...{ mark: { upTo: 0, beyond: [] }, reader: { ...ANONYMOUS_READER, project: 'web' } },
       ...{ filter: { ...SHOW_ALL, ...filter }, openedKeys: new Set(), limit: 20, ...more },
     });
@@ -65,8 +63,6 @@ story("the editor's feed and Projects view", () => {
       ['slow', createMany('late', 2, 40)],
     ]);
     await output(web, 'sync');
-    cache =
-      (await findProjectCache(projectPaths(web.dir), web.env, (warning) => assert.fail(warning))) ?? assert.fail();
   });
   after(async () => {
     await hub.stop();
@@ -101,15 +97,15 @@ story("the editor's feed and Projects view", () => {
 
   it('sorts a project into the stages that the CLI lists', async () => {
     const titles: Record<string, string[]> = {};
-    for (const [category, sequences] of await loadProjectContents(cache, 'shop'))
-      titles[category] = (await loadFeedEntries(cache, sequences)).map(({ title }) => title).sort();
+    for (const [category, sequences] of await open().listContents('shop'))
+      titles[category] = (await open().getShared(sequences)).map(({ title }) => title).sort();
     assert.deepEqual(titles, {
       ...{ decision: ['early', 'new', 'plain'], learning: ['lesson'], convention: ['habit'], rule: ['rule'] },
       ...{ proposed: ['idea'], draft: ['spike'], obsolete: ['old'] },
     });
     const args = ['list', 'decision', '--project', 'shop', '--status', 'current'];
     assert.equal((await json<{ entries: unknown[] }>(web, ...args)).entries.length, titles.decision.length);
-    assert.equal((await loadProjectContents(cache, 'records'))[0]?.[1].length, 600);
+    assert.equal((await open().listContents('records'))[0]?.[1].length, 600);
   });
 
   it('loads one page however many entries arrive, and keeps the page that the user is reading', async () => {

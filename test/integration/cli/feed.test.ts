@@ -20,6 +20,7 @@ interface Listing {
     readonly id: string;
     readonly title: string;
     readonly sequence: number;
+    number: number;
     readonly origin?: string;
   }[];
 }
@@ -245,7 +246,7 @@ describe("a team's day (needs a terminal)", () => {
     });
 
     it('shows a flag to the owner until one command answers it', async () => {
-      const targets = [String((await findRule()).sequence), await share(web, 'Cache for an hour')];
+      const targets = [String((await findRule()).number), await share(web, 'Cache for an hour')];
       for (const number of targets) {
         await billing.print('flag', number, 'wrong', 'It fires in comments');
         await web.look('feed');

@@ -1,10 +1,8 @@
 /** A reader in another repository gets the same stage, number and author on every surface. */
 import assert from 'node:assert/strict';
-import { findProjectCache } from '../../../core/client/cache/project-cache';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import type { PublishedEntry } from '../../../core/entry/entry';
 import type { EntryDetail, EntryList } from '../../../core/protocol/web-api';
-import { loadFeedEntries } from '../../../extension/feed/feed-entry';
 import { type AgentClient, connectAgent, startAgent } from '../../support/agent-client';
 import { git } from '../../support/git';
 import { hubCommand, publishEach } from '../../support/hub-log';
@@ -14,6 +12,8 @@ import { succeeded } from '../../support/projects';
 import { story } from '../../support/story';
 import { type Folder, joinTeam, startProject } from '../../support/team';
 import { visitPage } from '../../support/web-ui-client';
+import { Catalog } from '../../../core/client/catalog/catalog';
+import { hasDraftChange } from '../../../core/entry/stage';
 
 const RAIL = 'Ship parcels by rail\n\nRail freight is cheapest. Trucks come next.\n\n**Status**: Accepted';
 const AIR = 'Ship parcels by air\n\nAir freight is faster.\n\n**Status**: Accepted\n\n**Replaces**: (rail)';
@@ -128,9 +128,8 @@ story('reading drafts, edits and replacements', () => {
     const detail = await readPage(3);
     assert.match(JSON.stringify(detail.fields), /cheapest/);
     assert.equal(detail.proposed_text, EDITED_RAIL);
-    const cache = await findProjectCache(projectPaths(web.cwd), web.env, (warning) => assert.fail(warning));
-    const [row] = await loadFeedEntries(cache ?? assert.fail(), [3]);
-    assert.deepEqual([row?.number, row?.stage, row?.labels], [1, 'current', ['draft edit']]);
+    const [row] = await new Catalog({ paths: projectPaths(web.cwd), project: 'web', env: web.env }).getShared([3]);
+    assert.deepEqual([row?.number, row?.stage, row && hasDraftChange(row)], [1, 'current', true]);
   });
 
   it('shows a merge as a merge, and names the successor of the obsolete entry', async () => {

@@ -7,7 +7,6 @@ import path from 'node:path';
 import { v7 as uuid } from 'uuid';
 import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { openSession } from '../../../../core/client/transport/hub-session';
-import { KnowledgeBase } from '../../../../core/client/query/knowledge-base';
 import { parseQuery } from '../../../../core/search/search';
 import { registerClient, startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, until } from '../../../support/processes';
@@ -16,6 +15,9 @@ import { makeProject } from '../support/fixture';
 import { shareAs } from '../support/team-hub';
 import { closeOpened, extensionApi, homeDir, isLive, openProject, project, run } from './host';
 import { say } from './say';
+import { Catalog } from '../../../../core/client/catalog/catalog';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { readProjectName } from '../../../../core/client/state/connection-file';
 
 const PROJECTS = 30;
 const ENTRIES_OF_EACH = 334;
@@ -99,12 +101,14 @@ describe('10,000 entries of 30 projects', () => {
   });
 
   it('returns search results within 100 ms once the entries are loaded', async () => {
-    const knowledge = new KnowledgeBase({ cwd: dir, env: process.env, onWarning: say });
+    const paths = projectPaths(dir);
+    const project = await readProjectName(paths, process.env, say);
+    const open = (): Catalog => new Catalog({ paths, project, env: process.env, onWarning: say });
     for (const question of ['r', 'backoff', 'which backoff for a webhook']) {
-      const ms = await fastest(() => knowledge.search(parseQuery(question), { limit: 50 }));
+      const ms = await fastest(() => open().search(parseQuery(question), { limit: 50 }));
       say(`the hits for "${question}": ${ms.toFixed(1)} ms`);
       assert.ok(ms < SEARCH_GOAL_MS, `${ms} ms`);
     }
-    assert.equal((await knowledge.search(parseQuery('backoff'), { limit: 50 })).length, 50);
+    assert.equal((await open().search(parseQuery('backoff'), { limit: 50 })).length, 50);
   });
 });

@@ -232,7 +232,7 @@ story('capturing and sharing entries', () => {
     const app = await until('the project is loaded', () =>
       projects.all.find((open) => open.id === root && open.status.kind === 'notConnected'),
     );
-    const [hit] = await app.knowledge.search(parseQuery('UTC everywhere'), { limit: 1 });
+    const [hit] = await app.openCatalog().search(parseQuery('UTC everywhere'), { limit: 1 });
     const uri = entryUri(root, { ...(hit ?? assert.fail()).entry, origin: app.origin });
     assert.match((await vscode.workspace.openTextDocument(uri)).getText(), /^# Use UTC everywhere$[^]*\[Edit\]/m);
   });

@@ -130,8 +130,8 @@ story('sharing', () => {
     const first = shared(await run('shareEntry', place()));
     const { id, sequence } = shared(await run('shareEntry', place()));
     assert.deepEqual({ id, sequence }, { id: first.id, sequence: first.sequence }, 'sharing twice is idempotent');
-    const { writtenAt } = (await rowOf('Use UTC everywhere')).entry;
-    assert.match(writtenAt, /^2026-01-02/, 'the entry keeps the date in its heading');
+    const { createdAt } = (await rowOf('Use UTC everywhere')).entry;
+    assert.match(createdAt, /^2026-01-02/, 'the entry keeps the date in its heading');
     const at = editor.document.positionAt(editor.document.getText().indexOf('Local time is for display only'));
     await editor.edit((edit) => edit.insert(at, 'Always: '));
     const second = shared(await run('shareEntry', place()));

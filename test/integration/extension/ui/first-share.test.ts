@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Locator } from 'playwright-core';
-import { markReadUpTo } from '../../../../core/client/feed/load-feed';
+import { markReadUpTo } from '../../../../core/client/catalog/user-feed';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { until, userEnv } from '../../../support/processes';
 import { projectAt, succeeded } from '../../../support/projects';

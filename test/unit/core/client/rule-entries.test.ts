@@ -3,8 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import type { ProjectEntry } from '../../../../core/client/query/load-entries';
-import { loadRuleEntries, withUnlistedRules } from '../../../../core/client/query/rule-entries';
+import { loadRuleEntries, findUnlistedRules } from '../../../../core/client/catalog/rule-entries';
 
 describe('the rules that a listing lacks', () => {
   let root: string;
@@ -17,8 +16,8 @@ describe('the rules that a listing lacks', () => {
 
   async function listOrigins(sharedBy: string): Promise<string[]> {
     const rules = await loadRuleEntries(root, 'shop');
-    const shared = rules.entries.map((entry): ProjectEntry => ({ ...entry, source: 'hub', origin: sharedBy }));
-    return withUnlistedRules(shared, rules, false).map(({ origin = 'local' }) => origin);
+    const shared = rules.entries.map((entry) => ({ ...entry, origin: sharedBy }));
+    return [...findUnlistedRules(shared, rules), ...shared].map(({ origin = 'local' }) => origin);
   }
 
   it("don't include a rule that the project has shared", async () => {

@@ -5,7 +5,7 @@ import { type ArrivedEntry, createUnreadTest, type FeedReader, mergeReadMarks } 
 const TIME = '2020-01-01T00:00:00.000Z';
 const ENTRY: ArrivedEntry = {
   ...{ id: 'a', kind: 'decision', origin: 'billing', client: 'bob@desk' },
-  ...{ sequence: 11, writtenAt: TIME, receivedAt: TIME },
+  ...{ sequence: 11, createdAt: TIME, received_at: TIME },
 };
 const READER: FeedReader = {
   project: 'shop',
@@ -14,7 +14,7 @@ const READER: FeedReader = {
   changedRules: new Set(['web/rule:changed']),
 };
 const MARK = { upTo: 10, beyond: ['billing/opened'] };
-const IMPORTED = { writtenAt: '2019-01-01T00:00:00.000Z' };
+const IMPORTED = { createdAt: '2019-01-01T00:00:00.000Z' };
 
 describe('unread entries', () => {
   const cases: readonly (readonly [string, Partial<ArrivedEntry>, boolean, Partial<FeedReader>?])[] = [

@@ -7,7 +7,7 @@ import { linkReplacements } from '../../../../core/import/link-replacements';
 import { sha256 } from '../../../../core/machine/files/sha256';
 import { parseContext } from '../../../../core/markdown/parse';
 import { renderDraft } from '../../../../core/markdown/render';
-import { findReplacedReferences, findSuccessorReference } from '../../../../core/review/references';
+import { findSuccessorReference, findReplacedReferences } from '../../../../core/lifecycle/references';
 
 function convert(files: Readonly<Record<string, string>>) {
   const parsed = Object.entries(files).map(([source, text]) => parseSource({ source, text }, (file) => file in files));

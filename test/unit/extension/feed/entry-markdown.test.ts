@@ -6,7 +6,7 @@ import { renderEntryDocument, renderEntryMarkdown } from '../../../../extension/
 
 const documentOf = (...paragraphs: readonly string[]): string =>
   renderEntryDocument({
-    ...{ id: 'a', type: 'decision', origin: 'warehouse', client: 'ida@laptop', sequence: 7, digest: '7.x' },
+    ...{ id: 'a', type: 'decision', origin: 'warehouse', client: 'ida@laptop', sequence: 7, author: 'ida@laptop' },
     ...{ timestamp: '2025-12-22T11:00:00Z', received_at: '2026-01-01T10:00:00.000Z' },
     content: ['Keys are ULIDs', ...paragraphs].join('\n\n'),
   });

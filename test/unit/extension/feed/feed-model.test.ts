@@ -1,28 +1,29 @@
 /** The feed model: merging projects, unread state and deferred entries. `editor-feed.test.ts` tests the loading. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import type { FeedEntry } from '../../../../extension/feed/feed-entry';
 import { describeFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
 import { type EntryRow, FeedModel } from '../../../../extension/feed/feed-model';
 import { EMPTY_PAGE, type FeedPage } from '../../../../extension/feed/feed-page';
 import { GroupStates } from '../../../../extension/feed/group-states';
 import { assignInitials } from '../../../../extension/feed/project-initials';
 import { getPeriod } from '../../../../extension/feed/relative-time';
+import type { ReceivedView } from '../../../../core/view/entry-view';
 
 const READER = { project: 'shop', client: 'ida@laptop', followedProjects: [], changedRules: [] };
 const NOTHING_READ = { mark: { upTo: 0, beyond: [] }, reader: READER };
 
-function entry(sequence: number, more: Partial<FeedEntry> = {}): FeedEntry {
-  const [id, receivedAt] = [`id-${sequence}`, new Date(Date.UTC(2026, 0, 1) + sequence * 1000).toISOString()];
+function entry(sequence: number, more: Partial<ReceivedView> = {}): ReceivedView {
+  const [id, received_at] = [`id-${sequence}`, new Date(Date.UTC(2026, 0, 1) + sequence * 1000).toISOString()];
   return {
-    ...{ id, firstId: id, sequence, number: sequence, receivedAt, writtenAt: receivedAt },
+    ...{ id, first_id: id, sequence, number: sequence, received_at, createdAt: received_at, updatedAt: received_at },
     ...{ type: 'decision', kind: 'decision', title: `Title ${sequence}`, origin: 'beta', stage: 'current' },
-    ...{ labels: [], isMerged: false, hasDraftChange: false, flag: undefined },
+    ...{ source: 'hub', client: 'bea@laptop', content: '', standing: 'holds', date: undefined, file: '', line: 0 },
+    ...{ tags: [], replacements: [], predecessors: [] },
     ...more,
   };
 }
 
-const page = (items: readonly FeedEntry[], more: Partial<FeedPage> = {}): FeedPage => ({
+const page = (items: readonly ReceivedView[], more: Partial<FeedPage> = {}): FeedPage => ({
   ...EMPTY_PAGE,
   items,
   unread: items,
@@ -30,7 +31,7 @@ const page = (items: readonly FeedEntry[], more: Partial<FeedPage> = {}): FeedPa
   ...more,
 });
 
-function createModel(...entries: FeedEntry[]): FeedModel {
+function createModel(...entries: ReceivedView[]): FeedModel {
   const model = new FeedModel(10);
   model.setReadState('a', NOTHING_READ);
   model.setPage('a', page(entries));
@@ -44,7 +45,7 @@ const listUnread = (model: FeedModel): boolean[] => listRows(model).map((row) =>
 describe('feed model', () => {
   it('shows the newest first, and an entry that two projects of a window receive once', () => {
     const model = createModel(entry(1), entry(2));
-    model.setPage('b', page([entry(2), entry(7, { id: 'id-1', firstId: 'id-1', origin: 'gamma' })]));
+    model.setPage('b', page([entry(2), entry(7, { id: 'id-1', first_id: 'id-1', origin: 'gamma' })]));
     assert.deepEqual(listShown(model), [7, 2, 1]);
     assert.deepEqual(listUnread(model), [false, true, true], 'the unread copy is shown');
     model.remove('b');
@@ -69,7 +70,7 @@ describe('feed model', () => {
     const model = createModel(entry(1), entry(2));
     model.setDeferring(true);
     assert.equal(model.getQuery('a').heldAfter, 2);
-    model.setPage('a', page([entry(4), entry(3, { firstId: 'id-1', supersedes: 'id-1' }), entry(2)]));
+    model.setPage('a', page([entry(4), entry(3, { first_id: 'id-1', supersedes: 'id-1' }), entry(2)]));
     assert.deepEqual([listShown(model), model.hasDeferred, model.countUnread()], [[2, 3], true, 3]);
     model.setDeferring(false);
     assert.deepEqual([listShown(model), model.hasDeferred], [[4, 3, 2], false]);
@@ -81,7 +82,7 @@ describe('feed model', () => {
     model.setDeferring(true);
     model.setPage('a', page([entry(2, { client: 'ida@laptop' }), entry(1)]));
     assert.deepEqual([listShown(model), listUnread(model), model.countUnread()], [[2, 1], [false, true], 1]);
-    model.setPage('a', page([entry(3, { firstId: 'id-2', client: 'bob@desk' }), entry(1)]));
+    model.setPage('a', page([entry(3, { first_id: 'id-2', client: 'bob@desk' }), entry(1)]));
     assert.deepEqual(listShown(model), [3, 1], "a teammate's edit doesn't take the row away");
   });
 

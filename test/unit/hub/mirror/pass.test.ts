@@ -6,7 +6,6 @@ import { getTitle, type PublishedEntry, type StoredEntry } from '../../../../cor
 import { buildVersionChains } from '../../../../core/entry/version-chains';
 import { sha256 } from '../../../../core/machine/files/sha256';
 import { encodeJsonString, hashContent } from '../../../../core/protocol/log-line';
-import { isRemoval } from '../../../../core/review/verdicts';
 import { MAX_ITEMS } from '../../../../hub/mirror/limits';
 import type { PassPlan } from '../../../../hub/mirror/messages';
 import { inspectProject, planFromClone } from '../../../../hub/mirror/process/read-clone';
@@ -14,6 +13,7 @@ import { removeTempDirs, tempDir } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
 import { secretSamples } from '../../../support/secret-samples';
 import { type Files, formatAdr, newUpstream, type Upstream } from '../../../support/upstream';
+import { isRemoval } from '../../../../core/lifecycle/verdicts';
 
 const DECISIONS = '.context/DECISIONS.md';
 const RULE = '.context/rules/tests.md';

@@ -4,16 +4,17 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { ENTRY_TYPES, type StoredEntry } from '../../../../../core/entry/entry';
 import { writeConnection } from '../../../../../core/client/state/connection-file';
-import { searchEntries } from '../../../../../core/client/query/entry-search';
 import { ensureHubFolder } from '../../../../../core/client/state/hub-folder';
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
 import { readCursor } from '../../../../../core/client/cache/project-cache';
 import { sha256Hex } from '../../../../../core/machine/files/sha256';
-import { parseAllWordsQuery, type SearchFilter, parseQuery, searchInMemory } from '../../../../../core/search/search';
+import { parseAllWordsQuery, parseQuery, searchInMemory } from '../../../../../core/search/search';
 import { TEST_KEY } from '../../../../support/certificates';
 import { mirrorEntries } from '../../../../support/mirror';
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 import { keepOwn } from '../../../../support/test-project';
+import { Catalog } from '../../../../../core/client/catalog/catalog';
+import type { EntryQuery } from '../../../../../core/view/entry-query';
 
 const HUB = { hub_addr: '127.0.0.1:9', hub_id: '11111111-1111-4111-8111-111111111111', trust: TEST_KEY.trust };
 const DIGEST = `1.${'A'.repeat(22)}`;
@@ -43,18 +44,14 @@ describe('local cache', () => {
   async function found(
     paths: ProjectPaths,
     words: string,
-    filter: SearchFilter = {},
+    filter: EntryQuery = {},
     ask = parseQuery,
   ): Promise<string[]> {
-    const scope = {
-      types: ENTRY_TYPES,
-      project: path.basename(paths.root),
-      includesLocal: false,
-      includesReceived: true,
-      includesArchived: true,
-    };
     const note = (message: string): void => assert.fail(message);
-    const hits = await searchEntries(paths, ask(words), { ...scope, env, onWarning: note }, filter);
+    const hits = await new Catalog({ paths, project: path.basename(paths.root), env, onWarning: note }).search(
+      ask(words),
+      { source: 'hub', ...filter },
+    );
     return hits.map(({ entry: { id } }) => id);
   }
 
@@ -109,8 +106,11 @@ describe('local cache', () => {
     assert.deepEqual(await found(shop, '"sernam"'), ['e-2']);
     assert.deepEqual(await found(shop, '0%_"x', {}, parseAllWordsQuery), ['e-2']);
     assert.equal((await found(shop, 'etry', {}, parseAllWordsQuery)).length, 401);
-    assert.deepEqual(await found(shop, 'retry', { project: 'ci', types: ['decision'], since: '2026-01-31' }), ['e-1']);
-    assert.deepEqual(await found(shop, 'retry', { since: '2026-02-01' }), []);
+    assert.deepEqual(
+      await found(shop, 'retry', { project: 'ci', types: ['decision'], since: new Date('2026-01-31') }),
+      ['e-1'],
+    );
+    assert.deepEqual(await found(shop, 'retry', { since: new Date('2026-02-01') }), []);
   });
 
   it("finds a word in one entry's text, although hundreds of entries have it as a field label", async () => {

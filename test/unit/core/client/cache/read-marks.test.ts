@@ -4,12 +4,13 @@ import fs from 'node:fs';
 import { DAY_MS } from '../../../../../core/base/units';
 import { findProjectCache } from '../../../../../core/client/cache/project-cache';
 import { getReadMarksPath, updateReadMark } from '../../../../../core/client/cache/read-marks';
-import { loadFeed, markAsRead, markReadUpTo } from '../../../../../core/client/feed/load-feed';
+import { markAsRead, markReadUpTo, loadUserFeed } from '../../../../../core/client/catalog/user-feed';
 import { type ProjectPaths, projectPaths } from '../../../../../core/client/project/project-directory';
 import { requireConnection, writeConnection } from '../../../../../core/client/state/connection-file';
 import { mirrorEntries } from '../../../../support/mirror';
 import { removeTempDirs } from '../../../../support/processes';
 import { newProject } from '../../../../support/projects';
+import { Catalog } from '../../../../../core/client/catalog/catalog';
 
 describe('the stored read mark', () => {
   let paths: ProjectPaths;
@@ -25,7 +26,9 @@ describe('the stored read mark', () => {
     );
   };
   const listUnread = async (): Promise<number[] | undefined> =>
-    (await loadFeed(paths, env, { limit: 1_000 }))?.items.map(({ sequence }) => sequence);
+    (await loadUserFeed(new Catalog({ paths, project: 'shop', env }), { limit: 1_000 }))?.entries.map(
+      ({ sequence }) => sequence,
+    );
   const getFile = async (): Promise<string> => getReadMarksPath(env, (await requireConnection(paths, env)).hub_id);
 
   beforeEach(async () => {

@@ -1,0 +1,73 @@
+/** Opens the catalog for each of an agent's requests, after a sync. */
+import { onHubError } from '../../core/base/errors';
+import { readSyncProgress } from '../../core/client/cache/project-cache';
+import { Catalog } from '../../core/client/catalog/catalog';
+import { type ProjectPaths, findProject, requireProject } from '../../core/client/project/project-directory';
+import {
+  requireReadableProject,
+  resolveReaderProject,
+  describeMissingConnection,
+} from '../../core/client/setup/reader-project';
+import { readProjectName } from '../../core/client/state/connection-file';
+import { escapeLine } from '../../core/entry/untrusted-text';
+import { type Env, userHome } from '../../core/machine/files/platform';
+import { describeCacheAge } from '../common/sync-before-read';
+import type { CacheFreshness } from '../common/hub-operations';
+
+interface KnowledgeOptions {
+  /** Any folder inside the project. Individual requests can specify a different folder. */
+  readonly cwd: string;
+  readonly env: Env;
+  /** Receives warnings about the project's files. Each warning is reported only once. */
+  readonly onWarning: (message: string) => void;
+  readonly sync: (reader: ProjectPaths) => Promise<CacheFreshness>;
+}
+
+export interface SyncedCatalog {
+  readonly catalog: Catalog;
+  /** Explains why entries from other projects are missing, if the cause is the project's connection. */
+  readonly connectionProblem: string | undefined;
+  /** Tells the agent how current the entries from other projects are, or why there are none. */
+  readonly freshnessNote: string;
+}
+
+export class KnowledgeBase {
+  private readonly reportedWarnings = new Set<string>();
+
+  constructor(private readonly options: KnowledgeOptions) {}
+
+  get isInProject(): boolean {
+    return findProject(this.options.cwd, userHome(this.options.env)) !== undefined;
+  }
+
+  /**
+   * Returns the project to write to.
+   * @param directory the project's folder, needed if this process was started outside a project
+   */
+  requireWritableProject(directory = this.options.cwd): ProjectPaths {
+    return requireProject(directory, userHome(this.options.env));
+  }
+
+  /** Unlike {@link requireWritableProject}, this also works for a user who has only joined a hub. */
+  async open(directory = this.options.cwd): Promise<SyncedCatalog> {
+    const [{ env, sync }, onWarning] = [this.options, this.warnOnce];
+    const paths = await requireReadableProject(directory, env);
+    const reader = await resolveReaderProject(paths, env);
+    const { isCurrent, failure } = await sync(reader);
+    const project = await readProjectName(paths, env, onWarning);
+    const connectionProblem = await describeMissingConnection(reader, env);
+    const readSyncTime = async () => (await readSyncProgress(reader, env).catch(onHubError(() => undefined)))?.at;
+    const ageNote = describeCacheAge(isCurrent ? new Date().toISOString() : await readSyncTime());
+    return {
+      catalog: new Catalog({ paths, project, reader, env, onWarning }),
+      connectionProblem,
+      freshnessNote:
+        connectionProblem ?? (failure === undefined ? ageNote : `${ageNote} Syncing failed: ${escapeLine(failure)}`),
+    };
+  }
+
+  private readonly warnOnce = (message: string): void => {
+    if (!this.reportedWarnings.has(message)) this.options.onWarning(message);
+    this.reportedWarnings.add(message);
+  };
+}

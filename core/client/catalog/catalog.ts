@@ -1,0 +1,247 @@
+/**
+ * The one way to read entries, for the CLI, agents and the editor. `Checkout` is its counterpart for writing.
+ *
+ *     const catalog = new Catalog({ paths, project, env });
+ *     const { entries } = await catalog.list({ kind: 'decision', stage: 'current' });
+ *
+ * A catalog reads the project's files once, so open a new one for each command or request. It never syncs.
+ */
+import { onHubError } from '../../base/errors';
+import type { StoredEntry } from '../../entry/entry';
+import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
+import { isWrittenBy, type ArrivedEntry } from '../../entry/read-mark';
+import type { VersionName } from '../../lifecycle/lifecycle';
+import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
+import { EntryReader, type EntryHistory } from '../../machine/cache-db/entry-reader';
+import { selectEntryUpTo, type Backlog } from '../../machine/cache-db/feed-queries';
+import type { FlagAnswer } from '../../machine/cache-db/flag-queries';
+import { type ProjectTotals, selectProjectTotals, selectEntryCounts } from '../../machine/cache-db/project-totals';
+import { selectEntriesSince, type CachedEntry } from '../../machine/cache-db/queries';
+import type { Sqlite } from '../../machine/database/sqlite';
+import type { Env } from '../../machine/files/platform';
+import type { Cursor } from '../../protocol/log-line';
+import type { Query } from '../../search/query';
+import type { Hit } from '../../search/rank';
+import { describeUnknownProject } from '../../search/unknown-project';
+import type { EntryQuery } from '../../view/entry-query';
+import type { FlaggedView, EntryView, FileEntry, ReceivedView } from '../../view/entry-view';
+import { createProjectCache } from '../cache/project-cache';
+import { toFileEntry } from '../local-index/indexed-entry';
+import { readVersions } from '../outbox/entry-versions';
+import type { ProjectPaths } from '../project/project-directory';
+import { readEntryStates } from '../share-states/entry-states';
+import type { ProjectItem } from '../share-states/project-item';
+import type { Connection } from '../state/connection-file';
+import { findHubFolder } from '../state/hub-folder';
+import { CatalogSource, type CatalogOptions } from './catalog-source';
+import { type SearchOptions, searchEntries, type Candidates, findCandidates } from './entry-search';
+import { type FeedQuery, type Feed, scanFeed, loadSharedEntries } from './feed';
+import { type LookupPolicy, type FoundEntry, lookUpEntries, loadByReferences } from './find-entry';
+import { type Listing, sortInFileOrder, listEntries } from './list-entries';
+import { type ProjectContents, loadProjectContents } from './project-contents';
+import type { RuleMode } from './rule-entries';
+import { preloadDatabase } from '../../machine/database/database';
+
+function listOpenFlags(reader: EntryReader, { project, client }: Connection): FlaggedView[] {
+  return reader
+    .listFlagged(project || undefined)
+    .filter((entry) => entry.stage !== 'obsolete' && (project !== '' || isWrittenBy(entry, { client })))
+    .sort((a, b) => b.sequence - a.sequence);
+}
+
+/** Counts the open flags of another of the user's projects, whose folder may be gone. */
+export async function countOpenFlags(connection: Connection, env: Env): Promise<number> {
+  const { entries } = createProjectCache(env, connection, () => undefined);
+  return (await entries.read((sql) => listOpenFlags(new EntryReader(sql), connection).length)) ?? 0;
+}
+
+export class Catalog {
+  private readonly source: CatalogSource;
+
+  constructor(readonly options: CatalogOptions) {
+    this.source = new CatalogSource(options);
+  }
+
+  get paths(): ProjectPaths {
+    return this.options.paths;
+  }
+
+  get project(): string {
+    return this.options.project;
+  }
+
+  /** The project whose cache is read. */
+  get reader(): ProjectPaths {
+    return this.source.reader;
+  }
+
+  list(query: EntryQuery = {}, rules?: RuleMode): Promise<Listing> {
+    return this.source.withRuleStates(
+      () => listEntries(this.source, query, rules),
+      ({ entries }) => entries,
+    );
+  }
+
+  /** @returns the best match first @throws HubError if nothing matches and the cache is unusable */
+  search(text: Query, query: EntryQuery = {}, options: SearchOptions = {}): Promise<Hit<EntryView>[]> {
+    return this.source.withRuleStates(
+      () => searchEntries(this.source, text, query, options),
+      (hits) => hits.map(({ entry }) => entry),
+    );
+  }
+
+  /** Loads what a search would rank, for a caller that ranks in its own way. */
+  findCandidates(texts: readonly [Query, ...Query[]], query: EntryQuery, rules?: RuleMode): Promise<Candidates> {
+    return findCandidates(this.source, texts, query, { rules });
+  }
+
+  /**
+   * Finds entries by any identifier that ctx prints, in all projects.
+   * @returns a result for each identifier
+   * @throws HubError `usage` if several entries match one
+   */
+  get(identifiers: readonly string[], policy: LookupPolicy = {}): Promise<(FoundEntry | undefined)[]> {
+    return this.source.withRuleStates(
+      () => lookUpEntries(this.source, identifiers, policy),
+      (results) => results.flatMap((found) => found?.entry ?? []),
+    );
+  }
+
+  /** Finds every entry and version that a number, an ID or the start of an ID could mean. */
+  async findAll(references: readonly string[]): Promise<readonly EntryView[]> {
+    return references.length === 0 ? [] : loadByReferences(this.source, references);
+  }
+
+  /** Lists the project's entries as their files have them. It reads neither Git nor the cache. */
+  async listFiles(): Promise<FileEntry[]> {
+    return sortInFileOrder((await this.source.loadIndex()).entries, this.paths).map(toFileEntry);
+  }
+
+  /** Lists how each entry in the files, and each that is missing from them, relates to its shared versions. */
+  async listShareStates(): Promise<readonly ProjectItem[]> {
+    const [folder, { project }] = [findHubFolder(this.paths, this.options.env), this];
+    if (folder === undefined) return [];
+    const [entries, versions] = [await this.listFiles(), await readVersions(folder)];
+    return readEntryStates({ folder, project, versions, entries, types: ENTRY_TYPES });
+  }
+
+  /*
+   * The following methods read all that the hub has, including the project's own entries, since a teammate's entry is
+   * still news after `git pull`. They throw a HubError if the connection or the cache is unusable.
+   */
+
+  /** @param name any of the entry's versions @returns undefined if this machine has none of them */
+  history(name: VersionName): Promise<EntryHistory | undefined> {
+    return this.source.readShared((_, reader) => reader.readHistory(name));
+  }
+
+  async feed(query: FeedQuery): Promise<Feed> {
+    const { entries, ...feed } = await this.scanFeed(query);
+    return { ...feed, entries: await this.getShared(entries.map(({ sequence }) => sequence)) };
+  }
+
+  /** Like {@link feed}, but without loading the entries, which is enough to count them. */
+  scanFeed(query: FeedQuery): Promise<Feed<ArrivedEntry>> {
+    return scanFeed(this.source, query);
+  }
+
+  /** Loads entries by the sequence number of their newest version, in the given order. */
+  getShared(sequences: readonly number[]): Promise<ReceivedView[]> {
+    return loadSharedEntries(this.source, sequences);
+  }
+
+  /** Finds the version with a sequence number, as it was sent. */
+  async getVersion(sequence: number): Promise<StoredEntry | undefined> {
+    const version = await this.source.readShared((sql) => selectEntryUpTo(sql, sequence));
+    return version?.sequence === sequence ? version : undefined;
+  }
+
+  /** Lists the entries that have a flag, or that another entry has replaced. @param project limits them to one project */
+  async listReported(project?: string): Promise<ReceivedView[]> {
+    const listAll = (_: Sqlite, reader: EntryReader): ReceivedView[] => [
+      ...reader.listFlagged(project),
+      ...reader.describeNewest(reader.shared.listClaimed(project === undefined ? undefined : [project])),
+    ];
+    const entries = (await this.source.readShared(listAll)) ?? [];
+    return [...new Map(entries.map((entry) => [entry.sequence, entry])).values()];
+  }
+
+  /** Lists the flags that the project has yet to answer, newest first. Outside a project, those on the user's entries. */
+  async listOpenFlags(): Promise<FlaggedView[]> {
+    const cache = await this.source.findCache();
+    return (cache && (await this.source.readShared((_, reader) => listOpenFlags(reader, cache.connection)))) ?? [];
+  }
+
+  /** Lists what other users did about the user's flags, newest first. */
+  async listFlagAnswers(): Promise<FlagAnswer[]> {
+    const { client = '' } = (await this.source.findCache())?.connection ?? {};
+    return (await this.source.readShared((_, reader) => reader.listFlagAnswers(client))) ?? [];
+  }
+
+  /** Lists the project's entries whose newest version is a draft. */
+  async listDrafts(): Promise<ReceivedView[]> {
+    return (
+      (await this.source.readShared((_, reader) => reader.describeNewest(reader.shared.listDrafts(this.project)))) ?? []
+    );
+  }
+
+  /** Lists the projects that have shared anything, the most recently active first. */
+  async listProjects(): Promise<ProjectTotals[]> {
+    return (await this.source.readShared(selectProjectTotals)) ?? [];
+  }
+
+  /** Groups a project's entries by kind and stage, without loading most of them. */
+  listContents(project: string): Promise<ProjectContents> {
+    return loadProjectContents(this.source, project);
+  }
+
+  /** @returns undefined if nothing has been received yet */
+  async readSummary(): Promise<CacheSummary | undefined> {
+    const cache = await this.source.findCache();
+    return cache?.entries.read((sql) => ({
+      connection: cache.connection,
+      progress: selectSyncProgress(sql),
+      counts: selectEntryCounts(sql),
+      lastSequence: selectEntryUpTo(sql, Number.MAX_SAFE_INTEGER)?.sequence ?? 0,
+    }));
+  }
+
+  /**
+   * Lists other projects' entries after a position, from each project in turn, for an agent's new session.
+   * @returns them, and the cache's position. Unlike the methods above, it only warns about an unusable cache.
+   */
+  listNews(after: Cursor | undefined, types: readonly EntryType[], limit: number) {
+    return this.source.read({ source: 'hub', types }, ({ sql, view, reader }) => {
+      const rows = sql === undefined ? [] : selectEntriesSince(sql, view, after, limit);
+      // A draft edit isn't news, but the text that counts may be.
+      const isNew = ({ entry }: CachedEntry): boolean => {
+        const { id, sequence } = reader.shared.lifecycles.find(entry)?.shown ?? entry;
+        return id === entry.id || sequence > (after?.sequence ?? 0);
+      };
+      return {
+        entries: rows.filter(isNew).map((row) => reader.describe(row)),
+        head: sql && selectSyncProgress(sql)?.cursor,
+      };
+    });
+  }
+}
+
+export interface CacheSummary {
+  readonly connection: Connection;
+  readonly progress: SyncProgress | undefined;
+  /** The number of entries and rules of each project. */
+  readonly counts: ReadonlyMap<string, number>;
+  /** The sequence number of the last entry. */
+  readonly lastSequence: number;
+}
+
+/** Returns a warning if a filter names neither this project nor one whose entries it has received. */
+export async function checkProjectName(catalog: Catalog, name: string): Promise<string | undefined> {
+  const summary = await catalog.readSummary().catch(onHubError(() => undefined));
+  return describeUnknownProject(name, [catalog.project, ...(summary?.counts.keys() ?? [])]);
+}
+
+/** A long-running process calls this while it is idle, so that its first query is quick. */
+export const preloadCatalog = preloadDatabase;
+
+export type { Backlog, EntryHistory, FlagAnswer, ProjectTotals };

@@ -1,0 +1,76 @@
+/** Presents a project's files to `EntryReader`. In its own checkout, a file's text and status apply. */
+import { lazy } from '../../base/lazy';
+import { ENTRY_TYPES } from '../../entry/entry-types';
+import type { Version, Versions } from '../../lifecycle/lifecycle';
+import type { CheckoutEntries } from '../../machine/cache-db/version-source';
+import { type ShareFacts, listNumberedVersions, toFileVersion } from '../../view/entry-view';
+import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
+import { type LocalIndex, isSettled } from '../local-index/local-index';
+import { readEntryStates } from '../share-states/entry-states';
+import type { ProjectItem } from '../share-states/project-item';
+import type { HubFolder } from '../state/hub-folder';
+import { getAt } from '../../base/get-at';
+
+/** The share states that needed a comparison. Any other entry in a file is shared. */
+export interface ComparedStates {
+  readonly byEntry: ReadonlyMap<IndexedEntry, ProjectItem>;
+  /** The shared entries that no file has, by the ID of their newest version. */
+  readonly missing: ReadonlyMap<string, ProjectItem>;
+}
+
+/** Compares only the entries that aren't settled, which are few in a project that shares its entries. */
+export async function readComparedStates(
+  folder: HubFolder | undefined,
+  project: string,
+  { entries, versions }: LocalIndex,
+): Promise<ComparedStates | undefined> {
+  if (folder === undefined || versions === undefined) return undefined;
+  const [unsettled, settledIds]: [IndexedEntry[], string[]] = [[], []];
+  for (const entry of entries) {
+    if (isSettled(entry, versions.get(entry.id))) settledIds.push(entry.id);
+    else unsettled.push(entry);
+  }
+  const query = { folder, project, versions, entries: unsettled.map(toFileEntry), settledIds, types: ENTRY_TYPES };
+  const items = await readEntryStates(query);
+  const missingItems = items.slice(unsettled.length).filter(({ state }) => state !== 'pending');
+  return {
+    byEntry: new Map(unsettled.map((entry, index) => [entry, getAt(items, index)])),
+    missing: new Map(missingItems.map((item) => [item.id, item])),
+  };
+}
+
+export function getFileShare(
+  entry: IndexedEntry,
+  { versions }: LocalIndex,
+  states: ComparedStates | undefined,
+): ShareFacts {
+  if (states === undefined) return { state: 'local', versions: [] };
+  return states.byEntry.get(entry) ?? { state: 'shared', versions: versions?.get(entry.id) ?? [] };
+}
+
+export function createCheckoutEntries(
+  { entries, versions: sharedVersions }: LocalIndex,
+  origin: string,
+): CheckoutEntries {
+  const listIds = (id: string): string[] => [id, ...(sharedVersions?.get(id) ?? []).map((version) => version.id)];
+  const toVersion = (entry: IndexedEntry): Version => {
+    const first = listNumberedVersions(sharedVersions?.get(entry.id)).find(({ redacted }) => redacted !== true);
+    return { ...toFileVersion(toFileEntry(entry), origin), sequence: first?.sequence ?? Infinity };
+  };
+  const indexEntries = lazy(() => new Map(entries.map((entry) => [entry.id, entry])));
+  const versionsByEntry = new Map<IndexedEntry, Versions>();
+  return {
+    find(name) {
+      if (name.origin !== origin) return undefined;
+      // A file has the first version's ID, while another entry refers to whichever version its author read.
+      const [{ supersedes: missingFirstId = '' } = {}] = sharedVersions?.get(name.id) ?? [];
+      const [entry] = [...listIds(name.id), missingFirstId].flatMap((id) => indexEntries().get(id) ?? []);
+      if (entry === undefined) return undefined;
+      const versions: Versions = versionsByEntry.get(entry) ?? [toVersion(entry)];
+      versionsByEntry.set(entry, versions);
+      return versions;
+    },
+    listClaimants: () => entries.filter(({ mayReplace }) => mayReplace === true).map(toVersion),
+    listIds: ([{ id }]) => listIds(id),
+  };
+}

@@ -1,0 +1,101 @@
+/** Searches a project's local entries and its cache of entries from other projects. */
+import { onHubError, HubError } from '../../base/errors';
+import { selectSearchCandidates } from '../../machine/cache-db/queries';
+import { addSimilarCandidates } from '../../machine/cache-db/similar-candidates';
+import { type Meaning, searchWithMeaning } from '../../search/meaning';
+import { searchWithNewerVersions } from '../../search/newer-versions';
+import type { Query } from '../../search/query';
+import { type CorpusStats, EMPTY_CORPUS_STATS, type Hit, type Searchable, type SearchFilter } from '../../search/rank';
+import { putReplacementsFirst } from '../../search/replacements-first';
+import { type EntryQuery, listActiveFilters, createEntryTest } from '../../view/entry-query';
+import type { EntryView } from '../../view/entry-view';
+import type { CatalogSource } from './catalog-source';
+import { toSearchFilter } from './list-entries';
+import { selectLocalCandidates } from './local-candidates';
+import type { RuleMode } from './rule-entries';
+
+export interface SearchOptions {
+  readonly meaning?: Meaning | undefined;
+  readonly rules?: RuleMode | undefined;
+}
+
+export interface Candidates {
+  /** Not all of them pass the query's test. The others still count toward the weight of each term. */
+  readonly entries: readonly EntryView[];
+  readonly corpusStats: CorpusStats;
+  readonly wasCacheSearched: boolean;
+}
+
+/** The filters that the cache applies itself. With any other, each of its matches may be among the best that remain. */
+const INDEXED_FILTERS: readonly string[] = ['source', 'types', 'kind', 'project', 'since'];
+
+/** The table doesn't know of flags and weak matches, which move a local entry down in the results. */
+const SPARE_CANDIDATES = 15;
+
+/** Loads the best matches for each of the texts. The statistics are those of the first. */
+export async function findCandidates(
+  source: CatalogSource,
+  texts: readonly [Query, ...Query[]],
+  query: EntryQuery,
+  { meaning, rules }: SearchOptions = {},
+): Promise<Candidates> {
+  const { paths, project } = source.options;
+  const { limit = Infinity } = query;
+  const isIndexed = listActiveFilters(query).every((name) => INDEXED_FILTERS.includes(name));
+  const filter = { ...toSearchFilter(query), limit: isIndexed ? limit : undefined };
+  const mergeRules = await source.loadRuleMerger(query, rules);
+  return source.read(query, (snapshot) => {
+    const { sql, view, reader } = snapshot;
+    const localEntries = project === (query.project ?? project) ? snapshot.localEntries : [];
+    const local = selectLocalCandidates({ ...snapshot, localEntries }, paths, {
+      queries: texts,
+      maxCandidates: limit + SPARE_CANDIDATES,
+      isMatch: createEntryTest(query, project),
+      similarSequences: meaning && new Set(meaning.similar.entries.map(({ sequence }) => sequence)),
+    });
+    const wasCacheSearched = sql !== undefined && query.source !== 'local';
+    const selections = wasCacheSearched
+      ? texts.map((text) => selectSearchCandidates(sql, text, filter, view, local.countMatches))
+      : [];
+    const matches = new Map(selections.flatMap(({ candidates }) => candidates).map((row) => [row.entry.sequence, row]));
+    const rows = wasCacheSearched ? addSimilarCandidates(sql, [...matches.values()], meaning?.similar, view) : [];
+    const knownWords = texts[0].words?.filter(({ term }) => local.countMatches(term, 1) > 0);
+    const cacheStats = selections[0]?.corpusStats ?? {
+      ...EMPTY_CORPUS_STATS,
+      knownTerms: new Set(knownWords?.map(({ term }) => term)),
+    };
+    return {
+      entries: mergeRules([...local.entries, ...snapshot.describeReceived(reader.inCheckout.addDraftEdits(rows))]),
+      corpusStats: { ...cacheStats, omitted: local.omitted },
+      wasCacheSearched,
+    };
+  });
+}
+
+/** @throws HubError if the project has a cache that cannot be opened */
+async function requireUsableCache(source: CatalogSource): Promise<void> {
+  const cache = await source.findCache().catch(onHubError(() => undefined));
+  await cache?.entries.progress().catch(
+    onHubError((cause) => {
+      throw new HubError(cause.code, `Cannot search entries from other projects. ${cause.message}`, { cause });
+    }),
+  );
+}
+
+/** @throws HubError if nothing matches and the cache is unusable, since an empty result would be misleading */
+export async function searchEntries(
+  source: CatalogSource,
+  text: Query,
+  query: EntryQuery,
+  options: SearchOptions,
+): Promise<Hit<EntryView>[]> {
+  const { project } = source.options;
+  const { entries, corpusStats, wasCacheSearched } = await findCandidates(source, [text], query, options);
+  const matches = new Set<Searchable>(entries.filter(createEntryTest(query, project)));
+  const filter = { isMatch: (entry: Searchable) => matches.has(entry), includesSuperseded: true, limit: query.limit };
+  const searchKeywords = (keywordFilter: SearchFilter) =>
+    searchWithNewerVersions(text, entries, keywordFilter, corpusStats);
+  const hits = putReplacementsFirst(searchWithMeaning(searchKeywords, entries, filter, options.meaning), project);
+  if (hits.length === 0 && query.source !== 'local' && !wasCacheSearched) await requireUsableCache(source);
+  return hits;
+}

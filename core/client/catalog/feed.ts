@@ -1,0 +1,148 @@
+/** Lists what the hub has received, newest first, for `ctx feed` and the editor. */
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { type EntryKind, toEntryType } from '../../entry/entry-kind';
+import { ENTRY_TYPES } from '../../entry/entry-types';
+import { type ArrivedEntry, BACKLOG_AGE_MS, isBacklog, toArrivedEntry } from '../../entry/read-mark';
+import {
+  type Backlog,
+  MAX_LISTED_BACKLOG,
+  selectEntryUpTo,
+  type FeedRange,
+  selectBacklogs,
+  selectEntryAfter,
+  scanNewestFirst,
+} from '../../machine/cache-db/feed-queries';
+import type { Sqlite } from '../../machine/database/sqlite';
+import type { ReceivedView } from '../../view/entry-view';
+import type { CatalogSource } from './catalog-source';
+
+export interface FeedQuery {
+  readonly afterSequence?: number | undefined;
+  readonly upToSequence?: number | undefined;
+  /** Limits the feed to what the hub has received since then. */
+  readonly since?: Date | undefined;
+  readonly kinds?: readonly EntryKind[] | undefined;
+  readonly project?: string | undefined;
+  readonly excludedProjects?: readonly string[] | undefined;
+  /** Selects the rows before they are loaded. */
+  readonly isSelected?: ((entry: ArrivedEntry) => boolean) | undefined;
+  /** What to do with entries that were already old when they arrived. Folding turns many of them into an import. */
+  readonly backlog: 'list' | 'fold' | 'skip';
+  readonly limit: number;
+  /** SQLite blocks the thread that all extensions share, so the editor reads this many positions at a time. */
+  readonly stepSize?: number | undefined;
+}
+
+export interface Feed<Entry extends ArrivedEntry = ReceivedView> {
+  /** The newest version of each entry. */
+  readonly entries: readonly Entry[];
+  /** At least those that are as recent as the last entry. */
+  readonly imports: readonly Backlog[];
+  /** Whether more entries match than the limit allows. */
+  readonly hasMore: boolean;
+}
+
+const toDay = (timestamp: string): string => timestamp.slice(0, 'YYYY-MM-DD'.length);
+
+export const getImportKey = ({ origin, received_at }: Pick<Backlog, 'origin' | 'received_at'>): string =>
+  `${origin} ${toDay(received_at)}`;
+
+const isImport = ({ sequences }: Backlog): boolean => sequences.length > MAX_LISTED_BACKLOG;
+
+/** One pass through the log, from its end. */
+class FeedScan {
+  private arrivals: ArrivedEntry[] = [];
+  private readonly backlogs = new Map<string, Backlog>();
+
+  constructor(private readonly query: FeedQuery) {}
+
+  get result(): Feed<ArrivedEntry> {
+    const { arrivals, query } = this;
+    const imports = [...this.backlogs.values()].filter(isImport);
+    return { entries: arrivals.slice(0, query.limit), imports, hasMore: arrivals.length > query.limit };
+  }
+
+  /** Reads the next step. @returns where the step after it ends, or undefined if the scan is complete */
+  advance(sql: Sqlite, end: number): number | undefined {
+    const {
+      afterSequence: start = 0,
+      since,
+      kinds,
+      project,
+      excludedProjects = [],
+      limit,
+      stepSize = Infinity,
+    } = this.query;
+    const upToSequence = selectEntryUpTo(sql, end)?.sequence ?? 0;
+    const afterSequence = Math.max(start, upToSequence - stepSize);
+    const types = kinds?.map(toEntryType) ?? ENTRY_TYPES;
+    const range = { afterSequence, upToSequence, types, origin: project, excludedOrigins: excludedProjects };
+    this.addArrivals(sql, range, this.addBacklogs(sql, range));
+    const next = selectEntryUpTo(sql, afterSequence);
+    if (next === undefined || next.sequence <= start || Date.parse(next.received_at) < (since?.getTime() ?? 0))
+      return undefined;
+    // An import may go on in the next step.
+    const isIncomplete = ({ received_at }: Backlog): boolean => toDay(received_at) === toDay(next.received_at);
+    return this.arrivals.length > limit && ![...this.backlogs.values()].some(isIncomplete) ? undefined : afterSequence;
+  }
+
+  /** @returns the sequence numbers of the step's old entries that are too few to be an import, so far */
+  private addBacklogs(sql: Sqlite, range: FeedRange): readonly number[] {
+    const { backlog: mode, kinds, since } = this.query;
+    // Rules travel as conventions, but they are never imported.
+    const types = range.types.filter((type) => kinds?.includes(type) !== false);
+    const found = mode === 'fold' ? selectBacklogs(sql, { ...range, types }, since?.toISOString() ?? '') : [];
+    return found.flatMap((backlog) => {
+      if (range.excludedOrigins?.includes(backlog.origin) === true) return [];
+      const later = this.backlogs.get(getImportKey(backlog)) ?? { ...backlog, sequences: [] };
+      const merged = { ...later, sequences: later.sequences.concat(backlog.sequences) };
+      this.backlogs.set(getImportKey(backlog), merged);
+      if (!isImport(merged)) return backlog.sequences;
+      if (!isImport(later)) this.arrivals = this.arrivals.filter(({ sequence }) => !later.sequences.includes(sequence));
+      return [];
+    });
+  }
+
+  private addArrivals(sql: Sqlite, range: FeedRange, exceptions: readonly number[]): void {
+    const { backlog: mode, kinds, since, isSelected, limit } = this.query;
+    const startMs = since?.getTime() ?? Date.parse(selectEntryAfter(sql, range.afterSequence)?.received_at ?? '');
+    // An import can add thousands of old entries, which the query skips without parsing them.
+    const skipsOld = mode !== 'list' && startMs > BACKLOG_AGE_MS;
+    const writtenSince = skipsOld ? new Date(startMs - BACKLOG_AGE_MS).toISOString() : undefined;
+    // Old entries that later turn out to be part of an import leave room for others.
+    const isFull = (): boolean => this.arrivals.filter((entry) => mode === 'list' || !isBacklog(entry)).length > limit;
+    for (const { entry } of scanNewestFirst(sql, { ...range, writtenSince, exceptions })) {
+      if ((this.arrivals.length > limit && isFull()) || Date.parse(entry.received_at) < (since?.getTime() ?? 0)) break;
+      const arrival = toArrivedEntry(entry);
+      const isListed =
+        mode === 'list' || arrival.kind === 'rule' || !isBacklog(arrival) || exceptions.includes(entry.sequence);
+      if (isListed && kinds?.includes(arrival.kind) !== false && isSelected?.(arrival) !== false)
+        this.arrivals.push(arrival);
+    }
+  }
+}
+
+/** Lists the feed's rows without loading their entries, which is enough to count them. */
+export async function scanFeed(source: CatalogSource, query: FeedQuery): Promise<Feed<ArrivedEntry>> {
+  const [scan, cache] = [new FeedScan(query), await source.findCache()];
+  for (let end: number | undefined = query.upToSequence ?? Number.MAX_SAFE_INTEGER; end !== undefined;) {
+    const stepEnd: number = end;
+    await yieldToEventLoop();
+    end = await cache?.entries.read((sql) => scan.advance(sql, stepEnd));
+  }
+  return scan.result;
+}
+
+const ENTRIES_PER_STEP = 100;
+
+/** Loads shared entries in the given order. Leaves out a version that has been retracted, or is no longer the newest. */
+export async function loadSharedEntries(source: CatalogSource, sequences: readonly number[]): Promise<ReceivedView[]> {
+  const entries = new Map<number, ReceivedView>();
+  for (let start = 0; start < sequences.length; start += ENTRIES_PER_STEP) {
+    const batch = sequences.slice(start, start + ENTRIES_PER_STEP);
+    await yieldToEventLoop();
+    const views = await source.readShared((_, reader) => reader.describeNewest(reader.shared.loadBySequence(batch)));
+    for (const entry of views ?? []) entries.set(entry.sequence, entry);
+  }
+  return sequences.flatMap((sequence) => entries.get(sequence) ?? []);
+}

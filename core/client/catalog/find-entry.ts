@@ -1,0 +1,193 @@
+/** Finds the entry or rule that a user or an agent means, by any identifier that ctx prints. */
+import { HubError } from '../../base/errors';
+import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../entry/rule-id';
+import { escapeLine } from '../../entry/untrusted-text';
+import { sha256Hex } from '../../machine/files/sha256';
+import { isRuleName } from '../../rules/formats/model';
+import type { RuleEntries } from './rule-entries';
+import type { VersionIndex } from '../outbox/entry-versions';
+import { selectEntriesByReference } from '../../machine/cache-db/queries';
+import type { EntryView } from '../../view/entry-view';
+import type { IndexedEntry } from '../local-index/indexed-entry';
+import type { CatalogSource } from './catalog-source';
+import { sortInFileOrder } from './list-entries';
+
+interface EntryIdentifier {
+  /** A project, or the name of a followed source. */
+  readonly project: string | undefined;
+  /** A number, an ID, the start or end of an ID, or a rule's name. */
+  readonly id: string;
+}
+
+/** Parses `12`, `#12`, `shop/019c`, `(shop/019c)`, `shop #12`, `web/no-console` and `rule:no-console`. */
+export function parseIdentifier(text: string): EntryIdentifier {
+  const bareText = text.trim().replace(/^\((.*)\)$/, '$1');
+  const [id = '', project] = bareText
+    .replace(/(?<=[^/]) ?#/, '/')
+    .split('/')
+    .reverse();
+  return { project: project?.toLowerCase(), id: id.replace(/^#/, '').replace(/(?:…|\.\.\.)$/, '') };
+}
+
+/** Returns the entry ID of the rule that a name, with or without `rule:`, would refer to. */
+export function toRuleId(id: string): string | undefined {
+  const name = id.toLowerCase().replace(RULE_ID_PREFIX, '');
+  if (isRuleName(name)) return toRuleEntryId(name, sha256Hex);
+  return getRuleEntryId(id) === id ? id : undefined;
+}
+
+export interface FoundEntry {
+  /** The entry in the project's files, or its newest version in the cache. For a shared rule, the hub's copy. */
+  readonly entry: EntryView;
+  /** The earlier version that the identifier names, if any. An entry's number is also that of its first version. */
+  readonly version: EntryView | undefined;
+}
+
+/** The version that the user wants to read. An entry's number stands for the entry, and not for its first version. */
+export const getRequestedVersion = (identifier: string, { entry, version = entry }: FoundEntry): EntryView =>
+  parseIdentifier(identifier).id === String(entry.number) ? entry : version;
+
+/** A name without a project means the project's own rule, then one that it follows, then any other. */
+function matchRule(
+  ruleId: string,
+  project: string | undefined,
+  entries: readonly EntryView[],
+  rules: RuleEntries,
+  ruleFiles: readonly EntryView[],
+): EntryView | undefined {
+  const getOrigin = ({ origin = rules.project }: EntryView): string => origin;
+  const origin = project && (rules.originsBySource.get(project) ?? project);
+  const isMatch = (entry: EntryView): boolean =>
+    getRuleEntryId(entry.id) === ruleId &&
+    entry.superseded_by === undefined &&
+    getOrigin(entry) === (origin ?? getOrigin(entry));
+  const [copies, files] = [entries.filter(isMatch), ruleFiles.filter(isMatch)];
+  const ownFiles = files.filter((file) => file.origin === undefined);
+  const candidates = [ownFiles, files, copies].find(({ length }) => length > 0) ?? [];
+  const names = new Set(candidates.map((entry) => `${getOrigin(entry)}/${getRuleKey(ruleId)}`));
+  if (names.size > 1)
+    throw new HubError(
+      'usage',
+      `${names.size} rules have this name. Use one of these: ${escapeLine([...names].join(', '))}`,
+    );
+  const [match] = candidates;
+  return match && (copies.findLast((copy) => getOrigin(copy) === getOrigin(match)) ?? match);
+}
+
+const MIN_SUFFIX_LENGTH = 6;
+
+type Identifiable = Pick<EntryView, 'id' | 'name' | 'origin' | 'sequence' | 'shared_as'>;
+
+/** How much of an identifier a text is, from the most to the least certain. */
+type Likeness = 'number' | 'id' | 'prefix' | 'suffix';
+
+/**
+ * Selects the entry that the text identifies in the first of these ways that matches at all. A number comes before an
+ * ID, so that an entry can't hijack another entry's number by using it as its ID.
+ * @param versions the versions of local entries. The file has the first version's ID, but ctx prints later ones too.
+ * @throws HubError `usage` if several entries match
+ */
+export function matchEntry<E extends Identifiable>(
+  entries: readonly E[],
+  text: string,
+  likenesses: readonly Likeness[],
+  versions: VersionIndex | undefined,
+): E | undefined {
+  const hasId = (entry: E, isMatch: (id: string) => boolean): boolean =>
+    isMatch(entry.id) ||
+    (entry.origin === undefined && versions?.get(entry.id)?.some(({ id }) => isMatch(id)) === true);
+  const matchers: Readonly<Record<Likeness, (entry: E) => boolean>> = {
+    number: ({ sequence, shared_as = [] }) => [...shared_as, sequence].some((number) => String(number) === text),
+    id: (entry) => hasId(entry, (id) => id === text),
+    prefix: (entry) => hasId(entry, (id) => id.startsWith(text)),
+    suffix: (entry) => text.length >= MIN_SUFFIX_LENGTH && hasId(entry, (id) => id.endsWith(text)),
+  };
+  const matches =
+    likenesses.map((likeness) => entries.filter(matchers[likeness])).find(({ length }) => length > 0) ?? [];
+  const names = [...new Set(matches.map((entry) => entry.name ?? entry.id))];
+  if (names.length < 2) return matches[0];
+  const sampleNames = [...names.slice(0, 5), ...(names.length > 5 ? ['…'] : [])].join(', ');
+  throw new HubError(
+    'usage',
+    `${names.length} entries match the ID "${escapeLine(text)}". Use one of these: ${sampleNames}`,
+  );
+}
+
+export interface LookupPolicy {
+  /** Whether to reject a part of an ID. Agents never shorten IDs, but they do mistype them. */
+  readonly requiresFullId?: boolean | undefined;
+}
+
+/** Loads the entries that the references may mean. See `selectEntriesByReference` for their forms. */
+export function loadByReferences(source: CatalogSource, references: readonly string[]): Promise<EntryView[]> {
+  const parts = references.map((reference) => reference.replace(/^.*[/*]/, ''));
+  const isNamed = (id: string): boolean => parts.some((part) => id.startsWith(part) || id.endsWith(part));
+  const numbers = new Set(parts.map(Number));
+  return source.read({}, ({ sql, view, index, localEntries, describeLocal, describeReceived }) => {
+    const isMeant = ({ id }: IndexedEntry): boolean =>
+      isNamed(id) ||
+      (index.versions?.get(id) ?? []).some((version) => isNamed(version.id) || numbers.has(version.sequence ?? 0));
+    const rows = references.flatMap((reference) =>
+      sql === undefined ? [] : selectEntriesByReference(sql, view, reference),
+    );
+    return [
+      ...describeLocal(sortInFileOrder(localEntries.filter(isMeant), source.options.paths)),
+      ...describeReceived([...new Map(rows.map((row) => [row.entry.sequence, row])).values()]),
+    ];
+  });
+}
+
+async function withNewestVersion(source: CatalogSource, match: EntryView): Promise<FoundEntry> {
+  const { origin = '', superseded_by: newestId } = match;
+  const candidates = newestId === undefined ? [] : await loadByReferences(source, [`${origin}/${newestId}`]);
+  const newest = candidates.find((entry) => entry.origin === origin && entry.id === newestId);
+  return newest === undefined ? { entry: match, version: undefined } : { entry: newest, version: match };
+}
+
+/**
+ * Looks in all projects. Numbers and complete IDs take precedence over rule names, and those over parts of IDs.
+ * @returns a result for each text
+ * @throws HubError `usage` if several entries match one
+ */
+export async function lookUpEntries(
+  source: CatalogSource,
+  texts: readonly string[],
+  { requiresFullId = false }: LookupPolicy,
+): Promise<(FoundEntry | undefined)[]> {
+  const identifiers = texts.map(parseIdentifier);
+  const references = identifiers.flatMap(({ project, id }) => {
+    const ruleId = toRuleId(id);
+    // The colon selects the later versions too.
+    const ruleReferences = ruleId === undefined ? [] : [ruleId, `${ruleId}:`];
+    return id === '' ? [] : [project === undefined ? id : `${project}/${id}`, ...ruleReferences];
+  });
+  if (references.length === 0) return texts.map(() => undefined);
+  const [entries, { versions }] = [await loadByReferences(source, references), await source.loadIndex()];
+
+  const lookUp = async ({ project, id }: EntryIdentifier): Promise<EntryView | undefined> => {
+    if (id === '') return undefined;
+    const ruleId = toRuleId(id);
+    const isInProject = ({ origin = source.options.project }: EntryView): boolean => origin === (project ?? origin);
+    const candidates = entries.filter(isInProject);
+    const exactMatch = id === ruleId ? undefined : matchEntry(candidates, id, ['number', 'id'], versions);
+    if (exactMatch !== undefined) return exactMatch;
+    const rules = await source.loadRules();
+    const matchPart = async (): Promise<EntryView | undefined> => {
+      const prefixMatch = matchEntry(candidates, id, ['prefix'], versions);
+      if (prefixMatch !== undefined || id.length < MIN_SUFFIX_LENGTH) return prefixMatch;
+      const endings = await loadByReferences(source, [`*${id}`]);
+      return matchEntry(endings.filter(isInProject), id, ['suffix'], versions);
+    };
+    const rule =
+      ruleId === undefined
+        ? undefined
+        : matchRule(ruleId, project, entries, rules, source.describeRules(rules.allEntries));
+    return rule ?? (requiresFullId ? undefined : matchPart());
+  };
+  const results: (FoundEntry | undefined)[] = [];
+  for (const identifier of identifiers) {
+    const match = await lookUp(identifier);
+    results.push(match && (await withNewestVersion(source, match)));
+  }
+  return results;
+}

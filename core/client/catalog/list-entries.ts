@@ -1,0 +1,55 @@
+/** Lists a project's local entries and the entries that it has received. */
+import { compareNewestFirst, getIdTime, MAX_CREATION_DELAY_MS } from '../../entry/entry-time';
+import { ENTRY_TYPES } from '../../entry/entry-types';
+import { selectNewestEntries, hasArchivedEntries } from '../../machine/cache-db/queries';
+import { hasHeadingEntries } from '../../markdown/parse';
+import type { SearchFilter } from '../../search/rank';
+import { type EntryQuery, createEntryTest, sortNewestFirst } from '../../view/entry-query';
+import type { EntryView } from '../../view/entry-view';
+import type { IndexedEntry } from '../local-index/indexed-entry';
+import type { ProjectPaths } from '../project/project-directory';
+import type { CatalogSource } from './catalog-source';
+import type { RuleMode } from './rule-entries';
+
+export interface Listing {
+  /** With a limit, newest first. Otherwise, local entries come first, in file order, and then the others, in log order. */
+  readonly entries: readonly EntryView[];
+  /** Whether archived entries were left out. */
+  readonly isPartial: boolean;
+}
+
+/** The name of an entry's own file starts with the writer's local time, so name order is wrong across time zones. */
+export function sortInFileOrder(entries: readonly IndexedEntry[], paths: ProjectPaths): IndexedEntry[] {
+  const hasOwnFile = ({ type, file }: IndexedEntry): boolean => hasHeadingEntries(type) && file !== paths.files[type];
+  return ENTRY_TYPES.flatMap((type) => {
+    const entriesOfType = entries.filter((entry) => entry.type === type);
+    const newestFirst = entriesOfType
+      .filter(hasOwnFile)
+      .sort((a, b) => compareNewestFirst(a, b) || (getIdTime(b.id) ?? 0) - (getIdTime(a.id) ?? 0));
+    return [...newestFirst, ...entriesOfType.filter((entry) => !hasOwnFile(entry))];
+  });
+}
+
+/** Converts the filters that the cache's indexes can apply. They only narrow the rows, and the query's test decides. */
+export const toSearchFilter = ({ types, kind, project, since, includesEarlierVersions }: EntryQuery): SearchFilter => ({
+  ...{ types, kind, project, includesSuperseded: includesEarlierVersions },
+  since: since && new Date(since.getTime() - MAX_CREATION_DELAY_MS).toISOString(),
+});
+
+export async function listEntries(source: CatalogSource, query: EntryQuery, rules?: RuleMode): Promise<Listing> {
+  const { paths, project } = source.options;
+  const { includesArchived = false, limit } = query;
+  const isMatch = createEntryTest(query, project);
+  const mergeRules = await source.loadRuleMerger(query, rules);
+  return source.read(query, ({ sql, view, localEntries, describeLocal, describeReceived }) => {
+    const hasReceived = sql !== undefined && query.source !== 'local';
+    const rows = hasReceived ? selectNewestEntries(sql, view, includesArchived, toSearchFilter(query)) : [];
+    const localViews =
+      project === (query.project ?? project) ? describeLocal(sortInFileOrder(localEntries, paths)) : [];
+    const entries = mergeRules([...localViews, ...describeReceived(rows)]).filter(isMatch);
+    return {
+      entries: limit === undefined ? entries : sortNewestFirst(entries).slice(0, limit),
+      isPartial: hasReceived && !includesArchived && hasArchivedEntries(sql, view),
+    };
+  });
+}

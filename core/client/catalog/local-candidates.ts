@@ -1,0 +1,177 @@
+/** Narrows a project's local entries to the best candidates for a search, as the cache does for received ones. */
+import { containsPhrases } from '../../search/field-labels';
+import { type Query, type QueryWord, createTermFinder } from '../../search/query';
+import {
+  type OmittedStats,
+  type Postings,
+  getSearchLabels,
+  scoreEntries,
+  EMPTY_CORPUS_STATS,
+  OBSOLETE_DISCOUNT,
+} from '../../search/rank';
+import { hasRecordNumber } from '../../search/record-numbers';
+import { MAX_CORRECTED_WORDS, listShorterTerms, listRespelledTerms } from '../../search/spelling';
+import { findPostings, classifyByTerms, type TermClassifier } from '../../search/term-table';
+import type { EntryView } from '../../view/entry-view';
+import type { ProjectPaths } from '../project/project-directory';
+import type { Snapshot } from './catalog-source';
+import { sortInFileOrder } from './list-entries';
+import { getAt } from '../../base/get-at';
+
+export interface LocalCandidates {
+  readonly entries: readonly EntryView[];
+  /** Counts the entries that have a term and could be results, up to a limit. */
+  readonly countMatches: (term: string, limit: number) => number;
+  readonly omitted: OmittedStats;
+}
+
+export interface CandidateRequest {
+  /** Each of these gets its own candidates. The statistics are those of the first. */
+  readonly queries: readonly [Query, ...Query[]];
+  readonly maxCandidates: number;
+  readonly isMatch: (entry: EntryView) => boolean;
+  /** The sequence numbers of the entries that the hub's model found. */
+  readonly similarSequences?: ReadonlySet<number> | undefined;
+}
+
+const listPositions = (postings: Postings): number[] => postings.filter((_, offset) => offset % 2 === 0);
+
+/** One selection. An entry is described only when its turn comes, and is known by its position in `localEntries`. */
+class Selection {
+  private readonly views: EntryView[] = [];
+  private readonly selected = new Set<number>();
+  private readonly rows: readonly number[];
+  private readonly lengths: readonly number[];
+  private readonly postingsByTerm: ReadonlyMap<string, Postings>;
+
+  constructor(
+    private readonly snapshot: Snapshot,
+    private readonly request: CandidateRequest,
+  ) {
+    const { index, localEntries } = snapshot;
+    const types = new Set(localEntries.map(({ type }) => type));
+    this.rows = index.entries.map((_, row) => row).filter((row) => types.has(getAt(index.entries, row).type));
+    this.lengths = localEntries.map(({ length }) => length);
+    const terms = [...new Set(request.queries.flatMap((query) => query.terms))];
+    const postings = findPostings(index.getTerms(), this.rows, terms.length, classifyByTerms(terms));
+    this.postingsByTerm = new Map(terms.map((term, group) => [term, postings[group] ?? []]));
+  }
+
+  run(paths: ProjectPaths): LocalCandidates {
+    const { queries, similarSequences } = this.request;
+    const { localEntries, getShare } = this.snapshot;
+    for (const query of queries) this.addMatches(query);
+    for (const [position, entry] of localEntries.entries()) {
+      const { newerVersion, versions } = getShare(entry);
+      // The table has only the file's words.
+      if (newerVersion !== undefined || versions.some(({ sequence = 0 }) => similarSequences?.has(sequence) === true))
+        this.selected.add(position);
+    }
+    const positions = [...this.selected].sort((a, b) => a - b);
+    this.describe(positions);
+    const viewsByEntry = new Map(positions.map((at) => [getAt(localEntries, at), this.views[at]]));
+    const isOmitted = (position: number): boolean => !this.selected.has(position);
+    return {
+      entries: sortInFileOrder([...viewsByEntry.keys()], paths).flatMap((entry) => viewsByEntry.get(entry) ?? []),
+      countMatches: (term, limit) => this.takeMatching(listPositions(this.getPostings(term)), limit).length,
+      omitted: {
+        entries: localEntries.length - positions.length,
+        length: this.lengths.reduce((sum, length, position) => sum + (isOmitted(position) ? length : 0), 0),
+        documentFrequencies: queries[0].terms.map(
+          (term) => listPositions(this.getPostings(term)).filter(isOmitted).length,
+        ),
+      },
+    };
+  }
+
+  private addMatches({ terms, phrases, words = [], numbers = [] }: Query): void {
+    const { localEntries } = this.snapshot;
+    const typedPostings = terms.map((term) => this.getPostings(term));
+    const hasPhrases = (position: number): boolean => {
+      const entry = getAt(localEntries, position);
+      return containsPhrases(`${entry.readText()}\n${getSearchLabels(entry)}`, phrases);
+    };
+    // A phrase can match parts of words, so an entry may match even if it contains none of the terms.
+    const ranked = this.rank(typedPostings, phrases.length > 0 ? undefined : typedPostings.flatMap(listPositions));
+    const foundCount = this.addBest(phrases.length > 0 ? ranked.filter(hasPhrases) : ranked);
+    for (const [position, { type, readText }] of numbers.length === 0 ? [] : localEntries.entries())
+      if (type === 'decision' && hasRecordNumber(readText(), numbers)) this.selected.add(position);
+    const isUnknown = ({ term }: QueryWord): boolean =>
+      !listPositions(this.getPostings(term)).some((position) => this.selected.has(position)) &&
+      this.takeMatching(listPositions(this.getPostings(term)), 1).length === 0;
+    const unknownWords = words.filter(isUnknown).slice(-MAX_CORRECTED_WORDS);
+    const lastWords = words.filter(({ isLast }) => isLast && foundCount < this.request.maxCandidates);
+    for (const word of new Set([...unknownWords, ...lastWords])) {
+      const postings = this.findAlternatives(word, unknownWords.includes(word));
+      this.addBest(this.rank([postings, ...typedPostings], listPositions(postings)));
+    }
+  }
+
+  /** Finds the entries with a term that an unfinished or mistyped word may stand for. The ranking decides which do. */
+  private findAlternatives(word: QueryWord, mayBeMistyped: boolean): Postings {
+    const terms = new Set([...listShorterTerms(word), ...(mayBeMistyped ? listRespelledTerms(word) : [])]);
+    const classify: TermClassifier = (term) =>
+      term !== word.term && (terms.has(term) || term.startsWith(word.text)) ? [0] : undefined;
+    return findPostings(this.snapshot.index.getTerms(), this.rows, 1, classify)[0] ?? [];
+  }
+
+  private getPostings(term: string): Postings {
+    return this.postingsByTerm.get(term) ?? [];
+  }
+
+  private rank(postings: readonly Postings[], positions: Iterable<number> = this.rows.keys()): number[] {
+    const { scores } = scoreEntries(postings, this.lengths, EMPTY_CORPUS_STATS);
+    const getScore = (position: number): number =>
+      (scores[position] ?? 0) * (this.snapshot.localEntries[position]?.standing === 'holds' ? 1 : OBSOLETE_DISCOUNT);
+    return [...new Set(positions)].sort((a, b) => getScore(b) - getScore(a) || a - b);
+  }
+
+  private addBest(ranked: readonly number[]): number {
+    const best = this.takeMatching(ranked, this.request.maxCandidates);
+    for (const position of best) this.selected.add(position);
+    return best.length;
+  }
+
+  /** Returns the first entries that pass the query's test. */
+  private takeMatching(positions: readonly number[], limit: number): number[] {
+    const matches: number[] = [];
+    // The batches grow, so that a test that few entries pass takes few queries.
+    for (let [start, size] = [0, limit]; start < positions.length && matches.length < limit; start += size, size *= 2) {
+      const batch = positions.slice(start, start + size);
+      this.describe(batch);
+      for (const position of batch) if (this.request.isMatch(getAt(this.views, position))) matches.push(position);
+    }
+    return matches.slice(0, limit);
+  }
+
+  private describe(positions: readonly number[]): void {
+    const { localEntries, describeLocal } = this.snapshot;
+    const newPositions = positions.filter((position) => this.views[position] === undefined);
+    const views = describeLocal(newPositions.map((position) => getAt(localEntries, position)));
+    for (const [index, view] of views.entries()) this.views[getAt(newPositions, index)] = view;
+  }
+}
+
+const NOTHING_OMITTED: OmittedStats = { entries: 0, length: 0, documentFrequencies: [] };
+
+function countInTexts(entries: readonly EntryView[], term: string, limit: number): number {
+  const findTerms = createTermFinder([term]);
+  let count = 0;
+  for (const { content } of entries) if (findTerms(content).length > 0 && ++count >= limit) break;
+  return count;
+}
+
+/** A project with up to this many entries needs no table, because all of them can be candidates. */
+const MAX_UNINDEXED_ENTRIES = 50;
+
+export function selectLocalCandidates(
+  snapshot: Snapshot,
+  paths: ProjectPaths,
+  request: CandidateRequest,
+): LocalCandidates {
+  if (snapshot.localEntries.length > MAX_UNINDEXED_ENTRIES) return new Selection(snapshot, request).run(paths);
+  const entries = snapshot.describeLocal(sortInFileOrder(snapshot.localEntries, paths));
+  const countMatches = (term: string, limit: number): number =>
+    countInTexts(entries.filter(request.isMatch), term, limit);
+  return { entries, countMatches, omitted: NOTHING_OMITTED };
+}

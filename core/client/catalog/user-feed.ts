@@ -1,0 +1,129 @@
+/** Loads the entries that are news to the user, newest first, and marks them as read. */
+import { ENTRY_TYPES, entryKey, type StoredEntry } from '../../entry/entry';
+import { toEntryType, ENTRY_KINDS } from '../../entry/entry-kind';
+import {
+  ANONYMOUS_READER,
+  type ArrivedEntry,
+  createUnreadTest,
+  EVERYTHING_READ,
+  type FeedReader,
+  isNews,
+  isOwnShare,
+  mergeReadMarks,
+  isBacklog,
+} from '../../entry/read-mark';
+import { scanNewestFirst, selectEntryUpTo } from '../../machine/cache-db/feed-queries';
+import type { FlagAnswer } from '../../machine/cache-db/flag-queries';
+import type { Env } from '../../machine/files/platform';
+import { findProjectCache } from '../cache/project-cache';
+import { loadReadMark, updateReadMark } from '../cache/read-marks';
+import type { ProjectPaths } from '../project/project-directory';
+import { hasRuleFiles } from '../rules/has-rule-files';
+import { readConnection } from '../state/connection-file';
+import { type EntryQuery, createEntryTest } from '../../view/entry-query';
+import type { FlaggedView } from '../../view/entry-view';
+import type { Catalog } from './catalog';
+import type { FeedQuery, Feed } from './feed';
+
+export interface UserFeedQuery extends Pick<EntryQuery, 'project' | 'kind'> {
+  /** Selects the entries that the hub received since this time, whether or not they were read, instead of unread ones. */
+  readonly since?: Date | undefined;
+  readonly limit: number;
+  /** See `FeedQuery`. With `list`, followed rules that haven't changed are listed too. */
+  readonly backlog?: FeedQuery['backlog'];
+}
+
+export interface UserFeed extends Feed {
+  readonly isUnread: (entry: ArrivedEntry) => boolean;
+  readonly flags: readonly FlaggedView[];
+  /** The answers to the user's own flags. */
+  readonly answers: readonly FlagAnswer[];
+  readonly reader: FeedReader;
+  /** When the user last read the feed (RFC 3339). */
+  readonly lookedAt: string | undefined;
+  /** The cache's position in the hub's log. */
+  readonly lastSequence: number;
+}
+
+/**
+ * Loads what a feed needs to know about the user and the project. Uses only local files, and loads the rule engine only
+ * if the project has rules.
+ */
+async function loadFeedReader({ paths, reader: readerProject, options: { env } }: Catalog): Promise<FeedReader> {
+  const { project = '', client = '' } = (await readConnection(readerProject, env)) ?? {};
+  if (!hasRuleFiles(paths.root)) return { ...ANONYMOUS_READER, project, client };
+  const { sources } = (await import('../rules/rule-files')).loadRulesConfig(paths.root, []);
+  const followedProjects = new Set(sources.flatMap((source) => source.project ?? []));
+  if (followedProjects.size === 0) return { ...ANONYMOUS_READER, project, client };
+  const { countPendingUpdates } = await import('../follow/pending-updates');
+  const updates = await countPendingUpdates(paths.root, readerProject, env);
+  return { project, client, followedProjects, changedRules: new Set(updates.flatMap(({ ruleKeys }) => ruleKeys)) };
+}
+
+/**
+ * @returns `undefined` if nothing has been received yet
+ * @throws HubError if the connection or the cache is unusable
+ */
+export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Promise<UserFeed | undefined> {
+  const { since, project, kind, limit, backlog = 'skip' } = query;
+  const storedMark = await loadReadMark(catalog.reader, catalog.options.env);
+  const [mark, reader] = [storedMark ?? EVERYTHING_READ, await loadFeedReader(catalog)];
+  const summary = await catalog.readSummary();
+  if (summary === undefined) return undefined;
+  const isUnread = createUnreadTest(mark, reader);
+  const isSelected = (entry: ArrivedEntry): boolean => {
+    // Of old entries, the feed offers only those that are too few to be an import.
+    const isLateArrival = backlog === 'fold' && entry.kind !== 'rule' && isBacklog(entry);
+    // A time range is also used for digests, which must not depend on who prints them.
+    if (since !== undefined) return backlog === 'list' || isLateArrival || isNews(entry, { ...reader, client: '' });
+    return isLateArrival ? !isOwnShare(entry, reader) && !mark.beyond.includes(entryKey(entry)) : isUnread(entry);
+  };
+  const { types = ENTRY_TYPES } = summary.connection;
+  const kinds = ENTRY_KINDS.filter((name) => name === (kind ?? name) && types.includes(toEntryType(name)));
+  const afterSequence = since === undefined ? mark.upTo : 0;
+  const feed = await catalog.feed({ afterSequence, since, kinds, project, isSelected, backlog, limit });
+  const answers = (await catalog.listFlagAnswers())
+    .filter(({ sequence, at }) => (since === undefined ? sequence > mark.upTo : at >= since.toISOString()))
+    .filter(({ entry }) => createEntryTest({ project, kind }, catalog.project)(entry));
+  return {
+    ...{ ...feed, isUnread, answers, reader },
+    imports: feed.imports.filter((entries) => since !== undefined || !isOwnShare(entries, reader)),
+    flags: await catalog.listOpenFlags(),
+    lookedAt: storedMark?.lookedAt,
+    lastSequence: summary.progress?.cursor?.sequence ?? 0,
+  };
+}
+
+/** Marks individual entries as read, for all of the user's projects and editor windows. */
+export async function markAsRead(
+  readerProject: ProjectPaths,
+  env: Env,
+  entries: readonly Pick<StoredEntry, 'origin' | 'id' | 'sequence'>[],
+): Promise<void> {
+  await updateReadMark(readerProject, env, (mark) =>
+    mergeReadMarks(mark, { beyond: entries.filter(({ sequence }) => sequence > mark.upTo).map(entryKey) }),
+  );
+}
+
+/** Marks the version with a sequence number as read. A local entry's file doesn't have the ID of its newest version. */
+export async function markVersionRead(readerProject: ProjectPaths, env: Env, sequence: number): Promise<void> {
+  const cache = await findProjectCache(readerProject, env, () => undefined);
+  const entry = await cache?.entries.read((sql) => selectEntryUpTo(sql, sequence));
+  if (entry?.sequence === sequence) await markAsRead(readerProject, env, [entry]);
+}
+
+/** Marks everything up to a sequence number as read, which also clears the editor's badge. */
+export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequence: number): Promise<void> {
+  const cache = await findProjectCache(readerProject, env, () => undefined);
+  const laterKeys = await cache?.entries.read((sql) =>
+    Array.from(scanNewestFirst(sql, { afterSequence: sequence, types: ENTRY_TYPES }), ({ entry }) => entryKey(entry)),
+  );
+  await updateReadMark(readerProject, env, (mark) => {
+    const keptKeys = new Set(laterKeys);
+    const beyond = mark.beyond.filter((key) => keptKeys.has(key));
+    return {
+      ...mergeReadMarks({ ...mark, beyond }, { upTo: sequence }),
+      lookedAt: new Date().toISOString(),
+    };
+  });
+}

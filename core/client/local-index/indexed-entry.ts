@@ -1,0 +1,88 @@
+/** Reads a file's entries, with what is slow to work out from their text. */
+import { getLineNumberAt, createLineCounter } from '../../base/blocks';
+import { onHubError } from '../../base/errors';
+import type { EntryType } from '../../entry/entry-types';
+import { getEntryStatus } from '../../entry/status';
+import { readRegularFile } from '../../machine/files/regular-file';
+import { sha256Hex } from '../../machine/files/sha256';
+import { findHiddenTextProblems } from '../../markdown/diagnose';
+import { getSharedContent } from '../../markdown/parse';
+import type { FileEntry } from '../../view/entry-view';
+import { type ContextFile, readContextFile } from '../project/context-file';
+import { getLocalId } from '../project/local-entries';
+
+export interface IndexedEntry extends Omit<FileEntry, 'content'> {
+  /** Set if the file has no ID comment for it. */
+  readonly isIdDerived?: true | undefined;
+  /** The hash of the text that would be shared. */
+  readonly sha256: string;
+  /** The length of the text, in characters. */
+  readonly length: number;
+  /** Set if the text may have a `Replaces` field. */
+  readonly mayReplace?: true | undefined;
+  /** A query needs the text of few entries, so it is decoded on demand. */
+  readonly readText: () => string;
+}
+
+export interface IndexedFile {
+  readonly file: string;
+  readonly type: EntryType;
+  /** See `readTrustedStamp`. */
+  readonly stamp: string;
+  /** The hash of the whole file. */
+  readonly sha256: string;
+  /** Why some or all of its text isn't read. */
+  readonly warning?: string | undefined;
+  readonly entries: readonly IndexedEntry[];
+  /** Set if retracted entries were left out when the index was saved. */
+  readonly isPartial?: true | undefined;
+}
+
+export const toFileEntry = (entry: IndexedEntry): FileEntry => ({ ...entry, content: entry.readText() });
+
+/** Identifies everything that an entry's status and terms depend on. */
+export const getTextKey = ({ type, sha256, length, section = '', tags }: IndexedEntry): string =>
+  [type, sha256, length, section, ...tags].join(' ');
+
+/** Warns about text that looks like an entry, but doesn't parse as one. */
+function describeHiddenText({ file, text, outline, document }: ContextFile): string | undefined {
+  const [first, ...others] = findHiddenTextProblems(document, text, outline);
+  const moreNote = others.length === 0 ? '' : ` (and ${others.length} more: run "ctx doctor" or check your editor)`;
+  return first && `${file}:${getLineNumberAt(text, first.span.start)}: ${first.message}${moreNote}`;
+}
+
+/**
+ * @param known the file as it was last read. Only the entries that differ from it are classified again.
+ * @throws HubError if the file can't be read. One that isn't UTF-8 is only skipped.
+ */
+export async function readIndexedFile(
+  name: Pick<IndexedFile, 'file' | 'type' | 'stamp'>,
+  project: string,
+  known: IndexedFile | undefined,
+): Promise<IndexedFile> {
+  const { file, type } = name;
+  const { bytes = '' } = (known && (await readRegularFile(file))) ?? {};
+  if (known?.sha256 === sha256Hex(bytes) && known.isPartial !== true) return { ...known, ...name };
+  const contextFile = await readContextFile(file, type).catch(onHubError(() => 'not UTF-8' as const, 'bad_data'));
+  if (contextFile === undefined) return { ...name, sha256: '', entries: [] };
+  if (contextFile === 'not UTF-8') {
+    const warning = `${file} is not UTF-8 text and was skipped. Save it as UTF-8 in your editor.`;
+    return { ...name, sha256: '', entries: [], warning };
+  }
+  const knownEntries = new Map(known?.entries.map((entry) => [getTextKey(entry), entry]));
+  const getLineNumber = createLineCounter(contextFile.text);
+  const entries = contextFile.document.entries.map((entry): IndexedEntry => {
+    const { title, date, content, section, state, tags } = entry;
+    const unclassified = {
+      ...{ id: getLocalId(entry, project), type, title, date, section, state, tags },
+      ...{ file, line: getLineNumber(entry.span.start) },
+      ...{ sha256: sha256Hex(getSharedContent(entry)), length: content.length, readText: () => content },
+      isIdDerived: entry.id === undefined || undefined,
+      mayReplace: content.includes('**Replaces') || undefined,
+      standing: 'holds',
+    } as const;
+    const standing = knownEntries.get(getTextKey(unclassified))?.standing ?? getEntryStatus({ type, content });
+    return { ...unclassified, standing };
+  });
+  return { ...name, sha256: sha256Hex(contextFile.text), warning: describeHiddenText(contextFile), entries };
+}

@@ -1,0 +1,181 @@
+/**
+ * What a project's entry files and its ledger hold, without parsing them for every command. Only a file whose stamp has
+ * changed is read again. The index is disposable: with or without it, `LocalIndex.load` gives the same result.
+ */
+import fs from 'node:fs';
+import { onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
+import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
+import { buildVersionChains } from '../../entry/version-chains';
+import { withFileErrors } from '../../machine/files/file-errors';
+import type { Env } from '../../machine/files/platform';
+import { type TermTable, buildTermTable, readTermCounts, countEntryTerms } from '../../search/term-table';
+import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
+import { wasRetracted } from '../outbox/share-ledger';
+import { listContextFiles } from '../project/context-file';
+import type { ProjectPaths } from '../project/project-directory';
+import { type HubFolder, getBackupPath, findHubFolder } from '../state/hub-folder';
+import { type IndexData, getIndexPath, readIndexFile, writeIndexFile } from './index-file';
+import { type IndexedEntry, type IndexedFile, readIndexedFile, getTextKey, toFileEntry } from './indexed-entry';
+import { getAt } from '../../base/get-at';
+
+/** File times advance in ticks of a few milliseconds, or of up to two seconds if they have no fraction, as on FAT. */
+const FINE_TICK_MS = 100;
+const COARSE_TICK_MS = 2_100;
+const MISSING_STAMP = 'missing';
+
+/**
+ * Returns a value that changes whenever the file does. A file that has just changed could change again within the same
+ * tick, and keep its times. Like Git's racy entries, it gets an empty stamp, which never matches.
+ */
+function readTrustedStamp(file: string): string {
+  const nowMs = Date.now();
+  const stats = withFileErrors('read', file, () => fs.lstatSync(file, { throwIfNoEntry: false }));
+  if (stats === undefined) return MISSING_STAMP;
+  const { ino, size, mtimeMs, ctimeMs } = stats;
+  const tickMs = mtimeMs % 1_000 === 0 ? COARSE_TICK_MS : FINE_TICK_MS;
+  return nowMs - Math.max(mtimeMs, ctimeMs) < tickMs ? '' : `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
+}
+
+const listEntries = ({ files }: Pick<IndexData, 'files'>): IndexedEntry[] => files.flatMap(({ entries }) => entries);
+
+async function updateFiles(paths: ProjectPaths, project: string, known: IndexData | undefined): Promise<IndexedFile[]> {
+  const knownFiles = new Map(known?.files.map((indexedFile) => [indexedFile.file, indexedFile]));
+  const files: IndexedFile[] = [];
+  for (const type of ENTRY_TYPES) {
+    for (const file of listContextFiles(paths, type)) {
+      const [stamp, knownFile] = [readTrustedStamp(file), knownFiles.get(file)];
+      if (stamp === MISSING_STAMP) continue;
+      const isUnchanged = stamp !== '' && stamp === knownFile?.stamp && knownFile.isPartial !== true;
+      files.push(isUnchanged ? knownFile : await readIndexedFile({ file, type, stamp }, project, knownFile));
+    }
+  }
+  return files;
+}
+
+function readVersionsStamp(folder: HubFolder | undefined): string {
+  if (folder === undefined) return MISSING_STAMP;
+  // An outbox can be restored from its backup, which is a second link to it.
+  const files = [folder.ledger.file, folder.outbox.file, getBackupPath(folder, folder.outbox)];
+  const stamps = files.map(readTrustedStamp);
+  return stamps.includes('') ? '' : [folder.signer.id, ...stamps].join();
+}
+
+/** Whether the hub has exactly the file's text as the entry's newest version. */
+export function isSettled({ sha256 }: IndexedEntry, versions: readonly EntryVersion[] | undefined): boolean {
+  const newest = versions?.at(-1);
+  return newest?.sequence !== undefined && newest.redacted !== true && newest.sha256 === sha256;
+}
+
+/** Most of a ledger is the text of settled entries, which no reader needs from there. */
+async function readLeanVersions(folder: HubFolder, entries: readonly IndexedEntry[]): Promise<EntryVersion[]> {
+  const index = await readVersions(folder);
+  const [settled, unsettled] = [new Set<unknown>(), new Set<unknown>()];
+  for (const entry of entries) (isSettled(entry, index.get(entry.id)) ? settled : unsettled).add(index.get(entry.id));
+  return [...new Set(index.values())].flatMap((chain) =>
+    settled.has(chain) && !unsettled.has(chain) ? chain.map((version) => ({ ...version, entry: undefined })) : chain,
+  );
+}
+
+/** Counts the terms of only those entries that the known table lacks. */
+function updateTerms(entries: readonly IndexedEntry[], known: IndexData | undefined): TermTable {
+  const table = known?.readTerms?.();
+  const knownRows = new Map(known && listEntries(known).map((entry, row) => [getTextKey(entry), row]));
+  return buildTermTable(entries.length, (row) => {
+    const entry = getAt(entries, row);
+    const knownRow = knownRows.get(getTextKey(entry));
+    return table && knownRow !== undefined ? readTermCounts(table, knownRow) : countEntryTerms(toFileEntry(entry));
+  });
+}
+
+const hasSameFiles = (a: IndexData, b: Pick<IndexData, 'files'>, field: 'stamp' | 'sha256'): boolean =>
+  a.files.length === b.files.length &&
+  a.files.every((file, index) => file.file === b.files[index]?.file && file[field] === b.files[index][field]);
+
+async function updateIndex(paths: ProjectPaths, project: string, env: Env, known?: IndexData): Promise<IndexData> {
+  const folder = findHubFolder(paths, env);
+  const versionsStamp = readVersionsStamp(folder);
+  const files = await updateFiles(paths, project, known);
+  const hasSameTexts = known !== undefined && hasSameFiles(known, { files }, 'sha256');
+  const hasSameVersions = hasSameTexts && versionsStamp !== '' && versionsStamp === known.versionsStamp;
+  const entries = listEntries({ files });
+  // An unreadable ledger is reported when the cache is read, and when the user shares an entry.
+  const versions =
+    (hasSameVersions ? known.versions : undefined) ??
+    (folder && (await readLeanVersions(folder, entries).catch(onHubError(() => undefined))));
+  if (known?.readTerms === undefined) return { project, files, versionsStamp, versions, readTerms: undefined };
+  const table = hasSameTexts && listEntries(known).length === entries.length ? undefined : updateTerms(entries, known);
+  return { project, files, versionsStamp, versions, readTerms: table === undefined ? known.readTerms : () => table };
+}
+
+/** The file may keep a retracted entry, but ctx must not keep a copy of it. */
+function omitRetracted(data: IndexData, versions: VersionIndex | undefined): IndexData {
+  const isRetracted = ({ id, sha256 }: IndexedEntry): boolean => {
+    const chain = versions?.get(id) ?? [];
+    return chain.at(-1)?.redacted === true || wasRetracted(chain, sha256);
+  };
+  if (!listEntries(data).some(isRetracted)) return data;
+  const files = data.files.map((file): IndexedFile => {
+    const entries = file.entries.filter((entry) => !isRetracted(entry));
+    return entries.length === file.entries.length ? file : { ...file, entries, warning: undefined, isPartial: true };
+  });
+  return { ...data, files, readTerms: data.readTerms && lazy(() => updateTerms(listEntries({ files }), data)) };
+}
+
+const needsSaving = (data: IndexData, known: IndexData | undefined): boolean =>
+  known?.versionsStamp !== data.versionsStamp ||
+  !hasSameFiles(known, data, 'stamp') ||
+  !hasSameFiles(known, data, 'sha256');
+
+/** The last index of each project that this process has used. A command reads it several times, an editor all day. */
+const indexesByFile = new Map<string, LocalIndex>();
+
+export class LocalIndex {
+  /** In the order of `listContextFiles`. */
+  readonly entries: readonly IndexedEntry[];
+  /** Undefined if the ledger can't be read. The versions of a settled entry lack their text. */
+  readonly versions: VersionIndex | undefined;
+
+  private constructor(
+    private readonly file: string,
+    private data: IndexData,
+    private hasChanged: boolean,
+  ) {
+    this.entries = listEntries(data);
+    this.versions = data.versions && buildVersionChains(data.versions);
+  }
+
+  /** @throws HubError if a file or folder can't be read */
+  static async load(paths: ProjectPaths, project: string, env: Env): Promise<LocalIndex> {
+    const file = getIndexPath(paths, env);
+    const last = indexesByFile.get(file);
+    const lastData = last?.data ?? readIndexFile(file);
+    const known = lastData?.project === project ? lastData : undefined;
+    const data = await updateIndex(paths, project, env, known);
+    const hasChanged = needsSaving(data, known);
+    if (last !== undefined && !hasChanged && data.versions === known?.versions) return last;
+    const index = new LocalIndex(file, data, hasChanged || last?.hasChanged === true);
+    indexesByFile.set(file, index);
+    return index;
+  }
+
+  listWarnings(types: readonly EntryType[]): string[] {
+    return this.data.files.flatMap(({ type, warning }) => (types.includes(type) ? (warning ?? []) : []));
+  }
+
+  /** Returns the terms of {@link entries}, row by row. */
+  getTerms(): TermTable {
+    if (this.data.readTerms !== undefined) return this.data.readTerms();
+    const table = updateTerms(this.entries, undefined);
+    [this.data, this.hasChanged] = [{ ...this.data, readTerms: () => table }, true];
+    return table;
+  }
+
+  /** Stores the index for the next command, if it has changed. Never fails. */
+  async save(): Promise<void> {
+    if (!this.hasChanged) return;
+    this.hasChanged = false;
+    if (this.entries.length > 0 || fs.existsSync(this.file))
+      await writeIndexFile(this.file, omitRetracted(this.data, this.versions));
+  }
+}

@@ -1,0 +1,67 @@
+/** Determines when each local entry was written or last confirmed, from its text and from Git. */
+import { onHubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
+import { getMetadataField } from '../../markdown/metadata-fields';
+import { type CommittedLine, listFileVersions, readCommittedLines } from '../../git/file-history';
+import type { ProjectPaths } from '../project/project-directory';
+import { getEntryTime } from '../../entry/entry-time';
+import { toRelativePath } from '../../machine/files/relative-path';
+import type { EntryView } from '../../view/entry-view';
+
+/**
+ * Returns the time when a line was written. If the date has no time of day, this function uses the end of that day or
+ * the commit time, whichever is earlier.
+ */
+function estimateWriteTimesMs(date: string | undefined, commitMs: number | undefined, id?: string): readonly number[] {
+  const [, day = '', hour = '23', minute = '59', second = '59'] =
+    /^(\d{4}-\d\d-\d\d)(?:-(\d\d)(\d\d)(\d\d))?/.exec(date ?? '') ?? [];
+  const statedMs = getEntryTime({ id, date: `${day}-${hour}${minute}${second}` });
+  const timesMs = [statedMs, commitMs].flatMap((time) => time ?? []);
+  return timesMs.length === 0 ? [] : [Math.min(...timesMs)];
+}
+
+/** Without Git, only the dates in the text are known. */
+const ignoreGitError = <T>(gitQuery: Promise<readonly T[]>): Promise<readonly T[]> =>
+  gitQuery.catch(onHubError(() => []));
+
+const CONFIRMED_LINE = /^\s*\*\*confirmed/i;
+
+const needsGit = ({ date = '', content }: EntryView): boolean =>
+  !/-\d{6}$/.test(date) || getMetadataField(content, 'confirmed') !== undefined;
+
+/** @returns a function that gives an entry's date in epoch milliseconds, if it's known */
+export async function readReviewDates(
+  paths: ProjectPaths,
+  entries: readonly EntryView[],
+): Promise<(entry: EntryView) => number | undefined> {
+  const undatedEntries = entries.filter(needsGit);
+  const isInMainFile = ({ type, file }: EntryView): boolean => file === paths.files[type];
+  const blameByFile = new Map<string, readonly CommittedLine[]>();
+  for (const file of new Set(undatedEntries.filter(isInMainFile).map((entry) => entry.file)))
+    blameByFile.set(file, await ignoreGitError(readCommittedLines(file)));
+  // Blaming each entry's own file would start one process per entry, so use the file's first and last commit instead.
+  const folder = toRelativePath(paths.root, paths.entriesDir);
+  const versions = undatedEntries.every(isInMainFile) ? [] : await ignoreGitError(listFileVersions(paths.root, folder));
+  const versionsByFile = groupBy(versions, ({ file }) => file);
+
+  const getCommits = (entry: EntryView, isConfirmed: boolean) => {
+    if (!isInMainFile(entry)) {
+      const commits = versionsByFile.get(toRelativePath(paths.root, entry.file));
+      return { added: commits?.at(-1), confirmed: commits?.[0] };
+    }
+    const lines = blameByFile.get(entry.file) ?? [];
+    // An entry that has the field ends the search within its own lines.
+    let index = isConfirmed ? entry.line : lines.length;
+    while (index < lines.length && !CONFIRMED_LINE.test(lines[index]?.text ?? '')) index++;
+    return { added: lines[entry.line - 1], confirmed: lines[index] };
+  };
+  return (entry) => {
+    const confirmedDate = getMetadataField(entry.content, 'confirmed');
+    const commits = getCommits(entry, confirmedDate !== undefined);
+    const timesMs = [
+      ...estimateWriteTimesMs(entry.date, commits.added?.timeMs, entry.id),
+      ...(confirmedDate === undefined ? [] : estimateWriteTimesMs(confirmedDate, commits.confirmed?.timeMs)),
+    ];
+    return timesMs.length === 0 ? undefined : Math.max(...timesMs);
+  };
+}

@@ -1,0 +1,171 @@
+/** Collects evidence about a project's entries and identifies the entries that need review. */
+import { formatLocalDay } from '../../markdown/draft';
+import { parseContext } from '../../markdown/parse';
+import { ENTRY_TYPES } from '../../entry/entry';
+import { onHubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { findRelatedEntries, extractDiffTopic } from '../../review/diff-relevance';
+import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../review/missing-files';
+import { type ReviewFinding, computeFindings } from '../../review/findings';
+import { getStage } from '../../entry/stage';
+import { queryGit } from '../../git/query';
+import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../git/diff';
+import { readFileHistory, findRemovedFiles, listGitFiles } from '../../git/file-history';
+import { getShareNote } from '../../entry/share-notes';
+import { formatFlag } from '../../entry/untrusted-text';
+import { readReviewDates } from './review-dates';
+import type { EntryView } from '../../view/entry-view';
+import type { Catalog } from '../catalog/catalog';
+
+/** Ignores Git errors. Without Git, the checks that rely on history are skipped, but the other checks still run. */
+const ignoreGitError = <T>(gitQuery: Promise<T>): Promise<T | undefined> => gitQuery.catch(onHubError(() => undefined));
+
+/**
+ * Finds local entries that need review.
+ * @param includesShareStates whether an edit that wasn't shared or merged is a reason
+ */
+export async function reviewProject(
+  catalog: Catalog,
+  now: Date,
+  includesShareStates = true,
+): Promise<readonly ReviewFinding<EntryView>[]> {
+  const { paths } = catalog;
+  const { entries: localEntries } = await catalog.list({ source: 'local' });
+  const getReviewTimeMs = await readReviewDates(paths, localEntries);
+  const [earliestMs] = localEntries.flatMap((entry) => getReviewTimeMs(entry) ?? []).sort((a, b) => a - b);
+  const earliestDay = earliestMs === undefined ? undefined : formatLocalDay(new Date(earliestMs));
+  const history =
+    earliestDay === undefined
+      ? undefined
+      : await ignoreGitError(readFileHistory(paths.root, [`--since=${earliestDay}T00:00:00`, 'HEAD']));
+  return computeFindings(localEntries, {
+    history,
+    getConfirmedMs: getReviewTimeMs,
+    getReplacements: ({ replacements }) =>
+      replacements.map(({ project, title, date: day }) => ({
+        origin: project === catalog.project ? undefined : project,
+        title,
+        day,
+      })),
+    includesShareStates,
+    now,
+  });
+}
+
+/** Finds the entries and rules that were never merged, and that no file here has. Also finds unmerged rule changes. */
+export async function findUnmergedFindings(catalog: Catalog): Promise<readonly ReviewFinding<EntryView>[]> {
+  const { entries } = await catalog.list({ source: 'hub', project: catalog.project, includesArchived: true });
+  return entries
+    .filter((entry) => entry.share_state === 'unmerged')
+    .map((entry) => ({ entry, why: [getShareNote(entry)?.text ?? ''] }));
+}
+
+/** Puts the flags on the project's rules, and on its entries that aren't in its files, before the other findings. */
+export async function addFlagFindings(
+  catalog: Catalog,
+  findings: readonly ReviewFinding<EntryView>[],
+): Promise<readonly ReviewFinding<EntryView>[]> {
+  // Loading the findings has already reported an unusable cache.
+  const flaggedEntries = await catalog.listOpenFlags().catch(onHubError(() => []));
+  const listedSequences = new Set(findings.flatMap(({ entry }) => (entry.flag && entry.shared_as) ?? []));
+  const flagFindings = flaggedEntries
+    .filter(({ origin, sequence }) => origin === catalog.project && !listedSequences.has(sequence))
+    .map((entry) => ({ entry, why: [`Flagged: ${formatFlag(entry.flag)}.`] }));
+  return [...flagFindings, ...findings];
+}
+
+/** Returns the local entries that the change under review neither added nor edited. */
+async function loadUnchangedEntries(
+  catalog: Catalog,
+  ref: string,
+  changedFiles: readonly string[],
+): Promise<readonly EntryView[]> {
+  const { paths } = catalog;
+  const unchangedEntries: EntryView[] = [];
+  for (const type of ENTRY_TYPES) {
+    for (const [file, fileEntries] of groupBy(
+      (await catalog.list({ source: 'local', types: [type] })).entries,
+      (entry) => entry.file,
+    )) {
+      const relativePath = toRelativePath(paths.root, file);
+      const isChanged = changedFiles.some((changedFile) => `/${changedFile}`.endsWith(`/${relativePath}`));
+      const baseText = isChanged
+        ? ((await ignoreGitError(queryGit(paths.root, ['show', `${ref}:./${relativePath}`]))) ?? '')
+        : undefined;
+      const baseContents =
+        baseText === undefined
+          ? undefined
+          : new Set(parseContext(type, baseText).entries.map(({ content }) => content));
+      unchangedEntries.push(...fileEntries.filter(({ content }) => baseContents?.has(content) !== false));
+    }
+  }
+  return unchangedEntries;
+}
+
+/**
+ * Whether a name from the code now appears only in documentation. The entry itself mentions the name, so if there are
+ * no matches at all, the search must have failed.
+ */
+async function isRemovedFromCode(root: string, name: string): Promise<boolean> {
+  const args = ['grep', '--untracked', '--no-recurse-submodules', '-IlwF', '-e', name, '--', ':/'];
+  const files = (await ignoreGitError(queryGit(root, args)))?.match(/.+/g);
+  return files?.every((file) => TEXT_FILE_PATTERN.test(file)) === true;
+}
+
+const MAX_FROM_OTHER_PROJECTS = 3;
+/** Generated files, which are excluded from the review because their diffs include unrelated changes. */
+const GENERATED_FILES = ['*.lock', '*-lock.json', '*-lock.yaml', '*go.sum', '*CHANGELOG.md'];
+
+/**
+ * Finds local entries that mention code removed by a change. Also finds related decisions and conventions from other
+ * projects.
+ * @param ref the revision to compare with
+ * @throws HubError see {@link buildDiffArgs}
+ */
+export async function reviewDiff(catalog: Catalog, ref: string): Promise<readonly ReviewFinding<EntryView>[]> {
+  const { paths } = catalog;
+  const diffArgs = await buildDiffArgs(paths.root, ref);
+  const files = await listDiffFiles(paths.root, diffArgs, GENERATED_FILES);
+  const history = await findRemovedFiles(paths.root, diffArgs);
+  const entries = (await loadUnchangedEntries(catalog, diffArgs.at(-1) ?? ref, files)).filter(
+    ({ stage }) => stage !== 'obsolete',
+  );
+  const mentionedNames = new Set(entries.flatMap(({ content }) => [...extractCodeNames(content)]));
+  const namesInRemovedLines = new Set<string>();
+  const lines = await sampleDiffLines(paths.root, diffArgs, GENERATED_FILES, (line) => {
+    for (const [word] of line.matchAll(/[A-Za-z_][\w-]*/g)) if (mentionedNames.has(word)) namesInRemovedLines.add(word);
+  });
+  const localFindings: ReviewFinding<EntryView>[] = [];
+  for (const entry of entries) {
+    const removedNames = findMissingFiles(entry.content, 0, history).flatMap((file) =>
+      file.newPath === undefined ? [file.path] : [],
+    );
+    for (const name of extractCodeNames(entry.content)) {
+      if (namesInRemovedLines.has(name) && (await isRemovedFromCode(paths.root, name))) removedNames.push(name);
+    }
+    const removedNameList = removedNames.join(', ');
+    if (removedNameList !== '')
+      localFindings.push({
+        entry,
+        about: removedNameList,
+        why: [`This change removes code that the entry mentions: ${removedNameList}.`],
+      });
+  }
+  if (files.length === 0) return localFindings;
+  const commitMessages = await queryGit(paths.root, ['log', '--no-merges', '--format=%B', `${ref}..HEAD`, '--']);
+  const remainingFiles = files.filter((file) => history.has(file) || history.findMissing(file) === undefined);
+  const topic = extractDiffTopic(remainingFiles, lines, commitMessages, (await listGitFiles(paths.root)) ?? []);
+  const types = ['decision', 'convention'] as const;
+  const { entries: candidates, corpusStats } = await catalog.findCandidates([topic], {
+    source: 'hub',
+    types,
+    limit: 100,
+  });
+  const otherProjectEntries = candidates.filter(
+    (entry) =>
+      entry.origin !== catalog.project && entry.flag === undefined && ['current', 'proposed'].includes(getStage(entry)),
+  );
+  const hits = findRelatedEntries(topic, otherProjectEntries, corpusStats).slice(0, MAX_FROM_OTHER_PROJECTS);
+  return [...localFindings, ...hits.map(({ entry, line }) => ({ entry, about: line, why: [line] }))];
+}

@@ -1,0 +1,72 @@
+/** Tells a reviewer where the hub and the default branch disagree, and whose branch explains that. */
+import { shellCommand } from '../../base/shell-quote';
+import { getPersonName, type StoredEntry } from '../../entry/entry';
+import { getShareNote } from '../../entry/share-notes';
+import { getStageNotes } from '../../entry/stage-notes';
+import { toSafeName } from '../../entry/untrusted-text';
+import { tryGit } from '../../git/stream';
+import type { ReviewFinding } from '../../review/findings';
+import { getProvenance } from '../history/provenance';
+import { readConnection } from '../state/connection-file';
+import { onHubError } from '../../base/errors';
+import { type EntryView, getNewestSequence } from '../../view/entry-view';
+import type { Catalog } from '../catalog/catalog';
+
+type Finding = ReviewFinding<EntryView>;
+
+/** Lists the local and remote branches, without the names of the remotes. */
+async function listBranches(root: string): Promise<ReadonlySet<string>> {
+  const refs = (await tryGit(root, ['for-each-ref', '--format=%(refname)', 'refs/heads', 'refs/remotes'])) ?? '';
+  return new Set(refs.split('\n').flatMap((ref) => /^refs\/(?:heads|remotes\/[^/]+)\/(.+)$/.exec(ref)?.[1] ?? []));
+}
+
+/** A version that came from no file is on no branch, so no merge will ever bring it to this one. */
+function describeDisagreement(entry: EntryView, newest: StoredEntry | undefined): Finding[] {
+  const { id, number = id, share_state: state, newer_version: newerVersion } = entry;
+  if (state !== 'behind' || newerVersion?.merged === true || newest === undefined) return [];
+  if (newest.meta?.draft !== undefined || getProvenance(newest).source !== 'no file') return [];
+  const followCommand =
+    newerVersion?.standing === 'past' ? shellCommand`ctx delete ${number}` : shellCommand`ctx edit ${number}`;
+  const why = [
+    `${getShareNote(entry)?.summary ?? ''}, but no branch has that change.`,
+    `To make the same change in the file: ${followCommand}`,
+    shellCommand`To undo the change for all readers: ctx share --id ${id} --replace`,
+  ];
+  return [{ entry, why }];
+}
+
+/** Names the author and branch of each unmerged finding, and adds colleagues' drafts, which are the least urgent. */
+export async function addUnmergedWork(catalog: Catalog, findings: readonly Finding[]): Promise<readonly Finding[]> {
+  const { entries: localEntries } = await catalog.list({ source: 'local' });
+  // Loading the findings has already reported an unusable cache.
+  const drafts = await catalog.listDrafts().catch(onHubError(() => []));
+  const disagreements: Finding[] = [];
+  for (const entry of localEntries.filter(({ share_state: state }) => state === 'behind')) {
+    const newest = await catalog.getVersion(entry.newer_version?.sequence ?? 0).catch(onHubError(() => undefined));
+    if (newest?.sequence === getNewestSequence(entry)) disagreements.push(...describeDisagreement(entry, newest));
+  }
+  const draftsBySequence = new Map<number | undefined, EntryView>(drafts.map((entry) => [entry.sequence, entry]));
+  const branches = drafts.length === 0 ? new Set<string>() : await listBranches(catalog.paths.root);
+  const describeDraft = (entry: EntryView) => {
+    const hasBranch = branches.has(entry.draft?.branch ?? '');
+    const why = getStageNotes(entry).map(({ text }) => text);
+    return { hasBranch, why: hasBranch ? why : [...why, 'This clone has no such branch.'] };
+  };
+  const describedFindings = findings.map((finding): Finding => {
+    const { share_state: state, client } = finding.entry;
+    if (state !== 'unmerged') return finding;
+    const draft = draftsBySequence.get(getNewestSequence(finding.entry));
+    const authorReasons = client === undefined ? [] : [`Its author is ${toSafeName(getPersonName(client))}.`];
+    const { why, hasBranch } = draft?.draft ? describeDraft(draft) : { why: authorReasons, hasBranch: false };
+    return { ...finding, why: [...finding.why, ...why], hasBranch };
+  });
+  const listedSequences = new Set(findings.map(({ entry }) => getNewestSequence(entry)));
+  const isUnlisted = (entry: EntryView): boolean => !listedSequences.has(getNewestSequence(entry));
+  const user = getPersonName((await readConnection(catalog.reader, catalog.options.env))?.client ?? '');
+  const otherDrafts = drafts.filter(({ draft }) => draft !== undefined && getPersonName(draft.client) !== user);
+  return [
+    ...disagreements,
+    ...describedFindings,
+    ...otherDrafts.filter(isUnlisted).map((entry) => ({ entry, ...describeDraft(entry) })),
+  ];
+}

@@ -1,0 +1,53 @@
+/** Decides whether an entry is still flagged, from its versions and the marks on them. No I/O. */
+import type { Flag, StoredEntry } from '../entry/entry';
+import { getEntryKind } from '../entry/entry-kind';
+import { getEntryStatus } from '../entry/status';
+import { getMetadataField } from '../markdown/metadata-fields';
+import { type Version, isDraft } from './lifecycle';
+
+/** The last mark that set or cleared the flag on one version. */
+export interface FlagMark {
+  readonly id: string;
+  readonly sequence: number;
+  /** Undefined if the mark cleared the flag. */
+  readonly flag: Flag | undefined;
+}
+
+type FlaggedVersion = Pick<StoredEntry, 'id' | 'type' | 'content' | 'sequence'> & Pick<Version, 'meta'>;
+
+/**
+ * Returns an entry's current flag. The last mark on any version counts, and an edit doesn't clear it unless the edit
+ * confirms the entry or makes it obsolete. A rule can't be confirmed, so its flag applies only to the flagged text. A
+ * version answers a flag only once it counts.
+ * @param versions the entry's versions, oldest first
+ * @param isPremature whether a version retires the entry in favor of one that doesn't count yet
+ */
+export function resolveFlag<V extends FlaggedVersion>(
+  versions: readonly V[],
+  marks: readonly FlagMark[],
+  isPremature: (version: V) => boolean = () => false,
+): Flag | undefined {
+  const marksNewestFirst = marks.toSorted((a, b) => b.sequence - a.sequence);
+  const finalVersions = versions.filter((version) => !isDraft(version) && !isPremature(version));
+  // If no version counts, readers get the newest draft.
+  const countedVersions = finalVersions.length > 0 ? finalVersions : versions;
+  const shown = countedVersions.at(-1);
+  if (shown === undefined) return undefined;
+  if (versions.some((version) => getEntryKind(version) === 'rule')) {
+    // A reader who flags the rule marks its newest version, which may be a draft.
+    const isAboutText = ({ content, sequence }: V): boolean => content === shown.content || sequence > shown.sequence;
+    const ids = new Set(versions.filter(isAboutText).map(({ id }) => id));
+    return marksNewestFirst.find(({ id }) => ids.has(id))?.flag;
+  }
+  const [mark] = marksNewestFirst;
+  if (mark?.flag === undefined) return undefined;
+  const isBeforeMark = ({ sequence }: V): boolean => sequence <= mark.sequence;
+  const flaggedVersion = countedVersions.findLast(isBeforeMark) ?? versions.findLast(isBeforeMark);
+  const getConfirmedDate = (version: V | undefined): string =>
+    getMetadataField(version?.content ?? '', 'confirmed') ?? '';
+  const isObsolete = (version: V | undefined): boolean => version !== undefined && getEntryStatus(version) === 'past';
+  const isConfirmed = countedVersions.some(
+    (version) => !isBeforeMark(version) && getConfirmedDate(version) > getConfirmedDate(flaggedVersion),
+  );
+  return isConfirmed || (isObsolete(shown) && !isObsolete(flaggedVersion)) ? undefined : mark.flag;
+}

@@ -1,0 +1,331 @@
+/**
+ * Gives each entry its stage, successor, number and author, from its versions and from the entries that replace it.
+ * Every surface shows this result. No I/O.
+ */
+import { type EntryMeta, type EntryType, getTitle } from '../entry/entry';
+import { ACCEPT_TOOL, type LifecycleFields, type RelatedEntry, type Stage, STAGES_BY_STATUS } from '../entry/stage';
+import { type EntryStatus, getEntryStatus } from '../entry/status';
+import { isDerivedId } from '../markdown/model';
+import { findReplacedReferences, findSuccessorReference } from './references';
+import type { ProjectReplacement } from '../entry/entry-warnings';
+import { findBranchUrl } from '../entry/file-via';
+
+export interface Version {
+  readonly origin: string;
+  readonly id: string;
+  readonly type: EntryType;
+  readonly content: string;
+  /** `Infinity` for an entry that isn't shared. */
+  readonly sequence: number;
+  readonly timestamp: string;
+  readonly client?: string | undefined;
+  readonly received_at?: string | undefined;
+  readonly supersedes?: string | undefined;
+  readonly meta?: EntryMeta | undefined;
+  /** The cached status, if known. */
+  readonly standing?: EntryStatus | undefined;
+  /** Set for the text in the reader's own checkout, whose status applies whatever other entries say. */
+  readonly isInFile?: boolean | undefined;
+}
+
+/** The versions of one entry that the reader may see, oldest first. */
+export type Versions = readonly [Version, ...Version[]];
+export type VersionName = Pick<Version, 'origin' | 'id'>;
+
+export interface VersionSource {
+  /** Finds an entry by the ID of any version. It must return the same array for all of them. */
+  readonly findVersions: (name: VersionName) => Versions | undefined;
+  /** Lists the entries in which any version has a `Replaces` field that names one of these versions. */
+  readonly listClaimants: (versions: Versions) => readonly Versions[];
+}
+
+/** An entry that has taken the place of another. */
+export interface Replacement extends RelatedEntry {
+  /** `YYYY-MM-DD` */
+  readonly date: string;
+}
+
+export interface Lifecycle {
+  readonly fields: LifecycleFields & { readonly stage: Stage };
+  /** The version whose text readers get: the last that counts, or the newest of a draft. */
+  readonly shown: Version;
+  readonly versions: Versions;
+  /** The entries of any project whose `Replaces` field names this one, and is in effect. */
+  readonly replacements: readonly Replacement[];
+}
+
+/** A step from an entry to its successor. */
+interface Step {
+  readonly target: Versions;
+  /** The sequence number at which the step started to count. */
+  readonly since: number;
+}
+
+export const isDraft = ({ meta }: Pick<Version, 'meta'>): boolean => meta?.draft !== undefined;
+const getNewest = (versions: Versions): Version => versions.at(-1) ?? versions[0];
+const hasStatus = (status: EntryStatus) => (version: Version) => getEntryStatus(version) === status;
+const [isAccepted, isProposed, isRetired] = [hasStatus('holds'), hasStatus('proposed'), hasStatus('past')];
+const listFinal = (versions: Versions): Version[] => versions.filter((version) => !isDraft(version));
+
+/** Whether an entry is or was more than a draft or a proposal. One that was turned down never was. */
+function hasEverCounted(versions: Versions): boolean {
+  const finalVersions = listFinal(versions);
+  const last = finalVersions.at(-1);
+  if (last === undefined || isProposed(last)) return false;
+  if (finalVersions.some(isAccepted)) return true;
+  // It may have been obsolete already when it was imported, or replaced on the branch that it came from.
+  const lastActive = versions.slice(0, versions.indexOf(last)).findLast((version) => !isRetired(version));
+  return lastActive === undefined || (isAccepted(lastActive) && findSuccessorReference(last.content) !== undefined);
+}
+
+/** Returns the sequence number at which the latest unbroken run of matching versions began. */
+function findRunStart(versions: readonly Version[], isMatch: (version: Version) => boolean): number {
+  return versions[versions.findLastIndex((version) => !isMatch(version)) + 1]?.sequence ?? 0;
+}
+
+/** Returns the sequence number of the version that last made an obsolete entry current again, or 0. */
+function findLastRestore(versions: Versions): number {
+  const restoring = listFinal(versions).findLast(
+    (version, index, all) => index > 0 && isAccepted(version) && isRetired(all[index - 1] ?? version),
+  );
+  return restoring?.sequence ?? 0;
+}
+
+/** Finds the version that introduced a version's text. Merging or repeating a text doesn't make anyone its editor. */
+export function findWritingVersion(versions: readonly Version[], version: Version): Version {
+  let writing = version;
+  for (let index = versions.indexOf(version) - 1; index >= 0; index--) {
+    const earlier = versions[index] ?? version;
+    if (earlier.content === version.content) writing = earlier;
+    else if (!isDraft(earlier)) break;
+  }
+  return writing;
+}
+
+const toNumber = ([{ sequence }]: Versions): number | undefined => (Number.isFinite(sequence) ? sequence : undefined);
+
+function describeAuthorship(versions: Versions, shown: Version): LifecycleFields {
+  const [[first], newest] = [versions, getNewest(versions)];
+  const writing = findWritingVersion(versions, shown);
+  const { client, received_at: at } = writing;
+  const hasFirstVersion = first.supersedes === undefined;
+  const isEdit = writing !== first || !hasFirstVersion;
+  const number = toNumber(versions);
+  const isImported = isDerivedId(first.id) && /^\*\*Source\*\*:/m.test(first.content);
+  return {
+    ...(number !== undefined && { number, first_id: first.id }),
+    ...(hasFirstVersion &&
+      first.client !== undefined && { author: first.client, ...(isImported && { imported: true }) }),
+    ...(isEdit && client !== undefined && at !== undefined && { edited: { client, at } }),
+    ...(isMerge(versions, newest) && newest.meta?.tool !== ACCEPT_TOOL && { merged: true }),
+  };
+}
+
+/** Whether a version is the first to count with the text of a draft. */
+export function isMerge(versions: readonly Version[], version: Version): boolean {
+  const writing = findWritingVersion(versions, version);
+  return isDraft(writing) && versions.slice(versions.indexOf(writing)).find((later) => !isDraft(later)) === version;
+}
+
+/** Lists the drafts that may still be merged. Merging one leaves the drafts that were written after it open. */
+export function listOpenDrafts(versions: Versions): readonly Version[] {
+  const last = listFinal(versions).at(-1);
+  if (last === undefined) return versions;
+  const index = versions.indexOf(last);
+  const start = isMerge(versions, last) ? versions.indexOf(findWritingVersion(versions, last)) : index;
+  const overtaken = versions.slice(start, index).filter(({ content }) => content !== last.content);
+  return [...overtaken, ...versions.slice(index + 1)];
+}
+
+/** Describes the newest version, if it doesn't count yet. */
+function describePending(versions: Versions, shown: Version, isMoot: boolean): LifecycleFields {
+  const newest = getNewest(versions);
+  const { client = '', content, meta } = newest;
+  const draft = { client, ...(meta?.draft !== undefined && { branch: meta.draft, url: findBranchUrl(meta) }) };
+  if (newest === shown) return isDraft(newest) ? { draft } : {};
+  if (content === shown.content) return {};
+  const proposed = { title: getTitle(content), content, standing: getEntryStatus(newest) };
+  return isMoot && isRetired(newest) ? { proposed } : { draft, proposed };
+}
+
+function memoize<T>(compute: (versions: Versions) => T): (versions: Versions) => T {
+  const results = new Map<Versions, T>();
+  return (versions) => {
+    if (!results.has(versions)) results.set(versions, compute(versions));
+    return results.get(versions) as T;
+  };
+}
+
+/** Use one instance per query. It asks its source only about entries that are related to those it describes. */
+export class Lifecycles {
+  /** The end of each entry's chain of successors. */
+  private readonly ends = new Map<Versions, Versions>();
+
+  constructor(private readonly source: VersionSource) {}
+
+  find(name: VersionName): Lifecycle | undefined {
+    const versions = this.source.findVersions(name);
+    return versions && this.describe(versions);
+  }
+
+  readonly describe = memoize((versions): Lifecycle => {
+    const counted = this.findCounted(versions);
+    const end = this.findEnd(versions);
+    // In a cycle, the entry that wins may still say that it was superseded.
+    const hasWon = end === versions && this.findStep(versions) !== undefined;
+    const shown = (hasWon ? listFinal(versions).findLast(isAccepted) : undefined) ?? counted ?? getNewest(versions);
+    const stage = this.getStage(versions, shown, end !== versions, hasWon);
+    const rival = stage === 'current' ? this.findRival(versions) : undefined;
+    // There is nothing to announce about a retirement if the entry is obsolete anyway, or its successor was withdrawn.
+    const successor = this.findNamedSuccessor(getNewest(versions));
+    const isAbandoned = successor !== undefined && isRetired(getNewest(successor)) && !hasEverCounted(successor);
+    const pending = describePending(versions, shown, stage === 'obsolete' || isAbandoned);
+    const fields = {
+      ...describeAuthorship(versions, shown),
+      ...(hasWon && pending.draft?.branch === undefined ? { proposed: pending.proposed } : pending),
+      ...(stage === 'obsolete' && end !== versions && { successor: this.toRelated(end) }),
+      ...(rival && { conflicts_with: this.toRelated(rival) }),
+      stage,
+    };
+    // A replacement that has since been retired in favor of this entry has no effect.
+    const steps = hasWon
+      ? []
+      : this.listReplacingSteps(versions).filter(({ target }) => this.findEnd(target) !== versions);
+    const replacements = steps.map(({ target }) => ({
+      ...this.toRelated(target),
+      date: (this.findCounted(target) ?? target[0]).timestamp.slice(0, 'YYYY-MM-DD'.length),
+    }));
+    return { fields, shown, versions, replacements };
+  });
+
+  /** Lists the entries that an entry has replaced, and that haven't been restored since. */
+  listPredecessors({ shown, versions }: Lifecycle): readonly Lifecycle[] {
+    if (!shown.content.includes('**Replaces')) return [];
+    const { project, id } = this.toRelated(versions);
+    const named = findReplacedReferences(shown.content).map(({ origin = project, id: replacedId }) =>
+      this.find({ origin, id: replacedId }),
+    );
+    return [...new Set(named)].filter(
+      (other): other is Lifecycle => other?.replacements.some((by) => by.id === id && by.project === project) === true,
+    );
+  }
+
+  toRelated(versions: Versions): RelatedEntry {
+    const { origin: project, id, type } = getNewest(versions);
+    const { content } = this.findCounted(versions) ?? getNewest(versions);
+    return { project, id, type, number: toNumber(versions), title: getTitle(content) };
+  }
+
+  private getStage(versions: Versions, shown: Version, isReplaced: boolean, hasWon: boolean): Stage {
+    const declaredStage = STAGES_BY_STATUS[getEntryStatus(shown)];
+    if (shown.isInFile === true) return declaredStage;
+    if (isReplaced) return 'obsolete';
+    if (declaredStage === 'obsolete' && (hasWon || this.isPremature(shown)))
+      return isDraft(shown) ? 'draft' : 'current';
+    return declaredStage !== 'obsolete' && versions.every(isDraft) ? 'draft' : declaredStage;
+  }
+
+  private findNamedSuccessor(version: Version): Versions | undefined {
+    const reference = isRetired(version) ? findSuccessorReference(version.content) : undefined;
+    return reference && this.source.findVersions({ origin: reference.origin ?? version.origin, id: reference.id });
+  }
+
+  /** Whether a version retires its entry in favor of a draft or proposal, as released clients do. */
+  isPremature(version: Version): boolean {
+    const successor = version.isInFile === true ? undefined : this.findNamedSuccessor(version);
+    return successor !== undefined && !hasEverCounted(successor);
+  }
+
+  private readonly findCounted = memoize((versions): Version | undefined => {
+    const finalVersions = listFinal(versions);
+    return finalVersions.findLast((version) => !this.isPremature(version)) ?? finalVersions.at(-1);
+  });
+
+  private namesAsReplaced({ origin: project, content }: Version, replaced: Versions): boolean {
+    return findReplacedReferences(content).some(
+      ({ origin = project, id }) => this.source.findVersions({ origin, id }) === replaced,
+    );
+  }
+
+  /** Lists the entries that have counted, and that say in the text that counts that they replace this one. */
+  private readonly listClaims = memoize((versions): readonly Step[] =>
+    this.source.listClaimants(versions).flatMap((target) => {
+      const counted = this.findCounted(target);
+      if (target === versions || counted === undefined || !hasEverCounted(target)) return [];
+      if (!this.namesAsReplaced(counted, versions)) return [];
+      const isClaim = (version: Version): boolean => !isProposed(version) && this.namesAsReplaced(version, versions);
+      const finalVersions = listFinal(target).filter(({ sequence }) => sequence <= counted.sequence);
+      return { target, since: Math.max(findRunStart(finalVersions, isClaim), findLastRestore(target)) };
+    }),
+  );
+
+  /** Whether an entry was retired without anything taking its place. */
+  private isWithdrawn(versions: Versions): boolean {
+    const counted = this.findCounted(versions);
+    if (counted === undefined || !isRetired(counted) || findSuccessorReference(counted.content) !== undefined)
+      return false;
+    return !this.listClaims(versions).some(({ target }) => target[0].origin === counted.origin);
+  }
+
+  private readonly listReplacingSteps = memoize((versions): readonly Step[] =>
+    this.listClaims(versions).filter(
+      ({ target, since }) =>
+        !this.isWithdrawn(target) && (target[0].origin !== versions[0].origin || since > findLastRestore(versions)),
+    ),
+  );
+
+  /** Finds an entry's direct successor. If several entries have taken its place, the latest is the successor. */
+  private readonly findStep = memoize((versions): Step | undefined => {
+    const counted = this.findCounted(versions);
+    if (counted?.isInFile === true && !isRetired(counted)) return undefined;
+    // Another project's replacement applies only there.
+    const steps = this.listReplacingSteps(versions).filter(({ target }) => target[0].origin === versions[0].origin);
+    const target = counted && !this.isPremature(counted) ? this.findNamedSuccessor(counted) : undefined;
+    if (counted !== undefined && target !== undefined && target !== versions) {
+      const finalVersions = listFinal(versions).filter(({ sequence }) => sequence <= counted.sequence);
+      const since = findRunStart(finalVersions, (version) => this.findNamedSuccessor(version) === target);
+      steps.push({ target, since });
+    }
+    return steps.reduce<Step | undefined>((a, b) => (a !== undefined && a.since > b.since ? a : b), undefined);
+  });
+
+  /** Follows the successors. In a cycle, the entry that the latest step leads to is the end. */
+  private findEnd(start: Versions): Versions {
+    const path = new Set<Versions>();
+    let [current, end] = [start, this.ends.get(start)];
+    while (end === undefined && !path.has(current)) {
+      path.add(current);
+      const next = this.findStep(current)?.target;
+      [current, end] = next === undefined ? [current, current] : [next, this.ends.get(next)];
+    }
+    if (end === undefined) {
+      const cycle = [...path].slice([...path].indexOf(current)).flatMap((member) => this.findStep(member) ?? []);
+      end = cycle.reduce((a, b) => (a.since > b.since ? a : b)).target;
+    }
+    for (const member of path) this.ends.set(member, end);
+    return end;
+  }
+
+  /** Finds the current entry that an entry's replacement has led to, if restoring the entry left that in place. */
+  private findRival(versions: Versions): Versions | undefined {
+    if (findLastRestore(versions) === 0) return undefined;
+    return this.listClaims(versions)
+      .filter(({ target }) => target[0].origin === versions[0].origin)
+      .map(({ target }) => this.findEnd(target))
+      .find((end) => end !== versions && isAccepted(this.findCounted(end) ?? end[0]));
+  }
+}
+
+const NO_OTHER_ENTRIES: VersionSource = { findVersions: () => undefined, listClaimants: () => [] };
+
+/** Describes an entry as far as one version tells, if the reader has no others. */
+export const describeVersion = (version: Version): Lifecycle => new Lifecycles(NO_OTHER_ENTRIES).describe([version]);
+
+/** Keeps the replacements that come from other projects. A fork repeats the entries of its original, which count once. */
+export function toProjectReplacements({ replacements, shown }: Lifecycle): readonly ProjectReplacement[] {
+  const isFirstCopy = (replacement: Replacement): boolean =>
+    replacements.find(({ id, title }) => id === replacement.id && title === replacement.title) === replacement;
+  return replacements
+    .filter((replacement) => replacement.project !== shown.origin && isFirstCopy(replacement))
+    .map(({ project, date, id, type, title }) => ({ project, date, id, type, title }));
+}

@@ -1,0 +1,173 @@
+/** Gathers the facts for `buildEntryView` from a cache or from the hub's index. */
+import { lazy } from '../../base/lazy';
+import { type StoredEntry, entryKey } from '../../entry/entry';
+import {
+  type Lifecycle,
+  type Version,
+  type Versions,
+  describeVersion,
+  type VersionName,
+} from '../../lifecycle/lifecycle';
+import { findReplacedReferences } from '../../lifecycle/references';
+import { buildVersionHistory, type VersionHistory } from '../../lifecycle/version-history';
+import type { EntryFlags } from '../../sync/entry-flags';
+import {
+  type ShareFacts,
+  type FileEntry,
+  type ReceivedView,
+  buildEntryView,
+  type EntryView,
+  listNumberedVersions,
+  toFileVersion,
+  type FlaggedView,
+} from '../../view/entry-view';
+import type { Sqlite } from '../database/sqlite';
+import { selectVersion } from './feed-queries';
+import { selectFlags, type FlagAnswer, selectFlagAnswers } from './flag-queries';
+import type { CachedEntry } from './queries';
+import { type CheckoutEntries, CachedVersions } from './version-source';
+
+/** What a checkout adds to the cache. */
+export interface CheckoutFacts extends CheckoutEntries {
+  /** The project's name on the hub. */
+  readonly project: string;
+  /** Finds the state of a shared entry or rule that is read from the cache, because no entry file has it. */
+  readonly getVersionShare: (id: string) => ShareFacts | undefined;
+}
+
+interface ReaderOptions {
+  readonly canRead?: ((entry: StoredEntry) => boolean) | undefined;
+  readonly checkout?: CheckoutFacts | undefined;
+  /** Finds an entry's place in the export. */
+  readonly locate?: ((entry: StoredEntry) => Pick<FileEntry, 'file' | 'line'>) | undefined;
+}
+
+/** Everything that is known about the versions of one entry. */
+export interface EntryHistory extends Pick<Lifecycle, 'shown' | 'versions'> {
+  readonly entry: ReceivedView;
+  readonly newest: StoredEntry;
+  readonly changes: VersionHistory;
+  /** The text that counts of the first entry that the `Replaces` field names, whether or not that has taken effect. */
+  readonly predecessor: Version | undefined;
+}
+
+const NO_IDS: ReadonlySet<unknown> = new Set();
+
+/** Valid for one transaction. It loads only what the entries that it describes need. */
+export class EntryReader {
+  /** The shared versions, as readers in other projects get them. */
+  readonly shared: CachedVersions;
+  /** The same, except that the checkout's files take the place of their shared versions. */
+  readonly inCheckout: CachedVersions;
+  readonly getFlags = lazy((): EntryFlags => (this.sql === undefined ? {} : selectFlags(this.sql)));
+
+  /** @param sql undefined if the project has no cache */
+  constructor(
+    private readonly sql: Sqlite | undefined,
+    private readonly options: ReaderOptions = {},
+  ) {
+    const { canRead, checkout } = options;
+    this.shared = new CachedVersions(sql, { canRead });
+    this.inCheckout = checkout === undefined ? this.shared : new CachedVersions(sql, { canRead, checkout });
+  }
+
+  /** @param ambiguousIds the IDs that several projects use */
+  describe(row: CachedEntry, ambiguousIds = NO_IDS): ReceivedView {
+    const { entry: version } = row;
+    const { checkout, locate } = this.options;
+    const source = checkout?.find(version) === undefined ? this.inCheckout : this.shared;
+    const lifecycle = this.findLifecycle(row, source);
+    const flags = this.getFlags();
+    return buildEntryView({
+      version,
+      lifecycle,
+      predecessors: this.shared.lifecycles.listPredecessors(lifecycle),
+      // A draft may have another type, to which a flag never moves.
+      flag: flags[entryKey(version)] ?? (row.newestId === undefined ? flags[entryKey(lifecycle.shown)] : undefined),
+      share: version.origin === checkout?.project ? checkout.getVersionShare(version.id) : undefined,
+      name: ambiguousIds.has(version.id) ? entryKey(version) : undefined,
+      location: locate?.(version),
+    });
+  }
+
+  /** Like {@link describe}. An operator can open a hidden version, which isn't in the index. */
+  describeVersion(entry: StoredEntry): ReceivedView {
+    return this.describe(this.findRow(entry));
+  }
+
+  /** Describes entries by their newest version. */
+  describeNewest(entries: readonly Versions[]): ReceivedView[] {
+    return entries.flatMap((versions) => {
+      const row = this.sql && selectVersion(this.sql, versions.at(-1) ?? versions[0]);
+      return row === undefined ? [] : this.describe(row);
+    });
+  }
+
+  describeFiles(entries: readonly { file: FileEntry; share: ShareFacts }[], ambiguousIds = NO_IDS): EntryView[] {
+    const origin = this.options.checkout?.project ?? '';
+    const numberedVersions = entries.map(({ share }) => listNumberedVersions(share.versions));
+    const firstVersions = numberedVersions.map((versions) => versions.find(({ redacted }) => redacted !== true));
+    // After a restore, a number may belong to another entry.
+    const loaded = this.shared.loadBySequence(firstVersions.flatMap((first) => first?.sequence ?? []));
+    const versionsByKey = new Map(loaded.map((versions) => [entryKey(versions[0]), versions]));
+    return entries.map(({ file, share }, index) => {
+      const name = { origin, id: file.id };
+      const sharedVersions = versionsByKey.get(entryKey({ origin, id: firstVersions[index]?.id ?? '' }));
+      return buildEntryView({
+        file,
+        lifecycle: this.inCheckout.lifecycles.find(name) ?? describeVersion(toFileVersion(file, origin)),
+        shared: sharedVersions && this.shared.lifecycles.describe(sharedVersions),
+        flag: this.getFlags()[entryKey({ origin, id: numberedVersions[index]?.at(-1)?.id ?? '' })],
+        share,
+        name: ambiguousIds.has(file.id) ? entryKey(name) : undefined,
+      });
+    });
+  }
+
+  /** @param name any of the entry's versions */
+  readHistory(name: VersionName): EntryHistory | undefined {
+    const { lifecycles } = this.shared;
+    const lifecycle = lifecycles.find(name);
+    const row = this.sql && lifecycle && selectVersion(this.sql, lifecycle.versions.at(-1) ?? name);
+    if (lifecycle === undefined || row === undefined) return undefined;
+    const { shown, versions } = lifecycle;
+    const [replaced] = findReplacedReferences(shown.content);
+    return {
+      ...{ entry: this.describe(row), newest: row.entry, shown, versions },
+      changes: buildVersionHistory(lifecycles, lifecycle),
+      predecessor: replaced && lifecycles.find({ origin: replaced.origin ?? name.origin, id: replaced.id })?.shown,
+    };
+  }
+
+  /** Like the `changes` of {@link readHistory}, but also for a hidden version. */
+  listChanges(entry: StoredEntry): VersionHistory {
+    return buildVersionHistory(this.shared.lifecycles, this.findLifecycle(this.findRow(entry), this.shared));
+  }
+
+  /** Lists the entries that have a flag, including obsolete ones. @param origin limits them to one project */
+  listFlagged(origin?: string): FlaggedView[] {
+    const names = Object.keys(this.getFlags()).map((key) => key.split('/'));
+    const entries = names.flatMap(([project = '', id = '']) => {
+      const versions = project === (origin ?? project) ? this.shared.findVersions({ origin: project, id }) : undefined;
+      return versions === undefined ? [] : [versions];
+    });
+    return this.describeNewest([...new Set(entries)]).filter((entry): entry is FlaggedView => entry.flag !== undefined);
+  }
+
+  /** Lists what other users did about a person's flags, newest first. */
+  listFlagAnswers(client: string): FlagAnswer[] {
+    const answers = this.sql === undefined ? [] : selectFlagAnswers(this.sql, client, this.getFlags());
+    return answers.map((answer) => ({ ...answer, entry: this.describeVersion(answer.entry) }));
+  }
+
+  private findRow(entry: StoredEntry): CachedEntry {
+    const row = this.sql && selectVersion(this.sql, entry);
+    return { newestId: undefined, status: undefined, ...row, entry };
+  }
+
+  private findLifecycle(row: CachedEntry, source: CachedVersions): Lifecycle {
+    const versions = source.loadVersions(row);
+    const isKnown = versions?.some(({ id }) => id === row.entry.id) === true;
+    return isKnown ? source.lifecycles.describe(versions) : describeVersion(row.entry);
+  }
+}

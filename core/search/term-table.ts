@@ -1,0 +1,122 @@
+/**
+ * Counts the terms of many texts, so that a search can pick its candidates without reading them. The table is plain
+ * data, and an unchanged text's row can be copied to the next table. No I/O.
+ */
+import { removeLabels } from './field-labels';
+import { toGermanStem, toCompoundSuffixes, findGermanLines, toCompoundNeedle, hasCompoundPart } from './german';
+import { type Searchable, splitSearchFields, HEADLINE_BOOST, getSearchLabels, type Postings } from './rank';
+import { splitTokens, toTokenTerms } from './terms';
+import { memoizeByWord, stemWord, splitWords } from './words';
+
+export interface TermTable {
+  readonly vocabulary: readonly string[];
+  /** The rows, one after the other. Each cell has a term's index in the vocabulary, and its count in the lowest byte. */
+  readonly cells: Uint32Array;
+  /** The offset at which each row ends. */
+  readonly rowEnds: readonly number[];
+}
+
+export type TermCounts = Iterable<readonly [term: string, count: number]>;
+
+const COUNT_BITS = 8;
+/** A term's score has long stopped growing at this count. */
+const MAX_COUNT = 2 ** COUNT_BITS - 1;
+
+// Unicode private use characters never occur in search terms, so they can safely prefix other kinds of terms.
+const GERMAN_STEM_PREFIX = '\uE002';
+const GERMAN_NOUN_PREFIX = '\uE003';
+
+const listGermanTerms = memoizeByWord((word): readonly string[] => {
+  const [stem, [noun]] = [toGermanStem(stemWord(word)), toCompoundSuffixes(word)];
+  if (stem === undefined) return [];
+  return [GERMAN_STEM_PREFIX + stem, ...(noun === undefined ? [] : [GERMAN_NOUN_PREFIX + noun])];
+});
+
+/** Counts the terms that `createTermFinder` can find in an entry, with the weights of a search. */
+export function countEntryTerms(entry: Searchable): TermCounts {
+  const counts = new Map<string, number>();
+  const count = (labeledText: string, weight: number): void => {
+    const text = removeLabels(labeledText);
+    const add = (terms: readonly string[]): void => {
+      for (const term of terms) counts.set(term, (counts.get(term) ?? 0) + weight);
+    };
+    for (const token of splitTokens(text)) add(toTokenTerms(token));
+    for (const line of findGermanLines(text)) for (const word of splitWords(line)) add(listGermanTerms(word));
+  };
+  const [headline, body] = splitSearchFields(entry.content);
+  count(headline, HEADLINE_BOOST);
+  count(body, 1);
+  count(getSearchLabels(entry), 1);
+  return counts;
+}
+
+/** @param readRow is called once for each row, so that only one row's terms are in memory at a time */
+export function buildTermTable(rowCount: number, readRow: (row: number) => TermCounts): TermTable {
+  const indexesByTerm = new Map<string, number>();
+  const [cells, rowEnds]: [number[], number[]] = [[], []];
+  for (let row = 0; row < rowCount; row++) {
+    for (const [term, count] of readRow(row)) {
+      let index = indexesByTerm.get(term);
+      if (index === undefined) indexesByTerm.set(term, (index = indexesByTerm.size));
+      cells.push(index * (MAX_COUNT + 1) + Math.min(count, MAX_COUNT));
+    }
+    rowEnds.push(cells.length);
+  }
+  return { vocabulary: [...indexesByTerm.keys()], cells: Uint32Array.from(cells), rowEnds };
+}
+
+export const readTermCounts = ({ vocabulary, cells, rowEnds }: TermTable, row: number): TermCounts =>
+  Array.from(cells.subarray(rowEnds[row - 1] ?? 0, rowEnds[row]), (cell) => [
+    vocabulary[cell >>> COUNT_BITS] ?? '',
+    cell & MAX_COUNT,
+  ]);
+
+/** Returns the indexes of the groups that a term of the vocabulary belongs to. */
+export type TermClassifier = (term: string) => readonly number[] | undefined;
+
+/** Puts each search term in a group of its own, together with its German forms and compounds. */
+export function classifyByTerms(terms: readonly string[]): TermClassifier {
+  const groupsByTerm = new Map<string, number[]>();
+  for (const [group, term] of terms.entries()) {
+    const stem = toGermanStem(term);
+    for (const key of stem === undefined ? [term] : [term, GERMAN_STEM_PREFIX + stem])
+      groupsByTerm.set(key, [...(groupsByTerm.get(key) ?? []), group]);
+  }
+  const needles = terms.map(toCompoundNeedle);
+  return (term) => {
+    if (!term.startsWith(GERMAN_NOUN_PREFIX)) return groupsByTerm.get(term);
+    const groups: number[] = [];
+    for (const [group, needle] of needles.entries())
+      if (needle !== undefined && hasCompoundPart(term.slice(1), needle)) groups.push(group);
+    return groups.length === 0 ? undefined : groups;
+  };
+}
+
+/**
+ * Collects each group's postings in one pass.
+ * @param rows the rows to read. A posting has the position in this list.
+ */
+export function findPostings(
+  { vocabulary, cells, rowEnds }: TermTable,
+  rows: readonly number[],
+  groupCount: number,
+  classify: TermClassifier,
+): Postings[] {
+  const groupsByIndex = vocabulary.map(classify);
+  const postings = Array.from({ length: groupCount }, (): number[] => []);
+  const add = (position: number, groups: readonly number[], count: number): void => {
+    for (const group of groups) {
+      const values = postings[group] ?? [];
+      if (values.at(-2) === position) values[values.length - 1] = (values.at(-1) ?? 0) + count;
+      else values.push(position, count);
+    }
+  };
+  for (const [position, row] of rows.entries()) {
+    for (let offset = rowEnds[row - 1] ?? 0, end = rowEnds[row] ?? 0; offset < end; offset++) {
+      const cell = cells[offset] ?? 0;
+      const groups = groupsByIndex[cell >>> COUNT_BITS];
+      if (groups !== undefined) add(position, groups, cell & MAX_COUNT);
+    }
+  }
+  return postings;
+}

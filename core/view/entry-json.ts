@@ -1,0 +1,51 @@
+/**
+ * The released JSON of an entry (PROTOCOL.md, section "Command output"). Each serializer names its fields, so a new
+ * field of `EntryView` becomes public only when it is added here. No I/O.
+ */
+import type { LifecycleFields, StagedEntry, VersionText } from '../entry/stage';
+import { getEntryStatus } from '../entry/status';
+import type { EntryView, ReceivedView } from './entry-view';
+
+export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
+  const { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with } = entry;
+  return { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with };
+}
+
+/**
+ * Inside ctx, an entry has the text that counts. Released fields hold the newest version's text, so the text that
+ * counts gets a field of its own.
+ */
+export function toReleasedText(
+  entry: StagedEntry & Pick<LifecycleFields, 'proposed'> & { readonly title: string },
+): VersionText & { readonly counted?: VersionText } {
+  const text = { title: entry.title, content: entry.content, standing: getEntryStatus(entry) };
+  return entry.proposed === undefined ? text : { ...entry.proposed, counted: text };
+}
+
+/** Serializes an entry for `ctx list`, `show`, `search` and `review`. */
+export function toEntryJson(entry: EntryView): object {
+  const { source, id, name, type, kind, date, file, line, tags, section, state, rule, shared_as } = entry;
+  const { origin, client, sequence, received_at, clock_skew_ms, supersedes, superseded_by } = entry;
+  const { flag, replaced_for, share_state, newer_version } = entry;
+  return {
+    ...{ source, id, name, type, kind, ...toReleasedText(entry), date, file, line, tags, section, state, rule },
+    ...{ shared_as, origin, client, sequence, received_at, clock_skew_ms, supersedes, superseded_by },
+    ...{ flag, replaced_for, share_state, newer_version, ...pickLifecycleFields(entry) },
+  };
+}
+
+/** Serializes an entry for `ctx feed`. */
+export function toFeedJson(entry: ReceivedView, unread: boolean, needsUpdate: boolean): object {
+  const { id, type, kind, origin, client, sequence, supersedes, predecessors, flag, received_at, clock_skew_ms } =
+    entry;
+  return {
+    ...{ id, type, kind, origin, client, sequence, ...toReleasedText(entry), supersedes },
+    replaces: predecessors.map((predecessor) => predecessor.sequence),
+    ...{ flag, received_at, clock_skew_ms, unread, needs_update: needsUpdate, ...pickLifecycleFields(entry) },
+  };
+}
+
+/** Serializes an open flag for `ctx feed` and `ctx status`. */
+export function toFlagJson({ id, type, kind, origin, sequence, title, flag }: ReceivedView): object {
+  return { id, type, kind, origin, sequence, title, flag };
+}

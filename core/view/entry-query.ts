@@ -1,0 +1,69 @@
+/** Selects entries. Every surface turns its options into an {@link EntryQuery}. No I/O. */
+import { getPersonName } from '../entry/entry';
+import type { EntryKind } from '../entry/entry-kind';
+import type { EntryType } from '../entry/entry-types';
+import type { Stage } from '../entry/stage';
+import { type EntryView, getNewestSequence } from './entry-view';
+
+/** The value that each filter takes. */
+interface FilterValues {
+  source: EntryView['source'];
+  types: readonly EntryType[];
+  /** Unlike `types`, this tells rules from conventions. */
+  kind: EntryKind;
+  project: string;
+  since: Date;
+  stage: Stage;
+  /** A name such as `ada` or `ada@laptop`. */
+  author: string;
+}
+
+type FilterName = keyof FilterValues;
+
+/** @param project the reader's project, to which local entries belong */
+type Predicate<Name extends FilterName> = (entry: EntryView, value: FilterValues[Name], project: string) => boolean;
+
+const FILTERS: { readonly [Name in FilterName]: Predicate<Name> } = {
+  source: (entry, source) => entry.source === source,
+  types: ({ type }, types) => types.includes(type),
+  kind: (entry, kind) => entry.kind === kind,
+  project: ({ origin }, name, project) => (origin ?? project) === name,
+  since: ({ createdAt }, since) => createdAt !== undefined && Date.parse(createdAt) >= since.getTime(),
+  stage: (entry, stage) => entry.stage === stage,
+  author: ({ author }, name) => author !== undefined && [author, getPersonName(author)].includes(name),
+};
+
+type Filters = { readonly [Name in FilterName]?: FilterValues[Name] | undefined };
+
+export interface EntryQuery extends Filters {
+  readonly includesEarlierVersions?: boolean | undefined;
+  /** Makes a list include the received entries that are too old for the export. A search always does. */
+  readonly includesArchived?: boolean | undefined;
+  /** Keeps the newest entries of a list, or the best of a search. */
+  readonly limit?: number | undefined;
+}
+
+export const listActiveFilters = (query: EntryQuery): FilterName[] =>
+  (Object.keys(FILTERS) as FilterName[]).filter((name) => query[name] !== undefined);
+
+const bindFilter =
+  <Name extends FilterName>(name: Name, value: FilterValues[Name] | undefined) =>
+  (entry: EntryView, project: string): boolean =>
+    value === undefined || FILTERS[name](entry, value, project);
+
+/** Creates the test that an entry must pass. @param project the reader's project */
+export function createEntryTest(query: EntryQuery, project: string): (entry: EntryView) => boolean {
+  const tests = listActiveFilters(query).map((name) => bindFilter(name, query[name]));
+  return (entry) =>
+    (query.includesEarlierVersions === true || entry.superseded_by === undefined) &&
+    tests.every((test) => test(entry, project));
+}
+
+/** Sorts entries newest first. Undated entries come last, and the hub's numbers decide a tie. */
+export function sortNewestFirst<E extends EntryView>(entries: readonly E[]): E[] {
+  const getOrder = (entry: E): number => getNewestSequence(entry) ?? Number.MAX_SAFE_INTEGER;
+  return entries.toSorted((a, b) => {
+    const [timeA, timeB] = [a.createdAt ?? '', b.createdAt ?? ''];
+    return Number(timeB > timeA) - Number(timeB < timeA) || getOrder(b) - getOrder(a);
+  });
+}

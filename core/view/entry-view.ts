@@ -1,0 +1,204 @@
+/** An entry as readers get it. Every surface shows this result, and none adjusts it. No I/O. */
+import { findFutureSkew } from '../entry/clock-skew';
+import { type Flag, type StoredEntry, getTitle } from '../entry/entry';
+import type { EntryKind } from '../entry/entry-kind';
+import { getCreationTime, getIdTime, getEntryTime } from '../entry/entry-time';
+import type { EntryType } from '../entry/entry-types';
+import type { ProjectReplacement } from '../entry/entry-warnings';
+import { type ArrivedEntry, toArrivedEntry } from '../entry/read-mark';
+import { type ShareFields, isLeftBehind } from '../entry/share-notes';
+import type { ShareState, NewerVersion } from '../entry/share-state';
+import { type LifecycleFields, type Stage, STAGES_BY_STATUS, getStage } from '../entry/stage';
+import { type EntryStatus, getEntryStatus } from '../entry/status';
+import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../lifecycle/lifecycle';
+import type { TaskState } from '../markdown/model';
+
+export interface RuleProvenance {
+  /** Where the rule is defined or pinned, relative to the project. */
+  readonly file: string;
+  readonly isFollowed: boolean;
+}
+
+/** What a project's files say about an entry or rule. */
+export interface FileEntry {
+  /** The ID stored in the file, or an ID derived from the project, type and heading. */
+  readonly id: string;
+  readonly type: EntryType;
+  readonly title: string;
+  readonly content: string;
+  /** The status declared in the text. See `getEntryStatus`. */
+  readonly standing: EntryStatus;
+  /** The date as it is written. */
+  readonly date: string | undefined;
+  readonly tags: readonly string[];
+  readonly section?: string | undefined;
+  readonly state?: TaskState | undefined;
+  readonly file: string;
+  /** The 1-based line number. */
+  readonly line: number;
+  readonly rule?: RuleProvenance | undefined;
+  /** Set for a rule that the project follows. */
+  readonly origin?: string | undefined;
+}
+
+/**
+ * For a received entry, the text is the one that counts, and `file` is the export, in which `line` is 0 if the entry is
+ * too old to be there. Names in snake case are those of `--json`, which `entry-json.ts` lists.
+ */
+export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
+  readonly source: 'local' | 'hub';
+  /** The qualified name `project/id`. Set if another project has the same ID. */
+  readonly name?: string | undefined;
+  readonly kind: EntryKind;
+  readonly stage: Stage;
+  /** When the entry was written (RFC 3339, in UTC), if anything tells. */
+  readonly createdAt: string | undefined;
+  /** When the hub received its last edit, or else `createdAt`. */
+  readonly updatedAt: string | undefined;
+  /** Set if a user has flagged the entry as outdated or wrong. */
+  readonly flag?: Flag | undefined;
+  /** The entries of any project that have taken its place. */
+  readonly replacements: readonly Replacement[];
+  /** The other projects that use their own replacement. The entry still applies in the project that owns it. */
+  readonly replaced_for?: readonly ProjectReplacement[] | undefined;
+  /** The shared entries whose place it has taken, each with the sequence number of its newest version. */
+  readonly predecessors: readonly { readonly number: number; readonly sequence: number }[];
+  /** For a local entry, the sequence numbers of its shared versions, oldest first. */
+  readonly shared_as?: readonly number[] | undefined;
+
+  // The remaining fields describe the version of a received entry.
+  readonly client?: string | undefined;
+  readonly sequence?: number | undefined;
+  readonly received_at?: string | undefined;
+  /** Set if the timestamp was in the future when the hub received it. */
+  readonly clock_skew_ms?: number | undefined;
+  readonly supersedes?: string | undefined;
+  /** For an earlier version, the ID of the newest. */
+  readonly superseded_by?: string | undefined;
+}
+
+export type ReceivedView = EntryView & ArrivedEntry & { readonly number: number; readonly first_id: string };
+
+export type FlaggedView = ReceivedView & { readonly flag: Flag };
+
+/** How one of the project's own entries relates to what was shared. */
+export interface ShareFacts {
+  readonly state: ShareState;
+  readonly newerVersion?: NewerVersion | undefined;
+  /** The shared and queued versions, oldest first. */
+  readonly versions: readonly {
+    readonly id: string;
+    readonly sequence?: number | undefined;
+    readonly redacted?: boolean | undefined;
+  }[];
+}
+
+interface CommonFacts {
+  /** The entry among the others, as far as the reader knows them. In a checkout, that includes its files. */
+  readonly lifecycle: Lifecycle;
+  readonly predecessors?: readonly Lifecycle[];
+  readonly flag?: Flag | undefined;
+  readonly share?: ShareFacts | undefined;
+  readonly name?: string | undefined;
+}
+
+interface FileFacts extends CommonFacts {
+  readonly file: FileEntry;
+  /** The entry's shared versions, as readers in other projects get them. */
+  readonly shared?: Lifecycle | undefined;
+}
+
+interface VersionFacts extends CommonFacts {
+  readonly version: StoredEntry;
+  readonly location?: Pick<FileEntry, 'file' | 'line'> | undefined;
+}
+
+/** Lists the versions that have a number. A withheld version that this folder never received has the number 0. */
+export const listNumberedVersions = (versions: ShareFacts['versions'] = []) =>
+  versions.flatMap(({ id, sequence = 0, redacted }) => (sequence > 0 ? { id, sequence, redacted } : []));
+
+/** Presents a file's text to `Lifecycles`, as the only version of an entry that isn't shared. */
+export function toFileVersion({ id, type, content, standing, date = '' }: FileEntry, origin: string): Version {
+  return { origin, id, type, content, standing, timestamp: date, sequence: Infinity, isInFile: true };
+}
+
+/** A heading with a time is exact. For any other entry, its readers' time keeps `--since` the same everywhere. */
+function findCreationTime({ id, date }: FileEntry, shared: Lifecycle | undefined): string | undefined {
+  const hasTime = date !== undefined && date.length > 'YYYY-MM-DD'.length;
+  const newest = hasTime ? undefined : shared?.versions.at(-1);
+  if (newest?.received_at !== undefined) return getCreationTime({ ...newest, received_at: newest.received_at });
+  const timeMs = date === undefined ? getIdTime(id) : getEntryTime({ id, date: hasTime ? date : `${date}-235959` });
+  return timeMs === undefined ? undefined : new Date(timeMs).toISOString();
+}
+
+/** In its own checkout, a file's text and status apply. The hub adds who wrote it, and whether it counts. */
+function describeFile({ file, lifecycle, shared, share }: FileFacts) {
+  const { id, type, title, content, standing, date, tags, section, state, line, rule, origin } = file;
+  const { author, imported, edited, draft, proposed, successor: sharedSuccessor } = shared?.fields ?? {};
+  const hasNewestText = share?.state === 'shared';
+  // A shared entry can replace this one without changing its text.
+  const isReplaced = hasNewestText && sharedSuccessor !== undefined && (draft ?? proposed) === undefined;
+  const stage = isReplaced || (state ?? 'open') !== 'open' ? 'obsolete' : STAGES_BY_STATUS[standing];
+  const numberedVersions = listNumberedVersions(share?.versions);
+  const first = numberedVersions.find(({ redacted }) => redacted !== true);
+  const createdAt = findCreationTime(file, shared);
+  return {
+    ...({ source: 'local', kind: rule === undefined ? type : 'rule', stage } as const),
+    ...{ id, type, title, content, standing, date, tags, section, state, file: file.file, line, rule, origin },
+    ...{ number: first?.sequence, first_id: first?.id, author, imported, edited },
+    ...{ createdAt, updatedAt: edited?.at ?? createdAt },
+    shared_as: numberedVersions.length === 0 ? undefined : numberedVersions.map(({ sequence }) => sequence),
+    // Otherwise, the file has other text than the draft, and its share state says so.
+    draft: hasNewestText && draft?.branch !== undefined ? draft : undefined,
+    successor:
+      (standing === 'past' ? lifecycle.fields.successor : undefined) ?? (isReplaced ? sharedSuccessor : undefined),
+  };
+}
+
+/** The newest version stands for the entry, and has the text that counts. An earlier one keeps its own, and gets no notes. */
+function describeReceived({ version, lifecycle: { fields, shown, versions }, location }: VersionFacts) {
+  const { stage, number = version.sequence, first_id: firstId = version.id, author, imported } = fields;
+  const newestId = versions.at(-1)?.id;
+  const isNewest = newestId === version.id;
+  const text = isNewest ? shown : (versions.find(({ id }) => id === version.id) ?? version);
+  const arrival = toArrivedEntry(version);
+  return {
+    ...({ source: 'hub', file: '', line: 0, ...location } as const),
+    ...arrival,
+    ...findFutureSkew(version),
+    ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),
+    ...{ type: version.type, title: getTitle(text.content), content: text.content, standing: getEntryStatus(text) },
+    ...{ number, first_id: firstId, date: version.timestamp.slice(0, 'YYYY-MM-DD'.length), tags: [] },
+    updatedAt: (isNewest ? fields.edited?.at : undefined) ?? arrival.createdAt,
+  };
+}
+
+/** Derives an entry from its versions, its flag and its file, if it has one. */
+export function buildEntryView(facts: VersionFacts): ReceivedView;
+export function buildEntryView(facts: FileFacts): EntryView;
+export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
+  const { lifecycle, predecessors = [], flag, share, name } = facts;
+  const otherReplacements = toProjectReplacements(lifecycle);
+  return {
+    ...('file' in facts ? describeFile(facts) : describeReceived(facts)),
+    ...{ name, flag, share_state: share?.state, newer_version: share?.newerVersion },
+    replacements: lifecycle.replacements,
+    replaced_for: otherReplacements.length === 0 ? undefined : otherReplacements,
+    predecessors: predecessors.map(({ versions }) => ({
+      number: versions[0].sequence,
+      sequence: (versions.at(-1) ?? versions[0]).sequence,
+    })),
+  };
+}
+
+/** Returns the number by which people know an entry. That of a retracted version still identifies a local entry. */
+export const getEntryNumber = ({ number, sequence, superseded_by, shared_as }: EntryView): number | undefined =>
+  superseded_by === undefined ? (number ?? shared_as?.at(-1)) : sequence;
+
+/** Returns the sequence number of the newest shared version, which read marks and the hub's requests use. */
+export const getNewestSequence = ({ sequence, shared_as }: EntryView): number | undefined =>
+  sequence ?? shared_as?.at(-1);
+
+/** Whether an agent may act on the entry after reading only its title. */
+export const isReliable = (entry: EntryView): boolean =>
+  getStage(entry) === 'current' && entry.flag === undefined && !isLeftBehind(entry);

@@ -1,0 +1,124 @@
+/** The stage, successor, number and author that each log gives its entries. */
+import assert from 'node:assert/strict';
+import { Lifecycles, type Version, type Versions } from '../../../../core/lifecycle/lifecycle';
+import { buildVersionHistory } from '../../../../core/lifecycle/version-history';
+
+const STATUSES: Record<string, string> = { ok: 'Accepted', proposed: 'Proposed', retired: 'Retired on 2026-01-02' };
+
+/** A step is `<entry> <status or >successor> [<predecessor] [draft] [@user] [=text]`. */
+function replay(log: string) {
+  const chains = new Map<string, Version[]>();
+  for (const [index, step] of log.split(', ').entries()) {
+    const [name = '', status = '', ...words] = step.split(' ');
+    const find = (prefix: string) => words.find((word) => word.startsWith(prefix))?.slice(1);
+    const chain = chains.get(name) ?? [];
+    const statusText = STATUSES[status] ?? `Superseded by (${status.slice(1)}) on 2026-01-02`;
+    const replaces = find('<') === undefined ? '' : `\n\n**Replaces**: (${find('<')})`;
+    chain.push({
+      ...{ origin: 'shop', type: 'decision', sequence: index + 1, timestamp: '2026-01-01', received_at: '2026-01-01' },
+      id: chain.length === 0 ? name : `${name}.${index}`,
+      supersedes: chain.at(-1)?.id,
+      client: `${find('@') ?? 'ada'}@laptop`,
+      content: `${name}\n\n${find('=') ?? 'text'}\n\n**Status**: ${statusText}${replaces}`,
+      meta: words.includes('draft') ? { draft: 'idea' } : {},
+    });
+    chains.set(name, chain);
+  }
+  const all = [...chains.values()] as unknown as Versions[];
+  const lifecycles = new Lifecycles({
+    findVersions: ({ id }) => chains.get(id.split('.')[0] ?? '') as Versions | undefined,
+    listClaimants: ([{ id }]) => all.filter((chain) => chain.some(({ content }) => content.endsWith(`: (${id})`))),
+  });
+  const find = (id: string) => lifecycles.find({ origin: 'shop', id }) ?? assert.fail(id);
+  return { names: [...chains.keys()], find, lifecycles };
+}
+
+const CASES: readonly (readonly [title: string, log: string, expected: string])[] = [
+  ['a draft', 'A ok draft, A ok draft =more', 'draft'],
+  ['a merged draft', 'A ok draft, A ok', 'current'],
+  ['a withdrawn draft', 'A ok draft, A retired draft', 'obsolete'],
+  ['a draft retirement', 'A ok, A retired draft', 'current'],
+  ['a draft acceptance', 'A proposed, A ok draft', 'proposed'],
+  ['a draft restore', 'A ok, A retired, A ok draft', 'obsolete'],
+  ['a replacement without a retirement', 'A ok, B ok <A', 'obsolete>B current'],
+  ['a draft replacement', 'A ok, B ok <A draft, A >B draft', 'current draft'],
+  ['a draft that a released client let replace', 'A ok, B ok <A draft, A >B', 'current draft'],
+  ['a proposal that a released client let replace', 'A ok, B proposed <A, A >B', 'current proposed'],
+  ['such a proposal, turned down', 'A ok, B proposed <A, A >B, B retired <A', 'current obsolete'],
+  ['a draft that revives such a proposal', 'A ok, B proposed <A, A >B, B >C <A, B ok <A draft', 'current obsolete'],
+  [
+    'a draft that revives a successor that was retired from the start',
+    'A >B, B retired, B ok draft',
+    'obsolete>B obsolete',
+  ],
+  ['such a proposal, accepted', 'A ok, B proposed <A, A >B, B ok <A', 'obsolete>B current'],
+  ['a proposal that another replaced', 'A ok, B proposed <A, C ok <B, B >C <A', 'current obsolete>C current'],
+  ['half of a merge', 'A ok, B ok <A draft, A >B draft, B ok <A', 'obsolete>B current'],
+  ['a draft edit that adds a replacement', 'A ok, B ok, B ok <A draft', 'current current'],
+  ['a draft edit that drops a replacement', 'A ok, B ok <A, B ok draft', 'obsolete>B current'],
+  ['a chain', 'A ok, B ok <A, A >B, C ok <B, B >C <A', 'obsolete>C obsolete>C current'],
+  ['an imported chain', 'A >B, B >C <A, C ok <B', 'obsolete>C obsolete>C current'],
+  ['a withdrawn replacement', 'A ok, B ok <A, B retired <A', 'current obsolete'],
+  ['a restore', 'A ok, B ok <A, A >B, A ok, B >A <A', 'current obsolete>A'],
+  ['a restore without a retirement', 'A ok, B ok <A, A >B, A ok', 'current!B current'],
+  ['a restore across a chain', 'A ok, B ok <A, C ok <B, A ok =again, C >A <B', 'current obsolete>A obsolete>A'],
+  ['a reversed restore', 'A ok, B ok <A, A >B, A ok, B >A <A, B ok <A, A >B', 'obsolete>B current'],
+  ['a cycle of statuses', 'A ok, B ok <A, A >B, B >A <A', 'current obsolete>A'],
+  ['a cycle of replacements', 'A ok, B ok <A, A ok <B', 'current obsolete>A'],
+  ['an edit in a cycle', 'A ok, B ok <A, A ok <B, B ok <A =typo', 'current obsolete>A'],
+  ['an entry that replaces itself', 'A ok <A', 'current'],
+  ['a successor that the reader lacks', 'A >Z', 'obsolete'],
+];
+
+describe('the lifecycle of entries', () => {
+  for (const [title, log, expected] of CASES) {
+    it(`gives the stages for ${title}, in any order of asking`, () => {
+      for (const isReversed of [false, true]) {
+        const { names, find } = replay(log);
+        const results = (isReversed ? names.toReversed() : names).map((name) => {
+          const { stage, successor, conflicts_with: rival } = find(name).fields;
+          return `${stage}${successor ? `>${successor.title}` : ''}${rival ? `!${rival.title}` : ''}`;
+        });
+        assert.equal((isReversed ? results.toReversed() : results).join(' '), expected);
+      }
+    });
+  }
+
+  it('follows a chain of 20,000 replacements', () => {
+    const versions = Array.from({ length: 20_000 }, (_, index): Versions => {
+      const content = `E${index}\n\n**Status**: Superseded by (${index + 1}) on 2026-01-02`;
+      return [
+        {
+          origin: 'shop',
+          id: String(index),
+          type: 'decision',
+          sequence: index + 1,
+          timestamp: '',
+          content,
+          standing: 'past',
+        },
+      ];
+    });
+    const lifecycles = new Lifecycles({ findVersions: ({ id }) => versions[Number(id)], listClaimants: () => [] });
+    assert.equal(lifecycles.find({ origin: 'shop', id: '0' })?.fields.successor?.title, 'E19999');
+  });
+
+  it('credits whoever wrote a text, and not whoever merged or repeated it', () => {
+    const describe = (log: string) => {
+      const { number, author, edited, merged } = replay(log).find('A').fields;
+      return [number, author, edited?.client, merged];
+    };
+    assert.deepEqual(describe('B ok, A ok draft, A ok @ci'), [2, 'ada@laptop', undefined, true]);
+    assert.deepEqual(describe('A ok, A ok =new draft @bob, A ok =new @ci'), [1, 'ada@laptop', 'bob@laptop', true]);
+    assert.deepEqual(describe('A ok, A ok =new draft @bob'), [1, 'ada@laptop', undefined, undefined]);
+    assert.deepEqual(describe('A ok, A ok =new draft @bob, A ok @ci'), [1, 'ada@laptop', undefined, undefined]);
+    assert.deepEqual(describe('A ok, A ok =new @bob, A ok @eve'), [1, 'ada@laptop', 'eve@laptop', undefined]);
+  });
+
+  it('names the change in each version', () => {
+    const { find, lifecycles } = replay('A proposed, A ok, A ok =new draft, A ok =new, A retired =new, A ok =new');
+    const { versions } = buildVersionHistory(lifecycles, find('A'));
+    assert.equal(versions.map(({ change }) => change).join(' '), 'shared accepted edited merged retired restored');
+    assert.deepEqual([versions[2]?.removed, versions[2]?.added], [['text'], ['new']]);
+  });
+});
