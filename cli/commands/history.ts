@@ -25,9 +25,9 @@ function formatLines(lines: readonly string[], sign: string): string {
 }
 
 function formatChange(version: VersionChange, style: TerminalStyle): string {
-  const { sequence, received_at: receivedAt, removed, added } = version;
+  const { received_at: receivedAt, removed, added } = version;
   const day = formatLocalDay(new Date(receivedAt));
-  const row = formatRow([[`#${sequence}  `, 'yellow'], [`${day}  `, 'dim'], [describeVersionChange(version)]], style);
+  const row = formatRow([[`${day}  `, 'dim'], [describeVersionChange(version)]], style);
   return row + formatLines(removed, '-') + formatLines(added, '+');
 }
 

@@ -9,7 +9,6 @@ import { getTitle } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
-import { formatVersionName } from '../../core/entry/share-notes';
 import { getStageLabel } from '../../core/entry/stage';
 import { listCredits } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
@@ -99,12 +98,7 @@ export async function showInTerminal(
     ...render(entry, getWarnings(entry).map(formatWarning)),
     // A rule is shown from the hub, so it is the newer version itself.
     ...(source === 'local' && newerVersion?.content !== undefined
-      ? renderVersion(
-          newerVersion.content,
-          joinDetails(['Newer version', formatVersionName(newerVersion), newerVersion.client]),
-          [],
-          style,
-        )
+      ? renderVersion(newerVersion.content, joinDetails(['Newer version', newerVersion.client]), [], style)
       : []),
     ...(entry.draft && entry.proposed
       ? renderVersion(entry.proposed.content, "Proposed text, which doesn't count yet", [], style)

@@ -5,6 +5,7 @@
 import { runGermanStemmer } from './snowball';
 import { toSearchTerms } from './terms';
 import { foldWord, memoizeByWord, stemWord } from './words';
+import { lazy } from '../base/lazy';
 
 const COMMON_WORDS = `aber alle auch auf aus bei beim das dass dem den der des ein eine einem einen einer immer ist jede
   jeden jeder kein keine keinen mit muss nach nicht nie nur oder ohne sind und vom von vor wenn werden wir wird zu zum zur`;
@@ -65,29 +66,36 @@ export function toCompoundSuffixes(word: string): readonly string[] {
   return suffixes;
 }
 
-/** Whether one of a noun's suffixes starts with the needle. @param noun the first of {@link toCompoundSuffixes} */
-export const hasCompoundPart = (noun: string, needle: string): boolean =>
-  noun.startsWith(needle) || noun.includes(needle, MIN_OTHER_PART_LENGTH);
+/** What a German word can match: its stem, its parts if it is a long noun, and the terms that it has anyway. */
+export type GermanForms = readonly [stem: string, noun: string, ...terms: string[]];
+
+export function toGermanForms(word: string): GermanForms | undefined {
+  const [stem, [noun = '']] = [toGermanStem(stemWord(word)), toCompoundSuffixes(word)];
+  return stem === undefined ? undefined : [stem, noun, ...toSearchTerms(word)];
+}
 
 /** Each word is compared with each term, so the number of terms is limited. */
 const MAX_TERMS = 100;
 
-/** Creates a function that returns the terms that a German word matches only as another form or as a compound. */
-export function createGermanMatcher(terms: readonly string[]): (word: string) => readonly string[] {
-  const analyzeTerm = (term: string) => ({ term, stem: toGermanStem(term), needle: toCompoundNeedle(term) });
-  let analyzedTerms: readonly ReturnType<typeof analyzeTerm>[] | undefined;
-  return memoizeByWord((word) => {
-    const wordStem = toGermanStem(stemWord(word));
-    if (wordStem === undefined) return [];
-    const [noun = ''] = toCompoundSuffixes(word);
+/** Creates a function that returns the terms that a word matches only as another form or as a compound. */
+export function createFormMatcher(terms: readonly string[]): (forms: GermanForms) => readonly string[] {
+  const analyzeTerms = lazy(() =>
+    terms.slice(0, MAX_TERMS).map((term) => ({ term, stem: toGermanStem(term), needle: toCompoundNeedle(term) })),
+  );
+  return ([wordStem, noun, ...wordTerms]) => {
     const isCompoundPart = (needle: string | undefined): boolean =>
-      needle !== undefined && hasCompoundPart(noun, needle);
-    analyzedTerms ??= terms.slice(0, MAX_TERMS).map(analyzeTerm);
-    return analyzedTerms
-      .filter(
-        ({ term, stem, needle }) =>
-          (stem === wordStem || isCompoundPart(needle)) && !toSearchTerms(word).includes(term),
-      )
+      needle !== undefined && (noun.startsWith(needle) || noun.includes(needle, MIN_OTHER_PART_LENGTH));
+    return analyzeTerms()
+      .filter(({ term, stem, needle }) => (stem === wordStem || isCompoundPart(needle)) && !wordTerms.includes(term))
       .map(({ term }) => term);
+  };
+}
+
+/** Like {@link createFormMatcher}, for the words of a text. */
+export function createGermanMatcher(terms: readonly string[]): (word: string) => readonly string[] {
+  const matchForms = createFormMatcher(terms);
+  return memoizeByWord((word) => {
+    const forms = toGermanForms(word);
+    return forms === undefined ? [] : matchForms(forms);
   });
 }

@@ -3,10 +3,10 @@
  * data, and an unchanged text's row can be copied to the next table. No I/O.
  */
 import { removeLabels } from './field-labels';
-import { toGermanStem, toCompoundSuffixes, findGermanLines, toCompoundNeedle, hasCompoundPart } from './german';
+import { toGermanStem, findGermanLines, toCompoundNeedle, toGermanForms, createFormMatcher } from './german';
 import { type Searchable, splitSearchFields, HEADLINE_BOOST, getSearchLabels, type Postings } from './rank';
 import { splitTokens, toTokenTerms } from './terms';
-import { memoizeByWord, stemWord, splitWords } from './words';
+import { memoizeByWord, splitWords } from './words';
 
 export interface TermTable {
   readonly vocabulary: readonly string[];
@@ -22,14 +22,12 @@ const COUNT_BITS = 8;
 /** A term's score has long stopped growing at this count. */
 const MAX_COUNT = 2 ** COUNT_BITS - 1;
 
-// Unicode private use characters never occur in search terms, so they can safely prefix other kinds of terms.
-const GERMAN_STEM_PREFIX = '\uE002';
-const GERMAN_NOUN_PREFIX = '\uE003';
+/** Marks the forms of a German word. Unicode private use characters never occur in search terms. */
+const GERMAN_PREFIX = '\uE002';
 
 const listGermanTerms = memoizeByWord((word): readonly string[] => {
-  const [stem, [noun]] = [toGermanStem(stemWord(word)), toCompoundSuffixes(word)];
-  if (stem === undefined) return [];
-  return [GERMAN_STEM_PREFIX + stem, ...(noun === undefined ? [] : [GERMAN_NOUN_PREFIX + noun])];
+  const forms = toGermanForms(word);
+  return forms === undefined ? [] : [GERMAN_PREFIX + forms.join(' ')];
 });
 
 /** Counts the terms that `createTermFinder` can find in an entry, with the weights of a search. */
@@ -76,19 +74,15 @@ export type TermClassifier = (term: string) => readonly number[] | undefined;
 
 /** Puts each search term in a group of its own, together with its German forms and compounds. */
 export function classifyByTerms(terms: readonly string[]): TermClassifier {
-  const groupsByTerm = new Map<string, number[]>();
-  for (const [group, term] of terms.entries()) {
-    const stem = toGermanStem(term);
-    for (const key of stem === undefined ? [term] : [term, GERMAN_STEM_PREFIX + stem])
-      groupsByTerm.set(key, [...(groupsByTerm.get(key) ?? []), group]);
-  }
-  const needles = terms.map(toCompoundNeedle);
+  const groupsByTerm = new Map(terms.map((term, group) => [term, [group]]));
+  const matchForms = createFormMatcher(terms);
+  // Most German words match nothing, and this finds that out without taking their forms apart.
+  const hints = terms.flatMap((term) => [toGermanStem(term) ?? [], toCompoundNeedle(term) ?? []].flat());
+  const hintPattern = new RegExp(`^${GERMAN_PREFIX}.*(?:${hints.join('|')})`);
   return (term) => {
-    if (!term.startsWith(GERMAN_NOUN_PREFIX)) return groupsByTerm.get(term);
-    const groups: number[] = [];
-    for (const [group, needle] of needles.entries())
-      if (needle !== undefined && hasCompoundPart(term.slice(1), needle)) groups.push(group);
-    return groups.length === 0 ? undefined : groups;
+    if (!hintPattern.test(term)) return groupsByTerm.get(term);
+    const [stem = '', noun = '', ...wordTerms] = term.slice(GERMAN_PREFIX.length).split(' ');
+    return matchForms([stem, noun, ...wordTerms]).map((match) => terms.indexOf(match));
   };
 }
 

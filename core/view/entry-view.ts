@@ -122,11 +122,11 @@ export function toFileVersion({ id, type, content, standing, date = '' }: FileEn
   return { origin, id, type, content, standing, timestamp: date, sequence: Infinity, isInFile: true };
 }
 
-/** A heading with a time is exact. For any other entry, its readers' time keeps `--since` the same everywhere. */
+/** A date in a file names no time zone, so the time that its readers have keeps `--since` the same everywhere. */
 function findCreationTime({ id, date }: FileEntry, shared: Lifecycle | undefined): string | undefined {
-  const hasTime = date !== undefined && date.length > 'YYYY-MM-DD'.length;
-  const newest = hasTime ? undefined : shared?.versions.at(-1);
+  const newest = shared?.versions.at(-1);
   if (newest?.received_at !== undefined) return getCreationTime({ ...newest, received_at: newest.received_at });
+  const hasTime = date !== undefined && date.length > 'YYYY-MM-DD'.length;
   const timeMs = date === undefined ? getIdTime(id) : getEntryTime({ id, date: hasTime ? date : `${date}-235959` });
   return timeMs === undefined ? undefined : new Date(timeMs).toISOString();
 }

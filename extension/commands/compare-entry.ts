@@ -38,7 +38,7 @@ export async function compareEntry(app: App, selected: SelectedEntry): Promise<v
 async function pickVersion({ changes }: EntryHistory, title: string): Promise<string | undefined> {
   const items = changes.versions.toReversed().map((version) => ({
     label: withoutIcons(describeVersionChange(version)),
-    description: `#${version.sequence} · ${formatDay(version.received_at)}`,
+    description: formatDay(version.received_at),
     detail: toExcerpt(version.added.join('\n'), toQuickPickText(title)),
     id: version.id,
   }));

@@ -45,7 +45,7 @@ export async function renderVersion(projects: WorkspaceProjects, uri: vscode.Uri
 
 function describeSide(side: Version | 'file'): string {
   if (side === 'file') return 'your file';
-  return `${isDraft(side) ? 'draft ' : ''}#${side.sequence} by ${toSafeName(getPersonName(side.client ?? ''))}`;
+  return `${toSafeName(getPersonName(side.client ?? ''))}'s ${isDraft(side) ? 'draft' : side.supersedes === undefined ? 'original' : 'edit'}`;
 }
 
 export async function showComparison(

@@ -43,8 +43,10 @@ export function getCurrentState(share: SavedShare | undefined, sha256: string): 
   return share.sha256 === sha256 ? share.state : getUnsavedState(share.state, share.newest !== undefined);
 }
 
-export const formatEntryName = (share: SavedShare | undefined): string =>
-  formatVersionName({ sequence: share?.number ?? share?.newest?.sequence });
+export function formatEntryName(share: SavedShare | undefined): string {
+  const number = share?.number ?? share?.newest?.sequence;
+  return number === undefined ? 'a pending version' : `#${number}`;
+}
 
 /** Describes the state in a sentence, for a tooltip. */
 export function describeShare(share: SavedShare, state = share.state): string {
@@ -59,10 +61,9 @@ export function describeShare(share: SavedShare, state = share.state): string {
 
 /** @param sha256 see {@link getCurrentState} */
 export function lensTitle(share: SavedShare | undefined, sha256: string): string {
-  const name = formatVersionName(share?.newerVersion ?? share?.newest ?? {});
-  const { draft, standing } = share?.newerVersion ?? {};
-  const finalTitle = standing === 'past' ? `Obsolete since ${name}` : `Newer version: ${name}`;
-  const newerTitle = draft === undefined ? finalTitle : `Draft ${standing === 'past' ? 'retirement' : 'edit'}: ${name}`;
+  const { newerVersion } = share ?? {};
+  const name = newerVersion === undefined ? 'a newer version' : formatVersionName(newerVersion);
+  const newerTitle = `${newerVersion?.draft === undefined ? 'Newer version' : 'Draft'}: ${name}`;
   const titles: Readonly<Record<ShareState, string>> = {
     local: 'Share',
     pending: 'Pending',
@@ -70,9 +71,9 @@ export function lensTitle(share: SavedShare | undefined, sha256: string): string
     shared: `Shared as ${formatEntryName(share)}${share?.newest?.draft === undefined ? '' : ' · draft'}`,
     edited: `Share again · changed since ${formatEntryName(share)}`,
     behind: `${newerTitle} · ${share?.newerVersion?.merged === true ? 'pull to update' : 'not in your files yet'}`,
-    diverged: `Edited here and in ${name}`,
+    diverged: `Conflicts with ${name}`,
     deleted: 'Deleted',
-    unmerged: `${name} was never merged`,
+    unmerged: `Never merged: ${newerVersion === undefined ? formatEntryName(share) : name}`,
     retracted: 'Retracted',
   };
   return titles[getCurrentState(share, sha256)];

@@ -41,7 +41,7 @@ describe('share states in two clones (needs Git)', () => {
     const number = await correct();
     assert.equal(await team.stateOf(bob), 'behind');
     const shown = await output(bob, 'show', String(number));
-    assert.match(shown, new RegExp(`^note: .*ada@shop.*#${number}[^]*ninety seconds[^]*thirty seconds`));
+    assert.match(shown, /^note: .*ada@shop shared a newer version[^]*ninety seconds[^]*thirty seconds/);
     assert.match(await output(bob, 'show', team.id), /^note: [^]*thirty seconds[^]*ninety seconds/);
     const hit = await team.find(bob, 'Payment timeout', 'search', 'ninety');
     assert.deepEqual([hit?.source, hit?.newer_version?.sequence], ['local', number]);
@@ -62,7 +62,7 @@ describe('share states in two clones (needs Git)', () => {
   it("a teammate's retirement reaches agents before the commit does", async () => {
     assert.match(await hook('SessionStart'), /from \.context\/:\\n\\n- \S+ Payment timeout/);
     await output(ada, 'review', 'retire', team.id, 'It charged customers twice');
-    const retired = new RegExp(`retired this in #${lastNumber()}`);
+    const retired = /ada@\S+ retired this\./;
     assert.equal(await team.stateOf(bob), 'behind');
     const { entry } = await json<{ entry: ListedEntry }>(bob, 'show', team.id);
     assert.deepEqual([entry.standing, entry.newer_version?.standing], ['holds', 'past']);
@@ -110,8 +110,8 @@ describe('share states in two clones (needs Git)', () => {
   });
 
   it('deleting an older text names the version that gets retired', async () => {
-    const number = await correct();
-    assert.match(await output(bob, 'delete', team.id, '--share'), new RegExp(`newer version, #${number}`));
+    await correct();
+    assert.match(await output(bob, 'delete', team.id, '--share'), /ada@\S+ shared a newer version/);
   });
 
   it('an entry that was retired and then deleted needs no action', async () => {

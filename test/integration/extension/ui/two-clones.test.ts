@@ -54,14 +54,14 @@ story('two clones', function () {
     assert.equal(await team.stateOf(team.ada), 'edited');
     await output(team.ada, 'share', '--changed');
     await adaWindow.lens('Shared as #1').waitFor();
-    await bobWindow.lens('Newer version: #2 · not in your files yet').waitFor();
+    await bobWindow.lens("'s edit · not in your files yet").waitFor();
     assert.deepEqual([await team.stateOf(team.ada), await team.stateOf(team.bob)], ['shared', 'behind']);
     assert.equal(await bobWindow.lens('Share again').count(), 0);
     await bobWindow.screenshot('60-behind');
   });
 
   it('keeps an open tab up to date through an edit and a retirement', async () => {
-    await bobWindow.lens('Newer version: #2').click();
+    await bobWindow.lens('Newer version: ').click();
     await bobWindow.webview.getByText('ninety seconds').waitFor();
     await bobWindow.webview.getByText('The new text arrives through Git').waitFor();
     await bobWindow.page.locator('.editor-actions .action-label[aria-label^="Edit"]').waitFor();
@@ -70,7 +70,7 @@ story('two clones', function () {
     await output(team.ada, 'share', '--changed');
     await bobWindow.webview.getByText('sixty seconds').waitFor();
     await output(team.ada, 'review', 'retire', team.id, 'It charged customers twice');
-    await bobWindow.webview.getByText('retired this in #4').waitFor();
+    await bobWindow.webview.getByText('retired this.').waitFor();
     await bobWindow.screenshot('61-open-tab');
   });
 
@@ -79,7 +79,7 @@ story('two clones', function () {
     commit(team.ada);
     git(team.ada, 'push', '-q');
     git(team.bob, 'fetch', '-q');
-    await bobWindow.lens('Obsolete since #4 · pull to update').waitFor();
+    await bobWindow.lens("'s retirement · pull to update").waitFor();
     git(team.bob, 'pull', '-q');
     await bobWindow.lens('Shared as #1').waitFor();
     assert.equal(await team.stateOf(team.bob), 'shared');

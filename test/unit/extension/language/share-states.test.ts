@@ -6,7 +6,9 @@ const saved = (state: ShareState, fields: Partial<SavedShare> = {}): SavedShare 
   ...{ type: 'decision', state, sha256: 'saved', newest: { id: 'v2', sequence: 12 } },
   ...fields,
 });
-const newer = (fields = {}): Partial<SavedShare> => ({ newerVersion: { id: 'v2', sequence: 12, ...fields } });
+const newer = (fields = {}): Partial<SavedShare> => ({
+  newerVersion: { id: 'v2', sequence: 12, client: 'ada@laptop', ...fields },
+});
 
 /** Each lens as its title and what it does. */
 const lenses = (share: SavedShare | undefined, sha256 = 'saved'): string[] =>
@@ -19,7 +21,7 @@ describe('the lenses above a local entry', () => {
     const newest = { id: 'v2', sequence: 12, draft: 'try' };
     assert.deepEqual(lenses(saved('shared', { number: 3, newest })), ['Shared as #3 · draft → share']);
     assert.deepEqual(lenses(saved('behind', newer({ draft: 'try', standing: 'past' }))), [
-      'Draft retirement: #12 · not in your files yet → open',
+      "Draft: ada's retirement · not in your files yet → open",
     ]);
   });
 
@@ -33,18 +35,18 @@ describe('the lenses above a local entry', () => {
   });
 
   it('open a newer version', () => {
-    assert.deepEqual(lenses(saved('behind', newer())), ['Newer version: #12 · not in your files yet → open']);
+    assert.deepEqual(lenses(saved('behind', newer())), ["Newer version: ada's edit · not in your files yet → open"]);
     assert.deepEqual(lenses(saved('behind', newer({ standing: 'past', merged: true }))), [
-      'Obsolete since #12 · pull to update → open',
+      "Newer version: ada's retirement · pull to update → open",
     ]);
     const overwrite = 'Overwrite with My Version → share';
-    assert.deepEqual(lenses(saved('diverged', newer())), ['Edited here and in #12 → open', overwrite]);
-    assert.deepEqual(lenses(saved('unmerged', newer())), ['#12 was never merged → open', overwrite]);
+    assert.deepEqual(lenses(saved('diverged', newer())), ["Conflicts with ada's edit → open", overwrite]);
+    assert.deepEqual(lenses(saved('unmerged', newer())), ["Never merged: ada's edit → open", overwrite]);
   });
 
   it('follow text that is not saved yet', () => {
     assert.deepEqual(lenses(saved('shared'), 'typed'), ['Share again · changed since #12 → share']);
-    assert.equal(lenses(saved('behind', newer()), 'typed')[0], 'Edited here and in #12 → open');
+    assert.equal(lenses(saved('behind', newer()), 'typed')[0], "Conflicts with ada's edit → open");
     assert.deepEqual(lenses(saved('retracted'), 'typed'), ['Retracted → share']);
   });
 });
