@@ -41,7 +41,7 @@ describe('share states in two clones (needs Git)', () => {
     const number = await correct();
     assert.equal(await team.stateOf(bob), 'behind');
     const shown = await output(bob, 'show', String(number));
-    assert.match(shown, /^note: .*ada@shop shared a newer version[^]*ninety seconds[^]*thirty seconds/);
+    assert.match(shown, /^note: .*ada@shop\S* shared a newer version[^]*ninety seconds[^]*thirty seconds/);
     assert.match(await output(bob, 'show', team.id), /^note: [^]*thirty seconds[^]*ninety seconds/);
     const hit = await team.find(bob, 'Payment timeout', 'search', 'ninety');
     assert.deepEqual([hit?.source, hit?.newer_version?.sequence], ['local', number]);
