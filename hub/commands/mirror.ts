@@ -4,7 +4,6 @@ import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import { requireProjectName } from '../../core/client/project/project-name';
 import { escapeLine } from '../../core/entry/untrusted-text';
-import { raceAbort } from '../../core/machine/deadline';
 import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import { parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../mirror/address';
@@ -23,7 +22,7 @@ type MirrorRun = CommandRun<MirrorFlags>;
 const TIMEOUT_MS = HOUR_MS;
 
 const request = async <T>({ dataDir, io }: MirrorRun, action: string, parameters: object = {}): Promise<T> =>
-  (await raceAbort(io.signal, requestLocalHub(dataDir, `mirror_${action}`, parameters, TIMEOUT_MS))) as T;
+  (await requestLocalHub(dataDir, `mirror_${action}`, parameters, TIMEOUT_MS, io.signal)) as T;
 
 const requestMirrors = async (run: MirrorRun, action: string, parameters?: object): Promise<readonly MirrorStatus[]> =>
   (await request<{ readonly mirrors: readonly MirrorStatus[] }>(run, action, parameters)).mirrors;

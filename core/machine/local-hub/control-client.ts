@@ -73,6 +73,7 @@ export async function requestLocalHub(
   action: string,
   parameters: object = {},
   timeoutMs = REQUEST_TIMEOUT_MS,
+  signal?: AbortSignal,
 ): Promise<unknown> {
   const hub = await findLocalHub(dataDir);
   if (hub.kind === 'waiting') throw new HubError('unreachable', `The node on ${dataDir} is not ready yet. ${hub.why}.`);
@@ -85,7 +86,7 @@ export async function requestLocalHub(
     });
   }
   try {
-    const { status, body } = await sendControlRequest(hub.file, action, parameters, timeoutMs);
+    const { status, body } = await sendControlRequest(hub.file, action, parameters, timeoutMs, signal);
     const responseBody = JSON.parse(body) as { readonly error?: WireError<ErrorCode> };
     if (status === 200) return responseBody;
     if (status === 404) {
@@ -96,6 +97,7 @@ export async function requestLocalHub(
       ? new HubError('internal', `The hub returned HTTP ${status}.`)
       : fromWireError(responseBody.error);
   } catch (error) {
+    signal?.throwIfAborted();
     if (error instanceof HubError) throw error;
     const problem = `The hub on ${dataDir} did not respond: ${(error as Error).message}`;
     throw new HubError('unreachable', `${problem}. The request may still have succeeded, so check before you retry.`);
@@ -135,11 +137,13 @@ export const sendControlRequest = (
   action: string,
   parameters: object,
   timeoutMs = REQUEST_TIMEOUT_MS,
+  signal?: AbortSignal,
 ): Promise<HttpResponse> =>
   sendToLocalHub(file, `/v1/control/${action}`, {
     body: JSON.stringify(parameters),
     token: file.control_token,
     timeoutMs,
+    signal,
   });
 
 /** Requests the hub's detailed status. The request requires the control secret. */
@@ -150,6 +154,7 @@ interface HttpRequest {
   readonly body?: string;
   readonly token?: string;
   readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
   /**
    * How to verify the hub's identity. If this option is omitted, the server could be any program, so don't send a
    * token.
@@ -174,7 +179,7 @@ async function sendOverTls(
 
 export function sendHttpRequest(address: string, path: string, options: HttpRequest): Promise<HttpResponse> {
   const createTimeoutError = (): Error => new Error(`no response within ${formatSeconds(options.timeoutMs)}`);
-  return withTimeout(options.timeoutMs, createTimeoutError, undefined, (signal) =>
+  return withTimeout(options.timeoutMs, createTimeoutError, options.signal, (signal) =>
     raceAbort(signal, sendOverTls(address, path, options, signal)),
   );
 }

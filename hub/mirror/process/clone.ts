@@ -80,6 +80,26 @@ async function runGit(cwd: string, args: readonly string[], signal: AbortSignal,
   return stdout.toString();
 }
 
+/** The addresses whose certificate authority is only in the system's folder of certificates. */
+const urlsNeedingCaFolder = new Set<string>();
+
+/**
+ * On Debian, Git loads the root certificates both from a bundle and from a folder, which is half of what a check over
+ * HTTPS costs. So this first tries without the folder, which can only make Git trust fewer servers.
+ */
+async function runCheck(cwd: string, url: string, args: readonly string[], signal: AbortSignal): Promise<string> {
+  if (!url.startsWith('https:') || urlsNeedingCaFolder.has(url)) return runGit(cwd, args, signal);
+  try {
+    // This folder has only clones, and no files.
+    return await runGit(cwd, args, signal, { GIT_SSL_CAPATH: cwd });
+  } catch (error) {
+    if (!(error instanceof HubError) || !/certificate|ssl|tls|\bCA\b/i.test(error.problem)) throw error;
+    const output = await runGit(cwd, args, signal);
+    urlsNeedingCaFolder.add(url);
+    return output;
+  }
+}
+
 export async function checkBranch(
   { clone, url, branch }: CallRequest<'check'>,
   signal: AbortSignal,
@@ -87,8 +107,9 @@ export async function checkBranch(
   const folder = path.dirname(clone);
   await createPrivateDir(folder);
   const ref = branch === undefined ? 'HEAD' : `refs/heads/${branch}`;
-  const output = await runGit(
+  const output = await runCheck(
     folder,
+    url,
     ['ls-remote', branch === undefined ? '--symref' : '--heads', '--', url, ref],
     signal,
   );

@@ -162,10 +162,12 @@ story('a hub with mirrors', () => {
     const secondPid = findMirrorProcess();
     assert.ok(secondPid > 0 && secondPid !== firstPid);
     serverMode = 'hanging';
-    const update = mirror('--now');
+    const update = shop.start(['hub', 'mirror', '--now', '--data-dir', hub.dataDir]);
     await until('Git hangs', () => hungResponses.size > 0);
+    update.process.kill('SIGINT');
+    assert.equal((await update.finished).code, 130);
+    assert.ok(hungResponses.size > 0, 'the command waited for the pass');
     await hub.kill9();
-    assert.equal((await update).code, 69);
     await until('both have ended', () => hungResponses.size === 0 && !isProcessAlive(secondPid));
     serverMode = 'serving';
     shop.merge({ 'docs/adr/0004-logs.md': formatAdr('Keep logs') });

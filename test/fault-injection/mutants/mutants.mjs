@@ -3,6 +3,7 @@
 //   tests  the files or folders that must catch it; `grep` selects tests in them by title
 //   edits  [function or Class.method, text to find, replacement]; the function is looked up by name in all files
 
+import { mirrorPassMutants } from './mirrors.mjs';
 import { operationsMutants } from './operations.mjs';
 import { signInMutants } from './sign-in.mjs';
 import { teamMutants } from './team.mjs';
@@ -23,6 +24,7 @@ const EXTENSION = ['feed/feed-model', 'project/connection-status'].map((name) =>
 export const mutants = [
   ...signInMutants,
   ...operationsMutants,
+  ...mirrorPassMutants,
   ...teamMutants,
   {
     name: 'shares the comments of an AsciiDoc record',

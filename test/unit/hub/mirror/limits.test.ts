@@ -1,12 +1,17 @@
 /** What a mirror accepts from an operator, and what it may use. */
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import fs from 'node:fs';
+import https from 'node:https';
+import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { hideLogins, parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../../../../hub/mirror/address';
 import { MIB } from '../../../../hub/mirror/limits';
 import { selectGitVariables } from '../../../../hub/mirror/mirror-process';
 import { checkBranch, fetchBranch } from '../../../../hub/mirror/process/clone';
+import { makeAuthority, makePair } from '../../../support/certificates';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 import { newUpstream } from '../../../support/upstream';
 
@@ -57,6 +62,34 @@ describe("a mirror's limits", () => {
     const needed = { PATH: '/bin', HOME: '/home', SSH_AUTH_SOCK: 's', https_proxy: 'p', ELECTRON_RUN_AS_NODE: '1' };
     const others = { CTX_HUB_ENGINE_URL: 'u', PGPASSWORD: 'p', GIT_DIR: 'd', GIT_ASKPASS: 'a', NODE_OPTIONS: 'o' };
     assert.deepEqual(selectGitVariables({ ...needed, ...others }), needed);
+  });
+
+  it("trusts an authority that is only in Git's folder of certificates, and no unknown one", async function () {
+    if (process.platform !== 'linux') return;
+    const [upstream, folder, caFolder] = [newUpstream('shop'), tempDir('ctx-tls'), tempDir('ctx-authorities')];
+    const authority = await makeAuthority(folder, 'company');
+    const { certFile, keyFile } = await makePair(folder, 'host', { authority });
+    upstream.git('update-server-info');
+    const server = https.createServer(
+      { cert: fs.readFileSync(certFile), key: fs.readFileSync(keyFile) },
+      (_, response) => response.end(fs.readFileSync(path.join(upstream.dir, '.git/info/refs'))),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/shop`;
+    const check = () =>
+      checkBranch({ clone: path.join(tempDir(), 'shop'), url, branch: 'main' }, new AbortController().signal);
+    const { env } = process;
+    process.env = { ...env, GIT_SSL_CAPATH: caFolder };
+    try {
+      await assert.rejects(check(), /certificate authority/);
+      fs.copyFileSync(authority.file, path.join(caFolder, 'company.pem'));
+      // Only a Git that uses OpenSSL needs this.
+      spawnSync('openssl', ['rehash', caFolder]);
+      assert.equal((await check()).commit, upstream.git('rev-parse', 'HEAD').trim());
+    } finally {
+      process.env = env;
+      server.close();
+    }
   });
 
   it('replaces a broken clone, and deletes one that is too large', async () => {
