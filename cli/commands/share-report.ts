@@ -3,7 +3,7 @@
  * been shared yet.
  */
 import path from 'node:path';
-import type { ChangeResult, ShareOutcome } from '../../core/client/operations/change';
+import type { ChangeResult, MergedDraft, ShareOutcome } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import { ERROR_CODE_INFO } from '../../core/base/errors';
 import { createNoticePrinter, sanitizeLine, sanitizeTitle } from '../common/output';
@@ -100,5 +100,10 @@ export function describeOutcome(outcome: ShareOutcome | undefined): string {
   return ` The change was shared${outcome.draft === undefined ? '' : `, ${formatDraftNote(outcome.draft)}`}.`;
 }
 
-export const formatMergedDrafts = (titles: readonly string[]): string =>
-  titles.map((title) => `Merged, and no longer a draft: ${sanitizeTitle(title)}\n`).join('');
+export const formatMergedDrafts = (drafts: readonly MergedDraft[]): string =>
+  drafts
+    .map(
+      ({ title, isRetired }) =>
+        `Merged, and ${isRetired ? 'now obsolete' : 'no longer a draft'}: ${sanitizeTitle(title)}\n`,
+    )
+    .join('');

@@ -16,8 +16,7 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { getLineNumberAt } from '../../core/base/blocks';
 import { diagnose } from '../../core/markdown/diagnose';
 import { ENTRY_TYPES } from '../../core/entry/entry';
-import { findDefaultBranch } from '../../core/git/default-branch';
-import { PROJECT_FILE, readBranchSetting, readSavedBranchSetting } from '../../core/git/project-settings';
+import { findBranchProblem } from '../../core/git/branch-problems';
 import { ctxHome, isMarkedReadOnly, isOpenToOthers } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findCtxOnPath, canWrite } from '../agent-setup/path-check';
@@ -178,15 +177,8 @@ export async function checkGit(paths: ProjectPaths): Promise<CheckResult> {
     const entryFiles = ENTRY_TYPES.flatMap((type) => listContextFiles(paths, type));
     const ignoreWarning = await findIgnoredFiles(paths, [...entryFiles, ...listRuleFiles(paths)]);
     if (ignoreWarning !== undefined) return warningResult(ignoreWarning.problem, ignoreWarning.advice);
-    const branchName = await readBranchSetting(paths.root);
-    if (branchName !== (await readSavedBranchSetting(paths.root))) {
-      const problem = `the change to defaultBranch in ${PROJECT_FILE} isn't committed`;
-      return warningResult(problem, 'Commit it. Until then, ctx ignores it.');
-    }
-    if (branchName !== undefined && (await findDefaultBranch(paths.root)) === undefined) {
-      const problem = `${PROJECT_FILE} names the default branch ${sanitizeLine(branchName)}, which this clone doesn't have`;
-      return warningResult(problem, "Fetch it, or correct defaultBranch. Until then, ctx can't tell what is merged.");
-    }
+    const branchProblem = await findBranchProblem(paths.root);
+    if (branchProblem !== undefined) return warningResult(branchProblem.problem, branchProblem.advice);
     return { ...okResult('no files in .context/hub are tracked'), next: await suggestOneFilePerEntry(paths) };
   }
   const advice = 'Run "git rm -r --cached .context/hub" and commit the change.';

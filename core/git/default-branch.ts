@@ -89,8 +89,10 @@ async function findBranch(
     tryGit(cwd, ['config', '--get', 'init.defaultBranch']),
     setting,
   ]);
+  const listWithoutRemote = (name: string): string[] =>
+    [...remoteUrls.keys()].flatMap((remote) => (name.startsWith(`${remote}/`) ? name.slice(remote.length + 1) : []));
   const findAmong = (prefix: string, candidates: readonly string[]): DefaultBranch | undefined => {
-    const ref = (settingName === undefined ? candidates : [settingName])
+    const ref = (settingName === undefined ? candidates : [settingName, ...listWithoutRemote(settingName)])
       .map((name) => refs.get(prefix + name)?.target)
       .find((target) => target?.startsWith(prefix));
     return ref === undefined ? undefined : { ref, name: ref.slice(prefix.length), isInWorkingCopy: false };
@@ -143,6 +145,19 @@ export async function isBehindDefaultBranch(cwd: string): Promise<boolean> {
   return (await readGitLines(cwd, ['rev-list', '--max-count=1', `HEAD..${defaultBranch.ref}`, '--'])).length > 0;
 }
 
+/** Lists the branches that the last fetch brought from a remote, for the main worktree and for this one. */
+export async function listFetchedBranches(cwd: string, remoteUrl: string) {
+  const gitDirs = new Set(await readGitLines(cwd, ['rev-parse', '--git-common-dir', '--git-dir']));
+  const files = [...gitDirs].map((dir) => path.resolve(cwd, dir, 'FETCH_HEAD')).filter((file) => fs.existsSync(file));
+  return files.map((file) => ({
+    // A fork has branches of the same names.
+    names: [...fs.readFileSync(file, 'utf8').matchAll(/\tbranch '(\S+)' of (.*)/g)].flatMap(([, name = '', url = '']) =>
+      normalizeRemoteUrl(url) === normalizeRemoteUrl(remoteUrl) ? name : [],
+    ),
+    timeMs: fs.statSync(file).mtimeMs,
+  }));
+}
+
 /**
  * Returns when this clone last saw the remote's copy of the branch, in epoch milliseconds. A local branch is always up
  * to date.
@@ -155,15 +170,9 @@ export async function readLastFetchTime(cwd: string, { ref, name, remoteUrl }: D
     );
   // A clone is logged only for the remote's HEAD, and a fetch that brings nothing new isn't logged at all.
   const remoteHead = `${ref.slice(0, -name.length)}HEAD`;
-  const [commonDir = '', gitDir = ''] = await readGitLines(cwd, ['rev-parse', '--git-common-dir', '--git-dir']);
-  const fetchTimes = [commonDir, gitDir].flatMap((dir) => {
-    const file = path.resolve(cwd, dir, 'FETCH_HEAD');
-    const lines = fs.existsSync(file) ? fs.readFileSync(file, 'utf8').split('\n') : [];
-    // A fork has a branch of the same name.
-    const urls = lines.flatMap((line) => line.split(`\tbranch '${name}' of `).slice(1));
-    const hasBranch = urls.some((url) => normalizeRemoteUrl(url) === normalizeRemoteUrl(remoteUrl));
-    return hasBranch ? [fs.statSync(file).mtimeMs] : [];
-  });
+  const fetchTimes = (await listFetchedBranches(cwd, remoteUrl)).flatMap(({ names, timeMs }) =>
+    names.includes(name) ? timeMs : [],
+  );
   const logTimes = await Promise.all([
     readSeconds('--format=%ct', ref),
     ...[ref, remoteHead].map((loggedRef) => readSeconds('--walk-reflogs', '--format=%gd', loggedRef)),

@@ -4,6 +4,7 @@ import { sha256Hex } from '../machine/files/sha256';
 import { type MissingFile, FileHistory } from '../review/missing-files';
 import { queryGit, PLAIN_LOG } from './query';
 import { isShallowClone } from './process';
+import { tryGit } from './stream';
 
 const splitNonEmpty = (text: string, separator: string): readonly string[] =>
   text.split(separator).filter((part) => part !== '');
@@ -184,3 +185,7 @@ export async function readRepositoryId(root: string, folderPrefix?: string): Pro
     return undefined;
   }
 }
+
+/** Returns a commit's time in epoch milliseconds, or NaN if Git fails. */
+export const readCommitTime = async (cwd: string, commit: string): Promise<number> =>
+  1_000 * Number(await tryGit(cwd, [...PLAIN_LOG, '-1', '--format=%ct', commit, '--']));

@@ -34,10 +34,21 @@ async function listProjectRoots(cwd: string): Promise<readonly string[]> {
   const roots = folders
     .slice(0, folders.indexOf(findRepositoryRoot(cwd) ?? '') + 1)
     .filter((folder) => isDirectory(path.join(folder, CONTEXT_FOLDER)));
-  if (roots.length > 0) return roots;
-  const nestedFiles = splitNul((await tryGit(cwd, ['ls-files', '-z', '--', `*/${CONTEXT_FOLDER}/*`])) ?? '');
-  return [...new Set(nestedFiles.map((file) => path.join(cwd, file.slice(0, file.indexOf(`/${CONTEXT_FOLDER}/`)))))];
+  return roots.length > 0 ? roots : listNestedProjectRoots(cwd);
 }
+
+/** Lists the roots of the projects below a folder that Git tracks or could track. */
+export async function listNestedProjectRoots(folder: string): Promise<readonly string[]> {
+  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', `*/${CONTEXT_FOLDER}/*`];
+  const files = splitNul((await tryGit(folder, args)) ?? '');
+  return [
+    ...new Set(files.map((file) => path.join(folder, file.slice(0, file.indexOf(`/${CONTEXT_FOLDER}/`))))),
+  ].sort();
+}
+
+/** Reads `defaultBranch` as people write it, such as `origin/develop`. A branch's name has no spaces. */
+export const toBranchName = (setting: string | undefined): string | undefined =>
+  setting?.replaceAll(/\s/g, '').replace(/^(?:(?:refs\/)?(?:heads|remotes\/[^/]+)|origin|upstream)\/(?=.)/, '');
 
 const toObjectName = (cwd: string, commit: string, root: string, file: string): string =>
   `${commit}:./${toRelativePath(cwd, path.join(root, file))}`;
@@ -55,7 +66,7 @@ async function readSetting(cwd: string, commit: string | undefined, root: string
 async function findBranchSetting(cwd: string, commit: string | undefined): Promise<string | undefined> {
   for (const root of await listProjectRoots(cwd)) {
     const name = await readSetting(cwd, commit, root, 'defaultBranch');
-    if (name !== undefined) return name;
+    if (name !== undefined) return toBranchName(name);
   }
   return undefined;
 }

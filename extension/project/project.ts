@@ -164,8 +164,12 @@ export class OpenProject {
     if (this.draftQueue.size > 1 || this.status.kind !== 'connected' || this.status.sync.phase !== 'live') return;
     const promote = async (): Promise<void> => {
       if (this.isClosed) return;
-      for (const title of await promoteDrafts(this.paths, { env, tool: 'vscode', onNotice: this.logInfo }))
-        this.logInfo(`merged, and no longer a draft: ${toSingleLine(title)}`);
+      for (const { title, isRetired } of await promoteDrafts(this.paths, {
+        env,
+        tool: 'vscode',
+        onNotice: this.logInfo,
+      }))
+        this.logInfo(`merged, and ${isRetired ? 'now obsolete' : 'no longer a draft'}: ${toSingleLine(title)}`);
     };
     this.draftQueue.run(promote).catch((error: unknown) => this.logInfo(getErrorMessage(error)));
   }

@@ -160,7 +160,7 @@ export function formatChangeLines(
     ),
     ...formatSection(
       `${pluralize(neverShared.length, 'entry was', 'entries were')} never shared${isCurrent ? '' : ', as of the last sync'}. To share one: ctx share --id <id>`,
-      neverShared,
+      neverShared.map(toEditRow),
     ),
   ];
 }

@@ -34,11 +34,13 @@ import { summarizeUnshared } from './unshared-summary';
 import { openCommandCheckout, sendFromWorktrees } from '../../common/open-checkout';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
 import { toCheckoutOptions } from '../../common/checkout-options';
+import { warnAboutNestedProjects } from './nested-projects';
 import { formatMergedDrafts } from '../share-report';
 
 /** Syncs once: sends pending entries and receives new ones. */
 async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
+  await warnAboutNestedProjects('sync', io);
   const paths = await requireReadableProject(io.cwd, io.env);
   const readerPaths = await resolveReaderProject(paths, io.env);
   // Reading works in a project that isn't connected, and may advise this command. It still fails, because it can't send.
@@ -58,7 +60,7 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   const sequence = cursor?.sequence ?? 0;
   // If entries are still pending, the sync has already printed the reason.
   if (pendingCount > 0) context.exit.code = ERROR_CODE_INFO.not_shared.exit;
-  const mergedTitles = await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'), { isForced: true });
+  const mergedDrafts = await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'), { isForced: true });
   const { editCount, text: unsharedText } = await summarizeUnshared(paths, io, false);
   const dropped = await findDroppedEntries(paths, io.env);
   const droppedText = formatDroppedEntries(dropped)
@@ -66,7 +68,7 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
     .join('');
   const mayBeBehind = isLeaderless || outboxError?.code === 'no_leader';
   if (mayBeBehind) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
-  const text = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${formatMergedDrafts(mergedTitles)}${unsharedText}${droppedText}`;
+  const text = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${formatMergedDrafts(mergedDrafts)}${unsharedText}${droppedText}`;
   const otherFolders = await findWaitingFolders(paths, io.env);
   const counts = { received: receivedCount, shared: sharedCount, sequence, waiting: pendingCount };
   printResult(
@@ -76,7 +78,7 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
     {
       ...counts,
       unshared_edits: editCount,
-      merged_drafts: mergedTitles.length,
+      merged_drafts: mergedDrafts.length,
       ...(dropped.length > 0 && { dropped }),
       other_folders: otherFolders,
       ...(mayBeBehind && { leaderless: true }),

@@ -109,7 +109,9 @@ async function shareQueued(context: ShareContext): Promise<number> {
   const worktrees = await sendFromWorktrees(checkout, io);
   if (worktrees.sharedCount > 0)
     io.stderr(`Shared ${pluralize(worktrees.sharedCount, 'entry', 'entries')} from worktrees.\n`);
-  const exitCode = await sendAndPrintTotals({ steps: [] }, context, () => summarizeUnshared(checkout.paths, io, true));
+  const exitCode = await sendAndPrintTotals({ steps: [] }, context, {
+    summarize: () => summarizeUnshared(checkout.paths, io, true),
+  });
   return exitCode === 0 && worktrees.pendingCount > 0 ? ERROR_CODE_INFO.not_shared.exit : exitCode;
 }
 
@@ -153,13 +155,13 @@ async function addWarnings({ checkout, flags, io }: ShareContext): Promise<void>
   }
 }
 
-/** Says why `--type` leaves out entries that `ctx status` lists as never shared. */
+/** Says why `--type` or `--merged` leaves out entries that `ctx status` lists as never shared. */
 function explainLeftOut(items: readonly ProjectItem[], io: ProgramIo): void {
   const guidelineCount = items.filter(({ isLocalGuideline }) => isLocalGuideline).length;
   const obsoleteItems = items.filter(({ isLocalGuideline }) => isLocalGuideline !== true);
   const lines = [
     ...formatSection(
-      'Left out, because they are obsolete or finished. To share one: ctx share --id <id>',
+      `Left out ${pluralize(obsoleteItems.length, 'entry that is', 'entries that are')} obsolete or finished. To share one: ctx share --id <id>`,
       obsoleteItems,
     ).slice(1),
     ...(guidelineCount === 0
@@ -179,8 +181,8 @@ async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | u
   const isCurrent = await checkout.receive(FULL_SYNC_TIMEOUT_MS);
   const exitCode = await sendEdits(context, kinds);
   // This sends the whole outbox, so the edits must have replaced any queued text by now.
-  const { titles = [] } = isCurrent && flags.dryRun !== true ? await checkout.promote() : {};
-  if (flags.json !== true) io.stdout(formatMergedDrafts(titles));
+  const { merged = [] } = isCurrent && flags.dryRun !== true ? await checkout.promote() : {};
+  if (flags.json !== true) io.stdout(formatMergedDrafts(merged));
   return exitCode;
 }
 
@@ -223,14 +225,16 @@ async function shareMergedBranch(context: ShareContext): Promise<number> {
   await addWarnings(context);
   const plan = await checkout.plan({ kind: 'share merged', imports });
   printSkipped(plan.skipped, io);
+  explainLeftOut(plan.leftOutItems, io);
+  const skippedCount = plan.skipped.items.length + plan.skipped.blockedCount + plan.leftOutItems.length;
   for (const notice of plan.notices) createNoticePrinter(io)(notice);
   // Fail the job on conflicts, because people rarely read the log of a passing job.
   const exitCode = plan.skipped.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
-  if (flags.dryRun !== true) return (await sendAndPrintTotals(plan, context)) || exitCode;
+  if (flags.dryRun !== true) return (await sendAndPrintTotals(plan, context, { skippedCount })) || exitCode;
   const entries = plan.steps.flatMap(({ version }) => version ?? []);
   const jsonEntries = entries.map((entry) => ({ id: entry.id, type: entry.type, standing: getEntryStatus(entry) }));
   const lines = entries.map((entry) => `${formatPreviewLine(entry)}${formatEntryState(entry)}\n`);
-  printResult(flags, io, 'shared', { entries: jsonEntries }, lines.join(''));
+  printResult(flags, io, 'shared', { entries: jsonEntries, skipped: skippedCount }, lines.join(''));
   return exitCode;
 }
 
@@ -334,11 +338,17 @@ async function sendAndPrintOutcomes(plan: Plan, context: ShareContext, jsonField
   return getShareExitCode(outcomes);
 }
 
-/** @param summarize describes what the command leaves unshared */
+interface TotalsOptions {
+  /** Describes what the command leaves unshared. */
+  readonly summarize?: () => Promise<UnsharedSummary>;
+  /** Set for `--merged`. */
+  readonly skippedCount?: number;
+}
+
 async function sendAndPrintTotals(
   plan: Plan,
   context: ShareContext,
-  summarize?: () => Promise<UnsharedSummary>,
+  { summarize, skippedCount }: TotalsOptions = {},
 ): Promise<number> {
   const { flags, io } = context;
   const result = await sendInBulk(plan, context);
@@ -355,13 +365,16 @@ async function sendAndPrintTotals(
     reason: error.message,
   }));
   const isIdle = plan.steps.length + sharedCount + rejections.length === 0;
-  const text = isIdle ? 'The outbox is empty\n' : `Shared ${pluralize(sharedCount, 'entry', 'entries')}\n`;
+  const idleText = skippedCount === undefined ? 'The outbox is empty' : 'Nothing to share';
+  const skippedText = (skippedCount ?? 0) === 0 ? '' : `, ${skippedCount} skipped`;
+  const text = `${isIdle ? idleText : `Shared ${pluralize(sharedCount, 'entry', 'entries')}`}${skippedText}\n`;
   const summary = await summarize?.();
   const fields = {
     shared: sharedCount,
     refused: jsonRejections,
     waiting: pendingCount,
     unshared_edits: summary?.editCount,
+    skipped: skippedCount,
   };
   printResult(flags, io, 'published', fields, text + (summary?.text ?? ''));
   for (const { id, code, reason } of jsonRejections) io.stderr(`ctx: entry ${id} was rejected (${code}): ${reason}\n`);

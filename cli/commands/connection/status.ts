@@ -27,6 +27,8 @@ import {
   pluralize,
   sanitizeLine,
 } from '../../common/output';
+import { findBranchProblem, formatBranchProblem } from '../../../core/git/branch-problems';
+import { warnAboutNestedProjects } from './nested-projects';
 import { trySync } from '../../common/hub-operations';
 import type { StaleSource } from '../../../core/import/stale-source';
 import { fetchWithdrawnRules } from '../../../core/client/follow/withdrawn-rules';
@@ -288,6 +290,7 @@ function formatSummary({
 
 async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?: boolean }, context: CommandContext) {
   const printLines = (lines: readonly string[]): void => context.io.stdout(`${lines.join('\n')}\n`);
+  if (isBrief === true) await warnAboutNestedProjects('status', context.io);
   const paths = await requireReadableProject(context.io.cwd, context.io.env);
   const staleImports = await findStaleSources(paths, context.io.signal);
   const status = await collectStatus(context, isBrief === true, staleImports).catch((error: unknown) => {
@@ -299,6 +302,9 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
   if (json === true) context.io.stdout(formatJsonOutput('connection_status', statusToJson(status)));
   else if (isBrief === true) printLines(formatSummary(displayState));
   else printLines(formatDetails(displayState));
+  const branchProblem =
+    status.drafts.length > 0 && status.mirror === undefined ? await findBranchProblem(paths.root) : undefined;
+  if (branchProblem !== undefined) createNoticePrinter(context.io)(formatBranchProblem(branchProblem));
   context.exit.code = status.hub instanceof HubError ? status.hub.codeInfo.exit : 0;
 }
 

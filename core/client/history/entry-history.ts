@@ -217,6 +217,17 @@ export async function isDeletedInCommits(
   return lines.some((line) => line.startsWith('-') && line.includes(marker));
 }
 
+/** Returns when a branch that has an entry added it again, in epoch milliseconds, or undefined if it never deleted it. */
+export async function readRestoreTime(
+  paths: ProjectPaths,
+  { id, type, title }: { readonly id: string; readonly type: EntryType; readonly title: string },
+  ref: string,
+): Promise<number | undefined> {
+  const args = [...PLAIN_LOG, ref, '-m', '--first-parent', '-s', '--format=%ct', `-S${isDerivedId(id) ? title : id}`];
+  const [restored, , added] = await readGitLines(paths.root, [...args, '--', ...getEntryPaths(paths, type)]);
+  return added === undefined ? undefined : 1_000 * Number(restored);
+}
+
 const readReflog = (root: string, ref: string): Promise<readonly string[]> =>
   readGitLines(root, [...PLAIN_LOG, '--walk-reflogs', `--max-count=${MAX_COMMITS}`, '--format=%H', ref, '--']);
 

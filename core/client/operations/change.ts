@@ -161,7 +161,7 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   readonly version?: PublishedEntry | undefined;
   /** Set if the version counts even if a branch is checked out. */
   readonly countsNow?: boolean;
-  /** Set if what may be unmerged work counts at once. `onNotice` gets the same text when it is sent. */
+  /** Set if ctx may be wrong about what is merged. `onNotice` gets the same text when it is sent. */
   readonly warning?: string | undefined;
   /** The newest version when the step was planned. The step fails if that was retracted or replaced here since. */
   readonly base?: { readonly id: string; readonly isRetracted: boolean } | undefined;
@@ -186,6 +186,13 @@ export interface StepResult extends Step {
   readonly ruleUpdate?: { readonly files: readonly string[]; readonly warnings: readonly string[] };
   /** Undefined if nothing was to be sent, or the user declined. */
   readonly outcome?: ShareOutcome | undefined;
+}
+
+/** A draft that has started to count. */
+export interface MergedDraft {
+  readonly title: string;
+  /** Whether it has retired or deleted its entry. */
+  readonly isRetired: boolean;
 }
 
 interface SendTotals extends Pick<ShareResult, 'sharedCount' | 'pendingCount' | 'sendError'> {

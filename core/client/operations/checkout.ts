@@ -12,12 +12,13 @@
 import { type HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { EntryName, FlagChange } from '../../entry/entry';
+import { getEntryStatus } from '../../entry/status';
 import { findRepositoryRoot } from '../../git/repository';
 import type { ProjectItem } from '../share-states/project-item';
 import type { LocalEntry } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import { readProjectName } from '../state/connection-file';
-import type { Change, ChangeKind, ChangeResult, Plan, Policy, ShareOutcome, StepResult } from './change';
+import type { Change, ChangeKind, ChangeResult, MergedDraft, Plan, Policy, ShareOutcome, StepResult } from './change';
 import type { RuleChange, RuleChangeResult } from './change-rules';
 import { assertUnambiguous, editFiles } from './edit-files';
 import type { Identity } from './identify';
@@ -241,17 +242,21 @@ export class Checkout {
 
   /**
    * Makes merged drafts count. Nobody has asked for that, so nothing stays queued.
-   * @returns the entries' titles, and whether the hub may accept the others later
+   * @returns what now counts, and whether the hub may accept the others later
    */
-  async promote(): Promise<{ readonly titles: readonly string[]; readonly mayRetry: boolean }> {
+  async promote(): Promise<{ readonly merged: readonly MergedDraft[]; readonly mayRetry: boolean }> {
     const { steps, totals } = await this.change({ kind: 'promote' });
     const unsent = steps.flatMap(({ version, outcome }) =>
       version !== undefined && outcome?.kind === 'pending' ? version.id : [],
     );
     if (unsent.length > 0) await (await import('./withdraw-queued')).withdrawVersions(this.loaded.getFolder(), unsent);
-    const titles = steps.flatMap(({ title, outcome }) => (outcome?.kind === 'shared' ? title : []));
-    if (titles.length > 0) await this.receive();
-    return { titles, mayRetry: totals?.sendError?.codeInfo.retry === true };
+    const merged = steps.flatMap(({ title, version, outcome }) =>
+      version !== undefined && outcome?.kind === 'shared'
+        ? { title, isRetired: getEntryStatus(version) === 'past' }
+        : [],
+    );
+    if (merged.length > 0) await this.receive();
+    return { merged, mayRetry: totals?.sendError?.codeInfo.retry === true };
   }
 
   /** Sends what the project's linked worktrees have queued. Call it before a sync, which then receives those entries. */

@@ -4,7 +4,10 @@ import { shellCommand } from '../../base/shell-quote';
 import { type EntryType, type PublishedEntry, utf8Length } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { findDefaultBranch, findMainRemote, readCurrentBranch } from '../../git/default-branch';
-import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../git/repository';
+import { findRepositoryRoot } from '../../git/repository';
+import { findBranchProblem, formatBranchProblem } from '../../git/branch-problems';
+import { readBranchSetting } from '../../git/project-settings';
+import { findReplacedReferences } from '../../lifecycle/references';
 import { readGitLines, tryGit } from '../../git/stream';
 import { findSecret } from '../../protocol/secret-scanner';
 import { isRemoval } from '../../lifecycle/verdicts';
@@ -29,23 +32,35 @@ async function describeSingleBranchClone(root: string): Promise<string | undefin
   return `This clone lacks the default branch, so what you share counts at once, even if it isn't merged. To have drafts here, run ${command}, and then fetch.`;
 }
 
-/** @returns no branch if what is shared from here counts, and an empty one for a branch without a usable name */
+/** @returns no branch if what is shared from here counts, and an empty one for a detached commit or an unusable name */
 async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): Promise<{
   readonly branch?: string;
   readonly warning?: string | undefined;
 }> {
-  const repository = findRepositoryRoot(root);
-  if (repository === undefined) return {};
+  if (findRepositoryRoot(root) === undefined) return {};
   const [branch, defaultBranch] = await Promise.all([readCurrentBranch(root), findDefaultBranch(root)]);
   if (defaultBranch !== undefined && branch === defaultBranch.name) return {};
-  // CI jobs check out a commit of the default branch, but agents detach the worktrees in which they try things.
-  if (branch === undefined && findGitDir(repository) === findGitCommonDir(repository)) return {};
   // What Git ignores is never merged.
   if ((await tryGit(contextDir, ['check-ignore', '--quiet', 'DECISIONS.md'])) !== undefined) return {};
-  if (defaultBranch === undefined) return { warning: await describeSingleBranchClone(root) };
+  const problem = await findBranchProblem(root);
+  const warning = problem && formatBranchProblem(problem);
+  // Without the default branch, its name is still enough to tell that this is another one.
+  if (defaultBranch === undefined && (await readBranchSetting(root)) === undefined)
+    return { warning: warning ?? (await describeSingleBranchClone(root)) };
   const isUsable =
     branch !== undefined && utf8Length(branch) <= MAX_META_VALUE_BYTES && findSecret(branch) === undefined;
-  return { branch: isUsable ? branch : '' };
+  return { branch: isUsable ? branch : '', warning };
+}
+
+/** A learning or task that takes a decision's place must wait for its merge too. Another project's entry may be one. */
+async function replacesDraftedType(loaded: LoadedProject, content: string, countedContent = ''): Promise<boolean> {
+  const countedReferences = findReplacedReferences(countedContent);
+  for (const { origin, id } of findReplacedReferences(content)) {
+    if (countedReferences.some((reference) => reference.origin === origin && reference.id === id)) continue;
+    const type = origin === undefined ? (await loaded.findItem(id))?.type : undefined;
+    if (type === undefined || DRAFTED_TYPES.includes(type)) return true;
+  }
+  return false;
 }
 
 const withDraft = (version: PublishedEntry, draft: string | undefined): PublishedEntry =>
@@ -73,7 +88,10 @@ async function markMirrored<P extends Plan>(loaded: LoadedProject, plan: P): Pro
 export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
   if (plan.isResend !== true && (await loaded.isMirrored())) return markMirrored(loaded, plan);
   const isCandidate = ({ id, type, version, countsNow }: Step): boolean =>
-    version !== undefined && countsNow !== true && DRAFTED_TYPES.includes(type) && !isRuleEntryId(id);
+    version !== undefined &&
+    countsNow !== true &&
+    (DRAFTED_TYPES.includes(type) || version.content.includes('**Replaces')) &&
+    !isRuleEntryId(id);
   if (plan.isResend === true || !plan.steps.some(isCandidate)) return plan;
   const [folder, index] = [loaded.getFolder(), await loaded.readVersions()];
   const getVersions = ({ base }: Step) => index.get(base?.id ?? '') ?? [];
@@ -92,14 +110,19 @@ export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P)
       if (draft === undefined || !(await isMerged())) return { ...step, version: withDraft(version, draft) };
       return { ...step, version: buildCountingVersion({ ...version, versions }) };
     }
-    const { branch, warning } = version.meta?.via === VIA_NO_FILE ? {} : await readBranch();
-    if (warning !== undefined) return { ...step, warning };
+    const counted = texts.dropLastDrafts(versions).at(-1);
+    const needsMerge =
+      version.meta?.via !== VIA_NO_FILE &&
+      (DRAFTED_TYPES.includes(step.type) ||
+        (await replacesDraftedType(loaded, content, counted && texts.getContent(counted))));
+    const { branch, warning } = needsMerge ? await readBranch() : {};
+    if (branch === undefined) return { ...step, warning };
     // Deleting an entry that has never counted takes nothing from its readers.
-    const isWithdrawal = isRemoval(content) && texts.dropLastDrafts(versions).length === 0;
-    if (branch === undefined || isWithdrawal || (await isMerged())) return step;
+    const isWithdrawal = isRemoval(content) && counted === undefined;
+    if (isWithdrawal || (await isMerged())) return step;
     const isRepeated =
       newest !== undefined && texts.getDraft(newest) !== undefined && texts.getContent(newest) === content;
-    return { ...step, version: isRepeated ? undefined : withDraft(version, branch) };
+    return { ...step, warning, version: isRepeated ? undefined : withDraft(version, branch) };
   };
   const steps: Step[] = [];
   for (const step of plan.steps)

@@ -31,7 +31,9 @@ import { planPromotions } from './plan-promotion';
 
 export interface MergePlan extends Plan {
   /** What won't be shared and needs a person's attention. */
-  readonly skipped: Pick<ProjectStates, 'items' | 'conflicts'>;
+  readonly skipped: Pick<ProjectStates, 'items' | 'conflicts'> & { readonly blockedCount: number };
+  /** The entries that were never shared, and are obsolete or only of local use. */
+  readonly leftOutItems: readonly ProjectItem[];
   readonly notices: readonly string[];
 }
 
@@ -104,10 +106,11 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
       `${loaded.project} is mirrored, so the hub publishes what is merged. There is nothing to share.`,
     );
   const [folder, { signal = new AbortController().signal }] = [loaded.getFolder(), loaded.options];
-  const { items, conflicts, overshared } = await loaded.readEntryStates();
+  const { items, blockedItems, conflicts, overshared } = await loaded.readEntryStates();
   const planVersion = createPlanner(loaded, imports);
   const steps: Step[] = [];
   const skippedItems: ProjectItem[] = [];
+  const leftOutItems: ProjectItem[] = [];
   const { steps: promotions } = await planPromotions(loaded, true);
   const promotedIds = new Set(promotions.map(({ id }) => id));
   for (const item of items.filter(({ versions }) => !promotedIds.has(versions.at(-1)?.id ?? ''))) {
@@ -121,6 +124,7 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
     const version = await planVersion(item);
     if (version !== undefined) steps.push({ ...toSendingStep(item, version), awaitedId: item.awaitedId });
     else if (needsAttention(item)) skippedItems.push(item);
+    else if (item.versions.length === 0) leftOutItems.push(item);
   }
   const rulePlan = (await usesRules(folder))
     ? await (await import('../share-states/merged-rules')).planMergedRules(folder, signal)
@@ -134,7 +138,9 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
       // The job's log is for the whole team.
       items: [...skippedItems, ...(rulePlan?.skipped.items ?? [])].map((item) => ({ ...item, isColleagues: false })),
       conflicts: [...conflicts, ...(rulePlan?.skipped.conflicts ?? [])],
+      blockedCount: blockedItems.length,
     },
+    leftOutItems,
     notices: [
       ...describeUnreadEntryFiles(folder.project),
       ...describeHiddenEntries({ overshared }),

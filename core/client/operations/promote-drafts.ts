@@ -8,19 +8,19 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import type { ProjectPaths } from '../project/project-directory';
 import { readConnection } from '../state/connection-file';
 import { ensureHubFolder } from '../state/hub-folder';
+import type { MergedDraft } from './change';
 import type { CheckoutOptions } from './loaded-project';
 
 /**
  * Call this only when the cache is up to date. A failure is only a notice, and the next sync tries again.
  * @param isForced looks even if neither Git's refs nor the project's shared versions seem to have changed
- * @returns the titles of the entries that count now
  */
 export async function promoteDrafts(
   paths: ProjectPaths,
   options: CheckoutOptions,
   { isForced = false } = {},
-): Promise<readonly string[]> {
-  const promote = async (): Promise<readonly string[]> => {
+): Promise<readonly MergedDraft[]> {
+  const promote = async (): Promise<readonly MergedDraft[]> => {
     const refFiles = listRefFiles(paths.root);
     const connection = refFiles.length === 0 ? undefined : await readConnection(paths, options.env);
     if (connection?.drafts !== true || connection.mirrored === true) return [];
@@ -30,10 +30,10 @@ export async function promoteDrafts(
     const checkout = await (
       await import('./checkout')
     ).openCheckout(paths, options, (await import('./change')).PERSON_POLICY);
-    const { titles, mayRetry } = await checkout.promote();
+    const { merged, mayRetry } = await checkout.promote();
     // A read-only checkout must stay readable.
     if (!mayRetry) await writeFileAtomic(stampFile, stamp).catch(() => undefined);
-    return titles;
+    return merged;
   };
   return promote().catch(
     onHubError(({ message }) => {

@@ -2,8 +2,7 @@
 import { onHubError } from '../../base/errors';
 import { type EntryType, getTitle } from '../../entry/entry';
 import { findDefaultBranch } from '../../git/default-branch';
-import { PLAIN_LOG } from '../../git/query';
-import { tryGit } from '../../git/stream';
+import { readCommitTime } from '../../git/file-history';
 import { CachedVersions } from '../../machine/cache-db/version-source';
 import { removeFormatting } from '../../markdown/formatting';
 import { findProjectCache } from '../cache/project-cache';
@@ -78,11 +77,7 @@ export class MergedTexts {
     // Some reversals were squashed or never committed, so only the time tells.
     const introduction = line[lineTexts.findIndex((text) => text !== lineTexts[0]) - 1];
     const [sharedAt = ''] = finalVersions.slice(-1).map((version) => texts.get(version)?.received_at);
-    return introduction !== undefined && (await this.readCommitMs(introduction.commit)) > Date.parse(sharedAt);
-  }
-
-  private async readCommitMs(commit: string): Promise<number> {
-    return 1_000 * Number(await tryGit(this.root, [...PLAIN_LOG, '-1', '--format=%ct', commit, '--']));
+    return introduction !== undefined && (await readCommitTime(this.root, introduction.commit)) > Date.parse(sharedAt);
   }
 }
 

@@ -79,6 +79,7 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
       if ((await history.readHistory(item.type, refs)) === undefined) return undefined;
       return (await history.listCommits(item, item.versions, refs)).map(({ content }) => content);
     },
+    listCommits: (item, refs) => history.listCommits(item, item.versions, refs),
     isTruncated: async ({ type }, refs) => (await history.readHistory(type, refs))?.isTruncated === true,
     isDeletedIn: (item, refs) => isDeletedInCommits(folder.project, item, refs),
     async readTipText(item, ref) {

@@ -16,6 +16,9 @@ interface CacheRecord {
   readonly results: Record<string, { readonly inputs: string; readonly evidence: Evidence } | undefined>;
 }
 
+/** Earlier versions of ctx share the file. Raise this when the same inputs give another result. */
+const EVIDENCE_VERSION = 2;
+
 export class EvidenceCache {
   private readonly file: SignedFile;
   private record: Promise<CacheRecord> | undefined;
@@ -30,7 +33,7 @@ export class EvidenceCache {
 
   async get(id: string, inputValues: readonly unknown[], gather: () => Promise<Evidence>): Promise<Evidence> {
     const { results } = await (this.record ??= this.read());
-    const inputs = sha256Hex(JSON.stringify(inputValues));
+    const inputs = sha256Hex(JSON.stringify([EVIDENCE_VERSION, inputValues]));
     const cachedResult = results[id];
     if (cachedResult?.inputs === inputs) return cachedResult.evidence;
     const evidence = await gather();

@@ -7,7 +7,7 @@ import { lazy } from '../../base/lazy';
 import { onHubError } from '../../base/errors';
 import type { Evidence } from '../../entry/share-state';
 import { type DefaultBranch, findDefaultBranch, readLastFetchTime } from '../../git/default-branch';
-import { hasShallowHistory } from '../../git/file-history';
+import { hasShallowHistory, readCommitTime } from '../../git/file-history';
 import { findRepositoryRoot } from '../../git/repository';
 import { tryGit } from '../../git/stream';
 import { listOtherWorktrees } from '../../git/worktrees';
@@ -18,12 +18,17 @@ import { getProvenance, readCachedRepositoryId } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
 import type { SharedTexts } from './shared-texts';
 import type { ItemFacts } from './project-item';
-import { removeStaleWarning } from './version-base';
+import { isFromOwnFile, isRestoredAfter, removeStaleWarning } from './version-base';
 
 /** Reads an entry's or rule's text from Git. Each function returns text in the form that would be shared. */
 export interface ItemHistory {
   /** @param refs revisions in `git log` syntax @returns the committed texts, or undefined if Git fails */
   readonly listTexts: (item: ItemFacts, refs: readonly string[]) => Promise<readonly string[] | undefined>;
+  /** Like `listTexts`, with each text's commit. */
+  readonly listCommits: (
+    item: ItemFacts,
+    refs: readonly string[],
+  ) => Promise<readonly { readonly commit: string; readonly content: string }[]>;
   /** Whether `listTexts` may have left out older commits. */
   readonly isTruncated?: (item: ItemFacts, refs: readonly string[]) => Promise<boolean>;
   readonly isDeletedIn: (item: ItemFacts, refs: readonly string[]) => Promise<boolean>;
@@ -78,12 +83,50 @@ export class MergeLocator {
     if (!isOlder(tip.text) || !(await this.isFromBranch(item, true))) return undefined;
     // This branch has had the newest version, and then reverted it.
     if ((await this.history.listTexts(item, []))?.some(isNewest) !== false) return undefined;
+    const deletion = isRemoval ? item.versions.at(-1) : undefined;
+    if (deletion && (await isRestoredAfter(this.folder, { ...item, content: tip.text }, deletion, branch.ref)))
+      return undefined;
     const otherRefs = await this.listOtherRefs();
     const otherTexts = await this.history.listTexts(item, otherRefs);
     if (otherTexts === undefined) return undefined;
     const isElsewhere =
       otherTexts.some((text) => !isOlder(text)) || (isRemoval && (await this.history.isDeletedIn(item, otherRefs)));
     return isElsewhere ? 'elsewhere' : this.locateUnseen(item);
+  }
+
+  /**
+   * Whether the file has the default branch's text, and that is what a review has made of the newest version. After a
+   * squash or rebase, no merged commit has that version's text.
+   */
+  async isReviewed(item: ItemFacts & { readonly content: string }): Promise<boolean> {
+    const [{ history }, newest] = [this, item.versions.at(-1)];
+    const { isNewest, isOlder } = this.createMatchers(item);
+    const branch = await this.findBranch();
+    if (branch === undefined || newest === undefined || item.versions.some(({ redacted }) => redacted)) return false;
+    const isFileText = (text: string): boolean =>
+      history.removeFormatting(text) === history.removeFormatting(item.content);
+    const tip = await history.readTipText(item, branch.ref);
+    if (typeof tip !== 'object' || !isFileText(tip.text) || !(await this.isFromBranch(item, true))) return false;
+    const merged = await history.listCommits(item, [branch.ref]);
+    if (merged.some(({ content }) => isNewest(content))) return false;
+    const isFirstMerge =
+      !merged.some(({ content }) => isOlder(content)) && (await history.isTruncated?.(item, [branch.ref])) !== true;
+    const source = (await history.listCommits(item, await this.listOtherRefs())).findLast(({ content }) =>
+      isNewest(content),
+    );
+    // Without the branch, only the time shows that the default branch didn't have the item before it was shared.
+    if (source === undefined) {
+      const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
+      return isFirstMerge && (await readCommitTime(this.root, merged.at(-1)?.commit ?? branch.ref)) > sharedAtMs;
+    }
+    const earlier = await history.listCommits(item, [source.commit]);
+    if (earlier.some(({ content }) => isFileText(content))) return false;
+    const isAddedOnBranch =
+      isFirstMerge && !earlier.some(({ commit }) => merged.some((other) => other.commit === commit));
+    if (isAddedOnBranch || isFromOwnFile(newest)) return true;
+    // A teammate's version may be an open pull request, unless their branch went on to this text.
+    const later = await history.listCommits(item, ['--all', '--ancestry-path', `^${source.commit}`]);
+    return later.some(({ content }) => isFileText(content));
   }
 
   /** A version that wasn't found on any other branch may be in a commit that was too old to read. */

@@ -19,7 +19,9 @@ import { listMissingBlobs } from '../history/missing-history';
 const MAX_COMMITS = 200;
 
 export interface CommittedRule {
-  /** The content hash of the entry that would be shared from this commit. */
+  readonly commit: string;
+  /** The text of the entry that would be shared from this commit. */
+  readonly content: string;
   readonly sha256: string;
   /** Undefined if the commit deleted the rule. */
   readonly rule: Rule | undefined;
@@ -35,16 +37,20 @@ export interface RuleHistoryQuery {
 }
 
 /** A file's new blob, which is all zeros if the file was deleted. */
-type FileChange = readonly [blob: string, file: string];
+type FileChange = readonly [blob: string, file: string, commit: string];
 
 const toPathspecs = (folders: readonly string[]): string[] => folders.map((folder) => `:(literal)${folder}`);
 
 async function listChanges({ root, folders }: RuleHistoryQuery, refs: readonly string[]): Promise<FileChange[]> {
-  const formatArgs = ['--format=', '--raw', '-z', '-m', '--root', '--no-abbrev', '--no-renames', '--relative'];
+  const formatArgs = ['--format=%H', '--raw', '-z', '-m', '--root', '--no-abbrev', '--no-renames', '--relative'];
   const limitArgs = ['--full-history', '--topo-order', `--max-count=${MAX_COMMITS}`];
   const log = await queryGit(root, [...PLAIN_LOG, ...formatArgs, ...limitArgs, ...refs, '--', ...toPathspecs(folders)]);
-  const matches = log.matchAll(/:\d+ (?:100\d+|0+) [0-9a-f]+ ([0-9a-f]+) [A-Z]\0([^\0]+)\0/g);
-  return [...matches].map(([, blob = '', file = '']) => [blob, file]);
+  let commit = '';
+  const matches = log.matchAll(/:\d+ (\d+) [0-9a-f]+ ([0-9a-f]+) [A-Z]\0([^\0]+)\0|([0-9a-f]{40,})/g);
+  return [...matches].flatMap(([, mode = '', blob = '', file = '', nextCommit]): FileChange[] => {
+    commit = nextCommit ?? commit;
+    return /^(?:100\d+|0+)$/.test(mode) ? [[blob, file, commit]] : [];
+  });
 }
 
 /** For a clone that has only the files that were checked out at some time. */
@@ -56,18 +62,22 @@ async function listPresentChanges(query: RuleHistoryQuery, refs: readonly string
 /** Lists only the files of the last commit, which is all that a clone without old folders can do. */
 async function listTipFiles({ root, folders }: RuleHistoryQuery): Promise<FileChange[]> {
   const listing = await queryGit(root, ['ls-tree', '-rz', 'HEAD', '--', ...folders]);
-  return [...listing.matchAll(/100\d+ blob (\w+)\t([^\0]+)\0/g)].map(([, blob = '', file = '']) => [blob, file]);
+  return [...listing.matchAll(/100\d+ blob (\w+)\t([^\0]+)\0/g)].map(([, blob = '', file = '']) => [
+    blob,
+    file,
+    'HEAD',
+  ]);
 }
 
 async function readHistory(
   { root, folders, ruleIds }: RuleHistoryQuery,
   fileChanges: readonly FileChange[],
 ): Promise<RuleHistory> {
-  const changes = fileChanges.flatMap(([blob, file]) => {
+  const changes = fileChanges.flatMap(([blob, file, commit]) => {
     const folder = folders.find((candidate) => file.startsWith(`${candidate}/`)) ?? '.';
     const pathInFolder = path.posix.relative(`/${folder}`, `/${file}`);
     const ruleId = toRuleEntryId(getRuleNameFromPath(pathInFolder) ?? '', sha256Hex);
-    return ruleIds.has(ruleId) ? [{ ruleId, blob, file, pathInFolder }] : [];
+    return ruleIds.has(ruleId) ? [{ ruleId, blob, commit, file, pathInFolder }] : [];
   });
   const blobIds = [...new Set(changes.map(({ blob }) => blob))].filter((blob) => !/^0+$/.test(blob));
   const bytesByBlobId = new Map<string | undefined, Uint8Array | undefined>();
@@ -75,12 +85,12 @@ async function readHistory(
     bytesByBlobId.set(blobIds[bytesByBlobId.size], content.size > MAX_RULE_FILE_BYTES ? undefined : content.bytes);
   }
   const history = new Map<string, CommittedRule[]>();
-  for (const { ruleId, blob, ...location } of changes) {
+  for (const { ruleId, blob, commit, ...location } of changes) {
     const bytes = bytesByBlobId.get(blob);
     const [rule] = bytes === undefined ? [] : parseRuleFolders([{ ...location, read: () => bytes }]).rules;
     if (rule === undefined && bytesByBlobId.has(blob)) continue;
-    const sha256 = sha256Hex(rule === undefined ? formatDeletedRuleEntry(ruleId) : formatRuleEntry(rule));
-    history.set(ruleId, [...(history.get(ruleId) ?? []), { sha256, rule }]);
+    const content = rule === undefined ? formatDeletedRuleEntry(ruleId) : formatRuleEntry(rule);
+    history.set(ruleId, [...(history.get(ruleId) ?? []), { commit, content, sha256: sha256Hex(content), rule }]);
   }
   return history;
 }

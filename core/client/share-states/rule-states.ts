@@ -39,11 +39,10 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
     return history && (history.get(id) ?? []);
   };
   const listTexts = async ({ id }: Pick<ItemFacts, 'id'>, refs: readonly string[]): Promise<string[] | undefined> =>
-    (await listCommits(id, refs.length === 0 ? ['HEAD'] : refs))?.map(({ rule }) =>
-      rule === undefined ? formatDeletedRuleEntry(id) : formatRuleEntry(rule),
-    );
+    (await listCommits(id, refs.length === 0 ? ['HEAD'] : refs))?.map(({ content }) => content);
   return {
     listTexts,
+    listCommits: async ({ id }, refs) => (await listCommits(id, refs)) ?? [],
     unseenIds: listUnseenIds([...chains.values()]),
     removeFormatting: removeRuleFormatting,
     wasCommitted: async ({ id }) => (await listCommits(id, ['HEAD']))?.length !== 0,
@@ -54,10 +53,10 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
       const branchCommits = await listCommits(id, ['HEAD']);
       if (branchCommits === undefined) return newest?.entry !== undefined || isEdit;
       if (containsNewestVersion(branchCommits, dropRepeatedVersions(versions))) return true;
-      const texts = ((await listTexts({ id }, [])) ?? []).map((text) => ({ content: text, sha256: sha256Hex(text) }));
       const sharedTexts = await SharedTexts.load(folder, versions);
       const newestText = newest && sharedTexts.getContent(newest);
-      if (containsReformatted(texts, dropRepeatedVersions(versions), newestText, removeRuleFormatting)) return true;
+      if (containsReformatted(branchCommits, dropRepeatedVersions(versions), newestText, removeRuleFormatting))
+        return true;
       if (newest?.entry === undefined || !isFromOwnFile(newest)) return false;
       // A rule can be retired from a folder that never had a teammate's edit of it.
       const earlierVersions = versions.slice(0, -1);

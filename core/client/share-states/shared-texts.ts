@@ -47,6 +47,15 @@ export class SharedTexts {
     return versions.slice(0, versions.findLastIndex((version) => this.getDraft(version) === undefined) + 1);
   }
 
+  /** If the newest version only makes an earlier draft count, returns that draft's index. Later drafts stay open. */
+  findCountedDraft(versions: readonly EntryVersion[]): number | undefined {
+    const newest = versions.at(-1);
+    if (newest === undefined || this.getDraft(newest) !== undefined) return undefined;
+    const start = this.dropLastDrafts(versions.slice(0, -1)).length;
+    const index = versions.slice(0, -1).findLastIndex(({ sha256 }) => sha256 === newest.sha256);
+    return index >= start ? index : undefined;
+  }
+
   getContent(version: EntryVersion): string | undefined {
     return this.get(version)?.content;
   }

@@ -164,7 +164,13 @@ export class StateResolver {
     if (versions.slice(-1).some(isMatch)) return IDENTICAL;
     const isOlderVersion = versions.some(isMatch);
     if (!isOlderVersion && (await this.hasUnseenBase(item))) return { match: 'withheld', isBasedOnNewest: false };
-    const isBasedOnNewest = await this.comparer.isBasedOnNewest(item, isOlderVersion);
+    const mayBeReviewed = !isOlderVersion && this.texts.getDraft(versions.at(-1)) === undefined;
+    const isBasedOnNewest =
+      (await this.comparer.isBasedOnNewest(item, isOlderVersion)) ||
+      (mayBeReviewed && (await this.locator.isReviewed({ ...item, content })));
+    // A stacked branch's draft is still shared after the draft below it has started to count.
+    const draftIndex = isBasedOnNewest ? this.texts.findCountedDraft(versions) : undefined;
+    if (draftIndex !== undefined && versions.slice(draftIndex + 1).some(isMatch)) return IDENTICAL;
     // The after-merge job's warning is never committed, so no pull can bring it.
     const [newestText = ''] = versions.slice(-1).map((version) => this.texts.getContent(version));
     const mayBeMerged = (isOlderVersion || !isBasedOnNewest) && removeStaleWarning(newestText) !== content;

@@ -17,6 +17,7 @@ import {
   listPreviousTips,
   listStashCommits,
   readBranchHistory,
+  readRestoreTime,
 } from '../history/entry-history';
 import { MERGE_TOOL } from '../../entry/stage';
 import { VIA_NO_FILE } from '../history/provenance';
@@ -39,6 +40,16 @@ const SECOND_MS = 1_000;
 /** Whether a commit was made after another machine shared this version. @param commitMs epoch milliseconds */
 export const isCommittedAfter = ({ received_at: sharedAt }: EntryVersion, commitMs: number | undefined): boolean =>
   commitMs !== undefined && (sharedAt === undefined || Date.parse(sharedAt) < commitMs + SECOND_MS);
+
+/** Whether a branch has brought a deleted entry back since its deletion was shared. */
+export async function isRestoredAfter(
+  { project }: HubFolder,
+  { id, type, content }: LocalText,
+  deletion: EntryVersion,
+  ref: string,
+): Promise<boolean> {
+  return isCommittedAfter(deletion, await readRestoreTime(project, { id, type, title: getTitle(content) }, ref));
+}
 
 /** Strips the "not confirmed" field. A CI job adds this field without committing it, so it isn't on any branch. */
 export const removeStaleWarning = (text: string): string => removeMetadataField(text, 'not confirmed');
@@ -145,11 +156,18 @@ export class VersionHistory {
       return 'newest';
     const commits = await this.listCommits(localText, chain);
     if (containsNewestVersion(commits, chain)) return 'newest';
+    const sharedTexts = await this.loadTexts(chain);
+    // Making a draft count doesn't revert the drafts that a stacked branch has written on top of it.
+    const draftIndex = sharedTexts.findCountedDraft(chain);
+    if (draftIndex !== undefined && containsNewestVersion(commits, chain.slice(0, draftIndex + 1))) return 'newest';
+    // No commit has the text of a deletion.
+    const wasDeleted = !isFromOwnFile(newestVersion) && isRemoval(sharedTexts.getContent(newestVersion));
+    if (wasDeleted && (await isRestoredAfter(this.folder, localText, newestVersion, 'HEAD'))) return 'newest';
     // Retiring a deleted entry repeats the newest shared text, even if this folder's files never had it.
     const isOwnRemoval = isRemoval(newestVersion.entry?.content);
     if (isOwnRemoval && (await this.findBase(localText, chain.slice(0, -1), originalText)) === 'older') return 'older';
 
-    const rawTextsByHash = [...(await this.readVersionTexts(chain, commits))];
+    const rawTextsByHash = [...mapTextsByHash(chain, sharedTexts, commits)];
     const textsByHash = new Map(rawTextsByHash.map(([hash, text]) => [hash, removeStaleWarning(text)]));
     const newestText = textsByHash.get(newestVersion.sha256);
     const plainText = newestText && removeFormatting(newestText);
@@ -206,7 +224,7 @@ export class VersionHistory {
     if (newestVersion === undefined || newestVersion.redacted === true) return undefined;
     if (newestVersion.entry !== undefined) return newestVersion.entry.content;
     const commits = await this.listCommits(localEntry ?? newestVersion, chain);
-    return (await this.readVersionTexts(chain, commits)).get(newestVersion.sha256);
+    return mapTextsByHash(chain, await this.loadTexts(chain), commits).get(newestVersion.sha256);
   }
 
   /** Whether the newest version is on another branch or in a stash, and wasn't rebased or squashed into this branch. */
@@ -262,14 +280,20 @@ export class VersionHistory {
       .sort((a, b) => a.position - b.position);
   }
 
-  /** Returns the text of each version that is available locally, keyed by hash. */
-  private async readVersionTexts(chain: readonly EntryVersion[], commits: readonly CommittedText[]) {
-    const receivedVersions = chain.filter(({ entry }) => entry === undefined);
-    const sharedTexts = await SharedTexts.load(this.folder, receivedVersions);
-    const texts = new Set([
-      ...chain.flatMap((version) => sharedTexts.getContent(version) ?? []),
-      ...commits.map(({ content }) => content),
-    ]);
-    return new Map([...texts].map((text) => [sha256Hex(text), text]));
+  /** The ledger has the versions that this folder sent, so most entries need no look at the cache. */
+  private loadTexts(chain: readonly EntryVersion[]): Promise<SharedTexts> {
+    return SharedTexts.load(
+      this.folder,
+      chain.filter(({ entry }) => entry === undefined),
+    );
   }
+}
+
+/** Returns the text of each version that is available locally, keyed by hash. */
+function mapTextsByHash(chain: readonly EntryVersion[], sharedTexts: SharedTexts, commits: readonly CommittedText[]) {
+  const texts = new Set([
+    ...chain.flatMap((version) => sharedTexts.getContent(version) ?? []),
+    ...commits.map(({ content }) => content),
+  ]);
+  return new Map([...texts].map((text) => [sha256Hex(text), text]));
 }

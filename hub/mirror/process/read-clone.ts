@@ -10,7 +10,12 @@ import { linkReplacements } from '../../../core/import/link-replacements';
 import { findLinkFolder } from '../../../core/markdown/linked-paths';
 import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
 import { readRepositoryId } from '../../../core/git/file-history';
-import { MAX_PROJECT_FILE_BYTES, parseProjectFile, PROJECT_FILE } from '../../../core/git/project-settings';
+import {
+  MAX_PROJECT_FILE_BYTES,
+  parseProjectFile,
+  PROJECT_FILE,
+  toBranchName,
+} from '../../../core/git/project-settings';
 import { isSameRepository, normalizeRemoteUrl } from '../../../core/git/remote-url';
 import { deriveImportId } from '../../../core/import/convert-sources';
 import { isAdrDirFile } from '../../../core/import/find-records';
@@ -48,7 +53,7 @@ export async function inspectProject({ clone, url, folder }: CallRequest<'inspec
     defaultName: toProjectName(transliterate(path.posix.basename(folder || normalizeRemoteUrl(url)))),
     recordedName: isProjectName(name) ? name : undefined,
     isCopy: isOtherRepository || (readSetting?.('folder') ?? '') !== folder,
-    defaultBranch: readSetting?.('defaultBranch'),
+    defaultBranch: toBranchName(readSetting?.('defaultBranch')),
   };
 }
 

@@ -280,7 +280,7 @@ describe('drafts and proposals (needs Git)', () => {
     const agent = await startAgent(task);
     try {
       const entry = { type: 'decision', title: 'Short timeout', body: TEN, replaces: [id], share: true };
-      assert.match(await agent.call('add_team_entry', entry), /It is a draft until a branch is merged/);
+      assert.match(await agent.call('add_team_entry', entry), /It is a draft until it is merged/);
     } finally {
       await agent.close();
     }

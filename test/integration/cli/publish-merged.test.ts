@@ -77,7 +77,7 @@ story('ctx publish --merged (needs Git)', () => {
       ['Money is in cents', 'holds'],
       ['Names are English', 'past'],
     ]);
-    assert.match((await share()).stdout, /^The outbox is empty$/m);
+    assert.match((await share()).stdout, /^Nothing to share/m);
   });
 
   it("prefers the main branch's version over one shared from another branch", async () => {
@@ -139,7 +139,7 @@ story('ctx publish --merged (needs Git)', () => {
     const old = await job();
     git(old.dir, 'checkout', '-q', 'HEAD~1');
     const { stdout, stderr } = succeeded(await old.ctx(['publish', '--merged']));
-    assert.match(stdout, /^The outbox is empty$/m, 'an earlier job that runs again changes nothing');
+    assert.match(stdout, /^Nothing to share/m, 'an earlier job that runs again changes nothing');
     assert.match(stderr, /a newer version on the default branch[^]*Units stand last/);
     const project = await job();
     fs.appendFileSync(project.file('CONVENTIONS.md'), '<<<<<<< HEAD\n- Tabs\n=======\n- Spaces\n>>>>>>> work\n');
@@ -230,7 +230,7 @@ story('ctx publish --merged (needs Git)', () => {
     );
     const project = await job();
     await operator('remove', 'repository');
-    assert.match(succeeded(await project.ctx(['publish', '--merged'])).stdout, /^The outbox is empty$/m);
+    assert.match(succeeded(await project.ctx(['publish', '--merged'])).stdout, /^Nothing to share/m);
     assert.equal((await project.ctx(['connection', 'open'])).code === 0, false);
   });
 });

@@ -60,7 +60,7 @@ describe('a retracted entry (needs Git)', () => {
     const home = tempDir('ctx-runner');
     for (const jobHome of [home, home, undefined]) {
       const { stdout, stderr } = await job(jobHome);
-      assert.match(stdout, /^The outbox is empty$/m);
+      assert.match(stdout, /^Nothing to share/m);
       assert.match(stderr, /^Retracted[^]* The door code is 1234$[^]* The alarm code is 99$/m);
     }
 
@@ -74,7 +74,7 @@ describe('a retracted entry (needs Git)', () => {
     edit(shop, 'CONVENTIONS.md', 'on paper', 'with Ada');
     commit(shop);
     for (const jobHome of [home, undefined]) {
-      assert.match((await job(jobHome)).stdout, jobHome === home ? /^Shared 1 entry$/m : /^The outbox is empty$/m);
+      assert.match((await job(jobHome)).stdout, jobHome === home ? /^Shared 1 entry$/m : /^Nothing to share/m);
     }
     assert.deepEqual(await read('code'), ['The door code is with Ada']);
   });

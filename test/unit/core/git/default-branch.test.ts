@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import path from 'node:path';
 import { checkGit } from '../../../../cli/doctor/local-checks';
 import { projectPaths } from '../../../../core/client/project/project-directory';
@@ -114,6 +115,18 @@ describe('findDefaultBranch (needs Git)', () => {
     const bob = clone(ada);
     for (const folder of [bob.dir, path.join(bob.dir, 'api'), path.join(bob.dir, 'api/.context')])
       assert.equal((await findDefaultBranch(folder))?.ref, 'refs/remotes/origin/1.10', folder);
+  });
+
+  it("reads defaultBranch with a remote's name, as a full ref, or with stray spaces", async () => {
+    const ada = createRepository({ '.context/project.yml': 'name: shop\n' });
+    git(ada, 'branch', 'release/next');
+    const bob = clone(ada);
+    git(bob, 'remote', 'rename', 'origin', 'work');
+    for (const prefix of ['origin/', 'work/', 'refs/heads/', 'refs/remotes/work/', 'remotes/origin/', ' origin / ']) {
+      fs.writeFileSync(path.join(bob.dir, '.context/project.yml'), `defaultBranch: "${prefix}release/next "\n`);
+      git(bob, 'commit', '-qam', 'Set the branch');
+      assert.equal((await findDefaultBranch(bob.dir))?.ref, 'refs/remotes/work/release/next', prefix);
+    }
   });
 
   it('ignores an upstream that is another project, such as a template or a vendor', async () => {
