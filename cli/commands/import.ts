@@ -305,7 +305,7 @@ async function runImport(
   const hasDecisions = parsedSources.drafts.some(({ draft }) => draft.type === 'decision');
   const otherFiles = hasDecisions && pathArguments.length > 0 ? await findOtherFiles(paths, history, files) : [];
   const { drafts: otherDrafts } = await readSources(paths, otherFiles, options);
-  const input = { files, ...parsedSources, otherDrafts };
+  const input = { files, ...parsedSources, otherDrafts, isRequested: pathArguments.length > 0 };
   const isDiscovery = pathArguments.length === 0 && flags.changed !== true;
   if (isDiscovery) {
     const preview = await previewImport(paths, input, options);

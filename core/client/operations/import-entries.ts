@@ -5,7 +5,6 @@ import { addEntries, type UpdateFileOptions, readContextFiles } from '../project
 import {
   createImportRecord,
   hashUnformatted,
-  type ImportHistory,
   type ImportRecord,
   matchesImportRecord,
   readImportHistory,
@@ -21,7 +20,7 @@ import { getEntryHeading, hasContent } from '../../markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { HubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { type LinkedDraft, linkReplacements } from '../../import/link-replacements';
+import type { LinkedDraft } from '../../import/link-replacements';
 import {
   type ExistingEntry,
   listContentVariants,
@@ -33,6 +32,7 @@ import { isIndexFile } from '../../import/source-locations';
 import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from '../../import/convert-sources';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { sha256 } from '../../machine/files/sha256';
+import { type LinkScope, linkImportedRecords } from './link-imported-records';
 
 /** The files to import, and what they contain. */
 export interface ImportInput extends ParsedSources {
@@ -47,6 +47,8 @@ export interface ImportInput extends ParsedSources {
   }[];
   /** The drafts of the other files that were imported before. One is updated only if it is linked to these files. */
   readonly otherDrafts?: readonly DraftFromSource[];
+  /** Whether the user has passed these files or their folders. */
+  readonly isRequested?: boolean;
 }
 
 export interface ImportedEntry extends Pick<LinkedDraft, 'source' | 'draft' | 'linkedSources'> {
@@ -129,16 +131,9 @@ interface ImportOptions extends UpdateFileOptions {
   readonly project?: string | undefined;
 }
 
-interface ImportRun {
+interface ImportRun extends LinkScope {
   readonly paths: ProjectPaths;
   readonly options: ImportOptions;
-  /**
-   * Files that the user listed explicitly. Importing such a file restores any of its entries that were deleted locally.
-   */
-  readonly namedSources: ReadonlySet<string>;
-  /** The files that this import has read. */
-  readonly sources: ReadonlySet<string>;
-  readonly history: ImportHistory;
   /** The import history to save for the next run. */
   readonly records: Map<string, ImportRecord>;
   readonly removedEntries: ImportResult['removedEntries'][number][];
@@ -271,24 +266,6 @@ function createDeletedRecordFinder(
       : (recordsByKey.get(draft.id) ?? recordsByKey.get(hashUnformatted(content)));
 }
 
-/** Links the records that replace each other, and leaves out those of other files that this import doesn't affect. */
-function linkRecords(
-  { sources, namedSources, history, notices }: ImportRun,
-  entries: readonly ContextEntry[],
-  drafts: readonly DraftFromSource[],
-): readonly DraftFromSource[] {
-  const ids = new Set(entries.map(({ id }) => id));
-  // A reference to an entry that won't be written would lead nowhere.
-  const willExist = ({ source, draft: { id } }: DraftFromSource): boolean =>
-    ids.has(id) || namedSources.has(source) || (sources.has(source) && !history.has(id));
-  const linked = linkReplacements(drafts.filter(willExist));
-  notices.push(...linked.notices.filter(({ source }) => sources.has(source)));
-  const affectedDrafts = linked.drafts.filter(({ source, linkedSources = [] }) =>
-    [source, ...linkedSources].some((file) => sources.has(file)),
-  );
-  return [...affectedDrafts, ...drafts.filter((draft) => sources.has(draft.source) && !willExist(draft))];
-}
-
 async function importType(type: EntryType, allDrafts: readonly DraftFromSource[], run: ImportRun): Promise<void> {
   const { paths, options, history } = run;
   const draftsOfType = allDrafts.filter(({ draft }) => draft.type === type);
@@ -296,7 +273,13 @@ async function importType(type: EntryType, allDrafts: readonly DraftFromSource[]
   const existingEntries = await readExistingEntries(run, type);
   const entries = existingEntries.map(({ entry }) => entry);
   const renamedDrafts = reuseIdsOfRenamedFiles(paths, entries, keepFormerIds(run, existingEntries, draftsOfType));
-  const drafts = linkRecords(run, entries, reuseIdsOfSameFiles(existingEntries, renamedDrafts))
+  const linked = linkImportedRecords(run, entries, reuseIdsOfSameFiles(existingEntries, renamedDrafts));
+  run.notices.push(...linked.notices);
+  for (const folder of new Set(linked.unlinkedSources.map((source) => path.posix.dirname(source)))) {
+    const reason = "Some records here replace each other, but weren't linked when they were imported.";
+    recordSkip(run, folder, `${reason} To link them, import them by name.`, false);
+  }
+  const drafts = linked.drafts
     .map((sourceDraft) => {
       const { draft, previousDraft = draft, legacyDraft = draft } = sourceDraft;
       const previousContent = previousDraft === draft ? undefined : predictContent(previousDraft);
@@ -369,7 +352,7 @@ async function reportRemovedEntries(notices: ImportNotice[], run: ImportRun): Pr
  */
 export async function importSources(
   paths: ProjectPaths,
-  { files, otherDrafts = [], ...parsedSources }: ImportInput,
+  { files, otherDrafts = [], isRequested = false, ...parsedSources }: ImportInput,
   options: ImportOptions,
 ): Promise<ImportResult> {
   const { drafts } = parsedSources;
@@ -389,6 +372,7 @@ export async function importSources(
     paths,
     options,
     namedSources,
+    isRequested,
     sources: new Set(files.map(({ source }) => source)),
     history,
     records: new Map(),

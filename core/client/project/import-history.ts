@@ -23,6 +23,7 @@ const recordSchema = z.object({
   unlinked: z.string().optional(),
 });
 
+const SOURCE_LINE = /^\{"source":[^\n]*\n/gm;
 const sourceSchema = z.object({ source: z.string() });
 
 export type ImportRecord = Readonly<z.infer<typeof recordSchema>>;
@@ -79,10 +80,7 @@ export async function writeImportHistory(
 ): Promise<void> {
   const oldText = await readImportHistoryText(paths);
   const sourceLines = new Map(
-    (oldText.match(/^\{"source":.*/gm) ?? []).map((line) => [
-      sourceSchema.safeParse(tryParseJson(line)).data?.source,
-      `${line}\n`,
-    ]),
+    (oldText.match(SOURCE_LINE) ?? []).map((line) => [sourceSchema.safeParse(tryParseJson(line)).data?.source, line]),
   );
   for (const [source, text] of textsBySource) sourceLines.set(source, formatSourceLine(source, text));
   const sortedRecords = [...history.values()].sort(
@@ -95,5 +93,7 @@ export async function writeImportHistory(
       sourceLines.get(source),
     ])
     .join('');
-  if (text !== oldText) await writeFileAtomic(getImportHistoryPath(paths), text);
+  // The hashes alone are no reason to change a file that an earlier version wrote.
+  if (text !== oldText && text.replaceAll(SOURCE_LINE, '') !== oldText)
+    await writeFileAtomic(getImportHistoryPath(paths), text);
 }

@@ -99,6 +99,25 @@ describe('imported records that replace each other (needs Git)', () => {
     assert.match(await output(shop, 'import', '--changed'), /"ADR 3" matches no other imported record/);
   });
 
+  it('stay as an earlier version imported them, until one of them changes or the user asks', async () => {
+    for (const request of [['import', 'docs/adr'], undefined]) {
+      const shop = await newProject(`upgraded-${request?.length ?? 0}`);
+      writeRecord(shop, CRON, 'Cron');
+      writeRecord(shop, QUEUE, 'Queue', 'Supersedes ADR 1');
+      // Without the other file, nothing is linked.
+      await output(shop, 'import', QUEUE);
+      fs.renameSync(path.join(shop.dir, QUEUE), path.join(shop.dir, 'away'));
+      await output(shop, 'import', CRON);
+      fs.renameSync(path.join(shop.dir, 'away'), path.join(shop.dir, QUEUE));
+      assert.match(await output(shop, 'import', '--changed'), /docs\/adr: Some records here replace each other/);
+      assert.deepEqual(await findChanges(shop), []);
+      if (request === undefined) fs.appendFileSync(path.join(shop.dir, CRON), '\nIt is old.\n');
+      await output(shop, ...(request ?? ['import', '--changed']));
+      assert.deepEqual(await listRecords(shop), REPLACED);
+      assert.deepEqual(await findChanges(shop), []);
+    }
+  });
+
   it('are found in .decisions and in the folder that .adr-dir names', async () => {
     const shop = await newProject('found');
     writeRecord(shop, '.decisions/0001-cron.md', 'Cron');

@@ -1,0 +1,71 @@
+/** Decides which of the records that replace each other an import links. No I/O. */
+import { groupBy } from '../../base/group-by';
+import type { DraftFromSource, ImportNotice } from '../../import/convert-sources';
+import { type LinkedDraft, linkReplacements } from '../../import/link-replacements';
+import { listContentVariants } from '../../import/match-entries';
+import type { ContextEntry } from '../../markdown/model';
+import { type ImportHistory, matchesImportRecord } from '../project/import-history';
+
+export interface LinkScope {
+  /** The files that this import has read. */
+  readonly sources: ReadonlySet<string>;
+  /** Files that the user listed explicitly. Importing one restores any of its entries that were deleted locally. */
+  readonly namedSources: ReadonlySet<string>;
+  /** Whether the user has passed the files or their folders. */
+  readonly isRequested: boolean;
+  readonly history: ImportHistory;
+}
+
+/** Adds the files that links lead to from these, in either direction and over any number of steps. */
+function addLinkedSources(sources: Set<string>, drafts: readonly LinkedDraft[]): ReadonlySet<string> {
+  const links = drafts.flatMap(({ source, linkedSources = [] }) =>
+    linkedSources.flatMap((other) => [[source, other] as const, [other, source] as const]),
+  );
+  const linksBySource = groupBy(links, ([source]) => source);
+  // The set grows during this loop.
+  for (const source of sources) for (const [, other] of linksBySource.get(source) ?? []) sources.add(other);
+  return sources;
+}
+
+/**
+ * Links this import's records and those that are linked to them. An upgrade must not change or publish anything, so
+ * what an earlier version imported without links stays as it is until one of those files changes or is asked for.
+ * @param drafts including those of the other files that were imported before
+ */
+export function linkImportedRecords(
+  { sources, namedSources, isRequested, history }: LinkScope,
+  entries: readonly ContextEntry[],
+  drafts: readonly DraftFromSource[],
+): { readonly drafts: readonly LinkedDraft[]; readonly notices: readonly ImportNotice[]; readonly unlinkedSources: readonly string[] } {
+  const ids = new Set(entries.map(({ id }) => id));
+  // A reference to an entry that won't be written would lead nowhere.
+  const willExist = ({ source, draft: { id } }: DraftFromSource): boolean =>
+    ids.has(id) || namedSources.has(source) || (sources.has(source) && !history.has(id));
+  const originals = drafts.filter(willExist);
+  const linked = linkReplacements(originals);
+  const linkedFiles = new Set(
+    linked.drafts.flatMap(({ source, linkedSources }) => (linkedSources ? [source, ...linkedSources] : [])),
+  );
+  const isAsImported = (original: DraftFromSource): boolean => {
+    const record = history.get(original.draft.id);
+    return (
+      record?.unlinked === undefined && listContentVariants(original).some((text) => matchesImportRecord(record, text))
+    );
+  };
+  const triggers = originals.filter(
+    (original) =>
+      sources.has(original.source) && linkedFiles.has(original.source) && (isRequested || !isAsImported(original)),
+  );
+  const affectedFiles = addLinkedSources(new Set(triggers.map(({ source }) => source)), linked.drafts);
+  const notices = linked.notices.filter(({ source }) => sources.has(source));
+  const unlinkedSources: string[] = [];
+  const selectedDrafts = linked.drafts.flatMap((linkedDraft, index) => {
+    const { source, linkedSources } = linkedDraft;
+    if (affectedFiles.has(source)) return linkedDraft;
+    if (!sources.has(source)) return [];
+    if (linkedSources !== undefined) unlinkedSources.push(source);
+    return originals[index] ?? [];
+  });
+  const deletedDrafts = drafts.filter((draft) => sources.has(draft.source) && !willExist(draft));
+  return { drafts: [...selectedDrafts, ...deletedDrafts], notices, unlinkedSources };
+}
