@@ -10,10 +10,11 @@ import {
   isOnSubject,
 } from '../../core/agent/prompt-matching';
 import { HubError } from '../../core/base/errors';
+import type { Catalog } from '../../core/client/catalog/catalog';
 import { resolveReaderProject } from '../../core/client/setup/reader-project';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { entryKey } from '../../core/entry/entry';
-import { formatNewerVersionTag } from '../../core/entry/share-notes';
+import { formatNewerVersionTag, type ShareFields } from '../../core/entry/share-notes';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { isDerivedId } from '../../core/markdown/model';
 import { decodeTextFile } from '../../core/rules/base/decode';
@@ -65,9 +66,8 @@ function toCandidate(entry: EntryView, root: string): Candidate {
 }
 
 /** Finds the entries that clearly match a prompt. Agents may act on a title alone, so only reliable ones are offered. */
-export async function findPromptMatches(query: PromptQuery, context: HookContext): Promise<readonly Candidate[]> {
-  const { paths, io } = context;
-  const catalog = await openHookCatalog(context, await resolveReaderProject(paths, io.env));
+async function findMatches(query: PromptQuery, catalog: Catalog): Promise<readonly Candidate[]> {
+  const { paths } = catalog;
   const sentences = query.sentences
     .toSorted((a, b) => Number(b.isQuestion) - Number(a.isQuestion))
     .slice(0, MAX_SEARCHED_SENTENCES);
@@ -98,4 +98,12 @@ export async function findPromptMatches(query: PromptQuery, context: HookContext
   return counterparts.length === 0
     ? matches
     : findRelevantEntries(query, [...toCandidates(counterparts), ...candidates], corpusStats);
+}
+
+export async function findPromptMatches(query: PromptQuery, context: HookContext): Promise<readonly Candidate[]> {
+  const catalog = await openHookCatalog(context, await resolveReaderProject(context.paths, context.io.env));
+  const matches = await findMatches(query, catalog);
+  const toName = ({ key }: Candidate): ShareFields & { readonly id: string } => ({ id: key });
+  const mark = await catalog.checkSources(matches.map(toName));
+  return matches.map((match) => ({ ...match, title: formatNewerVersionTag(mark(toName(match))) + match.title }));
 }

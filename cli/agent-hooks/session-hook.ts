@@ -1,6 +1,11 @@
 /** The hooks that run when a session or a subagent starts. */
 import * as z from 'zod';
-import { formatSessionStart, formatSubagentStart, NEWS_TYPES } from '../../core/agent/session-start';
+import {
+  formatSessionStart,
+  selectNewestDecisions,
+  formatSubagentStart,
+  NEWS_TYPES,
+} from '../../core/agent/session-start';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { cursorSchema } from '../../core/protocol/schemas';
@@ -41,7 +46,8 @@ async function findRuleUpdates({ paths, io }: HookContext, readerPaths: ProjectP
 
 async function loadDecisions(catalog: Catalog) {
   const { entries } = await catalog.list({ source: 'local', types: ['decision'] });
-  return { project: catalog.project, decisions: entries.filter(isReliable) };
+  const decisions = selectNewestDecisions(entries.filter(isReliable));
+  return { project: catalog.project, decisions: decisions.map(await catalog.checkSources(decisions)) };
 }
 
 /** @param isCompacted whether the session continues after compaction, in which case it gets the same entries again */

@@ -47,7 +47,7 @@ function packetToJson({
   leftOut,
 }: Packet): object {
   const entryToJson = (entry: PacketEntry): object => {
-    const { id, type, date, origin, client, sequence, flag, share_state, newer_version } = entry;
+    const { id, type, date, origin, client, sequence, flag, share_state, newer_version, changed_source } = entry;
     const { title, content, counted } = toReleasedText(entry);
     return {
       ...{ id, type, title, date: date ?? null, content, counted },
@@ -55,6 +55,7 @@ function packetToJson({
       ...(flag === undefined ? {} : { flag }),
       share_state,
       newer_version,
+      changed_source,
       ...pickLifecycleFields(entry),
       stage: getStage(entry),
     };
@@ -163,6 +164,12 @@ export async function printAgentPacket(options: PacketOptions, context: CommandC
   const selection = await (query === undefined
     ? selectNewestEntries(catalog, includeHub)
     : selectRelevantEntries(catalog, query));
-  const packet = buildAgentPacket({ project, ...selection, budgetBytes: budgetTokens * BYTES_PER_TOKEN });
+  const request = { project, ...selection, budgetBytes: budgetTokens * BYTES_PER_TOKEN };
+  // Only the entries that fit are compared with their sources. The notes then need room too.
+  const unchecked = buildAgentPacket(request);
+  const local = request.local.map(await catalog.checkSources(unchecked.local));
+  const packet = local.some(({ changed_source }) => changed_source !== undefined)
+    ? buildAgentPacket({ ...request, local })
+    : unchecked;
   printResult(options, io, 'agent_packet', { project, budget: budgetTokens, ...packetToJson(packet) }, packet.text);
 }

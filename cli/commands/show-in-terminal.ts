@@ -57,7 +57,11 @@ function formatHeader(entry: EntryView, project: string): string {
 async function renderLinks(entry: EntryView, reader: PathReader, cwd: string, style: TerminalStyle) {
   const { origin = reader.project, id, content, newer_version: newerVersion } = entry;
   const texts = [content, newerVersion?.content ?? ''];
-  const targets = await loadPathTargets(reader, { origin, id, content: texts.join('\n\n') });
+  const targets = await loadPathTargets(
+    reader,
+    { origin, id, content: texts.join('\n\n') },
+    entry.source === 'local' ? entry.file : undefined,
+  );
   const destinations = new Map(
     [...targets.values()].flatMap(({ path: name, line, record, file, url }) => {
       const location = file && path.relative(cwd, file) + (line === undefined ? '' : `:${line}`);

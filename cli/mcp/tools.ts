@@ -109,6 +109,9 @@ const RECENT_INPUT = {
   type: SEARCH_INPUT.type,
 };
 
+/** About as many entries as fit in a result. */
+const MAX_CHECKED_SOURCES = 100;
+
 const ARCHIVE_NOTE = 'Older entries from other projects were not checked. Find them with search_team_knowledge.';
 
 async function runRecentTool(
@@ -120,7 +123,8 @@ async function runRecentTool(
   const { entries, isPartial } = await catalog.list(query, 'in effect');
   const [recentEntries, freshnessNote] = [sortNewestFirst(entries), syncNote + (isPartial ? ` ${ARCHIVE_NOTE}` : '')];
   if (recentEntries.length === 0) return `Nothing new in ${days} days. ${freshnessNote}`;
-  const hits = recentEntries.map((entry) => ({ entry, line: '' }));
+  const mark = await catalog.checkSources(recentEntries.slice(0, MAX_CHECKED_SOURCES));
+  const hits = recentEntries.map((entry) => ({ entry: mark(entry), line: '' }));
   return `${formatHitList(hits, 'newest first')}\n\n${freshnessNote}`;
 }
 

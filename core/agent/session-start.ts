@@ -50,10 +50,12 @@ interface SessionStart extends LocalDecisions {
   readonly nowMs: number;
 }
 
+export const selectNewestDecisions = <E extends DatedEntry>(decisions: readonly E[]): readonly E[] =>
+  decisions.toSorted(compareNewestFirst).slice(0, MAX_DECISIONS);
+
 function formatDecisions({ project, decisions }: LocalDecisions): string {
   if (decisions.length === 0) return '';
-  const newestDecisions = decisions.toSorted(compareNewestFirst).slice(0, MAX_DECISIONS);
-  const lines = newestDecisions.map(
+  const lines = selectNewestDecisions(decisions).map(
     ({ title, date = '', ...decision }) =>
       `- ${date.slice(0, 10)} ${formatNewerVersionTag(decision)}${toSingleLine(title)}\n`,
   );

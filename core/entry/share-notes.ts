@@ -1,7 +1,7 @@
 /** The wording of an entry's share state, for the CLI, agents and the editor. No I/O. */
 import type { EntryType } from './entry-types';
 import type { NewerVersion, ShareState } from './share-state';
-import { renderFencedEntry, toSafeName } from './untrusted-text';
+import { renderFencedEntry, toSafeName, toSingleLine } from './untrusted-text';
 import { formatBranch } from './stage-notes';
 import { getPersonName } from './entry';
 
@@ -9,6 +9,8 @@ import { getPersonName } from './entry';
 export interface ShareFields {
   readonly share_state?: ShareState | undefined;
   readonly newer_version?: NewerVersion | undefined;
+  /** For an imported entry that is behind, the file that has changed it since the last import. */
+  readonly changed_source?: string | undefined;
 }
 
 interface ShareNote {
@@ -53,9 +55,16 @@ const NOTES_BY_STATE: Readonly<Partial<Record<ShareState, ShareNote>>> = {
   retracted: { label: 'retracted', text: "Retracted, so other projects can't read it." },
 };
 
+const describeChangedSource = (file: string): ShareNote => ({
+  label: 'source changed',
+  text: `This copy is behind ${toSingleLine(file)}. Read that file, or run "ctx import --changed".`,
+});
+
 /** @returns what a reader needs to know before relying on the entry, if anything */
 export function getShareNote(entry: ShareFields & { readonly type?: EntryType }): ShareNote | undefined {
   const { share_state: state, newer_version: version, type } = entry;
+  // A newer version from the hub usually is that file's text, and says more.
+  if (entry.changed_source !== undefined && version === undefined) return describeChangedSource(entry.changed_source);
   if (state === undefined) return undefined;
   if (version === undefined) return NOTES_BY_STATE[state];
   const { label, text } = describeChange(version, type);
@@ -73,8 +82,10 @@ export function getShareNote(entry: ShareFields & { readonly type?: EntryType })
 }
 
 /** Formats a prefix for a title, in a list that has no room for the note. */
-export const formatNewerVersionTag = ({ newer_version: version }: ShareFields): string =>
-  version === undefined ? '' : `[has a ${version.draft === undefined ? 'newer version' : 'draft change'}] `;
+export function formatNewerVersionTag({ newer_version: version, changed_source: file }: ShareFields): string {
+  if (version === undefined) return file === undefined ? '' : `[behind ${toSingleLine(file)}] `;
+  return `[has a ${version.draft === undefined ? 'newer version' : 'draft change'}] `;
+}
 
 /** Formats the note as a Markdown paragraph, or returns an empty string. */
 export function formatShareNote(entry: Parameters<typeof getShareNote>[0]): string {

@@ -29,6 +29,7 @@ import { createProjectCache } from '../cache/project-cache';
 import { toFileEntry } from '../local-index/indexed-entry';
 import { readVersions } from '../outbox/entry-versions';
 import type { ProjectPaths } from '../project/project-directory';
+import { findStaleCopies } from '../project/stale-copies';
 import { readEntryStates } from '../share-states/entry-states';
 import type { ProjectItem } from '../share-states/project-item';
 import type { Connection } from '../state/connection-file';
@@ -83,11 +84,14 @@ export class Catalog {
   }
 
   /** @returns the best match first @throws HubError if nothing matches and the cache is unusable */
-  search(text: Query, query: EntryQuery = {}, options: SearchOptions = {}): Promise<Hit<EntryView>[]> {
-    return this.source.withRuleStates(
+  async search(text: Query, query: EntryQuery = {}, options: SearchOptions = {}): Promise<Hit<EntryView>[]> {
+    const listEntriesOf = (hits: readonly Hit<EntryView>[]): EntryView[] => hits.map(({ entry }) => entry);
+    const hits = await this.source.withRuleStates(
       () => searchEntries(this.source, text, query, options),
-      (hits) => hits.map(({ entry }) => entry),
+      listEntriesOf,
     );
+    const mark = await this.checkSources(listEntriesOf(hits));
+    return hits.map((hit) => ({ ...hit, entry: mark(hit.entry) }));
   }
 
   /** Loads what a search would rank, for a caller that ranks in its own way. */
@@ -100,11 +104,27 @@ export class Catalog {
    * @returns a result for each identifier
    * @throws HubError `usage` if several entries match one
    */
-  get(identifiers: readonly string[], policy: LookupPolicy = {}): Promise<(FoundEntry | undefined)[]> {
-    return this.source.withRuleStates(
+  async get(identifiers: readonly string[], policy: LookupPolicy = {}): Promise<(FoundEntry | undefined)[]> {
+    const listEntriesOf = (results: readonly (FoundEntry | undefined)[]): EntryView[] =>
+      results.flatMap((found) => found?.entry ?? []);
+    const results = await this.source.withRuleStates(
       () => lookUpEntries(this.source, identifiers, policy),
-      (results) => results.flatMap((found) => found?.entry ?? []),
+      listEntriesOf,
     );
+    const mark = await this.checkSources(listEntriesOf(results));
+    return results.map((found) => found && { ...found, entry: mark(found.entry) });
+  }
+
+  /**
+   * Compares imported entries with their sources, as `search` and `get` do. This reads each source, so pass only the
+   * entries that will be shown.
+   * @returns a function that sets `changed_source` on an entry that is behind
+   */
+  async checkSources(entries: readonly Pick<EntryView, 'id' | 'origin'>[]) {
+    const ids = entries.flatMap(({ id, origin }) => (origin === undefined ? id : []));
+    const files = await findStaleCopies(this.paths, ids);
+    return <E extends Pick<EntryView, 'id' | 'origin'>>(entry: E): E =>
+      entry.origin === undefined && files.has(entry.id) ? { ...entry, changed_source: files.get(entry.id) } : entry;
   }
 
   /** Finds every entry and version that a number, an ID or the start of an ID could mean. */

@@ -7,7 +7,9 @@ import { selectVersion } from '../../machine/cache-db/feed-queries';
 import { type PathTarget, resolvePathTargets } from '../../machine/cache-db/path-targets';
 import { selectNewestId } from '../../machine/cache-db/queries';
 import type { Env } from '../../machine/files/platform';
+import { mayHaveRelativeLink } from '../../markdown/linked-paths';
 import { findProjectCache } from '../cache/project-cache';
+import { findLocalLinkFolder } from '../project/link-folder';
 import type { ProjectPaths } from '../project/project-directory';
 import { listConnectedProjects } from '../state/connected-projects';
 import { readConnection } from '../state/connection-file';
@@ -51,20 +53,26 @@ export function findInCheckouts(roots: readonly string[], relativePath: string):
   return undefined;
 }
 
-/** @returns the targets by the text that stands for them */
+/**
+ * @param entryFile the entry's file, if the reader's checkout has it
+ * @returns the targets by the text that stands for them
+ */
 export async function loadPathTargets(
   pathReader: PathReader,
   entry: Pick<StoredEntry, 'origin' | 'id' | 'content'>,
+  entryFile?: string,
 ): Promise<ReadonlyMap<string, LocalPathTarget>> {
   const { paths, reader = paths, env } = pathReader;
-  const targetsWithoutRecords = resolvePathTargets(undefined, entry);
-  if (targetsWithoutRecords.size === 0) return targetsWithoutRecords;
+  const linkFolder = entryFile && findLocalLinkFolder(paths, entry.content, entryFile);
+  const targetsWithoutRecords = resolvePathTargets(undefined, entry, linkFolder);
+  // The version may have a folder for a link that leads nowhere without it.
+  if (targetsWithoutRecords.size === 0 && !mayHaveRelativeLink(entry.content)) return targetsWithoutRecords;
   const readTargets = async () => {
     const cache = await findProjectCache(reader, env, () => undefined);
     return cache?.entries.read((sql) => {
       const { meta = {} } = selectVersion(sql, { ...entry, id: selectNewestId(sql, entry) })?.entry ?? {};
       const hasDecisions = cache.connection.types?.includes('decision') !== false;
-      return resolvePathTargets(hasDecisions ? sql : undefined, { ...entry, meta });
+      return resolvePathTargets(hasDecisions ? sql : undefined, { ...entry, meta }, linkFolder);
     });
   };
   // Reading the entry has already reported an unusable cache.

@@ -36,7 +36,11 @@ export function linkImportedRecords(
   { sources, namedSources, isRequested, history }: LinkScope,
   entries: readonly ContextEntry[],
   drafts: readonly DraftFromSource[],
-): { readonly drafts: readonly LinkedDraft[]; readonly notices: readonly ImportNotice[]; readonly unlinkedSources: readonly string[] } {
+): {
+  readonly drafts: readonly LinkedDraft[];
+  readonly notices: readonly ImportNotice[];
+  readonly unlinkedSources: readonly string[];
+} {
   const ids = new Set(entries.map(({ id }) => id));
   // A reference to an entry that won't be written would lead nowhere.
   const willExist = ({ source, draft: { id } }: DraftFromSource): boolean =>

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { findStaleCopies } from '../../../core/client/project/stale-copies';
 import { removeTempDirs } from '../../support/processes';
-import { newProject } from '../../support/projects';
+import { newProject, succeeded } from '../../support/projects';
 import { json, output } from '../../support/two-clones';
 
 const record = (title: string, status = 'Accepted'): string =>
@@ -32,6 +32,7 @@ async function setUp(name: string) {
 }
 
 describe('an imported entry', () => {
+  let sessionCount = 0;
   after(removeTempDirs);
 
   it('is behind if its own text has changed in the source, until the next import', async () => {
@@ -53,6 +54,32 @@ describe('an imported entry', () => {
     }
     write(EVENTS, record('Events', 'Accepted\n\nSupersedes ADR 2'));
     assert.deepEqual(await listStale(), [`Queue: ${EVENTS}`]);
+  });
+
+  it('is labeled in search, in show and for agents', async () => {
+    const { shop, write, queueId } = await setUp('labeled');
+    const hook = async (event: string): Promise<string> => {
+      const input = {
+        hook_event_name: event,
+        session_id: String(++sessionCount),
+        cwd: shop.dir,
+        prompt: 'Do the jobs in the queue run at night?',
+      };
+      return succeeded(await shop.ctx(['agent', '--hook'], JSON.stringify(input))).stdout;
+    };
+    const readAll = async (): Promise<Record<string, string>> => ({
+      search: await output(shop, 'search', 'queue'),
+      show: await output(shop, 'show', queueId),
+      agent: await output(shop, 'agent'),
+      task: await output(shop, 'agent', '--for', 'queue', '--json'),
+      session: await hook('SessionStart'),
+      prompt: await hook('UserPromptSubmit'),
+    });
+    const listLabeled = async (): Promise<string[]> =>
+      Object.entries(await readAll()).flatMap(([name, text]) => (text.includes(EVENTS) ? name : []));
+    assert.deepEqual(await listLabeled(), []);
+    write(EVENTS, record('Events', 'Supersedes ADR 2'));
+    assert.deepEqual(await listLabeled(), ['search', 'show', 'agent', 'task', 'session', 'prompt']);
   });
 
   it("isn't behind a deleted source, or because an earlier version imported it", async () => {
