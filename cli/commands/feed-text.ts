@@ -14,7 +14,7 @@ import type { Backlog, FlagAnswer } from '../../core/client/catalog/catalog';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { WEEKDAYS } from '../common/parse-since';
 import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../common/terminal-style';
-import { type FeedReader, isChangedRule } from '../../core/entry/read-mark';
+import { type FeedReader, isBacklog, isChangedRule } from '../../core/entry/read-mark';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { FIELD_NAMES } from '../../core/markdown/field-table';
 
@@ -35,6 +35,7 @@ function listChangeLabels(item: ReceivedView, reader: FeedReader): string[] {
   const { type, supersedes, merged } = item;
   if (type === 'task' && getStage(item) === 'obsolete') return ['closed'];
   const stageLabels = listStageLabels(item, getStageNotes(item));
+  if (isBacklog(item)) return stageLabels;
   if (merged === true) return ['merged', ...stageLabels];
   return stageLabels.length > 0 || supersedes === undefined || isChangedRule(item, reader) ? stageLabels : ['updated'];
 }

@@ -4,6 +4,7 @@ import { entryKey, toUserAndMachine, type StoredEntry } from './entry';
 import { type EntryKind, getEntryKind } from './entry-kind';
 import { getRuleEntryId } from './rule-id';
 import { getCreationTime } from './entry-time';
+import { parseMirrorMeta } from './mirror-meta';
 
 /** A sequence number up to which all entries are read, plus any later entries that the user has read. */
 export interface ReadMark {
@@ -48,12 +49,15 @@ export interface ArrivedEntry extends Pick<StoredEntry, 'id' | 'origin' | 'clien
   readonly supersedes?: string | undefined;
   /** When the entry was written (RFC 3339, in UTC). */
   readonly createdAt: string;
+  /** See `MirrorMeta`. */
+  readonly isMirrorBacklog?: boolean | undefined;
 }
 
 export function toArrivedEntry(entry: StoredEntry): ArrivedEntry {
   const { id, origin, client, sequence, supersedes, received_at } = entry;
   const [kind, createdAt] = [getEntryKind(entry), getCreationTime(entry)];
-  return { id, kind, origin, client, sequence, supersedes, createdAt, received_at };
+  const isMirrorBacklog = parseMirrorMeta(entry)?.isBacklog;
+  return { id, kind, origin, client, sequence, supersedes, createdAt, received_at, isMirrorBacklog };
 }
 
 export const isWrittenBy = ({ client }: Pick<ArrivedEntry, 'client'>, reader: Pick<FeedReader, 'client'>): boolean =>
@@ -62,8 +66,12 @@ export const isWrittenBy = ({ client }: Pick<ArrivedEntry, 'client'>, reader: Pi
 /** An entry that is already this old when it is first shared comes from an import or a backlog, so it counts as read. */
 export const BACKLOG_AGE_MS = 30 * DAY_MS;
 
-export const isBacklog = ({ supersedes, createdAt, received_at: receivedAt }: ArrivedEntry): boolean =>
-  supersedes === undefined && Date.parse(receivedAt) - Date.parse(createdAt) > BACKLOG_AGE_MS;
+/** More old entries than this from one project on one day are an import. Fewer are more likely a slow review. */
+export const MAX_LISTED_BACKLOG = 5;
+
+export const isBacklog = ({ supersedes, createdAt, received_at: receivedAt, isMirrorBacklog }: ArrivedEntry): boolean =>
+  isMirrorBacklog === true ||
+  (supersedes === undefined && Date.parse(receivedAt) - Date.parse(createdAt) > BACKLOG_AGE_MS);
 
 const isFollowedRule = ({ kind, origin }: ArrivedEntry, { followedProjects }: FeedReader): boolean =>
   kind === 'rule' && followedProjects.has(origin);

@@ -9,8 +9,6 @@ export type Stage = (typeof STAGES)[number];
 export const ACCEPT_TOOL = 'ctx-accept';
 /** The `meta.tool` of a version that a sync sends to make a merged draft count. */
 export const MERGE_TOOL = 'ctx-merge';
-/** The `meta.tool` of a version that a mirror published. */
-export const MIRROR_TOOL = 'ctx-mirror';
 
 export interface RelatedEntry {
   readonly project: string;
@@ -53,6 +51,12 @@ export interface LifecycleFields {
   readonly successor?: RelatedEntry | undefined;
   /** For a restored entry, the entry that had replaced it, if that is still current too. */
   readonly conflicts_with?: RelatedEntry | undefined;
+  /** Set if a mirror publishes the entry's project, so that only a merge changes what counts. */
+  readonly mirrored?: true | undefined;
+  /** The path of the decision record that a mirror has converted the entry from. Untrusted text. */
+  readonly record?: string | undefined;
+  /** Set for a mirrored project's draft that wasn't merged in time. It is listed only on request. */
+  readonly dormant?: true | undefined;
 }
 
 export type StagedEntry = Parameters<typeof getEntryStatus>[0] & Pick<LifecycleFields, 'stage'>;

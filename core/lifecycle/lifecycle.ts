@@ -9,6 +9,10 @@ import { isDerivedId } from '../markdown/model';
 import { findReplacedReferences, findSuccessorReference } from './references';
 import type { ProjectReplacement } from '../entry/entry-warnings';
 import { findBranchUrl } from '../entry/file-via';
+import { DAY_MS } from '../base/units';
+import { parseMirrorMeta } from '../entry/mirror-meta';
+import { findMirroredRecord } from '../entry/record-source';
+import { isRemoval } from './verdicts';
 
 export interface Version {
   readonly origin: string;
@@ -37,6 +41,8 @@ export interface VersionSource {
   readonly findVersions: (name: VersionName) => Versions | undefined;
   /** Lists the entries in which any version has a `Replaces` field that names one of these versions. */
   readonly listClaimants: (versions: Versions) => readonly Versions[];
+  /** Whether a mirror has published any of a project's entries. */
+  readonly isMirrored?: (origin: string) => boolean;
 }
 
 /** An entry that has taken the place of another. */
@@ -60,6 +66,9 @@ interface Step {
   /** The sequence number at which the step started to count. */
   readonly since: number;
 }
+
+/** How long readers are shown a mirrored project's draft, so that an abandoned one needs no cleanup. */
+const DRAFT_LIFETIME_MS = 30 * DAY_MS;
 
 export const isDraft = ({ meta }: Pick<Version, 'meta'>): boolean => meta?.draft !== undefined;
 const getNewest = (versions: Versions): Version => versions.at(-1) ?? versions[0];
@@ -130,11 +139,17 @@ export function isMerge(versions: readonly Version[], version: Version): boolean
 /** Lists the drafts that may still be merged. Merging one leaves the drafts that were written after it open. */
 export function listOpenDrafts(versions: Versions): readonly Version[] {
   const last = listFinal(versions).at(-1);
-  if (last === undefined) return versions;
+  if (last === undefined) return isRemoval(getNewest(versions).content) ? [] : versions;
   const index = versions.indexOf(last);
   const start = isMerge(versions, last) ? versions.indexOf(findWritingVersion(versions, last)) : index;
   const overtaken = versions.slice(start, index).filter(({ content }) => content !== last.content);
-  return [...overtaken, ...versions.slice(index + 1)];
+  const drafts = [...overtaken, ...versions.slice(index + 1)];
+  if (parseMirrorMeta(last) === undefined) return drafts;
+  // Here, going back to the text that counts is a draft too. It ends its author's earlier ones.
+  const undoneAt = new Map(
+    drafts.flatMap(({ client, content, sequence }) => (content === last.content ? [[client, sequence]] : [])),
+  );
+  return drafts.filter(({ client, sequence }) => sequence > (undoneAt.get(client) ?? 0));
 }
 
 /** Describes the newest version, if it doesn't count yet. */
@@ -161,7 +176,11 @@ export class Lifecycles {
   /** The end of each entry's chain of successors. */
   private readonly ends = new Map<Versions, Versions>();
 
-  constructor(private readonly source: VersionSource) {}
+  /** @param nowMs without it, no draft is too old to show */
+  constructor(
+    private readonly source: VersionSource,
+    private readonly nowMs = 0,
+  ) {}
 
   find(name: VersionName): Lifecycle | undefined {
     const versions = this.source.findVersions(name);
@@ -179,9 +198,12 @@ export class Lifecycles {
     // There is nothing to announce about a retirement if the entry is obsolete anyway, or its successor was withdrawn.
     const successor = this.findNamedSuccessor(getNewest(versions));
     const isAbandoned = successor !== undefined && isRetired(getNewest(successor)) && !hasEverCounted(successor);
-    const pending = describePending(versions, shown, stage === 'obsolete' || isAbandoned);
+    const { isExpired, ...mirrorFields } = this.describeMirroring(versions, shown);
+    const isForgotten = isExpired && shown !== getNewest(versions);
+    const pending = isForgotten ? {} : describePending(versions, shown, stage === 'obsolete' || isAbandoned);
     const fields = {
       ...describeAuthorship(versions, shown),
+      ...mirrorFields,
       ...(hasWon && pending.draft?.branch === undefined ? { proposed: pending.proposed } : pending),
       ...(stage === 'obsolete' && end !== versions && { successor: this.toRelated(end) }),
       ...(rival && { conflicts_with: this.toRelated(rival) }),
@@ -216,6 +238,22 @@ export class Lifecycles {
     return { project, id, type, number: toNumber(versions), title: getTitle(content) };
   }
 
+  private describeMirroring(versions: Versions, shown: Version): LifecycleFields & { readonly isExpired: boolean } {
+    const newest = getNewest(versions);
+    const isMirrored = isDraft(shown)
+      ? this.source.isMirrored?.(shown.origin) === true
+      : parseMirrorMeta(shown) !== undefined;
+    if (!isMirrored) return { isExpired: false };
+    const isExpired = isDraft(newest) && this.nowMs - Date.parse(newest.received_at ?? '') > DRAFT_LIFETIME_MS;
+    const record = findMirroredRecord(shown);
+    return {
+      isExpired,
+      mirrored: true,
+      ...(record !== undefined && { record }),
+      ...(isExpired && isDraft(shown) && { dormant: true }),
+    };
+  }
+
   private getStage(versions: Versions, shown: Version, isReplaced: boolean, hasWon: boolean): Stage {
     const declaredStage = STAGES_BY_STATUS[getEntryStatus(shown)];
     if (shown.isInFile === true) return declaredStage;
@@ -233,7 +271,9 @@ export class Lifecycles {
   /** Whether a version retires its entry in favor of a draft or proposal, as released clients do. */
   isPremature(version: Version): boolean {
     const successor = version.isInFile === true ? undefined : this.findNamedSuccessor(version);
-    return successor !== undefined && !hasEverCounted(successor);
+    // A mirror's retirement is merged, so it stands whether or not a user has shared a draft of the successor.
+    if (successor === undefined || (parseMirrorMeta(version) !== undefined && successor.every(isDraft))) return false;
+    return !hasEverCounted(successor);
   }
 
   private readonly findCounted = memoize((versions): Version | undefined => {

@@ -5,6 +5,7 @@ import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, 
 import { getPersonName } from '../entry/entry';
 import { formatBranchSuffix } from '../entry/stage-notes';
 import { toSafeName } from '../entry/untrusted-text';
+import { repositoryClientName } from '../protocol/roles';
 
 type Change =
   | 'shared'
@@ -111,6 +112,8 @@ export function describeVersionChange({
 }: Pick<VersionChange, 'client' | 'change' | 'branch'>): string {
   // Whichever clone first sees a merge reports it, so its user is of no interest.
   if (change === 'merged') return change;
+  if (change === 'repeated' && client.startsWith(repositoryClientName('')))
+    return 'published by the repository, unchanged';
   const action = change === 'repeated' ? 'went back to the text that counts' : change;
   const draftNote = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
   return `${toSafeName(getPersonName(client))} ${action}${draftNote}`;

@@ -99,7 +99,7 @@ function listReasons<E extends ReviewedEntry>(
 
 /** An entry that is only behind needs a pull, and whoever shared its newer version has reviewed it. */
 function listShareReasons(entry: ReviewedEntry): readonly (readonly [number, string])[] {
-  if (entry.share_state === 'edited')
+  if (entry.share_state === 'edited' && entry.mirrored !== true)
     return [[1, 'Edited since it was shared. Run "ctx share --changed" to share the new version.']];
   const needsDecision = entry.share_state === 'unmerged' || entry.share_state === 'diverged';
   return needsDecision ? [[0, getShareNote(entry)?.text ?? '']] : [];

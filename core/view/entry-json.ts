@@ -13,13 +13,15 @@ export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
 
 /**
  * Inside ctx, an entry has the text that counts. Released fields hold the newest version's text, so the text that
- * counts gets a field of its own.
+ * counts gets a field of its own. In a mirrored project, a draft changes no field, and has one of its own instead.
  */
 export function toReleasedText(
-  entry: StagedEntry & Pick<LifecycleFields, 'proposed'> & { readonly title: string },
-): VersionText & { readonly counted?: VersionText } {
+  entry: StagedEntry & Pick<LifecycleFields, 'proposed' | 'mirrored'> & { readonly title: string },
+): VersionText & { readonly counted?: VersionText; readonly proposed?: VersionText } {
   const text = { title: entry.title, content: entry.content, standing: getEntryStatus(entry) };
-  return entry.proposed === undefined ? text : { ...entry.proposed, counted: text };
+  const { proposed, mirrored } = entry;
+  if (proposed === undefined) return text;
+  return mirrored === true ? { ...text, proposed } : { ...proposed, counted: text };
 }
 
 /** Serializes an entry for `ctx list`, `show`, `search` and `review`. */

@@ -54,7 +54,10 @@ const bindFilter =
 /** Creates the test that an entry must pass. @param project the reader's project */
 export function createEntryTest(query: EntryQuery, project: string): (entry: EntryView) => boolean {
   const tests = listActiveFilters(query).map((name) => bindFilter(name, query[name]));
+  const includesDormant =
+    query.stage === 'draft' || query.author !== undefined || query.includesEarlierVersions === true;
   return (entry) =>
+    (includesDormant || entry.dormant !== true) &&
     (query.includesEarlierVersions === true || entry.superseded_by === undefined) &&
     tests.every((test) => test(entry, project));
 }

@@ -84,6 +84,7 @@ export type FlaggedView = ReceivedView & { readonly flag: Flag };
 /** How one of the project's own entries relates to what was shared. */
 export interface ShareFacts {
   readonly state: ShareState;
+  readonly isMirrored?: true;
   readonly newerVersion?: NewerVersion | undefined;
   /** The shared and queued versions, oldest first. */
   readonly versions: readonly {
@@ -146,6 +147,7 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
     ...({ source: 'local', kind: rule === undefined ? type : 'rule', stage } as const),
     ...{ id, type, title, content, standing, date, tags, section, state, file: file.file, line, rule, origin },
     ...{ number: first?.sequence, first_id: first?.id, author, imported, edited },
+    ...{ mirrored: share?.isMirrored ?? shared?.fields.mirrored, record: shared?.fields.record },
     ...{ createdAt, updatedAt: edited?.at ?? createdAt },
     shared_as: numberedVersions.length === 0 ? undefined : numberedVersions.map(({ sequence }) => sequence),
     // Otherwise, the file has other text than the draft, and its share state says so.
@@ -161,14 +163,18 @@ function describeReceived({ version, lifecycle: { fields, shown, versions }, loc
   const newestId = versions.at(-1)?.id;
   const isNewest = newestId === version.id;
   const text = isNewest ? shown : (versions.find(({ id }) => id === version.id) ?? version);
-  const arrival = toArrivedEntry(version);
+  // A mirrored entry keeps its date until a draft is merged.
+  const { timestamp } = isNewest && fields.mirrored === true ? shown : version;
+  const arrival = toArrivedEntry({ ...version, timestamp });
   return {
     ...({ source: 'hub', file: '', line: 0, ...location } as const),
     ...arrival,
+    // A draft that goes back to the text that counts, or is too old to show, is no news either.
+    ...(isNewest && fields.mirrored && shown.id !== version.id && !fields.proposed && { isMirrorBacklog: true }),
     ...findFutureSkew(version),
     ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),
     ...{ type: version.type, title: getTitle(text.content), content: text.content, standing: getEntryStatus(text) },
-    ...{ number, first_id: firstId, date: version.timestamp.slice(0, 'YYYY-MM-DD'.length), tags: [] },
+    ...{ number, first_id: firstId, date: timestamp.slice(0, 'YYYY-MM-DD'.length), tags: [] },
     updatedAt: (isNewest ? fields.edited?.at : undefined) ?? arrival.createdAt,
   };
 }

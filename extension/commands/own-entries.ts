@@ -1,4 +1,6 @@
 /** Edit, Accept and Delete for a project's own entries. */
+import fs from 'node:fs';
+import path from 'node:path';
 import * as vscode from 'vscode';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
@@ -14,8 +16,10 @@ import { toMessageText } from '../common/safe-text';
 const GONE_MESSAGE = "This entry is no longer in the project's files.";
 
 export async function editEntry({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
-  const location = (await readEntry(projects, { ...entry, source }))?.local;
-  if (location === undefined) return void showInfo(GONE_MESSAGE);
+  const { local, shared, owner } = (await readEntry(projects, { ...entry, source })) ?? {};
+  const record = owner && shared?.entry.record;
+  const location = record === undefined ? local : { file: path.join(owner?.paths.root ?? '', record), line: 1 };
+  if (location === undefined || !fs.existsSync(location.file)) return void showInfo(GONE_MESSAGE);
   const position = new vscode.Position(location.line - 1, 0);
   const selection = new vscode.Range(position, position);
   await vscode.window.showTextDocument(vscode.Uri.file(location.file), { preview: false, selection });
@@ -64,15 +68,19 @@ export async function deleteEntry({ projects, sharing }: App, { source, entry }:
   if (project === undefined || !(await requireTrust())) return;
   await saveContextFiles(project);
   const checkout = await openEditorCheckout(project.paths);
-  const { id = '', location } = (await checkout.findItem(entry.id)) ?? {};
-  if (location === undefined) return void showInfo(GONE_MESSAGE);
-  const plan = await checkout.plan({ kind: 'delete', id });
+  const { id } = (await checkout.findItem(entry.id)) ?? {};
+  // For a record, planning fails with the name of its file.
+  const plan = id === undefined ? undefined : await checkout.plan({ kind: 'delete', id });
+  const location = plan?.item.location;
+  if (id === undefined || plan === undefined || location === undefined) return void showInfo(GONE_MESSAGE);
   const { item, isInGit, isQueued, isShared, canRetire, replacementIds } = plan;
   const detail = [
     `This removes the entry from ${vscode.workspace.asRelativePath(location.file)}.`,
     isInGit ? 'You can restore it from Git.' : "Git doesn't have this text, so it can't be restored.",
     ...(isQueued ? ["It is still pending, and won't be sent."] : []),
-    ...(canRetire ? ['Readers will see it as retired.'] : []),
+    ...(canRetire
+      ? [`Readers will see it as retired${(await checkout.isMirrored()) ? ' once this is merged' : ''}.`]
+      : []),
     ...(isShared ? ['To erase it from the hub, for example because of a secret, use Retract instead.'] : []),
   ];
   if (!(await showConfirmation(`Delete "${toPlainTitle(item.title)}"?`, detail.join(' '), 'Delete'))) return;

@@ -63,14 +63,15 @@ export function canClearFlag(
  * @param share the entry's state in the files. A file that lacks the version that counts has to be pulled first.
  */
 export function listStageActions(
-  { kind, stage, ...fields }: Pick<EntryView, 'kind' | 'stage' | 'draft' | 'proposed'>,
+  { kind, stage, ...fields }: Pick<EntryView, 'kind' | 'stage' | 'draft' | 'proposed' | 'mirrored' | 'record'>,
   isInFile: boolean,
   share: SavedShare | undefined,
 ): readonly ('accept' | 'restore' | 'replace')[] {
-  if (kind === 'rule' || kind === 'task') return [];
+  if (kind === 'rule' || kind === 'task' || fields.record !== undefined) return [];
+  const canAcceptDraft = fields.mirrored !== true && (stage === 'draft' || hasDraftChange(fields));
   const canChangeFile = isInFile && (share?.newerVersion === undefined || share.newerVersion.draft !== undefined);
   const actions = {
-    accept: stage === 'draft' || hasDraftChange(fields) || (stage === 'proposed' && canChangeFile),
+    accept: canAcceptDraft || (stage === 'proposed' && canChangeFile),
     restore: stage === 'obsolete' && canChangeFile,
     replace: stage === 'current' && canChangeFile && kind !== 'convention',
   };

@@ -73,7 +73,7 @@ function listCapabilities(
   const capabilities = {
     unread,
     flagged: needsAnswer === true,
-    editable: local !== undefined,
+    editable: local !== undefined || (owner !== undefined && entry.record !== undefined),
     copyable: listCopyTargets(projects, source, entry.origin).length > 0,
     clearable: canClearFlag(projects, source, entry, entry.flag),
     comparable: entry.supersedes !== undefined || entry.stage === 'proposed' || (share?.state ?? 'shared') !== 'shared',

@@ -63,7 +63,7 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   const facts = shared?.entry ?? { kind: getEntryKind(text), stage: getStage(text) };
   return [
     ...(findOpenChange(entry) === undefined ? [] : (['compare'] as const)),
-    ...(local === undefined ? [] : (['edit'] as const)),
+    ...((local ?? (owner && shared?.entry.record)) === undefined ? [] : (['edit'] as const)),
     ...(owner === undefined ? [] : listStageActions(facts, local !== undefined, entry.share)),
   ];
 }
@@ -76,6 +76,7 @@ function explainText(entry: ReadEntry): string | undefined {
   if (shared.entry.draft !== undefined && shared.entry.proposed !== undefined)
     return 'This page shows the text that still applies. Select Compare to see the change.';
   if (share?.state === 'diverged') return 'This page shows the shared text. Select Compare to resolve the conflict.';
+  if (shared.entry.record !== undefined) return undefined;
   if (owner !== undefined && local === undefined)
     return "This entry isn't in your files. It arrives through Git, so pull it before you accept or change it.";
   if (share?.state !== 'behind' || share.newerVersion?.draft !== undefined) return undefined;

@@ -75,7 +75,7 @@ import { searchWithNewerVersions } from '../../core/search/newer-versions';
 import { getStage } from '../../core/entry/stage';
 import { getUtcTimestamp } from '../../core/entry/entry-time';
 import { EntryReader } from '../../core/machine/cache-db/entry-reader';
-import { pickLifecycleFields } from '../../core/view/entry-json';
+import { pickLifecycleFields, toReleasedText } from '../../core/view/entry-json';
 import type { ReceivedView } from '../../core/view/entry-view';
 
 const MAX_OTHER_ENTRIES = 3;
@@ -145,7 +145,8 @@ function search(
   const entries = view.entries.shared
     .addDraftEdits(addSimilarCandidates(sql, candidates, meaning?.similar, cacheView))
     .filter(({ entry }) => canRead(reader, entry) && isWithinDays(getUtcTimestamp(entry).slice(0, 10), entryFilter))
-    .map(({ entry }) => toShownEntry(view, entry));
+    .map(({ entry }) => toShownEntry(view, entry))
+    .filter(({ dormant }) => dormant !== true);
   const rankFilter = { ...filter, since: undefined };
   const searchKeywords = (keywordFilter: SearchFilter) =>
     searchWithNewerVersions(searchQuery, entries, keywordFilter, corpusStats);
@@ -183,14 +184,14 @@ function createRowBuilder(
   const highlight = (text: string): readonly string[] => highlightTerms(text, terms);
   return (version) => {
     const entry = toShownEntry(view, version);
-    const { origin, proposed } = entry;
+    const { origin } = entry;
     const link = toEntryLink(entry);
     const content = getPreviewText(link.kind, entry.content);
     const hit = hits.find((candidate) => candidate.entry === version);
     const isRelated = hit?.via === 'meaning';
     const passage =
       findTerms === undefined || isRelated ? extractSummary(content) : extractPassage(content, findTerms, highlight);
-    const [status, warnings] = [proposed?.standing ?? entry.standing, toWarningRows(view.sql, entry, view.reader)];
+    const [status, warnings] = [toReleasedText(entry).standing, toWarningRows(view.sql, entry, view.reader)];
     const corrections = listCorrections(hit === undefined ? [] : [hit]);
     return {
       ...link,
@@ -408,7 +409,7 @@ export class EntryIndex {
       paths: toPathLinks(sql, entry, reader),
       warnings: toWarningRows(sql, entry, reader),
       last: selectSyncProgress(sql)?.cursor?.sequence ?? sequence,
-      standing: entry.proposed?.standing ?? entry.standing,
+      standing: toReleasedText(entry).standing,
       ...pickLifecycleFields(entry),
       proposed_text: entry.draft && entry.proposed && escapeInvisible(entry.proposed.content),
       history: toPageHistory(view.entries.listChanges(version)),

@@ -24,6 +24,7 @@ import { EntryReader } from '../../machine/cache-db/entry-reader';
 import { selectVersion } from '../../machine/cache-db/feed-queries';
 import { serializeEntry } from '../../machine/cache-db/stored-line';
 import type { Sqlite } from '../../machine/database/sqlite';
+import { isDraft } from '../../lifecycle/lifecycle';
 
 const getExportDir = ({ hubDir }: ProjectPaths): string => joinNormalized(hubDir, 'received');
 const getStatePath = (paths: ProjectPaths): string => joinNormalized(getExportDir(paths), 'copied-to');
@@ -152,13 +153,14 @@ export async function writeExport(
 
 /** Loads the version that counts, as its JSON line and as the Markdown file shows it. */
 function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
-  const { number, author, stage, flag, successor, content } = reader.describe(row);
+  const { number, author, stage, flag, successor, content, mirrored } = reader.describe(row);
   const shown = row.entry.content === content ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
   const { entry } = (shown && selectVersion(sql, shown)) ?? row;
   const notes = getStageNotes({ successor }).map(({ text }) => text);
   const labels = stage === 'current' ? [] : [stage];
   const text = { ...entry, sequence: number, client: author ?? entry.client, flag, labels, notes };
-  return { line: serializeEntry(entry), text };
+  // Agents read the Markdown file, and a mirrored project's abandoned drafts are never withdrawn.
+  return { line: serializeEntry(entry), text: mirrored === true && isDraft(entry) ? undefined : text };
 }
 
 /** Exports one entry type. Appends when possible, because a typical update adds one entry to a multi-megabyte file. */
@@ -195,7 +197,7 @@ async function exportType(
   const { unchangedCount, entries, summary } = exportUpdate;
   const writeFile = unchangedCount === 0 ? replaceExportFile : appendToExportFile;
   await writeFile(jsonPath, Buffer.concat(entries.map(({ line }) => Buffer.from(`${line}\n`))));
-  const texts = entries.map(({ text }) => text);
+  const texts = entries.flatMap(({ text }) => text ?? []);
   await writeFile(
     markdownPath,
     renderMarkdownExport(type, texts).subarray(unchangedCount === 0 ? 0 : Buffer.byteLength(formatHeader(type))),

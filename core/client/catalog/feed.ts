@@ -2,10 +2,15 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { type EntryKind, toEntryType } from '../../entry/entry-kind';
 import { ENTRY_TYPES } from '../../entry/entry-types';
-import { type ArrivedEntry, BACKLOG_AGE_MS, isBacklog, toArrivedEntry } from '../../entry/read-mark';
+import {
+  type ArrivedEntry,
+  BACKLOG_AGE_MS,
+  isBacklog,
+  MAX_LISTED_BACKLOG,
+  toArrivedEntry,
+} from '../../entry/read-mark';
 import {
   type Backlog,
-  MAX_LISTED_BACKLOG,
   selectEntryUpTo,
   type FeedRange,
   selectBacklogs,

@@ -73,7 +73,8 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   const isUnread = createUnreadTest(mark, reader);
   const isSelected = (entry: ArrivedEntry): boolean => {
     // Of old entries, the feed offers only those that are too few to be an import.
-    const isLateArrival = backlog === 'fold' && entry.kind !== 'rule' && isBacklog(entry);
+    const isLateArrival =
+      backlog === 'fold' && entry.kind !== 'rule' && entry.supersedes === undefined && isBacklog(entry);
     // A time range is also used for digests, which must not depend on who prints them.
     if (since !== undefined) return backlog === 'list' || isLateArrival || isNews(entry, { ...reader, client: '' });
     return isLateArrival ? !isOwnShare(entry, reader) && !mark.beyond.includes(entryKey(entry)) : isUnread(entry);
@@ -87,6 +88,7 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     .filter(({ entry }) => createEntryTest({ project, kind }, catalog.project)(entry));
   return {
     ...{ ...feed, isUnread, answers, reader },
+    entries: feed.entries.filter((entry) => entry.isMirrorBacklog !== true || isSelected(entry)),
     imports: feed.imports.filter((entries) => since !== undefined || !isOwnShare(entries, reader)),
     flags: await catalog.listOpenFlags(),
     lookedAt: storedMark?.lookedAt,

@@ -1,9 +1,7 @@
 /** Finds the decision record that a mirror has converted an entry from. Only a change to that file changes the entry. */
-import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { findRecordPath, RECORD_TOOL } from '../../entry/record-source';
+import { findMirroredRecord } from '../../entry/record-source';
 import { toSingleLine } from '../../entry/untrusted-text';
-import { repositoryClientName } from '../../protocol/roles';
 import type { ProjectItem } from '../share-states/project-item';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { LoadedProject } from './loaded-project';
@@ -14,9 +12,7 @@ export async function findRecord(loaded: LoadedProject, { versions }: ProjectIte
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
   const [counted] = texts.dropLastDrafts(versions).slice(-1);
   const text = counted && texts.get(counted);
-  const isRecord = text?.meta?.tool === RECORD_TOOL && text.client === repositoryClientName(loaded.project);
-  const record = isRecord ? findRecordPath(text) : undefined;
-  return record === undefined || path.isAbsolute(record) || record.split(/[/\\]/).includes('..') ? undefined : record;
+  return text && findMirroredRecord(text);
 }
 
 const ADVICE = {

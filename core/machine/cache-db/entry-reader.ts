@@ -67,8 +67,9 @@ export class EntryReader {
     private readonly options: ReaderOptions = {},
   ) {
     const { canRead, checkout } = options;
-    this.shared = new CachedVersions(sql, { canRead });
-    this.inCheckout = checkout === undefined ? this.shared : new CachedVersions(sql, { canRead, checkout });
+    const nowMs = Date.now();
+    this.shared = new CachedVersions(sql, { canRead, nowMs });
+    this.inCheckout = checkout === undefined ? this.shared : new CachedVersions(sql, { canRead, checkout, nowMs });
   }
 
   /** @param ambiguousIds the IDs that several projects use */

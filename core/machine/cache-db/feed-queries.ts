@@ -5,6 +5,7 @@ import { BACKLOG_AGE_MS } from '../../entry/read-mark';
 import type { Sqlite } from '../database/sqlite';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';
 import { parseStoredEntry } from './stored-line';
+import { BACKLOG_TOOL_SUFFIX, MIRROR_TOOL_PREFIX } from '../../entry/mirror-meta';
 
 const PAGE_SIZE = 100;
 const LAST = Number.MAX_SAFE_INTEGER - 1;
@@ -45,8 +46,9 @@ export function* scanNewestFirst(sql: Sqlite, range: FeedRange): Generator<Cache
   }
 }
 
-/** More old entries than this from one project on one day are an import. Fewer are more likely a slow review. */
-export const MAX_LISTED_BACKLOG = 5;
+/** The first test needs no parsing. */
+const IS_MIRROR_BACKLOG = `(instr(line, '${BACKLOG_TOOL_SUFFIX}"') and json_extract(line, '$.meta.draft') is null
+  and json_extract(line, '$.meta.tool') glob '${MIRROR_TOOL_PREFIX}*${BACKLOG_TOOL_SUFFIX}')`;
 
 /** The old entries that one project shared on one day. The client and time are those of the last entry. */
 export interface Backlog {
@@ -71,11 +73,13 @@ export function selectBacklogs(
   const writtenBefore = new Date(Date.parse(lastEntry.received_at) - BACKLOG_AGE_MS).toISOString();
   // Without "materialized", SQLite would parse each line again for every use of its time.
   const query = `with old as materialized (
-      select origin, sequence, written, json_extract(line, '$.received_at') as received from entries
-      where sequence > ? and sequence <= ? and +written < ? and newest is null and supersedes is null
+      select origin, sequence, written, json_extract(line, '$.received_at') as received,
+        ${IS_MIRROR_BACKLOG} as mirrored from entries
+      where sequence > ? and sequence <= ? and newest is null
+        and ((+written < ? and supersedes is null) or ${IS_MIRROR_BACKLOG})
         and +type in (select value from json_each(?)) and +origin = coalesce(?, origin))
     select origin, max(sequence) as last, json_group_array(sequence) as sequences from old
-    where received >= ? and (julianday(received) - julianday(written)) * ${DAY_MS} > ${BACKLOG_AGE_MS}
+    where received >= ? and (mirrored or (julianday(received) - julianday(written)) * ${DAY_MS} > ${BACKLOG_AGE_MS})
     group by origin, substr(received, 1, 10) order by last desc`;
   return sql
     .all(query, afterSequence, upToSequence, writtenBefore, JSON.stringify(types), origin ?? null, receivedSince)

@@ -15,6 +15,8 @@ import { selectVersion } from './feed-queries';
 import { CACHED_ENTRY_COLUMNS, type CachedEntry, toCachedEntry } from './queries';
 import { REPLACING_CONDITION } from './schema';
 import { getUtcTimestamp } from '../../entry/entry-time';
+import { MIRROR_TOOL_PREFIX } from '../../entry/mirror-meta';
+import { repositoryClientName } from '../../protocol/roles';
 
 /** The entries in the reader's own checkout, which take the place of their shared versions. */
 export interface CheckoutEntries {
@@ -27,6 +29,8 @@ export interface CheckoutEntries {
 interface SourceOptions {
   readonly canRead?: ((entry: StoredEntry) => boolean) | undefined;
   readonly checkout?: CheckoutEntries;
+  /** Set for readers, from whom old drafts are hidden. */
+  readonly nowMs?: number;
 }
 
 const toVersion = ({ entry, status }: CachedEntry): Version => ({
@@ -37,14 +41,17 @@ const toVersion = ({ entry, status }: CachedEntry): Version => ({
 
 /** Valid for one transaction. */
 export class CachedVersions implements VersionSource {
-  readonly lifecycles = new Lifecycles(this);
+  readonly lifecycles: Lifecycles;
+  private readonly mirroredByOrigin = new Map<string, boolean>();
   private readonly versionsByKey = new Map<string, Versions | undefined>();
 
   /** @param sql undefined if the project has no cache */
   constructor(
     private readonly sql: Sqlite | undefined,
     private readonly options: SourceOptions = {},
-  ) {}
+  ) {
+    this.lifecycles = new Lifecycles(this, options.nowMs);
+  }
 
   findVersions(name: VersionName): Versions | undefined {
     const key = entryKey(name);
@@ -78,6 +85,15 @@ export class CachedVersions implements VersionSource {
     const [{ origin }] = versions;
     const names = this.listIds(versions).flatMap((id) => claimants.get(entryKey({ origin, id })) ?? []);
     return [...new Set(names.map((name) => this.findVersions(name)))].filter((found) => found !== undefined);
+  }
+
+  isMirrored(origin: string): boolean {
+    const query = `select 1 from entries where origin = ? and instr(line, ?) and json_extract(line, '$.client') = ? limit 1`;
+    const isMirrored =
+      this.mirroredByOrigin.get(origin) ??
+      this.sql?.all(query, origin, `"tool":"${MIRROR_TOOL_PREFIX}`, repositoryClientName(origin)).length === 1;
+    this.mirroredByOrigin.set(origin, isMirrored);
+    return isMirrored;
   }
 
   /** Lists every ID by which other entries may refer to an entry. */

@@ -4,8 +4,8 @@ import { deriveVersionId } from '../../../core/client/outbox/build-version';
 import { toAdoptionId } from '../../../core/entry/adoption-id';
 import { checkContent, getTitle, type PublishedEntry } from '../../../core/entry/entry';
 import { compareNewestFirst, toEntryTimestamp } from '../../../core/entry/entry-time';
-import { RECORD_TOOL } from '../../../core/entry/record-source';
-import { MIRROR_TOOL } from '../../../core/entry/stage';
+import { formatMirrorTool, parseMirrorMeta } from '../../../core/entry/mirror-meta';
+import { MAX_LISTED_BACKLOG } from '../../../core/entry/read-mark';
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
 import { setStatusField } from '../../../core/markdown/metadata-fields';
 import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
@@ -64,11 +64,14 @@ function buildMirrorVersion(text: Text, chain: Chain | undefined, input: PassInp
   const { kind, type, content } = text;
   const via =
     kind === 'rule' || kind === 'adoption' ? input.via.commit : addLinkFolder(input.via.file, text.linkFolder);
+  // The same text is no edit, so it keeps its date.
+  const repeated = chain?.shown?.content === content ? chain.shown : undefined;
   return {
     ...identifyVersion(text, chain, input),
+    ...(repeated && { timestamp: repeated.timestamp }),
     type,
     content,
-    meta: { tool: kind === 'record' ? RECORD_TOOL : MIRROR_TOOL, via },
+    meta: { tool: formatMirrorTool({ isRecord: kind === 'record', isBacklog: repeated !== undefined }), via },
     ...(findSecret(content) !== undefined && { allow_secret: true }),
   };
 }
@@ -83,7 +86,7 @@ function isPublished(
   const hasNewHeading = kind === 'entry' && ownId !== undefined && chains.find(ownId) === undefined;
   // Version 0.6.0 would try to make such a draft count after every sync.
   const hasOpenDraft = versions.slice(versions.indexOf(counting) + 1).some((draft) => draft.content === content);
-  const isSameKind = (counting.meta?.tool === RECORD_TOOL) === (kind === 'record');
+  const isSameKind = (parseMirrorMeta(counting)?.isRecord === true) === (kind === 'record');
   return counting.type === type && counting.content === content && isSameKind && !hasNewHeading && !hasOpenDraft;
 }
 
@@ -127,6 +130,12 @@ function findContentProblem({ file, content }: TipItem): FileProblem | undefined
   }
 }
 
+/** Makes a version part of one row in the feed. */
+function toBacklog(version: PublishedEntry): PublishedEntry {
+  const tool = formatMirrorTool({ isRecord: parseMirrorMeta(version)?.isRecord === true, isBacklog: true });
+  return { ...version, meta: { ...version.meta, tool } };
+}
+
 export function planPass(
   input: PassInput,
 ): Pick<PassPlan, 'versions' | 'publishedIds' | 'retired' | 'held' | 'problems'> {
@@ -162,11 +171,12 @@ export function planPass(
       problems.push(doubt);
       continue;
     }
-    const wasRecord = shown.meta?.tool === RECORD_TOOL;
+    const wasRecord = parseMirrorMeta(shown)?.isRecord === true;
     versions.push(
       buildMirrorVersion({ kind: wasRecord ? 'record' : kind, id, type: shown.type, content }, chain, input),
     );
     retired.push({ id, title: getTitle(shown.content) });
   }
-  return { versions, publishedIds, retired, held, problems };
+  const isImport = versions.length > MAX_LISTED_BACKLOG && !chains.versions.some((version) => parseMirrorMeta(version));
+  return { versions: isImport ? versions.map(toBacklog) : versions, publishedIds, retired, held, problems };
 }

@@ -5,7 +5,7 @@ import { CONTEXT_DIR, transliterate } from '../../../core/client/project/project
 import { normalizeProjectName } from '../../../core/client/project/project-name';
 import { isProjectName, type StoredEntry, toProjectName } from '../../../core/entry/entry';
 import { findRecordPath } from '../../../core/entry/record-source';
-import { MIRROR_TOOL } from '../../../core/entry/stage';
+import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
 import { linkReplacements } from '../../../core/import/link-replacements';
 import { findLinkFolder } from '../../../core/markdown/linked-paths';
 import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
@@ -167,7 +167,12 @@ function createDoubtFinder(tip: Tip, settings: MirrorSettings, formerPaths: Form
     const file = findRecordPath(shown);
     const doubt = entries.doubts.get(shown.type) ?? entries.findMove(shown.content);
     // A copy of a record was in `.context`, and a handwritten entry's `Source` may be anything.
-    if (file === undefined || shown.meta?.tool === MIRROR_TOOL || !isImportable(file) || /^\.\.\/|^\w+:/.test(file))
+    if (
+      file === undefined ||
+      parseMirrorMeta(shown)?.isRecord === false ||
+      !isImportable(file) ||
+      /^\.\.\/|^\w+:/.test(file)
+    )
       return findMissingFolder(CONTEXT_DIR) ?? doubt;
     const adrDirProblem = records.problems.find((problem) => isAdrDirFile(problem.file));
     return (

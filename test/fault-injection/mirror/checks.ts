@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { runCommand } from '../../support/run-command';
 import type { Folder } from '../../support/team';
 import { findKey, findTopic, getKey, listRevisions, type Text } from './texts';
-import { type Laptop, REPOSITORY, type World } from './world';
+import { type Laptop, readExport, REPOSITORY, type World } from './world';
 
 interface Listed {
   readonly id: string;
@@ -34,6 +34,12 @@ async function checkAgentSurfaces(world: World, reader: Folder): Promise<void> {
   const hook = await runCommand(['agent', '--hook', '--prompt', '--format', 'text'], { ...reader, stdin });
   const offered = listRevisions(hook.stdout).filter((revision) => !countingRevisions.has(revision));
   assert.deepEqual(offered, [], 'the prompt hook offers text that does not count');
+  const exported = listRevisions(readExport(reader));
+  const pushedRevisions = new Set([...world.pushedKeys].flatMap(listRevisions));
+  const missing = listApplying(world).filter(({ revision }) => !exported.includes(revision));
+  assert.deepEqual(missing.map(describeText), [], 'the export lacks text that counts');
+  const unmerged = exported.filter((revision) => !pushedRevisions.has(revision));
+  assert.deepEqual(unmerged, [], 'the export has text that was never merged');
 }
 
 /** Every reader's current entries are the tip's, apart from what is held back. This holds between passes too. */

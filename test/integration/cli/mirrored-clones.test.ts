@@ -84,7 +84,7 @@ describe('the clones of a mirrored project', () => {
     replaceText(ada, DECISIONS, 'trucks', 'vans');
     await ada.print('add', 'task', 'Sell the trucks');
     assert.deepEqual((await ada.json<{ states: unknown[] }>('status')).states, []);
-    for (const command of ['status', 'sync', 'share'])
+    for (const command of ['status', 'sync', 'share', 'review'])
       assert.doesNotMatch(await ada.print(command), /ctx share|never shared|not shared/, command);
     assert.match(await ada.print('share', '--changed'), /as a draft/);
   });
