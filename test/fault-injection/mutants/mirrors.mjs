@@ -1,4 +1,4 @@
-// Mutants for a mirror's pass. mutants.mjs explains their fields.
+// Mutants for mirrors. mutants.mjs explains their fields.
 const tests = ['test/unit/hub/mirror/pass.test.ts'];
 
 export const mirrorPassMutants = [
@@ -25,5 +25,22 @@ export const mirrorPassMutants = [
     tests: ['test/fault-injection/failure-modes/mirrors.test.ts'],
     grep: 'FM-73',
     edits: [['pauseMirror', 'paused: true', 'paused: false']],
+  },
+  {
+    name: "mirror: the hub lets a person's version count",
+    tests: ['test/fault-injection/mirror/mirror.test.ts'],
+    edits: [['markAsDraft', '!lacksMark(entry)', 'true']],
+  },
+  {
+    name: "mirror: a job's token works beside the mirror",
+    tests: ['test/integration/hub/mirrored-projects.test.ts'],
+    grep: 'one publisher',
+    edits: [['withMirror', 'isReplaced(record) ?', 'false ?']],
+  },
+  {
+    name: 'mirror: a draft counts after a restore',
+    tests: ['test/integration/cli/mirrored-clones.test.ts'],
+    grep: 'after a restore',
+    edits: [['toStoredCopy', 'draft === undefined', 'true']],
   },
 ];
