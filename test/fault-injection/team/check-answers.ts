@@ -10,7 +10,7 @@ import { findCycleText, listCounted } from './reader';
 import { History } from './repository';
 import { type Listed, type Status, Surfaces } from './surfaces';
 import { describeText, findTopic, isSameText, KINDS, parseText, type Text, type Topic, TOPICS } from './texts';
-import { expectThat } from './violation';
+import { expectThat, markExercised } from './violation';
 import type { Folder, World } from './world';
 
 /** Showing an entry takes several commands, so each check shows only this many. */
@@ -37,7 +37,7 @@ class AnswerCheck {
   }
 
   private expect(condition: boolean, kind: string, topic: Topic, seen: unknown): void {
-    if (condition) return;
+    if (condition) return markExercised(kind);
     const lines = [
       `Entry: ${topic}, which is ${getState(this.status, topic)} according to ctx status`,
       `File:  ${describeText(this.model.getFile(this.folder.name, topic))}`,
@@ -146,19 +146,11 @@ class AnswerCheck {
 
   private isReadable(topic: Topic): boolean {
     const newest = this.model.getNewest(topic);
-    const { model, folder } = this;
-    // A shallow clone can't tell an entry that it hasn't pulled from one that was deleted, and lists neither.
-    if (
-      model.isShallow(folder.name) &&
-      model.isOwn(folder.name, topic) &&
-      model.getFile(folder.name, topic) === undefined
-    )
-      return false;
     const isCurrentOnHub = newest !== undefined && !newest.isRetired && !newest.isRetracted;
     return isCurrentOnHub || (KINDS[topic] !== 'rule' && this.model.getFile(this.folder.name, topic) !== undefined);
   }
 
-  /** Checks text for people or agents: if it has a file's outdated wording, it must name the newer version. */
+  /** Checks text for people or agents: if it has a file's outdated wording, it must say who has a newer version. */
   private checkProse(surface: string, prose: string): void {
     for (const topic of this.model.projects.keys()) {
       const file = this.model.getFile(this.folder.name, topic);
@@ -166,7 +158,7 @@ class AnswerCheck {
       const newest = this.getNewer(topic);
       if (this.needsNote(topic) && has(file?.word) && KINDS[topic] !== 'rule')
         this.expect(
-          new RegExp(`#${newest?.sequence}\\b`).test(prose),
+          new RegExp(`\\b${newest?.wish.user}@\\S+ (?:shared a (?:newer version|draft)|retired this)`).test(prose),
           `2: ${surface} gives outdated text without a note`,
           topic,
           prose,

@@ -1,5 +1,5 @@
 /** The states that ctx may report for an entry, worked out from the model and from Git instead of by the product. */
-import { isMerged } from './drafts';
+import { isMerged, listOpenDrafts } from './drafts';
 import { FOLDER_NAMES, type FolderName, FOLDERS, type Model, type Version } from './model';
 import type { History } from './repository';
 import { isRemoval, isSameText, isSuperseded, type Text, type Topic } from './texts';
@@ -48,6 +48,13 @@ function listWithoutFile(model: Model, folder: FolderName, history: History, new
     : ['shared'];
 }
 
+/** Whether the file has a draft that was shared after the one that the newest version has made count. */
+function isStackedDraft(model: Model, file: Text, newest: Version): boolean {
+  const drafts = newest.isDraft ? [] : listOpenDrafts(model.getVersions(file.topic).slice(0, -1));
+  const index = drafts.findLastIndex((draft) => isSameText(draft, newest));
+  return index >= 0 && drafts.slice(index + 1).some((draft) => !draft.isRetracted && isSameText(draft, file));
+}
+
 function listWithFile(
   model: Model,
   folder: FolderName,
@@ -56,6 +63,7 @@ function listWithFile(
   newest: Version,
 ): readonly State[] {
   if (isSameText(file, newest)) return ['shared'];
+  if (isStackedDraft(model, file, newest) && history.has(newest, 'HEAD')) return ['shared'];
   const isOwn = newest.wish.folder === folder;
   const isOlder = model.getVersions(file.topic).some((version) => isSameText(file, version));
   const staleState = isOlder ? 'behind' : 'diverged';

@@ -14,7 +14,7 @@ import {
   type Texts,
   type Topic,
 } from './texts';
-import { expectThat, Violation } from './violation';
+import { expectThat, markExercised, Violation } from './violation';
 
 export const FOLDERS = {
   ada: { user: 'ada', project: 'shop' },
@@ -170,7 +170,7 @@ export class Model {
 
   /** Whether a current entry has a flag that nobody has answered. */
   isFlagged(topic: Topic): boolean {
-    return this.flaggedTopics.has(topic) && this.getNewest(topic)?.isRetired === false;
+    return this.flaggedTopics.has(topic) && (this.getFinal(topic) ?? this.getNewest(topic))?.isRetired === false;
   }
 
   /** Whether the hub has what the user wanted to share, so that there was nothing to send. */
@@ -271,11 +271,16 @@ export class Model {
       throw new Violation('5: an unmerged draft was promoted', arrival);
     const wish = { folder: undefined, user: FOLDERS[folder].user, topic, word, isRetired, afterSequence: sequence };
     this.append({ ...text, sequence, wish, isDraft: false });
+    // The check after a sync finds nothing if this has happened.
+    markExercised('7');
   }
 
   private append(version: Omit<Version, 'isRetracted' | 'receivers'>): void {
-    const { topic, verdict } = version;
-    if (KINDS[topic] === 'rule' || verdict !== this.getNewest(topic)?.verdict) this.flaggedTopics.delete(topic);
+    const { topic, verdict, isDraft } = version;
+    const final = this.getFinal(topic);
+    // A draft answers no flag on the text that counts.
+    const isAnswer = (!isDraft || final === undefined) && verdict !== (final ?? this.getNewest(topic))?.verdict;
+    if (KINDS[topic] === 'rule' || isAnswer) this.flaggedTopics.delete(topic);
     this.log.push({ ...version, isRetracted: false, receivers: new Set([version.wish.user]) });
   }
 

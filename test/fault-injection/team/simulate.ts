@@ -50,9 +50,21 @@ async function runTeam(hasReleasedUser: boolean, act: (player: Player) => Promis
 /** Checks take most of the time, so a quick run ends with only one of each user's folders. */
 const LAST_CHECKED = FOLDER_NAMES.filter((name) => fullScale || (name !== 'ada' && name !== 'billing'));
 
+/** Random steps seldom merge a draft, so each run starts with a pull request that replaces a flagged decision. */
+const OPENING = [
+  'billing flag bravo',
+  'bob branch',
+  'bob replace-share bravo',
+  'dee sync',
+  'bob squash',
+  'ada fetch',
+  'ada follow-advice',
+];
+
 /** Runs random steps. Then everyone goes online and syncs, so that every user is checked at least once. */
 export const simulate = (seed: number, stepCount: number, hasReleasedUser: boolean): Promise<Outcome> =>
   runTeam(hasReleasedUser, async (player) => {
+    for (const step of OPENING) await player.play(step);
     // Some commands aren't possible when their turn comes, so there are more commands than steps.
     for (const command of generateCommands(seed, 3 * stepCount))
       if (player.trace.length < stepCount)

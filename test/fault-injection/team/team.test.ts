@@ -8,6 +8,7 @@ import fc from 'fast-check';
 import { hasGit } from '../../support/processes';
 import { scaled } from '../../support/scale';
 import { type Outcome, replay, shorten, simulate } from './simulate';
+import { takeUnexercised } from './violation';
 
 const RUNS = Number(process.env['CTX_TEAM_RUNS'] ?? scaled(1, 40));
 const STEPS_PER_RUN = scaled(60, 125);
@@ -42,9 +43,11 @@ describe('a simulated team (needs Git and a POSIX shell)', function () {
     const seed = (fc.readConfigureGlobal().seed ?? 1) + run;
     const hasReleasedUser = seed % 3 === 2;
     it(`keeps the invariants for ${STEPS_PER_RUN} steps with seed ${seed}${hasReleasedUser ? ' and a user on 0.5.0' : ''}`, async () => {
+      takeUnexercised();
       const outcome = await simulate(seed, STEPS_PER_RUN, hasReleasedUser);
       if (outcome.error !== undefined) fail(await shorten(outcome, SHORTEN_MS), `seed ${seed}`);
       assert.ok(outcome.trace.length >= STEPS_PER_RUN);
+      assert.deepEqual(takeUnexercised(), [], 'every invariant was exercised');
     });
   }
 });
