@@ -201,6 +201,11 @@ function findWideTableStatus({ lines }: Paragraph): string | undefined {
   const rows = tableStart < 0 ? [] : lines.slice(tableStart).map(splitTableRow);
   const hasValueColumn = /^(?:value|wert|valeur|valor|details?)?$/.test(normalizeFieldName(rows[0]?.[1] ?? ''));
   const cells = rows.find((row) => findStatusCell(row) !== -1);
+  // A row of properties that has links stays in the text.
+  const [header = [], , onlyRow = []] = rows.length === 3 ? rows : [];
+  const columnStatus = onlyRow[header.findIndex((name) => classifyFieldName(name) === 'status')];
+  const isOwnRow = !header.some((name) => /option|alternative|decision|^\W*(?:adr|record)\W*$/i.test(name));
+  if (cells === undefined && isOwnRow && classifyStatusText(columnStatus ?? '') !== undefined) return columnStatus;
   // Below the header, a row that starts with the label holds a status, even if its word is unknown.
   if (cells === undefined)
     return hasValueColumn ? rows.slice(1).find(([name = '']) => classifyFieldName(name) === 'status')?.[1] : undefined;

@@ -42,7 +42,7 @@ function removeClaims(draft: Draft, claims: readonly ResolvedClaim[]): Draft {
   for (const { field = '', text } of claims) {
     const value = fields[field] ?? '';
     const start = value.indexOf(text);
-    if (start === -1) continue;
+    if (start === -1 || text === '') continue;
     const before = value.slice(0, value.lastIndexOf('\n', start) + 1);
     const [restOfLine = ''] = value.slice(start + text.length).split('\n', 1);
     if (hasWords(value.slice(before.length, start) + restOfLine)) continue;
@@ -69,7 +69,7 @@ function markSuperseded(draft: Draft, successor: LinkedRecord, claims: readonly 
     /^[^\p{L}\p{N}]*\p{L}+[^\p{L}\p{N}:]*$/u.test(line) &&
     ['holds', 'proposed'].includes(classifyStatusText(line) ?? '');
   const rest = removeStatusLines(fields['status'] ?? '', isOutdated);
-  const leadingClaim = ownClaims.find(({ text }) => rest.toLowerCase().startsWith(text.toLowerCase()));
+  const leadingClaim = ownClaims.find(({ text }) => text !== '' && rest.toLowerCase().startsWith(text.toLowerCase()));
   const suffix = leadingClaim === undefined ? `\n\n${rest}` : rest.slice(leadingClaim.text.length);
   return { ...draft, fields: { ...fields, status: `Superseded by ${formatReference(successor.draft)}${suffix}` } };
 }
@@ -81,7 +81,7 @@ function markSuperseded(draft: Draft, successor: LinkedRecord, claims: readonly 
 function markPending(draft: Draft, claims: readonly ResolvedClaim[]): Draft | undefined {
   const movedLines = new Set<string>();
   const isMoved = (line: string): boolean => {
-    const hasClaim = claims.some(({ text }) => line.toLowerCase().includes(text.toLowerCase()));
+    const hasClaim = claims.some(({ text }) => text !== '' && line.toLowerCase().includes(text.toLowerCase()));
     if (hasClaim) movedLines.add(line.replace(/^[>\s]+/, ''));
     return hasClaim;
   };

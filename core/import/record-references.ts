@@ -12,6 +12,8 @@ export interface RecordReference {
   readonly title?: string | undefined;
   /** Whether it is plain text, which may or may not be a title. */
   readonly isText?: boolean;
+  /** The text in parentheses after it, such as ` (in part)`. */
+  readonly remark?: string;
 }
 
 export interface LinkResolver {
@@ -42,6 +44,7 @@ const WIKI_LINK = /^\[\[([^[\]|#\n]{1,300})[^[\]\n]{0,300}\]\]/;
 /** The words before a link may say what it is: `ADR [12](…)`, `ADR-12 ([Use a queue](…))`. */
 const LINK =
   /^(?:(?:adr|rfc|decision|record)s?[-_ #]{0,2}(?:\d{1,5}[ :–—-]{1,3})?)?\[((?:[^[\]]|\[[^[\]]{0,99}\]){1,400})\](?:\( ?<?((?:[^()<>"\n]|\([^()\n]{0,99}\)){0,400}?)>?(?: "[^"\n]{0,200}")? ?\)|\[([^[\]\n]{0,200})\])?/i;
+const HTML_ANCHOR = /^<a href=["']([^"'<>]{1,400})["'][^<>]{0,200}>([^<>]{0,400})<\/a>/i;
 const FILE =
   /^[`<]?(https?:\/\/[^\s`<>]{0,400}[^\s`<>.,;)]|[\p{L}\p{N}_./-]{1,400}\.(?:mdx?|markdown|adoc|rst)\b|(?:adr-)?\d{3,8}(?:-\p{L}[\p{L}\p{N}]*)(?:-[\p{L}\p{N}]+){0,40})[`>]?/iu;
 const PLAIN_NUMBER = new RegExp(String.raw`^([\x60"']?)${NUMBER}\1`, 'u');
@@ -62,7 +65,8 @@ interface ReadOptions {
 function readLink(text: string, links: LinkResolver): RecordReference | undefined {
   const [wikiLink, name = ''] = WIKI_LINK.exec(text) ?? [];
   if (wikiLink !== undefined) return { text: wikiLink, target: name.trim(), title: name };
-  const [link, label = '', inline, definition] = LINK.exec(text) ?? [];
+  const [anchor, href, anchorText] = HTML_ANCHOR.exec(text) ?? [];
+  const [link = anchor, label = anchorText ?? '', inline = href, definition] = LINK.exec(text) ?? [];
   if (link === undefined) return undefined;
   const destination =
     inline ?? links.findDefinition(definition === undefined || definition === '' ? label : definition);
@@ -109,8 +113,8 @@ export function readReferences(text: string, links: LinkResolver, { isExplicit, 
     // In "ADR 64 / #362", the second number is a pull request.
     if (reference === undefined || (reference.text.startsWith('#') && references[0]?.text.startsWith('#') === false))
       break;
-    references.push(reference);
     length = offset + reference.text.length;
+    references.push({ ...reference, remark: /^[*_]*( \([^()]{1,200}\))/.exec(text.slice(length))?.[1] ?? '' });
     const [separator] = SEPARATOR.exec(text.slice(length)) ?? [];
     if (separator === undefined) break;
     offset = length + separator.length;

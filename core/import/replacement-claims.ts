@@ -1,5 +1,6 @@
 /** Finds what a decision record says about the records that it replaces, or that replace it. No I/O. */
 import { blankFencedCode } from '../base/code-fence';
+import { groupBy } from '../base/group-by';
 import { isPartialReplacement } from '../entry/partial-replacement';
 import { isPlaceholder } from '../markdown/fields';
 import type { ParsedEntry } from './parsed-entries';
@@ -17,7 +18,7 @@ export interface ReplacementClaim {
   readonly place: 'status' | 'metadata' | 'prose';
   /** The field that has the claim, or `undefined` for the text above the fields. */
   readonly field: string | undefined;
-  /** The claim as the imported text has it, up to its last reference. It lacks the words that are the field's name. */
+  /** The claim as the imported text has it, up to its last reference. It lacks the field's name, and is empty if it must stay. */
   readonly text: string;
   readonly references: readonly RecordReference[];
 }
@@ -87,29 +88,29 @@ interface Passage {
   readonly text: string;
 }
 
-function readClaim(
+function readClaims(
   { place, field, label, text }: Passage,
   match: RegExpExecArray,
   links: LinkResolver,
-): ReplacementClaim | undefined {
+): readonly ReplacementClaim[] {
   const { 0: verb, 2: retired, 3: amended, 4: replaces, index } = match;
   const before = text.slice(Math.max(0, index - MAX_LOOKBEHIND), index);
   const lineStart = before.slice(before.lastIndexOf('\n') + 1).replaceAll(/[*_]/g, '');
   const isLabeled = index < label.length;
   const start = (place === 'status' ? CLAUSE_START : SENTENCE_START).exec(lineStart);
-  if (start === null || /\bwas: *$|~~[^~]*$/.test(lineStart.replaceAll(/~~[^~]*~~/g, ''))) return undefined;
+  if (start === null || /\bwas: *$|~~[^~]*$/.test(lineStart.replaceAll(/~~[^~]*~~/g, ''))) return [];
   const [, subject, partly] = start;
   // A wrapped line may start in the middle of a sentence about something else.
   const isWrapped = /[\p{L},]\n[ \t>]*$/u.test(before) && /^\p{Ll}/u.test(verb);
-  if (place !== 'status' && isWrapped) return undefined;
+  if (place !== 'status' && isWrapped) return [];
 
   // In `[Superseded by ADR 2](0002-queue.md)`, the whole claim is the link.
   const isInLink = before.endsWith('[') && /^[^[\]\n]*\]\(/.test(text.slice(index, index + MAX_LOOKAHEAD));
   const after = text.slice(index + verb.length, index + MAX_LOOKAHEAD);
   const [gap = '', inPart, word, arrow] = GAP.exec(after) ?? [];
   const hasPreposition = (word ?? arrow) !== undefined;
-  if ((retired ?? amended) !== undefined && !hasPreposition) return undefined;
-  if (replaces !== undefined && hasPreposition) return undefined;
+  if ((retired ?? amended) !== undefined && !hasPreposition) return [];
+  if (replaces !== undefined && hasPreposition) return [];
   const isExplicit = isLabeled || place === 'status';
   const listStart = isInLink ? index - 1 : index + verb.length + gap.length;
   const rest = text.slice(listStart, index + MAX_LOOKAHEAD);
@@ -118,20 +119,27 @@ function readClaim(
   const expectsReference = isExplicit && (replaces !== undefined || (hasPreposition && !/^s/i.test(word ?? '')));
   const { references, length } = readReferences(rest, links, { isExplicit, allowsTitle: expectsReference });
   if (references.length === 0 || (references[0]?.isText === true && (NOTHING.test(rest) || isPlaceholder(restOfLine))))
-    return undefined;
+    return [];
   const [remainder = ''] = rest.slice(length).split(/\n|\.\s/, 1);
-  const isPartial =
+  const isLimit = (words: string): boolean =>
+    isPartialReplacement(`superseded by it${words}`) || (replaces !== undefined && LIMITING_WORDS.test(words));
+  const isAllPartial =
     (partly ?? inPart ?? amended) !== undefined ||
-    isPartialReplacement(`superseded by it${remainder}`) ||
-    (replaces !== undefined && (LIMITING_WORDS.test(remainder) || PART_OF.test(rest)));
-  return {
+    ((references.at(-1)?.remark ?? '') === '' && isLimit(remainder)) ||
+    (replaces !== undefined && PART_OF.test(rest));
+  // A limit in parentheses concerns only the reference before it.
+  return [...groupBy(references, ({ remark = '' }) => isAllPartial || isLimit(remark))].map(([isPartial, group]) => ({
     direction: replaces === undefined ? 'successor' : 'predecessor',
     isPartial,
     place: place === 'prose' && subject !== undefined ? 'metadata' : place,
     field,
-    text: links.rewrite(text.slice(Math.max(Math.min(index, listStart), label.length), listStart + length)),
-    references,
-  };
+    // A list that is only partly linked stays whole.
+    text:
+      group.length < references.length
+        ? ''
+        : links.rewrite(text.slice(Math.max(Math.min(index, listStart), label.length), listStart + length)),
+    references: group,
+  }));
 }
 
 /** Finds an item such as "The login parts of ADR 4" in a list of replaced records. */
@@ -162,13 +170,17 @@ function toPassage(field: string, value: string): Passage {
 }
 
 /** @param entry a record whose links haven't been rewritten yet */
-export function findClaims({ fields, body = '' }: ParsedEntry, links: LinkResolver): readonly ReplacementClaim[] {
+export function findClaims(
+  { title, fields, body = '' }: ParsedEntry,
+  links: LinkResolver,
+): readonly ReplacementClaim[] {
   const passages = Object.entries(fields).map(([field, value]) => toPassage(field, value));
   // Without sections, the text above the fields is the whole record.
   const [introduction = ''] = body.split(/^#+ /m, 1);
   passages.push(
     { place: 'metadata', field: undefined, label: '', text: introduction },
     { place: 'prose', field: undefined, label: '', text: body.slice(introduction.length) },
+    { place: 'prose', field: undefined, label: '', text: /[([]([^([]*)[)\]]$/.exec(title)?.[1] ?? '' },
   );
   // The status comes first, because its successor is preferred.
   return passages
@@ -176,7 +188,7 @@ export function findClaims({ fields, body = '' }: ParsedEntry, links: LinkResolv
     .flatMap((passage) => {
       if (passage.text.search(VERB) === -1) return [];
       const text = blankFencedCode(passage.text);
-      const claims = [...text.matchAll(VERB)].flatMap((match) => readClaim({ ...passage, text }, match, links) ?? []);
+      const claims = [...text.matchAll(VERB)].flatMap((match) => readClaims({ ...passage, text }, match, links));
       return [...claims, ...findReplacedParts({ ...passage, text }, links)];
     });
 }

@@ -73,6 +73,8 @@ describe('replacements between imported records', () => {
       `| Field | Value |\n|---|---|\n| Status | Superseded by ${TO_NEW} |`,
       `| Status | Date |\n|---|---|\n| [Superseded by ADR 2](0002-use-a-queue.md) | 2024-01-19 |`,
       '[Superseded](0002-use-a-queue.md)',
+      'Superseded by <a href="0002-use-a-queue.md">it</a>',
+      `| Ticket | Status |\n|---|---|\n| [7](../tickets/7.md) | Superseded by ${TO_NEW} |`,
     ];
     const isWrong = (text: string): boolean => {
       const { summary, notes } = convertPair(text);
@@ -207,6 +209,12 @@ describe('replacements between imported records', () => {
       'holds replaces A',
       'holds',
     ]);
+    for (const list of ['ADR 1 (partially), ADR 2', 'ADR 2 and ADR 1 (section 3)'])
+      assert.deepEqual(convertAll('Accepted', 'Accepted', `Supersedes ${list}`).summary, [
+        'holds',
+        'past C',
+        'holds replaces B',
+      ]);
     const cycle = convertAll('Supersedes 2', 'Supersedes 1');
     assert.deepEqual(cycle.summary, ['holds', 'holds']);
     assert.match(cycle.notes.join(), /replace each other/);
