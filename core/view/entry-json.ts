@@ -32,7 +32,14 @@ export function toEntryJson(entry: EntryView): object {
   return {
     ...{ source, id, name, type, kind, ...toReleasedText(entry), date, file, line, tags, section, state, rule },
     ...{ shared_as, origin, client, sequence, received_at, clock_skew_ms, supersedes, superseded_by },
-    ...{ flag, replaced_for, share_state, newer_version, ...pickLifecycleFields(entry) },
+    ...{
+      flag,
+      replaced_for,
+      share_state,
+      newer_version,
+      changed_source: entry.changed_source,
+      ...pickLifecycleFields(entry),
+    },
   };
 }
 

@@ -40,9 +40,10 @@ async function loadReferences(
 async function loadPathLinks(
   { id: source, paths, origin: project }: ReadingProject,
   entry: Pick<StoredEntry, 'origin' | 'id' | 'content'>,
+  entryFile: string | undefined,
 ): Promise<ReadonlyMap<string, PathLink>> {
   const pathLinks = new Map<string, PathLink>();
-  for (const [text, target] of await loadPathTargets({ paths, project, env: process.env }, entry)) {
+  for (const [text, target] of await loadPathTargets({ paths, project, env: process.env }, entry, entryFile)) {
     const { path, record, url } = target;
     const fileHref = buildFileHref(source, entry.origin, target);
     if (record !== undefined) {
@@ -104,7 +105,7 @@ export async function renderEntry(entry: ReadEntry, getExcerpt?: (content: strin
     : {
         resolve,
         getHref: (linked) => buildEntryHref(reader.id, linked),
-        paths: await loadPathLinks(reader, { ...shown, id }),
+        paths: await loadPathLinks(reader, { ...shown, id }, owner?.id === reader.id ? local?.file : undefined),
       };
   const { number, first_id } = fields ?? {};
   const selected = {

@@ -69,6 +69,7 @@ describe('an imported entry', () => {
     };
     const readAll = async (): Promise<Record<string, string>> => ({
       search: await output(shop, 'search', 'queue'),
+      json: await output(shop, 'search', 'queue', '--json'),
       show: await output(shop, 'show', queueId),
       agent: await output(shop, 'agent'),
       task: await output(shop, 'agent', '--for', 'queue', '--json'),
@@ -79,7 +80,7 @@ describe('an imported entry', () => {
       Object.entries(await readAll()).flatMap(([name, text]) => (text.includes(EVENTS) ? name : []));
     assert.deepEqual(await listLabeled(), []);
     write(EVENTS, record('Events', 'Supersedes ADR 2'));
-    assert.deepEqual(await listLabeled(), ['search', 'show', 'agent', 'task', 'session', 'prompt']);
+    assert.deepEqual(await listLabeled(), ['search', 'json', 'show', 'agent', 'task', 'session', 'prompt']);
   });
 
   it("isn't behind a deleted source, or because an earlier version imported it", async () => {
