@@ -70,7 +70,7 @@ export interface PlanRequest extends InClone {
   readonly allowed: readonly string[];
 }
 
-export interface MirrorCalls {
+interface MirrorCalls {
   /** Asks the server for a branch's commit. Without a branch, asks for the default one. */
   readonly check: (request: InClone & { url: string; branch: string | undefined }) => Promise<BranchTip>;
   /** Makes the branch's tip the clone's `HEAD`. It may be newer than `commit`. */

@@ -171,8 +171,7 @@ async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxB
   return { branch, commit: await resolveCommit(clone, 'HEAD', signal) };
 }
 
-export const removeClone = (clone: string): Promise<void> =>
-  fsp.rm(clone, { recursive: true, force: true, maxRetries: 3 });
+const removeClone = (clone: string): Promise<void> => fsp.rm(clone, { recursive: true, force: true, maxRetries: 3 });
 
 /** A clone is only a cache. It is deleted after a failure, which may have left a lock or half a pack in it. */
 export function fetchBranch(

@@ -39,7 +39,7 @@ class FormerNames {
   }
 }
 
-export interface FileHistories {
+interface FileHistories {
   /** Newest first. */
   readonly formerPaths: ReadonlyMap<string, readonly string[]>;
   /** The day on which each file was first committed, under any path. */

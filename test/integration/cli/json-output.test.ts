@@ -270,6 +270,7 @@ const ROWS: Readonly<Record<string, Row>> = {
     wrong: ['nothing'],
   },
   'hub address': { kind: 'hub_address', run: onHub('address') },
+  'hub mirror': { kind: 'hub_mirrors', run: onHub('mirror'), wrong: ['--remove', 'nothing'] },
   'hub link': { kind: 'hub_links', run: onHub('link') },
   // These need an OpenID issuer, so the sign-in tests run them.
   'hub unlink': { wrong: ['shop'] },

@@ -11,7 +11,9 @@ import { startHub } from '../../support/hub-process';
 import { joined, operate } from '../../support/people';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { type Finished, removeTempDirs, tempDir } from '../../support/processes';
+import { logOf } from '../../support/projects';
 import { story } from '../../support/story';
+import { formatAdr, type MirrorList, newUpstream } from '../../support/upstream';
 
 story('file → PostgreSQL → file (not run where there is none: install the package postgresql)', () => {
   let server: PostgresServer;
@@ -78,6 +80,25 @@ story('file → PostgreSQL → file (not run where there is none: install the pa
     assert.deepEqual(heard, ['e-4']);
     for (const connection of [own, back.session]) connection.terminate();
     await back.hub.stop();
+  });
+
+  it("keeps a mirror running, and the database's backup has it", async () => {
+    const file = path.join(tempDir('ctx-url'), 'database.url');
+    fs.writeFileSync(file, server.url('mirrored'), { mode: 0o600 });
+    const [hub, upstream] = [await startHub(), newUpstream('shop', { 'docs/adr/0001-cron.md': formatAdr('Use cron') })];
+    await operate(hub, 'mirror', upstream.dir, '--yes');
+    await hub.stop();
+    await operate(hub, 'move', '--engine-url-file', file);
+    const moved = await startHub({ dataDir: hub.dataDir, args: ['--engine', 'postgres', '--engine-url-file', file] });
+    upstream.merge({ 'docs/adr/0002-queue.md': formatAdr('Use a queue') });
+    await operate(moved, 'mirror', '--now');
+    const backup = path.join(tempDir('ctx-backup'), 'backup');
+    await operate(moved, 'backup', backup, '--engine-url-file', file);
+    await moved.stop();
+    const copy = await startHub({ dataDir: backup });
+    const { mirrors } = await operate<MirrorList>(copy, 'mirror');
+    await copy.stop();
+    assert.deepEqual([mirrors.map(({ state }) => state), logOf(copy).length], [['paused'], 2]);
   });
 
   it('restores a backup through a folder, as the error message suggests, without readmitting removed users', async () => {
