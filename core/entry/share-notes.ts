@@ -8,6 +8,7 @@ import { getPersonName } from './entry';
 /** Set for a project's own entries and rules. */
 export interface ShareFields {
   readonly share_state?: ShareState | undefined;
+  readonly mirrored?: true | undefined;
   readonly newer_version?: NewerVersion | undefined;
   /** For an imported entry that is behind, the file that has changed it since the last import. */
   readonly changed_source?: string | undefined;
@@ -66,6 +67,8 @@ export function getShareNote(entry: ShareFields & { readonly type?: EntryType })
   // A newer version from the hub usually is that file's text, and says more.
   if (entry.changed_source !== undefined && version === undefined) return describeChangedSource(entry.changed_source);
   if (state === undefined) return undefined;
+  if (state === 'edited' && entry.mirrored === true)
+    return { label: 'edited here', text: 'Edited here. Other projects get the edit once it is merged.' };
   if (version === undefined) return NOTES_BY_STATE[state];
   const { label, text } = describeChange(version, type);
   const note = (noteLabel: string, ending: string): ShareNote => ({

@@ -17,7 +17,7 @@ import { getLocalId } from '../project/local-entries';
 import { requireConnection } from '../state/connection-file';
 import type { Change, EntryUpdate, Plan, Policy, Step, Verdict } from './change';
 import type { LoadedProject } from './loaded-project';
-import { assertNotRecord } from './mirrored-records';
+import { assertNotRecord, findRecord } from './mirrored-records';
 import { holdRetirement, type ItemWithText, planOwnChange, toStep } from './share-rules';
 import { findPreviousStatus, hasLostReplacement, listRetirements, selectSuperseded } from './superseded-entries';
 import { shellCommand } from '../../base/shell-quote';
@@ -174,8 +174,10 @@ export async function planUpdates(loaded: LoadedProject, options: UpdateOptions,
     const replacement = update.verdict?.kind === 'retire' ? update.verdict.by : undefined;
     if (replacement?.origin === undefined && replacement?.id === id)
       throw new HubError('bad_data', 'An entry cannot replace itself.');
+    // A change to the copy of a mirrored record would never count.
+    const isRecord = update.verdict?.kind === 'confirm' && (await findRecord(loaded, item)) !== undefined;
     const step =
-      content === undefined || isRuleEntryId(id)
+      content === undefined || isRuleEntryId(id) || isRecord
         ? await planWithoutFile(loaded, item, policy.decidesWithoutFile ? update.verdict : undefined)
         : await planInFile(loaded, { ...item, content }, update, options, policy);
     stepsById.set(id, step);
@@ -185,7 +187,7 @@ export async function planUpdates(loaded: LoadedProject, options: UpdateOptions,
   return { steps: [...stepsById.values()] };
 }
 
-/** Plans the updates that a user or an agent has asked for. Confirming a record only clears its flag. */
+/** Plans the updates that a user or an agent has asked for. */
 export async function planRequestedUpdates(
   loaded: LoadedProject,
   change: Change<'update'>,

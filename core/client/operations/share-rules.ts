@@ -50,6 +50,8 @@ const lacksNewestVersion = ({ newerVersion, hasUnsharedEdit }: ProjectItem): boo
 /** Returns the last text that counts and the drafts that follow it, if a change to any of them may be sent. */
 async function readTextsSinceCounted(loaded: LoadedProject, { versions }: ProjectItem): Promise<readonly string[]> {
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
+  // An older text holds nothing private, and a draft of it overwrites nothing.
+  if (await loaded.isMirrored()) return versions.flatMap((version) => texts.getContent(version) ?? []);
   const finalCount = texts.dropLastDrafts(versions).length;
   if (finalCount === 0 || finalCount === versions.length) return [];
   // A change would take a queued draft's place, which only the default branch's may do.
@@ -152,7 +154,8 @@ export async function planOwnChange(
   if (state === 'shared' || state === 'pending') return sendingStep;
 
   const newestText = await loaded.getHistory().readNewestText(versions, item);
-  const otherTexts = item.newerVersion?.merged === true ? [] : await readTextsSinceCounted(loaded, item);
+  const otherTexts =
+    item.newerVersion?.merged === true && item.isMirrored !== true ? [] : await readTextsSinceCounted(loaded, item);
   const differsApartFrom = (names: readonly FieldName[]): boolean => {
     // The after-merge job adds its warning without committing it.
     const strip = (text: string): string =>
@@ -160,8 +163,6 @@ export async function planOwnChange(
     const baseTexts = [newestText, ...otherTexts].filter((text) => text !== undefined).map(strip);
     return listForms(item).every((text) => !baseTexts.includes(strip(text)));
   };
-  // An older text holds nothing private, and a draft of it overwrites nothing.
-  if (item.isMirrored === true && state === 'behind') return sendingStep;
   if (lacksNewestVersion(item)) {
     // A retirement that waited for its replacement may be all that differs, unless the newest version is one too.
     const isWaiting = item.awaitedId !== undefined && getEntryStatus({ type, content: newestText ?? '' }) !== 'past';

@@ -110,6 +110,15 @@ describe('the clones of a mirrored project', () => {
     assert.deepEqual(await readDecisions(reader, 'rivals'), ['current: Use ships.', 'current: Use vans.']);
   });
 
+  it('shares a replacement together with the retirement of an entry that has since been edited on the default branch', async () => {
+    const { repository, ada } = await mirror('outdated');
+    replaceText(repository.maintainer, DECISIONS, 'trucks', 'vans');
+    await repository.merge(hub);
+    await ada.print('sync');
+    await ada.print('add', 'decision', 'Rail', '-m', 'Use trains.', '--replaces', 'road', '--share');
+    assert.deepEqual(listMarks('outdated'), ['', '']);
+  });
+
   it("keeps the hub's mark on a version that is sent again after a restore, although the mirror is gone", async () => {
     const repository = await MirroredRepository.create('backfill');
     const ada = await repository.connect(adaHome);
@@ -146,6 +155,8 @@ describe('the clones of a mirrored project', () => {
       assert.notEqual(code, 0);
       assert.ok(stderr.includes(`comes from ${RECORD}`), stderr);
     }
+    await ada.print('import', 'docs/adr');
+    await ada.print('review', 'confirm', id);
     const editing = openFolder(ada.cwd, { ...ada.env, ...replacingEditor('nightly', 'hourly') });
     assert.match(await editing.print('edit', id), /once it is merged/);
     assert.match(fs.readFileSync(path.join(ada.cwd, RECORD), 'utf8'), /hourly/);

@@ -10,6 +10,8 @@ import { removeTempDirs } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { rawSession } from '../../support/raw-session';
 import { newUpstream, type Upstream } from '../../support/upstream';
+import { visitPage } from '../../support/web-ui-client';
+import type { ProjectRow } from '../../../core/protocol/web-api';
 
 describe('a mirrored project on the hub', () => {
   let hub: HubProcess;
@@ -117,6 +119,9 @@ describe('a mirrored project on the hub', () => {
     await hubCommand(hub.dataDir, 'mirror', '--now');
     assert.deepEqual([(await readPay(own))?.commit, (await readPay(reader))?.stale], [commit, true]);
     assert.equal(await readPay(limited), undefined);
+    await own.publish(published('listed'));
+    const { body } = await (await visitPage(hub.address, reader.token)).get('/v1/projects');
+    assert.equal((body as ProjectRow[]).find(({ project }) => project === 'pay')?.mirror?.stale, true);
     fs.renameSync(`${upstream.dir}.gone`, upstream.dir);
     await hubCommand(hub.dataDir, 'mirror', '--now');
     assert.equal((await readPay(reader))?.stale, false);
