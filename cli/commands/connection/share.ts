@@ -224,9 +224,10 @@ async function shareMergedBranch(context: ShareContext): Promise<number> {
   const imports = importResult && (await readImportEvidence(folder, importResult));
   await addWarnings(context);
   const plan = await checkout.plan({ kind: 'share merged', imports });
+  const skippedCount = plan.skipped.items.length + plan.skipped.blockedCount + plan.leftOutItems.length;
+  if (skippedCount > 0) io.stderr(`Skipping ${pluralize(skippedCount, 'entry', 'entries')}.\n`);
   printSkipped(plan.skipped, io);
   explainLeftOut(plan.leftOutItems, io);
-  const skippedCount = plan.skipped.items.length + plan.skipped.blockedCount + plan.leftOutItems.length;
   for (const notice of plan.notices) createNoticePrinter(io)(notice);
   // Fail the job on conflicts, because people rarely read the log of a passing job.
   const exitCode = plan.skipped.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
@@ -366,8 +367,7 @@ async function sendAndPrintTotals(
   }));
   const isIdle = plan.steps.length + sharedCount + rejections.length === 0;
   const idleText = skippedCount === undefined ? 'The outbox is empty' : 'Nothing to share';
-  const skippedText = (skippedCount ?? 0) === 0 ? '' : `, ${skippedCount} skipped`;
-  const text = `${isIdle ? idleText : `Shared ${pluralize(sharedCount, 'entry', 'entries')}`}${skippedText}\n`;
+  const text = `${isIdle ? idleText : `Shared ${pluralize(sharedCount, 'entry', 'entries')}`}\n`;
   const summary = await summarize?.();
   const fields = {
     shared: sharedCount,
