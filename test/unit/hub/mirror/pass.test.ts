@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { run } from '../../../../cli/run';
 import { getTitle, type PublishedEntry, type StoredEntry } from '../../../../core/entry/entry';
 import { buildVersionChains } from '../../../../core/entry/version-chains';
 import { sha256 } from '../../../../core/machine/files/sha256';
@@ -10,7 +11,7 @@ import { MAX_ITEMS } from '../../../../hub/mirror/limits';
 import type { PassPlan } from '../../../../hub/mirror/messages';
 import { inspectProject, planFromClone } from '../../../../hub/mirror/process/read-clone';
 import { removeTempDirs, tempDir } from '../../../support/processes';
-import { succeeded } from '../../../support/projects';
+import { QUIET_IO } from '../../../support/quiet-io';
 import { secretSamples } from '../../../support/secret-samples';
 import { type Files, formatAdr, newUpstream, type Upstream } from '../../../support/upstream';
 import { isRemoval } from '../../../../core/lifecycle/verdicts';
@@ -54,6 +55,14 @@ class Mirror {
     const content_sha256 = hashContent(sha256, encodeJsonString(version.content));
     const stamps = { origin: 'shop', client, timestamp: '', received_at: '', digest: '' };
     this.log.push({ ...version, ...stamps, content_sha256, sequence: this.log.length + 1 });
+  }
+
+  /** Runs a command in the repository. It runs from the source, because mutants of unit tests have no build. */
+  async ctx(...args: readonly string[]): Promise<string> {
+    let output = '';
+    const { dir: cwd, env } = this.upstream;
+    assert.equal(await run(args, { ...QUIET_IO, cwd, env, stdout: (text) => void (output += text) }), 0);
+    return output;
   }
 
   /** Retracts all versions so far. */
@@ -140,7 +149,7 @@ describe("a mirror's pass", () => {
     it('reports what the project follows, and when it stops', async () => {
       const source = newUpstream('platform', { [RULE]: 'Add a test for every bug fix\n' });
       const mirror = new Mirror({ [DECISIONS]: '# Decisions\n' });
-      succeeded(await mirror.upstream.ctx(['rules', 'follow', source.dir]));
+      await mirror.ctx('rules', 'follow', source.dir);
       const [report] = (await mirror.pass({})).versions;
       assert.match(report?.id ?? '', /^adoption:platform:/);
       const [ending] = (await mirror.pass({ '.context/rules.yml': undefined })).versions;
@@ -191,8 +200,8 @@ describe("a mirror's pass", () => {
         [CRON]: formatAdr('Run jobs with cron'),
         'AGENTS.md': '# Style\n\n- Never use tabs in SQL files\n',
       });
-      for (const args of [['init'], ['import', '--yes']]) succeeded(await mirror.upstream.ctx(args));
-      const copy = JSON.parse(succeeded(await mirror.upstream.ctx(['list', '--json'])).stdout) as {
+      for (const args of [['init'], ['import', '--yes']]) await mirror.ctx(...args);
+      const copy = JSON.parse(await mirror.ctx('list', '--json')) as {
         entries: StoredEntry[];
       };
       assert.equal(copy.entries.length, 2);
