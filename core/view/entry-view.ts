@@ -143,11 +143,13 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
   const numberedVersions = listNumberedVersions(share?.versions);
   const first = numberedVersions.find(({ redacted }) => redacted !== true);
   const createdAt = findCreationTime(file, shared);
+  // A mirror's versions outlive it, so only the share state knows whether a merge will publish an edit.
+  const mirrored = hasNewestText ? (share.isMirrored ?? shared?.fields.mirrored) : share?.isMirrored;
   return {
     ...({ source: 'local', kind: rule === undefined ? type : 'rule', stage } as const),
     ...{ id, type, title, content, standing, date, tags, section, state, file: file.file, line, rule, origin },
     ...{ number: first?.sequence, first_id: first?.id, author, imported, edited },
-    ...{ mirrored: share?.isMirrored ?? shared?.fields.mirrored, record: shared?.fields.record },
+    ...{ mirrored, record: shared?.fields.record },
     ...{ createdAt, updatedAt: edited?.at ?? createdAt },
     shared_as: numberedVersions.length === 0 ? undefined : numberedVersions.map(({ sequence }) => sequence),
     // Otherwise, the file has other text than the draft, and its share state says so.

@@ -175,6 +175,15 @@ describe('the clones of a mirrored project', () => {
     assert.match((await fork.run('init', '--share')).stderr, /mirrors this repository as later[^]*--project later/);
   });
 
+  it('stops promising that a merge shares an edit once the mirror is removed', async () => {
+    const { ada } = await mirror('ended');
+    replaceText(ada, DECISIONS, 'trucks', 'vans');
+    assert.match(await ada.print('show', 'ended/road'), /once it is merged/);
+    succeeded(await hubCommand(hub.dataDir, 'mirror', '--remove', 'ended', '--yes'));
+    await ada.print('sync');
+    assert.match(await ada.print('show', 'ended/road'), /The edit is not shared yet/);
+  });
+
   it('says that a mirror is stale, without its address', async () => {
     const { repository, ada } = await mirror('stale');
     fs.renameSync(repository.remote, `${repository.remote}.gone`);
