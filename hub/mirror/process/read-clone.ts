@@ -234,6 +234,10 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     file: CONTEXT_DIR,
     message: `Imported guidelines stay in their project until a user shares them (${guidelineCount}).`,
   };
+  const nestedNotes = files.nestedProjects.map((file) => ({
+    file,
+    message: `It is a nested project, and is left out. To mirror it too, use --folder ${toPrefix(folder)}${file}.`,
+  }));
   return {
     ...plan,
     found: { entries: count('entry') - guidelineCount, records: count('record'), rules: count('rule') },
@@ -243,6 +247,6 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     problems: omitRepeats(
       [entries.problems, rules.ruleProblems, rules.adoptionProblems, records.problems, plan.problems].flat(),
     ),
-    notes: omitRepeats([...records.notes, ...notes, ...(guidelineCount > 0 ? [guidelineNote] : [])]),
+    notes: omitRepeats([...nestedNotes, ...records.notes, ...notes, ...(guidelineCount > 0 ? [guidelineNote] : [])]),
   };
 }

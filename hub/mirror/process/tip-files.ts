@@ -20,6 +20,7 @@ export function listParents(file: string): string[] {
 export class TipFiles {
   /** The regular files and the links, relative to the project. Nested projects are left out. */
   readonly paths: readonly string[];
+  readonly nestedProjects: readonly string[];
   private readonly folders: ReadonlySet<string>;
   private totalBytes = 0;
 
@@ -34,6 +35,7 @@ export class TipFiles {
         folders.add(folder);
     this.folders = folders;
     const nestedProjects = new Set([...folders].flatMap((folder) => /^(.+)\/\.context$/.exec(folder)?.[1] ?? []));
+    this.nestedProjects = [...nestedProjects];
     this.paths =
       nestedProjects.size === 0
         ? allPaths

@@ -224,7 +224,11 @@ describe("a mirror's pass", () => {
         'api/sdk/.context/DECISIONS.md': formatDecision('Nested entry'),
         'api/sdk/docs/adr/0001-a.md': formatAdr('Nested record'),
       };
-      assert.deepEqual(listTitles((await new Mirror(files, { folder: 'api' }).pass()).versions), ['Usual folder']);
+      const { versions, notes } = await new Mirror(files, { folder: 'api' }).pass();
+      assert.deepEqual(listTitles(versions), ['Usual folder']);
+      assert.deepEqual(notes, [
+        { file: 'sdk', message: 'It is a nested project, and is left out. To mirror it too, use --folder api/sdk.' },
+      ]);
       const named = new Mirror(files, { folder: 'api', records: ['why'] });
       assert.deepEqual(listTitles((await named.pass()).versions), ['Named folder']);
       await assert.rejects(named.pass({ api: undefined }), /has no folder "api"/);
