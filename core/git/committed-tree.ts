@@ -19,8 +19,11 @@ export async function listTreeEntries(
   repository: string,
   commit: string,
   paths: readonly string[] = [],
+  maxBytes = Infinity,
 ): Promise<TreeEntry[]> {
-  const output = await readGit(repository, ['--literal-pathspecs', 'ls-tree', '-r', '-z', commit, '--', ...paths]);
+  const output = await readGit(repository, ['--literal-pathspecs', 'ls-tree', '-r', '-z', commit, '--', ...paths], {
+    maxBytes,
+  });
   return splitNul(output).flatMap((record) => {
     const [, mode, blob = '', file = ''] = /^(\d+) blob (\w+)\t(.*)$/s.exec(record) ?? [];
     return mode === undefined ? [] : [{ path: file, blob, isLink: mode === '120000' }];

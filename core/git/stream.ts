@@ -32,9 +32,23 @@ export async function* streamGit(
   }
 }
 
-export async function readGit(...args: Parameters<typeof streamGit>): Promise<string> {
+/** @throws HubError `too_large` if the output exceeds `maxBytes` */
+export async function readGit(
+  repository: string,
+  args: readonly string[],
+  {
+    maxBytes = Infinity,
+    ...options
+  }: NonNullable<Parameters<typeof streamGit>[2]> & { readonly maxBytes?: number } = {},
+): Promise<string> {
   const chunks: Buffer[] = [];
-  for await (const chunk of streamGit(...args)) chunks.push(chunk);
+  let totalBytes = 0;
+  for await (const chunk of streamGit(repository, args, options)) {
+    chunks.push(chunk);
+    totalBytes += chunk.length;
+    if (totalBytes > maxBytes)
+      throw new HubError('too_large', `Git's list of files is larger than ${maxBytes / 1024 ** 2} MiB.`);
+  }
   return Buffer.concat(chunks).toString();
 }
 

@@ -17,6 +17,8 @@ export const MIN_FREE_BYTES = 256 * MIB;
 export const MAX_ITEMS = 10_000;
 /** The size of all files that a pass reads. */
 export const MAX_TIP_BYTES = 64 * MIB;
+/** The size of Git's list of a project's files, or of their history. The heap's limit doesn't cover Git's output. */
+export const MAX_LISTING_BYTES = 64 * MIB;
 /** The size of all versions of a project's entries. */
 export const MAX_PROJECT_LOG_BYTES = 256 * MIB;
 export const MAX_HEAP_MIB = 1024;

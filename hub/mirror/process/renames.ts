@@ -6,6 +6,7 @@ import { PLAIN_LOG } from '../../../core/git/query';
 import { readGit, splitNul, streamGitLines } from '../../../core/git/stream';
 import { parseContext } from '../../../core/markdown/parse';
 import { computeSimilarity } from '../../../core/search/query';
+import { MAX_LISTING_BYTES } from '../limits';
 import { getEntryFolder, getMainFile } from './read-entries';
 
 const DOCUMENT_EXTENSIONS = ['md', 'markdown', 'mdx', 'mdc', 'adoc', 'asciidoc', 'rst'];
@@ -52,7 +53,9 @@ export type HistoryReader = (files: readonly string[]) => Promise<FileHistories>
 export function createHistoryReader(clone: string, prefix: string): HistoryReader {
   const pathspecs = DOCUMENT_EXTENSIONS.map((extension) => `:(icase)*.${extension}`);
   const options = ['-z', '--name-status', '--diff-filter=AR', '--format=%as', `--relative=${prefix}`];
-  const readFields = lazy(async () => splitNul(await readGit(clone, [...LOG, ...options, 'HEAD', '--', ...pathspecs])));
+  const readFields = lazy(async () =>
+    splitNul(await readGit(clone, [...LOG, ...options, 'HEAD', '--', ...pathspecs], { maxBytes: MAX_LISTING_BYTES })),
+  );
   return async (files) => {
     const formerPaths = new FormerNames(files);
     const firstDays = new Map<string, string>();

@@ -4,7 +4,7 @@ import { HubError } from '../../../core/base/errors';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { readGitBlobs } from '../../../core/git/changes';
 import { listTreeEntries, type TreeEntry } from '../../../core/git/committed-tree';
-import { MAX_TIP_BYTES, MIB } from '../limits';
+import { MAX_LISTING_BYTES, MAX_TIP_BYTES, MIB } from '../limits';
 
 export const LINK_MESSAGE = "It is a symbolic link, which a mirror doesn't follow. Commit the files themselves.";
 
@@ -45,7 +45,7 @@ export class TipFiles {
   /** @throws HubError `bad_data` if the commit has no such folder */
   static async open(clone: string, folder: string): Promise<TipFiles> {
     const prefix = folder === '' ? '' : `${folder}/`;
-    const entries = (await listTreeEntries(clone, 'HEAD', prefix === '' ? [] : [prefix]))
+    const entries = (await listTreeEntries(clone, 'HEAD', prefix === '' ? [] : [prefix], MAX_LISTING_BYTES))
       .filter((entry) => entry.path.startsWith(prefix))
       .map((entry) => [entry.path.slice(prefix.length), entry] as const);
     if (entries.length > 0 || folder === '') return new TipFiles(clone, new Map(entries));

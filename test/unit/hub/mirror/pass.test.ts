@@ -1,5 +1,6 @@
 /** What a pass publishes, retires and holds back, for real commits and a log in memory. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { run } from '../../../../cli/run';
@@ -292,6 +293,21 @@ describe("a mirror's pass", () => {
       const mirror = new Mirror({ [CRON]: formatAdr('Cron') });
       await mirror.pass();
       assert.equal((await mirror.pass({ [CRON]: undefined, 'docs/adr/README.md': 'Moved.' })).retired.length, 1);
+    });
+
+    it('rejects a commit with too many files before it has listed them all', async () => {
+      const mirror = new Mirror({});
+      const { dir: cwd, env, git } = mirror.upstream;
+      // Ten folders that are the same tree, six levels deep, have a million files.
+      let tree = git('rev-parse', 'HEAD^{tree}').trim();
+      for (let depth = 0; depth < 6; depth++) {
+        const input = Array.from({ length: 10 }, (_, index) => `040000 tree ${tree}\t${'a'.repeat(30)}${index}\n`).join(
+          '',
+        );
+        tree = execFileSync('git', ['mktree'], { cwd, env, input, encoding: 'utf8' }).trim();
+      }
+      git('update-ref', 'HEAD', git('commit-tree', '-m', 'many', tree).trim());
+      await assert.rejects(mirror.pass(), /list of files is larger than 64 MiB/);
     });
 
     it('rejects a project with too many entries', async () => {
