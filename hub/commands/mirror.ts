@@ -14,7 +14,7 @@ import { formatMirror, formatPreview, toMirrorJson, toPreviewJson } from './mirr
 
 type MirrorFlags = CommandFlags<
   'project' | 'branch' | 'folder' | 'allow' | 'remove',
-  'now' | 'resume' | 'yes' | 'dryRun'
+  'now' | 'resume' | 'yes' | 'dryRun' | 'findRecords'
 > & { readonly records?: readonly string[] };
 type MirrorRun = CommandRun<MirrorFlags>;
 
@@ -62,7 +62,8 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
 }
 
 async function runAdd(run: MirrorRun, address: string): Promise<void> {
-  const { project, branch, folder = '', records, dryRun } = run.flags;
+  const { project, branch, folder = '', dryRun, findRecords } = run.flags;
+  const records = findRecords === true ? [] : run.flags.records;
   const root = parseRepositoryPath(folder, '--folder');
   const mirrors = await addMirror(run, {
     url: parseMirrorAddress(address, run.io.cwd),
@@ -136,14 +137,16 @@ async function runNow(run: MirrorRun): Promise<void> {
 }
 
 function checkFlags(flags: MirrorFlags, address: string | undefined): void {
-  const { now, resume, allow, remove, project, branch, folder, records, dryRun } = flags;
+  const { now, resume, allow, remove, project, branch, folder, records, findRecords, dryRun } = flags;
+  if (records !== undefined && findRecords === true)
+    throw new HubError('usage', 'Use only one of --records and --find-records.');
   if ([address, now, resume, allow, remove].filter((value) => value !== undefined).length > 1)
     throw new HubError('usage', 'Use only one of an address, --now, --allow, --remove and --resume.');
-  const settings = [allow === undefined ? project : undefined, branch, folder, records, dryRun];
+  const settings = [allow === undefined ? project : undefined, branch, folder, records, findRecords, dryRun];
   if (address === undefined && settings.some((value) => value !== undefined))
     throw new HubError(
       'usage',
-      "--project, --branch, --folder, --records and --dry-run need the repository's address.",
+      "--project, --branch, --folder, --records, --find-records and --dry-run need the repository's address.",
     );
 }
 
@@ -181,6 +184,7 @@ export function addMirrorCommand(hub: Command, context: HubCommandContext): void
       'ADR folder to read instead of the usual ones (repeatable)',
       (file: string, files: readonly string[] | undefined) => [...(files ?? []), file],
     )
+    .option('--find-records', 'Read the usual ADR folders again, after --records')
     .option('--dry-run', 'Only show what the mirror would do')
     .option('--yes', "Don't ask for confirmation")
     .option('--now', 'Update all mirrors, wait, and fail if one fails')

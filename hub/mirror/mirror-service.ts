@@ -291,7 +291,8 @@ export class MirrorService {
       if (activity.stopping.signal.aborted) return;
       if (error !== undefined) await this.recordFailure(project, activity, error);
       const elapsedMs = performance.now() - startedAtMs;
-      this.schedule(project, Math.max(CHECK_INTERVAL_MS, error === undefined ? 0 : REST_FACTOR * elapsedMs));
+      const restMs = error === undefined ? 0 : (error.retryAfterMs ?? REST_FACTOR * elapsedMs);
+      this.schedule(project, Math.max(CHECK_INTERVAL_MS, restMs));
     });
   }
 

@@ -1,7 +1,7 @@
 /** One pass of a mirror: compares the tip of its branch with the log, and publishes the difference. */
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES } from '../../core/base/limits';
-import { pluralize } from '../../core/base/units';
+import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
 import type { PublishedEntry } from '../../core/entry/entry';
 import type { StoredMirror } from '../data-dir/mirror-list';
 import type { HubContext } from '../server/hub-context';
@@ -65,6 +65,13 @@ async function publish(
   throw new HubError('invalid', `The hub rejected ${pluralize(rejections.length, 'version')}. ${rejections[0] ?? ''}`);
 }
 
+/** A clone that doesn't fit is deleted, so every attempt downloads all of it again. */
+function delayNextFetch(error: HubError): never {
+  const { code, problem, advice = '' } = error;
+  if (code !== 'too_large' && code !== 'disk_full') throw error;
+  throw new HubError(code, problem, { advice, retryAfterMs: code === 'too_large' ? DAY_MS : HOUR_MS });
+}
+
 /** @param previous is returned as it is if neither the tip nor the log has changed since */
 export async function runPass(
   context: PassContext,
@@ -79,7 +86,7 @@ export async function runPass(
   const { versions: versionCount, marks } = await lines.count(project);
   if (previous?.commit === tip.commit && previous.counts.versions === versionCount && previous.counts.marks === marks)
     return previous;
-  const { commit } = await process.call('fetch', { ...tip, clone, url }, signal);
+  const { commit } = await process.call('fetch', { ...tip, clone, url }, signal).catch(onHubError(delayNextFetch));
   const [retired, publishedIds] = [new Map<string, PassReport['retired'][number]>(), new Set<string>()];
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
     await hub.engine.catchUp();

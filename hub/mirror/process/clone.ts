@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { HubError, onHubError } from '../../../core/base/errors';
+import { HubError } from '../../../core/base/errors';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { requireGit, runGitWithLimits } from '../../../core/git/process';
 import { createPrivateDir } from '../../../core/machine/files/platform';
@@ -134,13 +134,13 @@ async function measureFolder(folder: string): Promise<number> {
 async function requireSpace(clone: string, maxBytes: number): Promise<void> {
   if ((await measureFolder(clone)) > maxBytes) {
     throw new HubError('too_large', `The branch and its history are larger than ${maxBytes / MIB} MiB.`, {
-      advice: 'Share this repository from CI instead: ctx ci setup',
+      advice: 'The hub tries again once a day. To share this repository from CI instead: ctx ci setup',
     });
   }
   const { bavail, bsize } = await fsp.statfs(path.dirname(clone));
   if (bavail * bsize >= MIN_FREE_BYTES) return;
   throw new HubError('disk_full', `The hub's disk has less than ${MIN_FREE_BYTES / MIB} MiB free.`, {
-    advice: 'Free up space. The mirror will resume automatically.',
+    advice: 'Free up space. The hub tries again within an hour.',
   });
 }
 
@@ -173,16 +173,30 @@ async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxB
 
 const removeClone = (clone: string): Promise<void> => fsp.rm(clone, { recursive: true, force: true, maxRetries: 3 });
 
-/** A clone is only a cache. It is deleted after a failure, which may have left a lock or half a pack in it. */
-export function fetchBranch(
+/** Git's messages for a connection that failed, which says nothing about the clone. */
+const CONNECTION_FAILURE = /unable to access|could not read from remote|RPC failed|early EOF|hung up/i;
+
+async function removePartialPacks(clone: string): Promise<void> {
+  const folder = path.join(clone, '.git/objects/pack');
+  for (const name of await fsp.readdir(folder))
+    if (name.startsWith('tmp_')) await fsp.rm(path.join(folder, name), { force: true });
+}
+
+/** A clone is only a cache. Any other failure than the connection's may have left a lock in it, so it is replaced. */
+export async function fetchBranch(
   request: CallRequest<'fetch'>,
   signal: AbortSignal,
   maxBytes = MAX_CLONE_BYTES,
 ): Promise<BranchTip> {
-  const attempt = (): Promise<BranchTip> =>
-    download(request, signal, maxBytes).catch(async (error: unknown) => {
-      await removeClone(request.clone);
-      throw error;
-    });
-  return fs.existsSync(request.clone) ? attempt().catch(onHubError(attempt, 'unreachable')) : attempt();
+  const { clone } = request;
+  const hadClone = fs.existsSync(clone);
+  try {
+    return await download(request, signal, maxBytes);
+  } catch (error) {
+    const mayRetry = hadClone && error instanceof HubError && error.code === 'unreachable';
+    const isIntact = mayRetry && CONNECTION_FAILURE.test(error.problem);
+    await (isIntact ? removePartialPacks(clone) : removeClone(clone));
+    if (isIntact || !mayRetry) throw error;
+    return fetchBranch(request, signal, maxBytes);
+  }
 }

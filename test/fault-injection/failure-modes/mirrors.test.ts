@@ -238,6 +238,13 @@ story('a hub with mirrors', () => {
     assert.equal((await listMirrors()).length, 2);
   });
 
+  it('keeps --records when it is added again, until --find-records', async () => {
+    const readRecords = async (...args: readonly string[]): Promise<unknown> =>
+      (await operate<{ records: unknown }>(hub, 'mirror', shop.dir, '--dry-run', ...args)).records;
+    succeeded(await mirror(shop.dir, '--records', 'docs/adr', '--yes'));
+    assert.deepEqual([await readRecords(), await readRecords('--find-records')], [['docs/adr'], []]);
+  });
+
   it('removing a mirror keeps its entries, and deletes its clone and its address', async () => {
     const { length } = logOf(hub);
     for (const project of ['shop', 'billing']) succeeded(await mirror('--remove', project));

@@ -92,12 +92,14 @@ describe("a mirror's limits", () => {
     }
   });
 
-  it('replaces a broken clone, and deletes one that is too large', async () => {
+  it('keeps a clone if the connection fails, replaces a broken one, and deletes one that is too large', async () => {
     const upstream = newUpstream('shop');
     const { signal } = new AbortController();
     const source = { clone: path.join(tempDir('ctx-clones'), 'shop'), url: upstream.dir, branch: undefined };
     const fetch = async () => fetchBranch({ ...source, ...(await checkBranch(source, signal)) }, signal, MIB);
     await fetch();
+    const unreachable = { ...source, url: `${upstream.dir}-away`, branch: 'main', commit: '0'.repeat(40) };
+    await assert.rejects(fetchBranch(unreachable, signal), /Could not read from remote/);
     fs.writeFileSync(path.join(source.clone, '.git/HEAD.lock'), '');
     upstream.merge({ 'a.md': 'a' });
     assert.equal((await fetch()).commit, upstream.git('rev-parse', 'HEAD').trim());
