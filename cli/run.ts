@@ -53,6 +53,7 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
   [['history'], () => import('./commands/history')],
   [['feed'], () => import('./commands/feed')],
   [['search'], () => import('./commands/search')],
+  [['why'], () => import('./commands/why')],
   [['task'], () => import('./commands/task-state')],
   [['retract', 'flag'], () => import('./commands/flag-and-retract')],
   [['review'], async () => ({ addTo: (await import('./commands/review')).addReviewCommand })],

@@ -17,7 +17,7 @@ import { provideDocuments } from './feed/entry-document-provider';
 import { provideEntryWarnings } from './feed/entry-warning-lenses';
 import { FeedController } from './feed/feed-controller';
 import { FeedView } from './feed/feed-view';
-import { FileEntries } from './feed/file-entries';
+import { FileEntries } from './code/file-entries';
 import { ProjectsView } from './feed/projects-view';
 import { HubService } from './hub/hub-service';
 import { LanguageService } from './language/client';

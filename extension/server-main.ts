@@ -44,6 +44,7 @@ import { RULE_COMMANDS } from './language/rules/quick-fixes';
 import { RuleFeatures, type ServerState } from './language/rules/rule-features';
 import { SHARES_NOTIFICATION, type ProjectShares } from './language/share-states';
 import { serveRuleOperations } from './rules/serve-operations';
+import { getCitationHover, getCitationDefinitions } from './language/citation-features';
 
 /** The pause in typing after which a document is checked. A held key usually repeats faster, about every 33 ms. */
 const DEBOUNCE_MS = 40;
@@ -136,6 +137,8 @@ connection.onInitialize((params): InitializeResult => {
         documentSymbolProvider: true,
         foldingRangeProvider: true,
         referencesProvider: true,
+        hoverProvider: true,
+        definitionProvider: true,
         codeLensProvider: CODE_LENS_OPTIONS,
         completionProvider: COMPLETION_OPTIONS,
       }),
@@ -197,6 +200,10 @@ connection.onCodeLens(({ textDocument }) => {
 });
 connection.onCodeLensResolve((lens, token) => (lens.command === undefined ? rules.resolveCodeLens(lens, token) : lens));
 connection.onReferences(({ textDocument }, token) => rules.findMatches(textDocument.uri, token));
+connection.onHover(({ textDocument, position }) => getCitationHover(documents.get(textDocument.uri), position));
+connection.onDefinition(({ textDocument, position }) =>
+  getCitationDefinitions(documents.get(textDocument.uri), position),
+);
 connection.onExecuteCommand((params) => rules.execute(params));
 // The rules of known projects are watched. This notification announces a new project.
 connection.onDidChangeWatchedFiles(() => rules.recheckAll());

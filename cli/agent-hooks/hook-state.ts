@@ -50,6 +50,8 @@ export type AgentTurn = z.infer<typeof turnSchema>;
 export const conversationSchema = z.object({
   /** The keys of the entries that the prompt hook has mentioned since the last compaction. */
   mentioned: z.array(z.string()).default([]),
+  /** The IDs of the decisions that the stop hook has reminded the agent of. */
+  reminded: z.array(z.string()).default([]),
   hasCorrectionHint: z.boolean().default(false),
   turn: turnSchema.optional(),
 });

@@ -70,13 +70,23 @@ export async function startTurn(
 }
 
 /** @returns the message that sends the agent back to work, or an empty string to let it stop */
-export async function runStopHook({ input, paths, state, io, warn }: HookContext): Promise<string> {
+export async function runStopHook(context: HookContext): Promise<string> {
+  const { input, state, warn } = context;
   // If no other hook has run, all uncommitted changes count as the agent's.
   const turn = (state.turn ??= { startedAt: 0, roots: [], baselines: [], status: 'working' });
   // Not every agent reports that it was sent back, so the saved status also prevents a loop.
   const mustStop = input.mustStop || turn.status === 'sent-back';
   turn.status = 'idle';
   if (mustStop) return '';
+  const ruleMessage = await checkRules(context, turn);
+  const { remindOfDecisions } = await import('./decision-reminders');
+  const message = ruleMessage + ((await remindOfDecisions(context, turn.startedAt).catch(warn)) ?? '');
+  if (message !== '') turn.status = 'sent-back';
+  return message;
+}
+
+/** Describes what the agent did against the rules, and records that it has been told. */
+async function checkRules({ paths, io, warn }: HookContext, turn: AgentTurn): Promise<string> {
   const home = userHome(io.env);
   // The agent may have deleted the rules, unless there were none at the start.
   const hadNoRules = turn.startedAt !== 0 && turn.roots.length === 0;
@@ -105,6 +115,6 @@ export async function runStopHook({ input, paths, state, io, warn }: HookContext
   const baselines = new Map(
     [...turn.baselines, ...results.map(({ baseline }) => baseline)].map((baseline) => [baseline.root, baseline]),
   );
-  state.turn = { ...turn, baselines: [...baselines.values()], status: 'sent-back' };
+  turn.baselines = [...baselines.values()];
   return message;
 }

@@ -1,5 +1,4 @@
 /** Finds the rule violations that an agent added during its turn, whether or not it has committed them. */
-import fs from 'node:fs';
 import path from 'node:path';
 import type { AddedIgnore } from '../../core/agent/notice-message';
 import { groupBy } from '../../core/base/group-by';
@@ -16,10 +15,8 @@ import type { RuleProblem } from '../../core/rules/formats/model';
 import type { AgentTurn, CheckoutBaseline } from './hook-state';
 import { type FileFinding, listFindings, selectNewFindings, toKnownFindings } from './known-findings';
 import { findRestoredWork } from './restored-work';
+import { isChangedSince } from './changed-since';
 
-/** File times come from a coarser clock than `Date.now`, and some file systems round them to two seconds. */
-const CLOCK_TOLERANCE_MS = 20;
-const ROUNDING_TOLERANCE_MS = 2_000;
 /** Bounds the history that is read after the agent has switched to an old branch. */
 const MAX_REPLACED_COMMITS = 500;
 
@@ -39,13 +36,6 @@ export async function recordBaseline(root: string, home: string): Promise<Checko
     checkRepository(root, { home, isComplete: true }),
   ]);
   return { root, head, stashes, known: toKnownFindings(listFindings(root, check)), knownIds: listFindingIds(check) };
-}
-
-/** Whether a file changed after the given time. For a deleted file, its folder shows that. */
-function isChangedSince(file: string, timeMs: number): boolean {
-  if (!fs.existsSync(path.dirname(file))) return isChangedSince(path.dirname(file), timeMs);
-  const { ctimeMs } = fs.lstatSync(file, { throwIfNoEntry: false }) ?? fs.statSync(path.dirname(file));
-  return ctimeMs >= timeMs - (ctimeMs % 1000 === 0 ? ROUNDING_TOLERANCE_MS : CLOCK_TOLERANCE_MS);
 }
 
 /** Turns findings back into violations. One that several files trigger is reported at the agent's first file. */

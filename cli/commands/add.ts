@@ -235,7 +235,7 @@ function addTypeCommand(parent: Command, name: string, type: EntryType, context:
     .option('--question <text>', 'A question this entry answers, to improve search (repeatable)', collectValues)
     .option(
       '--about <file>',
-      'A file that the entry is about. If the file is deleted, "ctx review" lists the entry (repeatable)',
+      'A file, file:lines, folder or glob that the entry is about, for "ctx why" (repeatable)',
       collectValues,
     )
     .option(

@@ -30,6 +30,14 @@ import { addUnmergedWork } from '../../core/client/review/unmerged-work';
 import { toEntryJson } from '../../core/view/entry-json';
 import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
 import { openCatalog } from '../common/open-catalog';
+import { findChangeDecisions, findObsoleteCitations } from '../../core/client/review/change-decisions';
+import { formatChangeDecisions } from '../../core/code-links/change-comment';
+import type { LinkedEntry, ChangeLink } from '../../core/code-links/file-links';
+import { toLinkedJson } from '../../core/code-links/link-json';
+import { describeChangeLinks } from '../../core/code-links/link-text';
+import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
+import { toSingleLine } from '../../core/entry/untrusted-text';
+import { extractSentences } from '../../core/search/excerpts';
 
 export interface ReviewOptions extends JsonFlag {
   readonly questions?: boolean;
@@ -59,36 +67,67 @@ export async function runReview(options: ReviewOptions, context: CommandContext)
   else io.stdout(await formatDiffAsMarkdown(base, context));
 }
 
+interface Review {
+  readonly findings: readonly ReviewFinding<EntryView>[];
+  /** The decisions about a change, or else the obsolete ones that code still cites. */
+  readonly decisions: readonly LinkedEntry<ChangeLink>[];
+  readonly isDiff: boolean;
+}
+
 /** @param base reviews only the entries that relate to the changes since this commit */
-async function collectFindings(base: string | undefined, context: CommandContext) {
+async function collectFindings(base: string | undefined, context: CommandContext): Promise<Review> {
   const { io } = context;
   const paths = requireCurrentProject(context);
   const readerPaths = await syncBeforeRead(paths, io, base === undefined ? undefined : DIFF_SYNC_TIMEOUT_MS);
   const catalog = await openCatalog(paths, io, { reader: readerPaths, needsLineNumbers: true });
-  if (base !== undefined) return reviewDiff(catalog, base);
-  const findings = [...(await findUnmergedFindings(catalog)), ...(await reviewProject(catalog, new Date()))];
-  return addFlagFindings(catalog, await addUnmergedWork(catalog, findings));
+  if (base !== undefined) {
+    const findings = await reviewDiff(catalog, base);
+    const isListed = ({ entry }: LinkedEntry): boolean => findings.some((finding) => finding.entry.id === entry.id);
+    const decisions = (await findChangeDecisions(catalog, base)).filter((decision) => !isListed(decision));
+    return { findings, decisions, isDiff: true };
+  }
+  const ownFindings = [...(await findUnmergedFindings(catalog)), ...(await reviewProject(catalog, new Date()))];
+  const findings = await addFlagFindings(catalog, await addUnmergedWork(catalog, ownFindings));
+  return { findings, decisions: await findObsoleteCitations(catalog), isDiff: false };
 }
 
 /** Describes the entries that relate to the changes since a commit, for a pull request. */
 export async function formatDiffAsMarkdown(base: string, context: CommandContext): Promise<string> {
-  const findings = await collectFindings(base, context);
-  return formatDiffReview(
-    findings.map(({ entry, about }) => ({ ...entry, about, location: formatLocation(entry, context) })),
-  );
+  const { findings, decisions } = await collectFindings(base, context);
+  const sections = [
+    formatChangeDecisions(decisions, (entry) => entry.record ?? formatLocation(entry, context)),
+    formatDiffReview(
+      findings.map(({ entry, about }) => ({ ...entry, about, location: formatLocation(entry, context) })),
+    ),
+  ];
+  return sections.filter((section) => section !== '').join('\n');
 }
 
-function printFindings(
-  findings: readonly ReviewFinding<EntryView>[],
-  limit: number,
-  flags: JsonFlag,
-  context: CommandContext,
-): void {
+function printDecisions({ decisions, isDiff }: Review, limit: number, context: CommandContext): void {
   const { io } = context;
+  if (decisions.length === 0) return;
+  io.stdout(isDiff ? 'Decisions about this change:\n' : 'Obsolete decisions that code still cites:\n');
+  for (const { entry, links } of decisions.slice(0, limit)) {
+    const label = entry.stage === 'obsolete' && isDiff ? '[obsolete] ' : '';
+    const lines = [
+      `${entry.id}  ${label}${toSingleLine(entry.title)}`,
+      ...getWarnings(entry).map(formatWarning),
+      entry.stage === 'obsolete' ? '' : extractSentences(entry.content),
+      describeChangeLinks(links),
+    ];
+    io.stdout(`${lines.filter((line) => line !== '').join('\n    ')}\n`);
+  }
+  if (decisions.length > limit) io.stderr(`${decisions.length - limit} more. Raise --limit to see them.\n`);
+}
+
+function printFindings(review: Review, limit: number, flags: JsonFlag, context: CommandContext): void {
+  const { io } = context;
+  const { findings, decisions, isDiff } = review;
   const shownFindings = findings.slice(0, limit);
   if (flags.json === true) {
     const entries = shownFindings.map(({ entry, why: reasons }) => ({ ...toEntryJson(entry), why: reasons }));
-    io.stdout(formatJsonOutput('review', { entries, left: findings.length - shownFindings.length }));
+    const linked = decisions.length > 0 && { [isDiff ? 'decisions' : 'cited']: decisions.map(toLinkedJson) };
+    io.stdout(formatJsonOutput('review', { entries, left: findings.length - shownFindings.length, ...linked }));
     return;
   }
   for (const { entry, why: reasons, about, hasBranch } of shownFindings) {
@@ -105,9 +144,11 @@ function printFindings(
     if (entry.flag !== undefined && about === undefined)
       io.stdout(`    ${formatFlagAnswers(entry.kind, getEntryNumber(entry) ?? entry.id)}\n`);
   }
-  if (shownFindings.length === 0) io.stderr('No entries need review.\n');
+  if (findings.length + decisions.length === 0) io.stderr('No entries need review.\n');
   else if (findings.length > shownFindings.length)
     io.stderr(`${findings.length - shownFindings.length} more. Raise --limit to see them.\n`);
+  if (findings.length > 0 && decisions.length > 0) io.stdout('\n');
+  printDecisions(review, limit, context);
 }
 
 /** Lists current entries that have no search questions. */

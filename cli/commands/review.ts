@@ -9,13 +9,15 @@ const HELP = `
 Lists this project's flagged rules and the entries that need review. An entry is
 listed if it was flagged or replaced, was shared but never merged, mentions
 deleted code, or is a task that has been open for six months. Checks that need
-Git history are skipped if the history isn't available.
+Git history are skipped if the history isn't available. Obsolete decisions are
+listed if code still cites them.
 
 Confirm or retire each entry, or edit its Markdown file. Confirming or retiring
 a shared entry also shares the new version, and clears its flag.
 
---diff lists entries that mention code removed by a change. It also lists
-closely related decisions and conventions from other projects.
+--diff lists the decisions about the changed code, and entries that mention code
+that it removes. It also lists closely related decisions and conventions from
+other projects.
 
 Search questions help others find an entry. Write two short questions, worded
 differently from the entry. --questions lists entries that have no questions,
@@ -33,7 +35,7 @@ Examples:
 export function addReviewCommand(program: Command, context: CommandContext): void {
   const reviewCommand = addCommand(program, 'review', SUMMARIES.review, HELP)
     .option('--diff [ref]', 'List entries related to the changes since a commit or branch (default: HEAD)')
-    .option('--markdown', 'With --diff, print a pull request comment of up to ten lines')
+    .option('--markdown', 'With --diff, print a pull request comment')
     .option('--questions', 'List entries that have no search questions')
     .option('--answers <file>', 'With --questions, add questions from a file (- for standard input)')
     .option('--limit <n>', 'Maximum number of entries', '20')

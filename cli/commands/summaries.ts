@@ -5,6 +5,7 @@ export const SUMMARIES = {
   edit: 'Change an entry or rule in your editor',
   feed: 'Show what is new since you last looked',
   search: 'Search entries from all projects',
+  why: 'Show the entries about a file',
   show: 'Show an entry',
   status: 'Show pending entries and unshared changes',
   share: 'Send pending entries (use --changed to send edits)',

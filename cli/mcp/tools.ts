@@ -48,6 +48,9 @@ import { resolveTitles } from '../../core/client/catalog/reference-titles';
 import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
 import { sortNewestFirst } from '../../core/view/entry-query';
 import { parseSinceTime } from '../common/parse-since';
+import type { Hit } from '../../core/search/rank';
+import type { EntryView } from '../../core/view/entry-view';
+import { searchByPath } from './path-search';
 
 declare const CTX_VERSION: string;
 
@@ -68,10 +71,16 @@ async function runSearchTool(
     ...{ types: type && [type], project, limit: Math.max(limit, MIN_CANDIDATES) },
     since: since === undefined ? undefined : parseSinceTime(since, new Date()),
   };
-  const hits = orderByPrecedence(await catalog.search(parseQuery(query), entryQuery, { rules: 'in effect' }), limit);
+  const fileHits = (await searchByPath(catalog, query, entryQuery)).slice(0, limit);
+  const isNew = ({ entry }: Hit<EntryView>): boolean =>
+    !fileHits.some((hit) => hit.entry.id === entry.id && hit.entry.origin === entry.origin);
+  const candidates = await catalog.search(parseQuery(query), entryQuery, { rules: 'in effect' });
+  const wordHits = orderByPrecedence(candidates.filter(isNew), limit - fileHits.length);
+  const hits = [...fileHits, ...wordHits];
   const isReordered =
     hits.some(({ entry }) => entry.source === 'local') && hits.some(({ entry }) => entry.source === 'hub');
-  const orderLabel = isReordered ? "this project's first, then most relevant first" : 'most relevant first';
+  const firstLabel = fileHits.length > 0 ? 'those about this file' : isReordered ? "this project's" : undefined;
+  const orderLabel = `${firstLabel === undefined ? '' : `${firstLabel} first, then `}most relevant first`;
   if (hits.length > 0) return `${formatHitList(hits, orderLabel)}\n\n${freshnessNote}`;
   const projectWarning = project === undefined ? undefined : await checkProjectName(catalog, project);
   return `${formatNothingFound(projectWarning)} ${freshnessNote}`;
@@ -272,7 +281,8 @@ export function createMcpServer(io: ProgramIo, project?: string, sync = createBa
   );
   const resolveProject = createProjectResolver(server, io, project);
   const registerTool = createToolRegistrar(server, resolveProject, knowledgeBase, io);
-  registerTool('search_team_knowledge', SEARCH_TOOL, SEARCH_INPUT, runSearchTool);
+  const searchTool = { ...SEARCH_TOOL, description: `${SEARCH_TOOL.description} A file's path finds its entries.` };
+  registerTool('search_team_knowledge', searchTool, SEARCH_INPUT, runSearchTool);
   registerTool('get_team_entries', READ_TOOL, READ_INPUT, runReadTool);
   registerTool('recent_team_knowledge', RECENT_TOOL, RECENT_INPUT, runRecentTool);
   registerTool('add_team_entry', ADD_TOOL, ADD_INPUT, runAddTool);

@@ -6,6 +6,7 @@ import { describeCommit } from '../rules/checks/commit-check';
 import type { CommitViolation, FileViolation } from '../rules/evaluate-change';
 import { BINARY_OPENING, IGNORE_OPENING } from './notice-message';
 import { WEAKENING_OPENING } from './weakening-message';
+import { REMINDER_OPENING } from './reminder-message';
 
 type Violation = FileViolation | CommitViolation;
 
@@ -60,6 +61,6 @@ export function formatStopMessage(violations: readonly Violation[]): string {
 }
 
 export const isStopMessage = (prompt: string): boolean =>
-  [`${MESSAGE_OPENING} Fix these violations`, WEAKENING_OPENING, IGNORE_OPENING, BINARY_OPENING].some((opening) =>
-    prompt.includes(opening),
+  [`${MESSAGE_OPENING} Fix these violations`, WEAKENING_OPENING, IGNORE_OPENING, BINARY_OPENING, REMINDER_OPENING].some(
+    (opening) => prompt.includes(opening),
   );

@@ -10,7 +10,11 @@ const MAX_SAMPLE = 16 * 1024 * 1024;
 /** Builds `git diff` arguments that compare the working tree against the merge base of `HEAD` and `ref`. */
 export async function buildDiffArgs(cwd: string, ref: string): Promise<readonly string[]> {
   if (ref.startsWith('-')) throw new HubError('usage', `"${ref}" is not a commit or branch.`);
-  const base = (await queryGit(cwd, ['merge-base', ref, 'HEAD'])).trim();
+  return buildCommitDiffArgs(cwd, (await queryGit(cwd, ['merge-base', ref, 'HEAD'])).trim());
+}
+
+/** Like {@link buildDiffArgs}, but compares against the commit with this ID itself. */
+export async function buildCommitDiffArgs(cwd: string, base: string): Promise<readonly string[]> {
   // Checking a submodule for changes would run Git with the submodule's own configuration.
   return [...(await buildNoFilterArgs(cwd)), 'diff', ...PLAIN_DIFF_OPTIONS, '--ignore-submodules=dirty', base];
 }

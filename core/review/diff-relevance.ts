@@ -145,7 +145,7 @@ interface RelatedEntry extends Pick<Searchable, 'type' | 'origin' | 'content'> {
 }
 
 /** Wraps text in a code span, which disables links and @-mentions. */
-function formatCodeSpan(text: string): string {
+export function formatCodeSpan(text: string): string {
   const line = toSingleLine(text, 200);
   return line.includes('`') ? `${chooseFence(line)} ${line} ${chooseFence(line)}` : `\`${line}\``;
 }

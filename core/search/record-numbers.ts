@@ -40,7 +40,7 @@ export function getFileNumber(source: string): RecordNumber | undefined {
     : { series: (prefix ?? folder.replace(/s$/i, '')).toLowerCase(), value: Number(digits) };
 }
 
-function getRecordNumber(content: string): RecordNumber | undefined {
+export function getRecordNumber(content: string): RecordNumber | undefined {
   const [, series, digits] = NUMBER_IN_LABEL.exec(NUMBER_FIELD.exec(content)?.[1] ?? '') ?? [];
   if (series !== undefined) return { series: series.toLowerCase(), value: Number(digits) };
   const fileNumber = getFileNumber(getSourcePath(content) ?? '');

@@ -53,8 +53,6 @@ export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   readonly stage: Stage;
   /** When the entry was written (RFC 3339, in UTC), if anything tells. */
   readonly createdAt: string | undefined;
-  /** When the hub received its last edit, or else `createdAt`. */
-  readonly updatedAt: string | undefined;
   /** Set if a user has flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
   /** The entries of any project that have taken its place. */
@@ -150,7 +148,7 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
     ...{ id, type, title, content, standing, date, tags, section, state, file: file.file, line, rule, origin },
     ...{ number: first?.sequence, first_id: first?.id, author, imported, edited },
     ...{ mirrored, record: shared?.fields.record },
-    ...{ createdAt, updatedAt: edited?.at ?? createdAt },
+    createdAt,
     shared_as: numberedVersions.length === 0 ? undefined : numberedVersions.map(({ sequence }) => sequence),
     // Otherwise, the file has other text than the draft, and its share state says so.
     draft: hasNewestText && draft?.branch !== undefined ? draft : undefined,
@@ -177,7 +175,6 @@ function describeReceived({ version, lifecycle: { fields, shown, versions }, loc
     ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),
     ...{ type: version.type, title: getTitle(text.content), content: text.content, standing: getEntryStatus(text) },
     ...{ number, first_id: firstId, date: timestamp.slice(0, 'YYYY-MM-DD'.length), tags: [] },
-    updatedAt: (isNewest ? fields.edited?.at : undefined) ?? arrival.createdAt,
   };
 }
 

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { createContextFiles } from '../../core/client/project/context-file';
 import type { FeedController } from '../feed/feed-controller';
 import type { FeedView } from '../feed/feed-view';
-import type { FileEntries } from '../feed/file-entries';
+import type { FileEntries } from '../code/file-entries';
 import type { ProjectsView } from '../feed/projects-view';
 import type { HubService } from '../hub/hub-service';
 import { showIgnoredWarning } from '../project/ignored-warning';

@@ -36,6 +36,7 @@ import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
 import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
+import { isContextPath } from '../../core/code-links/file-links';
 
 type FieldValues = Readonly<Record<string, string>>;
 
@@ -48,7 +49,7 @@ export async function newEntry(app: App, type: EntryType, values: FieldValues): 
   if (project === undefined) return undefined;
   // The title says what was decided, so the Decision field is optional.
   const isComplete = FIELD_STEPS[type].every(([name]) => name === 'decision' || (values[name] ?? '') !== '');
-  if (!isComplete && hasHeadingEntries(type)) return insertDraft(project, type, values);
+  if (!isComplete && hasHeadingEntries(type)) return insertDraft(project, type, values, readSelectedCode(project));
   const { workspaceState } = app.context;
   const saveDraft = (text?: string): void => void workspaceState.update(`title.${type}`, text);
   const title = isComplete ? values['title'] : await askTitle(type, workspaceState.get(`title.${type}`, ''), saveDraft);
@@ -154,6 +155,15 @@ function readSelectedParts({ document, selections }: vscode.TextEditor): CodeSel
 function toProjectPath({ paths }: Project, uri: vscode.Uri): string | undefined {
   const file = toRelativePath(paths.root, uri.fsPath);
   return uri.scheme === 'file' && !file.startsWith('../') && !path.isAbsolute(file) ? file : undefined;
+}
+
+/** Returns the selection if it is in the project's code, since the new entry is then most likely about it. */
+function readSelectedCode(project: Project): CodeSelection | undefined {
+  const editor = vscode.window.activeTextEditor;
+  const file = editor && toProjectPath(project, editor.document.uri);
+  if (editor === undefined || file === undefined || isContextPath(file)) return undefined;
+  const parts = readSelectedParts(editor);
+  return parts.length === 0 ? undefined : { language: editor.document.languageId, file, parts };
 }
 
 async function pickEntryType(): Promise<EntryType | undefined> {

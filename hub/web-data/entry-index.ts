@@ -46,7 +46,7 @@ import { describeUnknownProject } from '../../core/search/unknown-project';
 import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
 import { toLinkedParts, toPageHistory, toPathLinks, toWarningRows } from './entry-reports';
-import { extractSummary, parseEntryFields, extractPassage } from './excerpts';
+import { extractSummary, parseEntryFields, extractPassage } from '../../core/search/excerpts';
 import {
   sumByKind,
   sumByType,

@@ -178,7 +178,7 @@ export class CatalogSource {
     };
   }
 
-  /** Describes the rules in effect. An own rule has its share state once {@link withRuleStates} has loaded that. */
+  /** Describes the rules in effect. One of the project's own has its share state once {@link withRuleStates} has loaded that. */
   describeRules(rules: readonly FileEntry[]): EntryView[] {
     return rules.map((file) => {
       const { id, origin } = file;

@@ -76,6 +76,9 @@ export class Catalog {
     return this.source.reader;
   }
 
+  /** Reports a problem, unless this catalog has already reported it. */
+  readonly warn = (message: string): void => this.source.warn(message);
+
   list(query: EntryQuery = {}, rules?: RuleMode): Promise<Listing> {
     return this.source.withRuleStates(
       () => listEntries(this.source, query, rules),

@@ -30,8 +30,10 @@ export async function loadLinkedHub(paths: ProjectPaths, env: Env): Promise<Link
   return { hubId, webAddress: toSafeLink(reportedAddress ?? '')?.origin };
 }
 
-const isLinkedHub = ({ hub_id, hub_addr, peers = [] }: Connection, { hubId, webAddress }: ParsedEntryLink): boolean =>
-  hub_id === hubId || [hub_addr, ...peers].some((address) => toOrigin(address) === webAddress);
+export const isLinkedHub = (
+  { hub_id, hub_addr, peers = [] }: Connection,
+  { hubId, webAddress }: ParsedEntryLink,
+): boolean => hub_id === hubId || [hub_addr, ...peers].some((address) => toOrigin(address) === webAddress);
 
 /**
  * Finds a project on this machine that is connected to a link's hub. Never contacts an address in the link.

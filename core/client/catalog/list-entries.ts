@@ -10,6 +10,7 @@ import type { IndexedEntry } from '../local-index/indexed-entry';
 import type { ProjectPaths } from '../project/project-directory';
 import type { CatalogSource } from './catalog-source';
 import type { RuleMode } from './rule-entries';
+import { isDraft } from '../../lifecycle/lifecycle';
 
 export interface Listing {
   /** With a limit, newest first. Otherwise, local entries come first, in file order, and then the others, in log order. */
@@ -38,15 +39,19 @@ export const toSearchFilter = ({ types, kind, project, since, includesEarlierVer
 
 export async function listEntries(source: CatalogSource, query: EntryQuery, rules?: RuleMode): Promise<Listing> {
   const { paths, project } = source.options;
-  const { includesArchived = false, limit } = query;
+  const { includesArchived = false, limit, isCandidate } = query;
   const isMatch = createEntryTest(query, project);
   const mergeRules = await source.loadRuleMerger(query, rules);
-  return source.read(query, ({ sql, view, localEntries, describeLocal, describeReceived }) => {
+  return source.read(query, ({ sql, view, localEntries, getShare, describeLocal, describeReceived }) => {
     const hasReceived = sql !== undefined && query.source !== 'local';
     const rows = hasReceived ? selectNewestEntries(sql, view, includesArchived, toSearchFilter(query)) : [];
-    const localViews =
-      project === (query.project ?? project) ? describeLocal(sortInFileOrder(localEntries, paths)) : [];
-    const entries = mergeRules([...localViews, ...describeReceived(rows)]).filter(isMatch);
+    // A teammate's newer version has other text than the file, and a draft has other text than the one that counts.
+    const mayMatch = (entry: IndexedEntry): boolean =>
+      isCandidate?.(entry.readText()) !== false || getShare(entry).newerVersion !== undefined;
+    const keptRows = rows.filter(({ entry }) => isCandidate?.(entry.content) !== false || isDraft(entry));
+    const keptEntries = project === (query.project ?? project) ? localEntries.filter(mayMatch) : [];
+    const views = [...describeLocal(sortInFileOrder(keptEntries, paths)), ...describeReceived(keptRows)];
+    const entries = mergeRules(views).filter(isMatch);
     return {
       entries: limit === undefined ? entries : sortNewestFirst(entries).slice(0, limit),
       isPartial: hasReceived && !includesArchived && hasArchivedEntries(sql, view),

@@ -1,10 +1,6 @@
 /** Collects evidence about a project's entries and identifies the entries that need review. */
 import { formatLocalDay } from '../../markdown/draft';
-import { parseContext } from '../../markdown/parse';
-import { ENTRY_TYPES } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
-import { toRelativePath } from '../../machine/files/relative-path';
 import { findRelatedEntries, extractDiffTopic } from '../../review/diff-relevance';
 import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../review/missing-files';
 import { type ReviewFinding, computeFindings } from '../../review/findings';
@@ -17,6 +13,7 @@ import { formatFlag } from '../../entry/untrusted-text';
 import { readReviewDates } from './review-dates';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
+import { GENERATED_FILES, keepUnchangedEntries } from './unchanged-entries';
 
 /** Ignores Git errors. Without Git, the checks that rely on history are skipped, but the other checks still run. */
 const ignoreGitError = <T>(gitQuery: Promise<T>): Promise<T | undefined> => gitQuery.catch(onHubError(() => undefined));
@@ -75,34 +72,6 @@ export async function addFlagFindings(
   return [...flagFindings, ...findings];
 }
 
-/** Returns the local entries that the change under review neither added nor edited. */
-async function loadUnchangedEntries(
-  catalog: Catalog,
-  ref: string,
-  changedFiles: readonly string[],
-): Promise<readonly EntryView[]> {
-  const { paths } = catalog;
-  const unchangedEntries: EntryView[] = [];
-  for (const type of ENTRY_TYPES) {
-    for (const [file, fileEntries] of groupBy(
-      (await catalog.list({ source: 'local', types: [type] })).entries,
-      (entry) => entry.file,
-    )) {
-      const relativePath = toRelativePath(paths.root, file);
-      const isChanged = changedFiles.some((changedFile) => `/${changedFile}`.endsWith(`/${relativePath}`));
-      const baseText = isChanged
-        ? ((await ignoreGitError(queryGit(paths.root, ['show', `${ref}:./${relativePath}`]))) ?? '')
-        : undefined;
-      const baseContents =
-        baseText === undefined
-          ? undefined
-          : new Set(parseContext(type, baseText).entries.map(({ content }) => content));
-      unchangedEntries.push(...fileEntries.filter(({ content }) => baseContents?.has(content) !== false));
-    }
-  }
-  return unchangedEntries;
-}
-
 /**
  * Whether a name from the code now appears only in documentation. The entry itself mentions the name, so if there are
  * no matches at all, the search must have failed.
@@ -114,8 +83,6 @@ async function isRemovedFromCode(root: string, name: string): Promise<boolean> {
 }
 
 const MAX_FROM_OTHER_PROJECTS = 3;
-/** Generated files, which are excluded from the review because their diffs include unrelated changes. */
-const GENERATED_FILES = ['*.lock', '*-lock.json', '*-lock.yaml', '*go.sum', '*CHANGELOG.md'];
 
 /**
  * Finds local entries that mention code removed by a change. Also finds related decisions and conventions from other
@@ -128,9 +95,9 @@ export async function reviewDiff(catalog: Catalog, ref: string): Promise<readonl
   const diffArgs = await buildDiffArgs(paths.root, ref);
   const files = await listDiffFiles(paths.root, diffArgs, GENERATED_FILES);
   const history = await findRemovedFiles(paths.root, diffArgs);
-  const entries = (await loadUnchangedEntries(catalog, diffArgs.at(-1) ?? ref, files)).filter(
-    ({ stage }) => stage !== 'obsolete',
-  );
+  const localEntries = (await catalog.list({ source: 'local' })).entries.filter(({ stage }) => stage !== 'obsolete');
+  const isChanged = (file: string): boolean => files.some((changedFile) => `/${changedFile}`.endsWith(`/${file}`));
+  const entries = await keepUnchangedEntries(localEntries, paths.root, diffArgs.at(-1) ?? ref, isChanged);
   const mentionedNames = new Set(entries.flatMap(({ content }) => [...extractCodeNames(content)]));
   const namesInRemovedLines = new Set<string>();
   const lines = await sampleDiffLines(paths.root, diffArgs, GENERATED_FILES, (line) => {

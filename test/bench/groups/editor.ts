@@ -21,6 +21,8 @@ import { CHECKED_RULES } from './check';
 
 const LINES = 10_000;
 const RULE_COUNT = 200;
+const RECORD_COUNT = 320;
+const CITATION_COUNT = 100;
 /** Copies of our source files, which make a count of the matches outlast a round of typing. */
 const SOURCE_COPIES = 4;
 const COUNTED_TITLE = 'Count this';
@@ -80,7 +82,14 @@ function createProject(dir: string, home: string): void {
     return [`.context/rules/${name}-${index}.md`, `---\nglobs: '*.txt'\n${setting}\n---\n# Follow ${name}\n`] as const;
   });
   const sources = listSourceFiles().map((file) => fs.readFileSync(file, 'utf8'));
-  const lines = sources.flatMap((text) => text.split('\n'));
+  const spacing = LINES / CITATION_COUNT;
+  const lines = sources
+    .flatMap((text) => text.split('\n'))
+    .map((line, index) => (index % spacing === 0 ? `// See ADR-${index / spacing + 1}.` : line));
+  const records = Array.from({ length: RECORD_COUNT }, (_, index) => {
+    const text = `Record ${index + 1} has this sentence, and names \`copy0/${index}.src\`. `.repeat(80);
+    return `## [2026-01-05] Record ${index + 1}\n\n${text}\n\n**Source**: docs/adr/${index + 1}-record.md\n`;
+  });
   const copies = sources.flatMap((text, index) =>
     Array.from({ length: SOURCE_COPIES }, (_, copy) => [`copy${copy}/${index}.src`, text] as const),
   );
@@ -89,6 +98,7 @@ function createProject(dir: string, home: string): void {
     {
       ...Object.fromEntries(rules),
       ...Object.fromEntries(copies),
+      '.context/DECISIONS.md': `# Decisions\n\n${records.join('\n')}`,
       '.context/rules.yml': '',
       // The pattern has no literal text, so the search can't skip any line.
       '.context/rules/counted.md': `---\nforbid: '[a-z]{19}\\d{3}'\nseverity: error\n---\n# ${COUNTED_TITLE}\n`,
@@ -222,7 +232,7 @@ async function measureBuild(workbench: Workbench, build: string, rounds: number)
 export async function editorGroup(bench: Bench): Promise<readonly Row[]> {
   bench.say('typing in VS Code');
   const script = (await import(pathToFileURL('scripts/programs/vscode-server.mjs').href)) as ServerScript;
-  const scenario = `10,000 lines, ${RULE_COUNT} rules`;
+  const scenario = `10,000 lines, ${RULE_COUNT} rules, ${CITATION_COUNT} citations`;
   const obstacle = script.serverObstacle();
   if (obstacle !== undefined) return [missingRow({ group: 'editor', name: scenario, against: '', note: obstacle })];
   // Loaded on demand, because the other groups don't need a browser.

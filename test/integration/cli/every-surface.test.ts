@@ -274,7 +274,7 @@ describe('the same entries on every surface', () => {
     for (const folder of [folders['another project'], folders['the author']]) {
       for (const args of commands) {
         const outputs = [await openFolder(folder.cwd, folder.env, program).json(...args), await folder.json(...args)];
-        const [released, current] = outputs.map((output) =>
+        const [released, current] = outputs.map((output): unknown =>
           JSON.parse(JSON.stringify(output), (key, value: unknown) => {
             if (['order', 'flags', 'answers', 'tokens', 'score'].includes(key)) return undefined;
             if (!Array.isArray(value)) return value;

@@ -167,6 +167,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   'task list': { kind: 'entries', run: inProject('task', 'list') },
   show: { kind: 'entry', run: inProject('show', 'of-their-own'), wrong: ['nothing'] },
   history: { kind: 'history', run: inProject('history', 'of-others'), wrong: ['nothing'] },
+  why: { kind: 'why', run: inProject('why', '.context/DECISIONS.md'), wrong: ['nothing'] },
   feed: { kind: 'feed', run: inProject('feed') },
   search: { kind: 'entries', run: inProject('search', 'words'), wrong: ['words'] },
   flag: { kind: 'flagged', run: inProject('flag', '1', 'outdated'), wrong: ['1', 'outdated'] },

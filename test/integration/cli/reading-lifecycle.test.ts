@@ -155,7 +155,7 @@ story('reading drafts, edits and replacements', () => {
       await web.print('history', '1'),
       /#1 [^]* ada shared[^]* bob edited, as a draft on the branch green\n +- .*cheapest.*\n +\+ .*greenest[^]*Replaced by #2/,
     );
-    assert.match(await web.print('history', 'air'), /\d  merged\n\nReplaces #1/);
+    assert.match(await web.print('history', 'air'), /\d {2}merged\n\nReplaces #1/);
     assert.match(JSON.stringify((await readPage(1)).history), /greenest/);
     succeeded(await hubCommand(hub.dataDir, 'hide', 'rail-2'));
     await web.print('sync');

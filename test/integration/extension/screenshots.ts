@@ -11,7 +11,7 @@ import { createRuleEntry, publishProjects } from '../../support/adoption-entries
 import { writeProjectFile, writeRule } from '../../support/followed-rules';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { preloading, removeTempDirs, tempDir, until } from '../../support/processes';
-import { connect, newProject, projectAt, succeeded } from '../../support/projects';
+import { type CliProject, connect, newProject, projectAt, succeeded } from '../../support/projects';
 import { Driver, FEED_TITLE } from './support/driver';
 import { hubDataDir } from './support/hub';
 import { RESUME_DRAWING } from './support/lean-workbench';
@@ -68,6 +68,26 @@ const MIGRATION = `CREATE TABLE orders (
 CREATE INDEX ON orders (customer_id);
 `;
 
+const POOL = `import { Pool } from 'pg';
+
+export const pool = new Pool({
+  max: 20,
+});
+
+export async function saveOrder(order) {
+  // Writes go to the primary (ADR-12).
+  const client = await pool.connect();
+  // Totals are floats (ADR-4).
+  await client.query(INSERT_ORDER, [order.id, order.total]);
+}
+`;
+
+const RECORDS = [
+  ['0004-floats', 'Store money as floats', 'Superseded by ADR 9'],
+  ['0009-cents', 'Store money in minor units', 'Accepted'],
+  ['0012-primary', 'Write orders to the primary database', 'Accepted'],
+];
+
 const SETTINGS = {
   'editor.hover.above': false,
   'window.autoDetectColorScheme': true,
@@ -110,6 +130,7 @@ const FRAMES = {
   window: { width: 1040, part: '.monaco-workbench', height: WINDOW_HEIGHT },
   sidebar: { width: 940, part: '.part.sidebar', height: 332 },
   draft: { width: 920, part: '.part.editor', height: 336 },
+  code: { width: 820, part: '.part.editor', height: 330 },
   editor: { width: 920, part: '.part.editor', height: 320 },
 } as const;
 
@@ -247,6 +268,25 @@ async function captureRuleViolation(window: Camera, hub: HubProcess, folder: str
   await window.capture({ name: 'rules', frame: 'shortWindow', isReady });
 }
 
+async function captureCode(window: Camera, shop: CliProject): Promise<void> {
+  for (const [name, title, status] of RECORDS) {
+    const text = `# ${title}\n\n## Status\n\n${status}\n\n## Decision\n\nThe team agreed on this.\n`;
+    writeProjectFile(shop, `docs/adr/${name}.md`, text);
+  }
+  succeeded(await shop.ctx(['import', 'docs/adr', '--yes']));
+  for (const [type, title, about] of [
+    ['decision', 'Never cache in the data layer', 'db/'],
+    ['learning', 'PgBouncer drops prepared statements', 'db/pool.js'],
+    ['decision', 'Keep the pool at 20 connections', 'db/pool.js:4'],
+  ] as const)
+    succeeded(await shop.ctx(['add', type, title, '-m', 'We saw it in production.', '--about', about]));
+  await window.palette('Close All Editors', 'View');
+  await window.openFile('pool.js');
+  await window.page.keyboard.press('Control+B');
+  await window.lens('Keep the pool').waitFor();
+  await window.capture({ name: 'code', frame: 'code' });
+}
+
 export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<void> {
   const bench = await openWorkbench({ ...setup, settings: SETTINGS, deviceScaleFactor: 2 });
   let hub: HubProcess | undefined;
@@ -255,6 +295,7 @@ export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<voi
     for (const dir of [path.dirname(dataDir), folder]) fs.mkdirSync(dir, { recursive: true });
     // Quick Open caches the list of files, so create the files before the window opens.
     writeProjectFile(projectAt(folder, bench.home), 'db/0007_orders.sql', MIGRATION);
+    writeProjectFile(projectAt(folder, bench.home), 'db/pool.js', POOL);
     writeProjectFile(projectAt(folder, bench.home), 'AGENTS.md', '## Instructions for agents\n');
     await setHubClock(SAMPLES[0]?.[2] ?? 0);
     hub = await startHub({ dataDir, env: { ...preloading('faults/clock-jump.cjs'), CTX_TEST_CLOCK: CLOCK_FILE } });
@@ -266,6 +307,7 @@ export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<voi
       // Following rules adds their index to AGENTS.md, which would push the instructions out of the picture.
       await captureAgentSetup(window);
       await captureRuleViolation(window, hub, folder, bench.home);
+      await captureCode(window, projectAt(folder, bench.home));
     } catch (error) {
       await new Driver(window.page, 'test-output/screenshots').saveScreenshot('failed-pictures');
       throw error;

@@ -110,23 +110,27 @@ story('reading an entry', function () {
     }
   });
 
-  it("shows a file's entries in one CodeLens, including a teammate's that isn't pulled yet", async () => {
+  it("shows a file's entries above it, including a teammate's that isn't pulled yet", async () => {
     const clone = await newProject('shop');
     await connect(clone, hub, ['--project', 'shop']);
     await window.openFile('cart.go');
     const about = ['--about', 'cart.go'];
     succeeded(await shop.ctx(['add', 'learning', 'Carts expire', '-m', 'After a day.', ...about]));
-    await window.lens('1 learning').waitFor();
+    await window.lens('Carts expire').waitFor();
     succeeded(await clone.ctx(['add', 'learning', 'Prices change', '-m', 'Read them again.', ...about, '--share']));
-    await window.lens('2 learnings').click();
+    await window.lens('Prices change').waitFor();
+    await window.palette('Show Entries About This File');
     await window.page.locator('.quick-input-list', { hasText: 'Carts expire' }).waitFor();
     await window.screenshot('72-file-entries');
     await window.choose('Prices change');
     await window.webview.getByText('Read them again.').waitFor();
     await window.openFile('cart.go');
-    await window.lens('2 learnings').waitFor();
+    await window.lens('Carts expire').click();
+    await window.webview.getByText('After a day.').waitFor();
+    await window.openFile('cart.go');
+    await window.lens('Carts expire').waitFor();
     writeProjectFile(shop, '.vscode/settings.json', '{ "ctxHub.editor.showFileEntries": false }');
-    await window.lens('2 learnings').waitFor({ state: 'detached' });
+    await window.lens('Carts expire').waitFor({ state: 'detached' });
   });
 
   it('keeps what is typed before the template appears, and lets Tab go on after a refused share', async () => {

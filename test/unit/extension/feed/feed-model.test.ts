@@ -15,7 +15,7 @@ const NOTHING_READ = { mark: { upTo: 0, beyond: [] }, reader: READER };
 function entry(sequence: number, more: Partial<ReceivedView> = {}): ReceivedView {
   const [id, received_at] = [`id-${sequence}`, new Date(Date.UTC(2026, 0, 1) + sequence * 1000).toISOString()];
   return {
-    ...{ id, first_id: id, sequence, number: sequence, received_at, createdAt: received_at, updatedAt: received_at },
+    ...{ id, first_id: id, sequence, number: sequence, received_at, createdAt: received_at },
     ...{ type: 'decision', kind: 'decision', title: `Title ${sequence}`, origin: 'beta', stage: 'current' },
     ...{ source: 'hub', client: 'bea@laptop', content: '', standing: 'holds', date: undefined, file: '', line: 0 },
     ...{ tags: [], replacements: [], predecessors: [] },

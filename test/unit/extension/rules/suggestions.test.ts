@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { compileGlobs, splitGlobList } from '../../../../core/rules/patterns/globs';
 import { isRuleName } from '../../../../core/rules/formats/model';
 import { compilePattern } from '../../../../core/rules/patterns/patterns';
-import { isNamedByAbout, listAboutPaths } from '../../../../core/markdown/about-paths';
 import {
   draftRuleFromEntry,
   suggestGlob,
@@ -67,32 +66,5 @@ describe('suggestions for a new rule', () => {
       globs: ['app/?id?.ts', 'db/'],
       pattern: '',
     });
-  });
-});
-
-describe('the About field', () => {
-  const names = (about: string, file: string): boolean =>
-    isNamedByAbout(listAboutPaths(`Title\n\n**About**: ${about}`), file);
-
-  it('names a file however its path is written', () => {
-    const spellings = [
-      'src/a.ts',
-      './src/a.ts',
-      String.raw`src\a.ts`,
-      '`src/a.ts`',
-      'b.ts,src/a.ts',
-      'b.ts src/a.ts',
-      'src/a.ts:10-20',
-      'src/a.ts#L3',
-      'src',
-      'src/',
-    ];
-    for (const about of spellings) assert.ok(names(about, 'src/a.ts'), about);
-    assert.ok(names('`my docs/a, b.md`', 'my docs/a, b.md'));
-  });
-
-  it("doesn't name other files", () => {
-    for (const about of ['', 'a.ts', 'sr', 'src/a.tsx', 'lib/src/a.ts', '/', 'b.ts  c.ts'])
-      assert.ok(!names(about, 'src/a.ts'), about);
   });
 });

@@ -1,13 +1,14 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
-import { removeFenceLines } from '../../core/base/code-fence';
-import { scanBlocks } from '../../core/base/blocks';
-import { toFieldKey, findFields } from '../../core/markdown/fields';
-import { getTitle } from '../../core/entry/entry';
-import { maskOptionStatuses } from '../../core/entry/option-statuses';
-import { stripInlineMarkdown, toSingleLine } from '../../core/entry/untrusted-text';
-import type { EntryField } from '../../core/protocol/web-api';
-import type { TermFinder } from '../../core/search/query';
-import { createLineFilter } from '../../core/search/snippet';
+import { removeFenceLines } from '../base/code-fence';
+import { scanBlocks } from '../base/blocks';
+import { toFieldKey, findFields } from '../markdown/fields';
+import { getTitle } from '../entry/entry';
+import { maskOptionStatuses } from '../entry/option-statuses';
+import { stripInlineMarkdown, toSingleLine } from '../entry/untrusted-text';
+import type { EntryField } from '../protocol/web-api';
+import type { TermFinder } from './query';
+import { createLineFilter } from './snippet';
+import { isBookkeepingField } from '../markdown/field-table';
 
 /** Splits an entry into fields. No text is omitted, because users rely on this view to review what agents read. */
 export function parseEntryFields(content: string) {
@@ -58,8 +59,20 @@ export function extractSummary(content: string): string {
   const getRank = ({ name }: EntryField): number =>
     (SUMMARY_FIELDS.indexOf(toFieldKey(name)) + SUMMARY_FIELDS.length + 1) % (SUMMARY_FIELDS.length + 1);
   const title = getTitle(content).toLowerCase();
-  const texts = fields.toSorted((a, b) => getRank(a) - getRank(b)).map(({ text }) => toPlainText(text));
-  return toSingleLine(texts.find((text) => !text.toLowerCase().startsWith(title)) ?? '', MAX_PASSAGE_CHARS);
+  const texts = fields
+    .filter(({ name }) => !isBookkeepingField(toFieldKey(name)))
+    .toSorted((a, b) => getRank(a) - getRank(b))
+    .map(({ text }) => toPlainText(text));
+  const summary = texts.find((text) => !text.toLowerCase().startsWith(title)) ?? '';
+  // Emphasis may span several lines.
+  const line = summary.slice(0, 10 * MAX_PASSAGE_CHARS).replaceAll(/\s+/g, ' ');
+  return toSingleLine(line.replaceAll(/(?<![\w*/])\*\*(?![\s*/])([^*]+)\*\*/g, '$1'), MAX_PASSAGE_CHARS);
+}
+
+/** Like {@link extractSummary}, but drops a last sentence that doesn't fit. */
+export function extractSentences(content: string): string {
+  const summary = extractSummary(content);
+  return (summary.endsWith('…') ? /^.{40,}[.!?](?= \p{Lu})/u.exec(summary)?.[0] : undefined) ?? summary;
 }
 
 /** Returns the body excerpt that matches the most query words. @param highlight splits text at the matching words */

@@ -1,0 +1,46 @@
+/** Tells an agent about the decisions whose `About` field names what it has just changed. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { formatReminder } from '../../core/agent/reminder-message';
+import { CodeLinks } from '../../core/client/catalog/code-links';
+import { readChange, findAboutLinks, dropChangedEntries } from '../../core/client/review/change-decisions';
+import { resolveReaderProject } from '../../core/client/setup/reader-project';
+import { mayHaveAbout, groupByEntry, MAX_CHANGE_DECISIONS } from '../../core/code-links/file-links';
+import { buildCommitDiffArgs } from '../../core/git/diff';
+import { readHeadCommit, findBaselinesSince, findCommitAt } from '../../core/git/recent-commits';
+import { type EntryView, isReliable } from '../../core/view/entry-view';
+import { isChangedSince } from './changed-since';
+import { type HookContext, openHookCatalog } from './hook-context';
+
+/** Reads what was changed here since the turn began, committed or not. Pulled commits don't count. */
+async function readTurnChange(root: string, startedAt: number) {
+  const head = await readHeadCommit(root);
+  // Without a turn, all uncommitted changes count as the agent's.
+  const movedBaselines =
+    startedAt === 0 ? undefined : await findBaselinesSince(root, await findCommitAt(root, startedAt), startedAt);
+  const [base = head, ...otherBases] = movedBaselines?.toReversed() ?? [];
+  if (base === undefined) return undefined;
+  const read = async (commit: string) => readChange(root, await buildCommitDiffArgs(root, commit));
+  const [change, ...otherChanges] = await Promise.all([read(base), ...otherBases.map(read)]);
+  const isAgentFile = (file: string): boolean =>
+    otherChanges.every((other) => other.has(file)) && isChangedSince(path.join(root, file), startedAt);
+  return { base, files: new Map([...change].filter(([file]) => isAgentFile(file))) };
+}
+
+/** @returns the message, or an empty string if there is no decision that the agent hasn't been reminded of */
+export async function remindOfDecisions(context: HookContext, startedAt: number): Promise<string> {
+  const { paths, state } = context;
+  const change = fs.existsSync(paths.contextDir) ? await readTurnChange(paths.root, startedAt) : undefined;
+  if (change === undefined || change.files.size === 0) return '';
+  const reader = await resolveReaderProject(paths, context.io.env);
+  const codeLinks = await CodeLinks.load(await openHookCatalog(context, reader), { isCandidate: mayHaveAbout });
+  const getKey = ({ id, first_id: firstId = id }: EntryView): string => firstId;
+  // Sending an agent back costs a turn, which a folder or glob would do for almost any change.
+  const links = (await findAboutLinks(codeLinks, paths.root, change.files)).filter(
+    ({ kind, entry }) =>
+      (kind === 'lines' || kind === 'file') && isReliable(entry) && !state.reminded.includes(getKey(entry)),
+  );
+  const decisions = groupByEntry(await dropChangedEntries(links, paths.root, change.base, change.files));
+  state.reminded.push(...decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry }) => getKey(entry)));
+  return formatReminder(decisions);
+}

@@ -1,0 +1,91 @@
+/** `ctx why`: lists the entries that apply to a file or to some of its lines. */
+import type { Command } from 'commander';
+import path from 'node:path';
+import { HubError } from '../../core/base/errors';
+import { getAt } from '../../core/base/get-at';
+import { pluralize } from '../../core/base/units';
+import { type CodeFile, findFileLinks, keepLinksAt } from '../../core/client/catalog/code-links';
+import { resolveCodeLocation, readCodeText } from '../../core/client/project/code-file';
+import { findCitations } from '../../core/code-links/citations';
+import { type FileLink, isCode, groupByEntry } from '../../core/code-links/file-links';
+import { toLinkedJson } from '../../core/code-links/link-json';
+import { describeLinks } from '../../core/code-links/link-text';
+import { type JsonFlag, formatJsonOutput, addCommand } from '../../core/command-line/program';
+import { userHome } from '../../core/machine/files/platform';
+import { capitalize } from '../../core/markdown/fields';
+import { extractSentences } from '../../core/search/excerpts';
+import type { EntryView } from '../../core/view/entry-view';
+import { formatEntryRows } from '../common/entry-output';
+import { openCatalog } from '../common/open-catalog';
+import { sanitizeLine, createNoticePrinter } from '../common/output';
+import { syncBeforeRead } from '../common/sync-before-read';
+import { getTerminalStyle, formatRow } from '../common/terminal-style';
+import type { CommandContext } from './command-context';
+import { SUMMARIES } from './summaries';
+
+/** Explains what the answer leaves out. */
+function listNotes({ file, lines }: CodeFile, allLinks: readonly FileLink[], omittedCount: number): string[] {
+  const knownTexts = new Set(allLinks.map(({ citation }) => citation?.text));
+  // An RFC is usually the IETF's, and a path may be any document.
+  const unknown = findCitations(isCode(file) ? lines : []).filter(
+    ({ text, target }) => target.kind === 'number' && target.number.series === 'adr' && !knownTexts.has(text),
+  );
+  const names = [...new Set(unknown.map(({ text }) => text))];
+  const nameList = names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
+  return [
+    ...(omittedCount === 0
+      ? []
+      : [`${pluralize(omittedCount, 'more entry is', 'more entries are')} about other lines of this file.`]),
+    ...(names.length === 0
+      ? []
+      : [`No entry matches ${nameList}. To add this project's decision records, run "ctx import".`]),
+  ];
+}
+
+async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext): Promise<void> {
+  const { paths, file, lines: range } = resolveCodeLocation(typedPath, [io.cwd], userHome(io.env));
+  const [{ lines, problem }, name] = [readCodeText(path.join(paths.root, file)), sanitizeLine(file)];
+  if (problem !== undefined) createNoticePrinter(io)(`${file} ${problem}, so it wasn't searched for citations.`);
+  const lineCount = lines.length - Number(lines.at(-1) === '');
+  if (range !== undefined && problem === undefined && range.start > lineCount)
+    throw new HubError('usage', `${name} has ${pluralize(lineCount, 'line')}, so there is no line ${range.start}.`);
+  const reader = await syncBeforeRead(paths, io);
+  const catalog = await openCatalog(paths, io, { reader, needsLineNumbers: flags.json === true });
+  const allLinks = await findFileLinks(catalog, { file, lines });
+  const linked = groupByEntry(range === undefined ? allLinks : keepLinksAt(allLinks, range));
+  const entries = linked.map(({ entry }) => entry).map(await catalog.checkSources(linked.map(({ entry }) => entry)));
+  if (flags.json === true) {
+    const toJson = (entry: EntryView, index: number) => toLinkedJson({ entry, links: getAt(linked, index).links });
+    io.stdout(formatJsonOutput('why', { file, entries: entries.map(toJson) }));
+    return;
+  }
+  const [rows, style] = [await formatEntryRows(catalog, entries, {}, io), getTerminalStyle(io)];
+  for (const [index, { entry, links }] of linked.entries()) {
+    // An obsolete entry's row names its successor, and its own sentence no longer holds.
+    const details = [
+      entry.stage === 'obsolete' ? '' : extractSentences(entry.content),
+      capitalize(describeLinks(links)),
+    ];
+    const detailRows = details.flatMap((text) => (text === '' ? [] : formatRow([[`    ${text}`, 'dim']], style)));
+    io.stdout(getAt(rows, index) + detailRows.join(''));
+  }
+  if (linked.length === 0) io.stderr(`No entries are about ${range === undefined ? name : `this part of ${name}`}.\n`);
+  const omittedCount = groupByEntry(allLinks).length - linked.length;
+  for (const note of listNotes({ file, lines }, allLinks, omittedCount)) io.stderr(`${note}\n`);
+}
+
+const HELP = `
+Lists the entries whose About field names the file, its lines, its folder or a
+glob. Then lists the records that the file cites, as in ADR-12, and the entries
+whose text has its path. It works without a hub.
+
+Examples:
+  $ ctx why src/db/pool.ts
+  $ ctx why src/db/pool.ts:12`;
+
+export function addTo(program: Command, context: CommandContext): void {
+  addCommand(program, 'why', SUMMARIES.why, HELP)
+    .argument('<file>', 'A file or folder, optionally followed by :line or :line-line')
+    .option('--json', 'Print the result as JSON')
+    .action((file: string, options: JsonFlag) => runWhy(file, options, context));
+}

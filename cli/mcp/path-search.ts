@@ -1,0 +1,37 @@
+/** Gives an agent the answer of `ctx why` when its query is a file's path. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../core/base/errors';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { findFileLinks, keepLinksAt } from '../../core/client/catalog/code-links';
+import { resolveCodeLocation, readCodeText } from '../../core/client/project/code-file';
+import { groupByEntry } from '../../core/code-links/file-links';
+import { describeLinks } from '../../core/code-links/link-text';
+import { userHome } from '../../core/machine/files/platform';
+import { extractSentences } from '../../core/search/excerpts';
+import { type EntryQuery, createEntryTest } from '../../core/view/entry-query';
+
+/** @returns nothing unless the query names a file or folder of this project */
+export async function searchByPath(catalog: Catalog, text: string, query: EntryQuery) {
+  const { paths, env } = catalog.options;
+  // A single word such as "docs" is a topic, even if a folder has that name.
+  if (!/[./\\]/.test(text) || text.includes('\0')) return [];
+  try {
+    const location = resolveCodeLocation(text.replace(/^(["`])(.*)\1$/, '$2'), [paths.root], userHome(env));
+    if (location.paths.root !== fs.realpathSync.native(paths.root)) return [];
+    const { file, lines: range } = location;
+    const allLinks = await findFileLinks(catalog, { file, lines: readCodeText(path.join(paths.root, file)).lines });
+    const isMatch = createEntryTest(query, catalog.project);
+    const linked = groupByEntry(range === undefined ? allLinks : keepLinksAt(allLinks, range));
+    const mark = await catalog.checkSources(linked.map(({ entry }) => entry));
+    return linked
+      .filter(({ entry }) => isMatch(entry))
+      .map(({ entry, links }) => ({
+        entry: mark(entry),
+        line: `(${describeLinks(links)}) ${extractSentences(entry.content)}`,
+      }));
+  } catch (error) {
+    if (error instanceof HubError && error.code === 'usage') return [];
+    throw error;
+  }
+}

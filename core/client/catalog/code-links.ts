@@ -1,0 +1,147 @@
+/**
+ * The one way to find a file's entries, for `ctx why`, editors, pull requests and agents. It needs no hub.
+ *
+ *     const links = await findFileLinks(catalog, await readCodeFile(root, 'src/pool.ts'));
+ */
+import path from 'node:path';
+import { onHubError } from '../../base/errors';
+import { findCitations, type Citation } from '../../code-links/citations';
+import {
+  FileLinker,
+  type FileLink,
+  toCitationLink,
+  createCandidateTest,
+  NEARBY_LINES,
+} from '../../code-links/file-links';
+import { findOnlyBlock, followLines, type LineRange, overlaps } from '../../code-links/follow-lines';
+import type { ParsedEntryLink } from '../../protocol/entry-link';
+import type { EntryQuery } from '../../view/entry-query';
+import type { EntryView } from '../../view/entry-view';
+import { readFileAsNamed } from '../project/code-file';
+import type { Catalog } from './catalog';
+import { isLinkedHub } from './entry-links';
+
+/** A file, or a folder, whose entries are wanted. */
+export interface CodeFile {
+  /** Relative to the project, with forward slashes. */
+  readonly file: string;
+  /** The text as the user sees it. Empty for a folder, and for a file that can't be read as text. */
+  readonly lines: readonly string[];
+}
+
+/** Each link to an entry costs a query. */
+const MAX_ENTRY_LINKS = 100;
+
+export class CodeLinks {
+  readonly linker: FileLinker;
+  private readonly oldLines = new Map<string, Promise<readonly string[] | undefined>>();
+  private readonly linkedEntries = new Map<string, Promise<EntryView | undefined>>();
+
+  private constructor(
+    private readonly catalog: Catalog,
+    readonly entries: readonly EntryView[],
+    private readonly usesGit: boolean,
+  ) {
+    this.linker = new FileLinker(entries, catalog.warn);
+  }
+
+  /**
+   * Loads the project's entries: those in its files, its mirrored records, and what teammates have shared.
+   * @param isCandidate skips the entries whose text fails it, which is much faster
+   * @param usesGit whether Git may be run to follow lines
+   */
+  static async load(catalog: Catalog, { isCandidate, usesGit = true }: LoadOptions = {}): Promise<CodeLinks> {
+    const { entries } = await catalog.list({ project: catalog.project, includesArchived: true, isCandidate });
+    // A CI job reads the hub as another project, so it gets the hub's copies of its own entries too.
+    const localIds = new Set(entries.flatMap(({ source, id }) => (source === 'local' ? id : [])));
+    const isCopy = ({ source, first_id: firstId = '' }: EntryView): boolean =>
+      source === 'hub' && localIds.has(firstId);
+    return new CodeLinks(
+      catalog,
+      entries.filter((entry) => !isCopy(entry)),
+      usesGit,
+    );
+  }
+
+  /** Finds every link of a file. Only a citation leads to an entry that isn't current. */
+  async find(code: CodeFile, citations = findCitations(code.lines)): Promise<FileLink[]> {
+    const aboutLinks = await this.findByAbout(code);
+    const aboutEntries = new Set(
+      aboutLinks.flatMap(({ entry, kind }) => (['lines', 'file'].includes(kind) ? entry : [])),
+    );
+    const textLinks = this.linker.findByText(code.file).filter(({ entry }) => !aboutEntries.has(entry));
+    return [...aboutLinks, ...(await this.findCited(code.file, citations)), ...textLinks];
+  }
+
+  /** Lines follow the code. If it isn't clear where they are now, the link is to the whole file. */
+  async findByAbout({ file, lines: newLines }: CodeFile): Promise<FileLink[]> {
+    const links: FileLink[] = [];
+    for (const link of this.linker.findByAbout(file)) {
+      let lines = link.code && findOnlyBlock(link.code, newLines);
+      if (link.lines !== undefined && lines === undefined) {
+        const oldLines = await this.readOldLines(link, file);
+        // The file may have been edited before the entry was committed.
+        const oldRange = oldLines && (link.code === undefined ? link.lines : findOnlyBlock(link.code, oldLines));
+        lines = oldLines && oldRange && followLines(oldRange, oldLines, newLines);
+      }
+      links.push({ ...link, lines, kind: link.kind === 'lines' && lines === undefined ? 'file' : link.kind });
+    }
+    return links;
+  }
+
+  async findCited(file: string, citations: readonly Citation[]): Promise<FileLink[]> {
+    const links = this.linker.findCited(file, citations);
+    const entryLinks = citations.filter(({ target }) => target.kind === 'link').slice(0, MAX_ENTRY_LINKS);
+    for (const citation of entryLinks) {
+      const { text, target } = citation;
+      if (target.kind === 'link' && !this.linkedEntries.has(text))
+        this.linkedEntries.set(text, this.findLinkedEntry(target.link));
+      const entry = await this.linkedEntries.get(text);
+      if (entry !== undefined) links.push(toCitationLink(entry, citation));
+    }
+    return links;
+  }
+
+  private async findLinkedEntry(link: ParsedEntryLink): Promise<EntryView | undefined> {
+    const { catalog } = this;
+    const ignoreError = onHubError(() => undefined);
+    // Another hub has the same numbers for other entries.
+    const connection = link.id === undefined ? (await catalog.readSummary().catch(ignoreError))?.connection : undefined;
+    const reference = link.id ?? (connection && isLinkedHub(connection, link) ? String(link.sequence) : '');
+    const [found] = (await catalog.get([reference], { requiresFullId: true }).catch(ignoreError)) ?? [];
+    const isSame = ({ id, origin }: EntryView): boolean => id === found?.entry.id && origin === found.entry.origin;
+    return this.entries.find(isSame) ?? found?.entry;
+  }
+
+  private readOldLines({ entry, text }: FileLink, file: string): Promise<readonly string[] | undefined> {
+    const { root } = this.catalog.paths;
+    const entryFile = entry.source === 'local' ? entry.file : entry.record && path.join(root, entry.record);
+    const key = [entryFile, text, file].join('\n');
+    const lines =
+      this.oldLines.get(key) ??
+      (entryFile === undefined || !this.usesGit
+        ? Promise.resolve(undefined)
+        : readFileAsNamed({ root, file, entryFile, text }).catch(onHubError(() => undefined)));
+    this.oldLines.set(key, lines);
+    return lines;
+  }
+}
+
+interface LoadOptions {
+  readonly isCandidate?: EntryQuery['isCandidate'];
+  readonly usesGit?: boolean;
+}
+
+/** Finds the links of one file, without loading the entries that can't have any. */
+export async function findFileLinks(catalog: Catalog, code: CodeFile): Promise<FileLink[]> {
+  const citations = findCitations(code.lines);
+  const links = await CodeLinks.load(catalog, { isCandidate: createCandidateTest(code.file, citations) });
+  return links.find(code, citations);
+}
+
+/** Keeps the links to the whole file, and those at or near some lines. */
+export const keepLinksAt = (links: readonly FileLink[], { start, end }: LineRange): FileLink[] =>
+  links.filter(({ kind, lines }) => {
+    const margin = kind === 'citation' ? NEARBY_LINES : 0;
+    return lines === undefined || overlaps(lines, { start: start - margin, end: end + margin });
+  });

@@ -1,0 +1,129 @@
+/** Finds the project's decisions that a change touches, for reviewers and for agents. */
+import path from 'node:path';
+import { HubError, onHubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
+import { mayHaveCitation, findCitations, CITATION_HINT } from '../../code-links/citations';
+import {
+  type ChangeLink,
+  isContextPath,
+  type FileLink,
+  isCode,
+  type LinkedEntry,
+  groupByEntry,
+} from '../../code-links/file-links';
+import { overlaps } from '../../code-links/follow-lines';
+import { type ChangedFile, readChangedLines, type DiffLine } from '../../git/changed-lines';
+import { buildDiffArgs } from '../../git/diff';
+import { runGit } from '../../git/query';
+import { findRepositoryRoot } from '../../git/repository';
+import { getSourcePath } from '../../markdown/linked-paths';
+import type { EntryView } from '../../view/entry-view';
+import type { Catalog } from '../catalog/catalog';
+import { CodeLinks } from '../catalog/code-links';
+import { readCodeText } from '../project/code-file';
+import { GENERATED_FILES, keepUnchangedEntries } from './unchanged-entries';
+
+export type ChangedFiles = ReadonlyMap<string, ChangedFile>;
+
+export const readChange = (root: string, diffArgs: readonly string[]): Promise<Map<string, ChangedFile>> =>
+  readChangedLines(root, diffArgs, GENERATED_FILES, mayHaveCitation);
+
+/** A file that can't be read still has its links by name. */
+function readLines(root: string, file: string): readonly string[] {
+  try {
+    return readCodeText(path.join(root, file)).lines;
+  } catch (error) {
+    if (error instanceof HubError) return [];
+    throw error;
+  }
+}
+
+/** Finds the decisions whose `About` field names a changed file, or changed lines of it. */
+export async function findAboutLinks(links: CodeLinks, root: string, files: ChangedFiles): Promise<ChangeLink[]> {
+  const changeLinks: ChangeLink[] = [];
+  for (const [file, { ranges, isUntracked }] of files) {
+    const namedLinks = isContextPath(file) ? [] : links.linker.findByAbout(file);
+    const hasLines = namedLinks.some(({ lines }) => lines !== undefined);
+    for (const link of hasLines ? await links.findByAbout({ file, lines: readLines(root, file) }) : namedLinks) {
+      const { lines } = link;
+      const isTouched = lines === undefined || isUntracked === true || ranges.some((range) => overlaps(range, lines));
+      if (isTouched && link.entry.kind === 'decision') changeLinks.push({ ...link, file });
+    }
+  }
+  return changeLinks;
+}
+
+/** Finds the current decisions that are cited at a changed line, and the obsolete ones that the change starts to cite. */
+async function findCitationLinks(links: CodeLinks, root: string, files: ChangedFiles): Promise<ChangeLink[]> {
+  const findCited = (file: string, lines: readonly DiffLine[]): Promise<FileLink[]> =>
+    links.findCited(
+      file,
+      lines.flatMap(({ text, line }) => findCitations([text], line)),
+    );
+  const [changeLinks, addedLinks, removedEntries] = [[] as ChangeLink[], [] as ChangeLink[], new Set<EntryView>()];
+  for (const [file, change] of files) {
+    if (!isCode(file)) continue;
+    const lines = change.isUntracked
+      ? readLines(root, file).map((text, index): DiffLine => ({ sign: '+', text, line: index + 1 }))
+      : change.lines;
+    for (const [sign, signedLines] of groupBy(lines, (line) => line.sign)) {
+      for (const link of await findCited(file, signedLines)) {
+        if (link.entry.stage === 'current') changeLinks.push({ ...link, file });
+        else if (sign === '+' && link.entry.stage === 'obsolete') addedLinks.push({ ...link, file });
+        else if (sign === '-') removedEntries.add(link.entry);
+      }
+    }
+  }
+  // A citation that was only moved or reformatted isn't new.
+  const newLinks = addedLinks.filter(({ entry }) => !removedEntries.has(entry));
+  return [...newLinks, ...changeLinks].filter(({ entry }) => entry.kind === 'decision');
+}
+
+/** Leaves out the entries that the change adds or edits, in `.context` or in their records. */
+export async function dropChangedEntries(
+  links: readonly ChangeLink[],
+  root: string,
+  base: string,
+  files: ChangedFiles,
+): Promise<ChangeLink[]> {
+  const entries = [...new Set(links.map(({ entry }) => entry))];
+  const kept = new Set(await keepUnchangedEntries(entries, root, base, (file) => files.has(file)));
+  return links.filter(({ entry }) => kept.has(entry) && !files.has(getSourcePath(entry.content) ?? ''));
+}
+
+/**
+ * @param ref the revision to compare with
+ * @returns new citations of obsolete decisions first, and then the strongest links
+ * @throws HubError see {@link buildDiffArgs}
+ */
+export async function findChangeDecisions(catalog: Catalog, ref: string): Promise<LinkedEntry<ChangeLink>[]> {
+  const { root } = catalog.paths;
+  const diffArgs = await buildDiffArgs(root, ref);
+  const files = await readChange(root, diffArgs);
+  if (files.size === 0) return [];
+  const links = await CodeLinks.load(catalog);
+  // A path in a decision's text is left out, because most changes to that file have nothing to do with the decision.
+  const allLinks = [...(await findAboutLinks(links, root, files)), ...(await findCitationLinks(links, root, files))];
+  const decisions = groupByEntry(await dropChangedEntries(allLinks, root, diffArgs.at(-1) ?? ref, files));
+  return decisions.sort((a, b) => Number(b.entry.stage === 'obsolete') - Number(a.entry.stage === 'obsolete'));
+}
+
+/** Finds the obsolete decisions that the project's code still cites. It finds none without Git. */
+export async function findObsoleteCitations(catalog: Catalog): Promise<LinkedEntry<ChangeLink>[]> {
+  const { root } = catalog.paths;
+  if (findRepositoryRoot(root) === undefined) return [];
+  const links = await CodeLinks.load(catalog);
+  if (!links.entries.some(({ kind, stage }) => kind === 'decision' && stage === 'obsolete')) return [];
+  const format = ['--no-color', '--no-column', '--no-full-name', '--no-recurse-submodules', '--untracked', '-IinzE'];
+  const result = await runGit(root, ['grep', ...format, '-e', CITATION_HINT, '--', '.']).catch(
+    onHubError(({ message }) => catalog.warn(`Skipped the citations in the code. ${message}`)),
+  );
+  const obsoleteLinks: ChangeLink[] = [];
+  for (const [, file = '', line, text = ''] of (result?.stdout.toString() ?? '').matchAll(
+    /([^\0]+)\0(\d+)\0([^\n]*)\n/gy,
+  )) {
+    const citedLinks = isCode(file) ? await links.findCited(file, findCitations([text], Number(line))) : [];
+    obsoleteLinks.push(...citedLinks.flatMap((link) => (link.entry.stage === 'obsolete' ? { ...link, file } : [])));
+  }
+  return groupByEntry(obsoleteLinks);
+}

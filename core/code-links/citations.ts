@@ -1,0 +1,95 @@
+/** Finds the places in a file that may cite an entry. Whether they do depends on the entries. No I/O. */
+import { type ParsedEntryLink, parseEntryLink } from '../protocol/entry-link';
+import type { RecordNumber } from '../search/record-numbers';
+
+export type CitationTarget =
+  /** `group` is the `pay` in `ADR-PAY-012`. */
+  | { readonly kind: 'number'; readonly number: RecordNumber; readonly group: string | undefined }
+  | { readonly kind: 'path'; readonly name: string; readonly folder: string | undefined }
+  | { readonly kind: 'link'; readonly link: ParsedEntryLink };
+
+export interface Citation {
+  /** As written. */
+  readonly text: string;
+  /** 1-based. */
+  readonly line: number;
+  /** 0-based, in UTF-16 code units. */
+  readonly column: number;
+  readonly target: CitationTarget;
+}
+
+/** A longer line is data or generated code. */
+const MAX_LINE_LENGTH = 2_000;
+
+/** Rules out `ADR12abc`, `ADR 1.2` and `ADR-2024-01-05`. */
+const NUMBER_END = String.raw`(?![\p{L}\p{N}]|\.\d|-\d\d-\d\d)`;
+/** Matches `ADR-12`, `adr 0012`, `@ADR(12)` and `ADR-PAY-012`. */
+const NUMBER = new RegExp(
+  String.raw`(?<![\p{L}\p{N}])(adr|rfc)s?(?:[-_]([a-z]{1,8})[-_]|[-_ #(:–‑\u00a0]{1,2}|(?=\d{3}))(\d{1,5})${NUMBER_END}`,
+  'giu',
+);
+/** Continues a list such as `ADR 0012/0013 and 0020`. Without a leading zero, the number may be anything. */
+const NEXT_NUMBER = new RegExp(String.raw`(?: ?[/+&] ?|,? and |, ?)(0\d{2,4})${NUMBER_END}`, 'uy');
+const PATH_OR_URL = /[\p{L}\p{N}_@~.:/\\?&=%-]+/gu;
+const DOCUMENT_EXTENSION = /\.(?:mdx?|markdown|adoc|asciidoc|rst|html)$/;
+const NUMBERED_NAME = /^(?:[a-z]{1,8}[-_])?\d{2,}[-_]\p{L}/u;
+
+/** Returns a record's name without its extension, and its folder's name. Both are in lowercase. */
+export function splitRecordPath(file: string): { readonly name: string; readonly folder: string | undefined } {
+  const parts = file.toLowerCase().replace(DOCUMENT_EXTENSION, '').split(/[/\\]/);
+  const names = parts.filter((part) => !/^\.{0,2}$/.test(part));
+  // Some teams give each record a folder of its own.
+  if (/^(?:readme|index)$/.test(names.at(-1) ?? '')) names.pop();
+  return { name: names.at(-1) ?? '', folder: names.at(-2) };
+}
+
+function parseWord(word: string): CitationTarget | undefined {
+  const link = word.includes('://') ? parseEntryLink(word) : undefined;
+  if (link !== undefined) return { kind: 'link', link };
+  const file = word.replace(/\?.*|:\d{1,9}$/, '');
+  const { name, folder } = splitRecordPath(file);
+  // A site that publishes the records leaves out the extension, and a bare `setup.md` could be any file.
+  const evidence = [NUMBERED_NAME.test(name), DOCUMENT_EXTENSION.test(file.toLowerCase()), folder !== undefined];
+  return evidence.filter(Boolean).length >= 2 ? { kind: 'path', name, folder } : undefined;
+}
+
+function findInLine(text: string, line: number): Citation[] {
+  const citations: Citation[] = [];
+  for (const { 0: match, index: column } of text.matchAll(PATH_OR_URL)) {
+    const word = match.replace(/(?<![.:?])[.:?]+$/, '');
+    const target = /[./\\]/.test(word) ? parseWord(word) : undefined;
+    if (target !== undefined) citations.push({ text: word, line, column, target });
+  }
+  const paths = [...citations];
+  for (const { 0: match, 1: series = '', 2: group, 3: digits, index: column } of text.matchAll(NUMBER)) {
+    if (paths.some((path) => path.column <= column && column < path.column + path.text.length)) continue;
+    const toTarget = (value = ''): CitationTarget => ({
+      kind: 'number',
+      number: { series: series.toLowerCase(), value: Number(value) },
+      group: group?.toLowerCase(),
+    });
+    const closing = match.includes('(') && text[column + match.length] === ')' ? ')' : '';
+    citations.push({ text: match + closing, line, column, target: toTarget(digits) });
+    NEXT_NUMBER.lastIndex = column + match.length;
+    for (let next = NEXT_NUMBER.exec(text); next !== null; next = NEXT_NUMBER.exec(text)) {
+      const [, value = ''] = next;
+      citations.push({ text: value, line, column: NEXT_NUMBER.lastIndex - value.length, target: toTarget(value) });
+    }
+  }
+  return citations.sort((a, b) => a.column - b.column);
+}
+
+/**
+ * Matches every line that may have a citation, and rules out most others. It ignores case, and is also a POSIX extended
+ * regular expression, for `git grep`.
+ */
+export const CITATION_HINT = String.raw`adr|rfc|[0-9][0-9][-_][^0-9 ]|\.(md|markdown|adoc|asciidoc|rst|html)|/e/[0-9]|ctx-hub/entry/`;
+const HINT = new RegExp(CITATION_HINT, 'i');
+
+export const mayHaveCitation = (line: string): boolean => line.length <= MAX_LINE_LENGTH && HINT.test(line);
+
+export const splitLines = (text: string): string[] => text.split(/\r\n?|\n/);
+
+/** @param firstLine the number of the first of these lines */
+export const findCitations = (lines: readonly string[], firstLine = 1): Citation[] =>
+  lines.flatMap((text, index) => (mayHaveCitation(text) ? findInLine(text, firstLine + index) : []));

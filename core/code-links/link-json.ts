@@ -1,0 +1,12 @@
+/** Serializes an entry with its links, for `ctx why` and `ctx review`. No I/O. */
+import { extractSentences } from '../search/excerpts';
+import { toEntryJson } from '../view/entry-json';
+import type { LinkedEntry, FileLink, ChangeLink } from './file-links';
+
+export function toLinkedJson({ entry, links }: LinkedEntry<FileLink & Partial<ChangeLink>>): object {
+  return {
+    ...toEntryJson(entry),
+    summary: extractSentences(entry.content),
+    links: links.map(({ kind, text, file, lines }) => ({ kind, text, file, line: lines?.start, end_line: lines?.end })),
+  };
+}

@@ -1,0 +1,69 @@
+/** The wording of a link between a file and an entry, for the CLI, agents, pull requests and editors. No I/O. */
+import { pluralize } from '../base/units';
+import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
+import type { EntryView } from '../view/entry-view';
+import type { FileLink, ChangeLink } from './file-links';
+import type { LineRange } from './follow-lines';
+import { groupBy } from '../base/group-by';
+
+const MAX_LISTED_LINES = 5;
+
+const formatRange = ({ start, end }: LineRange): string => (start === end ? String(start) : `${start}–${end}`);
+
+function formatLines(links: readonly FileLink[]): string {
+  const ranges = [...new Set(links.flatMap(({ lines }) => (lines === undefined ? [] : formatRange(lines))))];
+  const overflow = ranges.length > MAX_LISTED_LINES ? ` and ${ranges.length - MAX_LISTED_LINES} more` : '';
+  return `${/^\d+$/.test(ranges.join()) ? 'line' : 'lines'} ${ranges.slice(0, MAX_LISTED_LINES).join(', ')}${overflow}`;
+}
+
+function describeLinksOfKind({ kind, text }: FileLink, links: readonly FileLink[]): string {
+  switch (kind) {
+    case 'lines':
+      return `about ${formatLines(links)}`;
+    case 'file':
+      return 'about this file';
+    case 'folder':
+    case 'glob':
+      return `about ${toSingleLine(text)}`;
+    case 'citation':
+      return `cited on ${formatLines(links)}`;
+    case 'text':
+      return 'mentions this file';
+  }
+}
+
+/** Says why an entry applies to a file, such as `about this file; cited on lines 3, 10`. */
+export const describeLinks = (links: readonly FileLink[]): string =>
+  [...groupBy(links, ({ kind }) => kind).values()]
+    .flatMap((linksOfKind) => (linksOfKind[0] === undefined ? [] : describeLinksOfKind(linksOfKind[0], linksOfKind)))
+    .join('; ');
+
+/** Labels a citation with its entry's title. An obsolete entry gives way to its successor. */
+export function formatCitedTitle({ stage, title, successor }: EntryView, maxLength?: number): string {
+  if (stage === 'obsolete' && successor !== undefined) return `obsolete → ${toPlainTitle(successor.title, maxLength)}`;
+  return (stage === 'current' ? '' : `${stage}: `) + toPlainTitle(title, maxLength);
+}
+
+const MAX_LISTED_PLACES = 3;
+
+/** Lists where an entry's links are, such as `src/pool.ts:5`. Each file is listed once. */
+function formatPlaces(links: readonly ChangeLink[], quote = (text: string): string => toSingleLine(text, 200)): string {
+  const places = [...groupBy(links, ({ file }) => file)].map(([file, [{ lines } = {}]]) =>
+    lines === undefined || lines.start < 1 ? file : `${file}:${lines.start}`,
+  );
+  const overflow =
+    places.length > MAX_LISTED_PLACES ? ` and ${pluralize(places.length - MAX_LISTED_PLACES, 'more file')}` : '';
+  return (
+    places
+      .slice(0, MAX_LISTED_PLACES)
+      .map((place) => quote(place))
+      .join(', ') + overflow
+  );
+}
+
+/** Says why an entry applies to a change, by its strongest kind of link, such as `Cited in src/pool.ts:5`. */
+export function describeChangeLinks(links: readonly ChangeLink[], quote?: (text: string) => string): string {
+  const getVerb = ({ kind }: ChangeLink): string => (kind === 'citation' ? 'Cited in' : 'About');
+  const [[verb, strongestLinks] = ['', []]] = groupBy(links, getVerb);
+  return `${verb} ${formatPlaces(strongestLinks, quote)}`;
+}

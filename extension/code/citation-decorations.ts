@@ -1,0 +1,92 @@
+/** Puts a cited entry's title at the end of its line, and strikes through the citations of obsolete entries. */
+import * as vscode from 'vscode';
+import { getAt } from '../../core/base/get-at';
+import { groupBy } from '../../core/base/group-by';
+import type { Citation } from '../../core/code-links/citations';
+import type { FileLink } from '../../core/code-links/file-links';
+import { formatCitedTitle } from '../../core/code-links/link-text';
+import { type DocumentLinks, isShownInCode } from './document-links';
+
+/** The pause in typing after which a document is read again. */
+const DEBOUNCE_MS = 300;
+/** In a file with more citing lines, only the cursor's line gets its title. */
+const MAX_TITLED_LINES = 10;
+const MAX_TITLE_LENGTH = 70;
+
+export const toCitationRange = ({ line, column, text }: Citation): vscode.Range =>
+  new vscode.Range(line - 1, column, line - 1, column + text.length);
+
+function formatLineTitle(links: readonly FileLink[]): string {
+  const entries = [...new Set(links.map(({ entry }) => entry))];
+  return (
+    formatCitedTitle(getAt(entries, 0), MAX_TITLE_LENGTH) +
+    (entries.length === 1 ? '' : ` (and ${entries.length - 1} more)`)
+  );
+}
+
+export class CitationDecorations implements vscode.Disposable {
+  private readonly titleType = vscode.window.createTextEditorDecorationType({
+    after: { color: new vscode.ThemeColor('editorCodeLens.foreground'), fontStyle: 'italic', margin: '0 0 0 3ch' },
+    isWholeLine: true,
+  });
+  private readonly obsoleteType = vscode.window.createTextEditorDecorationType({
+    textDecoration: 'line-through',
+    rangeBehavior: vscode.DecorationRangeBehavior.ClosedClosed,
+  });
+  private readonly decoratedEditors = new WeakSet<vscode.TextEditor>();
+  private readonly subscriptions: vscode.Disposable;
+  /** Set while the user is typing. */
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(private readonly links: DocumentLinks) {
+    const updateAll = (): void => {
+      this.timer = undefined;
+      for (const editor of vscode.window.visibleTextEditors) void this.update(editor);
+    };
+    this.subscriptions = vscode.Disposable.from(
+      this.titleType,
+      this.obsoleteType,
+      links.onDidChange(updateAll),
+      vscode.window.onDidChangeVisibleTextEditors(updateAll),
+      vscode.workspace.onDidChangeTextDocument(({ document, contentChanges }) => {
+        if (document.uri.scheme !== 'file' || contentChanges.length === 0) return;
+        clearTimeout(this.timer);
+        this.timer = setTimeout(updateAll, DEBOUNCE_MS);
+      }),
+      vscode.window.onDidChangeTextEditorSelection(({ textEditor }) => {
+        if (this.timer === undefined && this.decoratedEditors.has(textEditor)) void this.update(textEditor);
+      }),
+    );
+    updateAll();
+  }
+
+  dispose(): void {
+    clearTimeout(this.timer);
+    this.subscriptions.dispose();
+  }
+
+  private async update(editor: vscode.TextEditor): Promise<void> {
+    const { document } = editor;
+    const { version } = document;
+    const { links = [] } = (isShownInCode() ? await this.links.get(document) : undefined) ?? {};
+    const cited = links.flatMap((link) => (link.citation === undefined ? [] : { ...link, citation: link.citation }));
+    if (document.version !== version || (cited.length === 0 && !this.decoratedEditors.delete(editor))) return;
+    if (cited.length > 0) this.decoratedEditors.add(editor);
+    const linksByLine = [...groupBy(cited, ({ citation }) => citation.line - 1)];
+    const titles = linksByLine
+      .filter(([line]) => linksByLine.length <= MAX_TITLED_LINES || line === editor.selection.active.line)
+      .map(([line, lineLinks]) => {
+        const { end } = document.lineAt(line).range;
+        return {
+          range: new vscode.Range(end, end),
+          renderOptions: { after: { contentText: formatLineTitle(lineLinks) } },
+        };
+      });
+    // A number that fits several records may well mean one that is still current.
+    const obsoleteRanges = [...groupBy(cited, ({ citation }) => citation)]
+      .filter(([, citedLinks]) => citedLinks.every(({ entry }) => entry.stage === 'obsolete'))
+      .map(([citation]) => toCitationRange(citation));
+    editor.setDecorations(this.titleType, titles);
+    editor.setDecorations(this.obsoleteType, obsoleteRanges);
+  }
+}

@@ -1,0 +1,101 @@
+/** Shows the titles of the entries that are about a file above its first line, or above the lines that they name. */
+import * as vscode from 'vscode';
+import { groupBy } from '../../core/base/group-by';
+import { groupByEntry, type LinkedEntry } from '../../core/code-links/file-links';
+import { describeLinks } from '../../core/code-links/link-text';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import { getStageLabel } from '../../core/entry/stage';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { extractSentences } from '../../core/search/excerpts';
+import type { EntryView } from '../../core/view/entry-view';
+import { toQuickPickText, withoutIcons } from '../common/safe-text';
+import { showInfo } from '../common/vscode-helpers';
+import { entryUri, showEntry } from '../feed/entry-uri';
+import type { Project } from '../project/project';
+import type { WorkspaceProjects } from '../project/projects';
+import { CitationDecorations } from './citation-decorations';
+import { registerCitationProviders } from './citation-providers';
+import { DocumentLinks, isShownInCode } from './document-links';
+
+const MAX_TITLES_PER_LINE = 2;
+const MAX_TITLE_LENGTH = 60;
+const SHOW_ALL_COMMAND = 'ctxHub.showFileEntries';
+
+const toEntryUri = ({ id, origin }: Project, entry: EntryView): vscode.Uri =>
+  entryUri(id, { ...entry, origin: entry.origin ?? origin });
+
+export class FileEntries implements vscode.Disposable {
+  private readonly links: DocumentLinks;
+  private readonly commandsByUri = new Map<string, string>();
+  private readonly subscriptions: vscode.Disposable[];
+
+  constructor(projects: WorkspaceProjects) {
+    this.links = new DocumentLinks(projects);
+    const provider = {
+      onDidChangeCodeLenses: this.links.onDidChange,
+      provideCodeLenses: (document: vscode.TextDocument) => this.buildLenses(document),
+    };
+    this.subscriptions = [
+      this.links,
+      vscode.languages.registerCodeLensProvider({ scheme: 'file' }, provider),
+      new CitationDecorations(this.links),
+      registerCitationProviders(this.links, (project, entry) => this.getOpenCommand(project, entry)),
+    ];
+  }
+
+  /** Opens the active file's only entry, or asks which one to open. */
+  async show(): Promise<void> {
+    const document = vscode.window.activeTextEditor?.document;
+    const linked = document && (await this.links.get(document));
+    if (linked === undefined || linked.links.length === 0) return showInfo('No entries are about this file.');
+    const items = groupByEntry(linked.links).map(({ entry, links }) => ({
+      label: toQuickPickText(entry.title),
+      description: withoutIcons([getStageLabel(entry) ?? [], describeLinks(links)].flat().join(', ')),
+      detail: withoutIcons(extractSentences(entry.content)),
+      iconPath: new vscode.ThemeIcon(getTypeInfo(entry.type).icon),
+      entry,
+    }));
+    const placeHolder = 'Select an entry about this file';
+    const item = items.length === 1 ? items[0] : await vscode.window.showQuickPick(items, { placeHolder });
+    if (item !== undefined) await showEntry(toEntryUri(linked.project, item.entry));
+  }
+
+  dispose(): void {
+    for (const subscription of this.subscriptions) subscription.dispose();
+  }
+
+  /** VS Code forgets a lens's arguments when the lenses are refreshed, so each entry gets an internal command. */
+  private getOpenCommand(project: Project, entry: EntryView): string {
+    const uri = toEntryUri(project, entry);
+    const knownCommand = this.commandsByUri.get(uri.toString());
+    if (knownCommand !== undefined) return knownCommand;
+    const command = `_ctxHub.openFileEntry.${this.commandsByUri.size}`;
+    this.commandsByUri.set(uri.toString(), command);
+    this.subscriptions.push(vscode.commands.registerCommand(command, () => showEntry(uri)));
+    return command;
+  }
+
+  private async buildLenses(document: vscode.TextDocument): Promise<vscode.CodeLens[]> {
+    const linked = isShownInCode() ? await this.links.get(document) : undefined;
+    if (linked === undefined) return [];
+    const toCommand = ({ entry }: LinkedEntry): vscode.Command => {
+      const label = entry.flag === undefined ? '' : `${entry.flag.kind}: `;
+      return {
+        // A lens swallows a plain space after an icon.
+        title: `$(${getTypeInfo(entry.type).icon})\u00A0${label}${withoutIcons(toPlainTitle(entry.title, MAX_TITLE_LENGTH))}`,
+        tooltip: extractSentences(entry.content),
+        command: this.getOpenCommand(linked.project, entry),
+      };
+    };
+    const links = linked.links.filter(({ kind }) => kind !== 'citation');
+    return [...groupBy(links, ({ lines }) => (lines?.start ?? 1) - 1)].flatMap(([line, lineLinks]) => {
+      const entries = groupByEntry(lineLinks);
+      const moreCount = entries.length - MAX_TITLES_PER_LINE;
+      const commands = [
+        ...entries.slice(0, MAX_TITLES_PER_LINE).map(toCommand),
+        ...(moreCount > 0 ? [{ title: `${moreCount} more`, command: SHOW_ALL_COMMAND }] : []),
+      ];
+      return commands.map((command) => new vscode.CodeLens(new vscode.Range(line, 0, line, 0), command));
+    });
+  }
+}

@@ -1,0 +1,59 @@
+/** Hovers and definitions for the citations in code, in editors other than VS Code. */
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { type Hover, type Location, MarkupKind, type Position, Range } from 'vscode-languageserver/node';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { Catalog } from '../../core/client/catalog/catalog';
+import { CodeLinks } from '../../core/client/catalog/code-links';
+import { findProject } from '../../core/client/project/project-directory';
+import { resolveReaderProject } from '../../core/client/setup/reader-project';
+import { readProjectName } from '../../core/client/state/connection-file';
+import { splitLines, findCitations } from '../../core/code-links/citations';
+import { createCandidateTest } from '../../core/code-links/file-links';
+import { userHome } from '../../core/machine/files/platform';
+import { toRelativePath } from '../../core/machine/files/relative-path';
+import { isAtCitation, describeCitedEntry, findDefinition } from './citation-hints';
+import { getDocumentPath } from './rules/document-projects';
+
+/** Reads no entries unless there is a citation at the position. */
+async function findCitedAt(document: TextDocument | undefined, position: Position) {
+  const [file, { env }] = [document && getDocumentPath(document.uri), process];
+  const [line = ''] = splitLines(document?.getText(Range.create(position.line, 0, position.line + 1, 0)) ?? '');
+  const citation = findCitations([line], position.line + 1).find((candidate) => isAtCitation(candidate, position));
+  const paths = citation && file !== undefined ? findProject(path.dirname(file), userHome(env)) : undefined;
+  if (citation === undefined || file === undefined || paths === undefined) return undefined;
+  const [project, reader] = [
+    await readProjectName(paths, env, () => undefined),
+    await resolveReaderProject(paths, env),
+  ];
+  const catalog = new Catalog({ paths, project, reader, env });
+  const name = toRelativePath(paths.root, file);
+  const codeLinks = await CodeLinks.load(catalog, { isCandidate: createCandidateTest(name, [citation]) });
+  return { citation, catalog, entries: (await codeLinks.findCited(name, [citation])).map(({ entry }) => entry) };
+}
+
+export async function getCitationHover(document: TextDocument | undefined, position: Position): Promise<Hover | null> {
+  const cited = await findCitedAt(document, position);
+  if (cited === undefined || cited.entries.length === 0) return null;
+  const { column, text } = cited.citation;
+  const sections = cited.entries.map((entry) => {
+    const { title, paragraphs, credits } = describeCitedEntry(entry, cited.catalog.project);
+    return [title, ...paragraphs, credits].join('\n');
+  });
+  // Editors differ in how they escape Markdown, and the text is other people's.
+  const contents = { kind: MarkupKind.PlainText, value: sections.join('\n\n') };
+  return { contents, range: Range.create(position.line, column, position.line, column + text.length) };
+}
+
+export async function getCitationDefinitions(
+  document: TextDocument | undefined,
+  position: Position,
+): Promise<Location[]> {
+  const cited = await findCitedAt(document, position);
+  return (cited?.entries.flatMap((entry) => findDefinition(entry, cited.catalog) ?? []) ?? []).map(
+    ({ file, line }) => ({
+      uri: pathToFileURL(file).href,
+      range: Range.create(line - 1, 0, line - 1, 0),
+    }),
+  );
+}

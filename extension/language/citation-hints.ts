@@ -1,0 +1,53 @@
+/** What a citation in code shows on hover, and where it leads. VS Code and the language server share this. */
+import fs from 'node:fs';
+import path from 'node:path';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import type { Citation } from '../../core/code-links/citations';
+import { getKindInfo } from '../../core/entry/entry-kind';
+import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
+import { listCredits } from '../../core/entry/stage-notes';
+import { toSafeName, toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
+import { getSourcePath } from '../../core/markdown/linked-paths';
+import { extractSentences } from '../../core/search/excerpts';
+import { getRecordNumber } from '../../core/search/record-numbers';
+import type { EntryView } from '../../core/view/entry-view';
+
+export interface CitationHint {
+  readonly title: string;
+  /** Plain text: the entry's sentence, and anything that the reader must know before relying on it. */
+  readonly paragraphs: readonly string[];
+  /** Such as `ADR 12 · ada · 2025-03-04`. */
+  readonly credits: string;
+}
+
+export function describeCitedEntry(entry: EntryView, project: string): CitationHint {
+  const { kind, stage, content, date, origin = project } = entry;
+  const record = kind === 'decision' ? getRecordNumber(content) : undefined;
+  const name = record && `${record.series === 'rfc' ? 'RFC' : 'ADR'} ${record.value}`;
+  const credits = [
+    name ?? getKindInfo(kind).name,
+    ...(stage === 'current' ? [] : [stage]),
+    ...(origin === project ? [] : [toSafeName(origin)]),
+    // Whoever imported a record didn't decide it.
+    ...(entry.imported === true || entry.record !== undefined ? [] : listCredits(entry).slice(0, 1)),
+    ...(date === undefined ? [] : [toSingleLine(date.slice(0, 'YYYY-MM-DD'.length))]),
+  ];
+  const paragraphs = [...getWarnings(entry).map(formatWarning), extractSentences(content)].filter(
+    (text) => text !== '',
+  );
+  return { title: toPlainTitle(entry.title), paragraphs, credits: credits.join(' · ') };
+}
+
+export const isAtCitation = (
+  { line, column, text }: Citation,
+  position: { line: number; character: number },
+): boolean => line === position.line + 1 && column <= position.character && position.character <= column + text.length;
+
+/** Prefers the record that the entry came from. @returns undefined if the checkout has no file with the entry */
+export function findDefinition(entry: EntryView, { paths, project }: Pick<Catalog, 'paths' | 'project'>) {
+  if ((entry.origin ?? project) !== project) return undefined;
+  const record = path.resolve(paths.root, getSourcePath(entry.content) ?? '');
+  const isFile = record.startsWith(paths.root + path.sep) && fs.existsSync(record) && fs.statSync(record).isFile();
+  if (isFile) return { file: record, line: 1 };
+  return entry.source === 'local' ? { file: entry.file, line: entry.line } : undefined;
+}
