@@ -47,9 +47,11 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
     return [];
   });
   const totals = await (await openCatalog(paths, io)).listProjects().catch(warn);
-  // A mirror goes stale without any change to the log. If the hub is unreachable, the sync has already said so.
+  // A mirror goes stale without any change to the log.
   const session = openProjectSession({ paths, env: io.env }, connection, MIRRORS_TIMEOUT_MS, io.signal);
-  const status = await withSession(session, (hub) => hub.status()).catch(onHubError(() => undefined));
+  const status = await withSession(session, (hub) => hub.status()).catch(
+    onHubError(() => createNoticePrinter(io)("The hub didn't answer, so this list can't show the state of mirrors.")),
+  );
   const mirrors = new Map(status?.mirrors?.map((mirror) => [mirror.project, mirror]));
   // Outside a connected project, the name is empty.
   const knownNames = new Set(['', ...totals.map(({ name }) => name)]);

@@ -48,7 +48,7 @@ export async function listNestedProjectRoots(folder: string): Promise<readonly s
 
 /** Reads `defaultBranch` as people write it, such as `origin/develop`. A branch's name has no spaces. */
 export const toBranchName = (setting: string | undefined): string | undefined =>
-  setting?.replaceAll(/\s/g, '').replace(/^(?:(?:refs\/)?(?:heads|remotes\/[^/]+)|origin|upstream)\/(?=.)/, '');
+  setting?.replaceAll(/\s/g, '').replace(/^(?:(?:refs\/)?(?:heads|remotes\/[^/]+)|origin)\/(?=.)/, '');
 
 const toObjectName = (cwd: string, commit: string, root: string, file: string): string =>
   `${commit}:./${toRelativePath(cwd, path.join(root, file))}`;
