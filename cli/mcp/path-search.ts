@@ -11,27 +11,31 @@ import { userHome } from '../../core/machine/files/platform';
 import { extractSentences } from '../../core/search/excerpts';
 import { type EntryQuery, createEntryTest } from '../../core/view/entry-query';
 
-/** @returns nothing unless the query names a file or folder of this project */
+const NO_RESULT = { hits: [], note: '' };
+
+/** @returns no hits unless the query names a file or folder of this project, and a note if it couldn't be read */
 export async function searchByPath(catalog: Catalog, text: string, query: EntryQuery) {
   const { paths, env } = catalog.options;
   // A single word such as "docs" is a topic, even if a folder has that name.
-  if (!/[./\\]/.test(text) || text.includes('\0')) return [];
+  if (!/[./\\]/.test(text) || text.includes('\0')) return NO_RESULT;
   try {
     const location = resolveCodeLocation(text.replace(/^(["`])(.*)\1$/, '$2'), [paths.root], userHome(env));
-    if (location.paths.root !== fs.realpathSync.native(paths.root)) return [];
+    if (location.paths.root !== fs.realpathSync.native(paths.root)) return NO_RESULT;
     const { file, lines: range } = location;
-    const allLinks = await findFileLinks(catalog, { file, lines: readCodeText(path.join(paths.root, file)).lines });
+    const { lines, problem } = readCodeText(path.join(paths.root, file));
+    const allLinks = await findFileLinks(catalog, { file, lines });
     const isMatch = createEntryTest(query, catalog.project);
     const linked = groupByEntry(range === undefined ? allLinks : keepLinksAt(allLinks, range));
     const mark = await catalog.checkSources(linked.map(({ entry }) => entry));
-    return linked
+    const hits = linked
       .filter(({ entry }) => isMatch(entry))
       .map(({ entry, links }) => ({
         entry: mark(entry),
         line: `(${describeLinks(links)}) ${extractSentences(entry.content)}`,
       }));
+    return { hits, note: problem === undefined ? '' : `The file ${problem}, so it wasn't searched for citations. ` };
   } catch (error) {
-    if (error instanceof HubError && error.code === 'usage') return [];
+    if (error instanceof HubError && error.code === 'usage') return NO_RESULT;
     throw error;
   }
 }

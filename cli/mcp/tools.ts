@@ -66,12 +66,13 @@ async function runSearchTool(
   { query, type, project, since, limit, folder }: ToolArgs<typeof SEARCH_INPUT>,
   knowledgeBase: KnowledgeBase,
 ) {
-  const { catalog, freshnessNote } = await knowledgeBase.open(folder);
+  const { catalog, freshnessNote: syncNote } = await knowledgeBase.open(folder);
   const entryQuery = {
     ...{ types: type && [type], project, limit: Math.max(limit, MIN_CANDIDATES) },
     since: since === undefined ? undefined : parseSinceTime(since, new Date()),
   };
-  const fileHits = (await searchByPath(catalog, query, entryQuery)).slice(0, limit);
+  const pathResult = await searchByPath(catalog, query, entryQuery);
+  const [fileHits, freshnessNote] = [pathResult.hits.slice(0, limit), pathResult.note + syncNote];
   const isNew = ({ entry }: Hit<EntryView>): boolean =>
     !fileHits.some((hit) => hit.entry.id === entry.id && hit.entry.origin === entry.origin);
   const candidates = await catalog.search(parseQuery(query), entryQuery, { rules: 'in effect' });

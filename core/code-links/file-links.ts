@@ -60,6 +60,12 @@ export const toCitationLink = (entry: EntryView, citation: Citation): FileLink =
   lines: { start: citation.line, end: citation.line },
 });
 
+/** Keeps the citations of obsolete entries. A number that fits several records may well mean one that is still current. */
+export const keepObsoleteCitations = <L extends FileLink>(links: readonly L[]): L[] =>
+  [...groupBy(links, ({ citation }) => citation).values()]
+    .filter((citedLinks) => citedLinks.every(({ entry, citation }) => citation && entry.stage === 'obsolete'))
+    .flat();
+
 /** A teammate's edit applies before it is pulled, unless it is a draft. */
 const getLinkingText = ({ content, newer_version: newer }: EntryView): string =>
   (newer?.draft === undefined ? newer?.content : undefined) ?? content;

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { getAt } from '../../core/base/get-at';
 import { groupBy } from '../../core/base/group-by';
 import type { Citation } from '../../core/code-links/citations';
-import type { FileLink } from '../../core/code-links/file-links';
+import { type FileLink, keepObsoleteCitations } from '../../core/code-links/file-links';
 import { formatCitedTitle } from '../../core/code-links/link-text';
 import { type DocumentLinks, isShownInCode } from './document-links';
 
@@ -82,10 +82,7 @@ export class CitationDecorations implements vscode.Disposable {
           renderOptions: { after: { contentText: formatLineTitle(lineLinks) } },
         };
       });
-    // A number that fits several records may well mean one that is still current.
-    const obsoleteRanges = [...groupBy(cited, ({ citation }) => citation)]
-      .filter(([, citedLinks]) => citedLinks.every(({ entry }) => entry.stage === 'obsolete'))
-      .map(([citation]) => toCitationRange(citation));
+    const obsoleteRanges = keepObsoleteCitations(cited).map(({ citation }) => toCitationRange(citation));
     editor.setDecorations(this.titleType, titles);
     editor.setDecorations(this.obsoleteType, obsoleteRanges);
   }

@@ -82,7 +82,7 @@ export class DocumentLinks implements vscode.Disposable {
     if (project === undefined || file === undefined || isContextPath(file)) return undefined;
     const loaded = this.loadedProjects.get(project) ?? {
       shares: project.shares,
-      codeLinks: CodeLinks.load(project.openCatalog(), { usesGit: vscode.workspace.isTrusted }),
+      codeLinks: CodeLinks.load(project.openCatalog(), { followsLines: vscode.workspace.isTrusted }),
     };
     this.loadedProjects.set(project, loaded);
     const isHuge = document.offsetAt(new vscode.Position(document.lineCount, 0)) > MAX_CODE_BYTES;

@@ -3,7 +3,6 @@
  *
  *     const links = await findFileLinks(catalog, await readCodeFile(root, 'src/pool.ts'));
  */
-import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { findCitations, type Citation } from '../../code-links/citations';
 import {
@@ -17,9 +16,9 @@ import { findOnlyBlock, followLines, type LineRange, overlaps } from '../../code
 import type { ParsedEntryLink } from '../../protocol/entry-link';
 import type { EntryQuery } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
-import { readFileAsNamed } from '../project/code-file';
 import type { Catalog } from './catalog';
 import { isLinkedHub } from './entry-links';
+import { readFileAsNamed } from './named-lines';
 
 /** A file, or a folder, whose entries are wanted. */
 export interface CodeFile {
@@ -40,7 +39,7 @@ export class CodeLinks {
   private constructor(
     private readonly catalog: Catalog,
     readonly entries: readonly EntryView[],
-    private readonly usesGit: boolean,
+    private readonly followsLines: boolean,
   ) {
     this.linker = new FileLinker(entries, catalog.warn);
   }
@@ -48,9 +47,9 @@ export class CodeLinks {
   /**
    * Loads the project's entries: those in its files, its mirrored records, and what teammates have shared.
    * @param isCandidate skips the entries whose text fails it, which is much faster
-   * @param usesGit whether Git may be run to follow lines
+   * @param followsLines whether to look in Git's history for lines that the entry doesn't quote
    */
-  static async load(catalog: Catalog, { isCandidate, usesGit = true }: LoadOptions = {}): Promise<CodeLinks> {
+  static async load(catalog: Catalog, { isCandidate, followsLines = true }: LoadOptions = {}): Promise<CodeLinks> {
     const { entries } = await catalog.list({ project: catalog.project, includesArchived: true, isCandidate });
     // A CI job reads the hub as another project, so it gets the hub's copies of its own entries too.
     const localIds = new Set(entries.flatMap(({ source, id }) => (source === 'local' ? id : [])));
@@ -59,7 +58,7 @@ export class CodeLinks {
     return new CodeLinks(
       catalog,
       entries.filter((entry) => !isCopy(entry)),
-      usesGit,
+      followsLines,
     );
   }
 
@@ -113,15 +112,11 @@ export class CodeLinks {
     return this.entries.find(isSame) ?? found?.entry;
   }
 
-  private readOldLines({ entry, text }: FileLink, file: string): Promise<readonly string[] | undefined> {
-    const { root } = this.catalog.paths;
-    const entryFile = entry.source === 'local' ? entry.file : entry.record && path.join(root, entry.record);
-    const key = [entryFile, text, file].join('\n');
+  private readOldLines(link: FileLink, file: string): Promise<readonly string[] | undefined> {
+    if (!this.followsLines) return Promise.resolve(undefined);
+    const key = [link.entry.id, link.text, file].join('\n');
     const lines =
-      this.oldLines.get(key) ??
-      (entryFile === undefined || !this.usesGit
-        ? Promise.resolve(undefined)
-        : readFileAsNamed({ root, file, entryFile, text }).catch(onHubError(() => undefined)));
+      this.oldLines.get(key) ?? readFileAsNamed(this.catalog.paths.root, file, link).catch(onHubError(() => undefined));
     this.oldLines.set(key, lines);
     return lines;
   }
@@ -129,7 +124,7 @@ export class CodeLinks {
 
 interface LoadOptions {
   readonly isCandidate?: EntryQuery['isCandidate'];
-  readonly usesGit?: boolean;
+  readonly followsLines?: boolean;
 }
 
 /** Finds the links of one file, without loading the entries that can't have any. */

@@ -1,12 +1,10 @@
 /** Finds and reads a file of a project's code, to see which entries apply to it. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError, onHubError } from '../../base/errors';
+import { HubError } from '../../base/errors';
 import { splitLines } from '../../code-links/citations';
 import type { LineRange } from '../../code-links/follow-lines';
 import { toSingleLine } from '../../entry/untrusted-text';
-import { isShallowClone } from '../../git/process';
-import { queryGit, PLAIN_LOG } from '../../git/query';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { readChecked } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
@@ -58,44 +56,14 @@ export function resolveCodeLocation(text: string, folders: readonly string[], ho
     .find(({ file }) => typed !== '' && fs.existsSync(file));
   if (found === undefined) throw new HubError('usage', `There is no file "${toSingleLine(typed, 200)}".`);
   const realFile = withFileErrors('read', found.file, () => fs.realpathSync.native(found.file));
-  const paths = findProject(path.dirname(realFile), home);
+  const paths = findProject(fs.statSync(realFile).isDirectory() ? realFile : path.dirname(realFile), home);
   if (paths === undefined)
     throw new HubError('usage', `"${toSingleLine(typed, 200)}" isn't inside a project.`, {
       advice: 'Name a file in a project that has a .context folder, or run "ctx init" there.',
     });
+  if (paths.root === realFile)
+    throw new HubError('usage', `"${toSingleLine(typed, 200)}" is the root of a project.`, {
+      advice: 'Name a file or folder in it, or run "ctx list" to see all entries.',
+    });
   return { paths, file: toRelativePath(paths.root, realFile), lines: found.lines };
-}
-
-interface Mention {
-  readonly root: string;
-  readonly file: string;
-  /** The entry's file, and the text in it that names some lines of `file`. */
-  readonly entryFile: string;
-  readonly text: string;
-}
-
-/**
- * Reads a file as it was when an entry named some of its lines.
- * @returns undefined if that isn't known
- * @throws HubError if a file can't be read
- */
-export async function readFileAsNamed({
-  root,
-  file,
-  entryFile,
-  text,
-}: Mention): Promise<readonly string[] | undefined> {
-  const git = (args: readonly string[]) => queryGit(root, args).catch(onHubError(() => ''));
-  const pathspec = `:(literal)${toRelativePath(root, entryFile)}`;
-  const log = await git([...PLAIN_LOG, '--follow', '--no-patch', '--format=%H %P', `-S${text}`, '--', pathspec]);
-  const [commit = '', ...parents] = log.trim().split('\n').at(-1)?.trim().split(' ') ?? [];
-  if (commit === '') {
-    const getTimeMs = (name: string): number => fs.statSync(name, { throwIfNoEntry: false })?.mtimeMs ?? NaN;
-    return getTimeMs(path.join(root, file)) <= getTimeMs(entryFile)
-      ? readCodeText(path.join(root, file)).lines
-      : undefined;
-  }
-  // The first commit of a shallow clone seems to add everything.
-  if (parents.length === 0 && (await isShallowClone(git))) return undefined;
-  return splitLines(await git(['cat-file', 'blob', `${commit}:./${file}`]));
 }

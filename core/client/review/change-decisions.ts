@@ -10,6 +10,7 @@ import {
   isCode,
   type LinkedEntry,
   groupByEntry,
+  keepObsoleteCitations,
 } from '../../code-links/file-links';
 import { overlaps } from '../../code-links/follow-lines';
 import { type ChangedFile, readChangedLines, type DiffLine } from '../../git/changed-lines';
@@ -67,9 +68,10 @@ async function findCitationLinks(links: CodeLinks, root: string, files: ChangedF
       ? readLines(root, file).map((text, index): DiffLine => ({ sign: '+', text, line: index + 1 }))
       : change.lines;
     for (const [sign, signedLines] of groupBy(lines, (line) => line.sign)) {
-      for (const link of await findCited(file, signedLines)) {
-        if (link.entry.stage === 'current') changeLinks.push({ ...link, file });
-        else if (sign === '+' && link.entry.stage === 'obsolete') addedLinks.push({ ...link, file });
+      const citedLinks = (await findCited(file, signedLines)).map((link) => ({ ...link, file }));
+      for (const link of citedLinks) if (link.entry.stage === 'current') changeLinks.push(link);
+      for (const link of keepObsoleteCitations(citedLinks)) {
+        if (sign === '+') addedLinks.push(link);
         else if (sign === '-') removedEntries.add(link.entry);
       }
     }
@@ -118,12 +120,14 @@ export async function findObsoleteCitations(catalog: Catalog): Promise<LinkedEnt
   const result = await runGit(root, ['grep', ...format, '-e', CITATION_HINT, '--', '.']).catch(
     onHubError(({ message }) => catalog.warn(`Skipped the citations in the code. ${message}`)),
   );
+  // Git exits with 1 if nothing matches.
+  if ((result?.exitCode ?? 0) > 1) catalog.warn('Skipped the citations in the code, because "git grep" failed.');
   const obsoleteLinks: ChangeLink[] = [];
   for (const [, file = '', line, text = ''] of (result?.stdout.toString() ?? '').matchAll(
     /([^\0]+)\0(\d+)\0([^\n]*)\n/gy,
   )) {
     const citedLinks = isCode(file) ? await links.findCited(file, findCitations([text], Number(line))) : [];
-    obsoleteLinks.push(...citedLinks.flatMap((link) => (link.entry.stage === 'obsolete' ? { ...link, file } : [])));
+    obsoleteLinks.push(...keepObsoleteCitations(citedLinks).map((link) => ({ ...link, file })));
   }
   return groupByEntry(obsoleteLinks);
 }

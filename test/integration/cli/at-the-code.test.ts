@@ -87,10 +87,38 @@ describe("a file's entries (needs Git)", () => {
     assert.equal((await why(shop, 'src/pool.ts'))[0], 'Keep `max` at 20 @all: file');
   });
 
+  it('keep their own lines when another entry names the same numbers, and get none if those are in doubt', async () => {
+    change('open', 'load();\nopen');
+    await add('Open once', 'src/pool.ts:2');
+    const expected = ['Keep `max` at 20 @all: lines3', 'Open once: lines2'];
+    assert.deepEqual((await why(shop, 'src/pool.ts')).slice(0, 2).sort(), expected);
+    commit(shop);
+    assert.deepEqual((await why(shop, 'src/pool.ts')).slice(0, 2).sort(), expected);
+    fs.appendFileSync(shop.file('DECISIONS.md'), '\n## [2020-01-05] Old\n\nText.\n\n**About**: old.ts:1\n');
+    assert.deepEqual(await why(shop, 'old.ts'), ['Old: lines1']);
+    writeFiles(shop, { 'old.ts': 'first();\nold();\n' });
+    await add('Unrelated', 'none.ts');
+    assert.deepEqual(await why(shop, 'old.ts'), ['Old: file']);
+  });
+
+  it("aren't called obsolete if their number also fits a current record", async () => {
+    writeFiles(shop, { 'api/adr/0001-rest.md': record('1. Use REST') });
+    await output(shop, 'import', 'api/adr', '--yes');
+    commit(shop);
+    writeFiles(shop, { 'old.ts': '// ADR 1\n' });
+    assert.doesNotMatch(await output(shop, 'review', '--diff', '--markdown'), /obsolete/);
+    assert.doesNotMatch(await output(shop, 'review'), /still cites/);
+  });
+
   it('come with a clear message for a file that ctx cannot use', async () => {
     const outside = path.join(tempDir(), 'a.ts');
     fs.writeFileSync(outside, '');
-    const refusals = { 'none.ts': /no file "none\.ts"/, [outside]: /isn't inside a project/, 'old.ts:9': /has 1 line/ };
+    const refusals = {
+      'none.ts': /no file "none\.ts"/,
+      [outside]: /isn't inside a project/,
+      'old.ts:9': /has 1 line/,
+      '.': /root of a project/,
+    };
     for (const [file, message] of Object.entries(refusals)) {
       const { code, stdout, stderr } = await shop.ctx(['why', file]);
       assert.deepEqual([code, stdout], [64, '']);
