@@ -28,6 +28,7 @@ import { warnIfIgnored } from '../common/warn-if-ignored';
 import { SUMMARIES } from './summaries';
 import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
 import type { EntryView } from '../../core/view/entry-view';
+import { resolveAboutPaths } from './about-paths';
 
 /**
  * Shares the new entry, and the retirement of those that it replaces. A failure is only a warning, because the entry is
@@ -115,7 +116,8 @@ async function runAdd(type: EntryType, titleArgument: string | undefined, option
   const input = await readEntryInput(type, titleArgument, options, io);
   const replaces: EntryReference[] = [];
   for (const reference of input.replaces) replaces.push(await requireReference(checkout, reference));
-  const { result, prompter } = await createFromInput({ ...input, replaces }, checkout, options, io);
+  const about = resolveAboutPaths(input.about, paths.root, io);
+  const { result, prompter } = await createFromInput({ ...input, about, replaces }, checkout, options, io);
   const addedEntry = requireAddedEntry(result);
   const { id, file, line, added: isAdded } = addedEntry;
   const title = sanitizeTitle(addedEntry.entry.title);

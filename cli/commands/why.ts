@@ -22,24 +22,16 @@ import { syncBeforeRead } from '../common/sync-before-read';
 import { getTerminalStyle, formatRow } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { SUMMARIES } from './summaries';
+import { isMirrored } from '../../core/client/state/connection-file';
 
-/** Explains what the answer leaves out. */
-function listNotes({ file, lines }: CodeFile, allLinks: readonly FileLink[], omittedCount: number): string[] {
-  const knownTexts = new Set(allLinks.map(({ citation }) => citation?.text));
-  // An RFC is usually the IETF's, and a path may be any document.
+/** Lists the citations that lead nowhere. An RFC is usually the IETF's, and a path may be any document. */
+function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileLink[]): string {
+  const knownTexts = new Set(links.map(({ citation }) => citation?.text));
   const unknown = findCitations(isCode(file) ? lines : []).filter(
     ({ text, target }) => target.kind === 'number' && target.number.series === 'adr' && !knownTexts.has(text),
   );
   const names = [...new Set(unknown.map(({ text }) => text))];
-  const nameList = names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
-  return [
-    ...(omittedCount === 0
-      ? []
-      : [`${pluralize(omittedCount, 'more entry is', 'more entries are')} about other lines of this file.`]),
-    ...(names.length === 0
-      ? []
-      : [`No entry matches ${nameList}. To add this project's decision records, run "ctx import".`]),
-  ];
+  return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
 }
 
 async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext): Promise<void> {
@@ -71,7 +63,15 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
   }
   if (linked.length === 0) io.stderr(`No entries are about ${range === undefined ? name : `this part of ${name}`}.\n`);
   const omittedCount = groupByEntry(allLinks).length - linked.length;
-  for (const note of listNotes({ file, lines }, allLinks, omittedCount)) io.stderr(`${note}\n`);
+  if (omittedCount > 0)
+    io.stderr(`${pluralize(omittedCount, 'more entry is', 'more entries are')} about other lines of this file.\n`);
+  if (lines.length === 0 && problem === undefined) io.stderr("This is a folder, so its files weren't searched.\n");
+  const unknownCitations = formatUnknownCitations({ file, lines }, allLinks);
+  if (unknownCitations === '') return;
+  const advice = (await isMirrored(paths, io.env))
+    ? 'A record appears once it is merged, unless the mirror holds it back.'
+    : 'To add this project\'s decision records, run "ctx import".';
+  io.stderr(`No entry matches ${unknownCitations}. ${advice}\n`);
 }
 
 const HELP = `

@@ -60,6 +60,10 @@ const CLAUSE_START = new RegExp(
 const LIMITING_WORDS =
   /^[*_]*(?:['’]s\b|[ ,(]{1,3}(?:§|(?:sections?|parts?|points?|clauses?|only|except|regarding|concerning|where|insofar|as far as|with (?:respect|regard)|in (?:respect|so far)|for(?! (?:the (?:following )?)?reasons?| good)|on (?:the|how|what))\b))/i;
 const PART_OF = /^(?:§|(?:section|some|most)\b|[a-z ]{0,80}\b(?:parts?|sections?|portions?) of )/i;
+/** In "the ADR 4 retry limits", the record only says whose part is meant. */
+const PART_NAMED_AFTER =
+  /^the \p{L}+[- ]\d+ (?!(?:decision|record|and|as|because|by|entirely|from|in|on|since|that|which|with)\b)\p{Ll}/u;
+const ONLY_A_PART = /^[*_]* [–—-] [^,;()]{1,80} only[*_]*(?: \(|[.;]|$)/;
 const NOTHING = /^\W*(?:$|(?:none|nothing|no|n\/a|na|null|false|tbd|keine?|this|it)\b|\{)/i;
 /** Fields in which MADR and its relatives list related records. */
 const LINKS_FIELD = /^(?:links?|related.*|relations?(?:hips?)?|references|see also|meta ?data)$/;
@@ -113,7 +117,10 @@ function readClaims(
   if (replaces !== undefined && hasPreposition) return [];
   const isExplicit = isLabeled || place === 'status';
   const listStart = isInLink ? index - 1 : index + verb.length + gap.length;
-  const rest = text.slice(listStart, index + MAX_LOOKAHEAD);
+  const [, indent] = (isLabeled ? null : /(?:^|\n)([ \t]*)[-*+] [^\n]*$/.exec(before)) ?? [];
+  // A claim in a list item ends with that item.
+  const itemEnd = indent === undefined ? /$/ : new RegExp(String.raw`\n[ \t]{0,${indent.length}}[-*+] `);
+  const [rest = ''] = text.slice(listStart, index + MAX_LOOKAHEAD).split(itemEnd, 1);
   const [restOfLine = ''] = rest.split('\n', 1);
   // "Superseded" and "Deprecated, see below" name no record.
   const expectsReference = isExplicit && (replaces !== undefined || (hasPreposition && !/^s/i.test(word ?? '')));
@@ -126,7 +133,7 @@ function readClaims(
   const isAllPartial =
     (partly ?? inPart ?? amended) !== undefined ||
     ((references.at(-1)?.remark ?? '') === '' && isLimit(remainder)) ||
-    (replaces !== undefined && PART_OF.test(rest));
+    (replaces !== undefined && (PART_OF.test(rest) || PART_NAMED_AFTER.test(rest) || ONLY_A_PART.test(remainder)));
   // A limit in parentheses concerns only the reference before it.
   return [...groupBy(references, ({ remark = '' }) => isAllPartial || isLimit(remark))].map(([isPartial, group]) => ({
     direction: replaces === undefined ? 'successor' : 'predecessor',

@@ -142,7 +142,8 @@ export function isDefaultLocation(file: string): boolean {
     const parentPath = file.replace(/(?<=^|\/)\.[\w-]+\/rules\/.*/, '');
     return !SAMPLE_FOLDER.test(parentPath) && !VENDORED_FOLDER.test(parentPath);
   }
-  // An agent's skill for writing records is often called `adr`.
+  // An agent's skill or command for writing records is often called `adr`.
+  if (/(?:^|\/)\.[\w-]+\/(?:commands|agents|prompts)\//.test(file)) return false;
   if (/(?:^|\/)(?:skills\/(?:adrs?|decisions?|[^/]+[-_](?:adrs?|decisions?))\/|SKILL\.md$)/.test(file)) return false;
   const matchStart = isImportable(file) ? file.search(DECISION_RECORD_PATH) : -1;
   const parentPath = file.slice(0, matchStart + 1);

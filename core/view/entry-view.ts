@@ -152,6 +152,8 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
     shared_as: numberedVersions.length === 0 ? undefined : numberedVersions.map(({ sequence }) => sequence),
     // Otherwise, the file has other text than the draft, and its share state says so.
     draft: hasNewestText && draft?.branch !== undefined ? draft : undefined,
+    // In a mirrored project, a file with the merged text is up to date, whatever drafts follow it.
+    proposed: hasNewestText && share.isMirrored && proposed?.content !== content ? proposed : undefined,
     successor:
       (standing === 'past' ? lifecycle.fields.successor : undefined) ?? (isReplaced ? sharedSuccessor : undefined),
   };

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startAgent } from '../../support/agent-client';
-import { commit, git } from '../../support/git';
+import { commit, edit, git } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { LspEditor } from '../../support/lsp-editor';
 import { MirroredRepository } from '../../support/mirrored-repository';
@@ -108,6 +108,30 @@ describe("a file's entries (needs Git)", () => {
     writeFiles(shop, { 'old.ts': '// ADR 1\n' });
     assert.doesNotMatch(await output(shop, 'review', '--diff', '--markdown'), /obsolete/);
     assert.doesNotMatch(await output(shop, 'review'), /still cites/);
+  });
+
+  it('can be named from any folder, and get a warning if the name matches nothing', async () => {
+    const args = [
+      'add',
+      'learning',
+      'Paths',
+      '-m',
+      'Text.',
+      '--about',
+      'pool.ts:3',
+      '--about',
+      path.join(shop.dir, 'old.ts'),
+    ];
+    const text = await output(
+      projectAt(path.join(shop.dir, 'src')),
+      ...args,
+      '--about',
+      'db/',
+      '--about',
+      'src/pol.ts',
+    );
+    assert.match(shop.read('LEARNINGS.md'), /\*\*About\*\*: src\/pool\.ts:3, old\.ts, db\/, src\/pol\.ts\n/);
+    assert.deepEqual(text.match(/no file or folder \S+/g), ['no file or folder "src/pol.ts",']);
   });
 
   it('come with a clear message for a file that ctx cannot use', async () => {
@@ -268,7 +292,14 @@ describe("a file's entries (needs Git)", () => {
       await output(ada, 'add', 'decision', 'Merged', '-m', 'Yes.', '--about', 'src/pool.ts');
       await repository.merge(hub, { ...repository.maintainer, cwd: ada.dir, env: ada.env });
       await output(ada, 'add', 'decision', 'Only a draft', '-m', 'No.', '--about', 'src/pool.ts', '--share');
+      git(ada, 'checkout', '-qb', 'edit');
+      edit(ada, 'DECISIONS.md', 'Yes.', 'Perhaps.');
+      await output(ada, 'share', '--changed');
       await output(bob, 'sync');
+      git(bob, 'pull', '-q');
+      assert.match(await output(bob, 'why', 'src/pool.ts'), /\[draft edit\] Merged\n.*\n +Yes\./);
+      writeFiles(bob, { 'new.ts': '// ADR 3\n' });
+      assert.match(await output(bob, 'why', 'new.ts'), /No entry matches ADR 3\. A record appears once it is merged/);
       writeFiles(bob, { 'src/pool.ts': `${POOL}// ${link}\n// ADR 1\n` });
     } finally {
       await hub.stop();

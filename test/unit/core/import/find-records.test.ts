@@ -11,6 +11,7 @@ describe('finding decision records', () => {
       'test/.decisions/0001-a.md',
       '.context/decisions/a.md',
       'plugin/skills/adr/SKILL.md',
+      '.claude/commands/adr/write_adr_metadata.md',
       '.claude/skills/write-adr/contract.md',
     ];
     assert.deepEqual(findRecords([...others, ...records], new Map()), { records, problems: [] });

@@ -90,6 +90,8 @@ describe('replacements between imported records', () => {
       ...['---\nsupersedes: 1', '---\nreplaces: [0001-use-cron.md]', '---\nsupersedes:\n  - ADR-0001'],
       ...[`**Replaces**: ${TO_OLD}`, `## Supersedes\n\n- ${TO_OLD}`, `## Links\n\n* Supersedes ${TO_OLD}`],
       `## Consequences\n\nIt is faster. This decision **supersedes ${TO_OLD}**.`,
+      '## Links\n\n- Supersedes:\n  - ADR 1',
+      'Accepted. Supersedes the ADR 1 decision, which only worked by day.',
       '## More Information\n\n- Supersedes: `adr/0001-use-cron.md`',
       `| Status | Supersedes |\n|---|---|\n| Accepted | ${TO_OLD} |`,
     ];
@@ -120,12 +122,20 @@ describe('replacements between imported records', () => {
       ]
         .concat('May one day supersede', 'ADR 7 supersedes', 'Supersedes nothing; extends')
         .map((words) => `Accepted\n\n${words} ${TO_OLD}`),
-      ...[' §3', "'s retry rule", ' in part', ' (section 2)', ' for uploads'].map(
-        (limit) => `> Supersedes ADR 1${limit}`,
-      ),
-      ...['Replaces 1 server.', 'We wrote a tool that\nreplaces ADR 1.', '```\nSupersedes ADR 1\n```'].map(
-        (text) => `## Notes\n\n${text}`,
-      ),
+      ...[
+        ' §3',
+        "'s retry rule",
+        ' in part',
+        ' (section 2)',
+        ' for uploads',
+        ' — **uploads only** (the rest stands)',
+      ].map((limit) => `> Supersedes ADR 1${limit}`),
+      ...[
+        'This supersedes the ADR-0001 retry limits: they were too low.',
+        'Replaces 1 server.',
+        'We wrote a tool that\nreplaces ADR 1.',
+        '```\nSupersedes ADR 1\n```',
+      ].map((text) => `## Notes\n\n${text}`),
       `---\nsupersedes: 1\nstatus: "Accepted. Supersedes the retry parts of ${TO_OLD}"`,
       ...['---\nsupersedes: none', '---\nsupersedes: []', '**Supersedes**: N/A', '**Superseded by**: —'],
     ];
@@ -142,6 +152,18 @@ describe('replacements between imported records', () => {
     );
     assert.deepEqual(convertPair('Proposed; amended in part by ADR 2').summary, ['proposed', 'holds']);
     assert.deepEqual(convertPair('Superseded by ADR 2, partly because it was slow').summary, LINKED);
+  });
+
+  it("don't continue in the next item of a list", () => {
+    const { summary } = convert({
+      'adr/0001-use-cron.md': adr('1. Cron'),
+      'adr/0002-use-a-queue.md': adr('2. Queue'),
+      'adr/0003-events.md': adr(
+        '3. Events',
+        `## Related\n\n- **Supersedes** ${TO_OLD} — the jobs\n- ${TO_NEW} — stays`,
+      ),
+    });
+    assert.deepEqual(summary, ['past Events', 'holds', 'holds replaces Cron']);
   });
 
   it('believe an old record that says it was only replaced in part, and report the disagreement', () => {
