@@ -1,5 +1,5 @@
 /**
- * Turns "Superseded by" and "Supersedes" in decision records into the references that `ctx add --replaces` writes, so
+ * Turns "Superseded by" and "Supersedes" in decision records into the references that `--replaces` writes, so
  * that every surface treats them alike. No I/O.
  */
 import { classifyStatusText, type EntryStatus, getEntryStatus } from '../entry/status';
