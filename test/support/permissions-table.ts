@@ -269,7 +269,9 @@ const OPERATORS_COMMANDS: Readonly<Record<string, readonly string[]>> = {
 const UNLISTED = ['show'];
 /** Commands that work only on the hub's machine, through its files or local control channel. */
 const ON_THE_HUBS_MACHINE =
-  'backup import move open peer recover rejected repair restore start status stepdown stop token verify'.split(' ');
+  'backup import mirror move open peer recover rejected repair restore start status stepdown stop token verify'.split(
+    ' ',
+  );
 
 const namesOf = (help: string): readonly string[] => {
   const list = help.split('\nExample')[0] ?? '';

@@ -56,6 +56,8 @@ const ALLOWED = [
   'media/icon.png',
   'media/pictures/agents-dark.png',
   'media/pictures/agents-light.png',
+  'media/pictures/code-dark.png',
+  'media/pictures/code-light.png',
   'media/pictures/entry-light.png',
   'media/pictures/feed-dark.png',
   'media/pictures/feed-light.png',
