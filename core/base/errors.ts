@@ -61,6 +61,8 @@ export interface ErrorCodeInfo {
   readonly retry: boolean;
 }
 
+// The annotation lets the bundler leave the table out of the web UI.
+/* @__NO_SIDE_EFFECTS__ */
 const defineErrorCode = (
   exitCode: number,
   closeCode: number,
