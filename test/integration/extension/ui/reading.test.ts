@@ -119,7 +119,8 @@ story('reading an entry', function () {
     await window.lens('Carts expire').waitFor();
     succeeded(await clone.ctx(['add', 'learning', 'Prices change', '-m', 'Read them again.', ...about, '--share']));
     await window.lens('Prices change').waitFor();
-    await window.palette('Show Entries About This File');
+    succeeded(await shop.ctx(['add', 'convention', 'Count in cents', ...about]));
+    await window.lens('1 more').click();
     await window.page.locator('.quick-input-list', { hasText: 'Carts expire' }).waitFor();
     await window.screenshot('72-file-entries');
     await window.choose('Prices change');
