@@ -19,6 +19,7 @@ import type { HubFolder } from '../state/hub-folder';
 import type { SharedTexts } from './shared-texts';
 import type { ItemFacts } from './project-item';
 import { isFromOwnFile, isRestoredAfter, removeStaleWarning } from './version-base';
+import { isDerivedId } from '../../markdown/model';
 
 /** Reads an entry's or rule's text from Git. Each function returns text in the form that would be shared. */
 export interface ItemHistory {
@@ -116,6 +117,8 @@ export class MergeLocator {
     );
     // Without the branch, only the time shows that the default branch didn't have the item before it was shared.
     if (source === undefined) {
+      // An ID that comes from a heading may be that of an unrelated entry.
+      if (isDerivedId(item.id) && !isFromOwnFile(newest)) return false;
       const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
       return isFirstMerge && (await readCommitTime(this.root, merged.at(-1)?.commit ?? branch.ref)) > sharedAtMs;
     }

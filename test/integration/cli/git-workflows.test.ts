@@ -302,7 +302,8 @@ describe('everyday Git workflows (needs Git)', () => {
     succeeded(await other.ctx(['init']));
     // The same heading without an ID, with different content below it.
     fs.appendFileSync(other.file('CONVENTIONS.md'), `${own}\n  **About**: src/errors.ts\n`);
-    commit(other);
+    // A commit that is later than the share must not pass for the reviewed form of that entry.
+    commit({ ...other, env: { ...other.env, GIT_COMMITTER_DATE: new Date(Date.now() + 5_000).toISOString() } });
     // The repository had no commits when it was first connected.
     await connect(shop, hub, ['--client', `ada@${number}`]);
     const register = ['connection', 'register', hub.address, '--token-file', hub.adminTokenFile];
