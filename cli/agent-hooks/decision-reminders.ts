@@ -27,7 +27,7 @@ async function readTurnChange(root: string, startedAt: number) {
   return { base, files: new Map([...change].filter(([file]) => isAgentFile(file))) };
 }
 
-/** @returns the message, or an empty string if there is no decision that the agent hasn't been reminded of */
+/** @returns the message, or an empty string if the agent needs no new reminder */
 export async function remindOfDecisions(context: HookContext, startedAt: number): Promise<string> {
   const { paths, state } = context;
   const change = fs.existsSync(paths.contextDir) ? await readTurnChange(paths.root, startedAt) : undefined;

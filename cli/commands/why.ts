@@ -53,7 +53,7 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
   }
   const [rows, style] = [await formatEntryRows(catalog, entries, {}, io), getTerminalStyle(io)];
   for (const [index, { entry, links }] of linked.entries()) {
-    // An obsolete entry's row names its successor, and its own sentence no longer holds.
+    // An obsolete entry's row names its successor, and its summary is outdated.
     const details = [
       entry.stage === 'obsolete' ? '' : extractSentences(entry.content),
       capitalize(describeLinks(links)),

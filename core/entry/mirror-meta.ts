@@ -4,7 +4,7 @@ import type { EntryMeta } from './entry';
 export interface MirrorMeta {
   /** Whether the version was converted from a decision record. */
   readonly isRecord: boolean;
-  /** Whether it is no news: it repeats the text that counted, or is one of many in the first pass. */
+  /** Whether it isn't news: it repeats the text that counted, or is one of many in the first pass. */
   readonly isBacklog: boolean;
 }
 

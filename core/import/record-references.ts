@@ -48,7 +48,7 @@ const HTML_ANCHOR = /^<a href=["']([^"'<>]{1,400})["'][^<>]{0,200}>([^<>]{0,400}
 const FILE =
   /^[`<]?(https?:\/\/[^\s`<>]{0,400}[^\s`<>.,;)]|[\p{L}\p{N}_./-]{1,400}\.(?:mdx?|markdown|adoc|rst)\b|(?:adr-)?\d{3,8}(?:-\p{L}[\p{L}\p{N}]*)(?:-[\p{L}\p{N}]+){0,40})[`>]?/iu;
 const PLAIN_NUMBER = new RegExp(String.raw`^([\x60"']?)${NUMBER}\1`, 'u');
-/** Matches what may follow a number that has no word such as "ADR" before it. "3 servers" is no reference. */
+/** Matches what may follow a number that has no word such as "ADR" before it. "3 servers" isn't one. */
 const AFTER_BARE_NUMBER = /^(?:[ \t*_]*(?:$|[\n.,;:()&|–—-])| (?:and|und|on|in part|part\w*ly)\b)/;
 /** Matches the text between two references, with the title or remark that may follow the first. */
 const SEPARATOR =

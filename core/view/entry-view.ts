@@ -171,7 +171,7 @@ function describeReceived({ version, lifecycle: { fields, shown, versions }, loc
   return {
     ...({ source: 'hub', file: '', line: 0, ...location } as const),
     ...arrival,
-    // A draft that goes back to the text that counts, or is too old to show, is no news either.
+    // A draft that goes back to the text that counts, or is too old to show, isn't news either.
     ...(isNewest && fields.mirrored && shown.id !== version.id && !fields.proposed && { isMirrorBacklog: true }),
     ...findFutureSkew(version),
     ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),

@@ -28,7 +28,7 @@ export function describeCitedEntry(entry: EntryView, project: string): CitationH
     name ?? getKindInfo(kind).name,
     ...(stage === 'current' ? [] : [stage]),
     ...(origin === project ? [] : [toSafeName(origin)]),
-    // Whoever imported a record didn't decide it.
+    // The user who imported a record isn't its author.
     ...(entry.imported === true || entry.record !== undefined ? [] : listCredits(entry).slice(0, 1)),
     ...(date === undefined ? [] : [toSingleLine(date.slice(0, 'YYYY-MM-DD'.length))]),
   ];

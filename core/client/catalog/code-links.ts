@@ -1,7 +1,7 @@
 /**
  * The one way to find a file's entries, for `ctx why`, editors, pull requests and agents. It needs no hub.
  *
- *     const links = await findFileLinks(catalog, await readCodeFile(root, 'src/pool.ts'));
+ *     const links = await findFileLinks(catalog, { file: 'src/pool.ts', lines });
  */
 import { onHubError } from '../../base/errors';
 import { findCitations, type Citation } from '../../code-links/citations';

@@ -1,6 +1,6 @@
 /**
  * Stores a project's index in `~/.ctx/index`: a line of JSON, and then the term table and the texts, which are decoded
- * only if they are used. A file that is missing, unreadable or incomplete is no error, because it is only built again.
+ * only if they are used. A file that is missing, unreadable or incomplete isn't an error, because it is just rebuilt.
  */
 import fs from 'node:fs';
 import path from 'node:path';

@@ -45,7 +45,7 @@ export interface CodeLocation {
 /**
  * Resolves a path as people type or paste it, such as `src\pool.ts:12`.
  * @param folders where a relative path may start, in the order to try them
- * @throws HubError `usage` if there is no such file, or no project around it
+ * @throws HubError `usage` if the file doesn't exist, or isn't inside a project
  */
 export function resolveCodeLocation(text: string, folders: readonly string[], home: string): CodeLocation {
   const typed = text.trim();
