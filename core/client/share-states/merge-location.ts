@@ -5,6 +5,7 @@
 import path from 'node:path';
 import { lazy } from '../../base/lazy';
 import { onHubError } from '../../base/errors';
+import { isRuleEntryId } from '../../entry/rule-id';
 import type { Evidence } from '../../entry/share-state';
 import { type DefaultBranch, findDefaultBranch, readLastFetchTime } from '../../git/default-branch';
 import { hasShallowHistory, readCommitTime } from '../../git/file-history';
@@ -13,13 +14,13 @@ import { tryGit } from '../../git/stream';
 import { listOtherWorktrees } from '../../git/worktrees';
 import { repositoryClientName } from '../../protocol/roles';
 import { isRemoval } from '../../lifecycle/verdicts';
+import { isDerivedId } from '../../markdown/model';
 import { listStashCommits } from '../history/entry-history';
 import { getProvenance, readCachedRepositoryId } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
 import type { SharedTexts } from './shared-texts';
 import type { ItemFacts } from './project-item';
 import { isFromOwnFile, isRestoredAfter, removeStaleWarning } from './version-base';
-import { isDerivedId } from '../../markdown/model';
 
 /** Reads an entry's or rule's text from Git. Each function returns text in the form that would be shared. */
 export interface ItemHistory {
@@ -117,9 +118,12 @@ export class MergeLocator {
     );
     // Without the branch, only the time shows that the default branch didn't have the item before it was shared.
     if (source === undefined) {
-      // An ID that comes from a heading may be that of an unrelated entry.
-      if (isDerivedId(item.id) && !isFromOwnFile(newest)) return false;
-      const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
+      const shared = this.texts.get(newest);
+      const repository = shared && getProvenance(shared).repository;
+      const isFromHere = repository !== undefined && repository === (await readCachedRepositoryId(this.folder));
+      // An unrelated repository may have an entry with the same heading, or a rule with the same name.
+      if ((isDerivedId(item.id) || isRuleEntryId(item.id)) && !isFromOwnFile(newest) && !isFromHere) return false;
+      const sharedAtMs = Date.parse(shared?.received_at ?? '');
       return isFirstMerge && (await readCommitTime(this.root, merged.at(-1)?.commit ?? branch.ref)) > sharedAtMs;
     }
     const earlier = await history.listCommits(item, [source.commit]);

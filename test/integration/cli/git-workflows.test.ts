@@ -319,6 +319,20 @@ describe('everyday Git workflows (needs Git)', () => {
     assert.ok((await read()).includes('Every error answer has a code'));
   });
 
+  it("an unrelated repository with the same name doesn't overwrite a rule that has the same name", async () => {
+    succeeded(await shop.ctx(['add', 'rule', 'tests', 'Add a unit test', '--share']));
+    const other = projectAt(path.join(tempDir(), 'acme', name));
+    fs.mkdirSync(other.dir, { recursive: true });
+    git(other, 'init', '-q');
+    succeeded(await other.ctx(['init']));
+    succeeded(await other.ctx(['add', 'rule', 'tests', 'Test by hand']));
+    commit({ ...other, env: { ...other.env, GIT_COMMITTER_DATE: new Date(Date.now() + 5_000).toISOString() } });
+    await connect(other, hub, ['--client', `eve@${number}`]);
+    succeeded(await other.ctx(['sync']));
+    assert.match(await publish(other), /Not shared, because a newer version exists/);
+    assert.ok(!logOf(hub).some(({ content }) => content.includes('Test by hand')));
+  });
+
   it("a renamed project does not treat its own entries as another project's", async () => {
     edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
     const register = ['connection', 'register', hub.address, '--token-file', hub.adminTokenFile];
