@@ -119,7 +119,9 @@ async function runRemove(run: MirrorRun, name: string): Promise<void> {
   const project = requireProjectName(name);
   const { removed } = await request<{ readonly removed: boolean }>(run, 'remove', { project });
   if (!removed) throw new HubError('usage', `${project} isn't mirrored. To list the mirrors: ctx hub mirror`);
-  const text = `Stopped mirroring ${project}. Its entries stay, drafts stay drafts, and people share as before.\n`;
+  // The log doesn't record the removal, so readers can't tell.
+  const text = `Stopped mirroring ${project}. Its entries stay, drafts stay drafts, and people share as before.
+Readers still hide its drafts after 30 days, and VS Code doesn't offer Accept for them. Use "ctx accept" instead.\n`;
   run.printResult('hub_mirror_removed', { project }, text);
 }
 
