@@ -41,7 +41,7 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   const checkout = await openCurrentCheckout(context);
   await checkout.receive();
   const plan = await checkout.plan({ kind: 'delete', id: await requireOwnId(checkout, reference, 'delete', io) });
-  const { item, isInGit, isShared, isQueued, canRetire, replacementIds } = plan;
+  const { item, isInGit, isShared, isQueued, canRetire, isDraft, replacementIds } = plan;
   const [{ id, location }, kind] = [item, getEntryKind(item)];
   const prompter = createPrompter(flags, io);
   const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
@@ -60,7 +60,8 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   if (files.length > 0) print(`Updated ${sanitizeLine(files.join(', '))}`);
   if (isQueued) print('It was waiting in the outbox, and will not be sent.');
 
-  const asker = isMirrored ? undefined : prompter;
+  const needsMerge = isMirrored && !isDraft;
+  const asker = needsMerge ? undefined : prompter;
   const shouldRetire =
     canRetire && (flags.share === true || (await asker?.confirm('Retire it for other projects too?')) === true);
   const outcome = shouldRetire
@@ -69,13 +70,16 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
         onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })),
       )
     : undefined;
-  if (outcome?.kind === 'shared')
+  if (outcome?.kind === 'shared' && isDraft) print(`Withdrew the draft #${outcome.number ?? outcome.sequence}.`);
+  else if (outcome?.kind === 'shared')
     print(
       `Retired as #${outcome.number ?? outcome.sequence}${outcome.draft === undefined ? ': other projects see that it no longer applies' : `, ${formatDraftNote(outcome.draft)}`}.`,
     );
   else if (outcome !== undefined) context.exit.code = reportShares([outcome], io);
   else if (shouldRetire) print('Its retirement is already shared, as a draft.');
-  else if (canRetire && isMirrored && location !== undefined) print('Readers see it as retired once this is merged.');
+  else if (isDraft) io.stderr(`Other projects still see it as a draft. To withdraw it: ctx delete ${id} --share\n`);
+  else if (canRetire && needsMerge && location !== undefined) print('Readers see it as retired once this is merged.');
+  else if (canRetire && needsMerge) io.stderr('To retire it, pull, delete it, and merge that.\n');
   else if (canRetire) io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);
   else if (!isQueued && (location === undefined || flags.share === true))
     print("Other projects don't see it as current, so there is nothing to retire.");

@@ -38,6 +38,8 @@ export interface DeletionPlan extends Plan {
   readonly isShared: boolean;
   /** Whether readers still see it as current. */
   readonly canRetire: boolean;
+  /** Whether readers have only drafts of it. Retiring it then needs no merge. */
+  readonly isDraft: boolean;
 }
 
 async function hasCommittedText({ file, text }: ItemLocation): Promise<boolean> {
@@ -49,10 +51,13 @@ async function hasCommittedText({ file, text }: ItemLocation): Promise<boolean> 
   return false;
 }
 
+const dropLastDrafts = async (loaded: LoadedProject, { versions }: ProjectItem): Promise<ProjectItem['versions']> =>
+  (await SharedTexts.load(loaded.getFolder(), versions)).dropLastDrafts(versions);
+
 /** Returns the versions up to the one whose text readers get, which is a draft only if there is no other. */
-async function listThroughShown(loaded: LoadedProject, { versions }: ProjectItem): Promise<ProjectItem['versions']> {
-  const finalVersions = (await SharedTexts.load(loaded.getFolder(), versions)).dropLastDrafts(versions);
-  return finalVersions.length === 0 || finalVersions.at(-1)?.redacted === true ? versions : finalVersions;
+async function listThroughShown(loaded: LoadedProject, item: ProjectItem): Promise<ProjectItem['versions']> {
+  const finalVersions = await dropLastDrafts(loaded, item);
+  return finalVersions.length === 0 || finalVersions.at(-1)?.redacted === true ? item.versions : finalVersions;
 }
 
 export async function isCurrentOnHub(loaded: LoadedProject, item: ProjectItem): Promise<boolean> {
@@ -70,6 +75,7 @@ export async function planDeletion(loaded: LoadedProject, { id }: Change<'delete
   await assertUnambiguous(loaded, item.id);
   const { location, content = '', versions } = item;
   const isQueued = versions.length > 0 && versions.every(({ sequence }) => sequence === undefined);
+  const canRetire = !isQueued && (await isCurrentOnHub(loaded, item));
   const step: Step = {
     ...toStep(item),
     edit: location && { kind: 'delete' },
@@ -83,7 +89,8 @@ export async function planDeletion(loaded: LoadedProject, { id }: Change<'delete
     isQueued,
     isInGit: location !== undefined && (await hasCommittedText(location)),
     isShared: !isQueued && versions.some(({ redacted }) => redacted !== true),
-    canRetire: !isQueued && (await isCurrentOnHub(loaded, item)),
+    canRetire,
+    isDraft: canRetire && (await dropLastDrafts(loaded, item)).length === 0,
   };
 }
 

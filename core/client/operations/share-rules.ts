@@ -178,5 +178,5 @@ export async function planOwnChange(
 /** Plans a retirement that waits for its replacement. */
 export const holdRetirement = (item: ProjectItem, replacementId: string): Step => ({
   ...toStep(item),
-  held: `Readers see ${quote(item)} as current until you share its replacement: ${shellCommand`ctx share --id ${replacementId}`}`,
+  held: `Readers see ${quote(item)} as current until ${item.isMirrored === true ? 'its replacement is merged.' : `you share its replacement: ${shellCommand`ctx share --id ${replacementId}`}`}`,
 });
