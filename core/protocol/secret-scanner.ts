@@ -300,8 +300,23 @@ export function findSecret(text: string): FoundSecret | undefined {
   return (visibleText === text ? undefined : scanText(visibleText)) ?? scanText(text);
 }
 
+const findFirst = (text: string): Finding | undefined =>
+  findCtxToken(text) ?? findPrivateKey(text) ?? findUrlPassword(text) ?? findSecretValue(text);
+
+/** Long enough to tell a secret from an ordinary URL or word. */
+const DISTINCT_PREFIX_LENGTH = 20;
+
+/** Returns the 1-based line on which an entry's secret is in the file that the entry came from. */
+export function findSecretLine(content: string, fileText: string): number | undefined {
+  const [text, source] = [removeAllInvisible(content), removeAllInvisible(fileText)];
+  const [rest = ''] = /.+/.exec(text.slice(findFirst(text)?.offset ?? text.length)) ?? [];
+  // A conversion may have changed the markup that follows the secret.
+  const start = [rest, rest.slice(0, DISTINCT_PREFIX_LENGTH)].find((part) => part !== '' && source.includes(part));
+  return start === undefined ? undefined : source.slice(0, source.indexOf(start)).split('\n').length;
+}
+
 function scanText(text: string): FoundSecret | undefined {
-  const finding = findCtxToken(text) ?? findPrivateKey(text) ?? findUrlPassword(text) ?? findSecretValue(text);
+  const finding = findFirst(text);
   if (finding === undefined) return undefined;
   const { kind, offset } = finding;
   return {

@@ -9,7 +9,7 @@ import { MAX_LISTED_BACKLOG } from '../../../core/entry/read-mark';
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
 import { setStatusField } from '../../../core/markdown/metadata-fields';
 import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
-import { findSecret } from '../../../core/protocol/secret-scanner';
+import { findSecret, findSecretLine } from '../../../core/protocol/secret-scanner';
 import { formatEndedAdoptionEntry } from '../../../core/rules/adoption/adoption-entry';
 import { addLinkFolder } from '../../../core/entry/file-via';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
@@ -26,6 +26,7 @@ export interface PassInput {
   readonly chains: ProjectChains;
   /** Says why something that the tip lacks may only be out of reach, in which case it isn't retired. */
   readonly findDoubt: (chain: Chain, shown: LoggedVersion) => FileProblem | undefined;
+  readonly readText: (file: string) => string | undefined;
   /** The keys that an operator has released. */
   readonly allowed: ReadonlySet<string>;
   /** The `meta.via` of entries, and that of rules and adoption reports. */
@@ -91,7 +92,8 @@ function isPublished(
 }
 
 /** Creates a function that says why an item must wait for an operator. */
-function createHoldFinder({ chains }: PassInput): (item: TipItem, chain: Chain | undefined) => HeldEntry | undefined {
+function createHoldFinder(input: PassInput): (item: TipItem, chain: Chain | undefined) => HeldEntry | undefined {
+  const { chains, readText } = input;
   const withheldTexts = new Map(
     chains.versions.filter(({ isWithheld }) => isWithheld).map((version) => [version.content_sha256, version]),
   );
@@ -109,7 +111,9 @@ function createHoldFinder({ chains }: PassInput): (item: TipItem, chain: Chain |
     if (withheldIds.length > 0) return { ...held, reason: 'withdrawn', message: 'It was retracted or hidden.' };
     // If readers have this text already, its author has allowed it.
     const secret = chain?.versions.some(isReadable) === true ? undefined : findSecret(content);
-    return secret && { ...held, reason: 'secret', message: `It may contain a secret (${secret.kind}).` };
+    if (secret === undefined) return undefined;
+    const line = findSecretLine(content, readText(file) ?? '') ?? `${secret.line} of the entry`;
+    return { ...held, reason: 'secret', message: `It may contain a secret (${secret.kind}) on line ${line}.` };
   };
 }
 

@@ -17,7 +17,7 @@ import {
   toBranchName,
 } from '../../../core/git/project-settings';
 import { isSameRepository, normalizeRemoteUrl } from '../../../core/git/remote-url';
-import { deriveImportId } from '../../../core/import/convert-sources';
+import { decodeSource, deriveImportId } from '../../../core/import/convert-sources';
 import { isAdrDirFile } from '../../../core/import/find-records';
 import { isImportable } from '../../../core/import/source-locations';
 import { sha256 } from '../../../core/machine/files/sha256';
@@ -221,6 +221,11 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     items,
     chains,
     findDoubt: createDoubtFinder(tip, settings, formerPaths),
+    readText: (file) =>
+      tryRead(
+        () => decodeSource(files.loaded.get(file) ?? Buffer.of()),
+        () => undefined,
+      ),
     allowed: new Set(request.allowed),
     via: {
       file: formatFileVia({ repository, filesUrl: findFilesUrl(chains, url) }),

@@ -21,6 +21,8 @@ export class TipFiles {
   /** The regular files and the links, relative to the project. Nested projects are left out. */
   readonly paths: readonly string[];
   readonly nestedProjects: readonly string[];
+  /** The files that have been read. */
+  readonly loaded = new Map<string, Buffer>();
   private readonly folders: ReadonlySet<string>;
   private totalBytes = 0;
 
@@ -82,6 +84,7 @@ export class TipFiles {
       else if (size > maxBytes) contents.set(file, fail(`The file is larger than ${maxBytes / 1024} KiB.`));
       else {
         contents.set(file, () => bytes);
+        this.loaded.set(file, bytes);
         this.totalBytes += size;
       }
       if (this.totalBytes > MAX_TIP_BYTES) {
