@@ -2,6 +2,7 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { describeQuotingEntries, REMAINING_COPIES_NOTICE } from '../../core/client/operations/find-quoting-entries';
+import { toSafeName } from '../../core/entry/untrusted-text';
 import { parseIdentifier } from '../../core/client/catalog/find-entry';
 import { isFlagKind } from '../../core/entry/entry';
 import { getRuleEntryId } from '../../core/entry/rule-id';
@@ -69,7 +70,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
       : `Retracted entry ${sanitizeLine(id)} (${pluralize(versionCount, 'version')}).`,
     ...otherAuthorsVersions.map(
       ({ sequence, client }) =>
-        `Not retracted: #${sequence} by ${sanitizeLine(client)}. Ask its author or an operator to remove it.`,
+        `Not retracted: #${sequence} by ${toSafeName(client)}. Ask its author or an operator to remove it.`,
     ),
     ...restoredEntries.map(
       ({ title, unshared: isUnshared }) =>

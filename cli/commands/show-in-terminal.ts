@@ -11,7 +11,7 @@ import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { getStageLabel } from '../../core/entry/stage';
 import { listCredits } from '../../core/entry/stage-notes';
-import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { formatAuthor, toPlainTitle } from '../../core/entry/untrusted-text';
 import { printPaged } from '../../core/machine/terminal/pager';
 import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle, wrapParts } from '../common/terminal-markdown';
@@ -41,7 +41,8 @@ function renderVersion(content: string, header: string, notes: readonly string[]
 function formatHeader(entry: EntryView, project: string): string {
   const { kind, origin = project, client, date, state, section, tags } = entry;
   const number = getEntryNumber(entry);
-  const [author, ...edits] = entry.superseded_by === undefined ? listCredits(entry, new Date()) : [client];
+  const [author, ...edits] =
+    entry.superseded_by === undefined ? listCredits(entry, new Date()) : [formatAuthor(client ?? '')];
   return joinDetails([
     `${getKindInfo(kind).name}${number === undefined ? '' : ` #${number}`} from ${origin}`,
     author,
@@ -102,7 +103,12 @@ export async function showInTerminal(
     ...render(entry, getWarnings(entry).map(formatWarning)),
     // A rule is shown from the hub, so it is the newer version itself.
     ...(source === 'local' && newerVersion?.content !== undefined
-      ? renderVersion(newerVersion.content, joinDetails(['Newer version', newerVersion.client]), [], style)
+      ? renderVersion(
+          newerVersion.content,
+          joinDetails(['Newer version', formatAuthor(newerVersion.client ?? '')]),
+          [],
+          style,
+        )
       : []),
     ...(entry.draft && entry.proposed
       ? renderVersion(entry.proposed.content, "Proposed text, which doesn't count yet", [], style)

@@ -1,4 +1,5 @@
 /** Describes a rule update for its pull request, and decides whether the update may merge without a review. */
+import { formatAuthor } from '../entry/untrusted-text';
 import { isInstructionFile } from '../rules/base/agent-block';
 import { FOLLOWED_RULES_DIR } from '../rules/formats/model';
 import { defuseForHost, formatHostList, quoteForHost } from './host-markdown';
@@ -48,7 +49,7 @@ export function formatRuleChanges({ sources }: Pick<ProposedUpdate, 'sources'>):
       const ruleLabel = `${previousRule === null ? '' : `${quoteForHost(previousRule)} to `}${quoteForHost(rule)}`;
       return [
         `${verb} ${ruleLabel}${title === null ? '' : `: ${quoteForHost(title)}`}`,
-        ...(author === null ? [] : [`by ${quoteForHost(author)}`]),
+        ...(author === null ? [] : [`by ${quoteForHost(formatAuthor(author))}`]),
         ...(reason === null || reason === 'deleted' ? [] : [`(${quoteForHost(reason)})`]),
       ].join(' ');
     });

@@ -119,8 +119,11 @@ export const stripInlineMarkdown = (text: string): string =>
 export const toPlainTitle = (title: string, maxLength?: number): string =>
   toSingleLine(stripInlineMarkdown(title), maxLength);
 
-/** Replaces the characters that are invalid in the name of a project or client. */
-export const toSafeName = (name: string): string => name.replaceAll(/[^a-z0-9._@-]/g, '-');
+/** Replaces the client name of a mirror or CI job, which means nothing to readers. */
+export const formatAuthor = (client: string): string => (client.startsWith('repository@@') ? 'the repository' : client);
+
+/** Formats the name of a project or client, and replaces the characters that are invalid in it. */
+export const toSafeName = (name: string): string => formatAuthor(name.replaceAll(/[^a-z0-9._@-]/g, '-'));
 
 /** Formats an attribution line such as `Decision 12 · shop · ada@laptop · 2026-12-17`. */
 function formatAttribution(entry: UntrustedEntry): string {

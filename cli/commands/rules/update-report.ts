@@ -2,7 +2,7 @@
 import { pluralize } from '../../../core/base/units';
 import type { SourceUpdateSummary } from '../../../core/ci/update-description';
 import type { PreparedUpdate } from '../../../core/client/follow/update-sources';
-import { formatFlag } from '../../../core/entry/untrusted-text';
+import { formatAuthor, formatFlag } from '../../../core/entry/untrusted-text';
 import {
   isUnreviewedUpdate,
   listUpdateWarnings,
@@ -38,7 +38,7 @@ function formatChange(change: RuleChange): string[] {
   const title = getTitle(change);
   const details = `${title === undefined ? '' : `: ${title}`}${REMOVAL_NOTES[reason]}`;
   return [
-    `  ${kind.padEnd(7)}  ${name}${details}${author === undefined ? '' : ` (by ${author})`}`,
+    `  ${kind.padEnd(7)}  ${name}${details}${author === undefined ? '' : ` (by ${formatAuthor(author)})`}`,
     ...formatDiff(change),
   ];
 }

@@ -1,5 +1,5 @@
 /** Describes the answer to a flag, for `ctx feed` and the editor. No I/O. */
-import { toSingleLine } from '../../entry/untrusted-text';
+import { toSafeName } from '../../entry/untrusted-text';
 import type { FlagAnswer } from '../../machine/cache-db/flag-queries';
 import { getPersonName } from '../../protocol/roles';
 
@@ -11,4 +11,4 @@ const DESCRIPTIONS: Readonly<Record<FlagAnswer['answer'], string>> = {
 };
 
 export const describeFlagAnswer = ({ flag, answer, client }: Pick<FlagAnswer, 'flag' | 'answer' | 'client'>): string =>
-  `You marked it as ${flag}, and ${toSingleLine(getPersonName(client)) || 'another user'} ${DESCRIPTIONS[answer]}.`;
+  `You marked it as ${flag}, and ${toSafeName(getPersonName(client)) || 'another user'} ${DESCRIPTIONS[answer]}.`;

@@ -8,6 +8,7 @@ import { MirroredRepository, replaceText, runGit } from '../../support/mirrored-
 import { freePort } from '../../support/ports';
 import { removeTempDirs } from '../../support/processes';
 import { succeeded } from '../../support/projects';
+import { secretSamples } from '../../support/secret-samples';
 import { type Folder, joinTeam, openFolder, readDecisions, startProject } from '../../support/team';
 import { replacingEditor } from '../../support/text-editor';
 
@@ -119,6 +120,59 @@ describe('the clones of a mirrored project', () => {
     assert.deepEqual(listMarks('outdated'), ['', '']);
   });
 
+  it('says what readers see of a replacement, and of a draft that is deleted', async () => {
+    const { repository, ada } = await mirror('advice');
+    const bob = await repository.connect(bobHome);
+    const replacing = await ada.run('add', 'decision', 'Rail', '-m', 'Use trains.', '--replaces', 'road');
+    assert.match(replacing.stderr, /"Road" as current until its replacement is merged/);
+    await ada.print('add', 'decision', 'Air', '-m', 'Use planes.', '--id', 'air', '--share');
+    const advice = /still see it as a draft\. To withdraw it: ctx delete air --share/;
+    assert.match((await bob.run('delete', 'air')).stderr, advice);
+    const deletion = succeeded(await ada.run('delete', 'air', '--yes'));
+    assert.match(deletion.stderr, advice);
+    assert.doesNotMatch(deletion.stdout, /merged/);
+    assert.ok((await readDecisions(reader, 'advice')).includes('draft: Use planes.'));
+    assert.match(await ada.print('delete', 'air', '--share'), /Withdrew the draft #\d+\./);
+    assert.ok(!(await readDecisions(reader, 'advice')).includes('draft: Use planes.'));
+
+    await repository.maintainer.print('add', 'decision', 'Sea', '-m', 'Use ships.', '--id', 'sea');
+    await repository.merge(hub);
+    assert.match((await bob.run('delete', 'sea')).stderr, /To retire it, pull, delete it, and merge that/);
+  });
+
+  it('calls the author of a mirrored entry "the repository", except in JSON', async () => {
+    const { repository, ada } = await mirror('credits');
+    replaceText(repository.maintainer, DECISIONS, 'trucks', 'vans');
+    await repository.merge(hub);
+    for (const folder of [reader, ada]) {
+      await folder.print('sync');
+      const outputs = [await folder.print('show', 'credits/road'), await folder.look('show', 'credits/road')];
+      for (const output of [...outputs, await folder.print('history', 'credits/road')]) {
+        assert.match(output, /the repository/);
+        assert.doesNotMatch(output, /@@/);
+      }
+    }
+    assert.match(await reader.print('show', 'credits/road', '--json'), /"repository@@credits"/);
+  });
+
+  it('says on which line of its file an entry that is held back may have a secret', async () => {
+    const { repository, ada } = await mirror('secrets');
+    const [first, second] = secretSamples(1).map(({ text }) => text);
+    fs.mkdirSync(path.join(ada.cwd, 'docs/adr'), { recursive: true });
+    const record = `# 1. Cron\n\n## Status\n\nAccepted\n\n## Context\n\nSlow.\n\n## Decision\n\nUse ${first}\n`;
+    fs.writeFileSync(path.join(ada.cwd, RECORD), Buffer.from(`\ufeff${record.replaceAll('\n', '\r\n')}`, 'utf16le'));
+    replaceText(ada, DECISIONS, 'trucks.', `trucks.\n${second}`);
+    await repository.merge(hub, ada);
+    const line =
+      fs
+        .readFileSync(path.join(ada.cwd, DECISIONS), 'utf8')
+        .split('\n')
+        .indexOf(second ?? '') + 1;
+    const { stdout } = succeeded(await hubCommand(hub.dataDir, 'mirror'));
+    assert.match(stdout, /0001-cron.md: It may contain a secret \(.*\) on line 13\./);
+    assert.match(stdout, new RegExp(`DECISIONS.md: It may contain a secret \\(.*\\) on line ${line}\\.`));
+  });
+
   it("keeps the hub's mark on a version that is sent again after a restore, although the mirror is gone", async () => {
     const repository = await MirroredRepository.create('backfill');
     const ada = await repository.connect(adaHome);
@@ -179,9 +233,13 @@ describe('the clones of a mirrored project', () => {
     const { ada } = await mirror('ended');
     replaceText(ada, DECISIONS, 'trucks', 'vans');
     assert.match(await ada.print('show', 'ended/road'), /once it is merged/);
-    succeeded(await hubCommand(hub.dataDir, 'mirror', '--remove', 'ended', '--yes'));
+    await ada.print('add', 'decision', 'Air', '-m', 'Use planes.', '--id', 'air', '--share');
+    const { stdout } = succeeded(await hubCommand(hub.dataDir, 'mirror', '--remove', 'ended', '--yes'));
     await ada.print('sync');
     assert.match(await ada.print('show', 'ended/road'), /The edit is not shared yet/);
+    assert.match(stdout, /hide its drafts after 30 days[^]*ctx accept/);
+    await ada.print('accept', 'air');
+    assert.ok((await readDecisions(reader, 'ended')).includes('current: Use planes.'));
   });
 
   it('says that a mirror is stale, without its address', async () => {
