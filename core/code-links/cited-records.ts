@@ -1,6 +1,6 @@
 /** Finds the decisions that a citation's number or path stands for. No I/O. */
 import { groupBy } from '../base/group-by';
-import { getSourcePath } from '../markdown/linked-paths';
+import { getSourcePath } from '../entry/record-source';
 import { getRecordNumber, type RecordNumber } from '../search/record-numbers';
 import type { EntryView } from '../view/entry-view';
 import { type CitationTarget, splitRecordPath } from './citations';

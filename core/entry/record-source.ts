@@ -1,12 +1,25 @@
 /** Links an entry to the decision record that it was converted from. No I/O. */
+import { blankFencedCode } from '../base/code-fence';
 import type { PublishedEntry } from './entry';
 import { parseMirrorMeta } from './mirror-meta';
 
 type Text = Pick<PublishedEntry, 'type' | 'content'>;
 
-/** Returns the record's path in its project. Import writes this field last. */
+/** The extension of a record, or of its page on a website. */
+export const RECORD_EXTENSION = /\.(?:mdx?|markdown|adoc|asciidoc|rst|html)$/i;
+
+export const SOURCE_LABEL = '**Source**: ';
+
+/** Returns the file that an entry was imported from. Import writes this field last. */
+export const getSourcePath = (content: string): string | undefined =>
+  blankFencedCode(content)
+    .match(/(?<=^\*\*Source\*\*: ).+/gm)
+    ?.at(-1)
+    ?.trim();
+
+/** Only a decision comes from a record. */
 export const findRecordPath = ({ type, content }: Text): string | undefined =>
-  type === 'decision' ? [...content.matchAll(/^\*\*Source\*\*: (.+)$/gm)].at(-1)?.[1]?.trim() : undefined;
+  type === 'decision' ? getSourcePath(content) : undefined;
 
 /** Like {@link findRecordPath}, but only for a mirror's version, and only for a path inside the project. */
 export function findMirroredRecord(version: Text & Parameters<typeof parseMirrorMeta>[0]): string | undefined {

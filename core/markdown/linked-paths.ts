@@ -1,6 +1,7 @@
 /** Finds the files that an entry points to: its source, its `About` paths, relative links and paths in prose. No I/O. */
 import { blankFencedCode } from '../base/code-fence';
 import { PATH_WORD } from '../entry/path-words';
+import { getSourcePath } from '../entry/record-source';
 import { listAboutItems, LINE_SUFFIX } from './about-paths';
 
 export interface LinkedPath {
@@ -16,14 +17,7 @@ export interface LinkedPath {
 const MAX_LINKED_PATHS = 200;
 const MAX_SCANNED_LENGTH = 200_000;
 
-export const SOURCE_LABEL = '**Source**: ';
-
-/** Returns the file that an entry was imported from. */
-export const getSourcePath = (content: string): string | undefined =>
-  blankFencedCode(content)
-    .match(/(?<=^\*\*Source\*\*: ).+/gm)
-    ?.at(-1)
-    ?.trim();
+export { getSourcePath };
 
 /** @returns `undefined` for a URL, a glob, or a path that leaves the project */
 function toLinkedPath(text: string): LinkedPath | undefined {

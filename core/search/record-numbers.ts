@@ -1,6 +1,6 @@
 /** Finds a decision record by its number, as in `ADR 12`, however the number is padded. No I/O. */
 import { getTitle } from '../entry/entry';
-import { getSourcePath } from '../markdown/linked-paths';
+import { getSourcePath } from '../entry/record-source';
 
 export interface RecordNumber {
   /** The lowercase word before the number, such as `rfc`. Empty if there is none. */

@@ -13,11 +13,11 @@ import {
   keepObsoleteCitations,
 } from '../../code-links/file-links';
 import { overlaps } from '../../code-links/follow-lines';
+import { getSourcePath } from '../../entry/record-source';
 import { type ChangedFile, readChangedLines, type DiffLine } from '../../git/changed-lines';
 import { buildDiffArgs } from '../../git/diff';
 import { runGit } from '../../git/query';
 import { findRepositoryRoot } from '../../git/repository';
-import { getSourcePath } from '../../markdown/linked-paths';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import { CodeLinks } from '../catalog/code-links';

@@ -1,14 +1,9 @@
 /** Resolves the paths in an entry to other shared records and to pages on the project's code host. */
 import type { StoredEntry } from '../../entry/entry';
 import { parseFileVia } from '../../entry/file-via';
+import { getSourcePath, SOURCE_LABEL } from '../../entry/record-source';
 import { isImportable } from '../../import/source-locations';
-import {
-  findLinkedPaths,
-  getSourcePath,
-  type LinkedPath,
-  SOURCE_LABEL,
-  toCodeHostUrl,
-} from '../../markdown/linked-paths';
+import { findLinkedPaths, type LinkedPath, toCodeHostUrl } from '../../markdown/linked-paths';
 import type { Sqlite } from '../database/sqlite';
 import { parseStoredEntry } from './stored-line';
 

@@ -4,7 +4,8 @@ import { getTextBeforeFence, removeFenceLines } from '../../../../core/base/code
 import { lexEntry } from '../../../../core/entry/entry-tokens';
 import { getStaleNote } from '../../../../core/entry/stale-note';
 import { getEntryStatus } from '../../../../core/entry/status';
-import { findLinkedPaths, getSourcePath } from '../../../../core/markdown/linked-paths';
+import { findRecordPath, getSourcePath } from '../../../../core/entry/record-source';
+import { findLinkedPaths } from '../../../../core/markdown/linked-paths';
 import { findMisplacedSetting } from '../../../../core/rules/formats/unknown-settings';
 
 const FENCES = {
@@ -27,6 +28,7 @@ describe('fenced code', () => {
         ['**Status**: Done', (content) => getEntryStatus({ content, type: 'task' }) === 'past'],
         ['**Not confirmed**: gone', (content) => getStaleNote(content) !== undefined],
         ['**Source**: docs/a.md', (content) => getSourcePath(content) !== undefined],
+        ['**Source**: docs/a.md', (content) => findRecordPath({ type: 'decision', content }) !== undefined],
         ['[guide](docs/a.md)', (content) => findLinkedPaths(content).size > 0],
         ['**Steps**: - one', (content) => lexEntry(content).some(({ type }) => type === 'list')],
         ['forbid: "x"', (content) => findMisplacedSetting(content.split('\n'), 0) !== undefined],
