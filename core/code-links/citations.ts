@@ -1,4 +1,5 @@
 /** Finds the places in a file that may cite an entry. Whether they do depends on the entries. No I/O. */
+import { RECORD_EXTENSION } from '../entry/record-source';
 import { type ParsedEntryLink, parseEntryLink } from '../protocol/entry-link';
 import type { RecordNumber } from '../search/record-numbers';
 
@@ -31,12 +32,11 @@ const NUMBER = new RegExp(
 /** Continues a list such as `ADR 0012/0013 and 0020`. Without a leading zero, the number may be anything. */
 const NEXT_NUMBER = new RegExp(String.raw`(?: ?[/+&] ?|,? and |, ?)(0\d{2,4})${NUMBER_END}`, 'uy');
 const PATH_OR_URL = /[\p{L}\p{N}_@~.:/\\?&=%-]+/gu;
-const DOCUMENT_EXTENSION = /\.(?:mdx?|markdown|adoc|asciidoc|rst|html)$/;
 const NUMBERED_NAME = /^(?:[a-z]{1,8}[-_])?\d{2,}[-_]\p{L}/u;
 
-/** Returns a record's name without its extension, and its folder's name. Both are in lowercase. */
-export function splitRecordPath(file: string): { readonly name: string; readonly folder: string | undefined } {
-  const parts = file.toLowerCase().replace(DOCUMENT_EXTENSION, '').split(/[/\\]/);
+/** Code cites a record from anywhere, so only its name without the extension and its folder count, in lowercase. */
+export function toCitedName(file: string): { readonly name: string; readonly folder: string | undefined } {
+  const parts = file.toLowerCase().replace(RECORD_EXTENSION, '').split(/[/\\]/);
   const names = parts.filter((part) => !/^\.{0,2}$/.test(part));
   // Some teams give each record a folder of its own.
   if (/^(?:readme|index)$/.test(names.at(-1) ?? '')) names.pop();
@@ -47,9 +47,9 @@ function parseWord(word: string): CitationTarget | undefined {
   const link = word.includes('://') ? parseEntryLink(word) : undefined;
   if (link !== undefined) return { kind: 'link', link };
   const file = word.replace(/\?.*|:\d{1,9}$/, '');
-  const { name, folder } = splitRecordPath(file);
+  const { name, folder } = toCitedName(file);
   // A site that publishes the records leaves out the extension, and a bare `setup.md` could be any file.
-  const evidence = [NUMBERED_NAME.test(name), DOCUMENT_EXTENSION.test(file.toLowerCase()), folder !== undefined];
+  const evidence = [NUMBERED_NAME.test(name), RECORD_EXTENSION.test(file), folder !== undefined];
   return evidence.filter(Boolean).length >= 2 ? { kind: 'path', name, folder } : undefined;
 }
 

@@ -3,9 +3,9 @@ import { groupBy } from '../base/group-by';
 import { getSourcePath } from '../entry/record-source';
 import { getRecordNumber, type RecordNumber } from '../search/record-numbers';
 import type { EntryView } from '../view/entry-view';
-import { type CitationTarget, splitRecordPath } from './citations';
+import { type CitationTarget, toCitedName } from './citations';
 
-interface IndexedRecord {
+interface CitableRecord {
   readonly entry: EntryView;
   readonly number: RecordNumber | undefined;
   /** The file that it was imported from, or an empty string. */
@@ -20,15 +20,15 @@ function countSharedFolders(a: string, b: string): number {
 }
 
 /** Prefers the records in the citing file's own part of the repository. */
-function keepNearest(records: readonly IndexedRecord[], file: string): readonly IndexedRecord[] {
+function keepNearest(records: readonly CitableRecord[], file: string): readonly CitableRecord[] {
   const depths = records.map(({ source }) => countSharedFolders(source, file));
   const maxDepth = Math.max(...depths);
   return records.filter((_, index) => depths[index] === maxDepth);
 }
 
-export class RecordIndex {
-  private readonly recordsByNumber: ReadonlyMap<number | undefined, readonly IndexedRecord[]>;
-  private readonly recordsByName: ReadonlyMap<string, readonly IndexedRecord[]>;
+export class CitedRecords {
+  private readonly recordsByNumber: ReadonlyMap<number | undefined, readonly CitableRecord[]>;
+  private readonly recordsByName: ReadonlyMap<string, readonly CitableRecord[]>;
 
   constructor(entries: readonly EntryView[]) {
     const records = entries
@@ -37,7 +37,7 @@ export class RecordIndex {
     this.recordsByNumber = groupBy(records, ({ number }) => number?.value);
     // A file that holds several decisions stands for none of them.
     const ownFiles = [...groupBy(records, ({ source }) => source).values()].filter(({ length }) => length === 1);
-    this.recordsByName = groupBy(ownFiles.flat(), ({ source }) => splitRecordPath(source).name);
+    this.recordsByName = groupBy(ownFiles.flat(), ({ source }) => toCitedName(source).name);
   }
 
   /** @param file the citing file */
@@ -46,7 +46,7 @@ export class RecordIndex {
     return keepNearest(records, file).flatMap(({ entry, source }) => (source === file ? [] : entry));
   }
 
-  private findByNumber({ number: { series, value }, group }: CitationTarget & { kind: 'number' }): IndexedRecord[] {
+  private findByNumber({ number: { series, value }, group }: CitationTarget & { kind: 'number' }): CitableRecord[] {
     // A record's series often comes from its folder, which can have any name. Code says "ADR" for all of those.
     return (this.recordsByNumber.get(value) ?? []).filter(
       ({ number, source }) =>
@@ -55,9 +55,9 @@ export class RecordIndex {
     );
   }
 
-  private findByPath({ name, folder }: CitationTarget & { kind: 'path' }): IndexedRecord[] {
+  private findByPath({ name, folder }: CitationTarget & { kind: 'path' }): CitableRecord[] {
     return (this.recordsByName.get(name) ?? []).filter(
-      ({ source }) => source !== '' && (folder === undefined || splitRecordPath(source).folder === folder),
+      ({ source }) => source !== '' && (folder === undefined || toCitedName(source).folder === folder),
     );
   }
 }

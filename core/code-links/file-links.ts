@@ -8,8 +8,8 @@ import { getSourcePath } from '../entry/record-source';
 import { findLinkedPaths } from '../markdown/linked-paths';
 import type { EntryView } from '../view/entry-view';
 import { AboutField, type AboutMatch, toPathKey } from './about';
-import { type Citation, splitRecordPath } from './citations';
-import { RecordIndex } from './cited-records';
+import { type Citation, toCitedName } from './citations';
+import { CitedRecords } from './cited-records';
 import { TEXT_FILE_PATTERN } from '../review/missing-files';
 import { getRecordNumber } from '../search/record-numbers';
 
@@ -73,7 +73,7 @@ const getLinkingText = ({ content, newer_version: newer }: EntryView): string =>
 
 /** Reads each entry's text once, and only as far as a file needs it. */
 export class FileLinker {
-  private readonly getRecords: () => RecordIndex;
+  private readonly getRecords: () => CitedRecords;
   private readonly suggestions;
 
   /** @param entries one project's entries, of any stage */
@@ -81,7 +81,7 @@ export class FileLinker {
     entries: readonly EntryView[],
     private readonly warn: (message: string) => void,
   ) {
-    this.getRecords = lazy(() => new RecordIndex(entries));
+    this.getRecords = lazy(() => new CitedRecords(entries));
     this.suggestions = entries
       .filter((entry) => entry.kind !== 'rule' && entry.stage === 'current' && !isLeftBehind(entry))
       .map((entry) => {
@@ -129,7 +129,7 @@ export function createCandidateTest(file: string, citations: readonly Citation[]
   const numbers = new Set(citations.map(({ target }) => (target.kind === 'number' ? target.number.value : NaN)));
   const recordNames = new Set(citations.map(({ target }) => (target.kind === 'path' ? target.name : undefined)));
   const isCited = (text: string): boolean =>
-    numbers.has(getRecordNumber(text)?.value ?? -1) || recordNames.has(splitRecordPath(getSourcePath(text) ?? '').name);
+    numbers.has(getRecordNumber(text)?.value ?? -1) || recordNames.has(toCitedName(getSourcePath(text) ?? '').name);
   return (text) => mayHaveAbout(text) || text.includes(name) || (citations.length > 0 && isCited(text));
 }
 

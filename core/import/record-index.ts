@@ -1,5 +1,6 @@
 /** Looks up the decision record that a reference means, in constant time. No I/O. */
 import path from 'node:path';
+import { RECORD_EXTENSION } from '../entry/record-source';
 import { getFileNumber, isGeneralSeries, type RecordNumber } from '../search/record-numbers';
 import { normalizeFieldName } from './field-names';
 import type { RecordReference } from './record-references';
@@ -15,10 +16,7 @@ export interface IndexedRecord {
 /** Returns a path as links on a website may spell it: without an extension or `/README.md`. */
 function toStem(file: string): string {
   const stem = isIndexFile(path.posix.basename(file)) ? path.posix.dirname(file) : file;
-  return stem
-    .replace(/\/$|\.(?:mdx?|markdown|adoc|asciidoc|rst|html)$/i, '')
-    .normalize('NFC')
-    .toLowerCase();
+  return stem.replace(RECORD_EXTENSION, '').replace(/\/$/, '').normalize('NFC').toLowerCase();
 }
 
 const getName = (file: string): string => path.posix.basename(toStem(file));
