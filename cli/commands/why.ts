@@ -4,7 +4,7 @@ import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { getAt } from '../../core/base/get-at';
 import { pluralize } from '../../core/base/units';
-import { type CodeFile, findFileLinks, keepLinksAt } from '../../core/client/catalog/code-links';
+import { type CodeFile, findFileEntries } from '../../core/client/catalog/code-links';
 import { resolveCodeLocation, readCodeText } from '../../core/client/project/code-file';
 import { findCitations } from '../../core/code-links/citations';
 import { type FileLink, isCode, groupByEntry } from '../../core/code-links/file-links';
@@ -14,7 +14,6 @@ import { type JsonFlag, formatJsonOutput, addCommand } from '../../core/command-
 import { userHome } from '../../core/machine/files/platform';
 import { capitalize } from '../../core/markdown/fields';
 import { extractSentences } from '../../core/search/excerpts';
-import type { EntryView } from '../../core/view/entry-view';
 import { formatEntryRows } from '../common/entry-output';
 import { openCatalog } from '../common/open-catalog';
 import { sanitizeLine, createNoticePrinter } from '../common/output';
@@ -43,14 +42,12 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
     throw new HubError('usage', `${name} has ${pluralize(lineCount, 'line')}, so there is no line ${range.start}.`);
   const reader = await syncBeforeRead(paths, io);
   const catalog = await openCatalog(paths, io, { reader, needsLineNumbers: flags.json === true });
-  const allLinks = await findFileLinks(catalog, { file, lines });
-  const linked = groupByEntry(range === undefined ? allLinks : keepLinksAt(allLinks, range));
-  const entries = linked.map(({ entry }) => entry).map(await catalog.checkSources(linked.map(({ entry }) => entry)));
+  const { allLinks, linked } = await findFileEntries(catalog, { file, lines }, range);
   if (flags.json === true) {
-    const toJson = (entry: EntryView, index: number) => toLinkedJson({ entry, links: getAt(linked, index).links });
-    io.stdout(formatJsonOutput('why', { file, entries: entries.map(toJson) }));
+    io.stdout(formatJsonOutput('why', { file, entries: linked.map(toLinkedJson) }));
     return;
   }
+  const entries = linked.map(({ entry }) => entry);
   const [rows, style] = [await formatEntryRows(catalog, entries, {}, io), getTerminalStyle(io)];
   for (const [index, { entry, links }] of linked.entries()) {
     // An obsolete entry's row names its successor, and its summary is outdated.

@@ -3,9 +3,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { Catalog } from '../../core/client/catalog/catalog';
-import { findFileLinks, keepLinksAt } from '../../core/client/catalog/code-links';
+import { findFileEntries } from '../../core/client/catalog/code-links';
 import { resolveCodeLocation, readCodeText } from '../../core/client/project/code-file';
-import { groupByEntry } from '../../core/code-links/file-links';
 import { describeLinks } from '../../core/code-links/link-text';
 import { userHome } from '../../core/machine/files/platform';
 import { extractSentences } from '../../core/search/excerpts';
@@ -23,16 +22,11 @@ export async function searchByPath(catalog: Catalog, text: string, query: EntryQ
     if (location.paths.root !== fs.realpathSync.native(paths.root)) return NO_RESULT;
     const { file, lines: range } = location;
     const { lines, problem } = readCodeText(path.join(paths.root, file));
-    const allLinks = await findFileLinks(catalog, { file, lines });
+    const { linked } = await findFileEntries(catalog, { file, lines }, range);
     const isMatch = createEntryTest(query, catalog.project);
-    const linked = groupByEntry(range === undefined ? allLinks : keepLinksAt(allLinks, range));
-    const mark = await catalog.checkSources(linked.map(({ entry }) => entry));
     const hits = linked
       .filter(({ entry }) => isMatch(entry))
-      .map(({ entry, links }) => ({
-        entry: mark(entry),
-        line: `(${describeLinks(links)}) ${extractSentences(entry.content)}`,
-      }));
+      .map(({ entry, links }) => ({ entry, line: `(${describeLinks(links)}) ${extractSentences(entry.content)}` }));
     return { hits, note: problem === undefined ? '' : `The file ${problem}, so it wasn't searched for citations. ` };
   } catch (error) {
     if (error instanceof HubError && error.code === 'usage') return NO_RESULT;

@@ -1,7 +1,7 @@
 /**
  * The one way to find a file's entries, for `ctx why`, editors, pull requests and agents. It needs no hub.
  *
- *     const links = await findFileLinks(catalog, { file: 'src/pool.ts', lines });
+ *     const { linked } = await findFileEntries(catalog, { file: 'src/pool.ts', lines });
  */
 import { onHubError } from '../../base/errors';
 import { findCitations, type Citation } from '../../code-links/citations';
@@ -10,6 +10,7 @@ import {
   type FileLink,
   toCitationLink,
   createCandidateTest,
+  groupByEntry,
   NEARBY_LINES,
 } from '../../code-links/file-links';
 import { findOnlyBlock, followLines, type LineRange, overlaps } from '../../code-links/follow-lines';
@@ -127,16 +128,22 @@ interface LoadOptions {
   readonly followsLines?: boolean;
 }
 
-/** Finds the links of one file, without loading the entries that can't have any. */
-export async function findFileLinks(catalog: Catalog, code: CodeFile): Promise<FileLink[]> {
-  const citations = findCitations(code.lines);
-  const links = await CodeLinks.load(catalog, { isCandidate: createCandidateTest(code.file, citations) });
-  return links.find(code, citations);
-}
-
 /** Keeps the links to the whole file, and those at or near some lines. */
-export const keepLinksAt = (links: readonly FileLink[], { start, end }: LineRange): FileLink[] =>
+const keepLinksAt = (links: readonly FileLink[], { start, end }: LineRange): FileLink[] =>
   links.filter(({ kind, lines }) => {
     const margin = kind === 'citation' ? NEARBY_LINES : 0;
     return lines === undefined || overlaps(lines, { start: start - margin, end: end + margin });
   });
+
+/**
+ * Finds the entries about one file, without loading those that can't have a link to it.
+ * @param range limits `linked`, but not `allLinks`
+ */
+export async function findFileEntries(catalog: Catalog, code: CodeFile, range?: LineRange) {
+  const citations = findCitations(code.lines);
+  const codeLinks = await CodeLinks.load(catalog, { isCandidate: createCandidateTest(code.file, citations) });
+  const allLinks = await codeLinks.find(code, citations);
+  const linked = groupByEntry(range === undefined ? allLinks : keepLinksAt(allLinks, range));
+  const mark = await catalog.checkSources(linked.map(({ entry }) => entry));
+  return { allLinks, linked: linked.map(({ entry, links }) => ({ entry: mark(entry), links })) };
+}
