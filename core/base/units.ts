@@ -1,4 +1,4 @@
-/** Time constants, and formatting for times and counts. */
+/** Time constants, and formatting for times, counts and commit IDs. */
 
 const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
@@ -10,3 +10,6 @@ export const formatUtcTime = (timestamp: string): string => `${timestamp.slice(0
 /** Formats a count with its noun: `1 entry`, `2 entries`. */
 export const pluralize = (count: number, singular: string, plural = `${singular}s`): string =>
   `${count} ${count === 1 ? singular : plural}`;
+
+/** Abbreviates a commit ID to Git's default length. */
+export const shortenCommit = (commit: string): string => commit.slice(0, 7);

@@ -1,5 +1,5 @@
 /** The wording of a mirror's state, for the CLI and the web UI. No I/O. */
-import { formatUtcTime } from '../base/units';
+import { formatUtcTime, shortenCommit } from '../base/units';
 import { toSingleLine } from './untrusted-text';
 
 interface MirrorState {
@@ -9,11 +9,9 @@ interface MirrorState {
   readonly stale: boolean;
 }
 
-const SHORT_COMMIT_LENGTH = 7;
-
 /** Returns a phrase such as `mirrored from main at 3f2a9c1`. */
 export function describeMirrorState({ branch, commit, checked_at, stale }: MirrorState): string {
-  const position = commit === undefined ? '' : ` at ${commit.slice(0, SHORT_COMMIT_LENGTH)}`;
+  const position = commit === undefined ? '' : ` at ${shortenCommit(commit)}`;
   const source = `mirrored from ${toSingleLine(branch, 60)}${position}`;
   if (!stale) return source;
   return `${source}, but stale${checked_at === undefined ? '' : ` since ${formatUtcTime(checked_at)}`}`;

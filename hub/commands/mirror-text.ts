@@ -1,5 +1,5 @@
 /** What `ctx hub mirror` prints. Paths, titles and Git's errors come from a repository, so they are escaped. */
-import { formatUtcTime, pluralize } from '../../core/base/units';
+import { formatUtcTime, pluralize, shortenCommit } from '../../core/base/units';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { hideLogins } from '../mirror/address';
 import type { FileProblem, PassReport } from '../mirror/messages';
@@ -8,7 +8,6 @@ import type { MirrorPreview } from '../mirror/preview';
 import type { MirrorSettings } from '../data-dir/mirror-list';
 
 const MAX_LISTED = 10;
-const SHORT_COMMIT_LENGTH = 7;
 
 const countEntries = (count: number): string => pluralize(count, 'entry', 'entries');
 
@@ -34,7 +33,7 @@ const formatSource = ({ url, folder }: MirrorSettings): string =>
   hideLogins(url) + (folder === '' ? '' : `, folder ${folder}`);
 
 const formatBranch = (branch: string, commit: string | undefined): string =>
-  commit === undefined ? branch : `${branch} at ${commit.slice(0, SHORT_COMMIT_LENGTH)}`;
+  commit === undefined ? branch : `${branch} at ${shortenCommit(commit)}`;
 
 const REPLACED_PUBLISHERS = {
   token: "Revokes the project's repository token. Remove the share job from its CI.",
