@@ -30,6 +30,8 @@ import { addUnmergedWork } from '../../core/client/review/unmerged-work';
 import { toEntryJson } from '../../core/view/entry-json';
 import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
 import { openCatalog } from '../common/open-catalog';
+import { CodeLinks } from '../../core/client/catalog/code-links';
+import { buildDiffArgs } from '../../core/git/diff';
 import { findChangeDecisions, findObsoleteCitations } from '../../core/client/review/change-decisions';
 import { formatChangeDecisions } from '../../core/code-links/change-comment';
 import type { LinkedEntry, ChangeLink } from '../../core/code-links/file-links';
@@ -81,14 +83,17 @@ async function collectFindings(base: string | undefined, context: CommandContext
   const readerPaths = await syncBeforeRead(paths, io, base === undefined ? undefined : DIFF_SYNC_TIMEOUT_MS);
   const catalog = await openCatalog(paths, io, { reader: readerPaths, needsLineNumbers: true });
   if (base !== undefined) {
-    const findings = await reviewDiff(catalog, base);
+    const diffArgs = await buildDiffArgs(paths.root, base);
+    const findings = await reviewDiff(catalog, base, diffArgs);
     const isListed = ({ entry }: LinkedEntry): boolean => findings.some((finding) => finding.entry.id === entry.id);
-    const decisions = (await findChangeDecisions(catalog, base)).filter((decision) => !isListed(decision));
+    const decisions = (await findChangeDecisions(catalog, diffArgs)).filter((decision) => !isListed(decision));
     return { findings, decisions, isDiff: true };
   }
-  const ownFindings = [...(await findUnmergedFindings(catalog)), ...(await reviewProject(catalog, new Date()))];
+  const links = await CodeLinks.load(catalog);
+  const localFindings = await reviewProject(catalog, new Date(), true, links.entries);
+  const ownFindings = [...(await findUnmergedFindings(catalog)), ...localFindings];
   const findings = await addFlagFindings(catalog, await addUnmergedWork(catalog, ownFindings));
-  return { findings, decisions: await findObsoleteCitations(catalog), isDiff: false };
+  return { findings, decisions: await findObsoleteCitations(catalog, links), isDiff: false };
 }
 
 /** Describes the entries that relate to the changes since a commit, for a pull request. */

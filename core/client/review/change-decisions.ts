@@ -15,7 +15,6 @@ import {
 import { overlaps } from '../../code-links/follow-lines';
 import { getSourcePath } from '../../entry/record-source';
 import { type ChangedFile, readChangedLines, type DiffLine } from '../../git/changed-lines';
-import { buildDiffArgs } from '../../git/diff';
 import { runGit } from '../../git/query';
 import { findRepositoryRoot } from '../../git/repository';
 import type { EntryView } from '../../view/entry-view';
@@ -94,27 +93,27 @@ export async function dropChangedEntries(
 }
 
 /**
- * @param ref the revision to compare with
+ * @param diffArgs see `buildDiffArgs`
  * @returns new citations of obsolete decisions first, and then the strongest links
- * @throws HubError see {@link buildDiffArgs}
  */
-export async function findChangeDecisions(catalog: Catalog, ref: string): Promise<LinkedEntry<ChangeLink>[]> {
+export async function findChangeDecisions(
+  catalog: Catalog,
+  diffArgs: readonly string[],
+): Promise<LinkedEntry<ChangeLink>[]> {
   const { root } = catalog.paths;
-  const diffArgs = await buildDiffArgs(root, ref);
   const files = await readChange(root, diffArgs);
   if (files.size === 0) return [];
   const links = await CodeLinks.load(catalog);
   // A path in a decision's text is left out, because most changes to that file have nothing to do with the decision.
   const allLinks = [...(await findAboutLinks(links, root, files)), ...(await findCitationLinks(links, root, files))];
-  const decisions = groupByEntry(await dropChangedEntries(allLinks, root, diffArgs.at(-1) ?? ref, files));
+  const decisions = groupByEntry(await dropChangedEntries(allLinks, root, diffArgs.at(-1) ?? '', files));
   return decisions.sort((a, b) => Number(b.entry.stage === 'obsolete') - Number(a.entry.stage === 'obsolete'));
 }
 
 /** Finds the obsolete decisions that the project's code still cites. It finds none without Git. */
-export async function findObsoleteCitations(catalog: Catalog): Promise<LinkedEntry<ChangeLink>[]> {
+export async function findObsoleteCitations(catalog: Catalog, links: CodeLinks): Promise<LinkedEntry<ChangeLink>[]> {
   const { root } = catalog.paths;
   if (findRepositoryRoot(root) === undefined) return [];
-  const links = await CodeLinks.load(catalog);
   if (!links.entries.some(({ kind, stage }) => kind === 'decision' && stage === 'obsolete')) return [];
   const format = ['--no-color', '--no-column', '--no-full-name', '--no-recurse-submodules', '--untracked', '-IinzE'];
   const result = await runGit(root, ['grep', ...format, '-e', CITATION_HINT, '--', '.']).catch(

@@ -6,7 +6,7 @@ import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../rev
 import { type ReviewFinding, computeFindings } from '../../review/findings';
 import { getStage } from '../../entry/stage';
 import { queryGit } from '../../git/query';
-import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../git/diff';
+import { listDiffFiles, sampleDiffLines } from '../../git/diff';
 import { readFileHistory, findRemovedFiles, listGitFiles } from '../../git/file-history';
 import { getShareNote } from '../../entry/share-notes';
 import { formatFlag } from '../../entry/untrusted-text';
@@ -21,14 +21,17 @@ const ignoreGitError = <T>(gitQuery: Promise<T>): Promise<T | undefined> => gitQ
 /**
  * Finds local entries that need review.
  * @param includesShareStates whether an edit that wasn't shared or merged is a reason
+ * @param entries the project's entries, if the caller has them already
  */
 export async function reviewProject(
   catalog: Catalog,
   now: Date,
   includesShareStates = true,
+  entries?: readonly EntryView[],
 ): Promise<readonly ReviewFinding<EntryView>[]> {
   const { paths } = catalog;
-  const { entries: localEntries } = await catalog.list({ source: 'local' });
+  const localEntries =
+    entries?.filter(({ source }) => source === 'local') ?? (await catalog.list({ source: 'local' })).entries;
   const getReviewTimeMs = await readReviewDates(paths, localEntries);
   const [earliestMs] = localEntries.flatMap((entry) => getReviewTimeMs(entry) ?? []).sort((a, b) => a - b);
   const earliestDay = earliestMs === undefined ? undefined : formatLocalDay(new Date(earliestMs));
@@ -88,11 +91,14 @@ const MAX_FROM_OTHER_PROJECTS = 3;
  * Finds local entries that mention code removed by a change. Also finds related decisions and conventions from other
  * projects.
  * @param ref the revision to compare with
- * @throws HubError see {@link buildDiffArgs}
+ * @param diffArgs the result of `buildDiffArgs` for that revision
  */
-export async function reviewDiff(catalog: Catalog, ref: string): Promise<readonly ReviewFinding<EntryView>[]> {
+export async function reviewDiff(
+  catalog: Catalog,
+  ref: string,
+  diffArgs: readonly string[],
+): Promise<readonly ReviewFinding<EntryView>[]> {
   const { paths } = catalog;
-  const diffArgs = await buildDiffArgs(paths.root, ref);
   const files = await listDiffFiles(paths.root, diffArgs, GENERATED_FILES);
   const history = await findRemovedFiles(paths.root, diffArgs);
   const localEntries = (await catalog.list({ source: 'local' })).entries.filter(({ stage }) => stage !== 'obsolete');
