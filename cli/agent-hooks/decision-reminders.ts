@@ -30,10 +30,12 @@ async function readTurnChange(root: string, startedAt: number) {
 /** @returns the message, or an empty string if the agent needs no new reminder */
 export async function remindOfDecisions(context: HookContext, startedAt: number): Promise<string> {
   const { paths, state } = context;
-  const change = fs.existsSync(paths.contextDir) ? await readTurnChange(paths.root, startedAt) : undefined;
-  if (change === undefined || change.files.size === 0) return '';
+  if (!fs.existsSync(paths.contextDir)) return '';
   const reader = await resolveReaderProject(paths, context.io.env);
   const codeLinks = await CodeLinks.load(await openHookCatalog(context, reader), { isCandidate: mayHaveAbout });
+  const hasDecisions = codeLinks.entries.some(({ kind }) => kind === 'decision');
+  const change = hasDecisions ? await readTurnChange(paths.root, startedAt) : undefined;
+  if (change === undefined) return '';
   const getKey = ({ id, first_id: firstId = id }: EntryView): string => firstId;
   // Sending an agent back costs a turn, which a folder or glob would do for almost any change.
   const links = (await findAboutLinks(codeLinks, paths.root, change.files)).filter(

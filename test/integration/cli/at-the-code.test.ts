@@ -11,6 +11,7 @@ import { LspEditor } from '../../support/lsp-editor';
 import { MirroredRepository } from '../../support/mirrored-repository';
 import { CTX, hasGit, removeTempDirs, run, tempDir } from '../../support/processes';
 import { type CliProject, connect, newProject, projectAt, succeeded } from '../../support/projects';
+import { runCommand } from '../../support/run-command';
 import { writeFiles } from '../../support/rule-project';
 import { json, output } from '../../support/two-clones';
 
@@ -215,6 +216,20 @@ describe("a file's entries (needs Git)", () => {
     // That edit is now the user's own.
     await hook('prompt', 'two');
     assert.equal(await hook('stop', 'two'), '');
+  });
+
+  it('cost the stop hook no diff if no decision has an About field', async () => {
+    const runsDiff = async (): Promise<boolean> => {
+      const log = path.join(tempDir(), 'git.log');
+      const input = JSON.stringify({ session_id: path.basename(path.dirname(log)), cwd: shop.dir });
+      const options = { cwd: shop.dir, env: { ...shop.env, GIT_TRACE: log }, stdin: input };
+      succeeded(await runCommand(['agent', '--hook', '--stop', '--format', 'claude'], options));
+      return fs.existsSync(log) && / diff .*--relative/.test(fs.readFileSync(log, 'utf8'));
+    };
+    change('20', '200');
+    assert.ok(await runsDiff());
+    fs.writeFileSync(shop.file('DECISIONS.md'), '# Decisions\n');
+    assert.ok(!(await runsDiff()));
   });
 
   it("come first in an agent's search for a path", async () => {
