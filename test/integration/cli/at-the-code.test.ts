@@ -9,9 +9,8 @@ import { commit, edit, git } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { LspEditor } from '../../support/lsp-editor';
 import { MirroredRepository } from '../../support/mirrored-repository';
-import { CTX, hasGit, removeTempDirs, run, tempDir } from '../../support/processes';
+import { ctx, CTX, hasGit, removeTempDirs, run, tempDir } from '../../support/processes';
 import { type CliProject, connect, newProject, projectAt, succeeded } from '../../support/projects';
-import { runCommand } from '../../support/run-command';
 import { writeFiles } from '../../support/rule-project';
 import { json, output } from '../../support/two-clones';
 
@@ -223,7 +222,7 @@ describe("a file's entries (needs Git)", () => {
       const log = path.join(tempDir(), 'git.log');
       const input = JSON.stringify({ session_id: path.basename(path.dirname(log)), cwd: shop.dir });
       const options = { cwd: shop.dir, env: { ...shop.env, GIT_TRACE: log }, stdin: input };
-      succeeded(await runCommand(['agent', '--hook', '--stop', '--format', 'claude'], options));
+      succeeded(await ctx(['agent', '--hook', '--stop', '--format', 'claude'], options));
       return fs.existsSync(log) && / diff .*--relative/.test(fs.readFileSync(log, 'utf8'));
     };
     change('20', '200');
