@@ -11,7 +11,7 @@ import { renderDraft } from '../markdown/render';
 import type { DraftFromSource, ImportNotice } from './convert-sources';
 import { type IndexedRecord, RecordIndex } from './record-index';
 import type { ReplacementClaim } from './replacement-claims';
-import { formatReference } from '../lifecycle/references';
+import { formatReference, formatSupersededStatus } from '../lifecycle/references';
 
 interface LinkedRecord extends IndexedRecord {
   readonly draft: Draft;
@@ -71,7 +71,7 @@ function markSuperseded(draft: Draft, successor: LinkedRecord, claims: readonly 
   const rest = removeStatusLines(fields['status'] ?? '', isOutdated);
   const leadingClaim = ownClaims.find(({ text }) => text !== '' && rest.toLowerCase().startsWith(text.toLowerCase()));
   const suffix = leadingClaim === undefined ? `\n\n${rest}` : rest.slice(leadingClaim.text.length);
-  return { ...draft, fields: { ...fields, status: `Superseded by ${formatReference(successor.draft)}${suffix}` } };
+  return { ...draft, fields: { ...fields, status: formatSupersededStatus(successor.draft) + suffix } };
 }
 
 /**

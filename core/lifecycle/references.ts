@@ -1,28 +1,45 @@
 /**
  * References from one entry to another: `**Replaces**: (shop/0198a2)` and `**Status**: Superseded by (0198a2) on …`.
- * References omit the title, because a copied title would remain visible after a retraction and would reach users who
- * aren't allowed to read the referenced project. Version 0.1 wrote the title before the parentheses, and that form can
- * still be parsed. No I/O.
+ * In an entry's content, they have no title, because a copied title would remain visible after a retraction and would
+ * reach users who aren't allowed to read the referenced project. Only files have one (`markdown/reference-titles.ts`).
+ * Version 0.1 wrote the title before the parentheses, and that form can still be parsed. No I/O.
  */
 import { getMetadataField } from '../markdown/metadata-fields';
+import { quoteTitle, removeReferenceTitles } from '../markdown/reference-titles';
+import { classifyStatusText } from '../entry/status';
 import { toSingleLine } from '../entry/untrusted-text';
 
 export interface EntryReference {
   /** Absent if the referenced entry is in the same project. */
   readonly origin?: string | undefined;
   readonly id: string;
+  /** Written to the file, unless the entry is another project's: not everyone with the file may read that project. */
+  readonly title?: string | undefined;
 }
 
 const REFERENCE = String.raw`\((?:([a-z0-9][\w.-]*)/)?([\w.:-]+)\)`;
 const ANY_REFERENCE = new RegExp(REFERENCE, 'g');
 /** A reference without a title before it. */
 const BARE_REFERENCE = new RegExp(String.raw`(?<=^|; )${REFERENCE}`, 'g');
+const UNTITLED_REFERENCE = new RegExp(`${BARE_REFERENCE.source}(?! (?:<!-- )?["“])`, 'g');
 const SUPERSEDED_BY = 'Superseded by ';
 /** The maximum number of lookups for one entry. The limit is needed because the entry's text may be untrusted. */
 const MAX_RESOLVED_REFERENCES = 10;
 
-export const formatReference = ({ origin, id }: EntryReference): string =>
-  `(${origin === undefined ? '' : `${origin}/`}${id})`;
+export function formatReference({ origin, id, title }: EntryReference): string {
+  if (origin !== undefined) return `(${origin}/${id})`;
+  return title === undefined ? `(${id})` : `(${id}) ${quoteTitle(title)}`;
+}
+
+/**
+ * Formats the start of a replaced entry's status. Version 0.6.0 and earlier take the title for a part of the status, so
+ * a title with a date, or one that would change the meaning, such as "Cards, accepted", goes into a comment.
+ */
+export function formatSupersededStatus(successor: EntryReference): string {
+  const status = SUPERSEDED_BY + formatReference(successor);
+  const hasDate = /\d{4}[-‑/.年]\d|\d[./-]\d{4}/.test(successor.title ?? '');
+  return !hasDate && classifyStatusText(status) === 'past' ? status : status.replace(/".*"/, '<!-- $& -->');
+}
 
 const parseReferences = (text: string, pattern: RegExp): EntryReference[] =>
   [...text.matchAll(pattern)].map(([, origin, id = '']) => ({ origin, id }));
@@ -55,10 +72,12 @@ const UNAVAILABLE_ENTRY = 'an unavailable entry';
  */
 export function splitAtReferences<T extends { readonly title: string }>(
   fieldName: string,
-  value: string,
+  fieldValue: string,
   resolve: (reference: EntryReference) => T | undefined,
 ): readonly (string | T)[] | undefined {
-  if (fieldName !== 'Replaces' && (fieldName !== 'Status' || !value.startsWith(SUPERSEDED_BY))) return undefined;
+  if (fieldName !== 'Replaces' && (fieldName !== 'Status' || !fieldValue.startsWith(SUPERSEDED_BY))) return undefined;
+  const label = `**${fieldName}**: `;
+  const value = removeReferenceTitles(label + fieldValue).slice(label.length);
   const parts: (string | T)[] = [];
   let consumedOffset = 0;
   for (const { 0: referenceText, 1: origin, 2: id = '', index } of [...value.matchAll(ANY_REFERENCE)].slice(
@@ -91,7 +110,7 @@ export const findReferences = (content: string): readonly EntryReference[] =>
     .flatMap((text) => parseReferences(text, ANY_REFERENCE))
     .slice(0, MAX_RESOLVED_REFERENCES);
 
-/** Returns the references that have no title. {@link insertReferenceTitles} can add their titles. */
+/** Returns the references that have no title before them. {@link insertReferenceTitles} can add their titles. */
 export const findUntitledReferences = (content: string): readonly EntryReference[] =>
   listReferenceTexts(content)
     .flatMap((text) => parseReferences(text, BARE_REFERENCE))
@@ -114,7 +133,7 @@ export function insertReferenceTitles(
       const title = titlesByReference.get(reference);
       return title === undefined ? reference : `${toSingleLine(title)} ${reference}`;
     });
-  return content.replaceAll(/(?<=\*\*Replaces\*\*: |Superseded by )[^\r\n]+/g, addTitles);
+  return removeReferenceTitles(content).replaceAll(/(?<=\*\*Replaces\*\*: |Superseded by )[^\r\n]+/g, addTitles);
 }
 
 /** {@link findQuotedKeys} finds nothing unless the content contains one of these markers. */
@@ -136,8 +155,9 @@ export const getQuoteKeys = ({
  * @param project the project that the content belongs to
  */
 export function findQuotedKeys(content: string, project: string): readonly string[] {
-  const titledReferences = listReferenceTexts(content).flatMap((text) =>
-    parseReferences(text.replaceAll(BARE_REFERENCE, ''), ANY_REFERENCE),
+  // A formatter may have moved a title to the next line.
+  const titledReferences = listReferenceTexts(content.replaceAll(/\)\s+(?=["“<])/g, ') ')).flatMap((text) =>
+    parseReferences(text.replaceAll(UNTITLED_REFERENCE, ''), ANY_REFERENCE),
   );
   const copiedKeys = content.match(/(?<=\*\*Copied from\*\*: )[a-z0-9][\w.-]* #\d+/g) ?? [];
   return [...titledReferences.flatMap(({ origin = project, id }) => getQuoteKeys({ origin, id })), ...copiedKeys];

@@ -14,6 +14,7 @@ import { toDraftFieldName, isPlaceholder, renderField, toLf } from './fields';
 import type { Draft } from './model';
 import { isInside, isOpaque, parseRegionMarker } from './outline';
 import { hasHeadingEntries, parseContext } from './parse';
+import { removeReferenceTitles } from './reference-titles';
 import { renderDraft } from './render';
 import { separateTags } from './tags';
 
@@ -194,7 +195,8 @@ function checkNothingIsLost(draft: Draft): void {
   const [entry] = parseContext(type, renderDraft(draft)).entries;
   if (entry === undefined) return;
   const contentLines = new Set(entry.content.split('\n').map((line) => line.trim()));
-  const text = [body, ...Object.entries(fields).map(([name, value]) => renderField(name, value))].join('\n\n');
+  const paragraphs = [body, ...Object.entries(fields).map(([name, value]) => renderField(name, value))];
+  const text = removeReferenceTitles(paragraphs.join('\n\n'));
   const codeBlocks = scanBlocks(text).filter(({ kind }) => kind === 'code');
   for (const [start, end] of findLineSpans(text)) {
     const line = text.slice(start, end).trim();

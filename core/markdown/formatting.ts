@@ -2,6 +2,7 @@
 import { BACKTICK_FENCE, splitFence } from '../base/code-fence';
 import { scanBlocks } from '../base/blocks';
 import { toLf } from './fields';
+import { removeReferenceTitles } from './reference-titles';
 
 const normalizeProse = (text: string): string =>
   text
@@ -48,7 +49,8 @@ function normalizeCode(text: string): string {
  * for comparing and hashing.
  */
 export function removeFormatting(markdown: string): string {
-  const text = toLf(markdown);
+  // Version 0.6.0 and earlier share the titles.
+  const text = removeReferenceTitles(toLf(markdown));
   const parts: string[] = [];
   let offset = 0;
   for (const { kind, start, end } of scanBlocks(text)) {

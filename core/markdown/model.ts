@@ -38,7 +38,10 @@ export interface ContextEntry {
   readonly content: string;
   /** The content without the link definitions from elsewhere in the file. */
   readonly ownContent: string;
-  /** The content as 0.4.0 and earlier read it: all text up to the next heading. Only for comparing, never for sending. */
+  /**
+   * The content as earlier versions read it: with the titles in references and, like 0.4.0, with all text up to the next
+   * heading. Only for comparing, never for sending.
+   */
   readonly legacyContent: string;
   /** Text inside the span that deleting the entry must leave, such as link definitions that other entries use. */
   readonly keptSpans: readonly Span[];

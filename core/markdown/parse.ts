@@ -26,6 +26,7 @@ import {
   buildSections,
   filterWithinSpan,
 } from './outline';
+import { removeReferenceTitles } from './reference-titles';
 import { separateTags, type TextWithTags } from './tags';
 
 export const hasHeadingEntries = (type: EntryType): boolean => getTypeInfo(type).form === 'heading';
@@ -87,10 +88,11 @@ function readContents(
   readBody: (spans: readonly Span[]) => string,
 ) {
   const legacyContent = joinContent(title, readBody([legacySpan]));
-  const ownContent =
+  const ownContent = removeReferenceTitles(
     span.end === legacySpan.end && excludedSpans.length === 0
       ? legacyContent
-      : joinContent(title, readBody(subtractBlocks(text, { start: legacySpan.start, end: span.end }, excludedSpans)));
+      : joinContent(title, readBody(subtractBlocks(text, { start: legacySpan.start, end: span.end }, excludedSpans))),
+  );
   const definitionLines = borrowedDefinitions.map(({ start, end }) => toLf(text.slice(start, end)).trimEnd());
   // A link definition directly below a footnote would be part of the footnote.
   const definitionText = definitionLines.map((line) => (line.startsWith('[^') ? `${line}\n` : line)).join('\n');

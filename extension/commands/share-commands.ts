@@ -65,7 +65,8 @@ export async function newEntry(app: App, type: EntryType, values: FieldValues): 
 export async function replaceEntry(app: App, { source, entry }: SelectedEntry): Promise<void> {
   const { owner, local } = (await readEntry(app.projects, { ...entry, source })) ?? {};
   if (owner === undefined || local === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
-  if (await requireTrust()) await insertDraft(owner, local.type, { replaces: formatReference({ id: local.id }) });
+  const replaces = formatReference({ id: local.id, title: local.title });
+  if (await requireTrust()) await insertDraft(owner, local.type, { replaces });
 }
 
 /** Shares an entry that a teammate has edited too. The user is asked before it overwrites their version. */
@@ -307,5 +308,5 @@ async function pickReplacedEntries(
     canPickMany: true,
     ignoreFocusOut: true,
   });
-  return pickedItems?.map(({ candidate }) => ({ id: candidate.id }));
+  return pickedItems?.map(({ candidate }) => ({ id: candidate.id, title: candidate.title }));
 }

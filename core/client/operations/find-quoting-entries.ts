@@ -9,8 +9,8 @@ import type { MarkedEntry } from '../../protocol/responses';
 import { readProjectName } from '../state/connection-file';
 import { ensureHubFolder } from '../state/hub-folder';
 import { projectPaths } from '../project/project-directory';
+import { readLocalEntries } from '../project/local-entries';
 import { readVersions } from '../outbox/entry-versions';
-import { Catalog } from '../catalog/catalog';
 
 export interface QuotingEntry {
   readonly origin: string;
@@ -41,7 +41,7 @@ export async function findQuotingEntries(
     [{ id }, ...(versions.get(id) ?? [])].flatMap((version) => getQuoteKeys({ ...version, origin })),
   );
   const isCopy = (content: string): boolean => findQuotedKeys(content, origin).some((key) => quoteKeys.has(key));
-  const localEntries = await new Catalog({ paths, project: origin, env }).listFiles();
+  const localEntries = await readLocalEntries(paths, origin, { skipsUnreadable: true });
   const sentCopies = [...new Set(versions.values())]
     .flat()
     .filter(
@@ -50,8 +50,9 @@ export async function findQuotingEntries(
     );
   return [
     ...localEntries
-      .filter(({ content }) => isCopy(content))
-      .map(({ id, file, line }) => ({ origin, id, place: `${path.relative(paths.root, file)}:${line}` })),
+      // Unlike the content, the file has titles in its references.
+      .filter(({ location }) => isCopy(location.text))
+      .map(({ id, location: { file, line } }) => ({ origin, id, place: `${path.relative(paths.root, file)}:${line}` })),
     ...sentCopies.map(({ id, sequence }) =>
       sequence === undefined ? { origin, id, queued: true } : { origin, id, sequence },
     ),

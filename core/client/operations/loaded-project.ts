@@ -3,6 +3,7 @@ import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { getTitle } from '../../entry/entry';
 import { getRuleEntryId, getRuleKey } from '../../entry/rule-id';
+import type { EntryReference } from '../../lifecycle/references';
 import type { Env } from '../../machine/files/platform';
 import type { ItemFacts, ProjectItem } from '../share-states/project-item';
 import { addRuleStates, type ProjectStates, readProjectEntryStates } from '../share-states/project-states';
@@ -152,6 +153,12 @@ export class LoadedProject {
     const content = (await SharedTexts.load(this.getFolder(), [newest])).getContent(newest);
     const title = getTitle(content ?? newest.id);
     return withOneSidedState({ id: newest.id, type: newest.type, title, content: undefined, versions });
+  }
+
+  /** Adds the title to a reference that will be written to a file, if the files already have that title. */
+  async addTitle(reference: EntryReference): Promise<EntryReference> {
+    const item = reference.origin === undefined ? await this.findItem(reference.id) : undefined;
+    return item?.location === undefined || item.state === 'retracted' ? reference : { ...reference, title: item.title };
   }
 
   /** @throws HubError `bad_data` if the project neither has it nor has shared it */

@@ -1,7 +1,7 @@
 /** Plans a new entry. Sharing it is a change of its own, so that the local write never waits for the hub. */
 import { v7 as uuid } from 'uuid';
 import { overrideBodyFields } from '../../markdown/body-fields';
-import { checkDraft, cleanDraft, copyEntryToDraft, formatLocalDate } from '../../markdown/draft';
+import { checkDraft, cleanDraft, copyEntryToDraft, formatLocalDate, getParsedTitle } from '../../markdown/draft';
 import { addMetadataFields } from '../../markdown/metadata-fields';
 import type { Draft } from '../../markdown/model';
 import { isRuleEntryId } from '../../entry/rule-id';
@@ -30,14 +30,15 @@ export async function planAddition(
   { entry, formatLabel }: Change<'add'>,
   policy: Policy,
 ): Promise<Plan> {
-  const draft = buildDraft(entry);
+  const replaces = await Promise.all((entry.replaces ?? []).map((reference) => loaded.addTitle(reference)));
+  const draft = buildDraft({ ...entry, replaces });
   checkDraft(draft, formatLabel);
   const { id, type, title } = draft;
   const addition: Step = { id, type, title, edit: { kind: 'add', draft } };
   const replacedEntries: EntryReference[] = [];
   // A proposal replaces nothing until it is accepted.
   const isProposal = getEntryStatus({ type, content: renderDraft(draft) }) === 'proposed';
-  for (const reference of isProposal ? [] : (entry.replaces ?? [])) {
+  for (const reference of isProposal ? [] : replaces) {
     // Another project's entry still applies there, and a rule or an entry that has no file here can't be marked.
     const item = reference.origin === undefined ? await loaded.findItem(reference.id) : undefined;
     if (item?.location !== undefined && !isRuleEntryId(item.id)) replacedEntries.push(reference);
@@ -46,7 +47,7 @@ export async function planAddition(
   if (replacedEntries.length === 0 || (await loaded.findItem(id))?.location !== undefined) return { steps: [addition] };
   const updates = replacedEntries.map((replaced): EntryUpdate => ({
     id: replaced.id,
-    verdict: { kind: 'retire', by: { id } },
+    verdict: { kind: 'retire', by: { id, title: getParsedTitle(draft) } },
   }));
   const { steps } = await (await import('./plan-update')).planUpdates(loaded, { updates }, policy);
   return { steps: [addition, ...steps] };

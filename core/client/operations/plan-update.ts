@@ -44,7 +44,8 @@ async function buildVerdictFields(
   { verdict, state, correction }: EntryUpdate,
 ): Promise<MetadataFields> {
   if (verdict === undefined) return {};
-  if (verdict.kind === 'retire') return buildRetiredFields(getToday(), verdict.reason, verdict.by);
+  if (verdict.kind === 'retire')
+    return buildRetiredFields(getToday(), verdict.reason, verdict.by && (await loaded.addTitle(verdict.by)));
   const fields = buildConfirmedFields(getToday());
   if ((state ?? correction) !== undefined || getEntryStatus({ type, content }) !== 'past') return fields;
   const wasRetired = getMetadataField(content, 'status')?.startsWith('Retired on ') === true;

@@ -1,6 +1,7 @@
 /**
  * Version 0.4.0 and earlier share all text up to the next heading, including commented-out entries and the file's
- * footer, but not the link definitions elsewhere in the file. An entry that was shared in either form is unchanged.
+ * footer, but not the link definitions elsewhere in the file. Version 0.6.0 and earlier also share the titles in
+ * references. An entry that was shared in either form is unchanged.
  */
 import { sha256Hex } from '../../machine/files/sha256';
 import type { ContextEntry } from '../../markdown/model';
@@ -8,7 +9,7 @@ import { getSharedContent } from '../../markdown/parse';
 
 export interface TextForms {
   readonly content: string;
-  /** What 0.4.0 would share instead, if that differs. */
+  /** What an earlier version would share instead, if that differs. */
   readonly legacyContent?: string | undefined;
 }
 

@@ -3,6 +3,7 @@ import type { EntryType } from '../../entry/entry';
 import { scanBlocks } from '../../base/blocks';
 import { findCommentedOutEntries, findCommentedOutItems } from '../../markdown/entry-bounds';
 import { hasHeadingEntries } from '../../markdown/parse';
+import { removeReferenceTitles } from '../../markdown/reference-titles';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { VersionIndex } from '../outbox/entry-versions';
 import { getTextForms } from '../project/legacy-text';
@@ -29,7 +30,9 @@ export function findOversharedEntries(entries: readonly LocalEntry[], versions: 
     const contentLines = new Set(legacyHash === false ? [] : entry.content.split('\n'));
     const hasOtherText =
       readableVersions.some(({ sha256 }) => sha256 === legacyHash) &&
-      entry.legacyContent.split('\n').some((line) => !/^[-\s]*$/.test(line) && !contentLines.has(line));
+      removeReferenceTitles(entry.legacyContent)
+        .split('\n')
+        .some((line) => !/^[-\s]*$/.test(line) && !contentLines.has(line));
     // Earlier versions stay readable, even after the text has been moved.
     const sentTexts = readableVersions.flatMap((version) => version.entry?.content ?? []);
     const hasHiddenEntry = [...sentTexts, hasOtherText ? legacyContent : ''].some((text) =>

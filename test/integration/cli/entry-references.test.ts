@@ -1,6 +1,6 @@
 /**
- * Entries refer to each other only by ID. Titles are looked up for display, and retracting an entry lists its older
- * copies.
+ * Shared entries refer to each other only by ID. Titles are written to the project's files and looked up for display,
+ * and retracting an entry lists its copies.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -51,6 +51,10 @@ describe('references between entries', () => {
     await decide(shop, 'old', 'Pangolin rule');
     await decide(shop, 'new', 'Rewritten rule', '--replaces', 'old');
     await decide(web, 'ours', 'Web rule', '--replaces', 'shop/new');
+    assert.match(
+      shop.read('DECISIONS.md'),
+      /Replaces\*\*: \(old\) "Pangolin rule"\n[^]*by \(new\) "Rewritten rule" on /,
+    );
     assert.match(await run(shop, 'show', 'new'), /Replaces\*\*: Pangolin rule \(old\)/);
     assert.match(await run(shop, 'show', 'old'), /Superseded by Rewritten rule \(new\) on /);
     assert.match(await run(web, 'show', 'shop/new'), /Replaces\*\*: Pangolin rule \(old\)/);
@@ -72,7 +76,10 @@ describe('references between entries', () => {
     await changeAccess(hub, 'grant', clientId, '--origins', 'web');
     assert.doesNotMatch(await page(), /Rewritten/);
 
-    await run(shop, 'retract', 'new');
+    assert.match(
+      await run(shop, 'retract', 'new'),
+      /copy of its title or text:\n {2}shop\/old: .*DECISIONS\.md:\d+\nTo /,
+    );
     await run(web, 'sync');
     assert.doesNotMatch(log() + web.read('DECISIONS.md') + (await run(web, 'show', 'ours')), /Rewritten/);
   });
@@ -85,6 +92,48 @@ describe('references between entries', () => {
     succeeded(await shop.ctx(['share', '--id', 'public']));
     assert.match(logOf(hub).at(-1)?.content ?? '', /Superseded by \(private\)/);
     assert.doesNotMatch(log(), /Aardvark/);
+  });
+
+  it('shows the current title once, whichever title the file has', async () => {
+    await add(shop, 'tabs', 'Indent with tabs', '--share');
+    await add(shop, 'spaces', 'Indent with two blanks', '--share');
+    await run(shop, 'review', 'retire', 'tabs', '--by', 'spaces');
+    assert.match(shop.read('CONVENTIONS.md'), /Superseded by \(spaces\) "Indent with two blanks" on /);
+    fs.writeFileSync(shop.file('CONVENTIONS.md'), shop.read('CONVENTIONS.md').replace('two blanks <', 'spaces <'));
+    await run(shop, 'share', '--id', 'spaces');
+    await run(web, 'sync');
+    for (const project of [shop, web]) {
+      assert.match(await run(project, 'show', 'shop/tabs'), /Superseded by Indent with spaces \(spaces\) on /);
+      assert.doesNotMatch(await run(project, 'search', 'blanks', '--json'), /Indent with tabs/);
+    }
+  });
+
+  it('acts on the same files as 0.6.0, and takes a title that it shares for no edit', async () => {
+    const [program, mixed] = [unpackReleasedProgram('9576f88'), await newProject('mixed')];
+    const runReleased = async (...args: string[]): Promise<string> =>
+      succeeded(await runCommand(args, { cwd: mixed.dir, env: mixed.env, program })).stdout;
+    await connect(mixed, hub, ['--client', 'user3@desk']);
+    await add(mixed, 'cash', 'Take cash (only)');
+    await add(mixed, 'cards', 'Cards, accepted', '--replaces', 'cash');
+    const { entries } = JSON.parse(await runReleased('list', '--local', '--json')) as {
+      entries: Record<string, string>[];
+    };
+    assert.deepEqual(Object.fromEntries(entries.map(({ id, standing }) => [id, standing])), {
+      cash: 'past',
+      cards: 'holds',
+    });
+    for (const id of ['cards', 'cash']) await runReleased('share', '--id', id);
+    const { length } = logOf(hub);
+    assert.doesNotMatch(await run(mixed, 'status'), /Take cash|Cards/);
+    await run(mixed, 'share', '--changed');
+    assert.equal(logOf(hub).length, length);
+    await run(web, 'sync');
+    assert.match(await run(web, 'show', 'mixed/cards'), /Replaces\*\*: Take cash \(only\) \(cash\)\n/);
+    const copies = await retract(mixed, 'cash');
+    assert.deepEqual(
+      copies.map(({ id, place }) => `${id} ${place === undefined ? 'hub' : 'file'}`),
+      ['cards file', 'cards hub'],
+    );
   });
 
   it('lists the titles that a released version copied, until they are cleaned', async () => {
@@ -111,7 +160,7 @@ describe('references between entries', () => {
     const sequences = leaking.map(({ sequence }) => sequence);
     assert.deepEqual(
       copies.map(({ id, place, sequence }) => (place === undefined ? sequence : id)),
-      ['first', ...sequences],
+      ['first', 'unrelated', ...sequences],
     );
     assert.match(await run(shop, 'retract', 'leak'), /shop\/first: .*CONVENTIONS\.md:\d+\n[^]*web\/theirs: on the hub/);
     const redact = async (name: string): Promise<unknown> =>

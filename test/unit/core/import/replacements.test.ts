@@ -193,20 +193,20 @@ describe('replacements between imported records', () => {
     const getStatuses = (older: string, newer?: string) =>
       convertPair(older, newer).records.map(({ statusText }) => statusText);
     assert.deepEqual(getStatuses(`Accepted\n\nSuperseded by ${TO_NEW}`, `Accepted\n\nSupersedes ${TO_OLD}`), [
-      'Superseded by (id)',
+      'Superseded by (id) "Queue"',
       'Accepted',
     ]);
     assert.deepEqual(getStatuses(`Superseded by:\n\n- ${TO_NEW}`, `Accepted\n\nSupersedes:\n\n- ${TO_OLD}`), [
-      'Superseded by (id)',
+      'Superseded by (id) "Queue"',
       'Accepted',
     ]);
     assert.equal(
       getStatuses('Superseded by ADR 2, because cron was slow.')[0],
-      'Superseded by (id), because cron was slow.',
+      'Superseded by (id) "Queue", because cron was slow.',
     );
     assert.equal(
       getStatuses('Accepted on 2024-01-05', 'Supersedes 1')[0],
-      'Superseded by (id)\n\nAccepted on 2024-01-05',
+      'Superseded by (id) "Queue"\n\nAccepted on 2024-01-05',
     );
   });
 

@@ -1,0 +1,44 @@
+/**
+ * The title that follows a reference in a file, as in `**Replaces**: (0198a2) "Use offsets"`. It is for people who read
+ * the file or its diff, and isn't part of the entry's content. So it isn't shared, searched or compared: on the hub, it
+ * would outlive a retraction, and could name an entry that was never shared. No I/O.
+ */
+import { blankFencedCode } from '../base/code-fence';
+import { stripInlineMarkdown, toSingleLine } from '../entry/untrusted-text';
+
+const MAX_TITLE_LENGTH = 100;
+/** Matches what could be taken for Markdown, HTML or a task's tag. */
+const MARKUP = /[\\`*~[\]<>]|(?<=<)!|#(?=[a-z])/gi;
+
+/** Quotes a title so that no version of ctx finds another reference in it. */
+export function quoteTitle(title: string): string {
+  const text = toSingleLine(stripInlineMarkdown(title), MAX_TITLE_LENGTH)
+    .replaceAll(/["“”]/g, "'")
+    .replaceAll(MARKUP, String.raw`\$&`)
+    .replaceAll(/\(([\w.:/-]+)\)/g, String.raw`\($1\)`);
+  return `"${text}"`;
+}
+
+/** A formatter may wrap the line at any space. */
+const SPACE = String.raw`(?:[ \t]{1,9}|[ \t]{0,9}\n[ \t]{0,9})`;
+const QUOTED_TEXT = String.raw`["“](?:[^"“”\n]|\n(?![ \t]{0,9}\n)){1,400}["”]`;
+const TITLE = `${SPACE}(?:${QUOTED_TEXT}|<!--${SPACE}${QUOTED_TEXT}${SPACE}-->)`;
+const ID = String.raw`\([\w.:/-]{1,200}\)`;
+const TITLED_REFERENCE = new RegExp(`(${ID})${TITLE}`, 'g');
+/** A status has one reference. Below a newer status, it has lost its label. */
+const REFERENCES = new RegExp(
+  String.raw`Superseded by ${ID}${TITLE}|\*\*Replaces(?:\*\*:|:\*\*)(?:[;,]?${SPACE}?${ID}(?:${TITLE})?){1,1000}`,
+  'gi',
+);
+
+/** @param text has LF line endings */
+export function removeReferenceTitles(text: string): string {
+  // Every command parses every entry, and few entries have such a title.
+  if (!/\)\s{1,20}["“<]/.test(text)) return text;
+  let [result, offset] = ['', 0];
+  for (const { 0: references, index } of blankFencedCode(text).matchAll(REFERENCES)) {
+    result += text.slice(offset, index) + references.replaceAll(TITLED_REFERENCE, '$1');
+    offset = index + references.length;
+  }
+  return result + text.slice(offset);
+}
