@@ -283,7 +283,11 @@ export class Checkout {
     // Readers still have the entry if another user shared a version of it. An unreadable file must not make a completed
     // retraction look like a failure.
     const restored = report.others.length > 0 ? [] : await this.restore(ids).catch(onHubError(() => []));
-    return { ...report, restored };
+    // Restoring an entry removes the retracted title from its status.
+    const copies = report.copies.filter(
+      (copy) => copy.place === undefined || !restored.some((entry) => entry.id === copy.id),
+    );
+    return { ...report, copies, restored };
   }
 
   /** Makes the entries that another one superseded current again. See {@link retract} for the result. */

@@ -70,9 +70,10 @@ export function describeQuotingEntries(copies: readonly QuotingEntry[]): string 
     const location = fileLocation ?? (sequence === undefined ? 'in the outbox' : `on the hub as #${sequence}`);
     return `  ${escapeLine(`${origin}/${id}: ${location}`)}\n`;
   });
-  const advice =
-    'To clean an entry, go to its project, remove the copied text from the file, then run "ctx retract ID" and "ctx share --id ID".\n' +
-    'An operator can remove it with "ctx hub redact PROJECT/ID".\n';
+  const advice = copies.every(({ place }) => place !== undefined)
+    ? 'To clean an entry, remove the copied text from its file.\n'
+    : 'To clean an entry, go to its project, remove the copied text from the file, then run "ctx retract ID" and "ctx share --id ID".\n' +
+      'An operator can remove it with "ctx hub redact PROJECT/ID".\n';
   return `These entries still contain a copy of its title or text:\n${lines.join('')}${advice}`;
 }
 

@@ -891,16 +891,10 @@ export const mutants = [
     edits: [['rejectNewKey', 'clientCount === 0', 'clientCount >= 0']],
   },
   {
-    name: 'copies the title of an entry into a reference to it',
+    name: 'shares the title in a reference',
     tests: ['test/integration/cli/entry-references.test.ts'],
     grep: 'only to users',
-    edits: [
-      [
-        'formatReference',
-        '({ origin, id }: EntryReference): string =>',
-        "({ origin, id, title = '' }: EntryReference): string => title +",
-      ],
-    ],
+    edits: [['readContents', 'removeReferenceTitles(', 'String(']],
   },
   {
     name: 'shows the title of a referenced entry to a user who may not read it',

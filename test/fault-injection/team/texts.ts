@@ -58,7 +58,12 @@ export function findTopic(text: string): Topic | undefined {
 
 export function parseText(content: string): Text | undefined {
   const topic = findTopic(content);
-  const verdict = content.match(/^\*\*(?:Status|Confirmed)\*\*: .*/gm)?.join(' ') ?? '';
+  // Only a file has the successor's title.
+  const verdict =
+    content
+      .replace(/(?<=Superseded by \S+) ".*"/, '')
+      .match(/^\*\*(?:Status|Confirmed)\*\*: .*/gm)
+      ?.join(' ') ?? '';
   return (
     topic && {
       topic,

@@ -76,10 +76,9 @@ describe('references between entries', () => {
     await changeAccess(hub, 'grant', clientId, '--origins', 'web');
     assert.doesNotMatch(await page(), /Rewritten/);
 
-    assert.match(
-      await run(shop, 'retract', 'new'),
-      /copy of its title or text:\n {2}shop\/old: .*DECISIONS\.md:\d+\nTo /,
-    );
+    assert.match(await run(shop, 'retract', 'old'), / {2}shop\/new: .*DECISIONS\.md:\d+\nTo clean an entry, remove /);
+    assert.doesNotMatch(log(), /Pangolin/);
+    assert.deepEqual(await retract(shop, 'new'), []);
     await run(web, 'sync');
     assert.doesNotMatch(log() + web.read('DECISIONS.md') + (await run(web, 'show', 'ours')), /Rewritten/);
   });

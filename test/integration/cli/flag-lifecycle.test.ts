@@ -28,7 +28,7 @@ story('the life of flags and replacements', () => {
     run(project, 'add', 'decision', title, '--id', id, ...DECISION_FIELDS, ...more, '--share');
   const edit = (title: string, addition: string): void => {
     const text = shop.read('DECISIONS.md');
-    const offset = text.indexOf('**Context**: ', text.indexOf(title)) + '**Context**: '.length;
+    const offset = text.indexOf('**Context**: ', text.indexOf(`] ${title}`)) + '**Context**: '.length;
     fs.writeFileSync(shop.file('DECISIONS.md'), `${text.slice(0, offset)}${addition} ${text.slice(offset)}`);
   };
   const listed = async (project: CliProject, title: string): Promise<Listed | undefined> => {
