@@ -99,7 +99,7 @@ export interface SharedRule {
   readonly text: string;
 }
 
-export interface EntryHistory {
+interface EntryHistory {
   /** Oldest first. */
   readonly versions: readonly {
     readonly sequence: number;

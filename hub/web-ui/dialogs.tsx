@@ -72,7 +72,8 @@ export function ConfirmDialog({ title, verb, send, children }: RenderableProps<C
   );
 }
 
-function RedactDialog({ entry: { sequence, origin, id } }: { readonly entry: EntryDetail }): JSX.Element {
+function RedactDialog({ entry }: { readonly entry: EntryDetail }): JSX.Element {
+  const { sequence, number = sequence, origin, id } = entry;
   const send = async (): Promise<JSX.Element> => {
     const { count, copies = [] } = await state.sendAdminRequest('mark', {
       mark: 'redacted',
@@ -96,14 +97,14 @@ function RedactDialog({ entry: { sequence, origin, id } }: { readonly entry: Ent
     );
   };
   return (
-    <ConfirmDialog title={`Redact entry #${sequence}?`} verb="Redact" send={send}>
+    <ConfirmDialog title={`Redact entry #${number}?`} verb="Redact" send={send}>
       <p class="notice">
         <b>If it contains a secret, rotate the secret first.</b> Someone may already have read it.
       </p>
       <p>All versions will be deleted from the hub and all connected projects. This cannot be undone.</p>
       <label>
-        To confirm, type {sequence}
-        <input name="number" required pattern={String(sequence)} inputMode="numeric" autocomplete="off" />
+        To confirm, type {number}
+        <input name="number" required pattern={String(number)} inputMode="numeric" autocomplete="off" />
       </label>
     </ConfirmDialog>
   );

@@ -250,8 +250,13 @@ export function copyLink(): void {
     void copy('link', formatEntryLink(getLinkedHub(), entry.number ?? entry.sequence, entry.title, entry.first_id));
 }
 
+/** Returns the status, unless it is too long for a label, and is among the fields. */
+const getShortStatus = ({ status, fields }: EntryDetail): string | undefined =>
+  fields.some(({ name }) => name === 'Status') ? undefined : status;
+
 function toMarkdown(entry: EntryDetail): string {
-  const { title, origin, written_at, sequence, number = sequence, first_id, status, fields } = entry;
+  const { title, origin, written_at, sequence, number = sequence, first_id, fields } = entry;
+  const status = getShortStatus(entry);
   const allFields = [...(status === undefined ? [] : [{ name: 'Status', text: status }]), ...fields];
   const body = allFields.map(({ name, text }) => (name === '' ? text : `**${name}**: ${text}`));
   const source = `${origin} #${number} (${[...listCredits({ author: entry.author }), written_at.slice(0, 10)].join(', ')})`;
@@ -276,9 +281,9 @@ function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         <dd>
           {formatLongDate(received_at)} <small>written {formatLongDate(timestamp)}</small>
         </dd>
-        <dt>Position</dt>
+        <dt>Log position</dt>
         <dd>
-          #{sequence} of {last} <small class="digest">{digest}</small>
+          {sequence} of {last} <small class="digest">{digest}</small>
         </dd>
       </dl>
       {rule === undefined ? null : (
@@ -300,6 +305,7 @@ const TitleLink = ({ entry }: { readonly entry: EntryLink }): JSX.Element => (
 
 function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { stage, successor, flags, warnings, replaced_by: newerVersion } = entry;
+  const status = getShortStatus(entry) ?? 'Accepted';
   return (
     <>
       {newerVersion === undefined ? null : (
@@ -309,7 +315,7 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
       )}
       {/* A warning names the successor, if there is one. */}
       {stage === 'obsolete' && (newerVersion ?? successor) === undefined ? (
-        <p class="notice">This entry is obsolete.</p>
+        <p class="notice">This entry is obsolete{status === 'Accepted' ? '.' : `: ${status}`}</p>
       ) : null}
       {flags.includes('hidden') ? <p class="notice">Hidden: only operators can see this entry.</p> : null}
       {warnings.map(({ text, link }) => (
@@ -347,9 +353,23 @@ const FieldValue = ({
 const describeOther = ({ stage = 'current', written_at }: EntryLink): string =>
   `${stage === 'current' ? '' : `${stage} · `}${formatShortDate(written_at)}`;
 
+/** Of a status that names the same successor as the notice, only the reason is left. */
+function listFields({ fields, warnings }: EntryDetail): readonly EntryField[] {
+  const { link: successorLink } = warnings.find(({ label }) => label === 'obsolete') ?? {};
+  return fields.flatMap((field) => {
+    const [, link, rest = '', ...otherParts] = field.parts ?? [];
+    const isSuccessor = typeof link === 'object' && link.sequence === successorLink?.sequence;
+    if (field.name !== 'Status' || !isSuccessor || typeof rest !== 'string' || otherParts.length > 0) return field;
+    const text = rest.replace(/^(?: on [\d-]{10})?[\s:,.]*/, '');
+    return text === '' ? [] : { name: 'Note', text };
+  });
+}
+
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { sequence, title, origin, written_at, status, fields, replaces, others, rule, stage } = entry;
-  const isEarlier = entry.replaced_by !== undefined;
+  const { sequence, title, origin, written_at, replaces, others, rule, stage } = entry;
+  const fields = listFields(entry);
+  const hasStageNotice = entry.replaced_by === undefined && (stage === 'draft' || stage === 'obsolete');
+  const status = hasStageNotice ? undefined : getShortStatus(entry);
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
   return (
     <article key={sequence}>
@@ -368,7 +388,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         {listCredits({ edited: entry.edited }, new Date()).map((edit) => (
           <span key={edit}>{edit}</span>
         ))}
-        {stage === 'draft' && !isEarlier ? <span>Draft</span> : status === undefined ? null : <span>{status}</span>}
+        {status === undefined ? null : <span>{status}</span>}
         {entry.draft?.url === undefined ? null : (
           <a href={entry.draft.url} target="_blank" rel="noopener noreferrer">
             Branch on {new URL(entry.draft.url).host}
@@ -403,7 +423,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         </div>
       )}
       <Details entry={entry} />
-      <History history={entry.history} />
+      <History entry={entry} />
       {others.length === 0 ? null : (
         <section class="others">
           <h2>More from {origin}</h2>

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import type { RelatedEntry } from '../../core/entry/stage';
 import { toLatestVersionPath } from '../../core/protocol/entry-link';
-import type { EntryHistory } from '../../core/protocol/web-api';
+import type { EntryDetail } from '../../core/protocol/web-api';
 import { formatFullDay, Link } from './components';
 import * as state from './state';
 
@@ -25,8 +25,10 @@ const Related = ({
   </>
 );
 
-export function History({ history }: { readonly history: EntryHistory }): JSX.Element {
-  const { versions, omitted, replaces, replaced_by: successors } = history;
+export function History({ entry: { history, successor } }: { readonly entry: EntryDetail }): JSX.Element {
+  const { versions, omitted, replaces } = history;
+  // A notice above the title names the successor that counts.
+  const successors = history.replaced_by.filter(({ number }) => number !== successor?.number);
   if (versions.length + replaces.length + successors.length < 2) return <></>;
   return (
     <details class="history">
@@ -36,8 +38,10 @@ export function History({ history }: { readonly history: EntryHistory }): JSX.El
         {versions.map(({ sequence, received_at, summary, removed, added }) => (
           <div key={sequence}>
             <p>
-              <Link href={state.entryHref(sequence)}>#{sequence}</Link> · {formatFullDay(received_at)} ·{' '}
-              <bdi>{summary}</bdi>
+              {formatFullDay(received_at)} ·{' '}
+              <Link href={state.entryHref(sequence)}>
+                <bdi>{summary}</bdi>
+              </Link>
             </p>
             {removed.length + added.length === 0 ? null : (
               <pre>

@@ -123,7 +123,7 @@ export function resolveHubSource(
     if (currentVersion === undefined) continue;
     const entry = parseRuleEntry(currentVersion.content);
     if (entry === undefined || toRuleEntryId(entry.name, sha256Hex) !== ruleId) {
-      errorsByName.set(ruleName, `Entry #${currentVersion.sequence} has no valid rule settings.`);
+      errorsByName.set(ruleName, 'Its current version has no valid rule settings.');
     } else if (folder === '.' || entry.file.startsWith(`${folder}/`)) {
       const location = { file: getFollowedFile(source.name), name: entry.name, source: source.name };
       const { rule, problems, compiledSize } = parseRuleFile(entry.text, location);

@@ -25,8 +25,8 @@ import { formatOverwriteAdvice } from './entry-versions';
 import { applyRetraction } from './apply-retraction';
 import { buildSuccessor } from './build-version';
 
-function createRejection(entry: PublishedEntry, newerVersion: HubVersion, id: string): RejectedResult {
-  const problem = `Another machine has shared a newer version of entry ${id} (#${newerVersion.sequence}), and your text isn't based on it.`;
+function createRejection(entry: PublishedEntry, id: string): RejectedResult {
+  const problem = `Another machine has shared a newer version of entry ${id}, and your text isn't based on it.`;
   const error = new HubError('id_conflict', `${problem} Your text is saved locally but wasn't shared.`, {
     advice: formatOverwriteAdvice(id),
   });
@@ -155,13 +155,13 @@ export class OutdatedVersions {
     const isClear = outdatedEntries.length + gaps.length === 0 && this.cursor !== undefined;
     if (isClear && areUnrelated(pendingEntries, ledger)) this.clearedIds = pendingIds;
     // In a mirrored project, these are drafts, which overwrite nothing.
-    const rejections = (this.session.hello.mirrored === true ? [] : outdatedEntries).map(
-      ({ entry, newerVersion, rootId }) => createRejection(entry, newerVersion, rootId),
+    const rejections = (this.session.hello.mirrored === true ? [] : outdatedEntries).map(({ entry, rootId }) =>
+      createRejection(entry, rootId),
     );
     for (const { entries, newerVersion } of gaps) {
       // Only the author may approve sharing a secret, so don't resend another machine's text if it contains a secret.
       if (findSecret(newerVersion.content) !== undefined)
-        rejections.push(...entries.map((entry) => createRejection(entry, newerVersion, entry.id)));
+        rejections.push(...entries.map((entry) => createRejection(entry, entry.id)));
       else {
         const { id, timestamp, meta: { draft } = {} } = newerVersion;
         await this.outbox.add([

@@ -611,6 +611,42 @@ describe('the web UI', () => {
     await article.getByText(text).waitFor({ state: 'detached' });
   });
 
+  it("says an entry's number, stage and successor once", async () => {
+    const decide = (id: string, title: string, status: string, more = {}) =>
+      shared(id, { type: 'decision', content: `${title}\n\n**Status**: ${status}`, ...more });
+    await share('docks', [
+      decide('carts', 'Move by cart', 'Accepted'),
+      decide('belts', 'Move by belt', 'Accepted\n\n**Replaces**: (carts); (mules)'),
+      decide('carts-2', 'Move by cart', 'Superseded by (belts) on 2026-01-02: too slow', { supersedes: 'carts' }),
+      decide('mules', 'Move by mule', 'Accepted'),
+      decide('hands', 'Move by hand', 'Rejected'),
+      decide('drones', 'Move by drone', 'Accepted', { meta: { draft: 'air' } }),
+    ]);
+    const { page } = await signedIn('shop');
+    const read = async (title: string): Promise<string> => {
+      await open(page, '/?project=docks');
+      await page.locator('.row .title', { hasText: title }).click();
+      await page.getByRole('heading', { level: 1, name: title }).waitFor();
+      for (const summary of await page.locator('article summary').all()) await summary.click();
+      // The changed lines are the entry's own text.
+      const parts = page.locator('.entry > header, article > :not(.others, .history), .history p');
+      return (await parts.allInnerTexts()).join('\n');
+    };
+    const findStages = (text: string) =>
+      text.match(/Accepted|Draft|obsolete|Rejected|Replaced by|Superseded|Move by belt/g);
+    assert.deepEqual(findStages(await read('Move by drone')), ['Draft']);
+    assert.deepEqual(findStages(await read('Move by mule')), ['Replaced by', 'Move by belt']);
+    assert.match(await read('Move by hand'), /This entry is obsolete: Rejected\n(?![^]*Rejected)/);
+    const text = await read('Move by cart');
+    assert.deepEqual(findStages(text), ['Replaced by', 'Move by belt']);
+    assert.match(text, /too slow/);
+    const [number = 0, ...otherNumbers] = (text.match(/(?<=#)\d+/g) ?? []).map(Number);
+    assert.deepEqual(otherNumbers, [number + 1]);
+    await page.getByRole('link', { name: 'docks shared' }).click();
+    await page.getByText('There is a newer version').waitFor();
+    assert.match(await page.locator('.entry > header').innerText(), new RegExp(`#${number}\\b`));
+  });
+
   it('shows a yearly overview that links to the entries', async () => {
     const now = new Date().toISOString();
     const task = { type: 'task', timestamp: new Date(Date.now() - 400 * 24 * 60 * 60 * 1_000).toISOString() } as const;
