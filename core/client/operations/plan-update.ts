@@ -4,7 +4,7 @@ import { isWrittenBy } from '../../entry/read-mark';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { getStaleNote } from '../../entry/stale-note';
 import { getEntryStatus } from '../../entry/status';
-import { toSingleLine } from '../../entry/untrusted-text';
+import { formatAuthor, toSingleLine } from '../../entry/untrusted-text';
 import { formatLocalDay } from '../../markdown/draft';
 import { getMetadataField, type MetadataFields } from '../../markdown/metadata-fields';
 import { updateEntry } from '../../markdown/update-entry';
@@ -127,7 +127,8 @@ async function assertMayRetire(loaded: LoadedProject, { state, versions }: Proje
   if (client !== undefined && isWrittenBy({ client }, await requireConnection(loaded.paths, loaded.options.env)))
     return;
   const advice = 'Pull or check out the branch that has it, or use "ctx flag" to report it as outdated.';
-  throw new HubError('usage', `${client ?? 'Another user'} shared this entry, and it isn't in your files.`, { advice });
+  const problem = `This entry isn't in your files, and ${formatAuthor(client ?? 'another user')} shared it.`;
+  throw new HubError('usage', problem, { advice });
 }
 
 /** Confirms or retires a rule, or an entry that only the hub has. */
