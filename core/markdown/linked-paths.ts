@@ -17,8 +17,6 @@ export interface LinkedPath {
 const MAX_LINKED_PATHS = 200;
 const MAX_SCANNED_LENGTH = 200_000;
 
-export { getSourcePath };
-
 /** @returns `undefined` for a URL, a glob, or a path that leaves the project */
 function toLinkedPath(text: string): LinkedPath | undefined {
   const [suffix = ''] = LINE_SUFFIX.exec(text) ?? [];

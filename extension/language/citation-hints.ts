@@ -7,7 +7,7 @@ import { getKindInfo } from '../../core/entry/entry-kind';
 import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
 import { listCredits } from '../../core/entry/stage-notes';
 import { toSafeName, toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
-import { getSourcePath } from '../../core/markdown/linked-paths';
+import { getSourcePath } from '../../core/entry/record-source';
 import { extractSentences } from '../../core/search/excerpts';
 import { getRecordNumber } from '../../core/search/record-numbers';
 import type { EntryView } from '../../core/view/entry-view';

@@ -1,4 +1,5 @@
 /** Collects what a rule's page shows. Does not import `vscode`. */
+import { shortenCommit } from '../../core/base/units';
 import { readFollowedFile } from '../../core/client/rules/followed-rules';
 import type { ProjectRules } from '../../core/client/rules/load-rules';
 import { describeRuleException } from '../../core/rules/following/describe';
@@ -7,8 +8,6 @@ import { parseRuleEntry } from '../../core/rules/formats/rule-entry';
 import { parseRuleFolders } from '../../core/rules/formats/rule-folder';
 import { toSummarizedRule } from '../../core/rules/formats/rule-summary';
 import type { RulePageData } from './rule-info';
-
-const SHORT_COMMIT_LENGTH = 7;
 
 /** @param source where the rule comes from, and its version */
 export function toRulePageData(rule: Rule, source: string): RulePageData {
@@ -22,7 +21,7 @@ function describeSource(root: string, { config }: ProjectRules, { source: name, 
   const version = readFollowedFile(root, source.name).pinned?.version ?? '';
   return source.git === undefined
     ? `Hub project ${source.project ?? source.name}, pinned at version ${version.replace('#', '')}`
-    : `Git repository ${source.git}, pinned at commit ${version.slice(0, SHORT_COMMIT_LENGTH)}`;
+    : `Git repository ${source.git}, pinned at commit ${shortenCommit(version)}`;
 }
 
 export const listAllRules = ({ set }: ProjectRules): Rule[] => [...set.rules, ...set.shadowed.map(({ rule }) => rule)];
