@@ -18,12 +18,6 @@ import { type FeedReader, isBacklog, isChangedRule } from '../../core/entry/read
 import type { ReceivedView } from '../../core/view/entry-view';
 import { FIELD_NAMES } from '../../core/markdown/field-table';
 
-/** Leaves out the retirement of an entry whose replacement is in the list, because one row tells both. */
-export function foldReplacedItems(items: readonly ReceivedView[]): readonly ReceivedView[] {
-  const replacedSequences = new Set(items.flatMap(({ predecessors }) => predecessors.map(({ sequence }) => sequence)));
-  return items.filter((item) => getStage(item) !== 'obsolete' || !replacedSequences.has(item.sequence));
-}
-
 function formatDay(time: string, now: Date): string {
   const date = new Date(time);
   const day = formatLocalDay(date);
@@ -59,7 +53,7 @@ function formatNote(item: ReceivedView, reader: FeedReader): string {
   return numbers.length === 0 ? '' : ` (replaces ${numbers.join(', ')})`;
 }
 
-const describeImport = ({ sequences }: Backlog): string => `Imported ${sequences.length} older entries`;
+const describeImport = ({ sequences }: Backlog): string => `Imported ${sequences.length} entries`;
 const formatListCommand = ({ origin }: Backlog): string => `ctx list --all --project ${origin}`;
 
 export const formatImports = (imports: readonly Backlog[]): string =>

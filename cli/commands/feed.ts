@@ -19,7 +19,7 @@ import { addCommand, createNoticePrinter, formatJsonOutput, type JsonFlag } from
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatRow, getTerminalStyle, TERMINAL_ROWS } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
-import { foldReplacedItems, formatAnswers, formatFeedDigest, formatFeedRows, formatImports } from './feed-text';
+import { formatAnswers, formatFeedDigest, formatFeedRows, formatImports } from './feed-text';
 import { SUMMARIES } from './summaries';
 import { formatTimeAgo } from '../../core/entry/stage-notes';
 import { isChangedRule } from '../../core/entry/read-mark';
@@ -67,7 +67,7 @@ function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, now
 function printFeed(page: UserFeed, latestItems: readonly ReceivedView[], filter: EntryQuery, io: ProgramIo): void {
   const { entries: items, imports, answers, flags, reader, hasMore } = page;
   const [now, style] = [new Date(), getTerminalStyle(io)];
-  const shownItems = foldReplacedItems(items.length > 0 ? items : latestItems);
+  const shownItems = items.length > 0 ? items : latestItems;
   const flagLines = formatOpenFlags(flags, reader.project).map((line) => `${line}\n`);
   const sections = [
     `${formatHeading(page, filter, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
@@ -109,6 +109,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     limit: filter.limit ?? (isForPerson ? TERMINAL_ROWS : PIPED_ROWS),
     // A script that asks for unread entries gets only those.
     backlog: filter.since !== undefined || options.json !== true ? 'fold' : 'skip',
+    listsReplaced: options.json,
   } as const;
   const catalog = await openCatalog(paths, io, { reader });
   const page = await loadUserFeed(catalog, query);
@@ -132,8 +133,7 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     const latestPage =
       isEmpty(page) && filter.since === undefined ? await loadUserFeed(catalog, latestQuery) : undefined;
     printFeed(page, latestPage?.entries ?? [], filter, io);
-  } else if (items.length + imports.length > 0)
-    io.stdout(formatFeedDigest({ ...page, entries: foldReplacedItems(items) }, filter.since));
+  } else if (items.length + imports.length > 0) io.stdout(formatFeedDigest(page, filter.since));
   else io.stderr('Nothing new, so the digest is empty.\n');
   if (isForPerson)
     await markShownItems(page, filter, reader, io).catch(

@@ -4,7 +4,7 @@ import { entryKey, toUserAndMachine, type StoredEntry } from './entry';
 import { type EntryKind, getEntryKind } from './entry-kind';
 import { getRuleEntryId } from './rule-id';
 import { getCreationTime } from './entry-time';
-import { parseMirrorMeta } from './mirror-meta';
+import { hasBacklogMark } from './backlog';
 
 /** A sequence number up to which all entries are read, plus any later entries that the user has read. */
 export interface ReadMark {
@@ -49,15 +49,15 @@ export interface ArrivedEntry extends Pick<StoredEntry, 'id' | 'origin' | 'clien
   readonly supersedes?: string | undefined;
   /** When the entry was written (RFC 3339, in UTC). */
   readonly createdAt: string;
-  /** See `MirrorMeta`. */
-  readonly isMirrorBacklog?: boolean | undefined;
+  /** Whether its sender has said that it isn't news. */
+  readonly isMarkedBacklog?: boolean | undefined;
 }
 
 export function toArrivedEntry(entry: StoredEntry): ArrivedEntry {
   const { id, origin, client, sequence, supersedes, received_at } = entry;
   const [kind, createdAt] = [getEntryKind(entry), getCreationTime(entry)];
-  const isMirrorBacklog = parseMirrorMeta(entry)?.isBacklog;
-  return { id, kind, origin, client, sequence, supersedes, createdAt, received_at, isMirrorBacklog };
+  const isMarkedBacklog = hasBacklogMark(entry);
+  return { id, kind, origin, client, sequence, supersedes, createdAt, received_at, isMarkedBacklog };
 }
 
 export const isWrittenBy = ({ client }: Pick<ArrivedEntry, 'client'>, reader: Pick<FeedReader, 'client'>): boolean =>
@@ -66,11 +66,8 @@ export const isWrittenBy = ({ client }: Pick<ArrivedEntry, 'client'>, reader: Pi
 /** An entry that is already this old when it is first shared comes from an import or a backlog, so it counts as read. */
 export const BACKLOG_AGE_MS = 30 * DAY_MS;
 
-/** More old entries than this from one project on one day are an import. Fewer are more likely a slow review. */
-export const MAX_LISTED_BACKLOG = 5;
-
-export const isBacklog = ({ supersedes, createdAt, received_at: receivedAt, isMirrorBacklog }: ArrivedEntry): boolean =>
-  isMirrorBacklog === true ||
+export const isBacklog = ({ supersedes, createdAt, received_at: receivedAt, isMarkedBacklog }: ArrivedEntry): boolean =>
+  isMarkedBacklog === true ||
   (supersedes === undefined && Date.parse(receivedAt) - Date.parse(createdAt) > BACKLOG_AGE_MS);
 
 const isFollowedRule = ({ kind, origin }: ArrivedEntry, { followedProjects }: FeedReader): boolean =>
@@ -90,8 +87,14 @@ export function isNews(entry: ArrivedEntry, reader: FeedReader): boolean {
   return isFollowedRule(entry, reader) ? isChangedRule(entry, reader) : !isBacklog(entry);
 }
 
-/** Creates a function that tells whether an entry is unread. */
-export function createUnreadTest({ upTo, beyond }: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
+/** Creates a function that tells whether an entry is news that the reader hasn't seen. */
+export function createUnseenTest({ upTo, beyond }: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
   const readKeys = new Set(beyond);
   return (entry) => entry.sequence > upTo && !readKeys.has(entryKey(entry)) && isNews(entry, reader);
+}
+
+/** Creates a function that tells whether an entry counts as unread. Another project's task asks nothing of the reader. */
+export function createUnreadTest(mark: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
+  const isUnseen = createUnseenTest(mark, reader);
+  return (entry) => isUnseen(entry) && (entry.kind !== 'task' || entry.origin === reader.project);
 }

@@ -10,6 +10,9 @@ export const ACCEPT_TOOL = 'ctx-accept';
 /** The `meta.tool` of a version that a sync sends to make a merged draft count. */
 export const MERGE_TOOL = 'ctx-merge';
 
+/** The name may be followed by the mark of a backlog. */
+export const isMergeTool = (tool = ''): boolean => tool.startsWith(MERGE_TOOL);
+
 export interface RelatedEntry {
   readonly project: string;
   readonly id: string;

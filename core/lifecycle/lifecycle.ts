@@ -3,9 +3,9 @@
  * Every surface shows this result. No I/O.
  */
 import { type EntryMeta, type EntryType, getTitle } from '../entry/entry';
+import { isImported } from './imports';
 import { ACCEPT_TOOL, type LifecycleFields, type RelatedEntry, type Stage, STAGES_BY_STATUS } from '../entry/stage';
 import { type EntryStatus, getEntryStatus } from '../entry/status';
-import { isDerivedId } from '../markdown/model';
 import { findReplacedReferences, findSuccessorReference } from './references';
 import type { ProjectReplacement } from '../entry/entry-warnings';
 import { findBranchUrl } from '../entry/file-via';
@@ -120,11 +120,10 @@ function describeAuthorship(versions: Versions, shown: Version): LifecycleFields
   const hasFirstVersion = first.supersedes === undefined;
   const isEdit = writing !== first || !hasFirstVersion;
   const number = toNumber(versions);
-  const isImported = isDerivedId(first.id) && /^\*\*Source\*\*:/m.test(first.content);
   return {
     ...(number !== undefined && { number, first_id: first.id }),
     ...(hasFirstVersion &&
-      first.client !== undefined && { author: first.client, ...(isImported && { imported: true }) }),
+      first.client !== undefined && { author: first.client, ...(isImported(first) && { imported: true }) }),
     ...(isEdit && client !== undefined && at !== undefined && { edited: { client, at } }),
     ...(isMerge(versions, newest) && newest.meta?.tool !== ACCEPT_TOOL && { merged: true }),
   };

@@ -172,7 +172,7 @@ function describeReceived({ version, lifecycle: { fields, shown, versions }, loc
     ...({ source: 'hub', file: '', line: 0, ...location } as const),
     ...arrival,
     // A draft that goes back to the text that counts, or is too old to show, isn't news either.
-    ...(isNewest && fields.mirrored && shown.id !== version.id && !fields.proposed && { isMirrorBacklog: true }),
+    ...(isNewest && fields.mirrored && shown.id !== version.id && !fields.proposed && { isMarkedBacklog: true }),
     ...findFutureSkew(version),
     ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),
     ...{ type: version.type, title: getTitle(text.content), content: text.content, standing: getEntryStatus(text) },

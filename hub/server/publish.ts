@@ -3,7 +3,7 @@
  * result for each entry.
  */
 import { isAdoptionEntry } from '../../core/entry/adoption-id';
-import { ACCEPT_TOOL, MERGE_TOOL } from '../../core/entry/stage';
+import { ACCEPT_TOOL, isMergeTool } from '../../core/entry/stage';
 import type { LogEngine } from '../engine/log-engine';
 import { parseLineTail } from '../store/log-reader';
 import type { PublishedEntry } from '../../core/entry/entry';
@@ -38,7 +38,7 @@ function toPublishResult(result: EntryResult): PublishResult {
 }
 
 /** Whether a version exists only to make a draft count. */
-const isPromotion = ({ meta }: PublishedEntry): boolean => meta?.tool === MERGE_TOOL || meta?.tool === ACCEPT_TOOL;
+const isPromotion = ({ meta }: PublishedEntry): boolean => isMergeTool(meta?.tool) || meta?.tool === ACCEPT_TOOL;
 
 /** Whether the hub must mark this version if a person sends it to a mirrored project. */
 const lacksMark = (entry: PublishedEntry): boolean => entry.meta?.draft === undefined && !isAdoptionEntry(entry);

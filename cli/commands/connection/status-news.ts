@@ -13,7 +13,6 @@ import { ENTRY_KINDS } from '../../../core/entry/entry-kind';
 import { loadRulesConfig } from '../../../core/client/rules/rule-files';
 import { formatOpenFlags } from '../../common/flag-report';
 import { createNoticePrinter, pluralize } from '../../common/output';
-import { foldReplacedItems } from '../feed-text';
 import { formatHeading } from './change-report';
 import { findDroppedEntries, formatDroppedEntries } from './dropped-entries';
 import { findWaitingFolders, formatWaitingFolders } from './other-folders';
@@ -43,7 +42,7 @@ export async function collectNews(paths: ProjectPaths, isOnline: boolean, io: Pr
   );
   const { entries: items = [], hasMore = false, flags = [] } = page ?? {};
   return {
-    unreadItems: foldReplacedItems(items),
+    unreadItems: items.filter((item) => page?.isUnread(item)),
     hasMore,
     flags,
     dropped: await findDroppedEntries(paths, io.env),

@@ -36,7 +36,7 @@ import type { Connection } from '../state/connection-file';
 import { findHubFolder } from '../state/hub-folder';
 import { CatalogSource, type CatalogOptions } from './catalog-source';
 import { type SearchOptions, searchEntries, type Candidates, findCandidates } from './entry-search';
-import { type FeedQuery, type Feed, scanFeed, loadSharedEntries } from './feed';
+import { type FeedQuery, type Feed, scanFeed, loadOpenProposals, loadSharedEntries } from './feed';
 import { type LookupPolicy, type FoundEntry, lookUpEntries, loadByReferences } from './find-entry';
 import { type Listing, sortInFileOrder, listEntries } from './list-entries';
 import { type ProjectContents, loadProjectContents } from './project-contents';
@@ -193,6 +193,11 @@ export class Catalog {
   async listOpenFlags(): Promise<FlaggedView[]> {
     const cache = await this.source.findCache();
     return (cache && (await this.source.readShared((_, reader) => listOpenFlags(reader, cache.connection)))) ?? [];
+  }
+
+  /** Lists the proposals that teammates have made for the project. */
+  listOpenProposals(): Promise<ReceivedView[]> {
+    return loadOpenProposals(this.source);
   }
 
   /** Lists what other users did about the user's flags, newest first. */

@@ -2,13 +2,10 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { type EntryKind, toEntryType } from '../../entry/entry-kind';
 import { ENTRY_TYPES } from '../../entry/entry-types';
-import {
-  type ArrivedEntry,
-  BACKLOG_AGE_MS,
-  isBacklog,
-  MAX_LISTED_BACKLOG,
-  toArrivedEntry,
-} from '../../entry/read-mark';
+import { MAX_LISTED_BACKLOG } from '../../entry/backlog';
+import { getPersonName, type StoredEntry } from '../../entry/entry';
+import { type ArrivedEntry, BACKLOG_AGE_MS, isBacklog, toArrivedEntry } from '../../entry/read-mark';
+import { findReplacedReferences, findSuccessorReference } from '../../lifecycle/references';
 import {
   type Backlog,
   selectEntryUpTo,
@@ -16,7 +13,9 @@ import {
   selectBacklogs,
   selectEntryAfter,
   scanNewestFirst,
+  selectProposedSequences,
 } from '../../machine/cache-db/feed-queries';
+import { CachedVersions } from '../../machine/cache-db/version-source';
 import type { Sqlite } from '../../machine/database/sqlite';
 import type { ReceivedView } from '../../view/entry-view';
 import type { CatalogSource } from './catalog-source';
@@ -33,6 +32,8 @@ export interface FeedQuery {
   readonly isSelected?: ((entry: ArrivedEntry) => boolean) | undefined;
   /** What to do with entries that were already old when they arrived. Folding turns many of them into an import. */
   readonly backlog: 'list' | 'fold' | 'skip';
+  /** Lists a retirement next to its replacement. By default, the replacement's row tells of both. */
+  readonly listsReplaced?: boolean | undefined;
   readonly limit: number;
   /** SQLite blocks the thread that all extensions share, so the editor reads this many positions at a time. */
   readonly stepSize?: number | undefined;
@@ -53,6 +54,22 @@ export const getImportKey = ({ origin, received_at }: Pick<Backlog, 'origin' | '
   `${origin} ${toDay(received_at)}`;
 
 const isImport = ({ sequences }: Backlog): boolean => sequences.length > MAX_LISTED_BACKLOG;
+
+/** Finds the entry in whose favor a version retires its own, if that entry is news itself and says what it replaces. */
+function findReplacement(sql: Sqlite, retirement: StoredEntry): ArrivedEntry | undefined {
+  const { origin, supersedes, content } = retirement;
+  const reference = supersedes === undefined ? undefined : findSuccessorReference(content);
+  if (reference === undefined || (reference.origin ?? origin) !== origin) return undefined;
+  const source = new CachedVersions(sql);
+  const sequence = source.findVersions({ origin, id: reference.id })?.at(-1)?.sequence;
+  const successor = sequence === undefined ? undefined : selectEntryUpTo(sql, sequence);
+  if (successor === undefined) return undefined;
+  const [arrival, versions] = [toArrivedEntry(successor), source.findVersions(retirement)];
+  const namesRetired = findReplacedReferences(successor.content).some(
+    (replaced) => source.findVersions({ origin: replaced.origin ?? origin, id: replaced.id }) === versions,
+  );
+  return namesRetired && !isBacklog(arrival) ? arrival : undefined;
+}
 
 /** One pass through the log, from its end. */
 class FeedScan {
@@ -109,7 +126,7 @@ class FeedScan {
   }
 
   private addArrivals(sql: Sqlite, range: FeedRange, exceptions: readonly number[]): void {
-    const { backlog: mode, kinds, since, isSelected, limit } = this.query;
+    const { backlog: mode, kinds, since, isSelected, listsReplaced, limit } = this.query;
     const startMs = since?.getTime() ?? Date.parse(selectEntryAfter(sql, range.afterSequence)?.received_at ?? '');
     // An import can add thousands of old entries, which the query skips without parsing them.
     const skipsOld = mode !== 'list' && startMs > BACKLOG_AGE_MS;
@@ -121,7 +138,9 @@ class FeedScan {
       const arrival = toArrivedEntry(entry);
       const isListed =
         mode === 'list' || arrival.kind === 'rule' || !isBacklog(arrival) || exceptions.includes(entry.sequence);
-      if (isListed && kinds?.includes(arrival.kind) !== false && isSelected?.(arrival) !== false)
+      if (!isListed || kinds?.includes(arrival.kind) === false || isSelected?.(arrival) === false) continue;
+      const replacement = findReplacement(sql, entry);
+      if (replacement === undefined || (listsReplaced === true && isSelected?.(replacement) !== false))
         this.arrivals.push(arrival);
     }
   }
@@ -150,4 +169,17 @@ export async function loadSharedEntries(source: CatalogSource, sequences: readon
     for (const entry of views ?? []) entries.set(entry.sequence, entry);
   }
   return sequences.flatMap((sequence) => entries.get(sequence) ?? []);
+}
+
+const MAX_PROPOSALS = 100;
+
+/** Lists what the user's teammates have proposed for the project, newest first. An import's old proposals are left out. */
+export async function loadOpenProposals(source: CatalogSource): Promise<ReceivedView[]> {
+  const { project, client = '' } = (await source.findCache())?.connection ?? {};
+  if (project === undefined) return [];
+  const sequences = await source.readShared((sql) => selectProposedSequences(sql, project, MAX_PROPOSALS));
+  return (await loadSharedEntries(source, sequences ?? [])).filter(
+    (entry) =>
+      entry.stage === 'proposed' && !isBacklog(entry) && getPersonName(entry.author ?? '') !== getPersonName(client),
+  );
 }

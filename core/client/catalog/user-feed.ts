@@ -5,6 +5,7 @@ import {
   ANONYMOUS_READER,
   type ArrivedEntry,
   createUnreadTest,
+  createUnseenTest,
   EVERYTHING_READ,
   type FeedReader,
   isNews,
@@ -25,7 +26,7 @@ import type { FlaggedView } from '../../view/entry-view';
 import type { Catalog } from './catalog';
 import type { FeedQuery, Feed } from './feed';
 
-export interface UserFeedQuery extends Pick<EntryQuery, 'project' | 'kind'> {
+export interface UserFeedQuery extends Pick<EntryQuery, 'project' | 'kind'>, Pick<FeedQuery, 'listsReplaced'> {
   /** Selects the entries that the hub received since this time, whether or not they were read, instead of unread ones. */
   readonly since?: Date | undefined;
   readonly limit: number;
@@ -65,30 +66,30 @@ async function loadFeedReader({ paths, reader: readerProject, options: { env } }
  * @throws HubError if the connection or the cache is unusable
  */
 export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Promise<UserFeed | undefined> {
-  const { since, project, kind, limit, backlog = 'skip' } = query;
+  const { since, project, kind, limit, listsReplaced, backlog = 'skip' } = query;
   const storedMark = await loadReadMark(catalog.reader, catalog.options.env);
   const [mark, reader] = [storedMark ?? EVERYTHING_READ, await loadFeedReader(catalog)];
   const summary = await catalog.readSummary();
   if (summary === undefined) return undefined;
-  const isUnread = createUnreadTest(mark, reader);
+  const [isUnread, isUnseen] = [createUnreadTest(mark, reader), createUnseenTest(mark, reader)];
   const isSelected = (entry: ArrivedEntry): boolean => {
     // Of old entries, the feed offers only those that are too few to be an import.
     const isLateArrival =
       backlog === 'fold' && entry.kind !== 'rule' && entry.supersedes === undefined && isBacklog(entry);
     // A time range is also used for digests, which must not depend on who prints them.
     if (since !== undefined) return backlog === 'list' || isLateArrival || isNews(entry, { ...reader, client: '' });
-    return isLateArrival ? !isOwnShare(entry, reader) && !mark.beyond.includes(entryKey(entry)) : isUnread(entry);
+    return isLateArrival ? !isOwnShare(entry, reader) && !mark.beyond.includes(entryKey(entry)) : isUnseen(entry);
   };
   const { types = ENTRY_TYPES } = summary.connection;
   const kinds = ENTRY_KINDS.filter((name) => name === (kind ?? name) && types.includes(toEntryType(name)));
   const afterSequence = since === undefined ? mark.upTo : 0;
-  const feed = await catalog.feed({ afterSequence, since, kinds, project, isSelected, backlog, limit });
+  const feed = await catalog.feed({ afterSequence, since, kinds, project, isSelected, backlog, listsReplaced, limit });
   const answers = (await catalog.listFlagAnswers())
     .filter(({ sequence, at }) => (since === undefined ? sequence > mark.upTo : at >= since.toISOString()))
     .filter(({ entry }) => createEntryTest({ project, kind }, catalog.project)(entry));
   return {
     ...{ ...feed, isUnread, answers, reader },
-    entries: feed.entries.filter((entry) => entry.isMirrorBacklog !== true || isSelected(entry)),
+    entries: feed.entries.filter((entry) => entry.isMarkedBacklog !== true || isSelected(entry)),
     imports: feed.imports.filter((entries) => since !== undefined || !isOwnShare(entries, reader)),
     flags: await catalog.listOpenFlags(),
     lookedAt: storedMark?.lookedAt,

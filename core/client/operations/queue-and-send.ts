@@ -4,6 +4,7 @@
  */
 import path from 'node:path';
 import type { EntryMeta, PublishedEntry } from '../../entry/entry';
+import { markImport } from '../../lifecycle/imports';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
@@ -62,6 +63,8 @@ interface ShareOptions {
   readonly bulk?: BulkOptions | undefined;
   /** See `findLinkFolder`. The keys are the IDs of the entries. */
   readonly linkFolders?: ReadonlyMap<string, string>;
+  /** See `markImport`. */
+  readonly isArrival?: (version: PublishedEntry) => boolean;
   /** See `Outbox.add`. */
   readonly assertCurrent?: () => Promise<void>;
 }
@@ -88,15 +91,28 @@ export interface ShareResult {
 export async function share(
   projectDir: string,
   entries: readonly PublishedEntry[],
-  { env, tool, timeoutMs = REQUEST_TIMEOUT_MS, signal, onNotice, bulk, linkFolders, assertCurrent }: ShareOptions,
+  {
+    env,
+    tool,
+    timeoutMs = REQUEST_TIMEOUT_MS,
+    signal,
+    onNotice,
+    bulk,
+    linkFolders,
+    isArrival = () => false,
+    assertCurrent,
+  }: ShareOptions,
 ): Promise<ShareResult> {
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), env), { onNotice });
   const meta = tool !== undefined && entries.length > 0 && { tool, via: await describeFileProvenance(outbox.folder) };
   const stampedEntries = meta
-    ? entries.map((entry) => ({
-        ...entry,
-        meta: { tool: meta.tool, via: addLinkFolder(meta.via, linkFolders?.get(entry.id)), ...entry.meta },
-      }))
+    ? markImport(
+        entries.map((entry) => ({
+          ...entry,
+          meta: { tool: meta.tool, via: addLinkFolder(meta.via, linkFolders?.get(entry.id)), ...entry.meta },
+        })),
+        isArrival,
+      )
     : entries;
   const { queuedEntries, rejections } = await queueEntries(outbox, stampedEntries, assertCurrent);
   if (onNotice !== undefined)

@@ -13,6 +13,7 @@ import { createChangedError } from './edit-files';
 import { mayHaveRelativeLink } from '../../markdown/linked-paths';
 import { findLocalLinkFolder } from '../project/link-folder';
 import type { LoadedProject } from './loaded-project';
+import { isMergeTool } from '../../entry/stage';
 import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
 import { getFirstNumber } from '../../entry/shared-versions';
 
@@ -127,6 +128,8 @@ export async function sendSteps(
       timeoutMs: options.timeoutMs,
       bulk: options.bulk,
       linkFolders: await findLinkFolders(loaded, sendingSteps),
+      isArrival: ({ id, supersedes, meta }) =>
+        supersedes === undefined ? !earlierVersions.has(id) : isMergeTool(meta?.tool),
       assertCurrent: () => assertSameBases(loaded, sendingSteps),
     },
   );

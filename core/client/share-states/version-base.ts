@@ -19,7 +19,7 @@ import {
   readBranchHistory,
   readRestoreTime,
 } from '../history/entry-history';
-import { MERGE_TOOL } from '../../entry/stage';
+import { isMergeTool } from '../../entry/stage';
 import { VIA_NO_FILE } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
 import type { EntryVersion } from '../outbox/entry-versions';
@@ -56,7 +56,7 @@ export const removeStaleWarning = (text: string): string => removeMetadataField(
 
 /** Whether this folder shared the version from its file. A version that it kept, repeated or promoted may be a teammate's text. */
 export const isFromOwnFile = ({ entry }: EntryVersion): boolean =>
-  entry !== undefined && entry.meta?.via !== VIA_NO_FILE && entry.meta?.tool !== MERGE_TOOL;
+  entry !== undefined && entry.meta?.via !== VIA_NO_FILE && !isMergeTool(entry.meta?.tool);
 
 /**
  * Going back to an earlier text undoes every version since. If one of those came from another folder, the branch must

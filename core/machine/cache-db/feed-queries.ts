@@ -5,7 +5,7 @@ import { BACKLOG_AGE_MS } from '../../entry/read-mark';
 import type { Sqlite } from '../database/sqlite';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';
 import { parseStoredEntry } from './stored-line';
-import { BACKLOG_TOOL_SUFFIX, MIRROR_TOOL_PREFIX } from '../../entry/mirror-meta';
+import { BACKLOG_TOOL_SUFFIX } from '../../entry/backlog';
 
 const PAGE_SIZE = 100;
 const LAST = Number.MAX_SAFE_INTEGER - 1;
@@ -47,10 +47,10 @@ export function* scanNewestFirst(sql: Sqlite, range: FeedRange): Generator<Cache
 }
 
 /** The first test needs no parsing. */
-const IS_MIRROR_BACKLOG = `(instr(line, '${BACKLOG_TOOL_SUFFIX}"') and json_extract(line, '$.meta.draft') is null
-  and json_extract(line, '$.meta.tool') glob '${MIRROR_TOOL_PREFIX}*${BACKLOG_TOOL_SUFFIX}')`;
+const HAS_BACKLOG_MARK = `(instr(line, '${BACKLOG_TOOL_SUFFIX}"')
+  and json_extract(line, '$.meta.tool') glob '*${BACKLOG_TOOL_SUFFIX}')`;
 
-/** The old entries that one project shared on one day. The client and time are those of the last entry. */
+/** The old or imported entries that one project shared on one day. The client and time are those of the last entry. */
 export interface Backlog {
   readonly origin: string;
   readonly client: string;
@@ -59,7 +59,7 @@ export interface Backlog {
 }
 
 /**
- * Selects the entries that were already old when they were first shared, newest first. See `isBacklog`.
+ * Selects the entries that were old when they were first shared, or are marked as such, newest first. See `isBacklog`.
  * @param receivedSince RFC 3339, or empty
  */
 export function selectBacklogs(
@@ -74,12 +74,12 @@ export function selectBacklogs(
   // Without "materialized", SQLite would parse each line again for every use of its time.
   const query = `with old as materialized (
       select origin, sequence, written, json_extract(line, '$.received_at') as received,
-        ${IS_MIRROR_BACKLOG} as mirrored from entries
+        ${HAS_BACKLOG_MARK} as marked from entries
       where sequence > ? and sequence <= ? and newest is null
-        and ((+written < ? and supersedes is null) or ${IS_MIRROR_BACKLOG})
+        and ((+written < ? and supersedes is null) or ${HAS_BACKLOG_MARK})
         and +type in (select value from json_each(?)) and +origin = coalesce(?, origin))
     select origin, max(sequence) as last, json_group_array(sequence) as sequences from old
-    where received >= ? and (mirrored or (julianday(received) - julianday(written)) * ${DAY_MS} > ${BACKLOG_AGE_MS})
+    where received >= ? and (marked or (julianday(received) - julianday(written)) * ${DAY_MS} > ${BACKLOG_AGE_MS})
     group by origin, substr(received, 1, 10) order by last desc`;
   return sql
     .all(query, afterSequence, upToSequence, writtenBefore, JSON.stringify(types), origin ?? null, receivedSince)
@@ -92,6 +92,13 @@ export function selectBacklogs(
         sequences: JSON.parse(String(row['sequences'])) as number[],
       };
     });
+}
+
+/** Selects the newest versions of a project that have the status Proposed, newest first. */
+export function selectProposedSequences(sql: Sqlite, origin: string, limit: number): number[] {
+  const query = `select sequence from entries indexed by by_origin
+    where origin = ? and newest is null and standing = 'proposed' order by sequence desc limit ?`;
+  return sql.all(query, origin, limit).map((row) => Number(row['sequence']));
 }
 
 /** Selects the last entry up to a sequence number. */

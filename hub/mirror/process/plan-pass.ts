@@ -5,7 +5,8 @@ import { toAdoptionId } from '../../../core/entry/adoption-id';
 import { checkContent, getTitle, type PublishedEntry } from '../../../core/entry/entry';
 import { compareNewestFirst, toEntryTimestamp } from '../../../core/entry/entry-time';
 import { formatMirrorTool, parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { MAX_LISTED_BACKLOG } from '../../../core/entry/read-mark';
+import { addBacklogMark, MAX_LISTED_BACKLOG } from '../../../core/entry/backlog';
+import { markImport } from '../../../core/lifecycle/imports';
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
 import { setStatusField } from '../../../core/markdown/metadata-fields';
 import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
@@ -65,16 +66,16 @@ function buildMirrorVersion(text: Text, chain: Chain | undefined, input: PassInp
   const { kind, type, content } = text;
   const via =
     kind === 'rule' || kind === 'adoption' ? input.via.commit : addLinkFolder(input.via.file, text.linkFolder);
-  // The same text is no edit, so it keeps its date.
-  const repeated = chain?.shown?.content === content ? chain.shown : undefined;
-  return {
+  const version: PublishedEntry = {
     ...identifyVersion(text, chain, input),
-    ...(repeated && { timestamp: repeated.timestamp }),
     type,
     content,
-    meta: { tool: formatMirrorTool({ isRecord: kind === 'record', isBacklog: repeated !== undefined }), via },
+    meta: { tool: formatMirrorTool({ isRecord: kind === 'record' }), via },
     ...(findSecret(content) !== undefined && { allow_secret: true }),
   };
+  // The same text is no news and no edit, so it keeps its date.
+  const repeated = chain?.shown?.content === content ? chain.shown : undefined;
+  return repeated === undefined ? version : addBacklogMark({ ...version, timestamp: repeated.timestamp });
 }
 
 function isPublished(
@@ -134,12 +135,6 @@ function findContentProblem({ file, content }: TipItem): FileProblem | undefined
   }
 }
 
-/** Makes a version part of one row in the feed. */
-function toBacklog(version: PublishedEntry): PublishedEntry {
-  const tool = formatMirrorTool({ isRecord: parseMirrorMeta(version)?.isRecord === true, isBacklog: true });
-  return { ...version, meta: { ...version.meta, tool } };
-}
-
 export function planPass(
   input: PassInput,
 ): Pick<PassPlan, 'versions' | 'publishedIds' | 'retired' | 'held' | 'problems'> {
@@ -181,6 +176,11 @@ export function planPass(
     );
     retired.push({ id, title: getTitle(shown.content) });
   }
-  const isImport = versions.length > MAX_LISTED_BACKLOG && !chains.versions.some((version) => parseMirrorMeta(version));
-  return { versions: isImport ? versions.map(toBacklog) : versions, publishedIds, retired, held, problems };
+  const isFirstPass = !chains.versions.some((version) => parseMirrorMeta(version));
+  const isArrival = ({ supersedes = '' }: PublishedEntry): boolean => chains.find(supersedes)?.counting === undefined;
+  const marked =
+    isFirstPass && versions.length > MAX_LISTED_BACKLOG
+      ? versions.map(addBacklogMark)
+      : markImport(versions, isArrival);
+  return { versions: marked, publishedIds, retired, held, problems };
 }

@@ -104,7 +104,7 @@ describe('answering flags and removing replacements (needs a terminal)', () => {
     await shareOld('archive', 30);
     for (const args of [['--since', '7d'], ['--since', '7d', '--markdown'], ['--markdown'], []]) {
       const text = await api.print('feed', ...args);
-      assert.match(text, /Drop slow v0[^]*Imported 30 older entries/);
+      assert.match(text, /Drop slow v0[^]*Imported 30 entries/);
       assert.doesNotMatch(text, /Drop archive/);
     }
     const feed = await api.look('feed');

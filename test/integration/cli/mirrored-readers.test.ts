@@ -136,7 +136,7 @@ describe('the readers of a mirrored project', () => {
     repository.push();
     succeeded(await repository.add(hub));
     const feed = await readFeed('large');
-    assert.match(feed, /large +Imported 500 older entries/);
+    assert.match(feed, /large +Imported 500 entries/);
     assert.doesNotMatch(feed, /habit|Road/);
     replaceText(repository.maintainer, DECISIONS, 'trucks', 'vans');
     await repository.merge(hub);

@@ -368,6 +368,18 @@ describe("a mirror's pass", () => {
     });
   });
 
+  it('marks many new records in a later pass as a backlog, but not their edits or a single new one', async () => {
+    const mirror = new Mirror({ [CRON]: formatAdr('Run jobs with cron') });
+    const listTools = async (count: number, decision: string): Promise<unknown[]> => {
+      const names = Array.from({ length: count }, (_, index) => `001${index}-way`);
+      const files = Object.fromEntries(names.map((name) => [`docs/adr/${name}.md`, formatAdr(name, decision)]));
+      return [...new Set((await mirror.pass(files)).versions.map(({ meta }) => meta?.tool))];
+    };
+    await mirror.pass();
+    assert.deepEqual(await listTools(6, 'We do.'), ['ctx-mirror-record-backlog']);
+    assert.deepEqual(await listTools(7, 'We really do.'), ['ctx-mirror-record']);
+  });
+
   it("tells a fork's project file from the repository's own", async () => {
     const { dir } = newUpstream('shop', { '.context/project.yml': 'name: store\norigin: example.org/acme/shop\n' });
     const inspect = async (url: string) => {
