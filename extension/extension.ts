@@ -7,13 +7,15 @@ import { repairMergeDriver } from '../core/client/project/merge-driver-setup';
 import { getErrorMessage } from '../core/base/errors';
 import { watchFiles } from '../core/machine/files/file-watch';
 import { AgentServers } from './commands/agent-servers';
-import { showFirstShareOffers } from './commands/agents';
 import type { App } from './commands/app';
 import { createCommandTable } from './commands/command-table';
 import { openEntryLink } from './commands/entry-links';
+import { offerFirstImport } from './commands/import-entries';
 import { watchImports } from './commands/stale-imports';
 import { completeWalkthroughStep } from './commands/walkthrough';
-import { provideDocuments } from './feed/entry-document-provider';
+import { provideEntryPages } from './feed/entry-page-editor';
+import { OpenPages } from './feed/open-pages';
+import { provideVersionDocuments } from './feed/version-documents';
 import { provideEntryWarnings } from './feed/entry-warning-lenses';
 import { FeedController } from './feed/feed-controller';
 import { FeedView } from './feed/feed-view';
@@ -28,6 +30,7 @@ import { watchSignInExpiry } from './project/sign-in-expiry';
 import { StatusBar } from './project/status-bar';
 import { createRulesFeature } from './rules/rules-feature';
 import { Sharing } from './share/sharing';
+import { provideWritingView } from './share/writing-view';
 import { registerCommands, setContext, showWarning } from './common/vscode-helpers';
 import { provideRowBadges } from './common/row-badges';
 
@@ -109,13 +112,14 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const projects = new WorkspaceProjects(log, hub);
   const sharing = new Sharing(hub, workspaceState, log, projects);
   const statusBar = new StatusBar(projects);
-  const view = new FeedView(projects, (count) => statusBar.setUnreadCount(count));
+  const view = new FeedView(projects, (counts) => statusBar.setCounts(counts));
   const languageService = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);
   const rules = createRulesFeature(context, projects, languageService, log);
   const feed = new FeedController(view, projects, { ...rules, workspaceState, log });
   const projectsView = new ProjectsView(projects, view, feed, log);
   const fileEntries = new FileEntries(projects);
-  const app: App = { rules, context, log, projects, view, feed, projectsView, fileEntries, hub, sharing };
+  const pages = new OpenPages(projects, feed, log);
+  const app: App = { rules, context, log, projects, view, feed, pages, projectsView, fileEntries, hub, sharing };
   const agentServers = new AgentServers(projects, hub, log);
   projects.onDidChange((project) => {
     updateContextKeys(projects);
@@ -132,12 +136,9 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   sharing.onDidShare((project) => {
     setContext('ctxHub.hasShared', true);
     completeWalkthroughStep(app, 'share');
-    void showFirstShareOffers(app, project);
+    void offerFirstImport(app, project);
   });
-  rules.workspace.onDidChange(() => {
-    feed.reloadReadStates();
-    view.setUpdatedProjects(rules.workspace.updatedHubProjects);
-  });
+  rules.workspace.onDidChange(() => feed.reloadReadStates());
   shutDown = () => Promise.all([projects.close(), languageService.close()]);
   watchLocalHub(app);
   const handleUri = (uri: vscode.Uri): void => {
@@ -150,8 +151,9 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     await startLocalHubIfUsed(app);
   };
   subscriptions.push(
-    ...[log, projects, view, feed, statusBar, languageService, provideDocuments(projects), agentServers.register()],
+    ...[log, projects, view, feed, statusBar, languageService, agentServers.register()],
     ...[projectsView, fileEntries, provideRowBadges(), watchSetupStep(projects, hub)],
+    ...[pages, provideEntryPages(projects), provideVersionDocuments(projects), provideWritingView()],
     provideEntryWarnings(projects),
     registerCommands(createCommandTable(app), log),
     watchImports(app),

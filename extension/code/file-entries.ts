@@ -10,6 +10,8 @@ import { extractSentences } from '../../core/search/excerpts';
 import type { EntryView } from '../../core/view/entry-view';
 import { toQuickPickText, withoutIcons } from '../common/safe-text';
 import { showInfo } from '../common/vscode-helpers';
+import type { SelectedEntry } from '../feed/entry-actions';
+import { createOpenCommand } from '../feed/entry-item';
 import { entryUri, showEntry } from '../feed/entry-uri';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
@@ -21,12 +23,16 @@ const MAX_TITLES_PER_LINE = 2;
 const MAX_TITLE_LENGTH = 60;
 const SHOW_ALL_COMMAND = 'ctxHub.showFileEntries';
 
-const toEntryUri = ({ id, origin }: Project, entry: EntryView): vscode.Uri =>
-  entryUri(id, { ...entry, origin: entry.origin ?? origin });
+const toSelected = ({ id, origin }: Project, entry: EntryView): SelectedEntry => ({
+  source: id,
+  entry: { ...entry, origin: entry.origin ?? origin },
+});
+
+const getOpenCommand = (project: Project, entry: EntryView): string =>
+  createOpenCommand(toSelected(project, entry)).command;
 
 export class FileEntries implements vscode.Disposable {
   private readonly links: DocumentLinks;
-  private readonly commandsByUri = new Map<string, string>();
   private readonly subscriptions: vscode.Disposable[];
 
   constructor(projects: WorkspaceProjects) {
@@ -39,7 +45,7 @@ export class FileEntries implements vscode.Disposable {
       this.links,
       vscode.languages.registerCodeLensProvider({ scheme: 'file' }, provider),
       new CitationDecorations(this.links),
-      registerCitationProviders(this.links, (project, entry) => this.getOpenCommand(project, entry)),
+      registerCitationProviders(this.links, getOpenCommand),
     ];
   }
 
@@ -57,22 +63,11 @@ export class FileEntries implements vscode.Disposable {
     }));
     const placeHolder = 'Select an entry about this file';
     const item = items.length === 1 ? items[0] : await vscode.window.showQuickPick(items, { placeHolder });
-    if (item !== undefined) await showEntry(toEntryUri(linked.project, item.entry));
+    if (item !== undefined) await showEntry(entryUri(linked.project.id, toSelected(linked.project, item.entry).entry));
   }
 
   dispose(): void {
     for (const subscription of this.subscriptions) subscription.dispose();
-  }
-
-  /** VS Code forgets a lens's arguments when the lenses are refreshed, so each entry gets an internal command. */
-  private getOpenCommand(project: Project, entry: EntryView): string {
-    const uri = toEntryUri(project, entry);
-    const knownCommand = this.commandsByUri.get(uri.toString());
-    if (knownCommand !== undefined) return knownCommand;
-    const command = `_ctxHub.openFileEntry.${this.commandsByUri.size}`;
-    this.commandsByUri.set(uri.toString(), command);
-    this.subscriptions.push(vscode.commands.registerCommand(command, () => showEntry(uri)));
-    return command;
   }
 
   private async buildLenses(document: vscode.TextDocument): Promise<vscode.CodeLens[]> {
@@ -84,7 +79,7 @@ export class FileEntries implements vscode.Disposable {
         // A lens swallows a plain space after an icon.
         title: `$(${getTypeInfo(entry.type).icon})\u00A0${label}${withoutIcons(toPlainTitle(entry.title, MAX_TITLE_LENGTH))}`,
         tooltip: extractSentences(entry.content),
-        command: this.getOpenCommand(linked.project, entry),
+        command: getOpenCommand(linked.project, entry),
       };
     };
     const links = linked.links.filter(({ kind }) => kind !== 'citation');

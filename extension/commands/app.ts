@@ -4,6 +4,7 @@ import { createContextFiles } from '../../core/client/project/context-file';
 import type { FeedController } from '../feed/feed-controller';
 import type { FeedView } from '../feed/feed-view';
 import type { FileEntries } from '../code/file-entries';
+import type { OpenPages } from '../feed/open-pages';
 import type { ProjectsView } from '../feed/projects-view';
 import type { HubService } from '../hub/hub-service';
 import { showIgnoredWarning } from '../project/ignored-warning';
@@ -19,6 +20,7 @@ export interface App {
   readonly projects: WorkspaceProjects;
   readonly view: FeedView;
   readonly feed: FeedController;
+  readonly pages: OpenPages;
   readonly projectsView: ProjectsView;
   readonly fileEntries: FileEntries;
   readonly hub: HubService;

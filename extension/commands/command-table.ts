@@ -6,6 +6,7 @@ import { showLocalEntry } from '../feed/entry-uri';
 import { SHOW_ALL } from '../feed/feed-filter';
 import type { ImportRow } from '../feed/feed-model';
 import type { UnsharedRow } from '../feed/needs-you-items';
+import { type FileAddress, openLinkedFile } from '../feed/page-links';
 import type { RuleAddress } from '../language/rule-links';
 import type { Project } from '../project/project';
 import type { FileRange } from '../rules/rule-page-html';
@@ -30,7 +31,6 @@ import { openRule, updateRuleIndexCommand } from './rule-files';
 import { acceptEntry, deleteEntry, editEntry } from './own-entries';
 import { resolveEntry } from './resolve-entry';
 import { updateImports } from './stale-imports';
-import { showMenu } from './status-menu';
 import { showSearch } from './search';
 import { toggleSemanticSearch } from './semantic-search';
 import { retryPending, shareEdited, shareUnshared, shareUnsharedRow } from './share-checklist';
@@ -117,7 +117,9 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.groupByProject': () => vscode.commands.executeCommand('ctxHub.projects.focus'),
     'ctxHub.groupByDay': () => vscode.commands.executeCommand('ctxHub.feed.focus'),
     'ctxHub.feed.openEntry': withEntry(feed.openEntry),
-    'ctxHub.feed.openProject': (row) => app.projectsView.reveal(row as ImportRow),
+    'ctxHub.feed.openFile': (address) => openLinkedFile(app.projects, address as FileAddress),
+    'ctxHub.feed.openProject': (row) =>
+      row === undefined ? showInfo(NO_ROW_MESSAGE) : app.projectsView.reveal(row as ImportRow),
     'ctxHub.feed.compare': withEntry(compareEntry),
     'ctxHub.feed.showHistory': withEntry(showHistory),
     'ctxHub.feed.copyIntoProject': withEntry(feed.copyIntoProject),
@@ -146,7 +148,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     }),
     'ctxHub.feed.retry': () => Promise.all(retryPending(app)),
     'ctxHub.feed.resolveEntry': (row) => (isUnsharedRow(row) ? resolveEntry(app, row) : showInfo(NO_ROW_MESSAGE)),
-    'ctxHub.feed.loadMore': (group) => app.projectsView.loadMore(String(group)) || app.feed.loadMore(),
+    'ctxHub.feed.loadMore': (group) => app.projectsView.loadMore(String(group)) || app.feed.loadMore(String(group)),
     'ctxHub.feed.hideProject': (row) => setProjectHidden(app, row, true),
     'ctxHub.feed.showProject': (row) => setProjectHidden(app, row, false),
     'ctxHub.feed.turnIntoRule': withEntry(turnRowIntoRule),
@@ -176,6 +178,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.review.create': () => promptPage.confirm('create'),
     'ctxHub.openLog': () => app.log.show(),
     'ctxHub.copyDiagnostics': () => hub.copyDiagnostics(app),
-    'ctxHub.showMenu': () => showMenu(app),
+    // Keybindings may still name the former menu.
+    'ctxHub.showMenu': () => vscode.commands.executeCommand('workbench.action.quickOpen', '>ctx Hub: '),
   };
 }

@@ -3,8 +3,10 @@ import * as vscode from 'vscode';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { describeVersionChange } from '../../core/lifecycle/version-history';
 import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
-import { createAction, showInfo } from '../common/vscode-helpers';
-import type { SelectedEntry } from '../feed/entry-actions';
+import { showPassingNotice } from '../common/passing-notice';
+import { toStableCommand } from '../common/stable-command';
+import { showInfo } from '../common/vscode-helpers';
+import { type SelectedEntry, toSelectedEntry } from '../feed/entry-actions';
 import { showComparison } from '../feed/entry-diff';
 import { findOpenChange, findVersionChange } from '../feed/entry-page';
 import { readEntry, type ReadEntry } from '../feed/entry-reader';
@@ -28,11 +30,12 @@ export async function compareEntry(app: App, selected: SelectedEntry): Promise<v
   const comparison = findOpenChange(page) ?? findVersionChange(page.shared, page.shared.newest.id);
   if (comparison === undefined) return void showInfo('This entry has only one text, so there is nothing to compare.');
   await showComparison(page, comparison);
-  if (page.share?.state === 'diverged')
-    void showInfo(
-      'Your file is on the right. Edit it to keep what you need from both texts, and then share it.',
-      createAction('Share…', 'ctxHub.feed.shareConflict', selected),
-    );
+  const { owner, local } = page;
+  void showPassingNotice(
+    'Keep what you need on the right, and then',
+    { onDidChange: app.projects.onDidChange, lasts: () => owner?.shares.states[local?.id ?? '']?.state === 'diverged' },
+    toStableCommand('Share…', 'ctxHub.feed.shareConflict', toSelectedEntry(selected)),
+  );
 }
 
 async function pickVersion({ changes }: EntryHistory, title: string): Promise<string | undefined> {

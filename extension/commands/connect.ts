@@ -233,6 +233,11 @@ export async function ensureConnected(
     return project.status.kind === 'connected';
   }
   const isShared = await isLocalHubShared(app);
+  const isPrivate = joinedHubs.length === 0 && departedHub === undefined && !isShared;
+  if (isPrivate && !isLocalHubNew) {
+    await registerWithLocalHub(app, project);
+    return project.status.kind === 'connected';
+  }
   const getAddress = ({ addresses }: JoinedHub): string => toMessageText(addresses[0] ?? '');
   const choices = joinedHubs.map((hub) => ({
     title: `Connect to ${getAddress(hub)}`,
@@ -240,19 +245,15 @@ export async function ensureConnected(
   }));
   if (departedHub === undefined) {
     const otherTitle = isShared ? 'Connect to Your Local Hub' : 'Use This Machine Only';
-    const title = joinedHubs.length === 0 ? 'Start Sharing' : otherTitle;
+    const title = hasNoHub ? 'Start Sharing' : otherTitle;
     choices.push({ title, run: () => registerWithLocalHub(app, project) });
   } else if (!joinedHubs.some(({ addresses }) => addresses.includes(departedHub.address))) {
     const title = `Connect to ${toMessageText(departedHub.address)}`;
     choices.push({ title, run: () => connectToDepartedHub(app, project, departedHub) });
   }
-  const localDetail = isLocalHubNew
-    ? 'This starts a local hub. Nothing leaves your machine.'
-    : 'This connects to your local hub, which only this machine can reach.';
-  const [question, detail] =
-    joinedHubs.length === 0 && departedHub === undefined && !isShared
-      ? ['your other projects', localDetail]
-      : ['your team', isShared ? `Other people can use your local hub. ${TEAM_AUDIENCE}` : TEAM_AUDIENCE];
+  const [question, detail] = isPrivate
+    ? ['your other projects', 'This starts a local hub. Nothing leaves your machine.']
+    : ['your team', isShared ? `Other people can use your local hub. ${TEAM_AUDIENCE}` : TEAM_AUDIENCE];
   const choice = await vscode.window.showInformationMessage(
     toMessageText(`Connect ${project.name} to ${question}?`),
     { modal: true, detail: `${detail} Entries are saved as Markdown in the project's .context folder.` },

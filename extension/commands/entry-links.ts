@@ -54,6 +54,7 @@ export async function openEntryLink(app: App, uri: vscode.Uri): Promise<void> {
   } else if (entry === undefined)
     void showInfo(`Entry #${link.sequence} doesn't exist, or your access or subscriptions don't include it.`);
   if (entry === undefined) return;
-  await showEntry(entryUri(paths.root, entry));
-  await app.feed.markRead(entry);
+  const page = entryUri(paths.root, entry);
+  await showEntry(page);
+  await app.pages.markRead(page);
 }

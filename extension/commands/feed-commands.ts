@@ -14,6 +14,7 @@ import { openEditorCheckout } from '../project/open-checkout';
 import type { RuleTarget } from '../rules/rule-rows';
 import { copyLocally } from '../share/local-entry';
 import { type App, chooseAmong, ensureContextFolder, requireTrust } from './app';
+import { completeWalkthroughStep } from './walkthrough';
 
 export const NOT_SHARED_MESSAGE = "This entry isn't on the hub yet.";
 
@@ -42,9 +43,11 @@ function findFetchedUpdate({ rules }: App, root: string, origin: string): RuleTa
 /** Leaves the focus in the feed, so that the user can go on to the next entry with the keyboard. */
 export async function openEntry(app: App, { source, entry, needsUpdate }: SelectedEntry): Promise<void> {
   const target = needsUpdate === true ? findFetchedUpdate(app, source, entry.origin) : undefined;
-  if (target === undefined) await showEntry(entryUri(source, entry), true);
+  const uri = entryUri(source, entry);
+  if (target === undefined) await showEntry(uri, true);
   else void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate', { target });
-  await app.feed.markRead(entry);
+  completeWalkthroughStep(app, 'read');
+  await app.pages.markRead(uri);
 }
 
 /** Passes the entry's newest version, with the text that counts. */

@@ -1,5 +1,6 @@
 /** The command that imports existing ADRs and agent guidelines by running `ctx import`. */
 import * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
 import type { EntryType } from '../../core/entry/entry';
@@ -8,7 +9,8 @@ import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import { createConnectActions } from '../share/sharing';
 import { showLocalEntry } from '../feed/entry-uri';
-import { showInfo, showSuccess } from '../common/vscode-helpers';
+import { queueNotification } from '../common/notification-queue';
+import { createAction, DISMISS_ACTION, showInfo, showSuccess } from '../common/vscode-helpers';
 import { type App, ensureContextFolder } from './app';
 import { showShareChecklist } from './share-checklist';
 
@@ -35,7 +37,7 @@ const listChangedEntries = ({ entries }: ImportResult): ImportResult['entries'] 
   entries.filter(({ added, updated }) => added || updated);
 
 /** The entries that an import would add or update. */
-export const findImportable = async (app: App, project: Project): Promise<ImportResult['entries']> =>
+const findImportable = async (app: App, project: Project): Promise<ImportResult['entries']> =>
   listChangedEntries(await importWith(app, project, '--dry-run'));
 
 /** For example, "2 decisions, 5 conventions". */
@@ -109,4 +111,25 @@ export async function offerImported(app: App, project: Project, result: ImportRe
     run: () => Promise.resolve(run()).then(offerToShare),
   }));
   void showInfo(`${summary}. Connect to a hub to share them.`, ...actions);
+}
+
+/** Lists the projects that have had the offer. The name is from a time when it was about agents too. */
+const OFFERED_PROJECTS_KEY = 'agentsAsked';
+
+/** Offers, once per project, to import its existing ADRs and guidelines. */
+export async function offerFirstImport(app: App, project: Project): Promise<void> {
+  const { globalState } = app.context;
+  const offeredIds = globalState.get<readonly string[]>(OFFERED_PROJECTS_KEY, []);
+  if (offeredIds.includes(project.id)) return;
+  await globalState.update(OFFERED_PROJECTS_KEY, [...offeredIds.slice(-200), project.id]);
+  try {
+    const count = (await findImportable(app, project)).length;
+    if (count === 0) return;
+    const countText = pluralize(count, 'decision or guideline', 'decisions and guidelines');
+    const question = `${project.name} already has ${countText}. Import and share ${count === 1 ? 'it' : 'them'} too?`;
+    const importAction = createAction('Import…', 'ctxHub.importEntries', project.id);
+    await queueNotification(() => showInfo(question, importAction, { ...DISMISS_ACTION, title: 'Not Now' }));
+  } catch (error) {
+    app.log.error(`${project.name}: can't look for entries to import: ${getErrorMessage(error)}`);
+  }
 }

@@ -9,6 +9,7 @@ import { readEntry } from '../feed/entry-reader';
 import { openEditorCheckout } from '../project/open-checkout';
 import { saveContextFiles } from '../share/local-entry';
 import { showRestoreOffer } from '../share/follow-up-offers';
+import { foldOtherEntries } from '../share/writing-view';
 import { type App, requireTrust } from './app';
 import { ACCEPTANCE_LABELS, formatDraftNote } from '../../core/entry/stage-notes';
 import { toMessageText } from '../common/safe-text';
@@ -22,7 +23,8 @@ export async function editEntry({ projects }: App, { source, entry }: SelectedEn
   if (location === undefined || !fs.existsSync(location.file)) return void showInfo(GONE_MESSAGE);
   const position = new vscode.Position(location.line - 1, 0);
   const selection = new vscode.Range(position, position);
-  await vscode.window.showTextDocument(vscode.Uri.file(location.file), { preview: false, selection });
+  const editor = await vscode.window.showTextDocument(vscode.Uri.file(location.file), { preview: false, selection });
+  await foldOtherEntries(editor, position.line);
 }
 
 /** Makes a proposal, a draft or an obsolete entry current, after a confirmation that names what it retires. */
@@ -79,7 +81,9 @@ export async function deleteEntry({ projects, sharing }: App, { source, entry }:
     isInGit ? 'You can restore it from Git.' : "Git doesn't have this text, so it can't be restored.",
     ...(isQueued ? ["It is still pending, and won't be sent."] : []),
     ...(canRetire
-      ? [`Readers will see it as retired${(await checkout.isMirrored()) ? ' once this is merged' : ''}.`]
+      ? [
+          `Readers will see it as retired${!plan.isDraft && (await checkout.isMirrored()) ? ' once this is merged' : ''}.`,
+        ]
       : []),
     ...(isShared ? ['To erase it from the hub, for example because of a secret, use Retract instead.'] : []),
   ];

@@ -237,6 +237,12 @@ function readSelection(fallsBackToWord: boolean): string {
 export async function showSearch(app: App, fallsBackToWord = false): Promise<void> {
   const projects = app.projects.all.filter(({ status }) => status.kind !== 'noContext');
   if (projects.length === 0) return showInfo('There are no entries yet.', ...CONNECT_ACTIONS);
+  const uri = await app.pages.preview(() => pickResult(app, projects, readSelection(fallsBackToWord) || lastQuery));
+  if (uri !== undefined) await app.pages.markRead(uri);
+}
+
+/** @returns the page that the user has opened, if any */
+async function pickResult(app: App, projects: readonly Project[], query: string): Promise<vscode.Uri | undefined> {
   const quickPick = vscode.window.createQuickPick<HitItem>();
   // Turn off `sortByLabel` so that VS Code doesn't re-sort the results by match position. This property is missing from
   // the type definitions.
@@ -244,7 +250,7 @@ export async function showSearch(app: App, fallsBackToWord = false): Promise<voi
   quickPick.placeholder = 'Search entries from all projects';
   // A preview takes the focus while it loads, which would close the search.
   quickPick.ignoreFocusOut = true;
-  quickPick.value = readSelection(fallsBackToWord) || lastQuery;
+  quickPick.value = query;
   const preview = new Preview();
   let semanticSearch = new AbortController();
   try {
@@ -285,6 +291,7 @@ export async function showSearch(app: App, fallsBackToWord = false): Promise<voi
     // An action asks its own questions.
     if (chosenItem?.uri === undefined) quickPick.hide();
     await preview.close(chosenItem);
+    return chosenItem?.uri;
   } finally {
     semanticSearch.abort();
     lastQuery = quickPick.value;

@@ -24,7 +24,8 @@ import type { Sharing } from '../share/sharing';
 import { catchEarlyTyping } from '../share/early-typing';
 import { insertTemplate, resumeTemplate } from '../share/insert-template';
 import { findGap, listTabStops, removeUnfilledFields } from '../share/unfinished-entry';
-import { DISMISS_ACTION, showInfo, showSuccess } from '../common/vscode-helpers';
+import { showPassingNotice } from '../common/passing-notice';
+import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { FIELD_STEPS } from '../common/field-prompts';
 import { toQuickPickText } from '../common/safe-text';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
@@ -231,7 +232,9 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
   const gap = findGap(draft);
   if (gap !== undefined) {
     await resumeTemplate(document, listTabStops(draft, gap));
-    return void showInfo(`Not shared yet. ${gap.message}`, DISMISS_ACTION);
+    const { version } = document;
+    const cause = { onDidChange: vscode.workspace.onDidChangeTextDocument, lasts: () => document.version === version };
+    return void showPassingNotice(`Not shared yet. ${gap.message}`, cause);
   }
   await vscode.commands.executeCommand('leaveSnippet');
   await applySplices(document, removeUnfilledFields(document.getText(), draft));

@@ -1,10 +1,11 @@
 /** Reports imported ADRs and guideline files that have changed since the import, and offers to update their entries. */
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { pluralize } from '../../core/base/units';
 import { getErrorMessage } from '../../core/base/errors';
 import { getImportHistoryPath, readImportHistory } from '../../core/client/project/import-history';
 import { formatStaleSource, type StaleSource } from '../../core/import/stale-source';
-import { queueNotification } from '../common/notification-queue';
+import { toStableCommand } from '../common/stable-command';
 import { showInfo, showSuccess, showWarning, watchFolder } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { App } from './app';
@@ -30,17 +31,24 @@ export async function updateImports(app: App, project: Project): Promise<void> {
 /** Watches one project's imported files, and marks those that have changed. */
 class ProjectWatcher implements vscode.Disposable {
   private readonly diagnostics = vscode.languages.createDiagnosticCollection('ctx imports');
+  private readonly statusItem: vscode.StatusBarItem;
   private readonly watchers = new Map<string, vscode.Disposable>();
   private timer: NodeJS.Timeout | undefined;
   private checkQueue = Promise.resolve();
-  private hasNotified = false;
   private isDisposed = false;
 
   constructor(
     private readonly app: App,
     private readonly project: Project,
   ) {
-    const { paths } = project;
+    const { id, name, paths } = project;
+    this.statusItem = Object.assign(
+      vscode.window.createStatusBarItem(`ctxHub.imports.${id}`, vscode.StatusBarAlignment.Left, 7),
+      {
+        name: `ctx Hub: Changed Imports in ${name}`,
+        command: toStableCommand('Update Imported Entries', 'ctxHub.updateImports', id),
+      },
+    );
     // The history changes with each import. The entries change when the user deletes one that is gone from its source.
     this.watch(paths.contextDir, `{${path.basename(getImportHistoryPath(paths))},*.md,entries/**}`);
     this.schedule();
@@ -49,7 +57,7 @@ class ProjectWatcher implements vscode.Disposable {
   dispose(): void {
     this.isDisposed = true;
     clearTimeout(this.timer);
-    vscode.Disposable.from(this.diagnostics, ...this.watchers.values()).dispose();
+    vscode.Disposable.from(this.diagnostics, this.statusItem, ...this.watchers.values()).dispose();
   }
 
   private watch(folder: string, pattern: string): void {
@@ -84,7 +92,7 @@ class ProjectWatcher implements vscode.Disposable {
   }
 
   private show(changes: readonly StaleSource[]): void {
-    const { id, name, paths } = this.project;
+    const { name, paths } = this.project;
     this.diagnostics.clear();
     for (const change of changes) {
       const message = `The entries imported from this file are out of date (${formatStaleSource(change)}).`;
@@ -96,15 +104,10 @@ class ProjectWatcher implements vscode.Disposable {
       });
       this.diagnostics.set(vscode.Uri.file(path.join(paths.root, change.source)), [diagnostic]);
     }
-    const [firstChange, ...otherChanges] = changes;
-    if (firstChange === undefined || this.hasNotified) return;
-    this.hasNotified = true;
-    const subject = otherChanges.length === 0 ? `${firstChange.source} has` : `${changes.length} files in ${name} have`;
-    // Don't wait for the update, which would hold up the notification queue.
-    const run = (): void => void vscode.commands.executeCommand('ctxHub.updateImports', id);
-    void queueNotification(() =>
-      showInfo(`${subject} changed since the last import.`, { title: 'Update Entries', run }),
-    );
+    if (changes.length === 0) return this.statusItem.hide();
+    this.statusItem.text = `$(sync) ${pluralize(changes.length, 'imported file')} changed`;
+    this.statusItem.tooltip = `Update the entries that ${name} has imported from ${changes.length === 1 ? 'it' : 'them'}.`;
+    this.statusItem.show();
   }
 }
 

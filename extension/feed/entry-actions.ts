@@ -24,7 +24,13 @@ export interface SelectedEntry {
     readonly number?: number | undefined;
     readonly first_id?: string | undefined;
   };
-  readonly needsUpdate?: boolean;
+  readonly needsUpdate?: boolean | undefined;
+}
+
+/** Drops everything else that a row has, such as the entry's text. */
+export function toSelectedEntry({ source, entry, needsUpdate }: SelectedEntry): SelectedEntry {
+  const { origin, type, id, title, number, first_id } = entry;
+  return { source, entry: { origin, type, id, title, number, first_id }, needsUpdate };
 }
 
 /** Finds an entry in the files of the window's projects. */

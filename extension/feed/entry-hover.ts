@@ -4,7 +4,8 @@ import { getPreviewText } from '../../core/entry/entry-kind';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { WorkspaceProjects } from '../project/projects';
 import { readEntry } from './entry-reader';
-import { renderEntry } from './entry-renderer';
+import { describeEntry } from './entry-renderer';
+import { toHoverMarkdown } from './page-markdown';
 import type { EntryRow } from './feed-model';
 
 const MAX_HOVER_LINES = 12;
@@ -23,9 +24,9 @@ export async function addHover(
   { source, entry }: EntryRow,
 ): Promise<vscode.TreeItem> {
   const page = await readEntry(projects, { ...entry, source });
-  const text = page && (await renderEntry(page, (content) => truncateForHover(getPreviewText(entry.kind, content))));
-  // A top-level heading is too large for a hover. The fallback is a plain string, so Markdown in it isn't rendered.
+  const parts = page && (await describeEntry(page, (content) => truncateForHover(getPreviewText(entry.kind, content))));
+  // The fallback is a plain string, so Markdown in it isn't rendered.
   item.tooltip =
-    text === undefined ? toSingleLine(entry.title, 400) : new vscode.MarkdownString(text.replace('\n# ', '\n### '));
+    parts === undefined ? toSingleLine(entry.title, 400) : new vscode.MarkdownString(toHoverMarkdown(parts));
   return item;
 }

@@ -1,11 +1,11 @@
 /** The tree items that the feed and the Projects view have in common. */
 import * as vscode from 'vscode';
-import type { EntryName } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { isBacklog } from '../../core/entry/read-mark';
 import { escapeLine, toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { getBadgeUri } from '../common/row-badges';
+import { toStableCommand } from '../common/stable-command';
 import type { SavedShare } from '../language/share-states';
 import type { WorkspaceProjects } from '../project/projects';
 import {
@@ -13,7 +13,8 @@ import {
   findLocalAddress,
   listCopyTargets,
   listStageActions,
-  type SourceId,
+  type SelectedEntry,
+  toSelectedEntry,
   type LocalAddress,
 } from './entry-actions';
 import type { EntryRow } from './feed-model';
@@ -43,17 +44,14 @@ export function toRowLabel(markdown: string): string {
   return `\u2068${/^\P{L}*[\u0590-\u08ff]/u.test(title) ? toSingleLine(title, MAX_RTL_TITLE_LENGTH) : title}\u2069`;
 }
 
-export const createOpenCommand = (source: SourceId, entry: EntryName & { readonly title: string }): vscode.Command => ({
-  command: 'ctxHub.feed.openEntry',
-  title: 'Open',
-  arguments: [{ source, entry }],
-});
+export const createOpenCommand = (selected: SelectedEntry): vscode.Command =>
+  toStableCommand('Open', 'ctxHub.feed.openEntry', toSelectedEntry(selected));
 
 export const createLoadMoreItem = (group: string): vscode.TreeItem =>
   Object.assign(new vscode.TreeItem('Load more'), {
     id: `more:${group}`,
     iconPath: new vscode.ThemeIcon('ellipsis'),
-    command: { command: 'ctxHub.feed.loadMore', title: 'Load more', arguments: [group] },
+    command: toStableCommand('Load more', 'ctxHub.feed.loadMore', group),
   });
 
 /** Without "written", an age of three years would contradict the heading "Today". */
@@ -124,6 +122,6 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, init
     accessibilityInformation: {
       label: `${kind} from ${escapeLine(origin)}, ${spokenDetails.join(', ')}: ${toPlainTitle(title)}`,
     },
-    command: { command: 'ctxHub.feed.openEntry', title: 'Open', arguments: [row] },
+    command: createOpenCommand(row),
   });
 }

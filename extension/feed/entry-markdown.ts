@@ -12,7 +12,7 @@ import { wrapInFence, escapeLine, toPlainTitle } from '../../core/entry/untruste
 import { type EntryReference, splitAtReferences } from '../../core/lifecycle/references';
 
 /** An entry that the rendered entry refers to. */
-export type LinkedEntry = EntryName & { readonly title: string };
+export type LinkedEntry = EntryName & { readonly title: string; readonly number?: number | undefined };
 
 /** Where a path in an entry leads. */
 export interface PathLink {
@@ -195,7 +195,7 @@ function renderList({ ordered, start, items }: Tokens.List, scope: Scope): strin
 
 export function renderTitleLink(entry: LinkedEntry, { getHref }: EntryLinks): string {
   const title = escapeMarkdown(toPlainTitle(entry.title));
-  return getHref === undefined ? title : `[${title}](${getHref(entry)})`;
+  return getHref === undefined ? title : toLink(title, getHref(entry), 'Open this entry');
 }
 
 /** Puts a field's name on its own line above the value. */

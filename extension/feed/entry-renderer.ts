@@ -1,4 +1,4 @@
-/** Renders an entry for its page or its hover, with links to the entries and files that it mentions. */
+/** Describes an entry for its page or its hover, with links to the entries and files that it mentions. */
 import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { loadReferencedEntries } from '../../core/client/catalog/reference-titles';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
@@ -12,9 +12,8 @@ import { listStageActions } from './entry-actions';
 import type { EntryLinks, PathLink } from './entry-markdown';
 import { findOpenChange, hasUnsentText } from './entry-page';
 import type { ReadingProject, ReadEntry } from './entry-reader';
-import { buildEntryHref } from './entry-uri';
 import { buildActionHref, buildFileHref, type PageAction } from './page-links';
-import { type PageExtras, renderEntryDocument, renderEntryMarkdown } from './page-markdown';
+import { layOutEntry, type PageExtras, type PageParts } from './page-markdown';
 
 const ACTION_TITLES = {
   compare: 'Compare',
@@ -48,8 +47,8 @@ async function loadPathLinks(
     const fileHref = buildFileHref(source, entry.origin, target);
     if (record !== undefined) {
       const title = getTitle(record.content);
-      const href = buildEntryHref(source, { ...record, title });
-      pathLinks.set(text, { href, tooltip: `Decision #${record.sequence}, from ${path}`, title: toPlainTitle(title) });
+      const href = buildActionHref('open', { source, entry: { ...record, title } });
+      pathLinks.set(text, { href, tooltip: `Open the decision from ${path}`, title: toPlainTitle(title) });
     } else if (fileHref !== undefined)
       pathLinks.set(text, { href: fileHref, tooltip: `Open ${path} in ${entry.origin}` });
     else if (url !== undefined) pathLinks.set(text, { href: url, tooltip: url, host: new URL(url).host });
@@ -62,22 +61,28 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
   const text = shared?.newest ?? local;
   if (text === undefined) return [];
   const facts = shared?.entry ?? { kind: getEntryKind(text), stage: getStage(text) };
+  const stageActions = owner === undefined ? [] : listStageActions(facts, local !== undefined, entry.share);
   return [
     ...(findOpenChange(entry) === undefined ? [] : (['compare'] as const)),
     ...((local ?? (owner && shared?.entry.record)) === undefined ? [] : (['edit'] as const)),
-    ...(owner === undefined ? [] : listStageActions(facts, local !== undefined, entry.share)),
+    // A draft is meant to be merged, so only its row's menu offers to accept it without that.
+    ...stageActions.filter((action) => action !== 'accept' || facts.stage === 'proposed'),
   ];
 }
 
-/** Says which of two texts the page shows, and how a teammate's text will reach the files. */
+/** Says why an entry isn't on the hub, which of two texts the page shows, or how a teammate's text will reach the files. */
 function explainText(entry: ReadEntry): string | undefined {
   const { shared, local, owner, share } = entry;
-  if (shared === undefined || getEntryKind(shared.newest) === 'rule') return undefined;
+  if (shared === undefined)
+    return share?.state === 'pending' || share?.state === 'rejected'
+      ? toMessageText(describeShare(share), 400)
+      : undefined;
+  if (getEntryKind(shared.newest) === 'rule') return undefined;
   if (hasUnsentText(entry)) return 'This page shows your text.';
   if (shared.entry.draft !== undefined && shared.entry.proposed !== undefined)
     return 'This page shows the text that still applies. Select Compare to see the change.';
   if (share?.state === 'diverged') return 'This page shows the shared text. Select Compare to resolve the conflict.';
-  if (shared.entry.record !== undefined) return undefined;
+  if (shared.entry.record !== undefined || shared.entry.stage === 'draft') return undefined;
   if (owner !== undefined && local === undefined)
     return "This entry isn't in your files. It arrives through Git, so pull it before you accept or change it.";
   if (share?.state !== 'behind' || share.newerVersion?.draft !== undefined) return undefined;
@@ -85,10 +90,13 @@ function explainText(entry: ReadEntry): string | undefined {
 }
 
 /** @param getExcerpt selects the part of the content to show in a hover, which can't follow a page's links */
-export async function renderEntry(entry: ReadEntry, getExcerpt?: (content: string) => string): Promise<string> {
+export async function describeEntry(
+  entry: ReadEntry,
+  getExcerpt?: (content: string) => string,
+): Promise<PageParts | undefined> {
   const { reader, owner, shared, local, share } = entry;
   const version = shared?.newest ?? (local && { ...local, origin: owner?.origin ?? reader.origin });
-  if (version === undefined) return '';
+  if (version === undefined) return undefined;
   const { origin, type, id } = version;
   const fields = shared?.entry;
   const fullText = (hasUnsentText(entry) ? local?.content : undefined) ?? fields?.content ?? version.content;
@@ -104,7 +112,7 @@ export async function renderEntry(entry: ReadEntry, getExcerpt?: (content: strin
     ? { resolve }
     : {
         resolve,
-        getHref: (linked) => buildEntryHref(reader.id, linked),
+        getHref: (linked) => buildActionHref('open', { source: reader.id, entry: linked }),
         paths: await loadPathLinks(reader, { ...shown, id }, owner?.id === reader.id ? local?.file : undefined),
       };
   const { number, first_id } = fields ?? {};
@@ -122,11 +130,10 @@ export async function renderEntry(entry: ReadEntry, getExcerpt?: (content: strin
           getHref: (versionId) => buildActionHref('history', selected, versionId),
         },
       };
-  if (shared !== undefined)
-    return renderEntryDocument({ ...shared.entry, timestamp: shared.newest.timestamp, ...shown }, links, {
-      ...extras,
-      isOwn: owner !== undefined,
-    });
-  const note = share === undefined ? 'From this project. Not shared yet.' : toMessageText(describeShare(share), 400);
-  return renderEntryMarkdown({ type, ...shown }, [], note, links, extras);
+  const day = local?.date?.slice(0, 'YYYY-MM-DD'.length);
+  const identity =
+    shared === undefined
+      ? { id, type, ...(day !== undefined && { timestamp: day }) }
+      : { ...shared.entry, timestamp: shared.newest.timestamp };
+  return layOutEntry({ ...identity, ...shown }, links, extras);
 }

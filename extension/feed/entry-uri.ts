@@ -5,63 +5,38 @@ import { type EntryName, isEntryType } from '../../core/entry/entry';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { toTabName } from '../common/safe-text';
 import type { SelectedEntry, SourceId } from './entry-actions';
-import type { LinkedEntry } from './entry-markdown';
 
 export const ENTRY_SCHEME = 'ctx-hub-entry';
-/** The custom editor that shows a rule's page. */
+/** The custom editors that show an entry's page and a rule's page. */
+export const ENTRY_PAGE_EDITOR = 'ctxHubEntryPage';
 export const RULE_PAGE_EDITOR = 'ctxHubRulePage';
 export const MISSING_ENTRY_MESSAGE = 'This entry is no longer available.';
-const LINK_PREFIX = 'link-';
 
-/** Identifies an entry document. The address is stored in the URI query, because the path becomes the tab title. */
+/** Identifies an entry's page. The address is stored in the URI query, because the path becomes the tab title. */
 export interface EntryAddress extends EntryName {
   readonly source: SourceId;
-}
-
-/**
- * Builds a link to another entry's document. The Markdown preview follows only relative links and keeps the query of
- * the linking document, so the address goes in the path.
- */
-export function buildEntryHref(source: SourceId, { type, origin, id, title }: LinkedEntry): string {
-  const address = Buffer.from(JSON.stringify({ source, type, origin, id } satisfies EntryAddress)).toString(
-    'base64url',
-  );
-  const name = encodeURIComponent(toTabName(title).replaceAll(/[#%?]/g, '') || type);
-  return `../${LINK_PREFIX}${address}/${name.replaceAll('(', '%28').replaceAll(')', '%29')}.md`;
 }
 
 /** All versions of an entry get the same URI, as far as the caller knows its first one. */
 export function entryUri(source: SourceId, entry: SelectedEntry['entry']): vscode.Uri {
   const { type, origin, title, first_id: id = entry.id } = entry;
   const query = JSON.stringify({ source, type, origin, id } satisfies EntryAddress);
-  const path = `/${entry.number ?? 0}/${toTabName(title) || type}.md`;
+  const path = `/${entry.number ?? 0}/${toTabName(title) || type}`;
   return vscode.Uri.from({ scheme: ENTRY_SCHEME, path, query });
 }
 
 /** @returns `undefined` if the URI doesn't identify an entry */
 export function parseEntryUri(uri: vscode.Uri): EntryAddress | undefined {
-  const [, folder = ''] = uri.path.split('/');
-  const linkedAddress = folder.startsWith(LINK_PREFIX)
-    ? Buffer.from(folder.slice(LINK_PREFIX.length), 'base64url')
-    : undefined;
-  const { source, type, origin, id } = (tryParseJson(linkedAddress?.toString() ?? uri.query) ?? {}) as Readonly<
-    Record<string, unknown>
-  >;
+  const { source, type, origin, id } = (tryParseJson(uri.query) ?? {}) as Readonly<Record<string, unknown>>;
   const hasAddress = typeof source === 'string' && typeof origin === 'string' && typeof id === 'string';
   return hasAddress && typeof type === 'string' && isEntryType(type) ? { source, type, origin, id } : undefined;
 }
 
 /** @param preserveFocus keeps the focus in the quick pick while previewing */
 export async function showEntry(uri: vscode.Uri, preserveFocus = false): Promise<void> {
-  const options = { preview: true, preserveFocus };
   const address = parseEntryUri(uri);
-  const editor = address && getEntryKind(address) === 'rule' ? RULE_PAGE_EDITOR : 'vscode.markdown.preview.editor';
-  try {
-    await vscode.commands.executeCommand('vscode.openWith', uri, editor, options);
-  } catch {
-    // The built-in Markdown preview may be disabled.
-    await vscode.window.showTextDocument(uri, options);
-  }
+  const editor = address && getEntryKind(address) === 'rule' ? RULE_PAGE_EDITOR : ENTRY_PAGE_EDITOR;
+  await vscode.commands.executeCommand('vscode.openWith', uri, editor, { preview: true, preserveFocus });
 }
 
 export async function showLocalEntry(
@@ -73,7 +48,7 @@ export async function showLocalEntry(
   await vscode.window.showTextDocument(vscode.Uri.file(file), options);
 }
 
-/** Finds the tab in which the document is open, either as text or as a Markdown preview. */
+/** Finds the tab in which the document is open, either as text or as a page. */
 export function findTab(uri: vscode.Uri): vscode.Tab | undefined {
   const showsUri = ({ input }: vscode.Tab): boolean =>
     (input instanceof vscode.TabInputText || input instanceof vscode.TabInputCustom) &&

@@ -7,10 +7,11 @@ import { getEntryStatus } from '../../core/entry/status';
 import { getMetadataField } from '../../core/markdown/metadata-fields';
 import { parseContext } from '../../core/markdown/parse';
 import { withoutIcons } from '../common/safe-text';
+import { toStableCommand } from '../common/stable-command';
 import { throttle } from '../common/throttle';
 import { classifyContextFile } from '../language/context-file';
 import type { WorkspaceProjects } from '../project/projects';
-import { entryUri } from './entry-uri';
+import { createOpenCommand } from './entry-item';
 import type { SourceId } from './entry-actions';
 
 const SELECTOR: vscode.DocumentSelector = { scheme: 'file', pattern: '**/.context/**/*.md' };
@@ -49,14 +50,12 @@ function toLenses(warning: LocatedWarning): vscode.CodeLens[] {
   const { range, source, entry, replacement } = warning;
   const title = `$(warning) ${withoutIcons(formatWarning(warning))}`;
   if (replacement !== undefined) {
-    const uri = entryUri(source, { ...replacement, origin: replacement.project });
-    return [new vscode.CodeLens(range, { title, command: 'markdown.showPreview', arguments: [uri] })];
+    const command = createOpenCommand({ source, entry: { ...replacement, origin: replacement.project } });
+    return [new vscode.CodeLens(range, { ...command, title })];
   }
   const clearFlagCommand = {
-    title: 'Clear Flag',
+    ...toStableCommand('Clear Flag', 'ctxHub.feed.clearFlag', { source, entry }),
     tooltip: 'Tell all readers that this is fixed or that the entry still applies',
-    command: 'ctxHub.feed.clearFlag',
-    arguments: [{ source, entry }],
   };
   // The action comes first, because a long reason would push it out of view.
   return [new vscode.CodeLens(range, clearFlagCommand), new vscode.CodeLens(range, { title, command: '' })];

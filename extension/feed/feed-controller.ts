@@ -56,8 +56,7 @@ export class FeedController {
     this.model = view.model;
     this.model.setFilter({ ...SHOW_ALL, hidden: services.workspaceState.get(HIDDEN_PROJECTS_KEY, []) });
     projects.onFeedEvent(([project, { kind }]) => (kind === 'gone' ? this.remove(project) : this.reload(project)));
-    // An import that was arriving has been loaded in two parts.
-    view.onDidRelease(() => this.reloadPages());
+    view.onDidChangeQuery(() => this.reloadPages());
     projects.onDidChange((project) => {
       if (project !== undefined) this.noticeShares(project);
       this.showState();
@@ -76,12 +75,13 @@ export class FeedController {
     this.reloadPages();
   }
 
-  loadMore(): void {
-    this.model.addPage();
+  loadMore(group: string): void {
+    this.model.addPage(group);
     this.reloadPages();
   }
 
-  async markRead(version: Pick<EntryName, 'origin' | 'id'>): Promise<void> {
+  /** @returns whether the feed had the version as unread */
+  async markRead(version: Pick<EntryName, 'origin' | 'id'>): Promise<boolean> {
     const wasCapped = this.model.countUnread() >= MAX_UNREAD_COUNT;
     const marked = this.model.markRead(version);
     if (wasCapped) this.reloadPages();
@@ -91,6 +91,7 @@ export class FeedController {
       if (entry !== undefined)
         await this.getFeed(project).readTracker.write(() => markAsRead(project.paths, process.env, [entry]));
     }
+    return marked.size > 0;
   }
 
   async markAllRead(): Promise<void> {

@@ -86,6 +86,7 @@ function dropDuplicates<Row extends FeedRow>(rows: readonly Row[]): Row[] {
 export class FeedModel {
   private readonly sources = new Map<SourceId, FeedSource>();
   private readonly openedKeys = new Set<string>();
+  private readonly importLimits = new Map<string, number>();
   private currentFilter = SHOW_ALL;
   private pageCount = 1;
   private hold: Hold | undefined;
@@ -110,7 +111,7 @@ export class FeedModel {
     return [...this.sources.values()].every(({ page }) => page.counts.size === 0);
   }
 
-  /** Newest first, without the deferred and flagged entries. */
+  /** Newest first, without the deferred entries and those that need the user. */
   get rows(): readonly FeedRow[] {
     return this.listShownRows().slice(0, this.limit);
   }
@@ -128,11 +129,22 @@ export class FeedModel {
     return dropDuplicates(rows).flatMap((row) => (row.kind === 'entry' ? { ...row, needsAnswer: true } : []));
   }
 
+  get proposalRows(): readonly EntryRow[] {
+    const flaggedKeys = new Set(this.flaggedRows.map(({ key }) => key));
+    const rows = dropDuplicates([...this.sources].flatMap(([id, { page }]) => this.toRows(id, page.proposals)));
+    return rows.filter((row): row is EntryRow => row.kind === 'entry' && !flaggedKeys.has(row.key));
+  }
+
+  /** Lists the entries of an import that have been loaded. */
+  listImportedRows({ source, entries }: ImportRow): readonly FeedRow[] {
+    return this.toRows(source, entries).map((row) => ({ ...row, key: `import ${row.key}` }));
+  }
+
   /** Says what to load for a source. */
   getQuery(id: SourceId): FeedPageQuery {
     const { mark, reader } = this.sources.get(id) ?? NEW_SOURCE;
-    const { filter, openedKeys, limit } = this;
-    return { mark, reader, filter, openedKeys, limit, heldAfter: this.hold?.lastSequences.get(id) };
+    const { filter, openedKeys, importLimits, limit } = this;
+    return { mark, reader, filter, openedKeys, importLimits, limit, heldAfter: this.hold?.lastSequences.get(id) };
   }
 
   getPage(id: SourceId): FeedPage {
@@ -172,8 +184,16 @@ export class FeedModel {
     this.openedKeys.clear();
   }
 
-  addPage(): void {
-    this.pageCount++;
+  /** @param group the key of an expanded import, or else any of the feed's groups */
+  addPage(group = ''): void {
+    const importLimit = this.importLimits.get(group);
+    if (importLimit === undefined) this.pageCount++;
+    else this.importLimits.set(group, importLimit + this.pageSize);
+  }
+
+  setImportExpanded(row: ImportRow, isExpanded: boolean): void {
+    if (isExpanded) this.importLimits.set(getImportKey(row), this.pageSize);
+    else this.importLimits.delete(getImportKey(row));
   }
 
   /** While entries are deferred, only the counts change. What the user shares in this window appears at once. */
@@ -186,14 +206,11 @@ export class FeedModel {
       };
   }
 
-  /**
-   * Counts the unread entries, including those that are deferred, filtered out or on later pages.
-   * @param updatedProjects projects whose rules to exclude
-   */
-  countUnread(updatedProjects: readonly string[] = []): number {
-    const entries = [...this.sources.values()]
-      .flatMap((source) => source.page.unread.filter(this.createUnreadTest(source)))
-      .filter(({ kind, origin }) => kind !== 'rule' || !updatedProjects.includes(origin));
+  /** Counts the unread entries, including those that are deferred, filtered out or on later pages. */
+  countUnread(): number {
+    const entries = [...this.sources.values()].flatMap((source) =>
+      source.page.unread.filter(this.createUnreadTest(source)),
+    );
     return new Set(entries.map(entryKey)).size;
   }
 
@@ -255,9 +272,9 @@ export class FeedModel {
   }
 
   private listShownRows(): FeedRow[] {
-    const flaggedKeys = new Set(this.flaggedRows.map(({ key }) => key));
+    const listedKeys = new Set([...this.flaggedRows, ...this.proposalRows].map(({ key }) => key));
     return dropDuplicates(this.listLoadedRows().filter((row) => !this.isDeferred(row)))
-      .filter((row) => !flaggedKeys.has(row.key))
+      .filter((row) => !listedKeys.has(row.key))
       .map((row) => ({ row, ...this.getArrival(row) }))
       .sort((a, b) => Date.parse(b.received_at) - Date.parse(a.received_at) || b.sequence - a.sequence)
       .map(({ row }) => row);

@@ -1,15 +1,17 @@
 /** Loads the part of one project's feed that is on the screen, and what is unread. Does not import `vscode`. */
 import type { Catalog, Backlog } from '../../core/client/catalog/catalog';
-import type { Feed } from '../../core/client/catalog/feed';
+import { type Feed, getImportKey } from '../../core/client/catalog/feed';
 import { entryKey } from '../../core/entry/entry';
 import { type ArrivedEntry, type ReadMark, type FeedReader, createUnreadTest } from '../../core/entry/read-mark';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
 import type { FeedFilter } from './feed-filter';
 
-/** Many old entries that one project shared on one day. The sequence number and the time are those of the last one. */
+/** Many old or imported entries that one project shared on one day. The sequence number and the time are those of the last one. */
 export interface FeedImport extends Pick<ArrivedEntry, 'origin' | 'client' | 'sequence' | 'received_at'> {
   readonly count: number;
+  /** As many as the query asks for. */
+  readonly entries: readonly ReceivedView[];
 }
 
 export interface FeedPageQuery {
@@ -19,6 +21,8 @@ export interface FeedPageQuery {
   /** The entries that the user has opened since setting the filter. They stay in a list of unread entries. */
   readonly openedKeys: ReadonlySet<string>;
   readonly limit: number;
+  /** How many entries to load of each import that the user has expanded. See `getImportKey`. */
+  readonly importLimits: ReadonlyMap<string, number>;
   /** Later arrivals are loaded in addition to the limit, so that they can't push out the rows that the user is reading. */
   readonly heldAfter?: number | undefined;
 }
@@ -31,6 +35,8 @@ export interface FeedPage {
   readonly unread: readonly ArrivedEntry[];
   /** The project's own entries that have a flag to answer. */
   readonly flagged: readonly ReceivedView[];
+  /** What teammates have proposed for the project. */
+  readonly proposals: readonly ReceivedView[];
   /** The number of entries of each project. */
   readonly counts: ReadonlyMap<string, number>;
   readonly lastSequence: number;
@@ -42,20 +48,25 @@ export const EMPTY_PAGE: FeedPage = {
   hasMore: false,
   unread: [],
   flagged: [],
+  proposals: [],
   counts: new Map(),
   lastSequence: 0,
 };
 
 const STEP_SIZE = 500;
 
-const toImport = ({ sequences, ...backlog }: Backlog): FeedImport => ({
-  ...backlog,
-  sequence: sequences.reduce((a, b) => Math.max(a, b)),
-  count: sequences.length,
-});
-
-const listRows = ({ entries, imports }: Feed): FeedPage['items'] =>
-  [...entries, ...imports.map(toImport)].sort((a, b) => b.sequence - a.sequence);
+async function loadRows(
+  catalog: Catalog,
+  { entries, imports }: Feed,
+  query: FeedPageQuery,
+): Promise<FeedPage['items']> {
+  const loadImport = async ({ sequences, ...backlog }: Backlog): Promise<FeedImport> => {
+    const newestFirst = sequences.toSorted((a, b) => b - a);
+    const shown = await catalog.getShared(newestFirst.slice(0, query.importLimits.get(getImportKey(backlog)) ?? 0));
+    return { ...backlog, sequence: newestFirst[0] ?? 0, count: sequences.length, entries: shown };
+  };
+  return [...entries, ...(await Promise.all(imports.map(loadImport)))].sort((a, b) => b.sequence - a.sequence);
+}
 
 /** @throws HubError if the connection or the cache is unusable */
 export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Promise<FeedPage> {
@@ -76,16 +87,18 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
     });
   const heldAfter = Math.min(query.heldAfter ?? lastSequence, lastSequence);
   const [later, shown] = [await loadBetween(heldAfter, lastSequence), await loadBetween(0, heldAfter)];
+  const [laterRows, shownRows] = [await loadRows(catalog, later, query), await loadRows(catalog, shown, query)];
   const unread = await catalog.scanFeed({
     ...{ afterSequence: mark.upTo, upToSequence: lastSequence, limit: MAX_UNREAD_COUNT, stepSize: STEP_SIZE },
     ...({ excludedProjects: hidden, isSelected: isUnread, backlog: 'skip' } as const),
   });
   return {
     hubId: connection.hub_id,
-    items: [...listRows(later).slice(0, limit), ...listRows(shown).slice(0, limit)],
-    hasMore: shown.hasMore || listRows(shown).length > limit,
+    items: [...laterRows.slice(0, limit), ...shownRows.slice(0, limit)],
+    hasMore: shown.hasMore || shownRows.length > limit,
     unread: unread.entries,
     flagged: await catalog.listOpenFlags(),
+    proposals: await catalog.listOpenProposals(),
     counts,
     lastSequence,
   };

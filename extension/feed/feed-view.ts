@@ -3,11 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
+import { getImportKey } from '../../core/client/catalog/feed';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import { getBadgeUri } from '../common/row-badges';
 import { throttle } from '../common/throttle';
 import { getSetting, setContext } from '../common/vscode-helpers';
-import { type FeedState, formatUnreadCount } from '../project/connection-status';
+import { type FeedCounts, type FeedState, formatUnreadCount } from '../project/connection-status';
 import type { WorkspaceProjects } from '../project/projects';
 import type { SelectedEntry } from './entry-actions';
 import { addHover } from './entry-hover';
@@ -45,18 +45,15 @@ type FeedNode =
   | { readonly kind: 'more'; readonly group: string }
   | { readonly kind: 'noMatches' };
 
-/** It isn't collapsible, because that would indent all of its siblings. */
-function createImportItem(row: ImportRow, initials: string): vscode.TreeItem {
+/** Its arrow takes the place of an icon. With both, VS Code would indent all of its siblings. */
+function createImportItem(row: ImportRow): vscode.TreeItem {
   const [label, project] = [`${pluralize(row.count, 'entry', 'entries')} imported`, escapeLine(row.origin)];
-  return Object.assign(new vscode.TreeItem(label), {
+  return Object.assign(new vscode.TreeItem(label, vscode.TreeItemCollapsibleState.Collapsed), {
     id: row.key,
-    resourceUri: getBadgeUri(initials),
     description: `${project} · ${formatShortAge(row.received_at, Date.now(), vscode.env.language)}`,
-    tooltip: `${label} into ${project}. Select to browse that project.`,
+    tooltip: `${label} into ${project}`,
     accessibilityInformation: { label: `${label} into ${project}` },
-    iconPath: new vscode.ThemeIcon('files'),
     contextValue: 'import',
-    command: { command: 'ctxHub.feed.openProject', title: 'Open Project', arguments: [row] },
   });
 }
 
@@ -82,12 +79,11 @@ export class FeedView implements vscode.Disposable {
   private readonly redrawThrottle = throttle(REDRAW_THROTTLE_MS, () => this.redraw());
   /** The entry that was selected last, here or in the Projects view. */
   selected: SelectedEntry | undefined;
-  private readonly releaseEmitter = new vscode.EventEmitter<void>();
-  /** Fires when the user stops browsing while entries are deferred. */
-  readonly onDidRelease = this.releaseEmitter.event;
+  private readonly queryEmitter = new vscode.EventEmitter<void>();
+  /** Fires when the user has expanded an import, or has stopped browsing while entries are deferred. */
+  readonly onDidChangeQuery = this.queryEmitter.event;
   private deferTimer: NodeJS.Timeout | undefined;
   private unsharedRows: readonly UnsharedRow[] = [];
-  private updatedProjects: readonly string[] = [];
   private state: FeedState | undefined;
   private offlineReason: string | undefined;
   private readonly groupStates = new GroupStates();
@@ -95,18 +91,18 @@ export class FeedView implements vscode.Disposable {
 
   constructor(
     private readonly projects: WorkspaceProjects,
-    private readonly showUnreadCount: (count: number) => void,
+    private readonly showCounts: (counts: FeedCounts) => void,
   ) {
     const ageTimer = setInterval(() => {
       if (this.tree.visible) this.changed();
     }, AGE_REFRESH_MS);
     this.subscriptions = vscode.Disposable.from(
-      ...[this.tree, this.changeEmitter, this.releaseEmitter],
+      ...[this.tree, this.changeEmitter, this.queryEmitter],
       this.tree.onDidChangeSelection(({ selection }) => this.select(selection)),
       // VS Code reports an empty selection for a click during a redraw, so that doesn't mean that the user is done.
       this.tree.onDidChangeSelection(({ selection }) => selection.length > 0 && this.setDeferring(true)),
-      this.tree.onDidCollapseElement(({ element }) => element.kind === 'group' && this.groupStates.collapse(element)),
-      this.tree.onDidExpandElement(({ element }) => element.kind === 'group' && this.groupStates.expand(element)),
+      this.tree.onDidCollapseElement(({ element }) => this.setExpanded(element, false)),
+      this.tree.onDidExpandElement(({ element }) => this.setExpanded(element, true)),
       this.tree.onDidChangeVisibility(({ visible }) => {
         if (visible) this.changed();
         else this.setDeferring(false);
@@ -153,13 +149,6 @@ export class FeedView implements vscode.Disposable {
     this.setDeferring(false);
   }
 
-  /** @param names the followed hub projects that have a pending update */
-  setUpdatedProjects(names: readonly string[]): void {
-    if (names.join() === this.updatedProjects.join()) return;
-    this.updatedProjects = names;
-    this.changed();
-  }
-
   getTreeItem(node: FeedNode): vscode.TreeItem {
     switch (node.kind) {
       case 'group':
@@ -167,7 +156,7 @@ export class FeedView implements vscode.Disposable {
       case 'entry':
         return createEntryItem(node, this.projects, this.model.getInitials(node.entry.origin));
       case 'import':
-        return createImportItem(node, this.model.getInitials(node.origin));
+        return createImportItem(node);
       case 'unshared':
         return createUnsharedItem(node);
       case 'summary':
@@ -181,11 +170,22 @@ export class FeedView implements vscode.Disposable {
 
   getChildren(node?: FeedNode): FeedNode[] {
     if (node === undefined) return [...this.buildNeedsYou(), ...this.buildPeriods()];
-    return node.kind === 'group' ? [...node.nodes] : [];
+    if (node.kind !== 'import') return node.kind === 'group' ? [...node.nodes] : [];
+    const rows = this.model.listImportedRows(node);
+    return rows.length > 0 && rows.length < node.count
+      ? [...rows, { kind: 'more', group: getImportKey(node) }]
+      : [...rows];
   }
 
   dispose(): void {
     this.subscriptions.dispose();
+  }
+
+  private setExpanded(node: FeedNode, isExpanded: boolean): void {
+    if (node.kind === 'group') return isExpanded ? this.groupStates.expand(node) : this.groupStates.collapse(node);
+    if (node.kind !== 'import') return;
+    this.model.setImportExpanded(node, isExpanded);
+    if (isExpanded) this.queryEmitter.fire();
   }
 
   private createGroupItem(group: GroupNode): vscode.TreeItem {
@@ -199,10 +199,10 @@ export class FeedView implements vscode.Disposable {
   }
 
   private buildNeedsYou(): GroupNode[] {
-    const { flaggedRows, limit } = this.model;
+    const { flaggedRows, proposalRows, limit } = this.model;
     // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem.
     if (this.state !== 'empty' && this.state !== 'filling') return [];
-    const rows = [...flaggedRows, ...summarizeRows(this.unsharedRows)];
+    const rows = [...flaggedRows, ...proposalRows, ...summarizeRows(this.unsharedRows)];
     const nodes = rows.length > limit ? [...rows.slice(0, limit), { kind: 'more', group: NEEDS_YOU } as const] : rows;
     return nodes.length === 0 ? [] : [{ kind: 'group', name: NEEDS_YOU, nodes, isOpen: true }];
   }
@@ -226,7 +226,8 @@ export class FeedView implements vscode.Disposable {
     clearTimeout(this.deferTimer);
     const isReleasing = !isBrowsing && this.model.hasDeferred;
     this.model.setDeferring(isBrowsing);
-    if (isReleasing) this.releaseEmitter.fire();
+    // An import that was arriving has been loaded in two parts.
+    if (isReleasing) this.queryEmitter.fire();
     if (isBrowsing) this.deferTimer = setTimeout(() => this.setDeferring(false), DEFER_MS);
     else this.changed();
   }
@@ -234,18 +235,11 @@ export class FeedView implements vscode.Disposable {
   private redraw(): void {
     const { hasDeferred, flaggedRows, filter } = this.model;
     const [unreadCount, filterText] = [this.model.countUnread(), describeFilter(filter)];
-    // The Activity Bar adds up the badges of all views, and the Rules view counts pending updates.
-    const newsCount = this.model.countUnread(this.updatedProjects);
-    const counts = [
-      ...(newsCount > 0 ? [formatUnreadCount(newsCount)] : []),
-      ...(flaggedRows.length > 0 ? [`${flaggedRows.length} flagged`] : []),
-    ];
-    const value = newsCount + flaggedRows.length;
-    this.tree.badge = value === 0 ? undefined : { value, tooltip: counts.join(', ') };
     const unreadText = unreadCount === 0 ? '' : formatUnreadCount(unreadCount);
+    this.tree.badge = unreadCount === 0 ? undefined : { value: unreadCount, tooltip: unreadText };
     const notes = [filterText, hasDeferred ? 'new entries' : '', unreadText, toSingleLine(this.offlineReason ?? '')];
     this.tree.description = notes.filter((note) => note !== '').join(' · ');
-    this.showUnreadCount(unreadCount);
+    this.showCounts({ unreadCount, flaggedCount: flaggedRows.length });
     setContext('ctxHub.hasUnread', unreadCount > 0);
     setContext('ctxHub.feedHeld', hasDeferred);
     setContext('ctxHub.feedFiltered', filterText !== '');

@@ -93,7 +93,7 @@ function getContextValue({ entry: { kind }, state, isUnfinished, location }: Uns
 
 /** A template and a rule are opened in their file, because there is more to do there. */
 function createRowCommand({ source, entry, location, isUnfinished }: UnsharedRow): vscode.Command {
-  if (location === undefined || !(isUnfinished || entry.kind === 'rule')) return createOpenCommand(source, entry);
+  if (location === undefined || !(isUnfinished || entry.kind === 'rule')) return createOpenCommand({ source, entry });
   const selection = new vscode.Range(location.line - 1, 0, location.line - 1, 0);
   return { command: 'vscode.open', title: 'Open', arguments: [vscode.Uri.file(location.file), { selection }] };
 }

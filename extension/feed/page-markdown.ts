@@ -1,18 +1,23 @@
-/** Lays out an entry's page: its byline, stage, text and history. This module has no side effects. */
+/** Lays out an entry's page and its hover, so that each says everything once. This module has no side effects. */
+import { blankFencedCode } from '../../core/base/code-fence';
 import { pluralize } from '../../core/base/units';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
-import { type EntryKind, getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
+import { getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { type EntryReports, type EntryWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { getShareNote, type ShareFields } from '../../core/entry/share-notes';
-import { getStage, type RelatedEntry, type Stage } from '../../core/entry/stage';
+import { getStage, type RelatedEntry } from '../../core/entry/stage';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
-import { capitalize } from '../../core/markdown/fields';
+import { findSuccessorReference } from '../../core/lifecycle/references';
 import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
+import { getMetadataField } from '../../core/markdown/metadata-fields';
+import { removeReferenceTitles } from '../../core/markdown/reference-titles';
+import { repositoryClientName } from '../../core/protocol/roles';
 import {
   type EntryLinks,
   escapeMarkdown,
+  type LinkedEntry,
   NO_LINKS,
   renderTitleLink,
   sanitizeInlineMarkdown,
@@ -20,6 +25,9 @@ import {
   toCodeSpan,
   toLink,
 } from './entry-markdown';
+
+/** Sanitized Markdown. A part that has nothing to say is empty. */
+export type PageParts = Readonly<Record<'title' | 'byline' | 'banner' | 'actions' | 'body' | 'history', string>>;
 
 /** The parts that a hover leaves out. */
 export interface PageExtras {
@@ -29,29 +37,22 @@ export interface PageExtras {
   readonly history?: (VersionHistory & { readonly getHref: (versionId: string) => string }) | undefined;
 }
 
-type ShownEntry = Pick<StoredEntry, 'type' | 'origin' | 'content'> &
+/** An entry that isn't shared has none of the hub's fields. */
+type ShownEntry = Pick<StoredEntry, 'id' | 'type' | 'origin' | 'content'> &
+  Partial<Pick<StoredEntry, 'client' | 'sequence' | 'timestamp' | 'received_at'>> &
   EntryReports &
-  ShareFields & { readonly kind?: EntryKind };
+  ShareFields;
 
 const MAX_LISTED_VERSIONS = 10;
-
-/** What a banner says unless a note says more. */
-const STAGE_TEXTS: Readonly<Record<Exclude<Stage, 'current'>, string>> = {
-  draft: 'It counts once it is merged.',
-  proposed: "It doesn't apply until it is accepted.",
-  obsolete: 'It no longer applies.',
-};
 
 /** A warning is shown if the author's clock was ahead of the hub's clock by more than this threshold. */
 const SKEW_THRESHOLD_MS = 5 * 60_000;
 
-type SharedVersion = Pick<StoredEntry, 'id' | 'client' | 'sequence' | 'timestamp' | 'received_at'>;
-
-function describeClockSkew(entry: SharedVersion): string {
-  const aheadMs = Date.parse(entry.timestamp) - Date.parse(entry.received_at);
+function describeClockSkew({ timestamp = '', received_at: receivedAt = '' }: ShownEntry): string | undefined {
+  const aheadMs = Date.parse(timestamp) - Date.parse(receivedAt);
   // An entry can be shared long after it was written, so only a timestamp in the future indicates clock skew.
-  if (!(aheadMs > SKEW_THRESHOLD_MS)) return '';
-  return ` The author's clock was ${Math.round(aheadMs / 60_000)} minutes ahead of the hub's.`;
+  if (!(aheadMs > SKEW_THRESHOLD_MS)) return undefined;
+  return `The author's clock was ${Math.round(aheadMs / 60_000)} minutes ahead of the hub's.`;
 }
 
 export function formatDay(timestamp: string): string {
@@ -60,101 +61,137 @@ export function formatDay(timestamp: string): string {
   return time.toLocaleDateString('en-US', { dateStyle: 'medium', timeZone: 'UTC' });
 }
 
-const renderRelated = (related: RelatedEntry, links: EntryLinks): string =>
-  renderTitleLink({ ...related, origin: related.project }, links);
+const toLinked = (related: RelatedEntry): LinkedEntry => ({ ...related, origin: related.project });
 
 const renderWarning = ({ text, replacement }: EntryWarning, links: EntryLinks): string =>
-  escapeMarkdown(text) + (replacement === undefined ? '' : `: ${renderRelated(replacement, links)}`);
+  escapeMarkdown(text) + (replacement === undefined ? '' : `: ${renderTitleLink(toLinked(replacement), links)}`);
 
-const quote = (paragraphs: readonly string[]): string => paragraphs.map((text) => `> ${text}`).join('\n>\n');
-
-/** Renders a banner for any stage but current, then how the files differ, and then what others have reported. */
-function renderBanners(entry: ShownEntry, links: EntryLinks, notice: string | undefined): string[] {
-  const [stage, notes, branchUrl] = [getStage(entry), getStageNotes(entry), entry.draft?.url];
-  const stageLines = [
-    ...(stage === 'proposed' || (stage !== 'current' && notes.length === 0) ? [STAGE_TEXTS[stage]] : []),
-    ...notes.map((note) => renderWarning(note, links)),
-    ...(branchUrl === undefined
-      ? []
-      : [`${toLink('Open the branch', branchUrl, branchUrl)} on ${toCodeSpan(new URL(branchUrl).host)}`]),
-  ];
-  const { flag, replaced_for } = entry;
-  const shareLines = [getShareNote(entry)?.text ?? [], notice ?? []].flat().map(escapeMarkdown);
-  const heading = stage === 'current' ? notes[0]?.label : stage;
-  return [
-    ...(heading === undefined ? [] : [quote([`### ⚠ ${capitalize(heading)}`, ...stageLines])]),
-    ...(shareLines.length === 0 ? [] : [quote([shareLines.join(' ')])]),
-    ...getWarnings({ flag, replaced_for }).map((warning) => quote([`⚠ ${renderWarning(warning, links)}`])),
-  ];
+/** Finds the entry to use instead of an obsolete one. For one that isn't shared, only its status tells. */
+function findSuccessor(entry: ShownEntry, { resolve }: EntryLinks): LinkedEntry | undefined {
+  if (entry.successor !== undefined) return toLinked(entry.successor);
+  const reference = getStage(entry) === 'obsolete' ? findSuccessorReference(entry.content) : undefined;
+  return reference && resolve(reference);
 }
 
-/** A single version that nothing has replaced needs no history, because the footer says it all. */
-function renderHistory({ history }: PageExtras, links: EntryLinks): string[] {
-  if (history === undefined) return [];
-  const { versions, replaces, replaced_by: replacements, getHref } = history;
-  if (versions.length + replaces.length + replacements.length < 2) return [];
-  const renderVersion = (version: VersionChange): string => {
-    const { id, received_at: receivedAt, added, removed } = version;
-    const hasChange = version !== versions[0] && added.length + removed.length > 0;
-    const text = `${formatDay(receivedAt)}: ${escapeMarkdown(describeVersionChange(version))}`;
-    return hasChange ? `${text} · [Show change](${getHref(id)} "Show change")` : text;
-  };
-  const lines = [
-    ...replacements.map((related) => `Replaced by ${renderRelated(related, links)}`),
-    ...versions.slice(-MAX_LISTED_VERSIONS).toReversed().map(renderVersion),
-    ...(versions.length > MAX_LISTED_VERSIONS
-      ? [`[Show all ${pluralize(versions.length, 'version')}](${getHref('')} "Show History")`]
-      : []),
-    ...replaces.map((related) => `Replaces ${renderRelated(related, links)}`),
-  ];
-  return ['### History', lines.map((line) => `- ${line}`).join('\n')];
-}
+/** Matches what ctx writes after a retirement or its successor. */
+const RETIREMENT_ENDING = /^(?: on \d{4}-\d\d-\d\d)?(?:(?::|, because) (.+))?$/;
 
 /**
- * Renders an entry with a header and footer.
- * @param metadata shown above the text
- * @param note shown below the text
+ * Finds a status that says no more than the banner, or the lack of one.
+ * @returns the status, with the reason that it gives for a retirement
  */
-export function renderEntryMarkdown(
-  entry: ShownEntry,
-  metadata: readonly string[],
-  note: string,
-  links = NO_LINKS,
-  extras: PageExtras = {},
-): string {
-  const { type, kind = type, origin, content } = entry;
-  const title = getTitle(content);
-  const body = sanitizeMarkdown(escapeInvisible(getDisplayedBody(content, title)), links);
-  const parts = [
-    [`${getKindInfo(kind).name} from **${escapeMarkdown(escapeLine(origin))}**`, ...metadata].join(' · '),
-    `# ${sanitizeInlineMarkdown(escapeLine(title))}`,
-    ...renderBanners(entry, links, extras.notice),
-    (extras.actions ?? []).map(([label, href]) => `[${label}](${href} "${label}")`).join(' · '),
-    // The title is already underlined.
-    ...(body === '' ? [] : [body, '---']),
-    ...renderHistory(extras, links),
-    note,
-  ];
-  return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
+function findRedundantStatus(entry: ShownEntry, links: EntryLinks): { status: string; reason?: string } | undefined {
+  const [stage, status = ''] = [getStage(entry), getMetadataField(entry.content, 'status')];
+  if (/^accepted\.?$/i.test(status) || (stage === 'proposed' && /^proposed\.?$/i.test(status))) return { status };
+  if (stage !== 'obsolete') return undefined;
+  const reference = findSuccessor(entry, links) && findSuccessorReference(entry.content);
+  const verdict = reference === undefined ? 'Retired' : `${reference.id})`;
+  const start = status.indexOf(verdict);
+  if (reference === undefined && start !== 0) return undefined;
+  const [ending, reason] = RETIREMENT_ENDING.exec(status.slice(start + verdict.length)) ?? [];
+  return ending === undefined ? undefined : { status, ...(reason !== undefined && { reason }) };
 }
 
-/** Renders a received entry, always identifying the project and client that shared it. */
-export function renderEntryDocument(
-  entry: ShownEntry & SharedVersion,
-  links?: EntryLinks,
-  { isOwn = false, ...extras }: PageExtras & { readonly isOwn?: boolean } = {},
+function removeStatus(body: string, status: string): string {
+  const field = `\n\n**Status**: ${status}`;
+  const start = `${blankFencedCode(body)}\n`.indexOf(`${field}\n`);
+  return start === -1 ? body : body.slice(0, start) + body.slice(start + field.length);
+}
+
+function describeStage(entry: ShownEntry, links: EntryLinks): string | undefined {
+  const [stage, successor] = [getStage(entry), findSuccessor(entry, links)];
+  if (stage === 'proposed') return "**Proposed.** It doesn't apply until it is accepted.";
+  if (stage !== 'obsolete') return undefined;
+  return `**Obsolete.** ${successor === undefined ? 'It no longer applies.' : `Use ${renderTitleLink(successor, links)} instead.`}`;
+}
+
+function describeDraft({ stage, draft, proposed }: ShownEntry): string | undefined {
+  const [note] = getStageNotes({ stage, draft, proposed });
+  const url = draft?.url;
+  const link = url === undefined ? '' : ` ${toLink('Open the branch', url, url)} on ${toCodeSpan(new URL(url).host)}`;
+  return note && escapeMarkdown(note.text).replace(/^Draft(?: edit| retirement)?/, '**$&**') + link;
+}
+
+/** Lists the stage unless it is current, then how the files differ, and then what others have reported. */
+function renderBanner(
+  entry: ShownEntry,
+  links: EntryLinks,
+  notes: { reason?: string | undefined; notice?: string | undefined },
 ): string {
-  const { client, timestamp, received_at: receivedAt, sequence, number = sequence, author, imported, edited } = entry;
-  const source = `From ${isOwn ? 'this' : 'another'} project · #${number} · ${number === sequence ? 'Shared' : 'Last shared'} by ${escapeMarkdown(escapeLine(client))} on ${formatDay(receivedAt)}.`;
-  return renderEntryMarkdown(
-    { ...entry, kind: getEntryKind(entry) },
-    [
-      ...listCredits({ author, imported }).map(escapeMarkdown),
-      formatDay(timestamp),
-      ...listCredits({ edited }, new Date()).map(escapeMarkdown),
-    ],
-    source + describeClockSkew(entry),
-    links,
-    extras,
-  );
+  const { flag, replaced_for, conflicts_with: rival } = entry;
+  const shareText = [getShareNote(entry)?.text ?? [], notes.notice ?? []].flat().join(' ');
+  const paragraphs = [
+    describeStage(entry, links),
+    notes.reason && escapeMarkdown(`Reason: ${escapeLine(notes.reason)}`),
+    describeDraft(entry),
+    rival && `Restored, but its replacement is still current too: ${renderTitleLink(toLinked(rival), links)}`,
+    escapeMarkdown(shareText),
+    ...getWarnings({ flag, replaced_for }).map((warning) => renderWarning(warning, links)),
+    describeClockSkew(entry),
+  ];
+  return paragraphs.filter((text) => text !== undefined && text !== '').join('\n\n');
+}
+
+/** @param namesEditor false if the history does */
+function renderByline(entry: ShownEntry, namesEditor: boolean): string {
+  const { origin, client, timestamp, sequence, number = sequence, author = client, imported, edited } = entry;
+  const details = [
+    getKindInfo(getEntryKind(entry)).name + (number === undefined ? '' : ` #${number}`),
+    escapeLine(origin),
+    // A mirror doesn't know who wrote what it publishes.
+    ...(author === repositoryClientName(origin) ? [] : listCredits({ author, imported })),
+    ...(timestamp === undefined ? [] : [formatDay(timestamp)]),
+    ...(namesEditor ? listCredits({ edited }, new Date()) : []),
+    ...(number === undefined ? ['not shared yet'] : []),
+  ];
+  return escapeMarkdown(details.join(' · '));
+}
+
+/** The byline says it all for a single version. The text names what the entry replaces, and the banner its successor. */
+function renderHistory({ origin, successor }: ShownEntry, { history }: PageExtras, links: EntryLinks): string {
+  if (history === undefined) return '';
+  const { versions, replaced_by: replacements, getHref } = history;
+  const renderVersion = (version: VersionChange, index: number, listed: readonly VersionChange[]): string => {
+    const { id, received_at: receivedAt, added, removed } = version;
+    const day = formatDay(receivedAt);
+    const hasChange = version !== versions[0] && added.length + removed.length > 0;
+    return [
+      escapeMarkdown(describeVersionChange(version)),
+      ...(day === formatDay(listed[index - 1]?.received_at ?? '') ? [] : [day]),
+      ...(hasChange ? [toLink('Show change', getHref(id), 'Show change')] : []),
+    ].join(' · ');
+  };
+  const lines = [
+    ...replacements
+      .filter(({ project, id }) => project === origin && id !== successor?.id)
+      .map((related) => `Replaced by ${renderTitleLink(toLinked(related), links)}`),
+    ...(versions.length < 2 ? [] : versions.slice(-MAX_LISTED_VERSIONS).toReversed().map(renderVersion)),
+    ...(versions.length > MAX_LISTED_VERSIONS
+      ? [toLink(`Show all ${pluralize(versions.length, 'version')}`, getHref(''), 'Show History')]
+      : []),
+  ];
+  return lines.length === 0 ? '' : `### History\n\n${lines.map((line) => `- ${line}`).join('\n')}`;
+}
+
+export function layOutEntry(shown: ShownEntry, links = NO_LINKS, extras: PageExtras = {}): PageParts {
+  // Version 0.6.0 shares the titles that a file has in its references.
+  const entry = { ...shown, content: removeReferenceTitles(shown.content) };
+  const title = getTitle(entry.content);
+  const { status, reason } = findRedundantStatus(entry, links) ?? {};
+  const text = getDisplayedBody(entry.content, title);
+  const body = status === undefined ? text : removeStatus(text, status);
+  const history = renderHistory(entry, extras, links);
+  return {
+    title: sanitizeInlineMarkdown(escapeLine(title)),
+    byline: renderByline(entry, history === ''),
+    banner: renderBanner(entry, links, { reason: body === text ? undefined : reason, notice: extras.notice }),
+    actions: (extras.actions ?? []).map(([label, href]) => toLink(label, href, label)).join(' '),
+    body: sanitizeMarkdown(escapeInvisible(body), links),
+    history,
+  };
+}
+
+export function toHoverMarkdown({ title, byline, banner, body }: PageParts): string {
+  const quotedBanner = banner === '' ? '' : `⚠ ${banner}`.replaceAll(/^/gm, '> ');
+  return [`### ${title}`, byline, quotedBanner, body].filter((part) => part !== '').join('\n\n');
 }

@@ -78,7 +78,7 @@ const createReviewItem = ({ source, entry, why }: ReviewNode): vscode.TreeItem =
     contextValue: 'review.editable',
     tooltip: why.map((reason) => toSingleLine(reason)).join('\n'),
     iconPath: new vscode.ThemeIcon(getKindInfo(entry.type).icon),
-    command: createOpenCommand(source, entry),
+    command: createOpenCommand({ source, entry }),
   });
 
 /** Requires workspace trust, because a repository's Git config can run arbitrary commands. */

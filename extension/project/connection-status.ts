@@ -9,6 +9,12 @@ export const MAX_UNREAD_COUNT = 1_000;
 export const formatUnreadCount = (count: number): string =>
   `${count < MAX_UNREAD_COUNT ? count : `${MAX_UNREAD_COUNT - 1}+`} unread`;
 
+export interface FeedCounts {
+  readonly unreadCount: number;
+  /** The project's own entries that have a flag to answer. */
+  readonly flaggedCount: number;
+}
+
 export interface ConnectionInfo {
   readonly address: string;
   readonly project: string;
@@ -144,13 +150,14 @@ export const describePhase = (status: ProjectStatus): string => getStatusDisplay
 export function formatStatusText(
   status: ProjectStatus | undefined,
   trusted: boolean,
-  { unreadCount, pendingCount }: { readonly unreadCount: number; readonly pendingCount: number },
+  { unreadCount, flaggedCount, pendingCount }: FeedCounts & { readonly pendingCount: number },
 ): { readonly text: string; readonly problem: boolean } | undefined {
   if (status === undefined || status.kind === 'noContext') return undefined;
   const { icon, problem = false } = trusted ? getStatusDisplay(status) : { icon: 'shield' };
   const stateLabels = isLocalHubStopped(status) ? ['stopped'] : isSignInExpired(status) ? ['sign-in expired'] : [];
   const counts = [
     ...(unreadCount > 0 ? [formatUnreadCount(unreadCount)] : []),
+    ...(flaggedCount > 0 ? [`${flaggedCount} flagged`] : []),
     ...(pendingCount > 0 ? [`${pendingCount} pending`] : []),
   ];
   return { text: [`$(${icon}) ctx Hub`, ...stateLabels, ...counts].join(' · '), problem };

@@ -26,7 +26,7 @@ import { SerialQueue } from '../../core/base/serial-queue';
 import type { SequencedMark } from '../../core/sync/validate-incoming';
 import type { HubService } from '../hub/hub-service';
 import { queueNotification } from '../common/notification-queue';
-import { createAction, showInfo, showWarning, watchFolder } from '../common/vscode-helpers';
+import { createAction, DISMISS_ACTION, showInfo, showWarning, watchFolder } from '../common/vscode-helpers';
 import { NO_SHARES, readShares, type Shares } from './read-share-states';
 import { type ConnectionInfo, type ProjectStatus } from './connection-status';
 import { promoteDrafts } from '../../core/client/operations/promote-drafts';
@@ -315,7 +315,7 @@ export class OpenProject {
         this.logInfo(problem);
         showRenewalWarning(this.id, problem);
       },
-      onSharing: (message) => void showInfo(`${this.name}: ${message}`),
+      onSharing: (message) => void showInfo(`${this.name}: ${message}`, DISMISS_ACTION),
     });
     this.activeSync = { client, key };
     client.start();

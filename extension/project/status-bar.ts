@@ -1,13 +1,19 @@
-/**
- * The status bar item. It shows the connection status and the numbers of unread and pending entries. It opens the
- * feed if there is something to read, and otherwise a menu.
- */
+/** The status bar item. It shows the connection status and the numbers of unread, flagged and pending entries. */
+import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import type { WorkspaceProjects } from './projects';
 import type { Project } from './project';
-import { getLag, describePhase, formatStatusText, formatUnreadCount, isLocalHubStopped } from './connection-status';
+import {
+  getLag,
+  describePhase,
+  formatStatusText,
+  formatUnreadCount,
+  isLocalHubStopped,
+  isSignInExpired,
+  type FeedCounts,
+} from './connection-status';
 
 /** Connection details for the tooltip and diagnostics. Never includes a token. */
 export function describeConnection({
@@ -46,7 +52,7 @@ function buildTooltip(project: Project): vscode.MarkdownString {
 export class StatusBar implements vscode.Disposable {
   private readonly statusItem = vscode.window.createStatusBarItem('ctxHub.status', vscode.StatusBarAlignment.Left, 10);
   private readonly subscriptions: vscode.Disposable;
-  private unreadCount = 0;
+  private counts: FeedCounts = { unreadCount: 0, flaggedCount: 0 };
 
   constructor(private readonly projects: WorkspaceProjects) {
     this.statusItem.name = 'ctx Hub';
@@ -61,9 +67,9 @@ export class StatusBar implements vscode.Disposable {
     return this.statusItem.text;
   }
 
-  setUnreadCount(unreadCount: number): void {
-    if (unreadCount === this.unreadCount) return;
-    this.unreadCount = unreadCount;
+  setCounts(counts: FeedCounts): void {
+    if (isDeepStrictEqual(counts, this.counts)) return;
+    this.counts = counts;
     this.draw();
   }
 
@@ -75,14 +81,20 @@ export class StatusBar implements vscode.Disposable {
     const project = this.projects.current;
     const pendingCount = project?.shares.pending ?? 0;
     const display = formatStatusText(project?.status, vscode.workspace.isTrusted, {
-      unreadCount: this.unreadCount,
+      ...this.counts,
       pendingCount,
     });
     if (project === undefined || display === undefined) return this.statusItem.hide();
     this.statusItem.text = display.text;
-    this.statusItem.command = this.unreadCount > 0 && !display.problem ? 'ctxHub.feed.focus' : 'ctxHub.showMenu';
+    this.statusItem.command = isSignInExpired(project.status) ? 'ctxHub.signIn' : 'ctxHub.feed.focus';
     this.statusItem.tooltip = buildTooltip(project);
-    const labelParts = [describePhase(project.status), formatUnreadCount(this.unreadCount), `${pendingCount} pending`];
+    const { unreadCount, flaggedCount } = this.counts;
+    const labelParts = [
+      describePhase(project.status),
+      formatUnreadCount(unreadCount),
+      `${flaggedCount} flagged`,
+      `${pendingCount} pending`,
+    ];
     this.statusItem.accessibilityInformation = { label: `ctx Hub: ${labelParts.join(', ')}` };
     this.statusItem.backgroundColor = display.problem
       ? new vscode.ThemeColor('statusBarItem.warningBackground')

@@ -1,7 +1,7 @@
 /** The pages on which the user reads a rule, or changes to rules, before anything is written or shared. */
 import { toTabName } from '../common/safe-text';
 import { renderChanges } from './changes-page-html';
-import { textToHtml, titleToHtml } from './page-html';
+import { textToHtml, titleToHtml } from '../feed/page-html';
 import type { PromptPage } from './prompt-page';
 import type { ChangeList, DraftPreview, RulePageData } from './rule-info';
 import { renderMatches, renderRuleDetails } from './rule-page-html';

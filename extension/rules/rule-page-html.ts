@@ -5,7 +5,7 @@ import { pluralize } from '../../core/base/units';
 import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
 import { type SummaryField, summarizeRule } from '../../core/rules/formats/summary-fields';
 import type { MatchList } from '../language/rules/rule-matches';
-import { codeToHtml, markdownToHtml, textToHtml, titleToHtml, toCommandHref } from './page-html';
+import { codeToHtml, markdownToHtml, textToHtml, titleToHtml, toCommandHref } from '../feed/page-html';
 import type { RuleDetails, RulePageData } from './rule-info';
 
 /** Takes a {@link FileRange}. */

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { getWarnings } from '../../core/entry/entry-warnings';
+import { formatAuthor } from '../../core/entry/untrusted-text';
 import { getPersonName } from '../../core/protocol/roles';
 import { coalesce } from '../common/coalesce';
 import { parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-uri';
@@ -10,7 +11,7 @@ import { findReader } from '../feed/entry-reader';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
 import { isWithinFolder } from '../language/rules/document-projects';
 import type { WorkspaceProjects } from '../project/projects';
-import { markdownToHtml, textToHtml, toHtmlDocument } from './page-html';
+import { markdownToHtml, textToHtml, toHtmlDocument } from '../feed/page-html';
 import type { RuleDetails, RulePageData, RuleReference } from './rule-info';
 import { type FileRange, PAGE_COMMANDS, renderRulePage, type RulePageContent } from './rule-page-html';
 import { WITHDRAWN_NOTE } from './rule-rows';
@@ -183,7 +184,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     const { content, origin, client, received_at: receivedAt } = history.newest;
     const { flag, replaced_for } = history.entry;
     const day = new Date(receivedAt).toLocaleDateString('en-US', { dateStyle: 'medium' });
-    const source = `Hub project ${origin}, shared by ${getPersonName(client)} on ${day}`;
+    const source = `Hub project ${origin}, shared by ${formatAuthor(getPersonName(client))} on ${day}`;
     const warnings = getWarnings({ flag, replaced_for }).map(({ text }) => text);
     return { root: project.id, reference: { content, origin, source }, warnings, fallback: content };
   }

@@ -4,6 +4,7 @@ import { pluralize } from '../../core/base/units';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { escapeInvisible, toPlainTitle, toSingleLine, wrapInFence } from '../../core/entry/untrusted-text';
 import { getCountUri } from '../common/row-badges';
+import { toStableCommand } from '../common/stable-command';
 import type { RuleDetails } from './rule-info';
 
 export interface RuleRow extends Pick<vscode.TreeItem, keyof vscode.TreeItem> {
@@ -83,7 +84,7 @@ export function createRuleRow(rule: RuleDetails, isWithdrawn: boolean, note?: st
       ),
     contextValue: `rule.${source === undefined ? 'own' : 'followed'}${off === undefined ? '.on' : ''}${rule.hasException ? '.excepted' : ''}`,
     accessibilityInformation: { label: `Rule from ${source ?? 'this project'}, ${spokenDetails}: ${label}` },
-    command: { command: 'ctxHub.openRule', title: 'Open Rule', arguments: [{ file: path, line }] },
+    command: toStableCommand('Open Rule', 'ctxHub.openRule', { file: path, line }),
     target: { root, source, ruleId: id, path },
   };
 }

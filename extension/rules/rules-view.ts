@@ -3,10 +3,10 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import type { ShareState } from '../../core/entry/share-state';
 import { getCurrentState } from '../language/share-states';
-import { pluralize } from '../../core/base/units';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { MAIN_INSTRUCTION_FILE } from '../../core/rules/base/agent-block';
 import type { RuleProblem } from '../../core/rules/formats/model';
+import { toStableCommand } from '../common/stable-command';
 import { setContext } from '../common/vscode-helpers';
 import type { ProjectRuleState } from './project-rule-state';
 import type { PendingUpdate, RuleDetails, SourceInfo } from './rule-info';
@@ -41,7 +41,7 @@ const createUpdateRow = (root: string, { source, summary }: PendingUpdate): Rule
   label: summary,
   tooltip: `${summary}. Select to review the changes.`,
   iconPath: new vscode.ThemeIcon('cloud-download', new vscode.ThemeColor('notificationsInfoIcon.foreground')),
-  command: { command: 'ctxHub.reviewRuleUpdate', title: 'Review', arguments: [{ target: { root, source } }] },
+  command: toStableCommand('Review', 'ctxHub.reviewRuleUpdate', { target: { root, source } }),
 });
 
 function createProblemRow(root: string, { file, line, severity, message }: RuleProblem): RuleRow {
@@ -170,10 +170,6 @@ export class RulesView implements vscode.Disposable {
   private draw(): void {
     setContext('ctxHub.hasRules', this.hasRules);
     setContext('ctxHub.followsRules', this.followsRules);
-    // The badge also appears on the Activity Bar, where it is visible while the view is closed.
-    const updateCount = this.workspaceRules.updates.length;
-    this.tree.view.badge =
-      updateCount === 0 ? undefined : { value: updateCount, tooltip: pluralize(updateCount, 'rule update') };
     this.refresh();
   }
 }

@@ -68,13 +68,6 @@ export class WorkspaceRules implements vscode.Disposable {
     return this.all.flatMap((state) => state.sources.updates.map((update) => ({ state, update })));
   }
 
-  /** The followed hub projects that have a pending update. */
-  get updatedHubProjects(): string[] {
-    return this.updates.flatMap(
-      ({ state, update }) => state.snapshot.sources.find(({ name }) => name === update.source)?.project ?? [],
-    );
-  }
-
   /** @param root defaults to all projects */
   reload(root?: string): void {
     const states = this.all.filter(({ project }) => root === undefined || project.id === root);

@@ -1,10 +1,11 @@
 /** Inserts an entry template into a `.context` file, with the cursor in its title. */
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
-import { insertEntry } from '../../core/markdown/insert';
-import type { Draft, Span } from '../../core/markdown/model';
+import { detectLineEnding, insertEntry } from '../../core/markdown/insert';
+import type { Draft, Span, Splice } from '../../core/markdown/model';
 import { setContext } from '../common/vscode-helpers';
 import { findFirstPrompt, toPlainTemplate, toSnippet } from '../language/snippets';
+import { foldOtherEntries } from './writing-view';
 
 /** VS Code rejects an edit if the user has typed since it was computed. */
 const MAX_ATTEMPTS = 10;
@@ -54,6 +55,15 @@ export async function resumeTemplate(document: vscode.TextDocument, stops: reado
   if (document.version === version) await editor.insertSnippet(snippet, range, SNIPPET_OPTIONS);
 }
 
+/** Moves an insertion to the end of the line above. Otherwise, the new entry would show the next entry's lens for a while. */
+function insertBeforeLineBreak(fileText: string, splice: Splice): Splice {
+  const { span, text } = splice;
+  const lineBreak = detectLineEnding(fileText);
+  if (span.end > span.start || !text.endsWith(lineBreak) || !fileText.endsWith(lineBreak, span.start)) return splice;
+  const start = span.start - lineBreak.length;
+  return { span: { start, end: start }, text: lineBreak + text.slice(0, -lineBreak.length) };
+}
+
 /**
  * @param takeEarlyText returns what the user typed before the template appeared
  * @throws HubError `io_failed`
@@ -67,7 +77,7 @@ export async function insertTemplate(
   const editor = await vscode.window.showTextDocument(document, { preview: false, preserveFocus: true });
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     const { version } = document;
-    const { span, text } = insertEntry(document.getText(), draft);
+    const { span, text } = insertBeforeLineBreak(document.getText(), insertEntry(document.getText(), draft));
     const range = new vscode.Range(document.positionAt(span.start), document.positionAt(span.end));
     const snippet = new vscode.SnippetString(toSnippet(draft.type, text));
     const addEarlyText = async (): Promise<void> => {
@@ -76,11 +86,14 @@ export async function insertTemplate(
         await typeAt(document, document.positionAt(span.start + stop.textBefore.length), stop.prompt, earlyText);
     };
     if (await editor.insertSnippet(snippet, range, SNIPPET_OPTIONS).then(undefined, () => false)) {
+      const { line } = document.positionAt(span.start + text.search(/\S/));
       // Reveal the CodeLens above the heading, which may have scrolled out of view.
-      const lineAbove = new vscode.Position(Math.max(0, range.start.line - 1), 0);
+      const lineAbove = new vscode.Position(Math.max(0, line - 1), 0);
       editor.revealRange(new vscode.Range(lineAbove, lineAbove), vscode.TextEditorRevealType.AtTop);
       trackDraft(document);
-      return addEarlyText();
+      await addEarlyText();
+      // Folding waits for every language server, which may still be starting.
+      return void foldOtherEntries(editor, line);
     }
     if (document.version !== version) continue;
     // The user has switched to another file, so there is no editor for a snippet.

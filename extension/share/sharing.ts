@@ -3,7 +3,7 @@
  * outage.
  */
 import * as vscode from 'vscode';
-import { getErrorMessage, onHubError } from '../../core/base/errors';
+import { getErrorMessage, type HubError, onHubError } from '../../core/base/errors';
 import type { ChangeResult, Plan, Question, ShareOutcome, Step } from '../../core/client/operations/change';
 import { pluralize } from '../../core/base/units';
 import { isRuleEntryId } from '../../core/entry/rule-id';
@@ -27,6 +27,8 @@ import {
   showSuccess,
   showWarning,
 } from '../common/vscode-helpers';
+import { type NoticeCause, showPassingNotice } from '../common/passing-notice';
+import { toStableCommand } from '../common/stable-command';
 import { toMessageText } from '../common/safe-text';
 import { formatDraftNote } from '../../core/entry/stage-notes';
 import { getPersonName } from '../../core/entry/entry';
@@ -113,7 +115,7 @@ export class Sharing {
     private readonly hub: HubService,
     private readonly workspaceState: vscode.Memento,
     private readonly log: vscode.LogOutputChannel,
-    projects: WorkspaceProjects,
+    private readonly projects: WorkspaceProjects,
   ) {
     this.showLogAction = { title: 'Show Log', run: () => log.show() };
     projects.onDidChange((project) => {
@@ -130,8 +132,9 @@ export class Sharing {
   async share(project: Project, plan: Plan): Promise<ShareOutcome | undefined> {
     const { connection, name } = project;
     if (connection === undefined) {
-      const explanation = `${name} is not connected to a hub, so other projects can't see this entry yet.`;
-      void showInfo(`Saved in .context. ${explanation}`, ...createConnectActions(project));
+      const cause = { onDidChange: this.projects.onDidChange, lasts: () => project.connection === undefined };
+      const connect = toStableCommand('Connect…', 'ctxHub.connectProject', project.id);
+      void showPassingNotice('Saved, but not connected to a hub.', cause, connect);
       return undefined;
     }
     if (plan.steps.length === 0 || !(await this.confirmHub(project, connection))) return undefined;
@@ -153,12 +156,11 @@ export class Sharing {
     this.reportOutcomes(result);
     if (outcomes.some(({ kind }) => kind === 'shared')) this.shareEmitter.fire(project);
     if (pendingOutcome !== undefined && !wasRestarted) {
-      const reason = isLocalHubStopped(project.status) ? 'The local hub is stopped.' : pendingOutcome.reason.message;
       this.log.warn(`${name}: not shared yet: ${pendingOutcome.reason.message}`);
       if (pendingOutcome.reason.code === 'sign_in_expired') {
-        const signIn = createAction('Sign In', 'ctxHub.signIn', project.id);
-        void showInfo('Saved in .context. It will be shared when you sign in again.', signIn);
-      } else this.warnAboutOutage(project, connection, reason);
+        const signIn = toStableCommand('Sign In', 'ctxHub.signIn', project.id);
+        void showPassingNotice('Saved, and queued until you sign in.', this.whilePending(project), signIn);
+      } else this.warnAboutOutage(project, connection, pendingOutcome.reason);
     }
     void showFollowUpOffers(project, result).catch((error: unknown) =>
       this.log.warn(`${name}: ${getErrorMessage(error)}`),
@@ -208,16 +210,25 @@ export class Sharing {
     return true;
   }
 
-  private warnAboutOutage(project: Project, { hubId, isLocal }: ConnectionInfo, reason: string): void {
+  private whilePending(project: Project): NoticeCause {
+    return { onDidChange: this.projects.onDidChange, lasts: () => project.shares.pending > 0 };
+  }
+
+  private warnAboutOutage(project: Project, { hubId, isLocal }: ConnectionInfo, reason: HubError): void {
     if (this.warnedHubs.has(hubId) || !getSetting(WARN_SETTING)) return;
     this.warnedHubs.add(hubId);
+    const [title, command] = isLocal
+      ? (['Start Local Hub', 'ctxHub.startLocalHub'] as const)
+      : (['Retry', 'ctxHub.feed.retry'] as const);
+    if (reason.code === 'unreachable') {
+      const message = `Saved, not shared yet: ${isLocalHubStopped(project.status) ? 'hub stopped' : 'hub unreachable'}.`;
+      return void showPassingNotice(message, this.whilePending(project), toStableCommand(title, command));
+    }
     // Show only the first sentence of the error. The full message is in the log.
-    const [summary = ''] = reason.split(/(?<=\.)\s/);
+    const [summary = ''] = reason.message.split(/(?<=\.)\s/);
     void showWarning(
       `Saved in .context, not shared yet: ${summary} It will be sent when the hub is back online.`,
-      isLocal
-        ? createAction('Start Local Hub', 'ctxHub.startLocalHub')
-        : { title: 'Retry', run: () => project.syncNow() },
+      createAction(title, command),
       this.showLogAction,
       {
         title: "Don't Show Again",

@@ -73,7 +73,7 @@ export function findGap({ type, title, titleSpan, span, fields, content }: Conte
       placeholderKeys.includes(toFieldKey(field.name)) && isPlaceholder(field.value) && !isUnfilled(type, field),
   );
   if (placeholder !== undefined) {
-    const message = `${placeholder.name} is a placeholder ("${placeholder.value}"). Write a sentence, or delete it.`;
+    const message = `Fill in or delete the ${placeholder.name} field.`;
     return { message, span: getValueSpan(placeholder) };
   }
   if (hasExplanation({ type, ...parseContent(type, content) })) return undefined;

@@ -7,7 +7,8 @@ import fc from 'fast-check';
 import { marked } from 'marked';
 import type { StoredEntry } from '../../core/entry/entry';
 import { renderUntrustedEntry, escapeInvisible } from '../../core/entry/untrusted-text';
-import { renderEntryDocument } from '../../extension/feed/page-markdown';
+import { renderPageHtml } from '../../extension/feed/entry-page-html';
+import { layOutEntry, toHoverMarkdown } from '../../extension/feed/page-markdown';
 import { toMessageText } from '../../extension/common/safe-text';
 import { HOSTILE_ENTRIES } from '../support/hostile-entries';
 import { blocksOf, nodesOf, textOf } from '../support/markdown';
@@ -31,7 +32,7 @@ const PARTS = [
 const ACTING = ['html', 'image', 'imageReference', 'linkReference', 'definition'];
 
 function checkDocument(content: string): void {
-  const document = renderEntryDocument(entryOf(content));
+  const document = `${toHoverMarkdown(layOutEntry(entryOf(content)))}\n\nThe end`;
   for (const type of ACTING) assert.deepEqual(nodesOf(document, type), [], content);
   for (const link of nodesOf(document, 'link')) assert.match(link.url ?? '', /^https:/, content);
   // VS Code also reads tables and bare URLs, which CommonMark doesn't have. Its hovers use this parser.
@@ -39,9 +40,9 @@ function checkDocument(content: string): void {
     assert.ok(!['html', 'image', 'def'].includes(token.type), content);
     if (token.type === 'link') assert.match(String(token.href), /^(?:https?|mailto):/, content);
   });
-  // ctx writes the last paragraph itself. Untrusted text must not end the document early or swallow this paragraph.
+  // Untrusted text must not end the document early or swallow what follows it.
   const last = blocksOf(document).at(-1);
-  assert.match(last === undefined ? '' : textOf(last), /^From another project/, content);
+  assert.match(last === undefined ? '' : textOf(last), /^The end$/, content);
 }
 
 /** Checks that the Markdown has only our heading and a code block with the original text. */
@@ -83,7 +84,7 @@ describe('untrusted Markdown', function () {
       '',
       '```sql\nselect 1;\n```',
     ].join('\n');
-    const document = renderEntryDocument(entryOf(source));
+    const document = toHoverMarkdown(layOutEntry(entryOf(source)));
     const found = (type: string): readonly string[] => nodesOf(document, type).map(textOf);
     assert.deepEqual(found('heading'), ['Keep this title']);
     assert.deepEqual(found('inlineCode'), ['this', 'docs/x.md']);
@@ -91,7 +92,7 @@ describe('untrusted Markdown', function () {
     assert.deepEqual(found('code'), ['select 1;']);
     assert.equal(found('listItem').length, 3);
     assert.match(document, /^\| 1 \\\| 2 \| 3 \|$/m);
-    assert.match(document, /From another project.* The author's clock was 60 minutes ahead of the hub's.$/m);
+    assert.match(document, /^> ⚠ The author's clock was 60 minutes ahead of the hub's.$/m);
   });
 
   it('an editor document never lets the text of a code span out', () => {
@@ -108,6 +109,19 @@ describe('untrusted Markdown', function () {
       ])
         for (const content of [`Title\n\n${source}`, source]) checkDocument(content);
     }
+  });
+
+  it("an entry's page has only harmless elements, and no link that runs a command", async () => {
+    const checkPage = async (content: string): Promise<void> => {
+      const html = await renderPageHtml(layOutEntry(entryOf(content)), () => Promise.resolve(undefined));
+      for (const [tag] of html.matchAll(/<[^>]*>/g)) {
+        assert.match(tag, /^<\/?(?:h[1-4]|div|p|a|strong|em|del|code|pre|[ou]l|li|blockquote|[bh]r|t\w+)\b/, content);
+        if (tag.startsWith('<a')) assert.match(tag, /^<a href="(?:https?|mailto):[^"]*"(?: title="[^"]*")?>$/, content);
+      }
+    };
+    for (const { content } of HOSTILE_ENTRIES) await checkPage(content);
+    const contents = fc.array(fc.constantFrom(...PARTS), { maxLength: 40 }).map((chosen) => chosen.join(''));
+    await fc.assert(fc.asyncProperty(contents, checkPage), { numRuns: scaled(200, 20_000) });
   });
 
   it('an editor document stays inert and shows all of the text', () => {

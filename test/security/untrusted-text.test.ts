@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { MAX_BATCH_ENTRIES } from '../../core/base/limits';
 import { openSession } from '../../core/client/transport/hub-session';
-import { renderEntryDocument } from '../../extension/feed/page-markdown';
+import { layOutEntry, toHoverMarkdown } from '../../extension/feed/page-markdown';
 import { startAgent } from '../support/agent-client';
 import { HOSTILE_ENTRIES, WHOLE_TEXTS } from '../support/hostile-entries';
 import { logEntries } from '../support/hub-log';
@@ -101,7 +101,7 @@ describe('T20: untrusted text is fenced', () => {
   });
 
   it('in editor documents', () => {
-    const documents = logEntries(hub.dataDir).map((entry) => renderEntryDocument(entry));
+    const documents = logEntries(hub.dataDir).map((entry) => toHoverMarkdown(layOutEntry(entry)));
     for (const document of documents) assert.deepEqual(invisibleIn(document), []);
     // untrusted-markdown.test.ts checks that these documents are inert.
     checkWhole(documents.flatMap((document) => blocksOf(document).map(textOf)).join('\n'));

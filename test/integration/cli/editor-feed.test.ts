@@ -45,7 +45,7 @@ story("the editor's feed and Projects view", () => {
   const load = (filter: Partial<FeedFilter> = {}, more: Partial<FeedPageQuery> = {}): Promise<FeedPage> =>
     loadFeedPage(open(), {
       ...{ mark: { upTo: 0, beyond: [] }, reader: { ...ANONYMOUS_READER, project: 'web' } },
-      ...{ filter: { ...SHOW_ALL, ...filter }, openedKeys: new Set(), limit: 20, ...more },
+      ...{ filter: { ...SHOW_ALL, ...filter }, openedKeys: new Set(), importLimits: new Map(), limit: 20, ...more },
     });
   const listTitles = ({ items }: FeedPage): string[] =>
     items

@@ -186,6 +186,7 @@ describe('the same entries on every surface', () => {
           reader: ANONYMOUS_READER,
           filter: SHOW_ALL,
           openedKeys: new Set<string>(),
+          importLimits: new Map(),
           limit: 50,
         };
         return (await loadFeedPage(openCatalog(folder), query)).items.flatMap((item) =>

@@ -95,7 +95,6 @@ const SETTINGS = {
   'editor.stickyScroll.enabled': false,
   'editor.lightbulb.enabled': 'off',
   'editor.glyphMargin': false,
-  'editor.folding': false,
   'breadcrumbs.enabled': false,
   'workbench.layoutControl.enabled': false,
   // By default, VS Code capitalizes each word of a heading, which turns the product's name into "Ctx Hub".
@@ -193,7 +192,6 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   });
 
   await window.clickWelcome('Connect This Project');
-  await window.clickDialog('Start Sharing');
   await window.connected();
   await window.palette('New Decision');
   await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
@@ -255,6 +253,7 @@ async function captureRuleViolation(window: Camera, hub: HubProcess, folder: str
   succeeded(await shop.ctx(['rules', 'follow', 'platform']));
   await window.palette('Close All Editors', 'View');
   await window.openFile('0007_orders.sql');
+  await window.openRules();
   await window.viewRow('Rules', 'Use TIMESTAMPTZ').waitFor();
   await window.title(FEED_TITLE).click();
   const box = await getBox(page.locator('.squiggly-error'));

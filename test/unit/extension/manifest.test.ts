@@ -128,6 +128,7 @@ describe('manifest and code', () => {
       'ctxHub.publishPending',
       'ctxHub.publishChanged',
       'ctxHub.groupByDay',
+      'ctxHub.showMenu',
       'ctxHub.groupByProject',
       'ctxHub.thisFile.focus',
       'ctxHub.guidelines.focus',
@@ -138,7 +139,7 @@ describe('manifest and code', () => {
     const hidden = commandPalette.flatMap(({ command = '', when }) => (when === 'false' ? [command] : []));
     for (const { contents } of contributes.viewsWelcome)
       for (const [, name] of contents.matchAll(/command:([\w.]+)/g)) offered.add(name);
-    // One mention is the command's handler. Another is a button, a row or an item of More Commands.
+    // One mention is the command's handler. Another is a button, a row or a link.
     const unreachable = hidden.filter((name) => !offered.has(name) && code.split(`'${name}'`).length <= 2);
     assert.deepEqual(sorted(unreachable), sorted(merged));
   });

@@ -8,7 +8,8 @@ import { projectPaths, type ProjectPaths } from '../../../../core/client/project
 import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { parseContext } from '../../../../core/markdown/parse';
 import { parseQuery } from '../../../../core/search/search';
-import { entryUri } from '../../../../extension/feed/entry-uri';
+import { readEntry } from '../../../../extension/feed/entry-reader';
+import { describeEntry } from '../../../../extension/feed/entry-renderer';
 import { toUnsharedRow } from '../../../../extension/feed/needs-you-items';
 import { logOf } from '../../../support/projects';
 import { until } from '../../../support/processes';
@@ -233,8 +234,9 @@ story('capturing and sharing entries', () => {
       projects.all.find((open) => open.id === root && open.status.kind === 'notConnected'),
     );
     const [hit] = await app.openCatalog().search(parseQuery('UTC everywhere'), { limit: 1 });
-    const uri = entryUri(root, { ...(hit ?? assert.fail()).entry, origin: app.origin });
-    assert.match((await vscode.workspace.openTextDocument(uri)).getText(), /^# Use UTC everywhere$[^]*\[Edit\]/m);
+    const page = await readEntry(projects, { ...(hit ?? assert.fail()).entry, origin: app.origin, source: root });
+    const { title, actions } = (await describeEntry(page ?? assert.fail())) ?? assert.fail();
+    assert.deepEqual([title, actions.startsWith('[Edit]')], ['Use UTC everywhere', true]);
   });
 
   it('uses shortcuts that no default shortcut uses', async () => {

@@ -14,7 +14,6 @@ import { sha256 } from '../../../../core/machine/files/sha256';
 import { flagEntry, retractVersions } from '../../../../core/client/operations/flag-and-retract';
 import type { ShareOutcome } from '../../../../core/client/operations/queue-and-send';
 import { shareEntry } from '../../../support/send-entries';
-import { entryUri } from '../../../../extension/feed/entry-uri';
 import { until } from '../../../support/processes';
 import { secretSamples } from '../../../support/secret-samples';
 import { story } from '../../../support/story';
@@ -238,44 +237,32 @@ story('sharing', () => {
     assert.ok(fs.readFileSync(project('alpha').files.task, 'utf8').includes(sample?.text ?? ''));
   });
 
-  it('shows an entry as a sanitized read-only document', async () => {
-    const content = [
-      'Innocent [title](command:workbench.action.terminal.new)',
-      '',
-      '**Context**: [click](command:workbench.action.terminal.new) <img src=x onerror=alert(1)>',
-      '',
-      '![pixel](https://evil.example/p.png) <script>alert(1)</script>',
-    ].join('\n');
+  it('opens an entry with a command that has no arguments, which VS Code would forget during a refresh', async () => {
+    const content = 'Innocent title\n\nIt has a page.';
     const id = uuid();
     const entry = { id, type: 'decision', content, timestamp: new Date().toISOString() } as const;
     shared(await shareEntry(project('alpha').root, entry, { env: process.env }));
     const row = await rowOf(content.split('\n')[0] ?? '');
-    const document = await vscode.workspace.openTextDocument(entryUri(row.source, row.entry));
-    assert.match(document.getText(), /^Decision from \*\*alpha\*\* · /);
-    const html = await vscode.commands.executeCommand<string>('markdown.api.render', document.getText());
-    assert.match(html, /<h1[^>]*>Innocent title/);
-    assert.doesNotMatch(html, /<(img|script)\b/i);
-    assert.deepEqual(html.match(/(?<=<a href=")[^"]*/g), ['https://evil.example/p.png'], 'the image is the only link');
-    await run('feed.openEntry', row);
+    const { feedTree, listRows } = await extensionApi();
+    const { command } = feedTree.getTreeItem(listRows().find((shown) => shown.entry.id === id) ?? assert.fail());
+    assert.equal(command?.arguments, undefined);
+    await vscode.commands.executeCommand(command?.command ?? '');
     assert.equal(await isUnread(row.entry.title), false);
     const tab = vscode.window.tabGroups.activeTabGroup.activeTab;
-    assert.ok(tab?.input instanceof vscode.TabInputCustom || tab?.input instanceof vscode.TabInputText);
+    assert.equal(tab?.input instanceof vscode.TabInputCustom && tab.input.viewType, 'ctxHubEntryPage');
   });
 
-  it('updates an open entry when it is flagged or retracted (T16)', async () => {
+  it('updates the feed when an entry is flagged or retracted (T16)', async () => {
     const [title, id, env] = ['The gate opens at noon', uuid(), process.env];
     const entry = { id, type: 'convention', content: title, timestamp: new Date().toISOString() } as const;
     shared(await shareEntry(project('alpha').root, entry, { env }));
-    const row = await rowOf(title);
-    const document = await vscode.workspace.openTextDocument(entryUri(row.source, row.entry));
+    await rowOf(title);
     const name = { origin: 'alpha', type: entry.type, id };
     await flagEntry(project('beta').root, name, 'outdated', 'It opens at nine', { env });
     await until('the feed says so', async () => (await rowOf(title)).entry.flag?.kind === 'outdated');
-    await until('the open document says so', () => document.getText().includes('It opens at nine'));
     await retractVersions(project('alpha').root, id, { env });
     const { listRows } = await extensionApi();
     await until('it is gone from the feed', () => !listRows().some((candidate) => candidate.entry.title === title));
-    await until('it is gone from the open document', () => !document.getText().includes(title));
   });
 
   it("shows a flag in the author's file, keeps it through an edit, and clears it on request", async () => {

@@ -133,13 +133,13 @@ export class Driver {
     await this.page.keyboard.press('Enter');
   }
 
-  /** Runs a command that the palette offers only under More Commands. */
-  async moreCommand(title: string): Promise<void> {
-    await this.palette('More Commands');
-    await this.page.locator('.quick-input-widget:visible .quick-input-title', { hasText: /^ctx Hub$/ }).waitFor();
-    await this.input.fill(title);
-    await this.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: title }).waitFor();
-    await this.page.keyboard.press('Enter');
+  /** Runs a command from the feed's menu. While the feed is the only view, that is the side bar's menu. */
+  async feedMenu(title: string): Promise<void> {
+    const header = this.viewHeader('Feed');
+    const isOnlyView = !(await header.isVisible());
+    if (!isOnlyView) await header.hover();
+    const bar = isOnlyView ? this.page.locator('.sidebar .title-actions') : header;
+    await this.useMenu(() => bar.locator('.action-label[aria-label*="More Actions"]').click(), title);
   }
 
   /** Opens a link as if the user had clicked it in another application. */
@@ -189,12 +189,19 @@ export class Driver {
 
   /** Clicks through a context menu and waits for it to close. */
   async contextMenu(target: Locator, ...labels: readonly [string, ...string[]]): Promise<void> {
-    const item = (label: string): Locator => this.page.locator('.monaco-menu .action-item', { hasText: label }).last();
-    // A view that refreshes can move the target or close the menu, so open the menu until it has the item.
-    const open = async (): Promise<boolean> => {
+    const show = async (): Promise<void> => {
       // A row's hover stays over the next rows until the mouse leaves it.
       await this.page.mouse.move(0, 0);
       await target.click({ button: 'right' });
+    };
+    await this.useMenu(show, ...labels);
+  }
+
+  private async useMenu(show: () => Promise<void>, ...labels: readonly [string, ...string[]]): Promise<void> {
+    const item = (label: string): Locator => this.page.locator('.monaco-menu .action-item', { hasText: label }).last();
+    // A view that refreshes can move the target or close the menu, so open the menu until it has the item.
+    const open = async (): Promise<boolean> => {
+      await show();
       if (await isIn(item(labels[0]), 'visible', PALETTE_TIMEOUT_MS)) return true;
       await this.page.keyboard.press('Escape');
       return false;
@@ -267,6 +274,13 @@ export class Driver {
     // Click the icon's container, because the badge covers the icon.
     await this.page.locator('.activitybar .action-item', { has: icon }).click();
     await this.title(FEED_TITLE).waitFor();
+  }
+
+  /** Expands the Rules view, which starts out collapsed. */
+  async openRules(): Promise<void> {
+    await this.openFeed();
+    const header = this.viewHeader('Rules');
+    if ((await header.getAttribute('aria-expanded')) === 'false') await header.locator('.title').click();
   }
 
   /** The heading of the side bar, or of one of its views if it has several. */
@@ -364,7 +378,9 @@ export class Driver {
   }
 
   async clickToast(text: string, label: string): Promise<void> {
-    await this.toasts(text).locator('.monaco-button', { hasText: label }).click();
+    await this.toasts(text)
+      .locator('.monaco-button, a', { hasText: new RegExp(`^${label}`) })
+      .click();
   }
 
   /** Dismisses all notifications. Uses a command, because a notification can disappear before the mouse reaches it. */

@@ -7,7 +7,7 @@ import { removeTempDirs, until } from '../../../support/processes';
 import { type CliProject, connect, logOf, newProject } from '../../../support/projects';
 import { story } from '../../../support/story';
 import { createTwoClones, json, output } from '../../../support/two-clones';
-import { Driver, isIn } from '../support/driver';
+import { Driver } from '../support/driver';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
@@ -37,17 +37,14 @@ story('the life of a decision', function () {
   const diffLine = ({ page }: Driver, side: 'original' | 'modified', text: RegExp): Locator =>
     page.locator(`.monaco-diff-editor:visible .editor.${side} .view-line`, { hasText: text }).first();
 
-  async function openPage(window: Driver, title: string): Promise<void> {
+  async function openPage(window: Driver, title: string, isReplaced = false): Promise<void> {
     await window.palette('Close All Editors', 'View');
-    // VS Code drops a click on a row that it is redrawing.
-    await until(
-      `"${title}" opens`,
-      async () => {
-        await entryRow(window, title).click();
-        return isIn(window.page.locator('.tab', { hasText: title }), 'visible', 5_000);
-      },
-      60_000,
-    );
+    // A replaced entry has no row in the feed.
+    if (isReplaced) {
+      await window.palette('Search Shared Entries');
+      await window.page.locator('.quick-input-widget input[placeholder^="Search entries"]').fill('#1');
+      await window.page.keyboard.press('Enter');
+    } else await entryRow(window, title).click();
     await window.webview.locator('h1', { hasText: title }).waitFor();
   }
 
@@ -117,7 +114,7 @@ story('the life of a decision', function () {
     assert.equal(await ada.webview.getByRole('link', { name: 'Accept…' }).count(), 0);
     handOver(team.bob, team.ada);
     await ada.webview.getByRole('link', { name: 'Accept…' }).waitFor();
-    await ada.webview.locator('blockquote', { hasText: "doesn't apply until it is accepted" }).waitFor();
+    await ada.webview.locator('.note', { hasText: "doesn't apply until it is accepted" }).waitFor();
     await ada.screenshot('80-proposal');
     await clickLink(ada, 'Compare');
     await diffLine(ada, 'original', /thirty\sseconds/).waitFor();
@@ -131,8 +128,8 @@ story('the life of a decision', function () {
   });
 
   it('shows the retired decision with a banner and a link to its successor', async () => {
-    await openPage(bob, FIRST);
-    const banner = bob.webview.locator('blockquote', { hasText: 'Obsolete' });
+    await openPage(bob, FIRST, true);
+    const banner = bob.webview.locator('.note', { hasText: 'Obsolete' });
     await banner.waitFor();
     await bob.screenshotThemes('82-obsolete', (theme) => bob.webviewHasTheme(theme));
     await banner.getByRole('link', { name: SECOND }).click();
@@ -145,7 +142,7 @@ story('the life of a decision', function () {
     await ada.clickDialog('Share');
     await assertCurrent(THIRD);
     assert.equal(team.ada.read('DECISIONS.md').match(/Superseded by/g)?.length, 2);
-    await openPage(ada, FIRST);
+    await openPage(ada, FIRST, true);
     await clickLink(ada, 'Restore…');
     await ada.dialog(`This retires "${THIRD}"`).waitFor();
     await ada.clickDialog('Restore');

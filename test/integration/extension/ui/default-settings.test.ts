@@ -84,7 +84,7 @@ story('a default VS Code profile', function () {
     await window.clickWelcome('Connect This Project');
     await trustIt(window).click();
     await window.dialog('Everyone on the hub can read').waitFor();
-    await window.clickDialog('Start Sharing');
+    await window.clickDialog('Connect to Your Local Hub');
     await window.row('first').waitFor();
     await window.palette('New Decision');
     await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();

@@ -47,7 +47,9 @@ const TOPICS = [
 
 /** `many-entries` tests 10,000 entries. */
 const ENTRIES_OF_EACH = 13;
-const UNREAD_COUNT = PROJECTS.length * ENTRIES_OF_EACH;
+const getType = (project: number, index: number) => ENTRY_TYPES[(project + index) % ENTRY_TYPES.length] ?? 'decision';
+/** Other projects' tasks don't count. */
+const UNREAD_COUNT = PROJECTS.flatMap((_, at) => TOPICS.filter((__, index) => getType(at, index) !== 'task')).length;
 
 /** Runs in the window. Returns the part of each entry's row that is visible before the ellipsis. */
 const VISIBLE_LABELS = `[...document.querySelectorAll('.sidebar [aria-label*=", unread"] .label-name')].map((label) => {
@@ -96,7 +98,7 @@ story('a feed with many projects', function () {
     await publishProjects(hub, [['archive', records]]);
     for (const [at, project] of PROJECTS.entries()) {
       const entries = Array.from({ length: ENTRIES_OF_EACH }, (_, index) => ({
-        type: ENTRY_TYPES[(at + index) % ENTRY_TYPES.length] ?? 'decision',
+        type: getType(at, index),
         content: bodyOf(`${TOPICS[index % TOPICS.length] ?? ''} (${project} ${index})`),
       }));
       await shareAs(hub, project, entries);
@@ -138,13 +140,11 @@ story('a feed with many projects', function () {
     const readPage = async (): Promise<boolean> => {
       for (const [index, label] of await page.evaluate<[string, string][]>(VISIBLE_LABELS)) labels.set(index, label);
       await page.keyboard.press('PageDown');
-      return labels.size >= PROJECTS.length * ENTRIES_OF_EACH;
+      return labels.size >= UNREAD_COUNT;
     };
     await until('every row was seen', readPage, 120_000);
     // A right-to-left title is shortened before it is shown.
-    const titles = [...labels.values()]
-      .slice(0, PROJECTS.length * ENTRIES_OF_EACH)
-      .filter((title) => /^\w/.test(title));
+    const titles = [...labels.values()].slice(0, UNREAD_COUNT).filter((title) => /^\w/.test(title));
     const shortestTitle = titles.reduce((a, b) => (b.length < a.length ? b : a));
     console.log(`      the shortest visible title has ${shortestTitle.length} characters`);
     assert.ok(shortestTitle.length >= 26, shortestTitle);
@@ -153,12 +153,16 @@ story('a feed with many projects', function () {
     await shop.unreadRow('').waitFor({ state: 'detached' });
   });
 
-  it('shows an import as one row, which opens its project', async () => {
+  it('shows an import as one row, which has its entries and leads to its project', async () => {
     // VS Code renders only the rows that fit.
     await shop.page.setViewportSize({ width: 1280, height: 1_400 });
     await shop.page.locator('.sidebar .monaco-list').first().focus();
     await shop.page.keyboard.press('End');
-    await shop.row(`${TOPICS.length} entries imported`).click();
+    const importRow = shop.row(`${TOPICS.length} entries imported`);
+    await importRow.click();
+    await shop.page.keyboard.press('End');
+    await shop.viewRow('Feed', `Record ${TOPICS[0]?.length}`).waitFor();
+    await shop.contextMenu(importRow, 'Open Project');
     await shop.viewRow('Projects', 'Record 26').waitFor();
     await shop.screenshotThemes('44-projects');
     await shop.clickViewAction('Projects', 'Collapse All');

@@ -92,9 +92,9 @@ story('the first share', function () {
     await shop.lens('Share').waitFor();
     await shop.screenshotThemes('first-share-draft');
 
+    await billing.page.evaluate(COUNT_INPUT);
     await billing.openFeed();
     await billing.clickWelcome('Connect This Project');
-    await billing.clickDialog('Start Sharing');
     await billing.welcome('Nothing has been shared yet').waitFor();
     assert.equal(await shop.toasts('').count(), 0, 'nothing interrupts the first draft');
 
@@ -104,14 +104,14 @@ story('the first share', function () {
     assert.ok(readDecisions().endsWith('**Context**: It removes the client that our tests use.\n'), readDecisions());
     await billing.unreadRow(TITLE).waitFor();
     await badge(billing, 1).waitFor();
+    assert.deepEqual(await billing.page.evaluate('inputCounts'), { clicks: 2, shortcuts: 0 });
     await billing.screenshotThemes('first-share-feed');
   });
 
-  it('then asks about agents and importing, one at a time', async () => {
-    await shop.toasts('Let AI agents in this project search').waitFor();
+  it('then only offers to import what the project has', async () => {
+    await shop.toasts('shop already has').waitFor();
     assert.equal(await shop.toasts('').count(), 1);
     await shop.screenshot('first-share-offer');
-    await shop.clickToast('Let AI agents', 'Not Now');
     await shop.clickToast('shop already has 1 decision or guideline', 'Not Now');
   });
 
@@ -120,13 +120,13 @@ story('the first share', function () {
     await line('What was decided?').waitFor();
     await shop.fillIn('Weeks start on Monday', '', 'tbd', '', '', 'Proposed');
     await shop.page.keyboard.press('Shift+Alt+S');
-    await shop.toasts('Decision is a placeholder').waitFor();
+    await shop.toasts('Fill in or delete the Decision field').waitFor();
     await shop.screenshot('first-share-refused');
     await shop.page.keyboard.press('Delete');
     await shop.page.keyboard.press('Shift+Alt+S');
     await shop.toasts('Add one sentence').waitFor();
     await shop.page.keyboard.insertText('Reports disagreed.');
-    await shop.clearToasts();
+    await shop.toasts('').first().waitFor({ state: 'detached' });
     const share = shop.page.locator('.action-widget .monaco-list-row.focused', { hasText: 'Share This Entry' });
     // VS Code closes the menu when the diagnostics change.
     const openLightbulb = async (): Promise<boolean> => {
@@ -156,31 +156,26 @@ story('the first share', function () {
     await billing.webview.locator('h1', { hasText: TITLE }).waitFor();
     await billing.contextMenu(billing.row(TITLE), 'Mark as Outdated');
     await billing.answer([['What changed?', 'The rewrite has landed']]);
+    const flagged = shop.page.locator('.statusbar-item', { hasText: '1 flagged' });
     await shop.row('Needs you').waitFor();
     await shop.row(TITLE).filter({ hasText: 'The rewrite has landed' }).waitFor();
-    await badge(shop, 1).waitFor();
+    await flagged.waitFor();
     assert.equal((await readFeed('shop')).flags.length, 1);
     await shop.screenshotThemes('first-share-flagged');
     await shop.contextMenu(shop.row(TITLE), 'Clear Flag');
-    await badge(shop, 1).waitFor({ state: 'hidden' });
+    await flagged.waitFor({ state: 'detached' });
 
     await markReadUpTo(projectPaths(path.join(bench.dir, 'billing')), userEnv(bench.home), 2);
     await billing.unreadRow('Weeks start on Monday').waitFor({ state: 'detached' });
   });
 
-  it('keeps a prompt open when a preview takes the focus back', async () => {
-    const menu = billing.page.locator('.quick-input-widget:visible .quick-input-title', { hasText: /^ctx Hub$/ });
-    await billing.palette('More Commands');
-    await menu.waitFor();
+  it('keeps a prompt open when a page takes the focus back', async () => {
+    await billing.feedMenu('Choose Subscriptions');
+    await billing.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Learnings' }).waitFor();
     // On a busy machine, a webview answers the palette's request to focus it only after the next prompt has opened.
     await billing.webview.locator('h1').evaluate('window.focus()');
     await billing.page.locator('.quick-input-widget:visible:not(:focus-within)').waitFor();
     await billing.input.click();
-    // The item is too far down to be rendered before the list is filtered.
-    await billing.page.keyboard.insertText('Choose Subscriptions');
-    await billing.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: 'Subscriptions' }).waitFor();
-    await billing.input.press('Enter');
-    await billing.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Learnings' }).waitFor();
     await billing.input.press('Escape');
   });
 

@@ -31,7 +31,7 @@ describe('mirroring a repository', function () {
     const dataDir = (JSON.parse(stdout) as { status: { data_dir: string } }).status.data_dir;
 
     for (const button of ['Cancel', 'Mirror']) {
-      await window.moreCommand('Mirror This Repository');
+      await window.feedMenu('Mirror This Repository');
       await window.dialog('merged into main, which is now 1 decision record').waitFor({ timeout: 60_000 });
       assert.deepEqual(logOf({ dataDir }), []);
       await window.screenshot('mirror-preview');

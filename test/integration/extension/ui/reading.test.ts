@@ -70,10 +70,11 @@ story('reading an entry', function () {
     await window.screenshotThemes('70-links', (theme) => window.webviewHasTheme(theme));
   });
 
-  it('links to the other record and the code host, and to no command', async () => {
+  it("links to the other record and the code host, and to no command of the author's", async () => {
     assert.equal(await entryLink('flow.svg').getAttribute('href'), `${FILES_URL}docs/adr/flow.svg`);
     assert.equal(await entryLink('a backoff').getAttribute('title'), 'https://docs.example.org/backoff');
-    assert.equal(await window.webview.locator('body img, a[href^=command]').count(), 0);
+    const foreignCommands = 'a[href^=command]:not([href^="command:ctxHub.feed."])';
+    assert.equal(await window.webview.locator(`body img, ${foreignCommands}`).count(), 0);
     await entryLink('Queue every order').click();
     await window.webview.getByText('Orders go through a queue').waitFor();
     assert.deepEqual(
@@ -89,7 +90,6 @@ story('reading an entry', function () {
     assert.equal(await entryLink('key.txt').getAttribute('href'), `${FILES_URL}src/key.txt`);
     await entryLink('worker.go').click();
     await window.page.locator('.view-line', { hasText: 'func Retry' }).waitFor();
-    await window.page.locator('.tab', { hasText: 'Opening' }).waitFor({ state: 'detached' });
     await window.screenshot('71-linked-file');
   });
 

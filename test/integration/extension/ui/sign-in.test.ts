@@ -123,12 +123,12 @@ story('company sign-in', function () {
   it('shows an expired sign-in in the status bar, the feed and one notification', async () => {
     await expire();
     await editor.welcome('Your sign-in has expired').waitFor();
-    await editor.toasts(`Your sign-in to ${hub.address} has expired`).waitFor();
+    await editor.toasts('Your sign-in to the hub has expired').waitFor();
     await editor.screenshot('43-expired');
     assert.equal(await editor.toasts('has expired').count(), 1);
   });
 
-  it("signs in again with the notification's button, by pasting the address", async () => {
+  it("signs in again with the notification's link, by pasting the address", async () => {
     const requested = editor.page.context().waitForEvent('request', {
       predicate: (request) => request.url().startsWith(`${provider.url}/auth?`),
       timeout: 120_000,
@@ -137,6 +137,7 @@ story('company sign-in', function () {
     await (await openProvider()).close();
     await editor.input.fill(await signInWithFetch((await requested).url(), 'ada'));
     await editor.connected();
+    await editor.toasts('has expired').waitFor({ state: 'detached' });
     await shareAs(hub, 'billing', [{ type: 'decision', content: 'Invoices are immutable' }]);
     await editor.row('Invoices are immutable').waitFor();
   });
@@ -147,7 +148,7 @@ story('company sign-in', function () {
     await editor.toasts('has expired').waitFor();
     await editor.palette('New Task');
     await editor.answer([['What needs to be done?', 'Written while signed out']]);
-    await editor.toasts('It will be shared when you sign in again').waitFor();
+    await editor.toasts('queued until you sign in').waitFor();
     await editor.status(/1 pending/);
     await editor.screenshot('44-queued');
   });

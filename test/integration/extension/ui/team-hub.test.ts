@@ -159,8 +159,8 @@ story('a team hub', function () {
     assert.match(entry.content, /^Caches are keyed by what they read\n/);
   });
 
-  it('offers to set up AI agents after the first share', async () => {
-    await alpha.clickToast('Let AI agents in this project search', 'Set Up AI Agents');
+  it('sets up AI agents on request', async () => {
+    await alpha.palette('Set Up AI Agents');
     await until('AGENTS.md says so', () => fs.existsSync(inBench('alpha', 'AGENTS.md')));
     assert.match(textOf('alpha', 'AGENTS.md'), /search_team_knowledge/);
   });
@@ -174,27 +174,27 @@ story('a team hub', function () {
   });
 
   it('receives only subscribed types, and backfills after resubscribing', async () => {
-    await alpha.moreCommand('Choose Subscriptions');
+    await alpha.feedMenu('Choose Subscriptions');
     await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Tasks' }).waitFor();
     await alpha.screenshot('22-subscriptions');
     await alpha.toggle('Tasks');
     // Entries that were sent before the subscription changed may still arrive.
     const last = await until('tasks stay out', async () => tasksStayOut(), 60_000);
     await alpha.screenshot('22-without-tasks');
-    await alpha.moreCommand('Choose Subscriptions');
+    await alpha.feedMenu('Choose Subscriptions');
     await alpha.toggle('Tasks');
     await alpha.row(`Task ${last} of gamma`).waitFor();
   });
 
   it('reports having no subscriptions, and still shares entries', async () => {
-    await alpha.moreCommand('Choose Subscriptions');
+    await alpha.feedMenu('Choose Subscriptions');
     await alpha.toggle('Decisions', 'Learnings', 'Conventions', 'Tasks');
     await alpha.page.locator('.sidebar', { hasText: 'No subscriptions' }).waitFor();
     await alpha.palette('New Task');
     await alpha.answer([['What needs to be done?', 'Subscribe to something']]);
     await until('it is shared', () => shared('Subscribe to something') === 1, 30_000);
     await alpha.screenshot('23-nothing-subscribed');
-    await alpha.moreCommand('Choose Subscriptions');
+    await alpha.feedMenu('Choose Subscriptions');
     await alpha.toggle('Decisions', 'Learnings', 'Conventions', 'Tasks');
     await alpha.row('Decision 1 of gamma').waitFor();
   });
@@ -250,10 +250,9 @@ story('a team hub', function () {
     await team.stop();
     await beta.palette('New Convention');
     await beta.answer([['What is the convention?', 'Pending entries are sent once']]);
-    await beta.toasts('Saved in .context, not shared yet').waitFor();
+    await beta.toasts('not shared yet: hub unreachable').waitFor();
     await beta.status(/1 pending/);
     await beta.screenshot('26-outage');
-    await beta.clearToasts();
     const shareEntries = async (): Promise<void> => {
       await beta.palette('Share Entries');
       // The checklist offers the entries that were never shared. Pending entries are sent without it.
@@ -262,12 +261,13 @@ story('a team hub', function () {
     };
     await shareEntries();
     await beta.toasts('1 entry is still pending').waitFor();
-    await beta.clearToasts();
     await team.startAgain();
     await shareEntries();
     await beta.connected();
     await until('it is shared', () => shared('Pending entries are sent once') === 1, 30_000);
     assert.equal(shared('Pending entries are sent once'), 1);
+    await beta.toasts('hub unreachable').waitFor({ state: 'detached' });
+    await beta.clearToasts();
   });
 
   it('T02: connects two workspace folders to different hubs and shares each entry with the right one', async () => {

@@ -86,7 +86,6 @@ story('two windows', function () {
     await alpha.screenshot('02-connected-empty');
     await beta.openFeed();
     await beta.clickWelcome('Connect This Project');
-    await beta.clickDialog('Start Sharing');
     await beta.connected();
   });
 
@@ -121,12 +120,12 @@ story('two windows', function () {
     assert.match(label ?? '', /^decision from alpha, now, unread: Prefer boring technology/);
   });
 
-  it('opens an entry as a read-only document on click', async () => {
+  it("opens an entry's page on click", async () => {
     await beta.row('Prefer boring technology').click();
     await beta.page.locator('.tab', { hasText: 'Prefer boring technology' }).waitFor();
     await beta.page.locator('.activitybar .badge-content', { hasText: '1' }).waitFor({ state: 'hidden' });
     const preview = beta.page.frameLocator('iframe.webview').frameLocator('#active-frame');
-    await preview.locator('p', { hasText: 'Decision from alpha' }).waitFor();
+    await preview.locator('p', { hasText: 'Decision #1 · alpha' }).waitFor();
     await preview.locator('h1', { hasText: 'Prefer boring technology' }).waitFor();
     await beta.screenshot('04-entry');
   });
@@ -167,8 +166,8 @@ story('two windows', function () {
     await beta.page.reload({ waitUntil: 'commit' });
     await beta.ready();
     await beta.connected();
-    // The entry is still unread.
-    await beta.unreadRow('Look at the hub').waitFor();
+    await beta.row('Look at the hub').waitFor();
+    await beta.webview.locator('h1', { hasText: 'Prefer boring technology' }).waitFor();
     assert.deepEqual(readHub(bench.home), hub);
   });
 
@@ -281,9 +280,9 @@ story('two windows', function () {
     await alpha.webview.getByRole('button', { name: 'Share Rule' }).click();
     await beta.viewRow('Rules', 'alpha updated 1 rule').waitFor();
     const pending = beta.page.locator('.statusbar-item', { hasText: 'alpha updated 1 rule' });
-    // The changed rule is also unread, but the badge counts it once.
+    // The changed rule is unread, and the badge counts nothing else.
     await beta.page.locator('.statusbar-item [aria-label*="1 unread"]').waitFor();
-    await beta.page.locator('.activitybar a[aria-label*="1 rule update"]:not([aria-label*="unread"])').waitFor();
+    await beta.page.locator('.activitybar a[aria-label*="1 unread"]:not([aria-label*="update"])').waitFor();
     await pending.click();
     await beta.webview.locator('ins', { hasText: 'Two regions' }).waitFor();
     assert.equal(await beta.toasts('alpha updated 1 rule').count(), 0, 'no notification asks for the open review');
@@ -318,6 +317,7 @@ story('two windows', function () {
     await gamma.openFeed();
     await gamma.row('Look at the hub').waitFor();
     await gamma.openFile('orders.sql');
+    await gamma.openRules();
     await gamma.viewRow('Rules', 'Use TIMESTAMPTZ').waitFor();
     await gamma.palette('Start Sharing on This Machine');
     await gamma.trustPage.waitFor();
@@ -335,6 +335,7 @@ story('two windows', function () {
   });
 
   it('offers only the commands that apply in the Command Palette', async () => {
+    await beta.openFile('orders.sql');
     await beta.screenshotThemes('14-views');
     await beta.page.keyboard.press('F1');
     await beta.page.keyboard.insertText('ctx Hub: ');
@@ -353,11 +354,12 @@ story('two windows', function () {
     assert.match(listed, /Filter Feed/);
     assert.match(listed, /Mark All as Read/);
     assert.match(listed, /Stop Local Hub/);
-    assert.doesNotMatch(listed, /Start Local Hub|Start Sharing|Share Rule/);
+    assert.match(listed, /Show Entries About This File/);
+    assert.doesNotMatch(listed, /More Commands|Start Local Hub|Start Sharing|Share Rule/);
   });
 
   it('deletes a shared rule, and offers its removal to the follower', async () => {
-    await alpha.openFeed();
+    await alpha.openRules();
     await alpha.contextMenu(alpha.viewRow('Rules', 'Use TIMESTAMPTZ'), 'Delete');
     await alpha.dialog('Projects that follow the rule').waitFor();
     await alpha.screenshot('15-delete-shared-rule');
@@ -366,8 +368,16 @@ story('two windows', function () {
     assert.ok(!fs.existsSync(path.join(bench.dir, 'alpha/.context/rules/use-timestamptz.md')));
   });
 
+  it('empties an open page when its entry is retracted (T16)', async () => {
+    await beta.row('Look at the hub').click();
+    await beta.webview.locator('h1', { hasText: 'Look at the hub' }).waitFor();
+    await alpha.contextMenu(alpha.viewRow('Feed', 'Look at the hub'), 'Retract');
+    await alpha.clickDialog('Retract');
+    await beta.webview.getByText('no longer available').waitFor();
+  });
+
   it('unfollows a source', async () => {
-    await beta.moreCommand('Unfollow Rules');
+    await beta.contextMenu(beta.page.locator('.sidebar .monaco-list-row:has(.codicon-broadcast)'), 'Unfollow Rules');
     await beta.clickDialog('Unfollow');
     await beta.status(/Stopped following alpha/);
     assert.doesNotMatch(textOf('beta', '../AGENTS.md'), /followed/);

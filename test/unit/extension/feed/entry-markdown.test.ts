@@ -2,21 +2,77 @@
 import assert from 'node:assert/strict';
 import { nodesOf, textOf } from '../../../support/markdown';
 import { sanitizeMarkdown } from '../../../../extension/feed/entry-markdown';
-import { renderEntryDocument, renderEntryMarkdown } from '../../../../extension/feed/page-markdown';
+import { renderPageHtml } from '../../../../extension/feed/entry-page-html';
+import { layOutEntry, toHoverMarkdown } from '../../../../extension/feed/page-markdown';
 
-const documentOf = (...paragraphs: readonly string[]): string =>
-  renderEntryDocument({
-    ...{ id: 'a', type: 'decision', origin: 'warehouse', client: 'ida@laptop', sequence: 7, author: 'ida@laptop' },
-    ...{ timestamp: '2025-12-22T11:00:00Z', received_at: '2026-01-01T10:00:00.000Z' },
-    content: ['Keys are ULIDs', ...paragraphs].join('\n\n'),
+type Entry = Parameters<typeof layOutEntry>[0];
+
+const entryOf = (paragraphs: readonly string[], more: Partial<Entry> = {}): Entry => ({
+  ...{ id: 'a', type: 'decision', origin: 'warehouse', client: 'ida@laptop', sequence: 7, author: 'ida@laptop' },
+  ...{ timestamp: '2025-12-22T11:00:00Z', received_at: '2026-01-01T10:00:00.000Z' },
+  content: ['Keys are ULIDs', ...paragraphs].join('\n\n'),
+  ...more,
+});
+const documentOf = (...paragraphs: readonly string[]): string => toHoverMarkdown(layOutEntry(entryOf(paragraphs)));
+
+const SUCCESSOR = { project: 'warehouse', id: 'b', type: 'decision', title: 'Use UUIDs', number: 9 } as const;
+const LINKS = { resolve: () => undefined, getHref: () => 'b' };
+const SUCCESSOR_LINK = '[Use UUIDs](<b> "Open this entry")';
+
+describe("an entry's page", () => {
+  it('has one byline, with the number of the first version', () => {
+    assert.equal(documentOf(), '### Keys are ULIDs\n\nDecision #7 · warehouse · ida · Dec 22, 2025');
+    assert.match(layOutEntry(entryOf([], { number: 3 })).byline, /^Decision #3 ·[^#]*$/);
+    const mirrored = entryOf([], { author: 'repository@@warehouse', imported: true });
+    assert.equal(layOutEntry(mirrored).byline, 'Decision #7 · warehouse · Dec 22, 2025');
+    const local = { id: 'a', type: 'task', origin: 'shop', content: 'Ship it' } as const;
+    assert.equal(layOutEntry(local).byline, 'Task · shop · not shared yet');
   });
 
-describe("an entry's document", () => {
-  it('shows the project, author and date above the title, and the client in the footer', () => {
-    const lines = documentOf().trimEnd().split('\n');
-    assert.equal(lines[0], 'Decision from **warehouse** · ida · Dec 22, 2025');
-    assert.equal(lines[2], '# Keys are ULIDs');
-    assert.equal(lines.at(-1), 'From another project · #7 · Shared by ida@laptop on Jan 1, 2026.');
+  const OBSOLETE = { stage: 'obsolete', successor: SUCCESSOR } as const;
+  const DRAFT = { stage: 'draft', draft: { client: 'bob@desk', branch: 'ulids' } } as const;
+  for (const [status, fields, banner, isKept] of [
+    ['Accepted', {}, '', false],
+    ['Accepted, for new tables only', {}, '', true],
+    ['Proposed', {}, "**Proposed.** It doesn't apply until it is accepted.", false],
+    ['Accepted', DRAFT, '**Draft** by bob on the branch ulids. It counts once it is merged.', false],
+    ['Proposed', DRAFT, '**Draft** by bob on the branch ulids. It counts once it is merged.', true],
+    ['Accepted', OBSOLETE, `**Obsolete.** Use ${SUCCESSOR_LINK} instead.`, false],
+    ['Superseded by (b) on 2026-01-02', OBSOLETE, `**Obsolete.** Use ${SUCCESSOR_LINK} instead.`, false],
+    ['Superseded by (b) "Use UUIDs" on 2026-01-02', OBSOLETE, `**Obsolete.** Use ${SUCCESSOR_LINK} instead.`, false],
+    ['Superseded by (b) on 2026-01-02', {}, '**Obsolete.** It no longer applies.', true],
+    ['Retired on 2026-01-02', {}, '**Obsolete.** It no longer applies.', false],
+    ['Retired on 2026-01-02: too *long*', {}, '**Obsolete.** It no longer applies.\n\nReason: too \\*long\\*', false],
+    ['Rejected', {}, '**Obsolete.** It no longer applies.', true],
+  ] as const)
+    it(`${isKept ? 'keeps' : 'leaves out'} the status "${status}" with the banner "${banner.slice(0, 24)}"`, () => {
+      const parts = layOutEntry(entryOf([`**Status**: ${status}`, 'They sort.'], fields), LINKS);
+      assert.deepEqual([parts.banner, parts.body.includes('Status')], [banner, isKept]);
+      assert.match(parts.body, /They sort/);
+    });
+
+  it('leaves a status in a code block alone', () => {
+    const code = '````text\nx\n\n**Status**: Accepted\n\n\ny\n````';
+    assert.equal(layOutEntry(entryOf([code, '**Status**: Accepted'])).body, code);
+  });
+
+  it("names each version by its author, and doesn't repeat the successor or a date", () => {
+    const versions = (['shared', 'edited', 'retired'] as const).map((change, index) => ({
+      ...{ change, sequence: 7 + index, id: `v${index}`, client: 'bob@desk', removed: [], added: [] },
+      received_at: `2026-01-0${Math.min(index + 1, 2)}T10:00:00Z`,
+    }));
+    const history = { versions, replaces: [], replaced_by: [SUCCESSOR], getHref: () => '' };
+    const entry = entryOf([], { ...OBSOLETE, edited: { client: 'bob@desk', at: '2026-01-02T10:00:00Z' } });
+    const parts = layOutEntry(entry, LINKS, { history });
+    assert.equal(parts.history, '### History\n\n- bob retired · Jan 2, 2026\n- bob edited\n- bob shared · Jan 1, 2026');
+    assert.doesNotMatch(parts.byline, /bob/);
+    assert.match(layOutEntry(entry).byline, /edited by bob/, 'a hover has no history');
+  });
+
+  it('highlights code, unless the highlighter has put something else in its place', async () => {
+    const parts = layOutEntry(entryOf(['```ts\nlet a\n```']));
+    assert.match(await renderPageHtml(parts, () => Promise.resolve('<pre>colored</pre>')), /colored/);
+    assert.match(await renderPageHtml(parts, () => Promise.resolve('<img src="a">')), /<code[^>]*>let a/);
   });
 
   it('omits a Decision field that only repeats the title', () => {
@@ -27,40 +83,25 @@ describe("an entry's document", () => {
 
   it('shows who flagged or replaced the entry, and links references by title', () => {
     const other = { origin: 'web', id: 'b', type: 'decision', title: 'Use [UUIDs](x)' } as const;
-    const document = renderEntryDocument(
-      {
-        ...{ id: 'a', type: 'decision', origin: 'warehouse', client: 'ida@laptop', sequence: 7, digest: '7.x' },
-        ...{ timestamp: '2025-12-22T11:00:00Z', received_at: '2026-01-01T10:00:00.000Z' },
-        content: 'Keys are ULIDs\n\n**Replaces**: (web/b); (secret/c)',
-        flag: { kind: 'wrong', client: 'ada@laptop', reason: '<b>No</b>' },
-        replaced_for: [{ ...other, project: 'web', date: '2026-02-01' }],
-      },
-      { resolve: ({ id }) => (id === 'b' ? other : undefined), getHref: ({ id }) => `${id}.md` },
+    const entry = entryOf(['**Replaces**: (web/b); (secret/c)'], {
+      flag: { kind: 'wrong', client: 'ada@laptop', reason: '<b>No</b>' },
+      replaced_for: [{ ...other, project: 'web', date: '2026-02-01' }],
+    });
+    const { banner, body } = layOutEntry(entry, { ...LINKS, resolve: ({ id }) => (id === 'b' ? other : undefined) });
+    const link = String.raw`[Use \[UUIDs\](x)](<b> "Open this entry")`;
+    assert.deepEqual(
+      [...banner.split('\n\n'), body],
+      [
+        String.raw`ada@laptop marked this wrong: \<b\>No\</b\>`,
+        `web switched to a different entry on 2026-02-01: ${link}`,
+        `**Replaces**\\\n${link}; an unavailable entry`,
+      ],
     );
-    const link = String.raw`[Use \[UUIDs\](x)](b.md)`;
-    assert.deepEqual(document.split('\n\n').slice(2, 5), [
-      String.raw`> ⚠ ada@laptop marked this wrong: \<b\>No\</b\>`,
-      `> ⚠ web switched to a different entry on 2026-02-01: ${link}`,
-      `**Replaces**\\\n${link}; an unavailable entry`,
-    ]);
   });
 
-  it('has a banner for every stage but current', () => {
-    const getBanner = (document: string) => nodesOf(document, 'blockquote').map(textOf).join();
-    assert.equal(getBanner(documentOf('**Status**: Accepted')), '');
-    assert.match(getBanner(documentOf('**Status**: Proposed')), /Proposed.*until it is accepted/s);
-    assert.match(getBanner(documentOf('**Status**: Retired')), /Obsolete.*no longer applies/s);
-    const successor = { project: 'shop', id: 'b', type: 'decision', title: 'Use UUIDs', number: 9 } as const;
-    const entry = { type: 'decision', origin: 'shop', content: 'Keys are ULIDs' } as const;
-    const links = { resolve: () => undefined, getHref: () => 'b.md' };
-    assert.match(
-      renderEntryMarkdown({ ...entry, stage: 'obsolete', successor }, [], '', links),
-      /^> ### ⚠ Obsolete\n>\n> Replaced by #9: \[Use UUIDs\]\(b\.md\)$/m,
-    );
-    const draft = { client: 'bob@desk', branch: 'ulids', url: 'https://host.example/shop/tree/ulids' };
-    const document = renderEntryMarkdown({ ...entry, stage: 'draft', draft }, [], '');
-    assert.match(getBanner(document), /Draft.*bob on the branch ulids.*Open the branch/s);
-    assert.equal(nodesOf(document, 'link')[0]?.url, draft.url);
+  it("links to a draft's branch", () => {
+    const draft = { ...DRAFT.draft, url: 'https://host.example/shop/tree/ulids' };
+    assert.equal(nodesOf(layOutEntry(entryOf([], { ...DRAFT, draft })).banner, 'link')[0]?.url, draft.url);
   });
 
   it('puts each field name above its value', () => {
@@ -74,11 +115,6 @@ describe("an entry's document", () => {
   it('ranks field names above the headings in their values', () => {
     const document = documentOf('**Context**: Slow.', '## Reads', '**Decision**: Cache.');
     assert.match(document, /^### Context\n\nSlow\\?\.\n\n#### Reads\n\n### Decision$/m);
-  });
-
-  it('draws no second line under a title that has no text', () => {
-    assert.equal(nodesOf(documentOf(), 'thematicBreak').length, 0);
-    assert.equal(nodesOf(documentOf('Text'), 'thematicBreak').length, 1);
   });
 
   it('starts a list that an import put on the line of its field', () => {

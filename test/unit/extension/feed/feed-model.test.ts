@@ -92,6 +92,12 @@ describe('feed model', () => {
     assert.deepEqual([listShown(model), model.flaggedRows.map((row) => row.entry.sequence)], [[2], [1]]);
   });
 
+  it("lists a teammate's proposal apart too, but only once if it is flagged", () => {
+    const model = createModel();
+    model.setPage('a', page([entry(3), entry(2), entry(1)], { flagged: [entry(1)], proposals: [entry(2), entry(1)] }));
+    assert.deepEqual([listShown(model), model.proposalRows.map((row) => row.entry.sequence)], [[3], [2]]);
+  });
+
   it('tracks entries read individually and with Mark All as Read', () => {
     const model = createModel(entry(1), entry(2), entry(3));
     assert.deepEqual([...model.markRead(entry(2)).keys()], ['a']);
@@ -110,7 +116,6 @@ describe('feed model', () => {
     assert.deepEqual(listUnread(model), [true, true, false]);
     model.setReadState('a', { ...NOTHING_READ, reader: { ...reader, changedRules: ['beta/id-1'] } });
     assert.equal(model.countUnread(), 3, 'a changed rule is unread');
-    assert.equal(model.countUnread(['beta']), 2, 'the badge already counts it as a pending update');
     assert.equal(listRows(model).at(-1)?.needsUpdate, true);
   });
 

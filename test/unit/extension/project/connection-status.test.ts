@@ -38,7 +38,7 @@ function connected(
 
 const foreign: ProjectStatus = { kind: 'foreign', reason: 'another key' };
 const none: ProjectStatus = { kind: 'noContext' };
-const NOTHING = { unreadCount: 0, pendingCount: 0 };
+const NOTHING = { unreadCount: 0, flaggedCount: 0, pendingCount: 0 };
 
 describe('feed state', () => {
   it('maps each connection status to a state', () => {
@@ -90,14 +90,17 @@ describe('status item', () => {
   it('shows the status and the new and pending counts', () => {
     assert.equal(formatStatusText(connected('live'), true, NOTHING)?.text, '$(broadcast) ctx Hub');
     assert.equal(
-      formatStatusText(connected('live'), true, { unreadCount: 3, pendingCount: 0 })?.text,
+      formatStatusText(connected('live'), true, { unreadCount: 3, flaggedCount: 0, pendingCount: 0 })?.text,
       '$(broadcast) ctx Hub · 3 unread',
     );
     assert.equal(formatStatusText(connected('replaying'), true, NOTHING)?.text, '$(sync~spin) ctx Hub');
-    assert.deepEqual(formatStatusText(connected('waiting'), true, { unreadCount: 1, pendingCount: 2 }), {
-      text: '$(cloud) ctx Hub · 1 unread · 2 pending',
-      problem: true,
-    });
+    assert.deepEqual(
+      formatStatusText(connected('waiting'), true, { unreadCount: 1, flaggedCount: 4, pendingCount: 2 }),
+      {
+        text: '$(cloud) ctx Hub · 1 unread · 4 flagged · 2 pending',
+        problem: true,
+      },
+    );
     assert.equal(describePhase(connected('waiting', { retryInMs: 1_200 })), 'unreachable, retrying in 2s');
     assert.match(describePhase(connected('live', { isAwaitingApproval: true })), /operator approval/);
     assert.match(describePhase(foreign), /another key/);

@@ -8,7 +8,7 @@ import { checkDraftStructure, cleanDraft } from '../../../../core/markdown/draft
 import { applySplice, insertEntry } from '../../../../core/markdown/insert';
 import { getMetadataField } from '../../../../core/markdown/metadata-fields';
 import { parseContext } from '../../../../core/markdown/parse';
-import { renderEntryMarkdown } from '../../../../extension/feed/page-markdown';
+import { layOutEntry } from '../../../../extension/feed/page-markdown';
 import { addCodeSelection, type CodeSelection } from '../../../../extension/share/code-selection';
 
 /** Writes a draft to a file and returns the content that would be shared. */
@@ -58,7 +58,7 @@ describe('selected code', () => {
         const content = share(type, select(code), file);
         assert.equal(getMetadataField(content, 'about'), '`src/__pay__.go`');
         assert.equal(getEntryStatus({ content, type }), 'holds');
-        const shown = Lexer.lex(renderEntryMarkdown({ type, origin: 'shop', content }, [], ''));
+        const shown = Lexer.lex(layOutEntry({ id: 'a', type, origin: 'shop', content }).body);
         const blocks = shown.filter((token): token is Tokens.Code => token.type === 'code');
         assert.deepEqual(
           blocks.map(({ lang, text }) => [lang, text]),

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { Marked } from 'marked';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
-import { sanitizeInlineMarkdown, sanitizeMarkdown } from '../feed/entry-markdown';
+import { sanitizeInlineMarkdown, sanitizeMarkdown } from './entry-markdown';
 
 const escapeHtml = (text: string): string =>
   text.replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
@@ -12,9 +12,10 @@ export const textToHtml = (text: string): string => escapeHtml(escapeLine(text.r
 export const codeToHtml = (text: string): string => `<code>${textToHtml(text)}</code>`;
 
 /** The Markdown is already sanitized. These renderers are a second line of defense. */
-const marked = new Marked({
-  renderer: { html: ({ text }) => escapeHtml(text), image: ({ text }) => escapeHtml(text) },
-});
+export const createMarked = (): Marked =>
+  new Marked({ renderer: { html: ({ text }) => escapeHtml(text), image: ({ text }) => escapeHtml(text) } });
+
+const marked = createMarked();
 
 export const titleToHtml = (title: string): string =>
   marked.parseInline(sanitizeInlineMarkdown(escapeLine(title)), { async: false });
@@ -23,8 +24,11 @@ export const titleToHtml = (title: string): string =>
 export const markdownToHtml = (markdown: string): string =>
   marked.parse(sanitizeMarkdown(escapeInvisible(markdown)), { async: false });
 
+export const toCommandUri = (command: string, ...args: readonly unknown[]): string =>
+  `command:${command}?${encodeURIComponent(encodeURIComponent(JSON.stringify(args)))}`;
+
 export const toCommandHref = (command: string, ...args: readonly unknown[]): string =>
-  escapeHtml(`command:${command}?${encodeURIComponent(encodeURIComponent(JSON.stringify(args)))}`);
+  escapeHtml(toCommandUri(command, ...args));
 
 const STYLE = `
 body { max-width: 760px; padding: 12px 24px 32px; line-height: 1.5; overflow-wrap: anywhere; }
@@ -38,6 +42,24 @@ pre { padding: 8px 12px; overflow-x: auto; border-radius: 4px; background: var(-
 pre code { padding: 0; background: none; }
 .muted, dt { color: var(--vscode-descriptionForeground); }
 .note { padding: 6px 12px; border-left: 3px solid var(--vscode-editorWarning-foreground); background: var(--vscode-textBlockQuote-background); }
+.note p { margin: 4px 0; }
+.byline p { margin: 0 0 16px; }
+.entry-actions p { display: flex; gap: 16px; margin: 12px 0; }
+.entry-text { margin-top: 20px; font-size: 1.08em; }
+.entry-text p { margin: 12px 0; }
+.entry-text h4 { margin: 16px 0 4px; }
+.entry-text li p { margin: 4px 0; }
+.entry-text blockquote { margin: 12px 0; padding: 0 12px; border-left: 3px solid; border-color: var(--vscode-textBlockQuote-border); background: none; }
+.entry-text table { display: block; overflow-x: auto; border-collapse: collapse; overflow-wrap: normal; }
+.entry-text :is(th, td) { padding: 4px 10px; text-align: left; vertical-align: top; border-bottom: 1px solid var(--vscode-panel-border); }
+hr, .history { border: 0; border-top: 1px solid var(--vscode-panel-border); }
+.history { margin-top: 28px; }
+.history h3 { font-size: 1em; margin-top: 14px; }
+.history ul { padding: 0; list-style: none; }
+.hljs-keyword, .hljs-literal, .hljs-type, .hljs-name { color: var(--vscode-textLink-foreground); }
+.hljs-string, .hljs-regexp { color: var(--vscode-debugTokenExpression-string); }
+.hljs-number { color: var(--vscode-debugTokenExpression-number); }
+.hljs-comment { color: var(--vscode-descriptionForeground); }
 dl { display: grid; grid-template-columns: max-content 1fr; gap: 6px 20px; margin: 16px 0; }
 dd { margin: 0; }
 .matches { list-style: none; padding: 0; margin: 2px 0 10px; }

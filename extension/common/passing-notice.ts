@@ -1,0 +1,39 @@
+/**
+ * Notifications that go away with their cause. An extension can close only a progress notification, which has links
+ * instead of buttons, and room for about 55 characters.
+ */
+import * as vscode from 'vscode';
+import { toMessageText } from './safe-text';
+
+/** It has no close button, so it also ends after this time. The status bar or the feed still shows the cause. */
+const MAX_VISIBLE_MS = 30_000;
+
+export interface NoticeCause {
+  /** Fires whenever the cause may have gone. */
+  readonly onDidChange: vscode.Event<unknown>;
+  readonly lasts: () => boolean;
+}
+
+/** @param actions commands without arguments, see `toStableCommand` */
+export async function showPassingNotice(
+  message: string,
+  { onDidChange, lasts }: NoticeCause,
+  ...actions: readonly vscode.Command[]
+): Promise<void> {
+  if (!lasts()) return;
+  const links = actions.map(({ title, command }) => `[${title}](command:${command})`).join(' · ');
+  const title = `${toMessageText(message)} ${links}`.trimEnd();
+  await vscode.window.withProgress({ location: vscode.ProgressLocation.Notification, title }, (progress) => {
+    // A full bar doesn't move.
+    progress.report({ increment: 100 });
+    return new Promise<void>((resolve) => {
+      const close = (): void => {
+        clearTimeout(timer);
+        listener.dispose();
+        resolve();
+      };
+      const timer = setTimeout(close, MAX_VISIBLE_MS);
+      const listener = onDidChange(() => lasts() || close());
+    });
+  });
+}

@@ -1,0 +1,160 @@
+/** A teammate's changes reach a reader's window: what counts as unread, what each page says, and what writing shows. */
+import assert from 'node:assert/strict';
+import type { Locator } from 'playwright-core';
+import { writeProjectFile, writeRule } from '../../../support/followed-rules';
+import { commit, git } from '../../../support/git';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { removeTempDirs, until } from '../../../support/processes';
+import { story } from '../../../support/story';
+import { createTwoClones, output } from '../../../support/two-clones';
+import { Driver } from '../support/driver';
+import { uiSetup } from '../support/ui-setup';
+import { openWorkbench, type Workbench } from '../support/workbench';
+
+story("a reader's window", function () {
+  this.timeout(300_000);
+
+  let bench: Workbench;
+  let hub: HubProcess;
+  let team: Awaited<ReturnType<typeof createTwoClones>>;
+  let bob: Driver;
+  const { shots, ...setup } = uiSetup();
+
+  const share = (title: string, ...args: string[]): Promise<string> =>
+    output(team.ada, 'add', 'decision', title, '-m', 'We measured it.', '--share', ...args);
+  const line = (text: string | RegExp): Locator => bob.page.locator('.view-line', { hasText: text }).first();
+
+  /** Waits until the badge, the view's title and the status bar all show the number. */
+  async function showsUnread(count: number): Promise<void> {
+    const places = [
+      bob.page.locator('.activitybar .action-item', { has: bob.page.locator('a[aria-label^="ctx Hub"]') }),
+      bob.viewHeader('Feed'),
+      bob.page.locator('.statusbar-item[aria-label^="ctx Hub:"]'),
+    ];
+    const readNumbers = async (): Promise<string> =>
+      (await Promise.all(places.map((place) => place.innerText()))).map((text) => /\d+/.exec(text)?.[0] ?? 0).join();
+    await until(`all show ${count}`, async () => (await readNumbers()) === [count, count, count].join(), 60_000);
+  }
+
+  function pull(): void {
+    commit(team.ada);
+    git(team.ada, 'push', '-q');
+    git(team.bob, 'pull', '-q');
+  }
+
+  before(async () => {
+    [bench, hub] = await Promise.all([openWorkbench(setup), startHub()]);
+    team = await createTwoClones(hub, 'shop', bench.home);
+    writeProjectFile(team.ada, 'cart.go', 'package cart\n');
+    pull();
+    bob = new Driver(await bench.openWindow({ open: team.bob.dir }), shots);
+    await bob.ready();
+    await bob.connected();
+    await bob.openFeed();
+    await bob.row('Payment timeout').waitFor();
+    await bob.palette('Mark All as Read');
+  });
+
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await bob.saveScreenshot('failed-unread').catch(() => undefined);
+  });
+
+  after(async () => {
+    await (bench as Workbench | undefined)?.close();
+    await (hub as HubProcess | undefined)?.kill9();
+    removeTempDirs();
+  });
+
+  it('marks an entry as read when a search opens it, but not when the search only previews it', async () => {
+    await share('Zeppelins carry the mail');
+    await share('Walruses guard the door');
+    await showsUnread(2);
+    await bob.palette('Search Shared Entries');
+    const search = bob.page.locator('.quick-input-widget input[placeholder^="Search entries"]');
+    await search.fill('zeppelins');
+    await bob.webview.locator('h1', { hasText: 'Zeppelins' }).waitFor();
+    await search.fill('walruses');
+    await bob.webview.locator('h1', { hasText: 'Walruses' }).waitFor();
+    await search.press('Enter');
+    await bob.unreadRow('Walruses').waitFor({ state: 'detached' });
+    await showsUnread(1);
+  });
+
+  it("marks it as read from a lens and from another page's link", async () => {
+    await share('Carts expire', '--about', 'cart.go');
+    await showsUnread(2);
+    await bob.openFile('cart.go');
+    await bob.lens('Carts expire').click();
+    await showsUnread(1);
+    await share('Airships carry the mail', '--replaces', '2', '--status', 'Proposed');
+    await bob.row('Needs you').waitFor();
+    await showsUnread(2);
+    await bob.row('Airships').click();
+    await bob.webview.getByRole('link', { name: 'Zeppelins carry the mail' }).click();
+    await showsUnread(0);
+  });
+
+  it("says everything once on a replaced entry's page, which has no row", async () => {
+    await output(team.ada, 'accept', '5');
+    pull();
+    await bob.webview.locator('.note', { hasText: 'Obsolete' }).waitFor();
+    await bob.row('Needs you').waitFor({ state: 'detached' });
+    await bob.webview.getByRole('link', { name: 'Restore…' }).waitFor();
+    const text = await bob.webview.locator('body').innerText();
+    assert.deepEqual(text.match(/Airships|#\d+|Status|Superseded|Replaced/g), ['#2', 'Airships']);
+    assert.equal(await bob.page.locator('.tab.active .label-name').innerText(), 'Zeppelins carry the mail');
+    await bob.screenshotThemes('90-page', (theme) => bob.webviewHasTheme(theme));
+    await bob.palette('Close All Editors', 'View');
+    await bob.row('Zeppelins').waitFor({ state: 'detached' });
+    await showsUnread(1);
+  });
+
+  it('folds everything but the entry that is being written, which has its own lens', async () => {
+    await bob.row('Carts expire').click();
+    await bob.webview.getByRole('link', { name: 'Replace…' }).click();
+    await line('What was decided?').waitFor();
+    await line(/Replaces.*Carts\sexpire/).waitFor();
+    await line('newest first').waitFor({ state: 'detached' });
+    await line(/Walruses\sguard/).waitFor();
+    assert.equal(await line(/We\smeasured/).count(), 0);
+    assert.equal(await bob.page.locator('.codelens-decoration').first().innerText(), 'Share');
+    await bob.screenshotThemes('91-writing');
+  });
+
+  it("closes a refused share's notification when the user types", async () => {
+    await bob.page.keyboard.press('Shift+Alt+S');
+    await bob.toasts('Give this decision a title').waitFor();
+    await bob.screenshot('92-refused');
+    await bob.page.keyboard.insertText('Carts last a week');
+    // It would also go away after half a minute.
+    await bob.toasts('Give this decision a title').waitFor({ state: 'detached', timeout: 15_000 });
+    await bob.palette('Revert and Close Editor', 'View');
+  });
+
+  it('unfolds the entry that Edit opens', async () => {
+    await bob.contextMenu(bob.row('Payment timeout'), 'Edit');
+    await line(/thirty\sseconds/).waitFor();
+    await line(/We\smeasured/).waitFor({ state: 'detached' });
+    await bob.palette('Close All Editors', 'View');
+  });
+
+  it('keeps the size of Projects when Rules appears', async () => {
+    const getHeight = async () => (await bob.viewHeader('Projects').locator('..').boundingBox())?.height ?? 0;
+    const height = await getHeight();
+    writeRule(team.bob, 'no-todo', "---\nforbid: 'TODO'\n---\n# No TODO\n");
+    await bob.viewHeader('Rules').waitFor();
+    assert.ok((await getHeight()) > height - 30);
+  });
+
+  it('shows a changed import in the status bar until its entry is updated', async () => {
+    const write = (text: string): void =>
+      writeProjectFile(team.bob, 'docs/adr/0001-queue.md', `# Use one queue\n\n## Decision\n\n${text}\n`);
+    write('One is enough.');
+    await output(team.bob, 'import', 'docs/adr', '--yes');
+    write('One is plenty.');
+    const item = bob.page.locator('.statusbar-item', { hasText: '1 imported file changed' });
+    await item.click();
+    await item.waitFor({ state: 'detached' });
+    assert.match(team.bob.read('DECISIONS.md'), /One is plenty/);
+  });
+});
