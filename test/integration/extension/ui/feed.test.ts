@@ -160,8 +160,10 @@ story('a feed with many projects', function () {
     await shop.page.keyboard.press('End');
     const importRow = shop.row(`${TOPICS.length} entries imported`);
     await importRow.click();
-    await shop.page.keyboard.press('End');
-    await shop.viewRow('Feed', `Record ${TOPICS[0]?.length}`).waitFor();
+    await until('its first entry is the last row', async () => {
+      await shop.page.keyboard.press('End');
+      return shop.viewRow('Feed', `Record ${TOPICS[0]?.length}`).isVisible();
+    });
     await shop.contextMenu(importRow, 'Open Project');
     await shop.viewRow('Projects', 'Record 26').waitFor();
     await shop.screenshotThemes('44-projects');

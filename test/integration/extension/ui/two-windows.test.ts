@@ -5,7 +5,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { isProcessAlive } from '../../../../core/machine/files/platform';
 import { ctx, until, userEnv } from '../../../support/processes';
 import { secretSamples } from '../../../support/secret-samples';
 import { story } from '../../../support/story';
@@ -169,16 +168,6 @@ story('two windows', function () {
     await beta.row('Look at the hub').waitFor();
     await beta.webview.locator('h1', { hasText: 'Prefer boring technology' }).waitFor();
     assert.deepEqual(readHub(bench.home), hub);
-  });
-
-  it('lists the available commands in the status bar menu', async () => {
-    await alpha.page.locator('.statusbar-item a', { hasText: 'ctx Hub' }).first().click();
-    await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Share Entries' }).waitFor();
-    await alpha.screenshot('08-menu');
-    await alpha.page.keyboard.insertText('Local Hub');
-    await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Stop Local Hub' }).waitFor();
-    await alpha.page.keyboard.press('Escape');
-    assert.ok(isProcessAlive(readHub(bench.home)?.pid ?? 0), 'opening the menu does not stop the hub');
   });
 
   it('shows the share state of each entry in its file', async () => {

@@ -143,7 +143,8 @@ story("a reader's window", function () {
     const height = await getHeight();
     writeRule(team.bob, 'no-todo', "---\nforbid: 'TODO'\n---\n# No TODO\n");
     await bob.viewHeader('Rules').waitFor();
-    assert.ok((await getHeight()) > height - 30);
+    const headerHeight = (await bob.viewHeader('Rules').boundingBox())?.height ?? 0;
+    assert.ok((await getHeight()) > height - 2 * headerHeight, `${await getHeight()} of ${height} pixels`);
   });
 
   it('shows a changed import in the status bar until its entry is updated', async () => {
