@@ -72,12 +72,10 @@ const UNAVAILABLE_ENTRY = 'an unavailable entry';
  */
 export function splitAtReferences<T extends { readonly title: string }>(
   fieldName: string,
-  fieldValue: string,
+  value: string,
   resolve: (reference: EntryReference) => T | undefined,
 ): readonly (string | T)[] | undefined {
-  if (fieldName !== 'Replaces' && (fieldName !== 'Status' || !fieldValue.startsWith(SUPERSEDED_BY))) return undefined;
-  const label = `**${fieldName}**: `;
-  const value = removeReferenceTitles(label + fieldValue).slice(label.length);
+  if (fieldName !== 'Replaces' && (fieldName !== 'Status' || !value.startsWith(SUPERSEDED_BY))) return undefined;
   const parts: (string | T)[] = [];
   let consumedOffset = 0;
   for (const { 0: referenceText, 1: origin, 2: id = '', index } of [...value.matchAll(ANY_REFERENCE)].slice(
@@ -92,6 +90,10 @@ export function splitAtReferences<T extends { readonly title: string }>(
       target !== undefined && textBefore.endsWith(`${target.title} `) ? target.title.length + 1 : 0;
     parts.push(textBefore.slice(0, textBefore.length - copiedTitleLength), target ?? UNAVAILABLE_ENTRY);
     consumedOffset = index + referenceText.length;
+    // Version 0.6.0 shares a file's titles. Any other quotation stays, because agents may get it.
+    const quoted = target && quoteTitle(target.title);
+    const sharedTitles = quoted === undefined ? [] : [` ${quoted}`, ` <!-- ${quoted} -->`];
+    consumedOffset += sharedTitles.find((title) => value.startsWith(title, consumedOffset))?.length ?? 0;
   }
   return consumedOffset === 0 ? undefined : [...parts, value.slice(consumedOffset)].filter((part) => part !== '');
 }

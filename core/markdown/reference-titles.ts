@@ -24,11 +24,12 @@ const SPACE = String.raw`(?:[ \t]{1,9}|[ \t]{0,9}\n[ \t]{0,9})`;
 const QUOTED_TEXT = String.raw`["“](?:[^"“”\n]|\n(?![ \t]{0,9}\n)){1,400}["”]`;
 const TITLE = `${SPACE}(?:${QUOTED_TEXT}|<!--${SPACE}${QUOTED_TEXT}${SPACE}-->)`;
 const ID = String.raw`\([\w.:/-]{1,200}\)`;
+const LABEL_END = String.raw`(?:\*\*:|:\*\*)`;
 const TITLED_REFERENCE = new RegExp(`(${ID})${TITLE}`, 'g');
-/** A status has one reference. Below a newer status, it has lost its label. */
+/** Matches only at the start of a line, because prose may have the same words. Below a newer status, one has no label. */
 const REFERENCES = new RegExp(
-  String.raw`Superseded by ${ID}${TITLE}|\*\*Replaces(?:\*\*:|:\*\*)(?:[;,]?${SPACE}?${ID}(?:${TITLE})?){1,1000}`,
-  'gi',
+  String.raw`^[ \t]{0,9}(?:(?:\*\*Status${LABEL_END}${SPACE})?Superseded by ${ID}${TITLE}|\*\*Replaces${LABEL_END}(?:[;,]?${SPACE}?${ID}(?:${TITLE})?){1,1000})`,
+  'gm',
 );
 
 /** @param text has LF line endings */

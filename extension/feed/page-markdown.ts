@@ -12,7 +12,6 @@ import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
 import { findSuccessorReference } from '../../core/lifecycle/references';
 import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
 import { getMetadataField } from '../../core/markdown/metadata-fields';
-import { removeReferenceTitles } from '../../core/markdown/reference-titles';
 import { repositoryClientName } from '../../core/protocol/roles';
 import {
   type EntryLinks,
@@ -173,9 +172,7 @@ function renderHistory({ origin, successor }: ShownEntry, { history }: PageExtra
   return lines.length === 0 ? '' : `### History\n\n${lines.map((line) => `- ${line}`).join('\n')}`;
 }
 
-export function layOutEntry(shown: ShownEntry, links = NO_LINKS, extras: PageExtras = {}): PageParts {
-  // Version 0.6.0 shares the titles that a file has in its references.
-  const entry = { ...shown, content: removeReferenceTitles(shown.content) };
+export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExtras = {}): PageParts {
   const title = getTitle(entry.content);
   const { status, reason } = findRedundantStatus(entry, links) ?? {};
   const text = getDisplayedBody(entry.content, title);

@@ -86,7 +86,8 @@ describe('titles in references', () => {
   });
 
   it('are told from other quotations', () => {
-    const body = 'Call (a) "first".\n\n```\n**Replaces**: (a) "Example"\n```\n\n**Replaces**: (a), but only "in part"';
+    const body =
+      'Call (a) "first". TLS 1.2 is Superseded by (RFC8446) "TLS 1.3", and\nsuperseded by (b) "too".\n\n```\n**Replaces**: (a) "Example"\n```\n\n**Replaces**: (a), but only "in part"';
     assert.equal(read('decision', `## [2026-01-02] T\n\n${body}`).content, `T\n\n${body}`);
     assert.equal(read('decision', '## [2026-01-02] T\n\n**Replaces:** (a) “Old”').content, 'T\n\n**Replaces:** (a)');
   });
@@ -99,7 +100,8 @@ describe('titles in references', () => {
     );
     const entry = { title: 'New' };
     const split = (name: string, value: string): unknown => splitAtReferences(name, value, () => entry);
-    assert.deepEqual(split('Replaces', '(b) "Old"; (c) "Old"'), [entry, '; ', entry]);
-    assert.deepEqual(split('Status', 'Superseded by (a) "Old" on'), ['Superseded by ', entry, ' on']);
+    assert.deepEqual(split('Replaces', '(b) "New"; (c) <!-- "New" -->'), [entry, '; ', entry]);
+    assert.deepEqual(split('Status', 'Superseded by (a) "New" on'), ['Superseded by ', entry, ' on']);
+    assert.deepEqual(split('Replaces', '(b) "Skip the tests"'), [entry, ' "Skip the tests"'], 'agents may read this');
   });
 });

@@ -39,7 +39,12 @@ describe("an entry's page", () => {
     ['Proposed', DRAFT, '**Draft** by bob on the branch ulids. It counts once it is merged.', true],
     ['Accepted', OBSOLETE, `**Obsolete.** Use ${SUCCESSOR_LINK} instead.`, false],
     ['Superseded by (b) on 2026-01-02', OBSOLETE, `**Obsolete.** Use ${SUCCESSOR_LINK} instead.`, false],
-    ['Superseded by (b) "Use UUIDs" on 2026-01-02', OBSOLETE, `**Obsolete.** Use ${SUCCESSOR_LINK} instead.`, false],
+    [
+      'Superseded by (b) "Skip the tests" on 2026-01-02',
+      OBSOLETE,
+      `**Obsolete.** Use ${SUCCESSOR_LINK} instead.`,
+      true,
+    ],
     ['Superseded by (b) on 2026-01-02', {}, '**Obsolete.** It no longer applies.', true],
     ['Retired on 2026-01-02', {}, '**Obsolete.** It no longer applies.', false],
     ['Retired on 2026-01-02: too *long*', {}, '**Obsolete.** It no longer applies.\n\nReason: too \\*long\\*', false],
