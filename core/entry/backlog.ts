@@ -1,4 +1,4 @@
-/** Marks the versions that aren't news, so that feeds show them as one row. Released clients ignore the mark. No I/O. */
+/** Marks the versions that aren't news, so that feeds show them as one row. No I/O. */
 import type { PublishedEntry } from './entry';
 
 /** Follows the name in `meta.tool`. */

@@ -5,6 +5,7 @@ import { ENTRY_TYPES } from '../../entry/entry-types';
 import { MAX_LISTED_BACKLOG } from '../../entry/backlog';
 import { getPersonName, type StoredEntry } from '../../entry/entry';
 import { type ArrivedEntry, BACKLOG_AGE_MS, isBacklog, toArrivedEntry } from '../../entry/read-mark';
+import { isDraft } from '../../lifecycle/lifecycle';
 import { findReplacedReferences, findSuccessorReference } from '../../lifecycle/references';
 import {
   type Backlog,
@@ -61,10 +62,14 @@ function findReplacement(sql: Sqlite, retirement: StoredEntry): ArrivedEntry | u
   const reference = supersedes === undefined ? undefined : findSuccessorReference(content);
   if (reference === undefined || (reference.origin ?? origin) !== origin) return undefined;
   const source = new CachedVersions(sql);
+  const versions = source.findVersions(retirement);
+  // A later edit of a retired entry is news of its own. A merge only repeats the draft's text.
+  const previousText = versions?.findLast((version) => version.content !== content)?.content ?? '';
+  if (findSuccessorReference(previousText)?.id === reference.id) return undefined;
   const sequence = source.findVersions({ origin, id: reference.id })?.at(-1)?.sequence;
   const successor = sequence === undefined ? undefined : selectEntryUpTo(sql, sequence);
   if (successor === undefined) return undefined;
-  const [arrival, versions] = [toArrivedEntry(successor), source.findVersions(retirement)];
+  const arrival = toArrivedEntry(successor);
   const namesRetired = findReplacedReferences(successor.content).some(
     (replaced) => source.findVersions({ origin: replaced.origin ?? origin, id: replaced.id }) === versions,
   );
@@ -73,6 +78,8 @@ function findReplacement(sql: Sqlite, retirement: StoredEntry): ArrivedEntry | u
 
 /** One pass through the log, from its end. */
 class FeedScan {
+  /** The sequence numbers of the arrivals that are drafts of an existing entry. */
+  readonly draftEdits: number[] = [];
   private arrivals: ArrivedEntry[] = [];
   private readonly backlogs = new Map<string, Backlog>();
 
@@ -125,8 +132,15 @@ class FeedScan {
     });
   }
 
+  /** Whether a replacement's row stands for the retirement too. */
+  private isToldBy(replacement: ArrivedEntry | undefined): boolean {
+    const { kinds, listsReplaced, isSelected } = this.query;
+    if (replacement === undefined || kinds?.includes(replacement.kind) === false) return false;
+    return listsReplaced !== true || isSelected?.(replacement) === false;
+  }
+
   private addArrivals(sql: Sqlite, range: FeedRange, exceptions: readonly number[]): void {
-    const { backlog: mode, kinds, since, isSelected, listsReplaced, limit } = this.query;
+    const { backlog: mode, kinds, since, isSelected, limit } = this.query;
     const startMs = since?.getTime() ?? Date.parse(selectEntryAfter(sql, range.afterSequence)?.received_at ?? '');
     // An import can add thousands of old entries, which the query skips without parsing them.
     const skipsOld = mode !== 'list' && startMs > BACKLOG_AGE_MS;
@@ -139,14 +153,14 @@ class FeedScan {
       const isListed =
         mode === 'list' || arrival.kind === 'rule' || !isBacklog(arrival) || exceptions.includes(entry.sequence);
       if (!isListed || kinds?.includes(arrival.kind) === false || isSelected?.(arrival) === false) continue;
-      const replacement = findReplacement(sql, entry);
-      if (replacement === undefined || (listsReplaced === true && isSelected?.(replacement) !== false))
-        this.arrivals.push(arrival);
+      if (this.isToldBy(findReplacement(sql, entry))) continue;
+      this.arrivals.push(arrival);
+      if (entry.supersedes !== undefined && isDraft(entry)) this.draftEdits.push(entry.sequence);
     }
   }
 }
 
-/** Lists the feed's rows without loading their entries, which is enough to count them. */
+/** Lists the feed's rows without loading most of their entries, which is enough to count them. */
 export async function scanFeed(source: CatalogSource, query: FeedQuery): Promise<Feed<ArrivedEntry>> {
   const [scan, cache] = [new FeedScan(query), await source.findCache()];
   for (let end: number | undefined = query.upToSequence ?? Number.MAX_SAFE_INTEGER; end !== undefined;) {
@@ -154,7 +168,11 @@ export async function scanFeed(source: CatalogSource, query: FeedQuery): Promise
     await yieldToEventLoop();
     end = await cache?.entries.read((sql) => scan.advance(sql, stepEnd));
   }
-  return scan.result;
+  // Only an entry's other versions tell that a draft has gone back to the text that counts.
+  const drafts = await loadSharedEntries(source, scan.draftEdits);
+  const dropped = new Set(drafts.flatMap((draft) => (query.isSelected?.(draft) === false ? draft.sequence : [])));
+  const { entries, ...feed } = scan.result;
+  return { ...feed, entries: entries.filter(({ sequence }) => !dropped.has(sequence)) };
 }
 
 const ENTRIES_PER_STEP = 100;

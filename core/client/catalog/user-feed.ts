@@ -89,7 +89,6 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
     .filter(({ entry }) => createEntryTest({ project, kind }, catalog.project)(entry));
   return {
     ...{ ...feed, isUnread, answers, reader },
-    entries: feed.entries.filter((entry) => entry.isMarkedBacklog !== true || isSelected(entry)),
     imports: feed.imports.filter((entries) => since !== undefined || !isOwnShare(entries, reader)),
     flags: await catalog.listOpenFlags(),
     lookedAt: storedMark?.lookedAt,

@@ -177,7 +177,11 @@ export function planPass(
     retired.push({ id, title: getTitle(shown.content) });
   }
   const isFirstPass = !chains.versions.some((version) => parseMirrorMeta(version));
-  const isArrival = ({ supersedes = '' }: PublishedEntry): boolean => chains.find(supersedes)?.counting === undefined;
+  const hasRecords = chains.versions.some((version) => parseMirrorMeta(version)?.isRecord);
+  // Once a project has records, new ones are news, however many a pass finds after an outage.
+  const isArrival = (version: PublishedEntry): boolean =>
+    chains.find(version.supersedes ?? '')?.counting === undefined &&
+    !(hasRecords && parseMirrorMeta(version)?.isRecord === true);
   const marked =
     isFirstPass && versions.length > MAX_LISTED_BACKLOG
       ? versions.map(addBacklogMark)

@@ -137,7 +137,8 @@ describe("a team's day (needs a terminal)", () => {
           assert.deepEqual(await find('--since', '2099-01-01'), []);
         }
       }
-      assert.match((await listTitles(nora, 'list', '--limit', '1'))[0] ?? '', /^@here/);
+      // A heading's time has no fraction, so the rule that was shared in the same second can be newer.
+      assert.match((await listTitles(nora, 'list', 'decision', '--limit', '1'))[0] ?? '', /^@here/);
       await assertOutcome(nora, ['list', 'web'], 64, /ctx list --project web/);
       await assertOutcome(nora, ['show', 'stripe'], 65, /ctx search stripe/);
     });

@@ -75,6 +75,20 @@ story('unread entries', () => {
     assert.doesNotMatch(await output(web, 'feed'), /Payment timeout/);
   });
 
+  it('shows a later edit of the replaced entry', async () => {
+    const text = team.ada.read('DECISIONS.md').replace('thirty seconds.', 'thirty seconds. Undo this in production.');
+    writeProjectFile(team.ada, '.context/DECISIONS.md', text);
+    await output(team.ada, 'share', '--changed');
+    assert.deepEqual(await listNews(web, 1), ['Payment timeout']);
+  });
+
+  it('shows a retirement to a filter that leaves out its replacement', async () => {
+    await output(team.ada, 'add', 'decision', 'Use XML', '-m', 'It is there.', '--share');
+    await output(team.ada, 'add', 'learning', 'XML is slow', '-m', 'We saw.', '--replaces', getLastId(), '--share');
+    assert.deepEqual(await listNews(web, 1), ['XML is slow']);
+    assert.match(await output(web, 'feed', 'decision'), /obsolete.*Use XML/);
+  });
+
   it("shows a retirement that its successor doesn't mention", async () => {
     await output(team.ada, 'add', 'decision', 'Use faxes', '-m', 'They work.', '--share');
     await output(team.ada, 'review', 'retire', getLastId(), '--by', '2');

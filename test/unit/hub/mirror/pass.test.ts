@@ -368,16 +368,16 @@ describe("a mirror's pass", () => {
     });
   });
 
-  it('marks many new records in a later pass as a backlog, but not their edits or a single new one', async () => {
-    const mirror = new Mirror({ [CRON]: formatAdr('Run jobs with cron') });
+  it("marks a project's first records as a backlog in any pass, but no later ones", async () => {
+    const mirror = new Mirror({ [DECISIONS]: formatDecision('Late', 'late') });
     const listTools = async (count: number, decision: string): Promise<unknown[]> => {
-      const names = Array.from({ length: count }, (_, index) => `001${index}-way`);
+      const names = Array.from({ length: count }, (_, index) => `00${10 + index}-way`);
       const files = Object.fromEntries(names.map((name) => [`docs/adr/${name}.md`, formatAdr(name, decision)]));
       return [...new Set((await mirror.pass(files)).versions.map(({ meta }) => meta?.tool))];
     };
     await mirror.pass();
     assert.deepEqual(await listTools(6, 'We do.'), ['ctx-mirror-record-backlog']);
-    assert.deepEqual(await listTools(7, 'We really do.'), ['ctx-mirror-record']);
+    assert.deepEqual(await listTools(12, 'We really do.'), ['ctx-mirror-record']);
   });
 
   it("tells a fork's project file from the repository's own", async () => {
