@@ -14,7 +14,7 @@ import { offerFirstImport } from './commands/import-entries';
 import { watchImports } from './commands/stale-imports';
 import { completeWalkthroughStep } from './commands/walkthrough';
 import { provideEntryPages } from './feed/entry-page-editor';
-import { OpenPages } from './feed/open-pages';
+import { OpenPages, reopenPreviewTabs } from './feed/open-pages';
 import { provideVersionDocuments } from './feed/version-documents';
 import { provideEntryWarnings } from './feed/entry-warning-lenses';
 import { FeedController } from './feed/feed-controller';
@@ -163,6 +163,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     vscode.workspace.onDidGrantWorkspaceTrust(onTrustGranted),
   );
   await projects.update();
+  reopenPreviewTabs().catch((error: unknown) => log.warn(`can't reopen a page: ${getErrorMessage(error)}`));
   if (vscode.workspace.isTrusted) void startLocalHubIfUsed(app);
   return { view, projectsView, projects, rules, statusBar, agentServers };
 }

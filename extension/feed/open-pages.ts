@@ -6,7 +6,14 @@ import { setContext } from '../common/vscode-helpers';
 import type { WorkspaceProjects } from '../project/projects';
 import { findLocalAddress, listCopyTargets } from './entry-actions';
 import { readEntry } from './entry-reader';
-import { ENTRY_SCHEME, type EntryAddress, parseEntryUri } from './entry-uri';
+import {
+  ENTRY_SCHEME,
+  type EntryAddress,
+  parseEntryUri,
+  RULE_PAGE_EDITOR,
+  ENTRY_PAGE_EDITOR,
+  showEntry,
+} from './entry-uri';
 import type { FeedController } from './feed-controller';
 
 const listPageUris = (tabs: readonly vscode.Tab[]): vscode.Uri[] =>
@@ -14,8 +21,22 @@ const listPageUris = (tabs: readonly vscode.Tab[]): vscode.Uri[] =>
     input instanceof vscode.TabInputCustom && input.uri.scheme === ENTRY_SCHEME ? input.uri : [],
   );
 
+/** Version 0.6.0 showed pages in the Markdown preview, which can't load the tabs that it has left. */
+export async function reopenPreviewTabs(): Promise<void> {
+  const { tabGroups } = vscode.window;
+  for (const tab of tabGroups.all.flatMap(({ tabs }) => tabs)) {
+    const [uri] = listPageUris([tab]);
+    const viewType = tab.input instanceof vscode.TabInputCustom ? tab.input.viewType : '';
+    if (uri === undefined || [ENTRY_PAGE_EDITOR, RULE_PAGE_EDITOR].includes(viewType)) continue;
+    await tabGroups.close(tab, true);
+    // A page that a link had opened has the address of the linking page in its query.
+    if (!uri.path.startsWith('/link-')) await showEntry(uri.with({ path: uri.path.replace(/\.md$/, '') }), true);
+  }
+}
+
 export class OpenPages implements vscode.Disposable {
-  private isPreviewing = false;
+  /** A new search starts before the one that it closes has ended. */
+  private previewCount = 0;
   private readonly listeners: vscode.Disposable;
 
   constructor(
@@ -27,7 +48,7 @@ export class OpenPages implements vscode.Disposable {
       projects.onDidChange(() => this.updateTitleActions()),
       vscode.window.tabGroups.onDidChangeTabs(({ opened, changed }) => {
         this.updateTitleActions();
-        const shownTabs = this.isPreviewing ? [] : [...opened, ...changed].filter(({ isActive }) => isActive);
+        const shownTabs = this.previewCount > 0 ? [] : [...opened, ...changed].filter(({ isActive }) => isActive);
         for (const uri of listPageUris(shownTabs)) void this.markRead(uri);
       }),
     );
@@ -35,11 +56,11 @@ export class OpenPages implements vscode.Disposable {
 
   /** Pages that appear during this work stay unread, because the user hasn't chosen them. */
   async preview<T>(work: () => Promise<T>): Promise<T> {
-    this.isPreviewing = true;
+    this.previewCount++;
     try {
       return await work();
     } finally {
-      this.isPreviewing = false;
+      this.previewCount--;
     }
   }
 

@@ -16,7 +16,7 @@ import type { Project } from '../project/project';
 import { showFollowUpOffers } from './follow-up-offers';
 import { saveContextFiles } from './local-entry';
 import type { WorkspaceProjects } from '../project/projects';
-import { type ConnectionInfo, isLocalHubStopped } from '../project/connection-status';
+import type { ConnectionInfo } from '../project/connection-status';
 import {
   showError,
   showConfirmation,
@@ -218,10 +218,10 @@ export class Sharing {
     if (this.warnedHubs.has(hubId) || !getSetting(WARN_SETTING)) return;
     this.warnedHubs.add(hubId);
     const [title, command] = isLocal
-      ? (['Start Local Hub', 'ctxHub.startLocalHub'] as const)
+      ? (['Start Hub', 'ctxHub.startLocalHub'] as const)
       : (['Retry', 'ctxHub.feed.retry'] as const);
     if (reason.code === 'unreachable') {
-      const message = `Saved, not shared yet: ${isLocalHubStopped(project.status) ? 'hub stopped' : 'hub unreachable'}.`;
+      const message = 'Saved, and queued until the hub is back.';
       return void showPassingNotice(message, this.whilePending(project), toStableCommand(title, command));
     }
     // Show only the first sentence of the error. The full message is in the log.

@@ -139,7 +139,7 @@ story('inviting a teammate (skipped without a network address)', function () {
     await ada.palette('New Decision');
     await ada.page.locator('.view-line', { hasText: 'What was decided?' }).waitFor();
     await writeAndShare(ada, 'Round half to even');
-    await ada.toasts('not shared yet').waitFor();
+    await ada.toasts('queued until the hub is back').waitFor();
     owner = await open(ownerBench);
     await owner.row('Round half to even').waitFor({ timeout: 2 * START_DEADLINE_MS });
     assert.equal(readHub(ownerBench.home)?.address, `0.0.0.0:${port}`);

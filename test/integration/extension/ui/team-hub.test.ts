@@ -250,7 +250,7 @@ story('a team hub', function () {
     await team.stop();
     await beta.palette('New Convention');
     await beta.answer([['What is the convention?', 'Pending entries are sent once']]);
-    await beta.toasts('not shared yet: hub unreachable').waitFor();
+    await beta.toasts('queued until the hub is back').waitFor();
     await beta.status(/1 pending/);
     await beta.screenshot('26-outage');
     const shareEntries = async (): Promise<void> => {
@@ -266,7 +266,7 @@ story('a team hub', function () {
     await beta.connected();
     await until('it is shared', () => shared('Pending entries are sent once') === 1, 30_000);
     assert.equal(shared('Pending entries are sent once'), 1);
-    await beta.toasts('hub unreachable').waitFor({ state: 'detached' });
+    await beta.toasts('queued until the hub is back').waitFor({ state: 'detached' });
     await beta.clearToasts();
   });
 

@@ -157,7 +157,7 @@ story('two windows', function () {
     const hub = readHub(bench.home);
     assert.equal(hub?.port, killed.port);
     assert.notEqual(hub.pid, killed.pid);
-    assert.equal(await alpha.toasts('not shared yet').count(), 0, 'no outage warning is shown');
+    assert.equal(await alpha.toasts('Saved').count(), 0, 'no outage warning is shown');
   });
 
   it('restores the connection and feed after a window reload', async () => {
