@@ -127,7 +127,7 @@ const FRAMES = {
   shortWindow: { width: 980, part: '.monaco-workbench', height: 450 },
   shareWindow: { width: 1040, part: '.monaco-workbench', height: 450 },
   window: { width: 1040, part: '.monaco-workbench', height: WINDOW_HEIGHT },
-  sidebar: { width: 940, part: '.part.sidebar', height: 332 },
+  sidebar: { width: 940, part: '.part.sidebar', height: 308 },
   draft: { width: 920, part: '.part.editor', height: 336 },
   code: { width: 820, part: '.part.editor', height: 330 },
   editor: { width: 920, part: '.part.editor', height: 320 },
@@ -192,6 +192,7 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   });
 
   await window.clickWelcome('Connect This Project');
+  await window.clickDialog('Connect to Your Local Hub');
   await window.connected();
   await window.palette('New Decision');
   await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
