@@ -117,6 +117,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.groupByProject': () => vscode.commands.executeCommand('ctxHub.projects.focus'),
     'ctxHub.groupByDay': () => vscode.commands.executeCommand('ctxHub.feed.focus'),
     'ctxHub.feed.openEntry': withEntry(feed.openEntry),
+    'ctxHub.feed.openLink': withEntry(feed.openLinkedEntry),
     'ctxHub.feed.openFile': (address) => openLinkedFile(app.projects, address as FileAddress),
     'ctxHub.feed.openProject': (row) =>
       row === undefined ? showInfo(NO_ROW_MESSAGE) : app.projectsView.reveal(row as ImportRow),

@@ -50,6 +50,14 @@ export async function openEntry(app: App, { source, entry, needsUpdate }: Select
   await app.pages.markRead(uri);
 }
 
+/** Follows a link on a page. That page keeps its tab, because Go Back can't return to one that was replaced. */
+export async function openLinkedEntry({ pages }: App, { source, entry }: SelectedEntry): Promise<void> {
+  const uri = entryUri(source, entry);
+  await vscode.commands.executeCommand('workbench.action.keepEditor');
+  await showEntry(uri);
+  await pages.markRead(uri);
+}
+
 /** Passes the entry's newest version, with the text that counts. */
 export async function withStoredEntry(
   app: App,

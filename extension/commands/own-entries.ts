@@ -21,10 +21,16 @@ export async function editEntry({ projects }: App, { source, entry }: SelectedEn
   const record = owner && shared?.entry.record;
   const location = record === undefined ? local : { file: path.join(owner?.paths.root ?? '', record), line: 1 };
   if (location === undefined || !fs.existsSync(location.file)) return void showInfo(GONE_MESSAGE);
-  const position = new vscode.Position(location.line - 1, 0);
+  const document = await vscode.workspace.openTextDocument(location.file);
+  const { lineNumber, text } = document.lineAt(Math.min(location.line, document.lineCount) - 1);
+  // A key that is typed in front of a heading would make its entry a part of the one above.
+  const title = record === undefined ? (local?.title ?? '') : '';
+  const position = new vscode.Position(
+    lineNumber,
+    text.includes(title) ? text.indexOf(title) + title.length : text.length,
+  );
   const selection = new vscode.Range(position, position);
-  const editor = await vscode.window.showTextDocument(vscode.Uri.file(location.file), { preview: false, selection });
-  await foldOtherEntries(editor, position.line);
+  await foldOtherEntries(await vscode.window.showTextDocument(document, { preview: false, selection }));
 }
 
 /** Makes a proposal, a draft or an obsolete entry current, after a confirmation that names what it retires. */

@@ -81,6 +81,12 @@ function renderPath(label: string, pathLink: PathLink | undefined): string {
   return toLink(label, href, tooltip) + (host === undefined ? '' : ` on ${toCodeSpan(host)}`);
 }
 
+/** An import turns a link into its text and its path, as in `Use a queue (adr/2.md)`. That text may be the title. */
+function getPathLabel(path: string, pathLink: PathLink | undefined, textBefore = ''): string {
+  const { title } = pathLink ?? {};
+  return title === undefined || textBefore.toLowerCase().endsWith(`${title.toLowerCase()} (`) ? path : title;
+}
+
 const FILE_EXTENSION = /^[^/]*\.(?:[cm]?[jt]sx?|json|md|ya?ml|toml|xml|html?|css|txt|rb|go|java|kt|sql|png|svg|pdf)$/;
 /** A longer text isn't checked, and always shows its destination. */
 const MAX_LABEL_LENGTH = 300;
@@ -146,7 +152,9 @@ function renderInlineToken(token: Token, scope: Scope): string {
     case 'text':
       if (tokens !== undefined) return renderInline(tokens, nest(scope));
       return splitAtPaths(decodeText(token as Tokens.Text), paths)
-        .map(([part, pathLink]) => renderPath(escapeMarkdown(pathLink?.title ?? part), pathLink))
+        .map(([part, pathLink], index, parts) =>
+          renderPath(escapeMarkdown(getPathLabel(part, pathLink, parts[index - 1]?.[0])), pathLink),
+        )
         .join('');
     case 'codespan':
       return renderPath(toCodeSpan(text), paths.get(text));

@@ -108,6 +108,7 @@ export class FeedView implements vscode.Disposable {
         else this.setDeferring(false);
       }),
       vscode.window.onDidChangeWindowState(({ focused }) => focused || this.setDeferring(false)),
+      vscode.window.onDidChangeActiveTextEditor((editor) => editor && this.setDeferring(false)),
       new vscode.Disposable(() => {
         clearInterval(ageTimer);
         clearTimeout(this.deferTimer);

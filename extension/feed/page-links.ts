@@ -9,7 +9,7 @@ import { type SelectedEntry, type SourceId, toSelectedEntry } from './entry-acti
 import { findReader } from './entry-reader';
 
 const ACTION_COMMANDS = {
-  open: 'ctxHub.feed.openEntry',
+  open: 'ctxHub.feed.openLink',
   edit: 'ctxHub.feed.editEntry',
   compare: 'ctxHub.feed.compare',
   history: 'ctxHub.feed.showHistory',

@@ -81,7 +81,8 @@ const RETIREMENT_ENDING = /^(?: on \d{4}-\d\d-\d\d)?(?:(?::|, because) (.+))?$/;
  */
 function findRedundantStatus(entry: ShownEntry, links: EntryLinks): { status: string; reason?: string } | undefined {
   const [stage, status = ''] = [getStage(entry), getMetadataField(entry.content, 'status')];
-  if (/^accepted\.?$/i.test(status) || (stage === 'proposed' && /^proposed\.?$/i.test(status))) return { status };
+  if (/^accepted\.?$/i.test(status) || (stage === 'proposed' && /^(?:proposed|pending|draft)\.?$/i.test(status)))
+    return { status };
   if (stage !== 'obsolete') return undefined;
   const reference = findSuccessor(entry, links) && findSuccessorReference(entry.content);
   const verdict = reference === undefined ? 'Retired' : `${reference.id})`;

@@ -152,6 +152,14 @@ export class LanguageService implements vscode.Disposable {
         middleware: {
           handleDiagnostics: (uri, diagnostics, next) =>
             this.deferredDiagnostics.show(uri, linkToRulePages(diagnostics), next),
+          // VS Code would show the lenses for an earlier text on its lines, and so above another entry.
+          provideCodeLenses: async (document, token, next) => {
+            for (;;) {
+              const { version } = document;
+              const lenses = await next(document, token);
+              if (version === document.version || token.isCancellationRequested) return lenses;
+            }
+          },
           // VS Code forgets a lens's arguments when the lenses are refreshed, but can keep showing the old lens. So this lens
           // has none, and applies to the editor in which it was clicked.
           resolveCodeLens: async (lens, token, next) => {

@@ -93,7 +93,7 @@ export async function insertTemplate(
       trackDraft(document);
       await addEarlyText();
       // Folding waits for every language server, which may still be starting.
-      return void foldOtherEntries(editor, line);
+      return void foldOtherEntries(editor);
     }
     if (document.version !== version) continue;
     // The user has switched to another file, so there is no editor for a snippet.

@@ -6,6 +6,7 @@ import { classifyContextFile } from '../language/context-file';
 
 const SELECTOR: vscode.DocumentSelector = { scheme: 'file', pattern: '**/.context/**/*.md' };
 const REDRAW_MS = 200;
+const MAX_FOLD_ATTEMPTS = 100;
 
 /** Matches a heading's timestamp, an ID comment, and a generated ID in a reference. */
 const BOOKKEEPING =
@@ -27,24 +28,17 @@ function listFolds(document: vscode.TextDocument): vscode.FoldingRange[] {
     .filter(({ start, end }) => end > start);
 }
 
-/** Shows only the entry at the cursor in full. Does nothing if the user has left the editor. */
-export async function foldOtherEntries(editor: vscode.TextEditor, line: number): Promise<void> {
-  const folds = listFolds(editor.document);
-  const current = folds.find(({ start, end }) => start <= line && line <= end);
-  // Without a direction, folding a line that is already folded would fold the section around it.
-  const run = (command: string, ranges: readonly vscode.FoldingRange[]): Thenable<unknown> | undefined =>
-    ranges.length === 0 || vscode.window.activeTextEditor !== editor
-      ? undefined
-      : vscode.commands.executeCommand(command, {
-          ...{ levels: 1, direction: 'down' },
-          selectionLines: ranges.map(({ start }) => start),
-        });
-  if (current === undefined) return;
-  await run('editor.unfold', [current]);
-  await run(
-    'editor.fold',
-    folds.filter((fold) => fold !== current),
-  );
+/** Shows only the entry at the cursor in full. Stops if the user has left the editor. */
+export async function foldOtherEntries(editor: vscode.TextEditor): Promise<void> {
+  const { document } = editor;
+  const { line } = editor.selection.active;
+  if (!listFolds(document).some(({ start, end }) => start <= line && line <= end)) return;
+  // If the user types while VS Code asks for the ranges, it folds those of the earlier text.
+  for (let attempt = 0, version = 0; attempt < MAX_FOLD_ATTEMPTS && version !== document.version; attempt++) {
+    version = document.version;
+    for (const command of ['editor.unfoldRecursively', 'editor.foldAllExcept'])
+      if (vscode.window.activeTextEditor === editor) await vscode.commands.executeCommand(command);
+  }
 }
 
 export function provideWritingView(): vscode.Disposable {

@@ -154,7 +154,7 @@ export const CI = stages(
   [
     realAgents,
     // A VS Code window costs about a minute of CPU time, so only the campaign runs the other workbench scenarios.
-    extension('workbench', ['--only', 'ui', '--files', 'two-windows,rule-diagnostics']),
+    extension('workbench', ['--only', 'ui', '--files', 'two-windows,unread,rule-diagnostics']),
     extension('extension', ['--only', 'host']),
     web,
     ...folder('fault-injection/simulation', 2),

@@ -92,6 +92,10 @@ story("a reader's window", function () {
     await bob.row('Airships').click();
     await bob.webview.getByRole('link', { name: 'Zeppelins carry the mail' }).click();
     await showsUnread(0);
+    await bob.webview.locator('h1', { hasText: 'Zeppelins' }).click();
+    await bob.page.keyboard.press('Control+Alt+-');
+    await bob.webview.locator('h1', { hasText: 'Airships' }).waitFor();
+    await bob.webview.getByRole('link', { name: 'Zeppelins carry the mail' }).click();
   });
 
   it("says everything once on a replaced entry's page, which has no row", async () => {
@@ -131,11 +135,22 @@ story("a reader's window", function () {
     await bob.palette('Revert and Close Editor', 'View');
   });
 
-  it('unfolds the entry that Edit opens', async () => {
+  it('unfolds the entry that Edit opens, with the cursor after its title', async () => {
     await bob.contextMenu(bob.row('Payment timeout'), 'Edit');
     await line(/thirty\sseconds/).waitFor();
     await line(/We\smeasured/).waitFor({ state: 'detached' });
-    await bob.palette('Close All Editors', 'View');
+    await bob.page.keyboard.insertText('s');
+    await line(/]\sPayment\stimeouts/).waitFor();
+    await bob.palette('Revert and Close Editor', 'View');
+  });
+
+  it('shows the entries that it has held back when the user opens a file', async () => {
+    await bob.row('Walruses').click();
+    await share('Kites carry the news');
+    await bob.viewHeader('Feed').getByText('new entries').waitFor();
+    await bob.openFile('cart.go');
+    // After a minute, the entry would appear anyway.
+    await bob.row('Kites').waitFor({ timeout: 30_000 });
   });
 
   it('keeps the size of Projects when Rules appears', async () => {

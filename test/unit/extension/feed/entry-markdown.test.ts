@@ -169,6 +169,11 @@ describe("an entry's page", () => {
       ],
     );
     assert.match(document, / on `host\.example`/);
+    const titled = new Map([['adr/2.md', { href: 'two', tooltip: '', title: 'Use a queue' }]]);
+    assert.match(
+      sanitizeMarkdown('ADR 2. Use a Queue (adr/2.md)', { ...LINKS, paths: titled }),
+      /Queue \(\[adr\/2\.md]/,
+    );
   });
 
   it('escapes invisible characters that were written as references', () => {
