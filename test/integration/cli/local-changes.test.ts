@@ -161,14 +161,12 @@ describe('local changes to shared entries (needs Git)', () => {
     succeeded(await bob.ctx(['publish', '--id', `retry-${number}`]));
     assert.doesNotMatch(await status(shop), /never shared/);
 
-    const other = await newProject(`other-${number}`);
-    await connect(other, hub);
     succeeded(await shop.ctx(['sync']));
     const countUnread = async (): Promise<number> => Number(/(\d+) tasks? /.exec(await status(shop))?.[1] ?? 0);
     const countBefore = await countUnread();
-    for (const title of ['Stays open', 'Closed at once']) succeeded(await other.ctx(['add', 'task', title, '--share']));
-    succeeded(await other.ctx(['task', 'done', 'Closed']));
-    succeeded(await other.ctx(['publish', '--changed']));
+    for (const title of ['Stays open', 'Closed at once']) succeeded(await bob.ctx(['add', 'task', title, '--share']));
+    succeeded(await bob.ctx(['task', 'done', 'Closed']));
+    succeeded(await bob.ctx(['publish', '--changed']));
     succeeded(await shop.ctx(['list']));
     assert.equal(await countUnread(), countBefore + 2, 'each entry counts once, and a script marks nothing as read');
   });

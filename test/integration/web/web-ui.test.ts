@@ -338,7 +338,7 @@ describe('the web UI', () => {
         for (let sequence = 1; sequence <= count; sequence++) {
           history.replaceState(null, '', `/e/${sequence}`);
           dispatchEvent(new PopStateEvent('popstate'));
-          const place = `#${sequence} of`;
+          const place = `Log position${sequence} of`;
           const until = performance.now() + 10_000;
           while (document.querySelector('article details')?.textContent.includes(place) !== true) {
             if (performance.now() > until) throw new Error(`entry ${sequence} is not shown`);
