@@ -44,7 +44,6 @@ export async function foldOtherEntries(editor: vscode.TextEditor): Promise<void>
 export function provideWritingView(): vscode.Disposable {
   const dimmed = vscode.window.createTextEditorDecorationType({
     opacity: '0.45',
-    fontWeight: 'normal',
     rangeBehavior: vscode.DecorationRangeBehavior.ClosedClosed,
   });
   const isContextFile = (document: vscode.TextDocument): boolean => vscode.languages.match(SELECTOR, document) > 0;

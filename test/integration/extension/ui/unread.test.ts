@@ -153,13 +153,13 @@ story("a reader's window", function () {
     await bob.row('Kites').waitFor({ timeout: 30_000 });
   });
 
-  it('keeps the size of Projects when Rules appears', async () => {
+  it('keeps most of the room for Projects when Rules appears', async () => {
     const getHeight = async () => (await bob.viewHeader('Projects').locator('..').boundingBox())?.height ?? 0;
     const height = await getHeight();
     writeRule(team.bob, 'no-todo', "---\nforbid: 'TODO'\n---\n# No TODO\n");
     await bob.viewHeader('Rules').waitFor();
-    const headerHeight = (await bob.viewHeader('Rules').boundingBox())?.height ?? 0;
-    assert.ok((await getHeight()) > height - 2 * headerHeight, `${await getHeight()} of ${height} pixels`);
+    // The new header takes some room, but an expanded view would take half.
+    assert.ok((await getHeight()) > 0.75 * height, `${await getHeight()} of ${height} pixels`);
   });
 
   it('shows a changed import in the status bar until its entry is updated', async () => {

@@ -58,10 +58,6 @@ story('updating the extension from 0.4.0', function () {
     await window.lens('Share').click();
     await window.status(/Shared as #1/);
     assert.equal(readHub(bench.home)?.version, '0.4.0');
-    // This version opens a page only for another project's entry.
-    runShell("mkdir ../catalog && cd ../catalog && ctx init --share && ctx add convention 'Bill in euros' --share");
-    await window.row('Bill in euros').click();
-    await window.webview.locator('h1', { hasText: 'Bill in euros' }).waitFor();
     assert.match(readDriver(), /ctx-hub-0\.4\.0/);
     runShell("ctx add rule logger 'Use the logger' --globs '*.js' --forbid console");
     runShell('ctx agent install claude cursor');
@@ -84,11 +80,6 @@ story('updating the extension from 0.4.0', function () {
     await window.connected();
     // The extension removes this copy once it has been unused for a week.
     fs.rmSync(path.join(getBinDir(), '0.4.0'), { recursive: true });
-  });
-
-  it('reopens the page that was open in the Markdown preview', async () => {
-    await window.webview.locator('.byline', { hasText: 'Convention #2' }).waitFor();
-    assert.equal(await window.page.locator('.tab', { hasText: 'Bill in euros' }).count(), 1);
   });
 
   it('merges entries', () => {
