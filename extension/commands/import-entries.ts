@@ -113,7 +113,7 @@ export async function offerImported(app: App, project: Project, result: ImportRe
   void showInfo(`${summary}. Connect to a hub to share them.`, ...actions);
 }
 
-/** Lists the projects that have had the offer. The name is from a time when it was about agents too. */
+/** Lists the projects that have had the offer. Released versions store them under this name. */
 const OFFERED_PROJECTS_KEY = 'agentsAsked';
 
 /** Offers, once per project, to import its existing ADRs and guidelines. */

@@ -9,12 +9,11 @@ import { parseContext } from '../../core/markdown/parse';
 import { withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
 import { throttle } from '../common/throttle';
-import { classifyContextFile } from '../language/context-file';
+import { classifyContextFile, CONTEXT_SELECTOR } from '../language/context-file';
 import type { WorkspaceProjects } from '../project/projects';
 import { createOpenCommand } from './entry-item';
 import type { SourceId } from './entry-actions';
 
-const SELECTOR: vscode.DocumentSelector = { scheme: 'file', pattern: '**/.context/**/*.md' };
 const REFRESH_MS = 300;
 
 interface LocatedWarning extends EntryWarning {
@@ -73,7 +72,8 @@ function toDiagnostic(warning: LocatedWarning): vscode.Diagnostic {
 export function provideEntryWarnings(projects: WorkspaceProjects): vscode.Disposable {
   const diagnostics = vscode.languages.createDiagnosticCollection('ctx Hub flags');
   const changeEmitter = new vscode.EventEmitter<void>();
-  const isContextFile = (document: vscode.TextDocument): boolean => vscode.languages.match(SELECTOR, document) > 0;
+  const isContextFile = (document: vscode.TextDocument): boolean =>
+    vscode.languages.match(CONTEXT_SELECTOR, document) > 0;
   const refreshThrottle = throttle(REFRESH_MS, () => {
     diagnostics.clear();
     for (const document of vscode.workspace.textDocuments.filter(isContextFile))
@@ -93,7 +93,7 @@ export function provideEntryWarnings(projects: WorkspaceProjects): vscode.Dispos
     vscode.workspace.onDidOpenTextDocument(refreshFor),
     vscode.workspace.onDidCloseTextDocument(refreshFor),
     vscode.workspace.onDidChangeTextDocument(({ document }) => refreshFor(document)),
-    vscode.languages.registerCodeLensProvider(SELECTOR, {
+    vscode.languages.registerCodeLensProvider(CONTEXT_SELECTOR, {
       onDidChangeCodeLenses: changeEmitter.event,
       provideCodeLenses: (document) => findWarnings(projects, document).flatMap(toLenses),
     }),

@@ -52,7 +52,7 @@ export async function openLinkedFile(projects: WorkspaceProjects, address: FileA
   const reader = await findReader(projects, source);
   const roots = reader && (await listCheckouts({ ...reader, project: reader.origin, env: process.env }, origin));
   const file = findInCheckouts(roots ?? [], path);
-  if (file === undefined) return showInfo(`${path} is no longer in ${origin} on this machine.`);
+  if (file === undefined) return showInfo(`Can't find ${path} in your checkout of ${origin}.`);
   if (isFolder(file)) return vscode.commands.executeCommand('revealInExplorer', vscode.Uri.file(file));
   const position = new vscode.Position(line - 1, 0);
   const options = { selection: new vscode.Range(position, position), preview: false };

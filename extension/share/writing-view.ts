@@ -2,9 +2,8 @@
 import * as vscode from 'vscode';
 import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
 import { throttle } from '../common/throttle';
-import { classifyContextFile } from '../language/context-file';
+import { classifyContextFile, CONTEXT_SELECTOR } from '../language/context-file';
 
-const SELECTOR: vscode.DocumentSelector = { scheme: 'file', pattern: '**/.context/**/*.md' };
 const REDRAW_MS = 200;
 const MAX_FOLD_ATTEMPTS = 100;
 
@@ -46,7 +45,8 @@ export function provideWritingView(): vscode.Disposable {
     opacity: '0.45',
     rangeBehavior: vscode.DecorationRangeBehavior.ClosedClosed,
   });
-  const isContextFile = (document: vscode.TextDocument): boolean => vscode.languages.match(SELECTOR, document) > 0;
+  const isContextFile = (document: vscode.TextDocument): boolean =>
+    vscode.languages.match(CONTEXT_SELECTOR, document) > 0;
   const drawThrottle = throttle(REDRAW_MS, () => {
     for (const editor of vscode.window.visibleTextEditors.filter(({ document }) => isContextFile(document))) {
       const { document } = editor;
@@ -65,6 +65,6 @@ export function provideWritingView(): vscode.Disposable {
     vscode.window.onDidChangeVisibleTextEditors(drawThrottle.changed),
     vscode.workspace.onDidChangeTextDocument(({ document }) => isContextFile(document) && drawThrottle.changed()),
     // The language server may still be starting when the first template appears.
-    vscode.languages.registerFoldingRangeProvider(SELECTOR, { provideFoldingRanges: listFolds }),
+    vscode.languages.registerFoldingRangeProvider(CONTEXT_SELECTOR, { provideFoldingRanges: listFolds }),
   );
 }

@@ -33,7 +33,7 @@ export interface FeedQuery {
   readonly isSelected?: ((entry: ArrivedEntry) => boolean) | undefined;
   /** What to do with entries that were already old when they arrived. Folding turns many of them into an import. */
   readonly backlog: 'list' | 'fold' | 'skip';
-  /** Lists a retirement next to its replacement. By default, the replacement's row tells of both. */
+  /** Lists a retirement next to its replacement. By default, the replacement's row stands for both. */
   readonly listsReplaced?: boolean | undefined;
   readonly limit: number;
   /** SQLite blocks the thread that all extensions share, so the editor reads this many positions at a time. */
@@ -133,7 +133,7 @@ class FeedScan {
   }
 
   /** Whether a replacement's row stands for the retirement too. */
-  private isToldBy(replacement: ArrivedEntry | undefined): boolean {
+  private isCoveredBy(replacement: ArrivedEntry | undefined): boolean {
     const { kinds, listsReplaced, isSelected } = this.query;
     if (replacement === undefined || kinds?.includes(replacement.kind) === false) return false;
     return listsReplaced !== true || isSelected?.(replacement) === false;
@@ -153,7 +153,7 @@ class FeedScan {
       const isListed =
         mode === 'list' || arrival.kind === 'rule' || !isBacklog(arrival) || exceptions.includes(entry.sequence);
       if (!isListed || kinds?.includes(arrival.kind) === false || isSelected?.(arrival) === false) continue;
-      if (this.isToldBy(findReplacement(sql, entry))) continue;
+      if (this.isCoveredBy(findReplacement(sql, entry))) continue;
       this.arrivals.push(arrival);
       if (entry.supersedes !== undefined && isDraft(entry)) this.draftEdits.push(entry.sequence);
     }

@@ -73,7 +73,7 @@ function buildMirrorVersion(text: Text, chain: Chain | undefined, input: PassInp
     meta: { tool: formatMirrorTool({ isRecord: kind === 'record' }), via },
     ...(findSecret(content) !== undefined && { allow_secret: true }),
   };
-  // The same text is no news and no edit, so it keeps its date.
+  // Repeating a text isn't an edit, so it keeps its date and doesn't count as unread.
   const repeated = chain?.shown?.content === content ? chain.shown : undefined;
   return repeated === undefined ? version : addBacklogMark({ ...version, timestamp: repeated.timestamp });
 }
