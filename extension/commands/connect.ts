@@ -20,6 +20,7 @@ import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
 import { parseHubAddress } from '../../core/protocol/hub-address';
 import { parseInvitation } from '../../core/protocol/invitation';
 import type { Project } from '../project/project';
+import { pickMany } from '../common/pick-many';
 import { showConfirmation, showInfo, getSetting, showSuccess } from '../common/vscode-helpers';
 import { queueNotification } from '../common/notification-queue';
 import { toMessageText } from '../common/safe-text';
@@ -137,8 +138,7 @@ async function offerOrphanedEntries(project: Project, origin: string): Promise<v
     entry,
   }));
   const title = 'These entries were queued by a previous connection or another user. Share them now?';
-  const pickedItems =
-    (await vscode.window.showQuickPick(items, { title, canPickMany: true, ignoreFocusOut: true })) ?? [];
+  const pickedItems = (await pickMany(items, { title })) ?? [];
   if (pickedItems.length === 0) return;
   const checkout = await openEditorCheckout(project.paths);
   const { outcomes } = await checkout.change({ kind: 'resend', entries: pickedItems.map(({ entry }) => entry) });

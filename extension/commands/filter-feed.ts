@@ -2,6 +2,7 @@
 import * as vscode from 'vscode';
 import type { EntryName } from '../../core/entry/entry';
 import { ENTRY_KINDS, getKindInfo } from '../../core/entry/entry-kind';
+import { pickMany } from '../common/pick-many';
 import { type FeedFilter, SHOW_ALL } from '../feed/feed-filter';
 import type { App } from './app';
 
@@ -37,12 +38,7 @@ export async function filterFeed({ view, feed }: App): Promise<void> {
       createFilterItem(name, projects.includes(name), (current) => ({ projects: [...current.projects, name] })),
     ),
   ];
-  const placeHolder = 'Select filters, or clear them all to show every entry';
-  const pickedItems = await vscode.window.showQuickPick(items, {
-    canPickMany: true,
-    placeHolder,
-    ignoreFocusOut: true,
-  });
+  const pickedItems = await pickMany(items, { placeholder: 'Select filters, or clear them all to show every entry' });
   if (pickedItems !== undefined)
     feed.setFilter(pickedItems.reduce((current, { apply }) => ({ ...current, ...apply?.(current) }), SHOW_ALL));
 }

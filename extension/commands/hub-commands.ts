@@ -14,6 +14,7 @@ import { pluralize } from '../../core/base/units';
 import { isLocalHubStopped } from '../project/connection-status';
 import type { Project } from '../project/project';
 import { describeConnection } from '../project/status-bar';
+import { pickMany } from '../common/pick-many';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { type App, requireTrust } from './app';
 import { openEditorCheckout } from '../project/open-checkout';
@@ -63,11 +64,9 @@ export async function chooseSubscriptions(_: App, project: Project): Promise<voi
     type,
     picked: types?.includes(type) === true,
   }));
-  const pickedItems = await vscode.window.showQuickPick(items, {
+  const pickedItems = await pickMany(items, {
     title: `Choose Subscriptions: ${project.name}`,
-    placeHolder: 'Select the entry types to receive from other projects',
-    canPickMany: true,
-    ignoreFocusOut: true,
+    placeholder: 'Select the entry types to receive from other projects',
   });
   if (pickedItems === undefined) return;
   const connection = await requireConnection(project.paths, env);

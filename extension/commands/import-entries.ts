@@ -1,5 +1,5 @@
 /** The command that imports existing ADRs and agent guidelines by running `ctx import`. */
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
@@ -9,6 +9,7 @@ import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import { createConnectActions } from '../share/sharing';
 import { showLocalEntry } from '../feed/entry-uri';
+import { pickMany } from '../common/pick-many';
 import { queueNotification } from '../common/notification-queue';
 import { createAction, DISMISS_ACTION, showInfo, showSuccess } from '../common/vscode-helpers';
 import { type App, ensureContextFolder } from './app';
@@ -78,11 +79,9 @@ export async function runImport(app: App, project: Project): Promise<void> {
   const { name } = project;
   const folderItems = createFolderItems(await importWith(app, project, '--dry-run'));
   if (folderItems.length === 0) return showInfo(`Nothing new to import in ${name}.`);
-  const pickedItems = await vscode.window.showQuickPick(folderItems, {
-    canPickMany: true,
-    ignoreFocusOut: true,
+  const pickedItems = await pickMany(folderItems, {
     title: 'Import into .context',
-    placeHolder: "Your original files won't be changed",
+    placeholder: "Your original files won't be changed",
   });
   if (pickedItems === undefined || pickedItems.length === 0) return;
   const args = pickedItems.length === folderItems.length ? ['--yes'] : pickedItems.flatMap(({ files }) => files);

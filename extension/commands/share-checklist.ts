@@ -4,6 +4,7 @@ import { getTitle } from '../../core/entry/entry';
 import { getKindInfo, getPreviewText } from '../../core/entry/entry-kind';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { groupBy } from '../../core/base/group-by';
+import { pickMany } from '../common/pick-many';
 import { toExcerpt, toQuickPickText } from '../common/safe-text';
 import { showSuccess, showWarning } from '../common/vscode-helpers';
 import { showLocalEntry } from '../feed/entry-uri';
@@ -53,7 +54,7 @@ function toHeading({ kind, state }: UnsharedEntry): string {
   return getKindInfo(kind).plural;
 }
 
-function toItems(choices: readonly Choice[]): readonly ChecklistItem[] {
+function toItems(choices: readonly Choice[], isPreselected: boolean | undefined): readonly ChecklistItem[] {
   const hasSeveralProjects = new Set(choices.map(({ project }) => project)).size > 1;
   const toItem = (choice: Choice): ChecklistItem => {
     const { kind, title, content = '', state } = choice.entry;
@@ -62,7 +63,8 @@ function toItems(choices: readonly Choice[]): readonly ChecklistItem[] {
       .replace(/^\s*\*\*Status\*\*: Accepted\n/, '');
     const description = hasSeveralProjects ? choice.project.name : '';
     const detail = state === 'deleted' ? 'Sharing removes this rule for its followers.' : toExcerpt(body, title);
-    return { label: toQuickPickText(title), description, detail, choice };
+    const picked = isPreselected ?? isSuggestedForSharing(choice.entry);
+    return { label: toQuickPickText(title), description, detail, picked, choice };
   };
   return [...groupBy(choices, ({ entry }) => toHeading(entry))].flatMap(([label, group]) => [
     { label, kind: vscode.QuickPickItemKind.Separator },
@@ -79,22 +81,12 @@ async function pickEntries(
     if (choice?.entry.location !== undefined) await showLocalEntry(choice.entry.location, true);
   };
   if (choices.length === 1) await reveal(choices[0]);
-  const quickPick = vscode.window.createQuickPick<ChecklistItem>();
-  const items = toItems(choices);
-  quickPick.title = title;
-  quickPick.placeholder = 'Everyone on the hub can read the entries you select';
-  quickPick.canSelectMany = true;
-  quickPick.ignoreFocusOut = true;
-  quickPick.items = items;
-  quickPick.selectedItems = items.filter(
-    ({ choice }) => choice && (isPreselected ?? isSuggestedForSharing(choice.entry)),
-  );
-  quickPick.onDidChangeActive(([item]) => reveal(item?.choice));
-  return new Promise<readonly Choice[]>((resolve) => {
-    quickPick.onDidAccept(() => resolve(quickPick.selectedItems.flatMap(({ choice }) => choice ?? [])));
-    quickPick.onDidHide(() => resolve([]));
-    quickPick.show();
-  }).finally(() => quickPick.dispose());
+  const pickedItems = await pickMany(toItems(choices, isPreselected), {
+    title,
+    placeholder: 'Everyone on the hub can read the entries you select',
+    onHighlight: (item) => reveal(item?.choice),
+  });
+  return pickedItems?.flatMap(({ choice }) => choice ?? []) ?? [];
 }
 
 /** @param projects connected projects in a trusted workspace */

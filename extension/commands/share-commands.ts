@@ -24,6 +24,7 @@ import type { Sharing } from '../share/sharing';
 import { catchEarlyTyping } from '../share/early-typing';
 import { insertTemplate, resumeTemplate } from '../share/insert-template';
 import { findGap, listTabStops, removeUnfilledFields } from '../share/unfinished-entry';
+import { pickMany } from '../common/pick-many';
 import { showPassingNotice } from '../common/passing-notice';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { FIELD_STEPS } from '../common/field-prompts';
@@ -305,11 +306,9 @@ async function pickReplacedEntries(
     description: candidate.type,
     candidate,
   }));
-  const pickedItems = await vscode.window.showQuickPick(items, {
+  const pickedItems = await pickMany(items, {
     title: 'Does the new entry replace one of these?',
-    placeHolder: 'Select any entries this replaces, then press Enter to share',
-    canPickMany: true,
-    ignoreFocusOut: true,
+    placeholder: 'Select any entries this replaces, then press Enter to share',
   });
   return pickedItems?.map(({ candidate }) => ({ id: candidate.id, title: candidate.title }));
 }
