@@ -128,6 +128,9 @@ story('a mirror during and after a rolling upgrade from 0.6.0', () => {
     replaceText(oldLaptop, DECISIONS, 'Use vans', 'Use carts');
     await repository.merge(publisher, oldLaptop);
     await expectDecisions(running, 'current: Use carts.', 'current: Use trains.', 'obsolete: Use ships.');
+    // Straight after a crash, 0.6.0 may have to replay a mirror's command, and then it doesn't start.
+    await restart(index);
+    await expectDecisions(nodes, 'current: Use carts.', 'current: Use trains.', 'obsolete: Use ships.');
     await restart(index, oldProgram);
     const namesMirrors = async () =>
       (await statusOf({ address: publisher.address, hub: publisher })).problems.join().includes('mirrored projects');
