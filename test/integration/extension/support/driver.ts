@@ -305,6 +305,12 @@ export class Driver {
     return this.page.locator('.sidebar .monaco-list-row', { hasText: title }).first();
   }
 
+  /** Then moves the mouse away, because the tooltip of a row under it would cover the next thing to click. */
+  async clickRow(row: string | Locator): Promise<void> {
+    await (typeof row === 'string' ? this.row(row) : row).click();
+    await this.page.mouse.move(0, 0);
+  }
+
   /** A feed row that a screen reader calls unread. */
   unreadRow(title: string): Locator {
     return this.page.locator('.sidebar .monaco-list-row[aria-label*=", unread"]', { hasText: title }).first();

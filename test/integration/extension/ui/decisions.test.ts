@@ -44,7 +44,7 @@ story('the life of a decision', function () {
       await window.palette('Search Shared Entries');
       await window.page.locator('.quick-input-widget input[placeholder^="Search entries"]').fill('#1');
       await window.page.keyboard.press('Enter');
-    } else await entryRow(window, title).click();
+    } else await window.clickRow(entryRow(window, title));
     await window.webview.locator('h1', { hasText: title }).waitFor();
   }
 

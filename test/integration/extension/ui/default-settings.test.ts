@@ -97,7 +97,7 @@ story('a default VS Code profile', function () {
     await window.resizeSideBar(SIDE_BAR_PX);
     await window.row('Primary keys are ULIDs').waitFor();
     await window.screenshot('50-narrow');
-    await window.row('Primary keys are ULIDs').click();
+    await window.clickRow('Primary keys are ULIDs');
     const preview = page.frameLocator('iframe.webview').frameLocator('#active-frame');
     await preview.locator('h1', { hasText: 'Primary keys are ULIDs' }).waitFor();
     await window.screenshot('51-narrow-entry');

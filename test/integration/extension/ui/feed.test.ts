@@ -168,19 +168,19 @@ story('a feed with many projects', function () {
     await shop.viewRow('Projects', 'Record 26').waitFor();
     await shop.screenshotThemes('44-projects');
     await shop.clickViewAction('Projects', 'Collapse All');
-    await shop.viewRow('Projects', 'billing').click();
+    await shop.clickRow(shop.viewRow('Projects', 'billing'));
     await shop.viewRow('Projects', '(billing 0)').waitFor();
     assert.equal(await shop.viewRow('Projects', '(billing 1)').count(), 0, 'that one is a learning');
-    await shop.viewRow('Projects', 'billing').click();
+    await shop.clickRow(shop.viewRow('Projects', 'billing'));
     await shop.viewRow('Projects', '(billing 0)').waitFor({ state: 'detached' });
-    await shop.viewRow('Projects', 'billing').click();
+    await shop.clickRow(shop.viewRow('Projects', 'billing'));
     await shop.viewRow('Projects', 'Learnings').waitFor();
     await shop.page.locator('.sidebar .monaco-list').first().focus();
     await shop.page.keyboard.press('Home');
   });
 
   it('lists a new entry once, and expands its group', async () => {
-    await shop.row('Today').click();
+    await shop.clickRow('Today');
     await shop.page.locator('.sidebar .monaco-list-row[aria-expanded="false"]', { hasText: 'Today' }).waitFor();
     await shareAs(hub, 'kiosk', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
     // The feed holds new entries back while the user is browsing it.
@@ -195,8 +195,8 @@ story('a feed with many projects', function () {
     await shop.clickDialog('Share');
     await shop.row('Answer the auditors').filter({ hasText: 'shop' }).waitFor();
     await shop.clickViewAction('Projects', 'Collapse All');
-    await shop.viewRow('Projects', 'shop').filter({ hasText: 'this project' }).click();
-    await shop.viewRow('Projects', 'Needs review').click();
+    await shop.clickRow(shop.viewRow('Projects', 'shop').filter({ hasText: 'this project' }));
+    await shop.clickRow(shop.viewRow('Projects', 'Needs review'));
     await shop.viewRow('Projects', 'Write the manual').filter({ hasText: 'Open since' }).waitFor();
     await shop.screenshot('44-projects-own');
   });
@@ -206,7 +206,7 @@ story('a feed with many projects', function () {
     const hover = await shop.hover('Crash reports need consent', 'Two teams had solved this');
     assert.deepEqual(await hover.filter({ hasText: 'kiosk' }).locator('a').allTextContents(), []);
     await shop.screenshot('47-hover');
-    await shop.row('Crash reports need consent').click();
+    await shop.clickRow('Crash reports need consent');
     await page.locator('.tab.active', { hasText: 'Crash reports need consent' }).waitFor();
     await shop.unreadRow('Crash reports').waitFor({ state: 'detached' });
     await shop.palette('Close All Editors', 'View');
@@ -275,7 +275,7 @@ story('a feed with many projects', function () {
     await shop.screenshot('45-filter');
     await shop.palette('Filter Feed');
     await shop.toggle('Unread only');
-    await shop.row('No matches').click();
+    await shop.clickRow('No matches');
     await shop.row('Crash reports').waitFor();
   });
 

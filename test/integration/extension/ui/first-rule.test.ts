@@ -124,7 +124,7 @@ story('the first rule', function () {
     await window.page.keyboard.press('Control+S');
     await until('the file is saved', () => read('src/cart.ts').includes('logger.info'));
     assert.equal(read('src/cart.ts'), SHOP['src/cart.ts'].replace('console.log(', 'logger.info('));
-    await window.viewRow('Rules', 'never console.log').click();
+    await window.clickRow(window.viewRow('Rules', 'never console.log'));
     await window.webview.getByText('1 match in this project').waitFor();
   });
 
@@ -202,7 +202,7 @@ story('the first rule', function () {
     assert.doesNotMatch(read('.context/followed/standards.md'), /Keep functions short/);
 
     await window.openFile('orders.sql');
-    await window.viewRow('Rules', 'TIMESTAMPTZ').click();
+    await window.clickRow(window.viewRow('Rules', 'TIMESTAMPTZ'));
     await window.webview.getByText('1 match in this project').waitFor();
     await window.webview.getByText(/Git repository \.\.\/standards, pinned at commit/).waitFor();
     await window.screenshotThemes('first-rule-followed-rule', (theme) => window.webviewHasTheme(theme));

@@ -149,7 +149,7 @@ story('the first share', function () {
       ['Weeks start on Monday', TITLE],
     );
     await badge(billing, 2).waitFor();
-    await billing.row(TITLE).click();
+    await billing.clickRow(TITLE);
     await badge(billing, 1).waitFor();
     await until('ctx feed has one entry left', async () => (await readFeed('billing')).entries.length === 1);
 
@@ -200,7 +200,7 @@ story('the first share', function () {
 
   it('shows new entries as soon as the reader has left for another window', async () => {
     await shop.palette('New Task');
-    await billing.row('Weeks start on Monday').click();
+    await billing.clickRow('Weeks start on Monday');
     await billing.webview.locator('h1', { hasText: 'Weeks start on Monday' }).waitFor();
     await shop.answer([['What needs to be done?', 'Upgrade httpx']]);
     await billing.viewHeader('Feed').getByText('new entries').waitFor();

@@ -66,7 +66,7 @@ story('rules in each kind of window', function () {
     await window.openFile('orders.sql');
     await showFileRules();
     await window.page.locator('.sidebar', { hasText: "Updates aren't checked in Restricted Mode" }).waitFor();
-    await window.viewRow('Rules', 'Use TIMESTAMPTZ').click();
+    await window.clickRow(window.viewRow('Rules', 'Use TIMESTAMPTZ'));
     await window.webview.getByText('To list the matches').waitFor();
     await window.webview.getByText('Rule standards/timestamptz in shop').waitFor();
     await window.welcome('Trust This Folder').waitFor();
@@ -122,7 +122,7 @@ story('rules in each kind of window', function () {
     await window.openFeed();
     await window.openRules();
     await window.viewRow('Rules', '2 violations in posts.sql').waitFor();
-    await window.viewRow('Rules', 'Use TIMESTAMPTZ').click();
+    await window.clickRow(window.viewRow('Rules', 'Use TIMESTAMPTZ'));
     await window.webview.getByText('To list the matches').waitFor();
     await window.welcome('Open a project folder').waitFor();
     await screenshotPage('folderless');

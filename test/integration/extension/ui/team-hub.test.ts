@@ -206,7 +206,7 @@ story('a team hub', function () {
     await alpha.row('Load more').waitFor();
     assert.equal(await alpha.row('Convention number 2').count(), 0, 'the page size is 10');
     await alpha.screenshot('24-load-more');
-    await alpha.row('Load more').click();
+    await alpha.clickRow('Load more');
     await alpha.page.locator('.sidebar .monaco-list-row[aria-label$="Convention number 1"]').waitFor();
     await alpha.row('Decision 1 of gamma').waitFor();
     assert.equal(await alpha.row('Load more').count(), 0);

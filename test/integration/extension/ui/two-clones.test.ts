@@ -89,7 +89,7 @@ story('two clones', function () {
     git(team.ada, 'checkout', '-qb', 'spike');
     await output(team.ada, 'add', 'learning', 'Move to GraphQL', '-m', 'Fewer round trips.', '--share');
     commit(team.ada);
-    await bobWindow.row('Move to GraphQL').click();
+    await bobWindow.clickRow('Move to GraphQL');
     await bobWindow.webview.getByText('Fewer round trips').waitFor();
     git(team.ada, 'checkout', '-q', 'main');
     git(team.ada, 'branch', '-qD', 'spike');
@@ -112,7 +112,7 @@ story('two clones', function () {
     await adaWindow.lens('· draft').waitFor();
     // Bob is still browsing the feed, which holds new entries back.
     await bobWindow.clickViewAction('Feed', 'Show New Entries');
-    await bobWindow.row('Queue payments').click();
+    await bobWindow.clickRow('Queue payments');
     await bobWindow.webview.getByText('It counts once it is merged').waitFor();
     await bobWindow.screenshot('63-draft');
     await adaWindow.contextMenu(adaWindow.row('Queue payments'), 'Accept');

@@ -120,7 +120,7 @@ story('two windows', function () {
   });
 
   it("opens an entry's page on click", async () => {
-    await beta.row('Prefer boring technology').click();
+    await beta.clickRow('Prefer boring technology');
     await beta.page.locator('.tab', { hasText: 'Prefer boring technology' }).waitFor();
     await beta.page.locator('.activitybar .badge-content', { hasText: '1' }).waitFor({ state: 'hidden' });
     const preview = beta.page.frameLocator('iframe.webview').frameLocator('#active-frame');
@@ -142,7 +142,7 @@ story('two windows', function () {
     assert.equal(await alpha.input.inputValue(), 'Look at the hub #priority:high');
     // Each new selection defers entries for a minute, so keep browsing for as long as the hub takes to restart.
     const browse = async (): Promise<boolean> => {
-      for (const title of ['Needs you', 'Needs you', 'Prefer boring technology']) await beta.row(title).click();
+      for (const title of ['Needs you', 'Needs you', 'Prefer boring technology']) await beta.clickRow(title);
       return beta.viewHeader('Feed').getByText('new entries').isVisible();
     };
     await browse();
@@ -244,14 +244,14 @@ story('two windows', function () {
     await beta.page.keyboard.insertText('at TIMESTAMP');
     await beta.page.locator('.squiggly-warning').waitFor();
     await beta.page.locator('.statusbar-item[aria-label^="1 rule for this file"]').click();
-    await beta.viewRow('Rules', 'Use TIMESTAMPTZ').click();
+    await beta.clickRow(beta.viewRow('Rules', 'Use TIMESTAMPTZ'));
     await beta.webview.getByText(/Hub project alpha, pinned at version \d+/).waitFor();
     // The violation hasn't been saved.
     await beta.webview.getByText('No matches in this project').waitFor();
   });
 
   it('opens a rule in the feed on the same page', async () => {
-    await beta.viewRow('Feed', 'Use TIMESTAMPTZ').click();
+    await beta.clickRow(beta.viewRow('Feed', 'Use TIMESTAMPTZ'));
     await beta.webview.getByText(/Hub project alpha, shared by/).waitFor();
     await beta.webview.getByText(/match(es)? in this project/).waitFor();
     await beta.page.locator('.editor-actions .action-label[aria-label^="Follow"]').waitFor();
@@ -358,7 +358,7 @@ story('two windows', function () {
   });
 
   it('empties an open page when its entry is retracted (T16)', async () => {
-    await beta.row('Look at the hub').click();
+    await beta.clickRow('Look at the hub');
     await beta.webview.locator('h1', { hasText: 'Look at the hub' }).waitFor();
     await alpha.contextMenu(alpha.viewRow('Feed', 'Look at the hub'), 'Retract');
     await alpha.clickDialog('Retract');

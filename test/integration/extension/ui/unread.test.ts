@@ -89,7 +89,7 @@ story("a reader's window", function () {
     await share('Airships carry the mail', '--replaces', '2', '--status', 'Proposed');
     await bob.row('Needs you').waitFor();
     await showsUnread(2);
-    await bob.row('Airships').click();
+    await bob.clickRow('Airships');
     await bob.webview.getByRole('link', { name: 'Zeppelins carry the mail' }).click();
     await showsUnread(0);
     await bob.webview.locator('h1', { hasText: 'Zeppelins' }).click();
@@ -114,7 +114,7 @@ story("a reader's window", function () {
   });
 
   it('folds everything but the entry that is being written, which has its own lens', async () => {
-    await bob.row('Carts expire').click();
+    await bob.clickRow('Carts expire');
     await bob.webview.getByRole('link', { name: 'Replace…' }).click();
     await line('What was decided?').waitFor();
     await line(/Replaces.*Carts\sexpire/).waitFor();
@@ -145,7 +145,7 @@ story("a reader's window", function () {
   });
 
   it('shows the entries that it has held back when the user opens a file', async () => {
-    await bob.row('Walruses').click();
+    await bob.clickRow('Walruses');
     await share('Kites carry the news');
     await bob.viewHeader('Feed').getByText('new entries').waitFor();
     await bob.openFile('cart.go');
