@@ -2,7 +2,7 @@
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { coalesce } from '../common/coalesce';
-import { textToHtml, toHtmlDocument } from './page-html';
+import { createPageWriter, textToHtml } from './page-html';
 import { throttle } from '../common/throttle';
 import type { WorkspaceProjects } from '../project/projects';
 import { renderPageHtml } from './entry-page-html';
@@ -26,18 +26,16 @@ async function loadPageHtml(projects: WorkspaceProjects, uri: vscode.Uri): Promi
 
 function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.WebviewPanel): void {
   panel.webview.options = { enableCommandUris: PAGE_COMMANDS, localResourceRoots: [] };
-  let shownHtml = '';
-  let isDisposed = false;
+  const show = createPageWriter(panel);
   const draws = coalesce(async () => {
     const html = await loadPageHtml(projects, uri).catch(
       (error: unknown) => `<p>Couldn't show the entry. ${textToHtml(getErrorMessage(error))}</p>`,
     );
-    if (!isDisposed && html !== shownHtml) panel.webview.html = toHtmlDocument((shownHtml = html));
+    show(html);
   });
   const drawThrottle = throttle(REFRESH_MS, draws.request);
   const listeners = [projects.onFeedEvent(drawThrottle.changed), projects.onDidChange(drawThrottle.changed)];
   panel.onDidDispose(() => {
-    isDisposed = true;
     vscode.Disposable.from(...listeners).dispose();
     drawThrottle.close();
     draws.close();

@@ -1,6 +1,7 @@
-/** The frame, style and escaping that the extension's pages share. Does not import `vscode`. */
+/** The frame, style and escaping that the extension's pages share. Imports only types from `vscode`. */
 import { randomUUID } from 'node:crypto';
 import { Marked } from 'marked';
+import type { WebviewPanel } from 'vscode';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
 import { sanitizeInlineMarkdown, sanitizeMarkdown } from './entry-markdown';
 
@@ -111,4 +112,14 @@ ${body}
 ${script === undefined ? '' : `<script nonce="${nonce}">${script}</script>`}
 </body>
 </html>`;
+}
+
+/** Returns a function that shows HTML in the panel. It skips unchanged HTML, because each change reloads the page. */
+export function createPageWriter(panel: WebviewPanel): (body: string) => void {
+  let shownBody = '';
+  let isDisposed = false;
+  panel.onDidDispose(() => (isDisposed = true));
+  return (body) => {
+    if (!isDisposed && body !== shownBody) panel.webview.html = toHtmlDocument((shownBody = body));
+  };
 }

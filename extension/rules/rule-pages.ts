@@ -11,7 +11,7 @@ import { findReader } from '../feed/entry-reader';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
 import { isWithinFolder } from '../language/rules/document-projects';
 import type { WorkspaceProjects } from '../project/projects';
-import { markdownToHtml, textToHtml, toHtmlDocument } from '../feed/page-html';
+import { createPageWriter, markdownToHtml, textToHtml } from '../feed/page-html';
 import type { RuleDetails, RulePageData, RuleReference } from './rule-info';
 import { type FileRange, PAGE_COMMANDS, renderRulePage, type RulePageContent } from './rule-page-html';
 import { WITHDRAWN_NOTE } from './rule-rows';
@@ -85,20 +85,15 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
   }
 
   resolveCustomEditor({ uri }: vscode.CustomDocument, panel: vscode.WebviewPanel): void {
-    const { webview } = panel;
-    webview.options = { enableCommandUris: PAGE_COMMANDS, localResourceRoots: [] };
-    let shownHtml = '';
+    panel.webview.options = { enableCommandUris: PAGE_COMMANDS, localResourceRoots: [] };
     let shownRule: ShownRule | undefined;
-    let isDisposed = false;
     let drawCount = 0;
     let matches: RulePageContent['matches'];
     /** The checks and globs that `matches` is for. Undefined if the project has to be searched again. */
     let searchKey: string | undefined;
     const { operations } = this.workspaceRules;
     const cancellation = new vscode.CancellationTokenSource();
-    const show = (html: string): void => {
-      if (!isDisposed && html !== shownHtml) webview.html = toHtmlDocument((shownHtml = html));
-    };
+    const show = createPageWriter(panel);
     const showRule = (): void => {
       if (shownRule !== undefined) show(renderRulePage({ ...shownRule, matches }));
     };
@@ -158,7 +153,6 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       listeners.dispose();
       searches.close();
       cancellation.cancel();
-      isDisposed = true;
     });
     void draw();
   }
