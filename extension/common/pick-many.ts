@@ -8,8 +8,8 @@ interface PickManyOptions<Item> {
 }
 
 /**
- * Starts with the `picked` items selected. `showQuickPick` opens before it has its items, and would take an early Enter
- * to mean that the user has cleared them all.
+ * Use this instead of `showQuickPick`, which opens before it has its items, and takes an early Enter to mean that the
+ * user has cleared them all. The `picked` items start out selected.
  * @returns `undefined` if the user canceled
  */
 export function pickMany<Item extends vscode.QuickPickItem>(

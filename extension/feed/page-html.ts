@@ -114,7 +114,10 @@ ${script === undefined ? '' : `<script nonce="${nonce}">${script}</script>`}
 </html>`;
 }
 
-/** Returns a function that shows HTML in the panel. It skips unchanged HTML, because each change reloads the page. */
+/**
+ * Returns a function that shows HTML in the panel until the panel is closed. It skips unchanged HTML, because each
+ * change reloads the page.
+ */
 export function createPageWriter(panel: WebviewPanel): (body: string) => void {
   let shownBody = '';
   let isDisposed = false;

@@ -13,6 +13,7 @@ describe('a checklist', () => {
       const filtering = run('filterFeed');
       await vscode.commands.executeCommand('workbench.action.acceptSelectedQuickOpenItem');
       await answerUntilDone(filtering, 'acceptSelectedQuickOpenItem');
+      assert.notEqual(model.filter, filter, 'the command has set a filter');
       assert.deepEqual(model.filter, filter);
     } finally {
       model.setFilter(SHOW_ALL);

@@ -121,6 +121,9 @@ export async function openProject(dir: string): Promise<void> {
 /** Closes every project except `alpha` and `beta`. */
 export async function closeOpened(): Promise<void> {
   const count = (): number => vscode.workspace.workspaceFolders?.length ?? 0;
-  if (count() > 2) vscode.workspace.updateWorkspaceFolders(2, count() - 2);
+  await until(
+    'the editor takes the change',
+    () => count() <= 2 || vscode.workspace.updateWorkspaceFolders(2, count() - 2),
+  );
   await until('the folders are closed', () => count() <= 2);
 }

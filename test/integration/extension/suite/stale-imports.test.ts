@@ -6,7 +6,7 @@ import * as vscode from 'vscode';
 import { enableOneFilePerEntry } from '../../../../core/client/project/entry-files';
 import { until } from '../../../support/processes';
 import { runCommand } from '../../../support/run-command';
-import { project, run } from './host';
+import { answerUntilDone, project, run } from './host';
 
 describe('imported files', () => {
   it('are marked when they change, until their entries are updated', async () => {
@@ -24,8 +24,7 @@ describe('imported files', () => {
       // The command may end with the share checklist, which stays open until it is closed.
       const updated = run('updateImports', paths.root);
       await until('the mark is gone', () => problems().length === 0, 60_000);
-      await vscode.commands.executeCommand('workbench.action.closeQuickOpen');
-      await updated;
+      await answerUntilDone(updated, 'closeQuickOpen');
       const [file = ''] = fs.readdirSync(paths.entryFolders.decision);
       assert.match(fs.readFileSync(path.join(paths.entryFolders.decision, file), 'utf8'), /Deprecated/);
     } finally {

@@ -190,8 +190,7 @@ export class Driver {
   /** Clicks through a context menu and waits for it to close. */
   async contextMenu(target: Locator, ...labels: readonly [string, ...string[]]): Promise<void> {
     const show = async (): Promise<void> => {
-      // A row's hover stays over the next rows until the mouse leaves it.
-      await this.page.mouse.move(0, 0);
+      await this.moveMouseAway();
       await target.click({ button: 'right' });
     };
     await this.useMenu(show, ...labels);
@@ -220,6 +219,7 @@ export class Driver {
       };
       await until(`the menu takes "${label}"`, clickOnce, DEADLINE_MS);
     }
+    await this.moveMouseAway();
   }
 
   get input(): Locator {
@@ -305,10 +305,14 @@ export class Driver {
     return this.page.locator('.sidebar .monaco-list-row', { hasText: title }).first();
   }
 
-  /** Then moves the mouse away, because the tooltip of a row under it would cover the next thing to click. */
+  /** A row's tooltip stays until the mouse leaves the row, and Playwright doesn't move the mouse to a covered target. */
+  private moveMouseAway(): Promise<void> {
+    return this.page.mouse.move(0, 0);
+  }
+
   async clickRow(row: string | Locator): Promise<void> {
     await (typeof row === 'string' ? this.row(row) : row).click();
-    await this.page.mouse.move(0, 0);
+    await this.moveMouseAway();
   }
 
   /** A feed row that a screen reader calls unread. */
@@ -346,7 +350,7 @@ export class Driver {
   async hover(title: string, text: string): Promise<Locator> {
     const hover = this.page.locator('.monaco-hover:visible', { hasText: text });
     const point = async (): Promise<boolean> => {
-      await this.page.mouse.move(0, 0);
+      await this.moveMouseAway();
       await this.row(title).hover();
       return isIn(hover, 'visible', PALETTE_TIMEOUT_MS);
     };
@@ -362,6 +366,7 @@ export class Driver {
     for (let clicks = 0; clicks < 3; clicks++) {
       await this.row(title).hover();
       await this.row(title).locator(`.action-label[aria-label*="${label}"]`).click();
+      await this.moveMouseAway();
       if (await until(label, isDone, CLICK_TIMEOUT_MS).catch(() => false)) return;
     }
     throw new Error(`${label} did nothing, three times`);

@@ -63,6 +63,8 @@ story('follow-ups in a worktree', function () {
   });
 
   it('offers to restore what a deleted entry replaced', async () => {
+    // VS Code's menu loses its row if the feed is redrawn meanwhile.
+    await window.row('Needs you').waitFor({ state: 'detached' });
     await window.contextMenu(window.row('Use mongo'), 'Delete');
     await window.clickDialog('Delete');
     await window.clickToast('"Use postgres"', 'Restore');

@@ -74,8 +74,17 @@ story('a rule while typing', function () {
     await window.page.keyboard.type('  paid_at TIMESTAMP');
     await squiggles('error').waitFor();
     const hover = window.page.locator('.monaco-hover:visible', { hasText: 'Two regions disagreed' });
-    await window.screenshotThemes('rule-hover', () => pressUntil(['Escape', 'Control+K', 'Control+I'], hover));
-    await hover.locator('a', { hasText: 'timestamptz' }).click();
+    const showHover = (): Promise<void> => pressUntil(['Escape', 'Control+K', 'Control+I'], hover);
+    await window.screenshotThemes('rule-hover', showHover);
+    const clickLink = (): Promise<boolean> =>
+      hover
+        .locator('a', { hasText: 'timestamptz' })
+        .click({ timeout: 10_000 })
+        .then(
+          () => true,
+          () => showHover().then(() => false),
+        );
+    await until("the hover's link is clicked", clickLink, 120_000);
     await window.webview.getByText("To list the matches, open the project's folder and trust it").waitFor();
     assert.deepEqual([fs.existsSync(gitLog), fs.readdirSync(path.join(project, '.context'))], [false, ['rules']]);
   });

@@ -120,8 +120,9 @@ story("a reader's window", function () {
     await line(/Replaces.*Carts\sexpire/).waitFor();
     await line('newest first').waitFor({ state: 'detached' });
     await line(/Walruses\sguard/).waitFor();
-    assert.equal(await line(/We\smeasured/).count(), 0);
-    assert.equal(await bob.page.locator('.codelens-decoration').first().innerText(), 'Share');
+    await line(/We\smeasured/).waitFor({ state: 'detached' });
+    const firstLens = bob.page.locator('.codelens-decoration').first();
+    await until('the first lens only offers to share', async () => (await firstLens.innerText()) === 'Share', 60_000);
     await bob.screenshotThemes('91-writing');
   });
 
@@ -145,7 +146,9 @@ story("a reader's window", function () {
   });
 
   it('shows the entries that it has held back when the user opens a file', async () => {
-    await bob.clickRow('Walruses');
+    await line(/Payment\stimeout/).waitFor({ state: 'detached' });
+    // VS Code doesn't report a selection for a click during a redraw.
+    for (const title of ['Carts expire', 'Walruses']) await bob.clickRow(title);
     await share('Kites carry the news');
     await bob.viewHeader('Feed').getByText('new entries').waitFor();
     await bob.openFile('cart.go');
