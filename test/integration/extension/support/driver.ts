@@ -182,9 +182,10 @@ export class Driver {
   }
 
   async clickDialog(label: string): Promise<void> {
-    const box = this.page.locator('.monaco-dialog-box');
-    await box.locator('.monaco-button', { hasText: label }).click();
-    await box.waitFor({ state: 'detached' });
+    // Hold on to this dialog's button, because the next dialog can open at once.
+    const button = await this.page.locator('.monaco-dialog-box .monaco-button', { hasText: label }).elementHandle();
+    await button.click();
+    await button.waitForElementState('hidden');
   }
 
   /** Clicks through a context menu and waits for it to close. */
