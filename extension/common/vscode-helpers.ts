@@ -77,6 +77,12 @@ export function setContext(key: `ctxHub.${string}`, value: ContextValue): void {
   void vscode.commands.executeCommand('setContext', key, value);
 }
 
+/** Selects the Markdown files in any `.context` folder. */
+export const CONTEXT_SELECTOR: vscode.DocumentSelector = { scheme: 'file', pattern: '**/.context/**/*.md' };
+
+export const isContextFile = (document: vscode.TextDocument): boolean =>
+  vscode.languages.match(CONTEXT_SELECTOR, document) > 0;
+
 /** Calls `onChange` when a matching file is created, changed or deleted. */
 export function watchFolder(dir: string, pattern: string, onChange: () => unknown): vscode.Disposable {
   const watcher = vscode.workspace.createFileSystemWatcher(new vscode.RelativePattern(vscode.Uri.file(dir), pattern));

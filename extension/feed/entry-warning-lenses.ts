@@ -9,7 +9,8 @@ import { parseContext } from '../../core/markdown/parse';
 import { withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
 import { throttle } from '../common/throttle';
-import { classifyContextFile, CONTEXT_SELECTOR } from '../language/context-file';
+import { CONTEXT_SELECTOR, isContextFile } from '../common/vscode-helpers';
+import { classifyContextFile } from '../language/context-file';
 import type { WorkspaceProjects } from '../project/projects';
 import { createOpenCommand } from './entry-item';
 import type { SourceId } from './entry-actions';
@@ -72,8 +73,6 @@ function toDiagnostic(warning: LocatedWarning): vscode.Diagnostic {
 export function provideEntryWarnings(projects: WorkspaceProjects): vscode.Disposable {
   const diagnostics = vscode.languages.createDiagnosticCollection('ctx Hub flags');
   const changeEmitter = new vscode.EventEmitter<void>();
-  const isContextFile = (document: vscode.TextDocument): boolean =>
-    vscode.languages.match(CONTEXT_SELECTOR, document) > 0;
   const refreshThrottle = throttle(REFRESH_MS, () => {
     diagnostics.clear();
     for (const document of vscode.workspace.textDocuments.filter(isContextFile))

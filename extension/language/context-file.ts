@@ -14,9 +14,6 @@ export interface ContextFileKind {
   readonly role: 'own' | 'mirror' | 'archive';
 }
 
-/** Selects the Markdown files in any `.context` folder. */
-export const CONTEXT_SELECTOR = { scheme: 'file', pattern: '**/.context/**/*.md' } as const;
-
 const TYPES_BY_PLURAL = new Map(ENTRY_TYPES.map((type) => [getTypeInfo(type).plural.toLowerCase(), type]));
 const ENTRY_FILE = new RegExp(`^(?:(hub)/)?(?:(?:.*/)?)(${[...TYPES_BY_PLURAL.keys()].join('|')})[\\w.-]*\\.md$`, 'i');
 

@@ -2,7 +2,8 @@
 import * as vscode from 'vscode';
 import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
 import { throttle } from '../common/throttle';
-import { classifyContextFile, CONTEXT_SELECTOR } from '../language/context-file';
+import { CONTEXT_SELECTOR, isContextFile } from '../common/vscode-helpers';
+import { classifyContextFile } from '../language/context-file';
 
 const REDRAW_MS = 200;
 const MAX_FOLD_ATTEMPTS = 100;
@@ -45,8 +46,6 @@ export function provideWritingView(): vscode.Disposable {
     opacity: '0.45',
     rangeBehavior: vscode.DecorationRangeBehavior.ClosedClosed,
   });
-  const isContextFile = (document: vscode.TextDocument): boolean =>
-    vscode.languages.match(CONTEXT_SELECTOR, document) > 0;
   const drawThrottle = throttle(REDRAW_MS, () => {
     for (const editor of vscode.window.visibleTextEditors.filter(({ document }) => isContextFile(document))) {
       const { document } = editor;

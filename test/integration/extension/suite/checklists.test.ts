@@ -16,7 +16,6 @@ describe('a checklist', () => {
       assert.notEqual(model.filter, filter, 'the command has set a filter');
       assert.deepEqual(model.filter, filter);
     } finally {
-      model.setFilter(SHOW_ALL);
       await run('showAllEntries');
     }
   });

@@ -92,10 +92,7 @@ export class Driver {
   }
 
   async trust(yes: boolean): Promise<void> {
-    const dialog = this.page.locator('.monaco-dialog-box');
-    await dialog.waitFor();
-    await dialog.locator('.monaco-button', { hasText: yes ? /^Yes/ : /^No/ }).click();
-    await dialog.waitFor({ state: 'detached' });
+    await this.clickDialog(yes ? /^Yes/ : /^No/);
   }
 
   /** The Workspace Trust editor. */
@@ -181,7 +178,7 @@ export class Driver {
     return this.page.locator('.monaco-dialog-box', { hasText: text });
   }
 
-  async clickDialog(label: string): Promise<void> {
+  async clickDialog(label: string | RegExp): Promise<void> {
     // Hold on to this dialog's button, because the next dialog can open at once.
     const button = await this.page.locator('.monaco-dialog-box .monaco-button', { hasText: label }).elementHandle();
     await button.click();
