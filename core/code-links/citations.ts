@@ -1,7 +1,7 @@
 /** Finds the places in a file that may cite an entry. Whether they do depends on the entries. No I/O. */
 import { RECORD_EXTENSION } from '../entry/record-source';
 import { type ParsedEntryLink, parseEntryLink } from '../protocol/entry-link';
-import type { RecordNumber } from '../search/record-numbers';
+import type { RecordNumber } from '../records/number';
 
 export type CitationTarget =
   /** `group` is the `pay` in `ADR-PAY-012`. */

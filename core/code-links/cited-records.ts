@@ -1,7 +1,7 @@
 /** Finds the decisions that a citation's number or path stands for. No I/O. */
 import { groupBy } from '../base/group-by';
 import { getSourcePath } from '../entry/record-source';
-import { getRecordNumber, type RecordNumber } from '../search/record-numbers';
+import { getRecordNumber, type RecordNumber } from '../records/number';
 import type { EntryView } from '../view/entry-view';
 import { type CitationTarget, toCitedName } from './citations';
 

@@ -11,7 +11,7 @@ import { AboutField, type AboutMatch, toPathKey } from './about';
 import { type Citation, toCitedName } from './citations';
 import { CitedRecords } from './cited-records';
 import { TEXT_FILE_PATTERN } from '../review/missing-files';
-import { getRecordNumber } from '../search/record-numbers';
+import { getRecordNumber } from '../records/number';
 
 /** From the strongest to the weakest. */
 const LINK_KINDS = ['lines', 'file', 'folder', 'glob', 'citation', 'text'] as const;

@@ -13,7 +13,7 @@ import { toLegacyDraft } from '../markdown/legacy-draft';
 import { deriveId, type Draft } from '../markdown/model';
 import type { Sha256 } from '../protocol/log-line';
 import { detectBomEncoding } from '../rules/base/decode';
-import { getFileNumber, type RecordNumber } from '../search/record-numbers';
+import { getFileNumber, type RecordNumber } from '../records/number';
 import { addHeadingContext } from './guideline-headings';
 import { parseImportFile } from './parse-file';
 import type { ParsedEntry } from './parsed-entries';

@@ -1,7 +1,7 @@
 /** Looks up the decision record that a reference means, in constant time. No I/O. */
 import path from 'node:path';
 import { RECORD_EXTENSION } from '../entry/record-source';
-import { getFileNumber, isGeneralSeries, type RecordNumber } from '../search/record-numbers';
+import { getFileNumber, isGeneralSeries, type RecordNumber } from '../records/number';
 import { normalizeFieldName } from './field-names';
 import type { RecordReference } from './record-references';
 import { isDecisionsName, isIndexFile } from './source-locations';

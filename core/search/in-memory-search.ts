@@ -17,7 +17,7 @@ import {
   type Searchable,
   HEADLINE_BOOST,
 } from './rank';
-import { hasRecordNumber } from './record-numbers';
+import { hasRecordNumber } from '../records/number';
 import { findBestLine } from './snippet';
 import { type Alternative, correctWords, findCompletions, listVocabulary } from './spelling';
 

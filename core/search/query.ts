@@ -1,7 +1,7 @@
 /** Parses queries, and finds their terms in text. */
 import { removeLabels } from './field-labels';
 import { createGermanMatcher, findGermanLines, looksGerman } from './german';
-import { findQueryNumbers, type RecordNumber } from './record-numbers';
+import { findQueryNumbers, type RecordNumber } from '../records/number';
 import {
   findOtherSpellings,
   splitQueryWords,

@@ -9,7 +9,7 @@ import { listCredits } from '../../core/entry/stage-notes';
 import { toSafeName, toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { getSourcePath } from '../../core/entry/record-source';
 import { extractSentences } from '../../core/search/excerpts';
-import { getRecordNumber } from '../../core/search/record-numbers';
+import { getRecordNumber } from '../../core/records/number';
 import type { EntryView } from '../../core/view/entry-view';
 
 export interface CitationHint {

@@ -9,7 +9,7 @@ import {
   EMPTY_CORPUS_STATS,
   OBSOLETE_DISCOUNT,
 } from '../../search/rank';
-import { hasRecordNumber } from '../../search/record-numbers';
+import { hasRecordNumber } from '../../records/number';
 import { MAX_CORRECTED_WORDS, listShorterTerms, listRespelledTerms } from '../../search/spelling';
 import { findPostings, classifyByTerms, type TermClassifier } from '../../search/term-table';
 import type { EntryView } from '../../view/entry-view';

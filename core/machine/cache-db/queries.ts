@@ -4,7 +4,7 @@ import type { EntryKind } from '../../entry/entry-kind';
 import type { Cursor } from '../../protocol/log-line';
 import type { EntryStatus } from '../../entry/status';
 import { containsPhrases, STANDARD_LABELS } from '../../search/field-labels';
-import { hasRecordNumber, listPaddings } from '../../search/record-numbers';
+import { hasRecordNumber, listPaddings } from '../../records/number';
 import type { SearchFilter, CorpusStats, Query } from '../../search/search';
 import { MAX_CORRECTED_WORDS } from '../../search/spelling';
 import { toWordTerm } from '../../search/terms';
