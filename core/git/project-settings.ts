@@ -1,11 +1,10 @@
 /** Reads what `.context/project.yml` says about the default branch. */
 import path from 'node:path';
-import { parseDocument } from 'yaml';
 import { onHubError } from '../base/errors';
 import { isDirectory, walkUp } from '../machine/files/folders';
 import { readRegularFile } from '../machine/files/regular-file';
 import { toRelativePath } from '../machine/files/relative-path';
-import { detectBomEncoding } from '../rules/base/decode';
+import { parseSettings, type SettingKey, type Settings } from '../records/settings';
 import { runGit } from './query';
 import { findRepositoryRoot } from './repository';
 import { splitNul, tryGit } from './stream';
@@ -15,17 +14,9 @@ export const PROJECT_FILE = `${CONTEXT_FOLDER}/project.yml`;
 export const MAX_PROJECT_FILE_BYTES = 16 * 1024;
 
 /** @returns a function that reads a setting, or undefined if the file isn't valid YAML */
-export function parseProjectFile(bytes: Buffer): ((key: string) => string | undefined) | undefined {
-  // The failsafe schema reads every value as text, including a name such as 2048.
-  const document = parseDocument(new TextDecoder(detectBomEncoding(bytes)).decode(bytes), { schema: 'failsafe' });
-  if (document.errors.length > 0) return undefined;
-  return (key) => {
-    const value = document.get(key);
-    return (typeof value === 'string' && value.trim()) || undefined;
-  };
-}
+export const parseProjectFile = (bytes: Buffer): Settings['get'] | undefined => parseSettings(bytes)?.get;
 
-export const readProjectSetting = (bytes: Buffer | undefined, key: string): string | undefined =>
+export const readProjectSetting = (bytes: Buffer | undefined, key: SettingKey): string | undefined =>
   bytes === undefined || bytes.length > MAX_PROJECT_FILE_BYTES ? undefined : parseProjectFile(bytes)?.(key);
 
 /** Lists the roots of the projects that contain `cwd`, nearest first, or else of the projects inside it. */
@@ -54,7 +45,7 @@ const toObjectName = (cwd: string, commit: string, root: string, file: string): 
   `${commit}:./${toRelativePath(cwd, path.join(root, file))}`;
 
 /** @param commit undefined for the working tree */
-async function readSetting(cwd: string, commit: string | undefined, root: string, key: string) {
+async function readSetting(cwd: string, commit: string | undefined, root: string, key: SettingKey) {
   const bytes = await (
     commit === undefined
       ? readRegularFile(path.join(root, PROJECT_FILE)).then((file) => file?.bytes)

@@ -8,7 +8,7 @@ import { HubError, onHubError } from '../../base/errors';
 import { isProjectName } from '../../entry/entry';
 import { readFolderPrefix } from '../../git/file-history';
 import { listMainRemoteUrls } from '../../git/default-branch';
-import { MAX_PROJECT_FILE_BYTES, parseProjectFile, PROJECT_FILE, readProjectSetting } from '../../git/project-settings';
+import { MAX_PROJECT_FILE_BYTES, parseProjectFile, PROJECT_FILE } from '../../git/project-settings';
 import { isSameRepository, normalizeRemoteUrl } from '../../git/remote-url';
 import { requireCheckedOut } from '../../git/sparse-checkout';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
@@ -16,6 +16,7 @@ import { readRegularFile } from '../../machine/files/regular-file';
 import type { ProjectPaths } from './project-directory';
 import { normalizeProjectName } from './project-name';
 import { queryGit } from '../../git/query';
+import { updateSettings } from '../../records/settings';
 
 const HEADER = "# The project's name on the hub. Commit this file, so that every clone uses the same name.\n";
 
@@ -68,8 +69,9 @@ export async function readProjectFile({ root }: ProjectPaths): Promise<ProjectRe
   if (bytes.length > MAX_PROJECT_FILE_BYTES) throw createError(`is larger than ${MAX_PROJECT_FILE_BYTES} bytes`);
   const read = parseProjectFile(bytes);
   if (read === undefined) throw createError("isn't valid YAML");
-  // A project may choose its default branch before it first connects.
-  if (read('name') === undefined && read('defaultBranch') !== undefined) return undefined;
+  // A project may choose its other settings before it first connects.
+  const hasOtherSetting = (read('defaultBranch') ?? read('records') ?? read('decisions')) !== undefined;
+  if (read('name') === undefined && hasOtherSetting) return undefined;
   const name = normalizeProjectName(read('name') ?? '');
   if (!isProjectName(name)) throw createError('has no valid "name"');
   return { name, origin: normalizeRemoteUrl(read('origin') ?? '') || undefined, folder: read('folder') };
@@ -79,6 +81,7 @@ export async function writeProjectFile({ root }: ProjectPaths, { name, origin, f
   const file = path.join(root, PROJECT_FILE);
   await requireCheckedOut(file);
   const { bytes } = (await readRegularFile(file).catch(onHubError(() => undefined))) ?? {};
-  const defaultBranch = readProjectSetting(bytes, 'defaultBranch');
-  await writeFileAtomic(file, HEADER + stringify({ name, origin, folder, defaultBranch }, { lineWidth: 0 }));
+  const updatedText =
+    bytes && bytes.length <= MAX_PROJECT_FILE_BYTES ? updateSettings(bytes, { name, origin, folder }) : undefined;
+  await writeFileAtomic(file, updatedText ?? HEADER + stringify({ name, origin, folder }, { lineWidth: 0 }));
 }

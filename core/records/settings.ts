@@ -1,0 +1,89 @@
+/** Parses and updates `.context/project.yml` as people type and paste it. No I/O. */
+import { type Document, isMap, isScalar, isSeq, parseDocument } from 'yaml';
+
+const KEYS = ['name', 'origin', 'folder', 'defaultBranch', 'records', 'decisions'] as const;
+export type SettingKey = (typeof KEYS)[number];
+
+export interface Settings {
+  readonly get: (key: SettingKey) => string | undefined;
+  /** Reads a setting that has one value or a list of them. */
+  readonly list: (key: SettingKey) => readonly string[];
+  /** The keys that ctx doesn't know, or whose values it can't use. */
+  readonly ignoredKeys: readonly string[];
+}
+
+const toKey = (name: string): SettingKey | undefined =>
+  KEYS.find((key) => key.toLowerCase() === name.replaceAll(/[-_ ]/g, '').toLowerCase());
+
+/** Windows PowerShell writes UTF-16. */
+const decode = (bytes: Uint8Array): string =>
+  new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes);
+
+/** Replaces what looks right on a screen, but means something else in YAML. */
+const normalize = (text: string): string =>
+  text
+    .replaceAll(/[\u00AD\u200B\u200E\u200F\u2060\uFEFF]/g, '')
+    .replaceAll(/[\p{Zs}\t]/gu, ' ')
+    .replaceAll(/\r\n?|[\u2028\u2029]/g, '\n')
+    .replaceAll(/^( *)([a-z][\w -]{0,30})[:=\uFF1A] */gim, (start, indent: string, name: string) =>
+      toKey(name) === undefined ? start : `${indent}${name.trim()}: `,
+    )
+    .replaceAll(/(?<=[:-] )[“„‘]([^\n"“„‘”’]*)[”“’]/g, '"$1"');
+
+function parse(bytes: Uint8Array): Document | undefined {
+  const text = normalize(decode(bytes));
+  // A pasted line often brings an indent along.
+  for (const candidate of [text, text.replaceAll(/^ +(?=[\w-]+: )/gm, '')]) {
+    // The failsafe schema reads every value as text, including a name such as 2048.
+    const document = parseDocument(candidate, { schema: 'failsafe' });
+    if (document.errors.length === 0 && (isMap(document.contents) || toText(document.contents) === undefined))
+      return document;
+  }
+  return undefined;
+}
+
+const toText = (node: unknown): string | undefined =>
+  (isScalar(node) && typeof node.value === 'string' && node.value.trim()) || undefined;
+
+const listPairs = ({ contents }: Document): readonly (readonly [name: string, value: unknown])[] =>
+  isMap(contents) ? contents.items.map(({ key, value }) => [toText(key) ?? '', value]) : [];
+
+/** @returns undefined if the file isn't valid YAML */
+export function parseSettings(bytes: Uint8Array): Settings | undefined {
+  const document = parse(bytes);
+  if (document === undefined) return undefined;
+  const values = new Map<SettingKey, readonly string[]>();
+  const ignoredKeys: string[] = [];
+  for (const [name, value] of listPairs(document)) {
+    const key = toKey(name);
+    const nodes = key === 'records' && isSeq(value) ? value.items : [value];
+    if (key === undefined || !nodes.every(isScalar)) ignoredKeys.push(name);
+    else if (values.has(key)) return undefined;
+    else
+      values.set(
+        key,
+        nodes.flatMap((node) => toText(node) ?? []),
+      );
+  }
+  return { get: (key) => values.get(key)?.[0], list: (key) => values.get(key) ?? [], ignoredKeys };
+}
+
+/**
+ * Sets or removes settings, and keeps the others and the comments.
+ * @returns undefined if the file isn't valid YAML
+ */
+export function updateSettings(
+  bytes: Uint8Array,
+  changes: Readonly<Partial<Record<SettingKey, string | undefined>>>,
+): string | undefined {
+  const document = parse(bytes);
+  if (document === undefined) return undefined;
+  if (!isMap(document.contents)) document.contents = document.createNode({});
+  for (const [key, value] of Object.entries(changes)) {
+    const [name = key] = listPairs(document).find(([candidate]) => toKey(candidate) === key) ?? [];
+    if (value === undefined) document.delete(name);
+    else document.set(name, value);
+  }
+  const text = document.toString({ lineWidth: 0 });
+  return decode(bytes).includes('\r\n') ? text.replaceAll('\n', '\r\n') : text;
+}
