@@ -16,10 +16,10 @@ import { detectBomEncoding } from '../rules/base/decode';
 import { getFileNumber, type RecordNumber } from '../records/number';
 import { addHeadingContext } from './guideline-headings';
 import { parseImportFile } from './parse-file';
-import type { ParsedEntry } from './parsed-entries';
-import { readLeadingNumber } from './record-references';
-import { findClaims, type ReplacementClaim } from './replacement-claims';
-import { createLinkResolver } from './rewrite-links';
+import type { ParsedEntry } from '../records/formats/parsed-entries';
+import { readLeadingNumber } from '../records/record-references';
+import { findClaims, type ReplacementClaim } from '../records/replacement-claims';
+import { createLinkResolver } from '../records/formats/rewrite-links';
 
 export interface SkippedSource {
   readonly source: string;

@@ -1,5 +1,5 @@
 /** Keeps a guideline's headings in its text, because "Use four spaces" means little without "Python". No I/O. */
-import type { ParsedEntry } from './parsed-entries';
+import type { ParsedEntry } from '../records/formats/parsed-entries';
 
 /** Matches headings that say nothing about the guidelines below them. */
 const GENERIC_HEADING = /^(?:(?:agents?|claude|gemini)(?:\.md)?|rules|guidelines|instructions|conventions|general)?$/i;

@@ -5,12 +5,12 @@ import { applySplices } from '../markdown/insert';
 import { introducesRules } from '../markdown/unparsed-text';
 import { isIndexSection } from '../markdown/outline';
 import { parseContext } from '../markdown/parse';
-import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';
-import { isScopeField } from './front-matter-fields';
-import { isTableDelimiterRow, type LabeledPart } from './labels';
-import { getRulesScope, isGuide, isRuleFile } from './source-locations';
-import { splitTextLines, type Section, buildSectionTree } from './section-tree';
-import { extractLeadingPhrase } from './titles';
+import type { ParsedEntries, ParsedEntry, SkippedText } from '../records/formats/parsed-entries';
+import { isScopeField } from '../records/formats/front-matter-fields';
+import { isTableDelimiterRow, type LabeledPart } from '../records/formats/labels';
+import { getRulesScope, isGuide, isRuleFile } from '../records/source-locations';
+import { splitTextLines, type Section, buildSectionTree } from '../records/formats/section-tree';
+import { extractLeadingPhrase } from '../records/titles';
 import { splitGlobList, splitSpacedGlobs } from '../rules/patterns/globs';
 
 const MAX_RULE_LENGTH = 300;

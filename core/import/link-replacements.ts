@@ -9,8 +9,8 @@ import { compareStrings } from '../markdown/fields';
 import type { Draft } from '../markdown/model';
 import { renderDraft } from '../markdown/render';
 import type { DraftFromSource, ImportNotice } from './convert-sources';
-import { type IndexedRecord, RecordIndex } from './record-index';
-import type { ReplacementClaim } from './replacement-claims';
+import { type IndexedRecord, RecordIndex } from '../records/record-index';
+import type { ReplacementClaim } from '../records/replacement-claims';
 import { formatReference, formatSupersededStatus } from '../lifecycle/references';
 
 interface LinkedRecord extends IndexedRecord {

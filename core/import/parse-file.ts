@@ -7,16 +7,22 @@ import { getEntryHeading, parseContext } from '../markdown/parse';
 import { groupBy } from '../base/group-by';
 import type { EntryType } from '../entry/entry';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../rules/base/agent-block';
-import { readDecisionChapter, readDecisionLog } from './decision-log';
-import { isStandardFieldName } from './field-names';
-import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';
-import { isScopeField, readFrontMatter } from './front-matter-fields';
+import { readDecisionChapter, readDecisionLog } from '../records/formats/decision-log';
+import { isStandardFieldName } from '../records/formats/field-names';
+import type { ParsedEntries, ParsedEntry, SkippedText } from '../records/formats/parsed-entries';
+import { isScopeField, readFrontMatter } from '../records/formats/front-matter-fields';
 import { readGuidelines } from './guidelines';
-import type { LabeledPart } from './labels';
-import { toSkippedText } from './markdown-writer';
-import { convertToMarkdown } from './markup-to-markdown';
-import { addFieldHeadings } from './inferred-headings';
-import { isGuidelineFile, isInThemeFolder, isIndexFile, isNumberedName, isDecisionsName } from './source-locations';
+import type { LabeledPart } from '../records/formats/labels';
+import { toSkippedText } from '../records/formats/markdown-writer';
+import { convertToMarkdown } from '../records/formats/markup-to-markdown';
+import { addFieldHeadings } from '../records/formats/inferred-headings';
+import {
+  isGuidelineFile,
+  isInThemeFolder,
+  isIndexFile,
+  isNumberedName,
+  isDecisionsName,
+} from '../records/source-locations';
 import {
   convertRecordToDecision,
   isNavigationField,
@@ -24,7 +30,7 @@ import {
   isTemplateName,
   countStandardFields,
   splitRecord,
-} from './decision-record';
+} from '../records/formats/decision-record';
 
 const NO_ENTRIES: ParsedEntries = { entries: [], skippedTexts: [] };
 

@@ -1,5 +1,5 @@
 /**
- * Finds and writes the front matter of a Markdown file. `rules/rule-settings.ts` and `import/front-matter-fields.ts`
+ * Finds and writes the front matter of a Markdown file. `rules/rule-settings.ts` and `front-matter-fields.ts`
  * interpret the values in it.
  */
 

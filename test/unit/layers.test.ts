@@ -28,6 +28,7 @@ const RULES: readonly Rule[] = [
   { folder: 'core/client', packages: /^(node:|ws$|zod$|uuid$|openid-client$)/ },
   { folder: 'core/command-line', packages: /^(commander|csv-parse\/sync)$/, forbidden: IMPURE },
   { folder: 'core/search', packages: /^(stemmer$|@orama\/stemmers\/)/, forbidden: IMPURE },
+  { folder: 'core/records', packages: /^(yaml|csv-parse\/sync|node:(path|querystring|util))$/, forbidden: IMPURE },
   { folder: 'core/import', packages: /^(yaml|csv-parse\/sync|node:(path|querystring|util))$/, forbidden: IMPURE },
   { folder: 'core/rules', packages: /^(yaml|re2js|picomatch|node:buffer)$/, forbidden: IMPURE },
   { folder: 'core/ci', packages: /^(yaml|zod)$/, forbidden: IMPURE },

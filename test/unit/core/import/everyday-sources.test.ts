@@ -1,10 +1,10 @@
 /** Tests importing records and rules whose titles, headings, locations or front matter are irregular. */
 import assert from 'node:assert/strict';
 import { getEntryStatus } from '../../../../core/entry/status';
-import { classifyFieldName } from '../../../../core/import/field-names';
+import { classifyFieldName } from '../../../../core/records/formats/field-names';
 import { parseImportFile } from '../../../../core/import/parse-file';
-import type { ParsedEntry } from '../../../../core/import/parsed-entries';
-import { isDefaultLocation } from '../../../../core/import/source-locations';
+import type { ParsedEntry } from '../../../../core/records/formats/parsed-entries';
+import { isDefaultLocation } from '../../../../core/records/source-locations';
 
 const SECTIONS = '## Context\n\nLogins were lost.\n\n## Decision\n\nUse it.\n';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { HubError } from '../../../../core/base/errors';
-import { convertToMarkdown } from '../../../../core/import/markup-to-markdown';
+import { convertToMarkdown } from '../../../../core/records/formats/markup-to-markdown';
 
 const convert = (extension: string, text: string): string => convertToMarkdown(`a.${extension}`, text).markdown;
 

@@ -1,14 +1,14 @@
 /** Rewrites relative links as repository paths, because they would break in `.context` and in other projects. */
 import path from 'node:path';
 import { unescape } from 'node:querystring';
-import { scanBlocks } from '../base/blocks';
-import { blankFencedCode } from '../base/code-fence';
-import { PATH_WORD } from '../entry/path-words';
+import { scanBlocks } from '../../base/blocks';
+import { blankFencedCode } from '../../base/code-fence';
+import { PATH_WORD } from '../../entry/path-words';
 import { writeLink } from './markdown-writer';
-import { findCodeSpans } from '../markdown/code-spans';
-import { HTML_LINK, LINK_DESTINATION, unescapeDestination } from '../markdown/linked-paths';
-import { isInside } from '../markdown/outline';
-import type { LinkResolver } from './record-references';
+import { findCodeSpans } from '../../markdown/code-spans';
+import { HTML_LINK, LINK_DESTINATION, unescapeDestination } from '../../markdown/linked-paths';
+import { isInside } from '../../markdown/outline';
+import type { LinkResolver } from '../record-references';
 
 const LINK_DEFINITION = /^ {0,3}\[(?!\^)([^[\]\n]+)\]:[ \t]*(?:<([^<>\n]+)>|([^\s<>]+))(?:[ \t]+["'(].*)?$/gm;
 const LINK_TITLE = String.raw`(?:\s+(?:"[^"\n]{0,400}"|'[^'\n]{0,400}'))?`;

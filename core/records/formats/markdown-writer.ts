@@ -1,9 +1,9 @@
 /** Builds the Markdown that the AsciiDoc and reStructuredText converters write. No I/O. */
 import { CsvError, parse } from 'csv-parse/sync';
-import { findFencedCode } from '../base/code-fence';
-import { HubError } from '../base/errors';
-import { MAX_CONTENT_BYTES } from '../base/limits';
-import { capitalize } from '../markdown/fields';
+import { findFencedCode } from '../../base/code-fence';
+import { HubError } from '../../base/errors';
+import { MAX_CONTENT_BYTES } from '../../base/limits';
+import { capitalize } from '../../markdown/fields';
 import type { SkippedText } from './parsed-entries';
 
 export interface ConvertedText {

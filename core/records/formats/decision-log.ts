@@ -1,15 +1,15 @@
 /** Parses a decision log: one file with many decisions, as sections, table rows or dated list items. No I/O. */
-import { scanBlocks } from '../base/blocks';
-import { findDate, type FoundDate } from '../markdown/dates';
-import { isAboutFile } from '../markdown/outline';
-import { findContentEnd } from '../markdown/entry-bounds';
-import { groupBy } from '../base/group-by';
+import { scanBlocks } from '../../base/blocks';
+import { findDate, type FoundDate } from '../../markdown/dates';
+import { isAboutFile } from '../../markdown/outline';
+import { findContentEnd } from '../../markdown/entry-bounds';
+import { groupBy } from '../../base/group-by';
 import { isStandardFieldName, classifyFieldName } from './field-names';
 import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';
 import { findLabeledParts } from './labels';
 import { findParallelSections, groupDecisionParts, findDecisionSections } from './decision-sections';
 import { LINK_TO_FILE, addDecisionHeadings } from './inferred-headings';
-import { isDecisionsTitle, isLogTitle } from './source-locations';
+import { isDecisionsTitle, isLogTitle } from '../source-locations';
 import {
   convertRecordToDecision,
   isTemplate,
@@ -19,7 +19,7 @@ import {
 } from './decision-record';
 import { type Section, buildSectionTree } from './section-tree';
 import { isLogTable, readLogTable, findTables } from './tables';
-import { isOnlyNumber, extractLeadingPhrase, removeTitleNumber } from './titles';
+import { isOnlyNumber, extractLeadingPhrase, removeTitleNumber } from '../titles';
 
 /** Matches a numbering prefix such as `D-001 — `, `ADR 7: ` or `[DEC-12] `. */
 const NUMBER_PREFIX = /^\[?([A-Z][A-Za-z]{0,11})[-_ #]?(\d{1,5})\]?(?:[ \t]*[.:)–—-]+[ \t]*|[ \t]+)(?=\S)/;

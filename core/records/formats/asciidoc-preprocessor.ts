@@ -1,5 +1,5 @@
 /** Applies AsciiDoc's comments, conditionals and attributes, which decide what text a reader gets to see. No I/O. */
-import { HubError } from '../base/errors';
+import { HubError } from '../../base/errors';
 import { classifyFieldName } from './field-names';
 import { createExpansionLimit, toSkippedText } from './markdown-writer';
 import type { SkippedText } from './parsed-entries';

@@ -3,7 +3,7 @@ import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';
 import { isPartialReplacement } from '../entry/partial-replacement';
 import { isPlaceholder } from '../markdown/fields';
-import type { ParsedEntry } from './parsed-entries';
+import type { ParsedEntry } from './formats/parsed-entries';
 import { type LinkResolver, readReferences, type RecordReference } from './record-references';
 
 export interface ReplacementClaim {

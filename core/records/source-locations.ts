@@ -1,5 +1,5 @@
 /** Recognizes decision records and instruction files by their file and folder names. No I/O. */
-import { normalizeFieldName } from './field-names';
+import { normalizeFieldName } from './formats/field-names';
 
 const INSTRUCTION_NAMES = 'agents?|claude|gemini|qwen|warp|copilot-instructions';
 const GUIDE_NAMES =

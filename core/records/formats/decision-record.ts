@@ -2,10 +2,10 @@
  * Maps one decision record (ADR, MADR, Nygard, Y-statement) to ctx fields. Sections with no matching ctx field keep
  * their original names. No I/O.
  */
-import { classifyStatusText } from '../entry/status';
-import type { HeadingBlock } from '../base/blocks';
-import { parseDatedText, findDate, isOnlyDate } from '../markdown/dates';
-import { capitalize, toDraftFieldName, isPlaceholder } from '../markdown/fields';
+import { classifyStatusText } from '../../entry/status';
+import type { HeadingBlock } from '../../base/blocks';
+import { parseDatedText, findDate, isOnlyDate } from '../../markdown/dates';
+import { capitalize, toDraftFieldName, isPlaceholder } from '../../markdown/fields';
 import {
   isKindOfConsequence,
   isStandardFieldName,
@@ -16,7 +16,7 @@ import {
 } from './field-names';
 import type { ParsedEntry } from './parsed-entries';
 import { findEmbeddedStatus, findLabeledParts, type LabeledPart } from './labels';
-import { isLogTitle, isNumberedName } from './source-locations';
+import { isLogTitle, isNumberedName } from '../source-locations';
 import { findHeadings } from './section-tree';
 import {
   findTitleNumber,
@@ -24,7 +24,7 @@ import {
   extractLeadingPhrase,
   convertFileNameToTitle,
   removeTitleNumber,
-} from './titles';
+} from '../titles';
 
 /** Matches MADR's combined decision and rationale: `Chosen option: "X", because Y`. */
 const CHOSEN_OPTION =

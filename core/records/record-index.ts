@@ -1,8 +1,8 @@
 /** Looks up the decision record that a reference means, in constant time. No I/O. */
 import path from 'node:path';
 import { RECORD_EXTENSION } from '../entry/record-source';
-import { getFileNumber, isGeneralSeries, type RecordNumber } from '../records/number';
-import { normalizeFieldName } from './field-names';
+import { getFileNumber, isGeneralSeries, type RecordNumber } from './number';
+import { normalizeFieldName } from './formats/field-names';
 import type { RecordReference } from './record-references';
 import { isDecisionsName, isIndexFile } from './source-locations';
 import { removeTitleNumber } from './titles';

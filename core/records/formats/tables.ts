@@ -1,5 +1,5 @@
 /** Finds Markdown tables and parses those in which each row is a decision. No I/O. */
-import { isPlaceholder } from '../markdown/fields';
+import { isPlaceholder } from '../../markdown/fields';
 import { classifyFieldName, normalizeFieldName } from './field-names';
 import type { ParsedEntries } from './parsed-entries';
 import { convertRecordToDecision } from './decision-record';

@@ -1,8 +1,8 @@
 /** Reads the front matter fields written for static site generators, MADR, Cursor and Copilot. No I/O. */
 import { parseDocument, visit } from 'yaml';
-import { getErrorMessage, HubError } from '../base/errors';
-import { splitFrontMatter } from '../markdown/front-matter';
-import { expandIndentTabs } from '../rules/base/decode';
+import { getErrorMessage, HubError } from '../../base/errors';
+import { splitFrontMatter } from '../../markdown/front-matter';
+import { expandIndentTabs } from '../../rules/base/decode';
 import {
   isBlankOrComment,
   protectHashes,
@@ -10,7 +10,7 @@ import {
   readSettingText,
   readSettingYaml,
   restoreHashes,
-} from '../rules/checks/rule-settings';
+} from '../../rules/checks/rule-settings';
 import type { LabeledPart } from './labels';
 
 /** Whether a front matter field specifies the files that the rules apply to. */

@@ -1,5 +1,5 @@
 /** Reads the ways in which one decision record refers to another: by link, file name, number or title. No I/O. */
-import type { RecordNumber } from '../records/number';
+import type { RecordNumber } from './number';
 
 export interface RecordReference {
   /** As written, for messages. */

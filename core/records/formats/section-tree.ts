@@ -1,6 +1,6 @@
 /** Splits Markdown into lines and a tree of sections, regardless of the heading levels used. Runs in linear time. */
-import { type MarkdownBlock, type HeadingBlock, findLineSpans, scanBlocks } from '../base/blocks';
-import { findSectionEnds, isInside } from '../markdown/outline';
+import { type MarkdownBlock, type HeadingBlock, findLineSpans, scanBlocks } from '../../base/blocks';
+import { findSectionEnds, isInside } from '../../markdown/outline';
 
 export function splitTextLines(text: string) {
   const codeBlocks = scanBlocks(text).filter(({ kind }) => kind === 'code');

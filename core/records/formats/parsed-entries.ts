@@ -1,6 +1,6 @@
 /** Types for the result of parsing an imported file: its entries and any skipped text. */
-import type { FoundDate } from '../markdown/dates';
-import type { Draft } from '../markdown/model';
+import type { FoundDate } from '../../markdown/dates';
+import type { Draft } from '../../markdown/model';
 
 /** An imported entry. Unlike a draft, it may lack an ID, date and section. */
 export interface ParsedEntry extends Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'section'> {

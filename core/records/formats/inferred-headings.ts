@@ -1,8 +1,8 @@
 /** Inserts implied headings into unstructured text so that it can be parsed into sections. No I/O. */
-import { parseDatedText, type DatedText, findDate } from '../markdown/dates';
+import { parseDatedText, type DatedText, findDate } from '../../markdown/dates';
 import { classifyFieldName } from './field-names';
 import { splitTextLines } from './section-tree';
-import { extractLeadingPhrase } from './titles';
+import { extractLeadingPhrase } from '../titles';
 
 const HEADING = /^(#{1,6})[ \t]+(\S.*)$/;
 const LIST_ITEM_MARKER = /^(?:[-*+]|\d{1,3}[.)])[ \t]+(?:\[[ xX]\][ \t]+)?/;
