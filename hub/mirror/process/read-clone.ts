@@ -9,6 +9,7 @@ import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
 import { linkReplacements } from '../../../core/import/link-replacements';
 import { findLinkFolder } from '../../../core/markdown/linked-paths';
 import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
+import { createHistoryReader, type HistoryReader } from '../../../core/git/document-history';
 import { readRepositoryId } from '../../../core/git/file-history';
 import {
   MAX_PROJECT_FILE_BYTES,
@@ -33,7 +34,7 @@ import { type PassInput, planPass } from './plan-pass';
 import { readTipEntries, type TipEntries } from './read-entries';
 import { findRecordFolder, readTipRecords, type TipRecords, toNote } from './read-records';
 import { readTipRules, type TipRules } from './read-rules';
-import { createHistoryReader, type HistoryReader, readFormerIds } from './renames';
+import { readFormerIds } from './renames';
 import { type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from './tip';
 import { LINK_MESSAGE, TipFiles, tryRead } from './tip-files';
 import { isRemoval } from '../../../core/lifecycle/verdicts';
@@ -83,8 +84,8 @@ const listKnownPaths = ({ all }: ProjectChains): ReadonlySet<string> =>
 /** Only an entry's first version has its date, so the history is needed only for new records. */
 async function findDates(files: readonly string[], chains: ProjectChains, readHistory: HistoryReader, now: Date) {
   const knownPaths = listKnownPaths(chains);
-  const { firstDays } = await readHistory(files.filter((file) => !knownPaths.has(file)));
-  return new Map(files.map((file) => [file, firstDays.get(file) ?? formatLocalDay(now)]));
+  const { origins } = await readHistory(files.filter((file) => !knownPaths.has(file)));
+  return new Map(files.map((file) => [file, origins.get(file)?.day ?? formatLocalDay(now)]));
 }
 
 /** Reads Git's history only if something that the hub or a copy knows may have been renamed. */
