@@ -19,6 +19,8 @@ for (const [release, checkCount] of [
   ['529f3d2', 46],
   // Drafts in a single hub and a cluster, proposals, restored decisions, `defaultBranch` and other markups' records.
   ['9576f88', 41],
+  // Mirrors with held-back, renamed and draft records, titled references and imported successors.
+  ['ca7918b', 32],
 ] as const)
   describe(`data of release ${release}`, () => {
     let releasePorts: (() => void) | undefined;
