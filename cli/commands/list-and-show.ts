@@ -48,6 +48,7 @@ import { toEntryJson } from '../../core/view/entry-json';
 import { sortNewestFirst, listActiveFilters } from '../../core/view/entry-query';
 import { type EntryView, getNewestSequence, getEntryNumber } from '../../core/view/entry-view';
 import { openCatalog } from '../common/open-catalog';
+import { toReadableText } from '../../core/entry/record-content';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
@@ -64,7 +65,7 @@ function warnAboutEntryFiles(entries: readonly EntryView[], paths: ProjectPaths,
 
 /** Lists this project's entries first. If there are too many, they share the rows with the latest of the others. */
 function selectTerminalRows(entries: readonly EntryView[]): readonly EntryView[] {
-  const localEntries = entries.filter(({ source }) => source === 'local');
+  const localEntries = entries.filter(({ source }) => source !== 'hub');
   const receivedEntries = sortNewestFirst(entries.filter(({ source }) => source === 'hub'));
   const localCount = Math.max(TERMINAL_ROWS / 2, TERMINAL_ROWS - receivedEntries.length);
   const shownEntries = new Set(sortNewestFirst(localEntries).slice(0, localCount));
@@ -135,7 +136,7 @@ function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): 
   } = entry;
   const note = getWarnings({ replaced_for, clock_skew_ms: entry.clock_skew_ms }).map(formatWarning).join('; ');
   const location = `${path.relative(cwd, entry.file)}:${entry.line}`;
-  if (entry.source === 'local') {
+  if (entry.source !== 'hub') {
     const tagList = tags.map((tag) => `#${tag}`).join(' ') || undefined;
     const fields = {
       type: kind,
@@ -150,7 +151,7 @@ function formatEntry(entry: EntryView, requestedEntry: EntryView, cwd: string): 
       tags: tagList,
       file: location,
     };
-    return `${formatFieldLines(fields)}\n${sanitizeBlock(content)}\n`;
+    return `${formatFieldLines(fields)}\n${sanitizeBlock(toReadableText(content))}\n`;
   }
   const { origin = '', client = '', sequence = 0 } = entry;
   const fields = {
@@ -172,7 +173,7 @@ function addShareDetails(text: string, entry: EntryView, reference: string): str
   const note = getShareNote(entry)?.text;
   if (note === undefined) return text;
   // A rule is shown from the hub, so it is the newer version itself.
-  const newerText = entry.source === 'local' ? renderNewerVersion(entry).trimEnd() : '';
+  const newerText = entry.source !== 'hub' ? renderNewerVersion(entry).trimEnd() : '';
   const { sequence, id } = entry.newer_version ?? {};
   const isNewerRequested = [String(sequence), id].includes(parseIdentifier(reference).id);
   const sections = isNewerRequested ? [newerText, text.trimEnd()] : [text.trimEnd(), newerText];
@@ -242,7 +243,7 @@ export function addTo(program: Command, context: CommandContext): void {
     addListOptions(listCommand).action((options: ListOptions) => runList(type, options, context));
   }
   const examples =
-    '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/0198a2c4\n  $ ctx show web/no-console\n  $ ctx show 12 --link';
+    '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/ADR-41\n  $ ctx show web/no-console\n  $ ctx show 12 --link';
   addCommand(program, 'show', SUMMARIES.show, examples)
     .argument('<id>', IDENTIFIER_HELP)
     .option('--link', 'Print a link to send to a teammate')

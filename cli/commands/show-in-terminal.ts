@@ -44,7 +44,7 @@ function formatHeader(entry: EntryView, project: string): string {
   const [author, ...edits] =
     entry.superseded_by === undefined ? listCredits(entry, new Date()) : [formatAuthor(client ?? '')];
   return joinDetails([
-    `${getKindInfo(kind).name}${number === undefined ? '' : ` #${number}`} from ${origin}`,
+    `${entry.label ?? getKindInfo(kind).name + (number === undefined ? '' : ` #${number}`)} from ${origin}`,
     author,
     date?.slice(0, 'YYYY-MM-DD'.length),
     ...edits,
@@ -92,7 +92,7 @@ export async function showInTerminal(
     renderVersion(version.content, formatHeader(version, reader.project), notes, style);
   const number = getEntryNumber(entry) ?? newerVersion?.sequence;
   const footer = joinDetails([
-    source === 'local' ? `${path.relative(io.cwd, file)}:${line}` : undefined,
+    source !== 'hub' ? `${path.relative(io.cwd, file)}:${line}` : undefined,
     `ID ${id}`,
     number !== undefined && `Link: ctx show ${number} --link`,
   ]);
@@ -102,7 +102,7 @@ export async function showInTerminal(
       : render(olderVersion, ['This is an earlier version. The current one follows.'])),
     ...render(entry, getWarnings(entry).map(formatWarning)),
     // A rule is shown from the hub, so it is the newer version itself.
-    ...(source === 'local' && newerVersion?.content !== undefined
+    ...(source !== 'hub' && newerVersion?.content !== undefined
       ? renderVersion(
           newerVersion.content,
           joinDetails(['Newer version', formatAuthor(newerVersion.client ?? '')]),

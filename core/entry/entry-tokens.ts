@@ -1,6 +1,7 @@
 /** Reads an entry's Markdown for display in the editor and in a terminal. No I/O. */
 import { Lexer, type Token, type Tokens, walkTokens } from 'marked';
 import { blankFencedCode, findFencedCode } from '../base/code-fence';
+import { listPageFields, parseRecordContent, renderRecordFields, toPageMarkdown } from './record-content';
 
 /** Rendering a longer entry would take seconds, so it is shown verbatim. */
 export const MAX_RENDERED_LENGTH = 200_000;
@@ -62,6 +63,10 @@ export function lexEntry(text: string): Token[] {
 
 /** Returns the text below the title, without a `**Decision**` field that only repeats it, which 0.4.0 and earlier added. */
 export function getDisplayedBody(content: string, title: string): string {
+  const record = parseRecordContent(content);
+  // The fields come first, because a document may end inside a code block.
+  if (record !== undefined)
+    return ['', ...renderRecordFields(record, listPageFields(record)), toPageMarkdown(record)].join('\n\n');
   const body = content.slice(title.length);
   const field = `\n\n**Decision**: ${title}`;
   const start = body.indexOf(field);

@@ -73,7 +73,11 @@ export function renderSharedEntry(entry: UntrustedEntry & StagedEntry & Lifecycl
   const { number, author = '', imported, edited, proposed, draft } = entry;
   const notes = getStageNotes(entry);
   const isEarlier = entry.superseded_by !== undefined;
-  const labels = [...(imported === true ? ['imported'] : []), ...listCredits({ edited }), ...listLabels(entry, notes)];
+  const labels = [
+    ...(imported === true && entry.authors === undefined ? ['imported'] : []),
+    ...listCredits({ edited }),
+    ...listLabels(entry, notes),
+  ];
   const showsProposal = proposed !== undefined && draft !== undefined;
   const bytesPerText = maxBytes !== undefined && showsProposal ? Math.floor(maxBytes / 2) - 200 : maxBytes;
   const identity = number === undefined || isEarlier ? {} : { sequence: number, client: author };

@@ -2,6 +2,7 @@
 import { blankFencedCode } from '../base/code-fence';
 import type { PublishedEntry } from './entry';
 import { parseMirrorMeta } from './mirror-meta';
+import { parseRecordContent } from './record-content';
 
 type Text = Pick<PublishedEntry, 'type' | 'content'>;
 
@@ -10,8 +11,9 @@ export const RECORD_EXTENSION = /\.(?:mdx?|markdown|adoc|asciidoc|rst|html)$/i;
 
 export const SOURCE_LABEL = '**Source**: ';
 
-/** Returns the file that an entry was imported from. Import writes this field last. */
+/** Returns a record's file, or the file that an entry was imported from. Import writes this field last. */
 export const getSourcePath = (content: string): string | undefined =>
+  parseRecordContent(content)?.path ??
   blankFencedCode(content)
     .match(/(?<=^\*\*Source\*\*: ).+/gm)
     ?.at(-1)

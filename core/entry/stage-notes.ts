@@ -2,7 +2,7 @@
 import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import { getPersonName } from './entry';
 import type { LifecycleFields, RelatedEntry, Stage } from './stage';
-import { renderFencedEntry, toSafeName, toSingleLine } from './untrusted-text';
+import { renderFencedEntry, toSafeName, toSingleLine, isRepositoryClient } from './untrusted-text';
 
 export interface StageNote {
   /** A few words for a list. */
@@ -29,7 +29,8 @@ export const formatBranchSuffix = (branch: string, prefix = ' on'): string =>
 export const formatDraftNote = (branch: string): string =>
   `as a draft until ${branch === '' ? 'it' : formatBranch(branch).replace('the branch ', '')} is merged`;
 
-const formatNumber = ({ number }: RelatedEntry): string => (number === undefined ? 'another entry' : `#${number}`);
+const formatNumber = ({ number, label }: RelatedEntry): string =>
+  label ?? (number === undefined ? 'another entry' : `#${number}`);
 
 function describeDraft({ stage, draft, proposed }: LifecycleFields): StageNote | undefined {
   if (draft === undefined) return undefined;
@@ -68,15 +69,26 @@ export function formatTimeAgo(time: string, now: Date): string {
   return ageMs >= HOUR_MS ? `${pluralize(Math.round(ageMs / HOUR_MS), 'hour')} ago` : 'less than an hour ago';
 }
 
+const MAX_AUTHORS_LENGTH = 60;
+
+function listAuthors({ author, authors, imported }: LifecycleFields): string[] {
+  if (authors !== undefined && authors.length > 0) return [toSingleLine(authors.join(', '), MAX_AUTHORS_LENGTH)];
+  if (author === undefined || (authors !== undefined && isRepositoryClient(author))) return [];
+  return [(imported === true && authors === undefined ? 'imported by ' : '') + toName(author)];
+}
+
 /**
  * Says who wrote an entry, such as `['ada', 'edited by bob, 3 days ago']`.
  * @param now without it, the time of the edit is a date
  */
-export function listCredits({ author, imported, edited }: LifecycleFields, now?: Date): string[] {
-  const credits = author === undefined ? [] : [(imported === true ? 'imported by ' : '') + toName(author)];
+export function listCredits(entry: LifecycleFields, now?: Date): string[] {
+  const [credits, { edited }] = [listAuthors(entry), entry];
   if (edited === undefined) return credits;
   const time = now === undefined ? edited.at.slice(0, 'YYYY-MM-DD'.length) : formatTimeAgo(edited.at, now);
-  return [...credits, `edited by ${toName(edited.client)}, ${time}`];
+  return [
+    ...credits,
+    isRepositoryClient(edited.client) ? `edited ${time}` : `edited by ${toName(edited.client)}, ${time}`,
+  ];
 }
 
 /** Renders the text of a draft edit in a fence, or returns an empty string. */

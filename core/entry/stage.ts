@@ -19,6 +19,8 @@ export interface RelatedEntry {
   readonly type: EntryType;
   /** Absent if the entry isn't shared. */
   readonly number?: number | undefined;
+  /** What a record's team calls it, such as `ADR-41`. */
+  readonly label?: string | undefined;
   /** Untrusted text. */
   readonly title: string;
 }
@@ -39,6 +41,8 @@ export interface LifecycleFields {
   readonly first_id?: string | undefined;
   /** The client that shared the first version. Absent if the reader doesn't have that version. */
   readonly author?: string | undefined;
+  /** The people who wrote a record. Untrusted text. */
+  readonly authors?: readonly string[] | undefined;
   readonly imported?: true | undefined;
   /** Who wrote the text that counts, unless that is the first version's text. */
   readonly edited?: { readonly client: string; readonly at: string } | undefined;
@@ -58,7 +62,7 @@ export interface LifecycleFields {
   readonly mirrored?: true | undefined;
   /** The path of the decision record that a mirror has converted the entry from. Untrusted text. */
   readonly record?: string | undefined;
-  /** Set for a mirrored project's draft that wasn't merged in time. It is listed only on request. */
+  /** Set for a mirrored draft that wasn't merged in time, or a mistaken record. It is listed only on request. */
   readonly dormant?: true | undefined;
 }
 

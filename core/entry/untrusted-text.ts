@@ -2,6 +2,7 @@
 import { type EntryKind, getKindInfo } from './entry-kind';
 import { type Flag, type StoredEntry, utf8Length } from './entry';
 import { getStaleNote } from './stale-note';
+import { toReadableText, parseRecordContent } from './record-content';
 
 /**
  * Contexts in which writing systems and emoji need invisible characters. Each pattern examines only a few adjacent
@@ -119,16 +120,21 @@ export const stripInlineMarkdown = (text: string): string =>
 export const toPlainTitle = (title: string, maxLength?: number): string =>
   toSingleLine(stripInlineMarkdown(title), maxLength);
 
+export const isRepositoryClient = (client: string): boolean => client.startsWith('repository@@');
+
 /** Replaces the client name of a mirror or CI job, which means nothing to readers. */
-export const formatAuthor = (client: string): string => (client.startsWith('repository@@') ? 'the repository' : client);
+export const formatAuthor = (client: string): string => (isRepositoryClient(client) ? 'the repository' : client);
 
 /** Formats the name of a project or client, and replaces the characters that are invalid in it. */
 export const toSafeName = (name: string): string => formatAuthor(name.replaceAll(/[^a-z0-9._@-]/g, '-'));
 
 /** Formats an attribution line such as `Decision 12 · shop · ada@laptop · 2026-12-17`. */
 function formatAttribution(entry: UntrustedEntry): string {
-  const names = [entry.origin, entry.client].filter((name) => name !== '').map((name) => `\`${toSafeName(name)}\``);
-  const day = /^\d{4}-\d{2}-\d{2}/.exec(entry.timestamp)?.[0] ?? 'no date';
+  const record = parseRecordContent(entry.content);
+  // A record names its authors inside the fence.
+  const client = record !== undefined && isRepositoryClient(entry.client) ? '' : entry.client;
+  const names = [entry.origin, client].filter((name) => name !== '').map((name) => `\`${toSafeName(name)}\``);
+  const day = record?.date ?? /^\d{4}-\d{2}-\d{2}/.exec(entry.timestamp)?.[0] ?? 'no date';
   const warnings = [
     ...(entry.labels ?? []),
     ...(getStaleNote(entry.content) === undefined ? [] : ['not confirmed']),
@@ -154,9 +160,16 @@ const countOmittedKib = (text: string, shownText: string): number =>
 /**
  * Renders an entry as fenced Markdown, followed by a blank line.
  * @param id used in a `ctx show` hint if the text is truncated to `maxBytes` of UTF-8
+ * @param notes lines to put above the text, inside the fence
  */
-export function renderFencedEntry(heading: string, content: string, id: string | number, maxBytes?: number): string {
-  const text = escapeInvisible(content);
+export function renderFencedEntry(
+  heading: string,
+  content: string,
+  id: string | number,
+  maxBytes?: number,
+  notes: readonly string[] = [],
+): string {
+  const text = escapeInvisible([...notes, toReadableText(content)].join('\n\n'));
   // A UTF-16 code unit takes at most three UTF-8 bytes.
   const isWithinLimit = maxBytes === undefined || text.length * 3 <= maxBytes || utf8Length(text) <= maxBytes;
   const shownText = isWithinLimit
@@ -180,6 +193,6 @@ export const formatFlag = ({ kind, client, reason }: Flag): string =>
 
 export function renderUntrustedEntry(entry: UntrustedEntry, maxBytes?: number): string {
   const { flag, content, sequence, notes = [] } = entry;
-  const text = [...(flag === undefined ? [] : [formatFlag(flag)]), ...notes, content].join('\n\n');
-  return renderFencedEntry(formatAttribution(entry), text, sequence, maxBytes);
+  const allNotes = [...(flag === undefined ? [] : [formatFlag(flag)]), ...notes];
+  return renderFencedEntry(formatAttribution(entry), content, sequence, maxBytes, allNotes);
 }

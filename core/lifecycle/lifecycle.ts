@@ -12,7 +12,8 @@ import { findBranchUrl } from '../entry/file-via';
 import { DAY_MS } from '../base/units';
 import { parseMirrorMeta } from '../entry/mirror-meta';
 import { findMirroredRecord } from '../entry/record-source';
-import { isRemoval } from './verdicts';
+import { isRemoval, wasNeverRecord } from './verdicts';
+import { parseRecordContent } from '../entry/record-content';
 
 export interface Version {
   readonly origin: string;
@@ -234,7 +235,8 @@ export class Lifecycles {
   toRelated(versions: Versions): RelatedEntry {
     const { origin: project, id, type } = getNewest(versions);
     const { content } = this.findCounted(versions) ?? getNewest(versions);
-    return { project, id, type, number: toNumber(versions), title: getTitle(content) };
+    const label = parseRecordContent(content)?.label;
+    return { project, id, type, number: toNumber(versions), title: getTitle(content), ...(label && { label }) };
   }
 
   private describeMirroring(versions: Versions, shown: Version): LifecycleFields & { readonly isExpired: boolean } {
@@ -249,7 +251,7 @@ export class Lifecycles {
       isExpired,
       mirrored: true,
       ...(record !== undefined && { record }),
-      ...(isExpired && isDraft(shown) && { dormant: true }),
+      ...(((isExpired && isDraft(shown)) || wasNeverRecord(shown.content)) && { dormant: true }),
     };
   }
 

@@ -8,6 +8,7 @@ import { getMetadataField } from '../markdown/metadata-fields';
 import { quoteTitle, removeReferenceTitles } from '../markdown/reference-titles';
 import { classifyStatusText } from '../entry/status';
 import { toSingleLine } from '../entry/untrusted-text';
+import { parseRecordContent } from '../entry/record-content';
 
 export interface EntryReference {
   /** Absent if the referenced entry is in the same project. */
@@ -98,11 +99,14 @@ export function splitAtReferences<T extends { readonly title: string }>(
   return consumedOffset === 0 ? undefined : [...parts, value.slice(consumedOffset)].filter((part) => part !== '');
 }
 
+/** An entry can have an earlier status line below the current one. In a record, such a line is only prose. */
+const getStatusPrefix = (content: string): string =>
+  parseRecordContent(content) === undefined ? SUPERSEDED_BY : String.raw`^\*\*Status\*\*: ${SUPERSEDED_BY}`;
+
 /** The field values that hold references. */
 function listReferenceTexts(content: string): readonly string[] {
   const replacesValue = content.includes('**Replaces') ? getMetadataField(content, 'replaces') : undefined;
-  // An entry can still contain an earlier status line below the current one.
-  const statusValues = content.match(/(?<=Superseded by )[^\r\n]+/g) ?? [];
+  const statusValues = content.match(new RegExp(`(?<=${getStatusPrefix(content)}).+`, 'gm')) ?? [];
   return replacesValue === undefined ? statusValues : [replacesValue, ...statusValues];
 }
 
@@ -135,7 +139,8 @@ export function insertReferenceTitles(
       const title = titlesByReference.get(reference);
       return title === undefined ? reference : `${toSingleLine(title)} ${reference}`;
     });
-  return removeReferenceTitles(content).replaceAll(/(?<=\*\*Replaces\*\*: |Superseded by )[^\r\n]+/g, addTitles);
+  const values = new RegExp(String.raw`(?<=^[ \t]*\*\*Replaces\*\*: |${getStatusPrefix(content)}).+`, 'gm');
+  return removeReferenceTitles(content).replaceAll(values, addTitles);
 }
 
 /** {@link findQuotedKeys} finds nothing unless the content contains one of these markers. */

@@ -6,8 +6,15 @@ import { type EntryReference, formatSupersededStatus } from './references';
 /** The status of the version that tells readers that an entry was deleted. */
 export const REMOVED_STATUS = 'Retired, because its project has removed it';
 
-export const isRemoval = (content = ''): boolean =>
-  content.includes(REMOVED_STATUS) && blankFencedCode(content).includes(`**Status**: ${REMOVED_STATUS}`);
+/** The status of an entry that an earlier version of ctx took for a record. To those versions, it is a removal. */
+export const NOT_A_RECORD_STATUS = `${REMOVED_STATUS} (it was never a decision record)`;
+
+const hasStatus = (content: string, status: string): boolean =>
+  content.includes(status) && blankFencedCode(content).includes(`\n**Status**: ${status}`);
+
+export const isRemoval = (content = ''): boolean => hasStatus(content, REMOVED_STATUS);
+
+export const wasNeverRecord = (content: string): boolean => hasStatus(content, NOT_A_RECORD_STATUS);
 
 /** Builds the fields that confirm an entry still applies. @param today `YYYY-MM-DD` */
 export const buildConfirmedFields = (today: string): MetadataFields => ({ confirmed: today, 'not confirmed': '' });

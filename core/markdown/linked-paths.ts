@@ -3,6 +3,7 @@ import { blankFencedCode } from '../base/code-fence';
 import { PATH_WORD } from '../entry/path-words';
 import { getSourcePath } from '../entry/record-source';
 import { listAboutItems, LINE_SUFFIX } from './about-paths';
+import { parseRecordContent } from '../entry/record-content';
 
 export interface LinkedPath {
   /** Relative to the entry's project, with `/` separators, and without `.` or `..` segments. */
@@ -91,13 +92,15 @@ export function findLinkedPaths(content: string, linkFolder?: string): ReadonlyM
     const linkedPath = paths.size < MAX_LINKED_PATHS && !paths.has(text) ? parse(text) : undefined;
     if (linkedPath !== undefined) paths.set(text, linkedPath);
   };
-  const parseLink = (href: string): LinkedPath | undefined => parseHref(href, linkFolder);
-  const source = getSourcePath(content) ?? '';
+  const [source = '', record] = [getSourcePath(content), parseRecordContent(content)];
+  const folder = record === undefined ? linkFolder : source.slice(0, source.lastIndexOf('/') + 1);
+  const parseLink = (href: string): LinkedPath | undefined => parseHref(href, folder);
   if (/\.\w+$/.test(source)) add(source);
-  const text = content.slice(0, MAX_SCANNED_LENGTH);
+  const text = (record?.document ?? content).slice(0, MAX_SCANNED_LENGTH);
   for (const [, file = '', line = ''] of text.matchAll(CODE_LOCATION)) add(file, () => toLinkedPath(`${file}:${line}`));
   // People also separate paths with spaces alone.
-  for (const item of listAboutItems(text)) for (const part of /\.\w+ /.test(item) ? item.split(' ') : [item]) add(part);
+  for (const item of listAboutItems(record === undefined ? text : content))
+    for (const part of /\.\w+ /.test(item) ? item.split(' ') : [item]) add(part);
   const markdown = blankFencedCode(text);
   const prose = markdown.replaceAll(CODE_SPAN, ' ');
   for (const [, bracketedHref, href = bracketedHref ?? ''] of prose.matchAll(HREF))

@@ -11,6 +11,7 @@ import { detectLineEnding } from './insert';
 import type { ContextEntry, Draft, Splice } from './model';
 import { hasHeadingEntries } from './parse';
 import { type MetadataFieldName, METADATA_FIELD_NAMES } from './field-table';
+import { omitRecordProse } from '../entry/record-content';
 
 export type MetadataFields = Readonly<Partial<Record<MetadataFieldName, string>>>;
 
@@ -30,7 +31,7 @@ function findParagraph(content: string, name: MetadataFieldName): RegExpExecArra
 
 /** The value of the field in an entry's content, if there is one. */
 export const getMetadataField = (content: string, name: MetadataFieldName): string | undefined =>
-  findParagraph(content, name)?.[1]?.trim();
+  findParagraph(omitRecordProse(content), name)?.[1]?.trim();
 
 const QUESTIONS_PARAGRAPH = new RegExp(String.raw`(?:\r?\n)*${buildParagraphPattern('questions')}`, 'gim');
 

@@ -9,9 +9,20 @@ import type { EntryField } from '../protocol/web-api';
 import type { TermFinder } from './query';
 import { createLineFilter } from './snippet';
 import { isBookkeepingField } from '../markdown/field-table';
+import { listPageFields, parseRecordContent, toPageMarkdown } from '../entry/record-content';
+
+/** A reference doesn't fit in the short status, so it stays in the fields, where it becomes a link. */
+const shortenStatus = (status: string): string =>
+  /^Superseded by .*\)/.test(status) ? 'Superseded' : toSingleLine(toPlainText(status), 40);
 
 /** Splits an entry into fields. No text is omitted, because users rely on this view to review what agents read. */
 export function parseEntryFields(content: string) {
+  const record = parseRecordContent(content);
+  if (record !== undefined) {
+    const fields = listPageFields(record).map((name) => ({ name, text: record.fields.get(name) ?? '' }));
+    const status = record.fields.get('Status');
+    return { status: status && shortenStatus(status), fields: [{ name: '', text: toPageMarkdown(record) }, ...fields] };
+  }
   const title = getTitle(content);
   // The heading truncates a long title, so keep the full title in the body.
   const start = toSingleLine(title).endsWith('…') ? 0 : title.length;
@@ -25,9 +36,7 @@ export function parseEntryFields(content: string) {
   );
   const statusField = namedFields[statusIndex];
   const status = statusField?.text.split('\n\n', 1)[0];
-  // A reference doesn't fit in the short status, so it stays in the fields, where it becomes a link.
-  const shortStatus = status !== undefined && /^Superseded by .*\)/.test(status) ? 'Superseded' : status;
-  const displayedStatus = shortStatus === undefined ? undefined : toSingleLine(toPlainText(shortStatus), 40);
+  const displayedStatus = status && shortenStatus(status);
   const fields = [{ name: '', text: leadingText }, ...namedFields].filter(
     (field) => field.name + field.text !== '' && (field !== statusField || field.text !== displayedStatus),
   );
@@ -50,11 +59,14 @@ function toPlainText(markdown: string): string {
 }
 
 const MAX_PASSAGE_CHARS = 200;
+const MAX_SUMMARY_CHARS = 400;
 /** The number of characters shown before the first match. */
 const LEAD_CHARS = 30;
 
 /** Returns a one-line summary that doesn't repeat the entry's title. */
 export function extractSummary(content: string): string {
+  const record = parseRecordContent(content);
+  if (record !== undefined) return toSingleLine(toPlainText(record.summary), MAX_SUMMARY_CHARS);
   const { fields } = parseEntryFields(content.slice(0, MAX_SCANNED_CHARS));
   const getRank = ({ name }: EntryField): number =>
     (SUMMARY_FIELDS.indexOf(toFieldKey(name)) + SUMMARY_FIELDS.length + 1) % (SUMMARY_FIELDS.length + 1);

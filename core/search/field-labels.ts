@@ -9,7 +9,7 @@ import { FIELD_NAMES } from '../markdown/field-table';
 export const STANDARD_LABELS: readonly string[] = [
   ...new Set(ENTRY_TYPES.flatMap((type) => getTypeInfo(type).fields)),
   ...FIELD_NAMES,
-  ...['consequences', 'applies to'],
+  ...['consequences', 'applies to', 'authors', 'links', 'document'],
 ].map(capitalize);
 
 const LABEL = String.raw`[ \t]*\*\*(?:${STANDARD_LABELS.join('|')})(?:\*\*[ \t]*:|:[ \t]*\*\*)`;
@@ -24,6 +24,7 @@ export const removeLineLabel = (line: string): string => line.replace(LEADING_LA
 
 /** Whether an entry's text has all phrases. A phrase with asterisks may quote a label, as `**Status**: Done` does. */
 export function containsPhrases(text: string, phrases: readonly RegExp[]): boolean {
-  const unlabeledText = removeLabels(text);
+  // A record's document is quoted, and a phrase may span its lines.
+  const unlabeledText = removeLabels(text).replaceAll('\n>', '\n');
   return phrases.every((phrase) => phrase.test(phrase.source.includes(String.raw`\*`) ? text : unlabeledText));
 }

@@ -5,6 +5,7 @@
 import type { LifecycleFields, StagedEntry, VersionText } from '../entry/stage';
 import { getEntryStatus } from '../entry/status';
 import type { EntryView, ReceivedView } from './entry-view';
+import { parseRecordContent } from '../entry/record-content';
 
 export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
   const { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with } = entry;
@@ -24,6 +25,10 @@ export function toReleasedText(
   return mirrored === true ? { ...text, proposed } : { ...proposed, counted: text };
 }
 
+function toRecordJson({ label, path, authors, content }: EntryView): object {
+  return { label, path, authors, document: parseRecordContent(content)?.document };
+}
+
 /** Serializes an entry for `ctx list`, `show`, `search` and `review`. */
 export function toEntryJson(entry: EntryView): object {
   const { source, id, name, type, kind, date, file, line, tags, section, state, rule, shared_as } = entry;
@@ -40,6 +45,7 @@ export function toEntryJson(entry: EntryView): object {
       changed_source: entry.changed_source,
       ...pickLifecycleFields(entry),
     },
+    ...toRecordJson(entry),
   };
 }
 
@@ -51,6 +57,7 @@ export function toFeedJson(entry: ReceivedView, unread: boolean, needsUpdate: bo
     ...{ id, type, kind, origin, client, sequence, ...toReleasedText(entry), supersedes },
     replaces: predecessors.map((predecessor) => predecessor.sequence),
     ...{ flag, received_at, clock_skew_ms, unread, needs_update: needsUpdate, ...pickLifecycleFields(entry) },
+    ...toRecordJson(entry),
   };
 }
 

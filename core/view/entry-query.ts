@@ -14,7 +14,7 @@ interface FilterValues {
   project: string;
   since: Date;
   stage: Stage;
-  /** A name such as `ada` or `ada@laptop`. */
+  /** A name such as `ada` or `ada@laptop`, or whole words from the name of a record's author. */
   author: string;
 }
 
@@ -23,6 +23,8 @@ type FilterName = keyof FilterValues;
 /** @param project the reader's project, to which local entries belong */
 type Predicate<Name extends FilterName> = (entry: EntryView, value: FilterValues[Name], project: string) => boolean;
 
+const toWords = (name: string): string => ` ${name.toLowerCase().replace(/^@/, '')} `;
+
 const FILTERS: { readonly [Name in FilterName]: Predicate<Name> } = {
   source: (entry, source) => entry.source === source,
   types: ({ type }, types) => types.includes(type),
@@ -30,7 +32,9 @@ const FILTERS: { readonly [Name in FilterName]: Predicate<Name> } = {
   project: ({ origin }, name, project) => (origin ?? project) === name,
   since: ({ createdAt }, since) => createdAt !== undefined && Date.parse(createdAt) >= since.getTime(),
   stage: (entry, stage) => entry.stage === stage,
-  author: ({ author }, name) => author !== undefined && [author, getPersonName(author)].includes(name),
+  author: ({ author, authors = [] }, name) =>
+    (author !== undefined && [author, getPersonName(author)].includes(name)) ||
+    authors.some((fullName) => toWords(fullName).includes(toWords(name))),
 };
 
 type Filters = { readonly [Name in FilterName]?: FilterValues[Name] | undefined };

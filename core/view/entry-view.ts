@@ -12,6 +12,10 @@ import { type LifecycleFields, type Stage, STAGES_BY_STATUS, getStage } from '..
 import { type EntryStatus, getEntryStatus } from '../entry/status';
 import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../lifecycle/lifecycle';
 import type { TaskState } from '../markdown/model';
+import { parseRecordContent } from '../entry/record-content';
+import { getSourcePath, RECORD_EXTENSION } from '../entry/record-source';
+import { getRecordNumber } from '../records/number';
+import { escapeLine } from '../entry/untrusted-text';
 
 export interface RuleProvenance {
   /** Where the rule is defined or pinned, relative to the project. */
@@ -39,6 +43,8 @@ export interface FileEntry {
   readonly rule?: RuleProvenance | undefined;
   /** Set for a rule that the project follows. */
   readonly origin?: string | undefined;
+  /** Set for a decision record that is read where its team keeps it, and not from `.context`. */
+  readonly isRecord?: boolean | undefined;
 }
 
 /**
@@ -46,7 +52,11 @@ export interface FileEntry {
  * too old to be there. Names in snake case are those of `--json`, which `entry-json.ts` lists.
  */
 export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
-  readonly source: 'local' | 'hub';
+  readonly source: 'local' | 'hub' | 'record';
+  /** What a record's team calls it, such as `ADR-41`. An imported copy has it too. */
+  readonly label?: string | undefined;
+  /** The file of that record, relative to its project. Untrusted text. */
+  readonly path?: string | undefined;
   /** The qualified name `project/id`. Set if another project has the same ID. */
   readonly name?: string | undefined;
   readonly kind: EntryKind;
@@ -144,7 +154,11 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
   // A mirror's versions outlive it, so only the share state knows whether a merge will publish an edit.
   const mirrored = hasNewestText ? (share.isMirrored ?? shared?.fields.mirrored) : share?.isMirrored;
   return {
-    ...({ source: 'local', kind: rule === undefined ? type : 'rule', stage } as const),
+    ...({
+      source: file.isRecord === true ? 'record' : 'local',
+      kind: rule === undefined ? type : 'rule',
+      stage,
+    } as const),
     ...{ id, type, title, content, standing, date, tags, section, state, file: file.file, line, rule, origin },
     ...{ number: first?.sequence, first_id: first?.id, author, imported, edited },
     ...{ mirrored, record: shared?.fields.record },
@@ -180,14 +194,32 @@ function describeReceived({ version, lifecycle: { fields, shown, versions }, loc
   };
 }
 
+/** A record keeps its own date after an edit. A copy, or what 0.7.0 mirrored, tells only its path and number. */
+function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'content'>) {
+  if (type !== 'decision') return undefined;
+  const record = parseRecordContent(content);
+  if (record !== undefined) {
+    const { label, path, authors, date } = record;
+    return { label, path, authors, ...(date !== undefined && { date }) };
+  }
+  const [source = '', number] = [getSourcePath(content), getRecordNumber(content)];
+  const isFile = RECORD_EXTENSION.test(source) && !source.includes('://');
+  return {
+    label: number && `${number.series === 'rfc' ? 'RFC' : 'ADR'}-${number.value}`,
+    path: isFile ? source : undefined,
+  };
+}
+
 /** Derives an entry from its versions, its flag and its file, if it has one. */
 export function buildEntryView(facts: VersionFacts): ReceivedView;
 export function buildEntryView(facts: FileFacts): EntryView;
 export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
   const { lifecycle, predecessors = [], flag, share, name } = facts;
   const otherReplacements = toProjectReplacements(lifecycle);
+  const entry = 'file' in facts ? describeFile(facts) : describeReceived(facts);
   return {
-    ...('file' in facts ? describeFile(facts) : describeReceived(facts)),
+    ...entry,
+    ...describeRecord(entry),
     ...{ name, flag, share_state: share?.state, newer_version: share?.newerVersion },
     replacements: lifecycle.replacements,
     replaced_for: otherReplacements.length === 0 ? undefined : otherReplacements,
@@ -201,6 +233,19 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
 /** Returns the number by which people know an entry. That of a retracted version still identifies a local entry. */
 export const getEntryNumber = ({ number, sequence, superseded_by, shared_as }: EntryView): number | undefined =>
   superseded_by === undefined ? (number ?? shared_as?.at(-1)) : sequence;
+
+/**
+ * Returns what people call an entry: `ADR-41`, `shop/ADR-41`, `#12` or a record's path. Any other entry has only its ID.
+ * @param project the reader's project
+ */
+export function getShortName(entry: EntryView, project: string): string {
+  const { label, origin = project, source, path, id, name = id } = entry;
+  if (label !== undefined && entry.superseded_by === undefined)
+    return origin === project ? label : `${origin}/${label}`;
+  const number = getEntryNumber(entry);
+  if (number !== undefined) return `#${number}`;
+  return source === 'record' && path !== undefined ? escapeLine(path) : name;
+}
 
 /** Returns the sequence number of the newest shared version, which read marks and the hub's requests use. */
 export const getNewestSequence = ({ sequence, shared_as }: EntryView): number | undefined =>

@@ -6,6 +6,7 @@ import { isImportable } from '../../records/source-locations';
 import { findLinkedPaths, type LinkedPath, toCodeHostUrl } from '../../markdown/linked-paths';
 import type { Sqlite } from '../database/sqlite';
 import { parseStoredEntry } from './stored-line';
+import { NOT_A_RECORD_STATUS } from '../../lifecycle/verdicts';
 
 export interface PathTarget extends LinkedPath {
   /** The newest version of the decision that was imported from this file. */
@@ -17,17 +18,20 @@ export interface PathTarget extends LinkedPath {
 /** Selects a project's decisions by their source. A file that holds several decisions stands for none of them. */
 function selectRecords(sql: Sqlite, origin: string, files: readonly string[]): ReadonlyMap<string, StoredEntry> {
   if (files.length === 0) return new Map();
+  // The label starts a line, which it doesn't in a record's quoted document.
+  const toJsonText = (file: string): string => JSON.stringify(`\n${SOURCE_LABEL}${file}`).slice(1, -1);
   // Reads only the text after each label, because a project can have thousands of long records.
   const sources = sql.all(
     `select sequence, substr(line, instr(line, ?), 500) source from entries
-     where origin = ? and +type = 'decision' and newest is null and instr(line, ?)`,
-    SOURCE_LABEL,
+     where origin = ? and +type = 'decision' and newest is null and instr(line, ?) and not instr(line, ?)`,
+    toJsonText(''),
     origin,
-    SOURCE_LABEL,
+    toJsonText(''),
+    `\\n**Status**: ${NOT_A_RECORD_STATUS}`,
   );
   return new Map(
     files.flatMap((file) => {
-      const prefix = JSON.stringify(SOURCE_LABEL + file).slice(1, -1);
+      const prefix = toJsonText(file);
       const records = sources
         .filter(({ source }) => String(source).startsWith(prefix))
         .slice(0, 2)

@@ -1,0 +1,94 @@
+/**
+ * Reads the content in which a decision record travels (PROTOCOL.md, "Decision records"). `formatRecordContent` writes
+ * it. Each fact is a field of one line, and the document is quoted, so that none of its lines is a field. No I/O.
+ */
+
+export const DOCUMENT_LABEL = '**Document**:';
+export const AUTHOR_SEPARATOR = '; ';
+
+const DOCUMENT_START = `\n\n${DOCUMENT_LABEL}\n`;
+const FIELD =
+  /^\*\*(Status|Replaces|About|Record|Date|Authors|Decision|Links|Source|Confirmed|Not confirmed)\*\*: (.+)$/;
+/** A label is printed where ctx names an entry, so it must not be able to say anything else. */
+const LABEL = /^\p{L}[\p{L}\d]{0,11}(?:-[\p{L}\d.]{1,14}){1,3}$/u;
+
+/** All of it is untrusted text. */
+export interface RecordContent {
+  readonly title: string;
+  readonly label: string | undefined;
+  readonly path: string;
+  readonly date: string | undefined;
+  readonly authors: readonly string[];
+  readonly summary: string;
+  /** Every field except the document, by name. */
+  readonly fields: ReadonlyMap<string, string>;
+  /** Computed on each use, because most callers need only the facts. */
+  readonly document: string;
+}
+
+/** @returns undefined for any other entry, including an imported copy of a record */
+export function parseRecordContent(content: string): RecordContent | undefined {
+  const start = content.indexOf(DOCUMENT_START);
+  const end = start === -1 ? -1 : content.lastIndexOf('\n\n**Source**: ');
+  if (end <= start) return undefined;
+  const [title = '', ...paragraphs] = (content.slice(0, start) + content.slice(end)).split('\n\n');
+  const fields = new Map<string, string>();
+  for (const paragraph of paragraphs) {
+    const [, name, value = ''] = FIELD.exec(paragraph) ?? [];
+    if (name === undefined || fields.has(name)) return undefined;
+    fields.set(name, value);
+  }
+  const quotedLines = content.slice(start + DOCUMENT_START.length - 1, end);
+  if (title.includes('\n') || /\n(?!>)/.test(quotedLines)) return undefined;
+  return {
+    title,
+    label: LABEL.exec(fields.get('Record') ?? '')?.[0],
+    path: fields.get('Source') ?? '',
+    date: /^\d{4}-\d\d-\d\d$/.exec(fields.get('Date') ?? '')?.[0],
+    authors: fields.get('Authors')?.split(AUTHOR_SEPARATOR) ?? [],
+    summary: fields.get('Decision') ?? '',
+    fields,
+    get document() {
+      return quotedLines.replaceAll(/\n> ?/g, '\n').slice(1);
+    },
+  };
+}
+
+/** Returns those of the named fields that a record has, as paragraphs. */
+export const renderRecordFields = ({ fields }: RecordContent, names: readonly string[]): string[] =>
+  names.flatMap((name) => (fields.has(name) ? `**${name}**: ${fields.get(name) ?? ''}` : []));
+
+const LIFECYCLE_FIELDS = ['Status', 'Replaces', 'Confirmed', 'Not confirmed'];
+
+/** Returns the part of any entry in which ctx's fields count. A record's prose may only look like them. */
+export function omitRecordProse(content: string): string {
+  const record = parseRecordContent(content);
+  if (record === undefined) return content;
+  return [record.title, ...renderRecordFields(record, [...LIFECYCLE_FIELDS, 'About', 'Source'])].join('\n\n');
+}
+
+/** Returns any entry as plain text for a reader. For a record, that is its facts and then its document as written. */
+export function toReadableText(content: string): string {
+  const record = parseRecordContent(content);
+  if (record === undefined) return content;
+  const facts = renderRecordFields(record, ['Record', ...LIFECYCLE_FIELDS, 'Authors', 'Source']);
+  return [record.title, facts.join('\n'), record.document].join('\n\n').trimEnd();
+}
+
+/** Lists the fields that a page shows beside the document. A status that the document states isn't repeated. */
+export function listPageFields({ fields }: RecordContent): string[] {
+  const isSetByCtx = /^(?:Retired\b|Superseded by .*\))/.test(fields.get('Status') ?? '');
+  return [...LIFECYCLE_FIELDS, 'Source'].filter((name) => fields.has(name) && (name !== 'Status' || isSetByCtx));
+}
+
+/** Splits a document into its front matter, without the lines around that, and the rest. */
+export function splitDocument(document: string): { readonly frontMatter: string; readonly body: string } {
+  const [block = '', , frontMatter = ''] = /^(---|\+\+\+)[ \t]*\n(?!\n)([^]*?)\n\1[ \t]*(?:\n|$)/.exec(document) ?? [];
+  return { frontMatter, body: document.slice(block.length) };
+}
+
+/** Returns the document for a Markdown renderer, which would take front matter for a rule and a heading. */
+export function toPageMarkdown({ document }: RecordContent): string {
+  const { frontMatter, body } = splitDocument(document);
+  return frontMatter === '' ? body : `${frontMatter.replaceAll(/^/gm, '    ')}\n\n${body}`;
+}
