@@ -8,8 +8,15 @@ export interface MirrorMeta {
 
 export const MIRROR_TOOL_PREFIX = 'ctx-mirror';
 
+/** The tool of a version that only gives an unchanged record its present layout. */
+export const REREAD_TOOL = `${MIRROR_TOOL_PREFIX}-record-reread`;
+
 export const formatMirrorTool = ({ isRecord }: MirrorMeta): string =>
   `${MIRROR_TOOL_PREFIX}${isRecord ? '-record' : ''}`;
+
+/** Whether a version differs from the one before it only because a mirror has read the same file again. */
+export const isReread = ({ meta }: { readonly meta?: EntryMeta | undefined }): boolean =>
+  meta?.draft === undefined && meta?.tool?.startsWith(REREAD_TOOL) === true;
 
 /** @returns undefined unless a mirror published the version. In a mirrored project, anyone else's is a draft. */
 export function parseMirrorMeta({ meta }: { readonly meta?: EntryMeta | undefined }): MirrorMeta | undefined {
