@@ -13,7 +13,7 @@ import {
   type ParsedSources,
   parseSource,
 } from '../../core/import/convert-sources';
-import { isImportable } from '../../core/records/source-locations';
+import { isImportable } from '../../core/records/formats/source-locations';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';
 import { getCommittedPath, type SourceFile } from './source-files';

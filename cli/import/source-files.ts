@@ -23,7 +23,7 @@ import {
   isGuidelineFile,
   isUnsupportedFormat,
   isImportable,
-} from '../../core/records/source-locations';
+} from '../../core/records/formats/source-locations';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { listNewAdrs } from '../../core/client/project/new-records';

@@ -8,7 +8,7 @@ import { formatLocalDate } from '../../core/markdown/draft';
 import { compareStrings } from '../../core/markdown/fields';
 import type { Checkout } from '../../core/client/operations/checkout';
 import type { ImportResult } from '../../core/client/operations/import-entries';
-import { isGuidelineFile } from '../../core/records/source-locations';
+import { isGuidelineFile } from '../../core/records/formats/source-locations';
 
 const NOTHING_IMPORTED: ImportResult = {
   entries: [],

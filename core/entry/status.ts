@@ -176,7 +176,7 @@ const UNFINISHED_LINE =
 const MIN_WRAPPED_LENGTH = 50;
 
 /** Joins the lines of a wrapped sentence, so that a word isn't taken for a status because it starts a line. */
-const unwrapLines = (text: string): string =>
+export const unwrapLines = (text: string): string =>
   text.replaceAll(/^(.+)\n(?=[ \t>]*([\p{L}*_`]\S))/gmu, (match, line: string, nextStart: string) => {
     const isWrapped = line.length >= MIN_WRAPPED_LENGTH && /[\p{L},`]$/u.test(line) && /^\p{Ll}/u.test(nextStart);
     const isStep =

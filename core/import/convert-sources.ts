@@ -2,9 +2,7 @@
  * Converts the texts of ADRs and guidelines to drafts, for `ctx import` and for mirrors. It takes two steps, because
  * the caller looks up the dates of undated records in Git between them. No I/O.
  */
-import { stripVTControlCharacters } from 'node:util';
-import { getErrorMessage, HubError } from '../base/errors';
-import { MAX_CONTENT_BYTES } from '../base/limits';
+import { getErrorMessage } from '../base/errors';
 import type { EntryType } from '../entry/entry';
 import { classifyStatusText } from '../entry/status';
 import { toSingleLine } from '../entry/untrusted-text';
@@ -12,12 +10,10 @@ import { checkDraftStructure, cleanDraft } from '../markdown/draft';
 import { toLegacyDraft } from '../markdown/legacy-draft';
 import { deriveId, type Draft } from '../markdown/model';
 import type { Sha256 } from '../protocol/log-line';
-import { detectBomEncoding } from '../rules/base/decode';
-import { getFileNumber, type RecordNumber } from '../records/number';
+import { getFileNumber, readLeadingNumber, type RecordNumber } from '../records/number';
 import { addHeadingContext } from './guideline-headings';
 import { parseImportFile } from './parse-file';
 import type { ParsedEntry } from '../records/formats/parsed-entries';
-import { readLeadingNumber } from '../records/record-references';
 import { findClaims, type ReplacementClaim } from '../records/replacement-claims';
 import { createLinkResolver } from '../records/formats/rewrite-links';
 
@@ -60,20 +56,7 @@ export interface ParsedSources {
   readonly notices: ImportNotice[];
 }
 
-/**
- * Decodes UTF-8, or UTF-16 with a byte order mark (common on Windows). Legacy encodings can't be detected reliably.
- * @throws HubError if the file is too large or in another encoding
- */
-export function decodeSource(bytes: Uint8Array): string {
-  if (bytes.length > MAX_CONTENT_BYTES)
-    throw new HubError('too_large', `The file is larger than ${MAX_CONTENT_BYTES} bytes.`);
-  try {
-    // Text that was copied from a terminal may contain color codes.
-    return stripVTControlCharacters(new TextDecoder(detectBomEncoding(bytes), { fatal: true }).decode(bytes));
-  } catch (error) {
-    throw new HubError('bad_data', 'The file is not UTF-8 text. Save it as UTF-8 and try again.', { cause: error });
-  }
-}
+export { decodeSource } from '../records/formats/source-text';
 
 export interface SourceText {
   /** The path in the project, with `/` separators. */

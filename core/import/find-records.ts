@@ -1,7 +1,12 @@
 /** Finds a project's decision records in a list of its files, for `ctx import` and for mirrors. No I/O. */
 import path from 'node:path';
 import { compareStrings } from '../markdown/fields';
-import { isAgentInstructions, isDefaultLocation, isImportable, isProjectFolder } from '../records/source-locations';
+import {
+  isAgentInstructions,
+  isDefaultLocation,
+  isImportable,
+  isProjectFolder,
+} from '../records/formats/source-locations';
 
 /** Whether a file is the setting of adr-tools, which holds the path of the records. */
 export const isAdrDirFile = (file: string): boolean => /(?:^|\/)\.adr-dir$/.test(file) && isProjectFolder(file);

@@ -8,9 +8,9 @@ import { parseContext } from '../markdown/parse';
 import type { ParsedEntries, ParsedEntry, SkippedText } from '../records/formats/parsed-entries';
 import { isScopeField } from '../records/formats/front-matter-fields';
 import { isTableDelimiterRow, type LabeledPart } from '../records/formats/labels';
-import { getRulesScope, isGuide, isRuleFile } from '../records/source-locations';
+import { getRulesScope, isGuide, isRuleFile } from '../records/formats/source-locations';
 import { splitTextLines, type Section, buildSectionTree } from '../records/formats/section-tree';
-import { extractLeadingPhrase } from '../records/titles';
+import { extractLeadingPhrase } from '../records/formats/titles';
 import { splitGlobList, splitSpacedGlobs } from '../rules/patterns/globs';
 
 const MAX_RULE_LENGTH = 300;

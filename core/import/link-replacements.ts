@@ -3,29 +3,25 @@
  * that every surface treats them alike. No I/O.
  */
 import { classifyStatusText, type EntryStatus, getEntryStatus } from '../entry/status';
-import { toSingleLine } from '../entry/untrusted-text';
 import { cleanDraft } from '../markdown/draft';
-import { compareStrings } from '../markdown/fields';
 import type { Draft } from '../markdown/model';
 import { renderDraft } from '../markdown/render';
 import type { DraftFromSource, ImportNotice } from './convert-sources';
-import { type IndexedRecord, RecordIndex } from '../records/record-index';
-import type { ReplacementClaim } from '../records/replacement-claims';
+import {
+  type ClaimingRecord,
+  describePendingSuccessor,
+  type LinkedRecord,
+  linkRecords,
+  listRetiringClaims,
+} from '../records/replacements';
 import { formatReference, formatSupersededStatus } from '../lifecycle/references';
 
-interface LinkedRecord extends IndexedRecord {
+interface RecordDraft extends ClaimingRecord {
   readonly draft: Draft;
-  readonly claims: ResolvedClaim[];
-  /** The records that replace this one according to either of the two. Those that it names itself come first. */
-  readonly candidates: Set<LinkedRecord>;
-  readonly predecessors: Set<LinkedRecord>;
-  successor?: LinkedRecord | undefined;
+  readonly sourceDraft: DraftFromSource;
 }
-
-interface ResolvedClaim extends ReplacementClaim {
-  /** The record for each reference, if exactly one matches. */
-  readonly targets: readonly (LinkedRecord | undefined)[];
-}
+type Linked = LinkedRecord<RecordDraft>;
+type Claim = Linked['resolvedClaims'][number];
 
 function getStatus(draft: Draft): EntryStatus {
   const [, , , , ...lines] = renderDraft(draft).split('\n');
@@ -37,7 +33,7 @@ const SUPERSEDED_WORD = /^\W*(?:super[sc]ee?ded|replaced|ersetzt|abgelöst)[^\w:
 const hasWords = (text: string): boolean => /[\p{L}\p{N}]/u.test(text);
 
 /** Removes the claims that have a line or a field to themselves, because the references now say the same. */
-function removeClaims(draft: Draft, claims: readonly ResolvedClaim[]): Draft {
+function removeClaims(draft: Draft, claims: readonly Claim[]): Draft {
   const fields = { ...draft.fields };
   for (const { field = '', text } of claims) {
     const value = fields[field] ?? '';
@@ -62,7 +58,7 @@ const removeStatusLines = (status: string, isRemoved: (line: string) => boolean)
     .trim();
 
 /** Starts the status with the reference. Dates, reasons and other successors stay. */
-function markSuperseded(draft: Draft, successor: LinkedRecord, claims: readonly ResolvedClaim[]): Draft {
+function markSuperseded(draft: Draft, successor: Linked, claims: readonly Claim[]): Draft {
   const ownClaims = claims.filter(({ targets }) => targets.length === 1 && targets[0] === successor);
   const { fields } = removeClaims(draft, ownClaims);
   const isOutdated = (line: string): boolean =>
@@ -78,7 +74,7 @@ function markSuperseded(draft: Draft, successor: LinkedRecord, claims: readonly 
  * Keeps a record current that was marked as superseded when its successor was proposed, as adr-tools does it.
  * @returns `undefined` if the record is also obsolete for another reason
  */
-function markPending(draft: Draft, claims: readonly ResolvedClaim[]): Draft | undefined {
+function markPending(draft: Draft, claims: readonly Claim[]): Draft | undefined {
   const movedLines = new Set<string>();
   const isMoved = (line: string): boolean => {
     const hasClaim = claims.some(({ text }) => text !== '' && line.toLowerCase().includes(text.toLowerCase()));
@@ -98,7 +94,7 @@ function markPending(draft: Draft, claims: readonly ResolvedClaim[]): Draft | un
   return getStatus(pending) === 'past' ? undefined : pending;
 }
 
-function addPredecessors({ draft, claims, predecessors }: LinkedRecord): Draft {
+function addPredecessors({ draft, resolvedClaims: claims, predecessors }: Linked): Draft {
   if (predecessors.size === 0) return draft;
   const linkedClaims = claims.filter(
     ({ direction, isPartial, place, targets }) =>
@@ -112,115 +108,15 @@ function addPredecessors({ draft, claims, predecessors }: LinkedRecord): Draft {
   return { ...draft, fields: { ...fields, replaces: `${references}\n\n${replaces}` } };
 }
 
-class ReplacementLinker {
-  readonly notices: ImportNotice[] = [];
-  private readonly statuses = new Map<LinkedRecord, EntryStatus>();
-
-  constructor(private readonly index: RecordIndex<LinkedRecord>) {}
-
-  resolve(record: LinkedRecord, claim: ReplacementClaim): ResolvedClaim {
-    const targets = claim.references.map((reference) => {
-      const [match, otherMatch] = this.index.find(reference, record);
-      if (match !== undefined && match !== record && otherMatch === undefined) return match;
-      // Prose also says that a library or a document was replaced.
-      if (claim.isPartial || (claim.place === 'prose' && reference.number === undefined && match === undefined))
-        return undefined;
-      const problem =
-        otherMatch === undefined
-          ? 'matches no other imported record'
-          : `matches several records, such as ${match?.source ?? ''} and ${otherMatch.source}`;
-      const role = claim.direction === 'successor' ? 'successor' : 'replaced record';
-      this.notify(record, `the ${role} "${toSingleLine(reference.text, 100)}" ${problem}, so it was kept as text`);
-      return undefined;
-    });
-    return { ...claim, targets };
-  }
-
-  /** Whether a claim retires its own record. The status decides about a step that was undone, and about prose. */
-  isRetiring(record: LinkedRecord, { direction, isPartial, place }: ResolvedClaim): boolean {
-    return direction === 'successor' && !isPartial && (place === 'metadata' || this.getStatus(record) === 'past');
-  }
-
-  addNamedSuccessors(record: LinkedRecord): void {
-    for (const claim of record.claims.filter((candidate) => this.isRetiring(record, candidate)))
-      for (const target of claim.targets) if (target !== undefined) record.candidates.add(target);
-    record.successor = [...record.candidates].find((candidate) => this.getStatus(candidate) !== 'proposed');
-    const named = record.successor ?? [...record.candidates][0];
-    named?.predecessors.add(record);
-  }
-
-  addNamedPredecessors(record: LinkedRecord, partialPairs: ReadonlySet<string>): void {
-    const claims = record.claims.filter(({ direction, isPartial }) => direction === 'predecessor' && !isPartial);
-    // Front matter can't say that only a part is meant.
-    const amended = new Set(
-      record.claims.flatMap(({ isPartial, place, targets }) => (isPartial && place !== 'prose' ? targets : [])),
-    );
-    for (const target of claims.flatMap(({ targets }) => targets)) {
-      if (target === undefined || amended.has(target)) continue;
-      if (!target.candidates.has(record) && partialPairs.has(toPairKey(target, record))) {
-        this.notify(record, `it says that it replaces ${target.source}, but that record says that it still applies`);
-        continue;
-      }
-      record.predecessors.add(target);
-    }
-  }
-
-  /** Lets a record take the place of those that it names, unless it is a proposal, or was rejected or withdrawn. */
-  retirePredecessors(record: LinkedRecord, replacedRecords: ReadonlySet<LinkedRecord>): void {
-    const status = this.getStatus(record);
-    const wasReplaced = replacedRecords.has(record) || /^\W*super/i.test(record.draft.fields['status'] ?? '');
-    if (status === 'proposed' || (status === 'past' && !wasReplaced)) return;
-    for (const predecessor of record.predecessors) {
-      const { successor, candidates } = predecessor;
-      // The latest record wins, unless the old one names its successor.
-      if (successor === undefined || !candidates.has(successor)) predecessor.successor = record;
-    }
-  }
-
-  /** Records that replace each other keep their own statuses, because none of them is sure to be the last. */
-  breakCycles(records: readonly LinkedRecord[]): void {
-    const startsByRecord = new Map<LinkedRecord, LinkedRecord>();
-    for (const start of records) {
-      let record: LinkedRecord | undefined = start;
-      for (; record !== undefined && !startsByRecord.has(record); record = record.successor)
-        startsByRecord.set(record, start);
-      if (record === undefined || startsByRecord.get(record) !== start) continue;
-      while (record.successor !== undefined) {
-        const successor: LinkedRecord = record.successor;
-        this.notify(record, `it and ${successor.source} replace each other, so the references were kept as text`);
-        successor.predecessors.delete(record);
-        record.candidates.clear();
-        record.successor = undefined;
-        record = successor;
-      }
-    }
-  }
-
-  write(record: LinkedRecord): Draft {
-    const { successor, candidates } = record;
-    const draft = addPredecessors(record);
-    const claims = record.claims.filter((claim) => claim.place !== 'prose' && this.isRetiring(record, claim));
-    const [proposal] = candidates;
-    if (successor !== undefined) return markSuperseded(draft, successor, claims);
-    const isOnlyProposed = proposal !== undefined && claims.every(({ targets }) => !targets.includes(undefined));
-    const pending = isOnlyProposed && claims.length > 0 ? markPending(draft, claims) : undefined;
-    if (pending !== undefined)
-      this.notify(record, `its successor ${proposal?.source ?? ''} is only proposed, so the record counts as current`);
-    return pending ?? draft;
-  }
-
-  private getStatus(record: LinkedRecord): EntryStatus {
-    const status = this.statuses.get(record) ?? getStatus(record.draft);
-    this.statuses.set(record, status);
-    return status;
-  }
-
-  private notify({ source }: LinkedRecord, text: string): void {
-    this.notices.push({ source, text, needsReview: true });
-  }
+function writeLinks(record: Linked, notices: ImportNotice[]): Draft {
+  const draft = addPredecessors(record);
+  const claims = listRetiringClaims(record);
+  if (record.successor !== undefined) return markSuperseded(draft, record.successor, claims);
+  const notice = describePendingSuccessor(record);
+  const pending = notice === undefined ? undefined : markPending(draft, claims);
+  if (pending !== undefined) notices.push({ source: record.source, text: notice ?? '', needsReview: true });
+  return pending ?? draft;
 }
-
-const toPairKey = (older: LinkedRecord, newer: LinkedRecord): string => `${older.draft.id} ${newer.draft.id}`;
 
 export interface LinkedDraft extends DraftFromSource {
   /** The sources of the records that this one replaces, or that replace it. */
@@ -239,37 +135,19 @@ export function linkReplacements(drafts: readonly DraftFromSource[]): {
   readonly notices: readonly ImportNotice[];
 } {
   if (drafts.every(({ claims = [] }) => claims.length === 0)) return { drafts, notices: [] };
-  const recordsByDraft = new Map<DraftFromSource, LinkedRecord>();
-  for (const sourceDraft of drafts) {
-    const { source, draft, number } = sourceDraft;
-    if (draft.type !== 'decision' || draft.isWholeText === true) continue;
-    const links = { claims: [], candidates: new Set<LinkedRecord>(), predecessors: new Set<LinkedRecord>() };
-    recordsByDraft.set(sourceDraft, { source, draft, number, title: draft.title, ...links });
-  }
-  // The result must not depend on the order of the files, or on dates, which a dry run doesn't look up.
-  const records = [...recordsByDraft.values()].sort(
-    (a, b) => (a.number?.value ?? 0) - (b.number?.value ?? 0) || compareStrings(a.source, b.source),
+  const linked = linkRecords(
+    drafts.flatMap((sourceDraft): readonly RecordDraft[] => {
+      const { source, draft, number, claims = [] } = sourceDraft;
+      if (draft.type !== 'decision' || draft.isWholeText === true) return [];
+      const { title, fields } = draft;
+      return [{ source, title, number, claims, status: fields['status'], stage: getStatus(draft), draft, sourceDraft }];
+    }),
   );
-  const linker = new ReplacementLinker(new RecordIndex(records));
-  const partialPairs = new Set<string>();
-  for (const [{ claims = [] }, record] of recordsByDraft)
-    for (const claim of claims) record.claims.push(linker.resolve(record, claim));
-  for (const record of records) {
-    for (const claim of record.claims) {
-      const stillApplies =
-        claim.direction === 'successor' && claim.place !== 'prose' && !linker.isRetiring(record, claim);
-      for (const target of stillApplies ? claim.targets : []) if (target) partialPairs.add(toPairKey(record, target));
-    }
-    linker.addNamedSuccessors(record);
-  }
-  for (const record of records) linker.addNamedPredecessors(record, partialPairs);
-  const replacedRecords = new Set(records.flatMap(({ predecessors }) => [...predecessors]));
-  for (const record of records) if (record.predecessors.size > 0) linker.retirePredecessors(record, replacedRecords);
-  linker.breakCycles(records);
-
+  const recordsByDraft = new Map(linked.records.map((record) => [record.sourceDraft, record]));
+  const notices = linked.notices.map((notice): ImportNotice => ({ ...notice, needsReview: true }));
   const linkedDrafts = drafts.map((sourceDraft): LinkedDraft => {
     const record = recordsByDraft.get(sourceDraft);
-    const draft = record && linker.write(record);
+    const draft = record && writeLinks(record, notices);
     if (record === undefined || draft === undefined || draft === record.draft) return sourceDraft;
     const others = [...record.predecessors, ...record.candidates, ...(record.successor ? [record.successor] : [])];
     // `Source` stays the last field.
@@ -284,6 +162,6 @@ export function linkReplacements(drafts: readonly DraftFromSource[]): {
       linkedSources: others.map(({ source }) => source),
     };
   });
-  const uniqueNotices = new Map(linker.notices.map((notice) => [`${notice.source}\n${notice.text}`, notice]));
+  const uniqueNotices = new Map(notices.map((notice) => [`${notice.source}\n${notice.text}`, notice]));
   return { drafts: linkedDrafts, notices: [...uniqueNotices.values()] };
 }

@@ -1,15 +1,21 @@
 /** Detects an imported file's format from its name and content, and parses its entries. No I/O. */
-import { normalizeMarkerSpaces } from '../base/blocks';
 import { removeHtmlComments } from '../markdown/comments';
 import { splitContent } from '../markdown/draft';
-import { capitalize, toLf } from '../markdown/fields';
-import { getEntryHeading, parseContext } from '../markdown/parse';
+import { capitalize } from '../markdown/fields';
+import { parseContext } from '../markdown/parse';
 import { groupBy } from '../base/group-by';
-import type { EntryType } from '../entry/entry';
+import { readContextEntries } from '../records/formats/context-entries';
+import { normalizeText } from '../records/formats/source-text';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../rules/base/agent-block';
 import { readDecisionChapter, readDecisionLog } from '../records/formats/decision-log';
 import { isStandardFieldName } from '../records/formats/field-names';
-import type { ParsedEntries, ParsedEntry, SkippedText } from '../records/formats/parsed-entries';
+import {
+  makeKeysUnique,
+  NO_ENTRIES,
+  type ParsedEntries,
+  type ParsedEntry,
+  type SkippedText,
+} from '../records/formats/parsed-entries';
 import { isScopeField, readFrontMatter } from '../records/formats/front-matter-fields';
 import { readGuidelines } from './guidelines';
 import type { LabeledPart } from '../records/formats/labels';
@@ -22,7 +28,7 @@ import {
   isIndexFile,
   isNumberedName,
   isDecisionsName,
-} from '../records/source-locations';
+} from '../records/formats/source-locations';
 import {
   convertRecordToDecision,
   isNavigationField,
@@ -31,31 +37,6 @@ import {
   countStandardFields,
   splitRecord,
 } from '../records/formats/decision-record';
-
-const NO_ENTRIES: ParsedEntries = { entries: [], skippedTexts: [] };
-
-/** Reads entries in the `## [date] Title` format that `ctx` writes. */
-function readContextEntries(type: EntryType, text: string, isThemeFile: boolean): ParsedEntries {
-  const contextEntries = parseContext(type, text).entries;
-  // Files with unbracketed or missing dates are decision logs, not ctx files.
-  const isContextFormat =
-    type === 'learning' || contextEntries.some(({ span }) => /^#+[ \t]+\[\d/.test(text.slice(span.start)));
-  if (!isContextFormat) return NO_ENTRIES;
-  const entries = contextEntries.map(({ id, title, date, content }): ParsedEntry => {
-    const { body } = splitContent(content);
-    const entry = { type, key: `[${date ?? ''}] ${title}`, id, title, fields: {}, body, isContextFormat: true };
-    const former = isThemeFile && { former: { id, heading: getEntryHeading({ title, date }) } };
-    return { ...entry, ...former, date: date === undefined ? undefined : { day: date, text: date } };
-  });
-  const textsBetween = contextEntries.map(({ span }, index) =>
-    text.slice(contextEntries[index - 1]?.span.end ?? 0, span.start),
-  );
-  const textOutsideEntries = [...textsBetween, text.slice(contextEntries.at(-1)?.span.end ?? 0)].join('\n');
-  const { text: visibleText, comments } = removeHtmlComments(textOutsideEntries, true);
-  const leftoverText = visibleText.replaceAll(/^# .*$|^[-* \t]+$|^\[[^[\]]+\]: .*$/gm, '').trim();
-  const skippedTexts = leftoverText === '' ? [] : [{ description: 'the text between entries', text: leftoverText }];
-  return { entries, skippedTexts: [...skippedTexts, ...toSkippedText('comments', comments)] };
-}
 
 /** Gives the list items of a theme file their ID and text as ctx reads them, including comments and link definitions. */
 function restoreConventions(entries: readonly ParsedEntry[], text: string): readonly ParsedEntry[] {
@@ -113,25 +94,11 @@ function readDecisions(
     : { ...parsedLog, skippedTexts: [...parsedLog.skippedTexts, ...toSkippedSettings(settings)] };
 }
 
-/** Normalizes insignificant differences in how editors save text. */
-const normalizeText = (text: string): string =>
-  normalizeMarkerSpaces(toLf(text.replace(/^\uFEFF/, '')).replaceAll(/[\u2028\u2029]/g, '\n'));
-
 /** Removes the instructions and the rule index that ctx wrote, which aren't the project's guidelines. */
 function stripAgentBlock(text: string): string {
   const end = text.indexOf(AGENT_BLOCK_END);
   const start = end === -1 ? -1 : text.lastIndexOf(AGENT_BLOCK_BEGIN, end);
   return start === -1 ? text : text.slice(0, start) + text.slice(end + AGENT_BLOCK_END.length);
-}
-
-/** Makes keys unique, since a file may contain identical entries. */
-function makeKeysUnique(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
-  const countsByKey = new Map<string, number>();
-  return entries.map((entry) => {
-    const count = (countsByKey.get(entry.key) ?? 0) + 1;
-    countsByKey.set(entry.key, count);
-    return count === 1 ? entry : { ...entry, key: `${entry.key}\n${count}` };
-  });
 }
 
 /**

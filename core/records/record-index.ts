@@ -4,8 +4,8 @@ import { RECORD_EXTENSION } from '../entry/record-source';
 import { getFileNumber, isGeneralSeries, type RecordNumber } from './number';
 import { normalizeFieldName } from './formats/field-names';
 import type { RecordReference } from './record-references';
-import { isDecisionsName, isIndexFile } from './source-locations';
-import { removeTitleNumber } from './titles';
+import { isDecisionsName, isIndexFile } from './formats/source-locations';
+import { removeTitleNumber } from './formats/titles';
 
 export interface IndexedRecord {
   readonly source: string;

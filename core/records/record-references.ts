@@ -1,5 +1,6 @@
 /** Reads the ways in which one decision record refers to another: by link, file name, number or title. No I/O. */
-import type { RecordNumber } from './number';
+import type { LinkResolver } from './formats/rewrite-links';
+import { NUMBER, readLeadingNumber, RECORD_WORD, type RecordNumber, toSeries } from './number';
 
 export interface RecordReference {
   /** As written, for messages. */
@@ -15,30 +16,6 @@ export interface RecordReference {
   /** The text in parentheses after it, such as ` (in part)`. */
   readonly remark?: string;
 }
-
-export interface LinkResolver {
-  /** Rewrites a text's links for the imported entry. */
-  readonly rewrite: (text: string) => string;
-  /** Returns the destination of a link label that the file defines. */
-  readonly findDefinition: (label: string) => string | undefined;
-  /** Returns a link's path in the project, '' for an anchor, and `undefined` for a URL. */
-  readonly resolve: (destination: string) => string | undefined;
-  readonly exists: (file: string) => boolean;
-}
-
-const NUMBER = String.raw`(?:(\p{L}{1,10})(?:[-_][A-Z]{1,8})?[-_ #]{0,2}(?:(?:no|nr)\.? ?)?|#)?(\d{1,5})(?![\p{L}\p{N}]|[-./:]\d)`;
-const LEADING_NUMBER = new RegExp(String.raw`^[\W_]{0,4}?${NUMBER}`, 'u');
-
-/** Reads the number that a label or heading starts with, as in `ADR-12: Use a queue`. */
-export function readLeadingNumber(text: string): RecordNumber | undefined {
-  const [, series = '', digits] = LEADING_NUMBER.exec(text) ?? [];
-  // In "Use 3 replicas", the number is a part of the title.
-  const isWord = /^\p{Lu}?\p{Ll}+$/u.test(series) && !RECORD_WORD.test(series);
-  return digits === undefined || isWord ? undefined : { series: toSeries(series), value: Number(digits) };
-}
-
-const RECORD_WORD = /^(?:adr|rfc|dr|[tkp]ep|decision|record|entscheidung|d[ée]cisi[oó]n)s?$/i;
-const toSeries = (word: string): string => word.toLowerCase().replace(/(?<=..)s$/, '');
 
 const WIKI_LINK = /^\[\[([^[\]|#\n]{1,300})[^[\]\n]{0,300}\]\]/;
 /** The words before a link may say what it is: `ADR [12](…)`, `ADR-12 ([Use a queue](…))`. */

@@ -4,7 +4,8 @@ import { groupBy } from '../base/group-by';
 import { isPartialReplacement } from '../entry/partial-replacement';
 import { isPlaceholder } from '../markdown/fields';
 import type { ParsedEntry } from './formats/parsed-entries';
-import { type LinkResolver, readReferences, type RecordReference } from './record-references';
+import type { LinkResolver } from './formats/rewrite-links';
+import { readReferences, type RecordReference } from './record-references';
 
 export interface ReplacementClaim {
   /** Whether the references name this record's successors or its predecessors. */
@@ -178,7 +179,7 @@ function toPassage(field: string, value: string): Passage {
 
 /** @param entry a record whose links haven't been rewritten yet */
 export function findClaims(
-  { title, fields, body = '' }: ParsedEntry,
+  { title, fields, body = '' }: Pick<ParsedEntry, 'title' | 'fields' | 'body'>,
   links: LinkResolver,
 ): readonly ReplacementClaim[] {
   const passages = Object.entries(fields).map(([field, value]) => toPassage(field, value));

@@ -28,7 +28,7 @@ import {
   predictContent,
   type SourceDraft,
 } from '../../import/match-entries';
-import { isIndexFile } from '../../records/source-locations';
+import { isIndexFile } from '../../records/formats/source-locations';
 import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from '../../import/convert-sources';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { sha256 } from '../../machine/files/sha256';

@@ -7,7 +7,7 @@ import {
   isAgentInstructions,
   isContributorGuide,
   isProjectSkill,
-} from '../../records/source-locations';
+} from '../../records/formats/source-locations';
 import { compareStrings } from '../../markdown/fields';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../../rules/base/agent-block';
 import { listSearchedFiles } from './searched-files';

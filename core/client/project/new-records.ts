@@ -1,6 +1,6 @@
 /** Finds the decision records that were added to a folder after it was imported. */
 import path from 'node:path';
-import { isImportable, isNumberedName } from '../../records/source-locations';
+import { isImportable, isNumberedName } from '../../records/formats/source-locations';
 import { listDirectory } from '../../machine/files/regular-file';
 
 /** Lists the numbered records that come after the last imported one. Earlier ones may have been left out on purpose. */

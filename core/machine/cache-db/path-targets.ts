@@ -2,7 +2,7 @@
 import type { StoredEntry } from '../../entry/entry';
 import { parseFileVia } from '../../entry/file-via';
 import { getSourcePath, SOURCE_LABEL } from '../../entry/record-source';
-import { isImportable } from '../../records/source-locations';
+import { isImportable } from '../../records/formats/source-locations';
 import { findLinkedPaths, type LinkedPath, toCodeHostUrl } from '../../markdown/linked-paths';
 import type { Sqlite } from '../database/sqlite';
 import { parseStoredEntry } from './stored-line';

@@ -9,7 +9,7 @@ import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';
 import { findLabeledParts } from './labels';
 import { findParallelSections, groupDecisionParts, findDecisionSections } from './decision-sections';
 import { LINK_TO_FILE, addDecisionHeadings } from './inferred-headings';
-import { isDecisionsTitle, isLogTitle } from '../source-locations';
+import { isDecisionsTitle, isLogTitle } from './source-locations';
 import {
   convertRecordToDecision,
   isTemplate,
@@ -19,7 +19,7 @@ import {
 } from './decision-record';
 import { type Section, buildSectionTree } from './section-tree';
 import { isLogTable, readLogTable, findTables } from './tables';
-import { isOnlyNumber, extractLeadingPhrase, removeTitleNumber } from '../titles';
+import { isOnlyNumber, extractLeadingPhrase, removeTitleNumber } from './titles';
 
 /** Matches a numbering prefix such as `D-001 — `, `ADR 7: ` or `[DEC-12] `. */
 const NUMBER_PREFIX = /^\[?([A-Z][A-Za-z]{0,11})[-_ #]?(\d{1,5})\]?(?:[ \t]*[.:)–—-]+[ \t]*|[ \t]+)(?=\S)/;
@@ -41,7 +41,13 @@ function readListDecisions(text: string) {
     if (title === undefined || LINK_TO_FILE.test(decision)) continue;
     remainingText += text.slice(offset, item.start);
     offset = item.end;
-    entries.push({ type: 'decision', key: title, title, fields: omitRepeatedTitle({ decision }, title) });
+    entries.push({
+      type: 'decision',
+      key: title,
+      title,
+      excerpt: decision,
+      fields: omitRepeatedTitle({ decision }, title),
+    });
   }
   return {
     entries,
@@ -69,7 +75,7 @@ function removeNumberPrefixes(entries: readonly ParsedEntry[]): readonly ParsedE
 }
 
 /** `2024-03-04: Use UTC` and `Use UTC (2024-03-04)` become `Use UTC`. */
-function removeDate(title: string): string {
+export function removeDate(title: string): string {
   const date = findDate(title);
   if (date === undefined || !title.includes(date.text)) return title;
   const [textBefore = '', textAfter = ''] = title.split(date.text, 2);
@@ -156,12 +162,13 @@ class DecisionLogReader {
   }
 
   private addDecision({ title: heading, fullText }: Section, inheritedDate: FoundDate | undefined): void {
-    const record = expandLabeledParts(splitRecord(fullText.slice(0, findContentEnd(fullText, 0, fullText.length))));
+    const excerpt = fullText.slice(0, findContentEnd(fullText, 0, fullText.length));
+    const record = expandLabeledParts(splitRecord(excerpt));
     if (isTemplate('', record)) {
       this.skippedTexts.push({ description: `the template "${heading}"`, text: fullText });
       return;
     }
-    const decision = convertRecordToDecision(record, []);
+    const decision = { ...convertRecordToDecision(record, []), excerpt };
     const date = decision.date ?? inheritedDate;
     if (heading === '') {
       const title = extractLeadingPhrase(decision.fields['decision'] ?? '') ?? decision.title;

@@ -16,7 +16,7 @@ import {
 } from './field-names';
 import type { ParsedEntry } from './parsed-entries';
 import { findEmbeddedStatus, findLabeledParts, type LabeledPart } from './labels';
-import { isLogTitle, isNumberedName } from '../source-locations';
+import { isLogTitle, isNumberedName } from './source-locations';
 import { findHeadings } from './section-tree';
 import {
   findTitleNumber,
@@ -24,7 +24,7 @@ import {
   extractLeadingPhrase,
   convertFileNameToTitle,
   removeTitleNumber,
-} from '../titles';
+} from './titles';
 
 /** Matches MADR's combined decision and rationale: `Chosen option: "X", because Y`. */
 const CHOSEN_OPTION =
@@ -214,14 +214,14 @@ function findDecisionDate({ title = '', parts, body }: RecordParts, pathNames: r
   return { date: dates.find(({ isMonthOnly }) => isMonthOnly !== true) ?? dates[0] };
 }
 
-const PROPERTY_SECTION =
+export const PROPERTY_SECTION =
   /^(?:meta ?dat(?:a|en)|properties|preamble|header|(?:document|record) (?:info(?:rmation)?|control))$/;
 /** Other names for a status. They can also mean something else, so they keep their own field. */
 const STATUS_SYNONYM =
   /^(?:stage|lifecycle|maturity|(?:current|adr|rfc|rfd|[a-z]{1,2}[ei]p|document|proposal|review) status)$/;
 
 /** Finds the status of a record that has no status field. */
-function findMissingStatus({ parts, body }: RecordParts): string | undefined {
+export function findMissingStatus({ parts, body }: RecordParts): string | undefined {
   if (parts.some(({ name, text }) => classifyFieldName(name) === 'status' && text.trim() !== '')) return undefined;
   const sections = parts.filter(({ name }) => PROPERTY_SECTION.test(normalizeFieldName(name)));
   const synonym = parts.find(
@@ -297,7 +297,7 @@ const TEMPLATE_WORD = /^(?:template|vorlage|modele|plantilla|modelo|modello|sjab
 const PLACEHOLDER_TITLE =
   /^(?:(?:short|adr|decision|number|nnnn?|xxxx?) )*(?:title|titel|titre|titulo|titolo|tytul|タイトル|标题)(?: of .*)?$/;
 
-const isPlaceholderTitle = (title: string): boolean =>
+export const isPlaceholderTitle = (title: string): boolean =>
   PLACEHOLDER_TITLE.test(normalizeFieldName(title)) || isPlaceholder(removeTitleNumber(title));
 
 export function isTemplateName(fileName: string): boolean {

@@ -1,7 +1,7 @@
 /** Finds the sections that each contain one decision, at any heading level. No I/O. */
 import { isStandardFieldName, classifyFieldName, normalizeFieldName } from './field-names';
 import { findLabeledParts } from './labels';
-import { isLogTitle } from '../source-locations';
+import { isLogTitle } from './source-locations';
 import type { Section } from './section-tree';
 
 /** Returns the standard fields directly within a section, whether written as labels or subheadings. */

@@ -2,7 +2,7 @@
 import { parseDatedText, type DatedText, findDate } from '../../markdown/dates';
 import { classifyFieldName } from './field-names';
 import { splitTextLines } from './section-tree';
-import { extractLeadingPhrase } from '../titles';
+import { extractLeadingPhrase } from './titles';
 
 const HEADING = /^(#{1,6})[ \t]+(\S.*)$/;
 const LIST_ITEM_MARKER = /^(?:[-*+]|\d{1,3}[.)])[ \t]+(?:\[[ xX]\][ \t]+)?/;

@@ -6,6 +6,8 @@ import type { Draft } from '../../markdown/model';
 export interface ParsedEntry extends Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'section'> {
   /** Identifies the entry within its file. The key is stable unless that part of the file changes. */
   readonly key: string;
+  /** For a decision in a log, its part of the file, with its heading. */
+  readonly excerpt?: string | undefined;
   /** Set only if the source file specifies an ID. */
   readonly id?: string | undefined;
   /** For a guideline, the headings above it that aren't part of its title, outermost first. */
@@ -32,4 +34,16 @@ export interface SkippedText {
 export interface ParsedEntries {
   readonly entries: readonly ParsedEntry[];
   readonly skippedTexts: readonly SkippedText[];
+}
+
+export const NO_ENTRIES: ParsedEntries = { entries: [], skippedTexts: [] };
+
+/** Makes keys unique, since a file may contain identical entries. */
+export function makeKeysUnique(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
+  const countsByKey = new Map<string, number>();
+  return entries.map((entry) => {
+    const count = (countsByKey.get(entry.key) ?? 0) + 1;
+    countsByKey.set(entry.key, count);
+    return count === 1 ? entry : { ...entry, key: `${entry.key}\n${count}` };
+  });
 }

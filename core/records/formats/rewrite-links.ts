@@ -8,7 +8,18 @@ import { writeLink } from './markdown-writer';
 import { findCodeSpans } from '../../markdown/code-spans';
 import { HTML_LINK, LINK_DESTINATION, unescapeDestination } from '../../markdown/linked-paths';
 import { isInside } from '../../markdown/outline';
-import type { LinkResolver } from '../record-references';
+
+export interface LinkResolver {
+  /** Rewrites a text's links for the imported entry. */
+  readonly rewrite: (text: string) => string;
+  /** Returns the destination of a link label that the file defines. */
+  readonly findDefinition: (label: string) => string | undefined;
+  /** Returns a link's path in the project, '' for an anchor, and `undefined` for a URL. */
+  readonly resolve: (destination: string) => string | undefined;
+  /** Lists the paths in the project that the file's links lead to. */
+  readonly listTargets: () => readonly string[];
+  readonly exists: (file: string) => boolean;
+}
 
 const LINK_DEFINITION = /^ {0,3}\[(?!\^)([^[\]\n]+)\]:[ \t]*(?:<([^<>\n]+)>|([^\s<>]+))(?:[ \t]+["'(].*)?$/gm;
 const LINK_TITLE = String.raw`(?:\s+(?:"[^"\n]{0,400}"|'[^'\n]{0,400}'))?`;
@@ -105,5 +116,26 @@ export function createLinkResolver(source: string, fileText: string, exists: (fi
     return rewriteTags(rewriteLinks(textWithoutDefinitions, true));
   }
 
-  return { rewrite: rewriteText, resolve, exists, findDefinition: (label) => targetsByLabel.get(label.toLowerCase()) };
+  function listTargets(): readonly string[] {
+    const isCode = createCodeTest(fileText);
+    const destinations = [
+      ...[LINK, LINK_DEFINITION].flatMap((pattern) =>
+        [...fileText.matchAll(pattern)].map(({ index, 2: bracketed, 3: plain }) => ({
+          index,
+          text: bracketed ?? plain,
+        })),
+      ),
+      ...[...fileText.matchAll(HTML_LINK)].map(({ index, 3: text }) => ({ index, text })),
+    ];
+    const files = destinations.map(({ index, text = '' }) => (isCode(index) ? '' : (resolve(text) ?? '')));
+    return [...new Set(files)].filter((file) => !/^(?:$|\.\.?(?:\/|$))/.test(file));
+  }
+
+  return {
+    listTargets,
+    rewrite: rewriteText,
+    resolve,
+    exists,
+    findDefinition: (label) => targetsByLabel.get(label.toLowerCase()),
+  };
 }

@@ -72,7 +72,9 @@ export function readLogTable({ columnNames, rows }: Table): ParsedEntries {
     );
     // Keep the original cell in the body to preserve its links.
     const body = [...(cellText === titleCell ? [] : [titleCell]), ...cells.slice(columnNames.length)].join('\n');
-    return [{ ...convertRecordToDecision({ title, parts, body }, []), key: title }];
+    const lines = labeledCells.flatMap(({ name, text }) => (text === '' ? [] : `**${name}**: ${text}`));
+    const excerpt = [...lines, ...cells.slice(columnNames.length)].join('\n\n');
+    return [{ ...convertRecordToDecision({ title, parts, body }, []), key: title, excerpt }];
   });
   return {
     entries,

@@ -20,7 +20,7 @@ import {
 import { isSameRepository, normalizeRemoteUrl } from '../../../core/git/remote-url';
 import { decodeSource, deriveImportId } from '../../../core/import/convert-sources';
 import { isAdrDirFile } from '../../../core/import/find-records';
-import { isImportable } from '../../../core/records/source-locations';
+import { isImportable } from '../../../core/records/formats/source-locations';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { formatLocalDay } from '../../../core/markdown/draft';
 import { isDerivedId } from '../../../core/markdown/model';

@@ -10,7 +10,7 @@ import { CONTEXT_DIR, isEntryFileName } from '../../../core/client/project/proje
 import { ENTRY_TYPES, type EntryType, getTitle, isEntryId } from '../../../core/entry/entry';
 import { findRecordPath } from '../../../core/entry/record-source';
 import { getTypeInfo } from '../../../core/entry/entry-types';
-import { isInThemeFolder } from '../../../core/records/source-locations';
+import { isInThemeFolder } from '../../../core/records/formats/source-locations';
 import { parseText } from '../../../core/markdown/add-drafts';
 import { findHiddenTextProblems } from '../../../core/markdown/diagnose';
 import { isDerivedId } from '../../../core/markdown/model';

@@ -17,7 +17,7 @@ import {
   isImportable,
   isIndexFile,
   isUnsupportedFormat,
-} from '../../../core/records/source-locations';
+} from '../../../core/records/formats/source-locations';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { findConflicts } from '../../../core/markdown/conflict-markers';
 import { formatLocalDate } from '../../../core/markdown/draft';

@@ -1,5 +1,5 @@
 /** Recognizes decision records and instruction files by their file and folder names. No I/O. */
-import { normalizeFieldName } from './formats/field-names';
+import { normalizeFieldName } from './field-names';
 
 const INSTRUCTION_NAMES = 'agents?|claude|gemini|qwen|warp|copilot-instructions';
 const GUIDE_NAMES =
@@ -78,7 +78,7 @@ const DECISION_RECORD_PATH =
   /(?:^|\/)(?:(?:\.|\w*[-_ ])?(?:adrs?|decisions?|decision[-_ ]?(?:records?|log)s?)\/.+|(?:[\w-]+[-_ ])?decisions?(?:[-_ ]?(?:log|records?))?\.\w+|rfcs?\/(?:\d[^/]*\/)?\d[^/]*|adrs?[-_ ]?\d[^/]*|arc42\.\w+)$/i;
 
 /** Matches folders that hold samples or templates, even inside a folder of decision records. */
-const SAMPLE_FOLDER =
+export const SAMPLE_FOLDER =
   /(?:^|\/)(?:[._]*(?:(?:tests?[-_])?fixtures?|test[-_]?data|samples?|templates?)_*|node_modules|\.context)\//i;
 /** Matches folders that hold copies and third-party content. */
 const VENDORED_FOLDER = /(?:^|\/)(?:vendor|third[-_]party|dist|build|(?=[^/]*\{\{)[^/]+)\//i;

@@ -1,0 +1,126 @@
+/** Judges whether a folder holds decision records, and which of its files they are. No I/O. */
+import type { Candidate } from './candidates';
+import { getNameNumber } from './number';
+import { getName, getParent, isDatedName, isLogName, isSerialName, toNameWords } from './paths';
+import type { FileFacts } from './read-file';
+
+export interface ReadCandidate extends Candidate {
+  readonly facts: FileFacts;
+}
+
+type Test = (file: ReadCandidate) => boolean;
+
+const isSerial: Test = ({ name, facts }) => isSerialName(name) || facts.records[0]?.number !== undefined;
+const isNumbered: Test = (file) => isSerial(file) && !isDatedName(file.name);
+const hasStatus: Test = ({ facts }) => facts.sections.includes('status');
+const hasSections: Test = ({ facts }) => facts.sections.length > 0;
+const isDecision: Test = ({ facts: { sections } }) => sections.includes('decision') && sections.length > 1;
+const isProposal: Test = ({ facts: { sections } }) => sections.includes('proposal') && sections.length > 1;
+const isCalledRecord: Test = ({ facts }) => /^(?:\w?adr|\w?dr|decision)$/.test(facts.records[0]?.number?.series ?? '');
+const isCalledProposal: Test = ({ facts }) => /^(?:rf[cd]|\w{1,2}[ei]p)$/.test(facts.records[0]?.number?.series ?? '');
+
+/** Decisions about people and money must not reach a hub by accident. */
+const PRIVATE_WORD =
+  /(?:^| )(?:hr|hiring|recruit\w+|personnel|people|staff\w*|salar\w+|compensation|promotions?|legal|board|private|confidential|personal|sales|grants?)(?: |$)/;
+const NOTES_WORD =
+  /(?:^| )(?:reviews?|notes|meetings?|minutes|critiques?|analysis|audits?|reports?|plans?|planning|tasks?|issues?|tickets?|stories|sessions?|research|posts|blog|specs?|incidents?|postmortems?|i18n|versioned)(?: |$)/;
+
+export type Verdict = 'records' | 'doubtful' | 'other';
+const toVerdict = (isSure: boolean, isLikely: boolean): Verdict =>
+  isSure ? 'records' : isLikely ? 'doubtful' : 'other';
+
+function judgeFiles({ kind, home, name }: Candidate, files: readonly ReadCandidate[]): Verdict {
+  const most = (...tests: readonly Test[]): boolean =>
+    files.length > 0 && 2 * files.filter((file) => tests.some((test) => test(file))).length >= files.length;
+  switch (kind) {
+    case 'named':
+    case 'adr':
+      return 'records';
+    case 'decisions':
+      return toVerdict(
+        files.some(isDecision) || most(isSerial, hasSections, ({ facts }) => facts.isLog),
+        files.length > 0,
+      );
+    case 'topic':
+      return toVerdict(most(isCalledRecord) || (most(isSerial) && most(isDecision)), files.length > 0);
+    case 'proposals': {
+      const isTracked = most(hasStatus) || (most(isSerial) && files.some(hasSections));
+      return toVerdict(isTracked || (/rf[cd]/i.test(getName(home)) && most(isProposal, isDecision)), files.length > 0);
+    }
+    case 'log': {
+      const isLog = most(({ facts }) => facts.isLog);
+      return toVerdict(most(isDecision) || (isLog && isLogName(name)), isLog);
+    }
+    case 'designs':
+    case 'other': {
+      const isAdr: Test = (file) =>
+        (isCalledRecord(file) && (hasSections(file) || files.length > 2)) ||
+        (isDecision(file) && file.facts.sections.length > 2);
+      const isRfc: Test = (file) =>
+        isCalledProposal(file) ? hasStatus(file) : kind === 'designs' && isNumbered(file) && isProposal(file);
+      const isLikely = most(isAdr) || (files.length > 1 && most(isRfc));
+      const isNotes = NOTES_WORD.test(toNameWords(home.replaceAll('/', ' ')));
+      return toVerdict(
+        isLikely && !isNotes,
+        isLikely || (!isNotes && files.length > 2 && most(isDecision, isProposal)),
+      );
+    }
+  }
+}
+
+/** @param first any of the folder's candidates @param files a sample of its documents */
+export function judgeFolder(first: Candidate, files: readonly ReadCandidate[]): Verdict {
+  const { kind, home } = first;
+  const verdict = judgeFiles(
+    first,
+    files.filter(({ facts }) => !facts.isTemplate),
+  );
+  const isPrivate =
+    kind !== 'named' &&
+    !/adr|archit/i.test(getName(home)) &&
+    [home, getParent(home)].some((path) => PRIVATE_WORD.test(toNameWords(getName(path))));
+  return verdict === 'records' && isPrivate ? 'doubtful' : verdict;
+}
+
+const INDEX_NAME =
+  /^(?:(?:adrs?|rfcs?|decisions?) (?:\d+ )?)?(?:readme(?: \w\w){0,2}|index|summary|toc|(?:table of )?contents|sidebar|overview|list)$/;
+const GUIDE_NAME =
+  /^(?:(?:adrs?|rfcs?|decisions?) )?(?:agents|claude|gemini|skill|contributing|changelog|license|code of conduct|owners|glossary|about|intro(?:duction)?|process|guide(?:lines)?|how ?to(?: .*)?|backlog|todo)$/;
+const NOTE_NAME =
+  /(?:^| )(?:review|notes|appendix|research|analysis|plan|checklist|summary|report|examples?|verdict|comments|feedback)(?: \w)?$/;
+
+/** Whether a file is an index or a guide to the folder, by its name alone. */
+export function isAboutFolder({ name, path, home, isNested }: Candidate): boolean {
+  const words = toNameWords(name);
+  if (path === home) return false;
+  if (isSerialName(name)) return getNameNumber(name)?.value === 0 && INDEX_NAME.test(words);
+  // A record may be the README in a folder without a number.
+  return GUIDE_NAME.test(words) || (INDEX_NAME.test(words) && !isNested);
+}
+
+/** Returns a function that says why one of a folder's files isn't a record. */
+export function createFileJudge(files: readonly ReadCandidate[]): (file: ReadCandidate) => string | undefined {
+  const isSeries = 2 * files.filter(isSerial).length > files.length;
+  const isNote: Test = ({ name }) => NOTE_NAME.test(toNameWords(name));
+  const toKey = ({ path, name }: Candidate): string => `${getParent(path)}/${getNameNumber(name)?.value ?? name}`;
+  const numbers = new Set(files.filter((file) => !isNote(file)).map(toKey));
+  const paths = new Set(files.map(({ path }) => path));
+  const isRecord: Test = (file) => {
+    const { path, home, name, kind, isNested, facts } = file;
+    if (facts.isLog || path === home || isDecision(file)) return true;
+    // A folder such as `docs`, or the project's root, also has other documents.
+    const isShared = kind === 'named' && /^(?:docs?|)$/.test(getName(home));
+    if (isSerial(file)) return !(isShared && isNested) || hasSections(file);
+    if (facts.isIndex || file.mayBeLog || isShared) return false;
+    if (isSeries) return hasStatus(file) && facts.sections.length > 1 && !isNote(file);
+    return INDEX_NAME.test(toNameWords(name)) ? facts.sections.length > 1 : hasSections(file) || !isNested;
+  };
+  return (file) => {
+    if (file.facts.isTemplate) return 'It is a template.';
+    if (file.facts.records.length === 0) return 'It is empty.';
+    if (isNote(file) && !isDecision(file) && numbers.has(toKey(file))) return 'It is a note about a record.';
+    const original = file.path.replace(/[._](?:[a-z]{2}(?:[-_][a-z]{2,4})?)(?=\.\w+$)/i, '');
+    if (original !== file.path && paths.has(original)) return `It is a translation of ${original}.`;
+    return isRecord(file) ? undefined : 'It has neither the number nor the sections of a decision record.';
+  };
+}

@@ -1,0 +1,95 @@
+/** Reads the facts of a tree's files, each at most once, and through a cache if there is one. */
+import { HubError } from '../base/errors';
+import { lazy } from '../base/lazy';
+import { MAX_CONTENT_BYTES } from '../base/limits';
+import { findConflicts } from '../markdown/conflict-markers';
+import type { Candidate } from './candidates';
+import type { ReadCandidate } from './discover';
+import { decodeSource } from './formats/source-text';
+import { getParent } from './paths';
+import { type FileFacts, readRecordFile } from './read-file';
+import type { FileTree } from './record';
+
+/** A file's facts, and what they depend on apart from its text. It can be stored as JSON. */
+export interface CachedFile extends Pick<Candidate, 'name' | 'mayBeLog'> {
+  readonly facts: FileFacts;
+  readonly lookups: readonly (readonly [path: string, exists: boolean])[];
+}
+
+/** A `Map` will do. Its owner must drop a file that has changed, and everything after an upgrade of ctx. */
+export interface FactsCache {
+  get(path: string): CachedFile | undefined;
+  set(path: string, file: CachedFile): unknown;
+}
+
+function listFilesAndFolders(files: readonly string[]): ReadonlySet<string> {
+  const paths = new Set<string>();
+  for (const file of files)
+    for (let path = file; path !== '' && !paths.has(path); path = getParent(path)) paths.add(path);
+  return paths;
+}
+
+export class FileReader {
+  /** Why each unreadable file couldn't be read. */
+  readonly errors = new Map<string, string>();
+  private readonly facts = new Map<string, FileFacts>();
+  private readonly getPaths = lazy(() => listFilesAndFolders(this.tree.paths));
+
+  constructor(
+    private readonly tree: FileTree,
+    private readonly cache?: FactsCache,
+  ) {}
+
+  async load(candidates: readonly Candidate[]): Promise<void> {
+    const missing = candidates.filter(
+      (file) => !this.facts.has(file.path) && !this.errors.has(file.path) && !this.restore(file),
+    );
+    if (missing.length === 0) return;
+    const readers = await this.tree.read(
+      missing.map(({ path }) => path),
+      MAX_CONTENT_BYTES,
+    );
+    for (const candidate of missing) {
+      try {
+        const bytes = readers.get(candidate.path)?.();
+        if (bytes !== undefined) this.parse(candidate, decodeSource(bytes));
+      } catch (error) {
+        if (!(error instanceof HubError)) throw error;
+        this.errors.set(candidate.path, error.message);
+      }
+    }
+  }
+
+  /** Returns those that were loaded. */
+  get(candidates: readonly Candidate[]): readonly ReadCandidate[] {
+    return candidates.flatMap((candidate) => {
+      const facts = this.facts.get(candidate.path);
+      return facts === undefined ? [] : { ...candidate, facts };
+    });
+  }
+
+  private exists(path: string): boolean {
+    return this.getPaths().has(path.replace(/\/$/, ''));
+  }
+
+  private restore({ path, name, mayBeLog }: Candidate): boolean {
+    const cached = this.cache?.get(path);
+    const isValid =
+      cached?.name === name &&
+      cached.mayBeLog === mayBeLog &&
+      cached.lookups.every(([target, exists]) => this.exists(target) === exists);
+    if (isValid) this.facts.set(path, cached.facts);
+    return isValid;
+  }
+
+  private parse({ path, name, mayBeLog }: Candidate, text: string): void {
+    if (findConflicts(text).length > 0) throw new HubError('bad_data', 'It has an unresolved merge conflict.');
+    const lookups = new Map<string, boolean>();
+    const facts = readRecordFile({ path, name, mayBeLog }, text, (target) => {
+      lookups.set(target, this.exists(target));
+      return this.exists(target);
+    });
+    this.facts.set(path, facts);
+    this.cache?.set(path, { name, mayBeLog, facts, lookups: [...lookups] });
+  }
+}

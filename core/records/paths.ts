@@ -1,0 +1,99 @@
+/** What a path alone says about decision records. It loads no parser, so that hooks can use it. No I/O. */
+import { normalizeFieldName } from './formats/field-names';
+import { isImportable, isProjectFolder, isRuleFile, SAMPLE_FOLDER } from './formats/source-locations';
+import { getNameNumber } from './number';
+
+export const getParent = (file: string): string => file.slice(0, Math.max(0, file.lastIndexOf('/')));
+/** Leaves out the ID that Notion appends to each name. */
+export const getName = (file: string): string =>
+  file.slice(file.lastIndexOf('/') + 1).replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, '');
+
+/** `09_ArchitectureDecisions.md` becomes `architecture decisions`. */
+export const toNameWords = (name: string): string =>
+  normalizeFieldName((isImportable(name) ? name.replace(/\.\w+$/, '') : name).replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' '));
+
+export const isDatedName = (name: string): boolean =>
+  /^(?:[a-z]{2,8}[-_ ])?(?:(?:19|20)\d\d[-_.]?[01]\d|\d{6}[-_]|\d\d[-_.]\d\d[-_.]20\d\d)/i.test(name);
+
+/** Whether a name starts with a number or a date. */
+export const isSerialName = (name: string): boolean => isDatedName(name) || getNameNumber(name) !== undefined;
+
+const DECISIONS =
+  'decisions?|\\w*entscheidungen|decisiones|decisoes|decisioni|beslissingen|besluiten|decyzje|(?:意思)?決定|决策';
+const TECHNICAL =
+  'ar(?:ch|qu)\\w*?|design|tech\\w*?|engineering|dev\\w*?|project|product|software|system|key|any|docs?|de|di|d';
+const DECISIONS_NAME = `(?:(?:${TECHNICAL}) ?){0,3}(?:${DECISIONS})(?: ?(?:records?|logs?|register|history|${TECHNICAL})){0,2}`;
+
+/**
+ * How much a folder's name says.
+ * - `adr` can hardly mean anything else.
+ * - `decisions` may also be a chapter in a product's manual.
+ * - `topic` names decisions of some other kind, such as `pricing-decisions`.
+ * - `proposals` are records if the team numbers them, or tracks their status.
+ * - `designs` are usually documents that are kept up to date.
+ */
+export type FolderKind = 'adr' | 'decisions' | 'topic' | 'proposals' | 'designs';
+
+const FOLDER_KINDS: readonly (readonly [FolderKind, RegExp])[] = [
+  ['adr', /(?:^| )[ml]?adrs?(?: (?:logs?|records?|docs?|archive))?$|^ar\w+ ?decision|decision ?records?$/],
+  ['decisions', new RegExp(`^${DECISIONS_NAME}$`)],
+  ['topic', new RegExp(`(?:^| )(?:${DECISIONS})(?: logs?)?$`)],
+  ['proposals', /(?:^| )(?:rf[cd]s?|proposals?|enhancements?)$|^(?!steps|deps|tips)[a-z]{1,2}[ei]ps$|^kep$/],
+  ['designs', /^(?:designs?(?: ?(?:docs?|documents|records))?|architecture|text)$/],
+];
+
+function classifyFolder(name: string): FolderKind | undefined {
+  const words = toNameWords(name.slice(0, 100));
+  return FOLDER_KINDS.find(([, pattern]) => pattern.test(words))?.[0];
+}
+
+const STATUS_FOLDER =
+  /^(?:super[sc]eded|replaced|deprecated|rejected|declined|obsolete|withdrawn|retired|abandoned|archived?|proposed|drafts?|pending|in review|deferred|accepted|approved|adopted|active|implemented|completed|done|final)$/;
+
+/** Some teams record a status by moving the file to a folder such as `_superseded`. @returns its word */
+export const getFolderStatus = (name: string): string | undefined => STATUS_FOLDER.exec(toNameWords(name))?.[0];
+
+/** Finds the nearest folder, starting with this one, whose name suggests records. */
+export function findHome(folder: string): { readonly path: string; readonly kind: FolderKind } | undefined {
+  const names = folder.split('/');
+  const kinds = names.map((name) => (/^\d{3}/.test(name) ? undefined : classifyFolder(name)));
+  // Inside a folder of records, `architecture` is a topic.
+  const strongIndex = kinds.findLastIndex((kind) => kind !== undefined && kind !== 'designs');
+  const index = strongIndex === -1 ? kinds.lastIndexOf('designs') : strongIndex;
+  const kind = kinds[index];
+  return kind && { path: names.slice(0, index + 1).join('/'), kind };
+}
+
+const LOG_NAME = new RegExp(`^(?:${DECISIONS_NAME}|adrs?(?: log)?|arc42)$`);
+
+/** Whether a file is named like `DECISIONS.md` or arc42's ninth chapter. `0001-architecture-decisions.md` is a record. */
+export const isLogName = (name: string): boolean =>
+  LOG_NAME.test(toNameWords(name.slice(0, 100))) && (!isSerialName(name) || /^0?9\D/.test(name));
+
+/** Whether a file is named like `storage-decisions.md`, which may be a log or an essay. */
+export const isTopicLogName = (name: string): boolean =>
+  /[-_ ]decision(?:s|s?[-_ ]?(?:log|records))\.\w+$/i.test(name) && !isSerialName(name);
+
+/** An agent's skill or command for writing records is often called `adr`. */
+const AGENT_FOLDER =
+  /(?:^|\/)(?:\.[\w-]+\/(?:commands|agents|prompts|skills)|skills\/(?:[^/]+[-_])?(?:adrs?|decisions?))\//;
+
+/** Whether a folder is outside samples, tests and third-party code. Among records, `build` and `tests` are topics. */
+export const isOwnFolder = (folder: string): boolean =>
+  isProjectFolder(`${findHome(folder)?.path ?? folder}/`) &&
+  !SAMPLE_FOLDER.test(`${folder}/`) &&
+  !AGENT_FOLDER.test(`${folder}/`) &&
+  !isRuleFile(`${folder}/any.md`);
+
+/** Whether a file may name a folder of records. */
+export const isRecordSetting = (file: string): boolean =>
+  file === '.context/project.yml' ||
+  (/(?:^|\/)(?:\.adr-dir|\.log4brains\.ya?ml|catalog-info\.ya?ml)$/.test(file) && isProjectFolder(file));
+
+/** Whether discovery looks at a file although no setting names its folder. */
+export function isRecordCandidate(file: string): boolean {
+  if (!isImportable(file)) return false;
+  const [folder, name] = [getParent(file), getName(file)];
+  const hasName = isSerialName(name) || isSerialName(getName(folder)) || isLogName(name) || isTopicLogName(name);
+  return (hasName || findHome(folder) !== undefined) && isOwnFolder(folder);
+}

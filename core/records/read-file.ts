@@ -1,0 +1,149 @@
+/** Reads one file's document, and the facts beside it. No I/O. */
+import { findFencedCode } from '../base/code-fence';
+import { HubError } from '../base/errors';
+import { classifyStatusText } from '../entry/status';
+import { removeHtmlComments } from '../markdown/comments';
+import type { FoundDate } from '../markdown/dates';
+import { toLf } from '../markdown/fields';
+import { splitFrontMatter } from '../markdown/front-matter';
+import type { Candidate } from './candidates';
+import { readContextEntries } from './formats/context-entries';
+import { readDecisionChapter, readDecisionLog } from './formats/decision-log';
+import { convertRecordToDecision, PROPERTY_SECTION, type RecordParts, splitRecord } from './formats/decision-record';
+import { classifyFieldName, normalizeFieldName } from './formats/field-names';
+import { readFrontMatter } from './formats/front-matter-fields';
+import { addFieldHeadings } from './formats/inferred-headings';
+import { findLabeledParts, type LabeledPart } from './formats/labels';
+import { convertToMarkdown } from './formats/markup-to-markdown';
+import { makeKeysUnique, type ParsedEntry } from './formats/parsed-entries';
+import { createLinkResolver } from './formats/rewrite-links';
+import { normalizeText } from './formats/source-text';
+import { readLeadingNumber } from './number';
+import { getName, getParent, isSerialName } from './paths';
+import { toPlainText } from './plain-text';
+import { readAbout, readAuthors } from './properties';
+import type { DecisionRecord } from './record';
+import { findClaims } from './replacement-claims';
+import type { ClaimingRecord } from './replacements';
+import { isIndexText, isRecordTemplate, listSections } from './shape';
+import { findStatusText, listNoticeHeadings, readStatus } from './status';
+import { summarize } from './summary';
+import { readTitle } from './title';
+
+/** What a record says by itself, before it is linked to others. */
+export interface RecordFacts
+  extends ClaimingRecord, Pick<DecisionRecord, 'key' | 'authors' | 'about' | 'links' | 'summary' | 'document'> {
+  readonly date: FoundDate | undefined;
+}
+
+export interface FileFacts {
+  readonly records: readonly RecordFacts[];
+  /** See `listSections`. */
+  readonly sections: readonly string[];
+  readonly isLog: boolean;
+  readonly isIndex: boolean;
+  readonly isTemplate: boolean;
+}
+
+type Exists = (file: string) => boolean;
+type Location = Pick<Candidate, 'path' | 'name' | 'mayBeLog'>;
+
+/** Front matter that isn't valid YAML is still text with labels. */
+function splitSettings(text: string): ReturnType<typeof readFrontMatter> {
+  try {
+    return readFrontMatter(text);
+  } catch (error) {
+    if (!(error instanceof HubError)) throw error;
+    const { frontMatter = '', body = text } = splitFrontMatter(text) ?? {};
+    return { settings: findLabeledParts(frontMatter.replaceAll('\n', '\n\n')).parts, text: body };
+  }
+}
+
+/** A fence that is never closed would hide the sections after it. */
+function removeLooseFence(text: string): string {
+  const fence = findFencedCode(text).at(-1);
+  return fence?.isClosed === false ? text.slice(0, fence.start) + text.slice(fence.start).replace(/.*/, '') : text;
+}
+
+/** Removes the first heading, unless other text precedes it. */
+function removeTitleLine(markdown: string): string {
+  const body = splitFrontMatter(markdown)?.body ?? markdown;
+  const rest = body.trimStart().replace(/^(?:#{1,6}\s.*|.+\n=+[ \t]*)(?:\n|$)/, '');
+  return rest.length === body.trimStart().length ? markdown : markdown.slice(0, markdown.length - body.length) + rest;
+}
+
+const trimLines = (text: string): string => text.slice(text.lastIndexOf('\n', text.search(/\S/)) + 1).trimEnd();
+
+/** Adds the labels in quotes and in a section such as "Metadata". */
+function listProperties({ parts, body }: RecordParts): readonly LabeledPart[] {
+  const sections = parts.filter(
+    ({ name }) => classifyFieldName(name) === 'status' || PROPERTY_SECTION.test(normalizeFieldName(name)),
+  );
+  const lines = [body, ...sections.map(({ text }) => text)].join('\n').split('\n', 40);
+  return [...parts, ...findLabeledParts(lines.map((line) => line.replace(/^> ?/, '')).join('\n\n')).parts];
+}
+
+function readRecord({ path, name }: Location, markdown: string, exists: Exists, logEntry?: ParsedEntry) {
+  const { settings, text: body } = splitSettings(normalizeText(markdown));
+  // Rust's RFCs have an anchor such as `[summary]: #summary` below each heading.
+  const text = addFieldHeadings(removeLooseFence(body).replaceAll(/^\[[\w -]+\]: #\S*$/gm, ''));
+  const record = splitRecord(text, settings);
+  const properties = listProperties(record);
+  const entry = logEntry ?? convertRecordToDecision(record, [name, getName(getParent(path))]);
+  const heading = readTitle(logEntry === undefined ? name : '', record);
+  const title = logEntry === undefined ? heading.title : toPlainText(logEntry.title) || logEntry.title;
+  const statusText = [findStatusText(record, text) || (logEntry?.fields['status'] ?? ''), ...listNoticeHeadings(record)]
+    .join('\n\n')
+    .trim();
+  const links = createLinkResolver(path, text, exists);
+  const facts: RecordFacts = {
+    source: path,
+    key: entry.key,
+    title,
+    number: heading.number ?? (logEntry?.isContextFormat === true ? undefined : readLeadingNumber(entry.key)),
+    ...readStatus(path, { ...record, title }, statusText),
+    date: entry.date,
+    authors: readAuthors(properties),
+    about: readAbout(properties, links.resolve, exists),
+    links: links.listTargets(),
+    claims: findClaims({ ...entry, fields: { ...entry.fields, status: statusText } }, links),
+    summary: summarize(title, record),
+    document: trimLines(heading.isInHeading ? removeTitleLine(markdown) : markdown),
+  };
+  return { facts, record, sections: listSections(record, classifyStatusText(statusText) !== undefined) };
+}
+
+function splitLog(name: string, markdown: string): readonly ParsedEntry[] {
+  const { text } = splitSettings(normalizeText(markdown));
+  const { entries } = readContextEntries('decision', text, false);
+  if (entries.length > 0) return entries;
+  const log = /^arc42/i.test(name)
+    ? readDecisionChapter(text)
+    : readDecisionLog(addFieldHeadings(text), true, isSerialName(name));
+  return log?.entries ?? [];
+}
+
+/**
+ * @param exists whether the project has a file or folder
+ * @throws HubError if AsciiDoc or reStructuredText exceeds a limit
+ */
+export function readRecordFile(location: Location, fileText: string, exists: Exists): FileFacts {
+  const { path, name, mayBeLog } = location;
+  const text = toLf(fileText.replace(/^\uFEFF/, ''));
+  const converted = /\.mdx$/i.test(path) ? text : convertToMarkdown(path, text).markdown;
+  const markdown = removeHtmlComments(converted, true).text;
+  const logEntries = mayBeLog ? makeKeysUnique(splitLog(name, markdown)) : [];
+  if (logEntries.length > 0) {
+    const results = logEntries.map((entry) => readRecord(location, entry.excerpt ?? entry.body ?? '', exists, entry));
+    const sections = [...new Set(results.flatMap((result) => result.sections))];
+    return { records: results.map(({ facts }) => facts), sections, isLog: true, isIndex: false, isTemplate: false };
+  }
+  const { facts, record, sections } = readRecord(location, markdown, exists);
+  return {
+    records: markdown.trim() === '' ? [] : [facts],
+    sections,
+    isLog: false,
+    isIndex: isIndexText(facts.document),
+    isTemplate: isRecordTemplate(name, record),
+  };
+}

@@ -1,0 +1,208 @@
+/** Finds and reads a project's decision records, for mirrors, clones and import. All I/O goes through the tree. */
+import { groupBy } from '../base/group-by';
+import { classifyStatusText } from '../entry/status';
+import { capitalize, compareStrings } from '../markdown/fields';
+import { type Candidate, listAncestors, listCandidates } from './candidates';
+import { createFileJudge, isAboutFolder, judgeFolder, type ReadCandidate } from './discover';
+import { type FactsCache, FileReader } from './file-reader';
+import { isUnsupportedFormat } from './formats/source-locations';
+import { listNamedFolders, type NamedFolder } from './named-folders';
+import { formatLabel, getFolderSeries } from './number';
+import { getParent } from './paths';
+import type { RecordFacts } from './read-file';
+import type {
+  DecisionRecord,
+  FileOrigin,
+  FileTree,
+  RecordCollection,
+  RecordLocation,
+  RecordNote,
+  SkippedFile,
+} from './record';
+import { describePendingSuccessor, type LinkedRecord, linkRecords } from './replacements';
+
+export interface ReadOptions {
+  /** The only folders and files to read. If there are none, settings and discovery decide. */
+  readonly folders?: readonly string[] | undefined;
+  readonly cache?: FactsCache | undefined;
+}
+
+/** A folder is judged by this many files, so that a blog with thousands of dated posts costs little. */
+const SAMPLE_SIZE = 12;
+
+const mayBeRecord = (file: Candidate): boolean => !file.isAttachment && !isAboutFolder(file);
+
+/** Takes the first and the last files, so that adding a record hardly changes the sample. */
+function takeSample(candidates: readonly Candidate[]): readonly Candidate[] {
+  const files = candidates.filter(mayBeRecord);
+  const isSampled = ({ kind }: Candidate): boolean => kind === 'other' || kind === 'designs';
+  return files.filter((file, index) => !isSampled(file) || Math.min(index, files.length - 1 - index) < SAMPLE_SIZE / 2);
+}
+
+async function selectFolders(candidates: readonly Candidate[], reader: FileReader) {
+  const folders = [...groupBy(candidates, ({ home }) => home).values()].map((files) => ({
+    files,
+    sample: takeSample(files),
+  }));
+  await reader.load(folders.flatMap(({ sample }) => sample));
+  const accepted: (readonly Candidate[])[] = [];
+  const doubtful: RecordNote[] = [];
+  for (const { files, sample } of folders) {
+    const [first] = files;
+    if (first === undefined) continue;
+    const readFiles = reader.get(sample);
+    // Files that can't be read must be reported, unless nothing suggests that they are records.
+    const isUnreadable =
+      readFiles.length === 0 && sample.length > 0 && first.kind !== 'other' && first.kind !== 'designs';
+    const verdict = isUnreadable ? 'records' : judgeFolder(first, readFiles);
+    if (verdict === 'records') accepted.push(files);
+    else if (verdict === 'doubtful')
+      doubtful.push({
+        path: first.home || '.',
+        message: "It may hold decision records, but ctx isn't sure, so it was left out.",
+      });
+  }
+  await reader.load(accepted.flat().filter(mayBeRecord));
+  return { accepted, doubtful };
+}
+
+function selectFiles(
+  candidates: readonly Candidate[],
+  reader: FileReader,
+  skipped: SkippedFile[],
+): readonly ReadCandidate[] {
+  for (const file of candidates) {
+    const { path, isAttachment } = file;
+    const error = reader.errors.get(path);
+    if (error !== undefined) skipped.push({ path, message: error, isError: true });
+    else if (!mayBeRecord(file))
+      skipped.push({
+        path,
+        message: isAttachment ? 'It only accompanies a record.' : 'It is an index or a guide.',
+        isError: false,
+      });
+  }
+  const files = reader.get(candidates);
+  const findObjection = createFileJudge(files);
+  return files.filter((file) => {
+    const message = findObjection(file);
+    if (message !== undefined) skipped.push({ path: file.path, message, isError: false });
+    return message === undefined;
+  });
+}
+
+/** Fills in what a record's neighbors reveal: the name of the series, and whether dates start with the month. */
+function applyFolderStyle(files: readonly ReadCandidate[], notes: RecordNote[]): readonly RecordFacts[] {
+  const records = files.flatMap(({ facts }) => facts.records);
+  const [usualSeries] =
+    [...groupBy(records, ({ number }) => number?.series ?? '')].find(
+      ([series, group]) => series !== '' && 3 * group.length >= records.length,
+    ) ?? [];
+  const count = (section: string): number => files.filter(({ facts }) => facts.sections.includes(section)).length;
+  const series =
+    usualSeries ??
+    getFolderSeries(`${files[0]?.home ?? ''}/`) ??
+    (count('proposal') > count('decision') ? 'rfc' : 'adr');
+  const orders = new Set(records.flatMap(({ date }) => date?.order ?? []));
+  return records.map((record) => {
+    const { source: path, number, date } = record;
+    if (date?.alternativeDay !== undefined && orders.size !== 1)
+      notes.push({ path, message: `"${date.text}" could be ${date.day} or ${date.alternativeDay}; using the first.` });
+    return {
+      ...record,
+      number: number && { ...number, series: number.series || series },
+      date: date && orders.size === 1 && orders.has('month') ? { ...date, day: date.alternativeDay ?? date.day } : date,
+    };
+  });
+}
+
+/** Returns the status that follows from the record's own text and from its successors. */
+function resolveStatus(record: LinkedRecord<RecordFacts>, notes: RecordNote[]): string | undefined {
+  const { source: path, status, stage, successor } = record;
+  if (successor !== undefined) return stage === 'past' ? status : 'Superseded';
+  const pendingNotice = /^(?:reject|deprec|withdr|retired)/i.test(status ?? '')
+    ? undefined
+    : describePendingSuccessor(record);
+  if (pendingNotice !== undefined) {
+    notes.push({ path, message: `${capitalize(pendingNotice)}.` });
+    return stage === 'past' ? undefined : status;
+  }
+  if (status !== undefined && classifyStatusText(status) === undefined)
+    notes.push({ path, message: `The status "${status}" was not recognized, so the record counts as current.` });
+  return status;
+}
+
+const toLocation = ({ source, key }: RecordFacts): RecordLocation => ({ path: source, key });
+
+function toRecord(
+  record: LinkedRecord<RecordFacts>,
+  origin: FileOrigin | undefined,
+  notes: RecordNote[],
+): DecisionRecord {
+  const { number, title, date, authors, about, links, summary, document, successor } = record;
+  const otherSuccessors = [...record.candidates].filter((other) => other !== successor && other.stage !== 'proposed');
+  return {
+    ...toLocation(record),
+    label: number && formatLabel(number),
+    title,
+    status: resolveStatus(record, notes),
+    date: (date?.day ?? origin?.day)?.slice(0, 'YYYY-MM-DD'.length),
+    authors: authors.length > 0 || origin?.author === undefined ? authors : [origin.author.replace(/(?<=\S)@.*/, '')],
+    about,
+    links,
+    replaces: [...record.predecessors].map(toLocation),
+    replacedBy: successor === undefined ? [] : [successor, ...otherSuccessors].map(toLocation),
+    summary,
+    document,
+  };
+}
+
+function listEmptyFolders(named: readonly NamedFolder[], candidates: readonly Candidate[]): readonly SkippedFile[] {
+  const found = new Set(candidates.flatMap(({ path }) => listAncestors(path.normalize('NFC'))));
+  return named
+    .filter(({ path }) => !found.has(path))
+    .map(({ path, setting }) => ({
+      path: setting ?? path,
+      message:
+        setting === undefined
+          ? "--records names it, but the project doesn't have it."
+          : `It names "${path || '.'}", but this project has no records there.`,
+      isError: true,
+    }));
+}
+
+export async function readRecords(
+  tree: FileTree,
+  { folders = [], cache }: ReadOptions = {},
+): Promise<RecordCollection> {
+  const skipped: SkippedFile[] = [];
+  const notes: RecordNote[] = [];
+  const named = await listNamedFolders(tree, folders, skipped);
+  const candidates = listCandidates(tree.paths, new Set(named.map(({ path }) => path))).filter(
+    ({ kind }) => folders.length === 0 || kind === 'named',
+  );
+  const reader = new FileReader(tree, cache);
+  const { accepted, doubtful } = await selectFolders(candidates, reader);
+  const groups = accepted.map((files) => selectFiles(files, reader, skipped));
+  const homes = new Set(groups.flatMap(([first]) => first?.home ?? []));
+  for (const path of tree.paths)
+    if (isUnsupportedFormat(path) && path.includes('/') && homes.has(getParent(path)))
+      skipped.push({ path, message: 'ctx reads only Markdown, AsciiDoc and reStructuredText.', isError: false });
+
+  const facts = groups
+    .flatMap((files) => applyFolderStyle(files, notes))
+    .sort((a, b) => compareStrings(a.source, b.source));
+  const linked = linkRecords(facts);
+  for (const { source, text } of linked.notices) notes.push({ path: source, message: `${capitalize(text)}.` });
+  const incomplete = new Set(
+    facts.flatMap(({ source, date, authors }) => (date === undefined || authors.length === 0 ? source : [])),
+  );
+  const origins = incomplete.size === 0 ? undefined : await tree.findOrigins?.([...incomplete]);
+  return {
+    records: linked.records.map((record) => toRecord(record, origins?.get(record.source), notes)),
+    folders: [...homes].sort(compareStrings),
+    doubtful,
+    skipped: [...listEmptyFolders(named, candidates), ...skipped],
+    notes: [...new Map(notes.map((note) => [`${note.path}\n${note.message}`, note])).values()],
+  };
+}

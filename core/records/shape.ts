@@ -1,0 +1,53 @@
+/** Tells records, templates and indexes apart by their text. No I/O. */
+import { isPlaceholderTitle, isTemplate, isTemplateName, type RecordParts } from './formats/decision-record';
+import { classifyFieldName, normalizeFieldName } from './formats/field-names';
+import { getNameNumber } from './number';
+import { isDatedName, toNameWords } from './paths';
+
+const RFC_SECTION =
+  /^(?:motivation|propos(?:al|ed \w+)|detailed (?:design|explanation)|drawbacks|non goals|unresolved questions)$/;
+
+/** Lists the typical parts that a document has: status, context, decision, rationale, consequence, options, proposal. */
+export function listSections({ parts }: RecordParts, hasStatus: boolean): readonly string[] {
+  const sections = parts.flatMap(({ name }) => {
+    const words = normalizeFieldName(name);
+    const field = classifyFieldName(name.split(':', 1)[0] ?? '') ?? '';
+    if (RFC_SECTION.test(words)) return field === 'context' ? ['proposal', field] : 'proposal';
+    // Guides and tickets have these too.
+    if (/^(?:solution|resolution|outcome|issue|impact|why)$/.test(words)) return 'context';
+    if (/^(?:considered )?(?:options|alternatives)(?: considered)?$/.test(words)) return 'options';
+    return words === 'decisions' ? 'decision' : /^(?:context|decision|rationale|consequence)$/.test(field) ? field : [];
+  });
+  return [...new Set(sections), ...(hasStatus ? ['status'] : [])];
+}
+
+/** Whether a document consists mostly of links to other documents. */
+export function isIndexText(document: string): boolean {
+  const lines = document.split('\n').filter((line) => /^[^#]/.test(line));
+  return 2 * lines.filter((line) => /\.(?:mdx?|adoc|rst)\)/.test(line)).length >= lines.length;
+}
+
+const BLANK_NUMBER = /^\W{0,2}(?:[a-z]{2,4}[-_ ]?)?(?:x{3,5}|n{3,5}|0+x+|y{4}(?:-?mm-?dd)?)(?![a-z])[\W_]*/i;
+const TEMPLATE_WORD = /(?:^| )(?:template|tpl|skeleton|boilerplate|example|sample|vorlage|modele|plantilla)(?: |$)/;
+
+/** Whether a file is a template. `0007-email-template.md` is a record about one. */
+export function isRecordTemplate(name: string, record: RecordParts): boolean {
+  const { title = '', parts } = record;
+  const hasOwnNumber = isDatedName(name) || !/^(?:0|9{3,})$/.test(String(getNameNumber(name)?.value ?? 0));
+  const hasBlankDate = parts.some(
+    (part) => classifyFieldName(part.name) === 'date' && /^\D*y{4}\D*$/i.test(part.text.slice(0, 100)),
+  );
+  const hasBlankTitle = title !== '' && isPlaceholderTitle(title.replace(BLANK_NUMBER, ''));
+  const signs = [
+    TEMPLATE_WORD.test(toNameWords(name)),
+    BLANK_NUMBER.test(name) || BLANK_NUMBER.test(title) || name.startsWith('_'),
+    hasBlankTitle || (!hasOwnNumber && /^(?:adr|rfc|decision record) template|^template(?: for|:|$)/i.test(title)),
+    hasBlankDate,
+  ];
+  if (signs.filter(Boolean).length > 1) return true;
+  // `0012-templates.md` and `0012-go-template.md` are about templates.
+  if (hasOwnNumber && isTemplateName(name)) return /(?:^|adr |\d |decision |record )template$/.test(toNameWords(name));
+  return (
+    isTemplate(name, record) || (!hasOwnNumber && /\d/.test(name) && /template$|^example$/.test(toNameWords(name)))
+  );
+}

@@ -1,0 +1,177 @@
+/** Reads a record's status from the statement itself, and not from the remarks around it. No I/O. */
+import { classifyStatusText, type EntryStatus, getEntryStatus, unwrapLines } from '../entry/status';
+import { capitalize, isPlaceholder, renderField } from '../markdown/fields';
+import { findMissingStatus, type RecordParts } from './formats/decision-record';
+import { classifyFieldName } from './formats/field-names';
+import { findEmbeddedStatus } from './formats/labels';
+import { findHome, getFolderStatus, getParent } from './paths';
+import { splitSentences, toPlainText } from './plain-text';
+
+export interface RecordStatus {
+  /** One short line that `classifyStatusText` reads as the stage. */
+  readonly status: string | undefined;
+  readonly stage: EntryStatus;
+}
+
+const MAX_SCANNED_LENGTH = 2_000;
+const MAX_LINE_LENGTH = 80;
+const STAGE_WORDS = { holds: 'Accepted', proposed: 'Proposed', past: 'Obsolete' } as const;
+
+/** Matches the rest of a sentence from where it turns to another record, up to where it returns to this one. */
+const ABOUT_OTHERS =
+  /\b(?:super[sc]ed(?:es|ing)|replac(?:es|ing)|amends|extends|obsoletes|deprecates|revises|refines|updates|reverses|builds on|depends on|relate[sd] to|follows|unlike|instead of)\b(?! (?:this|it)\b)(?:(?![,;.] (?:and |but )?(?:now |later |itself )?(?:super[sc]eded|replaced) by |[;|→]|\p{L}\. ).)*/giu;
+/** Matches a heading that is a notice. "Rejected" alone usually lists options. */
+const NOTICE_HEADING =
+  /^\P{L}*(?:(?:note|update|warning)\P{L}+)?(?:this \w+ (?:is|was|has been) )?(?:super[sc]eded|replaced by|deprecated|obsolete|withdrawn)(?:\P{L}*$|\W+(?:by|in favou?r|on|see|as of)\b)/iu;
+
+export const isNoticeHeading = (heading: string): boolean => NOTICE_HEADING.test(heading.slice(0, 300));
+
+/** Cuts off the subsections, unless the status is in the first of them. */
+function removeSubsections(text: string): string {
+  const [own = '', ...subsections] = text.slice(0, MAX_SCANNED_LENGTH).split(/^#{1,6} /m);
+  const notices = subsections
+    .map((section) => section.split('\n', 1)[0] ?? '')
+    .filter((heading) => isNoticeHeading(heading) && / by /i.test(heading));
+  return [own.trim() === '' ? (subsections[0] ?? '') : own, ...notices].join('\n').trim();
+}
+
+/** Whether a later line is another step, such as "2024-03-04: Deprecated" or "This was superseded by ADR 7". */
+const isStep = (line: string): boolean =>
+  splitSentences(toPlainText(line)).some((sentence) => {
+    const start = sentence
+      .replace(/^\P{L}*(?:(?:update|note|edit|warning|status)\P{L}+)?/iu, '')
+      .split(/[,:;(]| [–—-] /, 1)[0];
+    return (
+      classifyStatusText(start ?? '') !== undefined ||
+      /^\W*(?:\d{1,4}[-./]\d|\w+ (?:\d\d?, )?\d{4}\b|\[[x ]\])|^\|/i.test(sentence)
+    );
+  });
+
+function listStatementLines(text: string): readonly string[] {
+  const lines = unwrapLines(text).replaceAll(ABOUT_OTHERS, '').split('\n');
+  const first = lines.findIndex((line) => classifyStatusText(line) !== undefined);
+  const end = lines.findIndex(
+    (line, index) => index > first && /\b(?:options?|alternatives?|related)\b.{0,40}:\W*$/i.test(line),
+  );
+  return lines
+    .slice(0, end === -1 ? undefined : end)
+    .filter((line, index) => first === -1 || index <= first || isStep(line));
+}
+
+/** Finds the words that state the stage. */
+function describe(stage: EntryStatus, lines: readonly string[]): RecordStatus {
+  const wordings = lines.flatMap((line) =>
+    splitSentences(toPlainText(line.slice(0, MAX_SCANNED_LENGTH)).replaceAll('`', '')).flatMap((sentence) => [
+      ...sentence.split(/[,;()|[\]→]| [–—-] |: /),
+      sentence,
+    ]),
+  );
+  const status = wordings
+    .filter((text) => text.length <= MAX_LINE_LENGTH)
+    .map((text) => text.replaceAll(/^[^\p{L}\p{N}]+|(?: (?:by|and))?[^\p{L}\p{N})]*$/gu, ''))
+    .find((text) => classifyStatusText(text) === stage);
+  const isSuperseded = stage === 'past' && lines.some((line) => /super[sc]eded/i.test(line));
+  return { stage, status: capitalize(status ?? (isSuperseded ? 'Superseded' : STAGE_WORDS[stage])) };
+}
+
+/** Returns what a record's front matter, labels, tables and headings say about its status. */
+export function findStatusText(record: RecordParts, text: string): string {
+  const stated = record.parts.flatMap(({ name, text: value }, index) => {
+    if (classifyFieldName(name) === 'status') {
+      const nextName = record.parts[index + 1]?.name ?? '';
+      return value.trim() === '' &&
+        classifyStatusText(nextName) !== undefined &&
+        classifyFieldName(nextName) === undefined
+        ? nextName
+        : removeSubsections(value);
+    }
+    const [, label = '', inHeading = ''] = /^([^:：]{1,30})[:：](.+)/.exec(name) ?? [];
+    return classifyFieldName(label) === 'status' ? inHeading : [];
+  });
+  const [top = ''] = text
+    .slice(0, MAX_SCANNED_LENGTH)
+    .split(/^#+ .*(?:option|alternativ|decision\b(?! record)).*\n(?<=\n.*\n)/im, 1);
+  const [, inline] =
+    /(?:^#+|[|·•]) \**status\**:\** ?([^|·•\n]+)/im.exec(top) ??
+    /(!\[[^[\]]*\]\([^()\s]*\/badge\/status-[^()]*\))/i.exec(top) ??
+    /^#{3,} status\n+(.+)/im.exec(top) ??
+    [];
+  return (
+    stated.join('\n\n').trim() ||
+    removeSubsections(findMissingStatus(record) ?? inline ?? findEmbeddedStatus(top) ?? '')
+  );
+}
+
+/** Lists the headings that say that the record is obsolete. Below the decision, "Deprecated" is about something else. */
+export function listNoticeHeadings({ title = '', parts, body }: RecordParts): readonly string[] {
+  const firstSection = parts.findIndex(({ name }) => ['context', 'decision'].includes(classifyFieldName(name) ?? ''));
+  const sections = parts.flatMap(({ name, text }, index) => {
+    const isSection = text === '' || text.startsWith('\n');
+    if (!isSection || !isNoticeHeading(name)) return [];
+    if (/ by\W+\w/i.test(name)) return name;
+    const [line = ''] = text.trim().split('\n', 1);
+    const isUnused =
+      line === '' ? / by\W*$/i.test(name) : isPlaceholder(line) || /^\W*(?:no|not|none|n\/a)\b/i.test(line);
+    return !isUnused && index < Math.max(1, firstSection)
+      ? `${name}${/ by\W*$/i.test(name) || /^by /i.test(line) ? ' ' : '\n\n'}${line}`
+      : [];
+  });
+  return [...[title, ...(body.match(/(?<=^(?:> )?#{1,6} ).+/gm) ?? [])].filter(isNoticeHeading), ...sections];
+}
+
+/** Reads a marker in the title, a notice below it, or a field such as `superseded-by`. */
+function readMarkers({ title = '', parts, body }: RecordParts): RecordStatus | undefined {
+  const fields = parts
+    .filter(({ name }) => classifyFieldName(name) === undefined)
+    .filter(({ name, text }) => !text.startsWith('\n') || / by$/i.test(name))
+    .map(({ name, text }) =>
+      renderField(name.replaceAll(/[-_]|(?<=ed)(?=By)/g, ' '), text.trim().split('\n', 1)[0] ?? ''),
+    );
+  const notes = parts
+    .filter(({ name, text }) => /^(?:note|warning|update|important)$/i.test(name) && !text.startsWith('\n'))
+    .map(({ text }) => text);
+  const [firstLine = '', ...otherLines] = body
+    .slice(0, MAX_SCANNED_LENGTH)
+    .split('\n')
+    .filter((line) => line.trim() !== '');
+  const notices = [...otherLines.slice(0, 4), ...notes].filter((line) =>
+    /^[^\p{L}|-]{0,9}(?:\w+\W{2,6})?(?:this (?:adr|rfc|decision|record|document|proposal)|super[sc]eded)\b/iu.test(
+      line,
+    ),
+  );
+  for (const line of ['', firstLine, ...notices, ...fields]) {
+    const stage = getEntryStatus({ content: `${title}\n\n${line}` });
+    if (stage !== 'holds') return describe(stage, [line || title]);
+  }
+  return undefined;
+}
+
+function readFolderStatus(file: string): RecordStatus | undefined {
+  const folder = getParent(file);
+  const names = folder
+    .slice(findHome(folder)?.path.length ?? 0)
+    .split('/')
+    .slice(-2);
+  const word = names.map(getFolderStatus).findLast((name) => name !== undefined);
+  const status = capitalize(word?.replace(/^archive$/, 'archived').replace(/s$/, '') ?? '');
+  return word === undefined ? undefined : { status, stage: classifyStatusText(status) ?? 'holds' };
+}
+
+/** @param statusText see {@link findStatusText} */
+export function readStatus(file: string, record: RecordParts, statusText: string): RecordStatus {
+  const lines = listStatementLines(statusText.slice(0, MAX_SCANNED_LENGTH));
+  const stage = classifyStatusText(lines.join('\n'));
+  const stated = stage && describe(stage, lines);
+  const folder = readFolderStatus(file);
+  // Teams also archive the records that they have carried out.
+  const found = [
+    stated,
+    readMarkers(record),
+    stated !== undefined && folder?.status === 'Archived' ? undefined : folder,
+  ];
+  const known = found.find((status) => status?.stage === 'past') ?? found.find((status) => status !== undefined);
+  const unknown = toPlainText(lines[0] ?? '');
+  const isWord =
+    /^\p{L}[\p{L} -]{1,40}$/u.test(unknown) && !isPlaceholder(unknown) && classifyStatusText(unknown) === undefined;
+  return known ?? { stage: 'holds', status: isWord ? capitalize(unknown) : undefined };
+}
