@@ -68,8 +68,9 @@ export class FileReader {
     });
   }
 
-  private exists(path: string): boolean {
-    return this.getPaths().has(path.replace(/\/$/, ''));
+  private exists(target: string): boolean {
+    const path = target.replace(/\/$/, '');
+    return !/^(?:$|\/|\.\.?(?:\/|$))/.test(path) && (this.tree.exists?.(path) ?? this.getPaths().has(path));
   }
 
   private restore({ path, name, mayBeLog }: Candidate): boolean {

@@ -10,6 +10,8 @@ export interface FileOrigin {
 /** A project's files in a working tree or a commit. Paths are relative to the project, with `/` separators. */
 export interface FileTree {
   readonly paths: readonly string[];
+  /** Whether a file or folder exists. Needed only if `paths` has nothing but the documents and settings. */
+  exists?(path: string): boolean;
   /** Each function returns a file's bytes, or throws a `HubError` that says why it can't. */
   read(files: readonly string[], maxBytes: number): Promise<ReadonlyMap<string, () => Uint8Array>>;
   /** Asked only about the records that state no date or no author. */
