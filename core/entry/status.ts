@@ -9,6 +9,7 @@ import type { EntryType } from './entry-types';
 import { lazy } from '../base/lazy';
 import { maskOptionStatuses, startsOption } from './option-statuses';
 import { isAmendment, isPartialReplacement, markPartialReplacement } from './partial-replacement';
+import { omitRecordProse } from './record-content';
 import * as words from './status-words';
 import { buildPhrasePattern, foldText } from './status-words';
 
@@ -346,9 +347,10 @@ interface StatusInputs {
  */
 const FINISHED_TASK_STATUS = /^\*\*Status\*\*: (?:Done|Skipped)$/m;
 
-export function getEntryStatus({ content, superseded_by, type, standing }: StatusInputs): EntryStatus {
+export function getEntryStatus({ content: wholeContent, superseded_by, type, standing }: StatusInputs): EntryStatus {
   if (superseded_by !== undefined) return 'past';
   if (standing !== undefined) return standing;
+  const content = omitRecordProse(wholeContent);
   if (type === 'task' && FINISHED_TASK_STATUS.test(blankFencedCode(content))) return 'past';
   const [title = '', ...bodyLines] = content.split('\n', 4);
   const fieldStatus = classifyFields(maskOptionStatuses(content).maskedText);

@@ -25,7 +25,9 @@ const PRIVATE_WORD =
 const NOTES_WORD =
   /(?:^| )(?:reviews?|notes|meetings?|minutes|critiques?|analysis|audits?|reports?|plans?|planning|tasks?|issues?|tickets?|stories|sessions?|research|posts|blog|specs?|incidents?|postmortems?|i18n|versioned)(?: |$)/;
 
-export type Verdict = 'records' | 'doubtful' | 'other';
+const isInNotes = (folder: string): boolean => NOTES_WORD.test(toNameWords(folder));
+
+type Verdict = 'records' | 'doubtful' | 'other';
 const toVerdict = (isSure: boolean, isLikely: boolean): Verdict =>
   isSure ? 'records' : isLikely ? 'doubtful' : 'other';
 
@@ -49,17 +51,22 @@ function judgeFiles({ kind, home, name }: Candidate, files: readonly ReadCandida
     }
     case 'log': {
       const isLog = most(({ facts }) => facts.isLog);
-      return toVerdict(most(isDecision) || (isLog && isLogName(name)), isLog);
+      // The log of one task or meeting is a working note.
+      const isNotes = isInNotes(getParent(getParent(home)));
+      return toVerdict(
+        !isNotes && (most(isDecision) || (isLog && /decision|entscheid|arc42/i.test(name) && isLogName(name))),
+        isLog,
+      );
     }
     case 'designs':
     case 'other': {
       const isAdr: Test = (file) =>
         (isCalledRecord(file) && (hasSections(file) || files.length > 2)) ||
-        (isDecision(file) && file.facts.sections.length > 2);
+        ((isDecision(file) || file.facts.sections.includes('drivers')) && file.facts.sections.length > 2);
       const isRfc: Test = (file) =>
         isCalledProposal(file) ? hasStatus(file) : kind === 'designs' && isNumbered(file) && isProposal(file);
       const isLikely = most(isAdr) || (files.length > 1 && most(isRfc));
-      const isNotes = NOTES_WORD.test(toNameWords(home.replaceAll('/', ' ')));
+      const isNotes = isInNotes(home);
       return toVerdict(
         isLikely && !isNotes,
         isLikely || (!isNotes && files.length > 2 && most(isDecision, isProposal)),

@@ -1,5 +1,6 @@
 /** Reads, compares and prints the number of a decision record, as in `ADR-12`, however it is spelled. No I/O. */
 import { getTitle } from '../entry/entry';
+import { parseRecordContent } from '../entry/record-content';
 import { getSourcePath } from '../entry/record-source';
 
 export interface RecordNumber {
@@ -67,7 +68,7 @@ export function parseLabel(text: string): RecordNumber | undefined {
 }
 
 export function formatLabel({ series, area, value }: RecordNumber): string {
-  const name = /^(?:decision|record|)$/.test(series) ? 'adr' : series;
+  const name = /^(?:decision|record|entscheidung|)$|[^a-z]/.test(series) ? 'adr' : series;
   return [name, ...(area === undefined ? [] : [area]), value].join('-').toUpperCase();
 }
 
@@ -154,6 +155,8 @@ const NUMBER_FIELD = /^\*\*Record\*\*: (.+)/m;
 
 /** Reads the number of the record that an entry came from. */
 export function getRecordNumber(content: string): RecordNumber | undefined {
+  const record = parseRecordContent(content);
+  if (record !== undefined) return parseLabel(record.label ?? '');
   const number = parseLabel(NUMBER_FIELD.exec(content)?.[1] ?? '') ?? getFileNumber(getSourcePath(content) ?? '');
   // A title such as "TLS 1 is disabled" also looks like a number, so only the usual series count.
   const inTitle = number === undefined ? readLeadingNumber(getTitle(content)) : undefined;

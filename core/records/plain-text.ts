@@ -15,6 +15,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
 export const toPlainText = (markdown: string): string =>
   markdown
     .replaceAll(/\s+/g, ' ')
+    .replaceAll(/``([^`]{1,300})``/g, '`$1`')
     .replaceAll(/!\[[^[\]]{0,300}\]\([^()]{0,500}\)|(?<!`)\[\^\w{1,20}\]/g, '')
     .replaceAll(
       /\[((?:[^[\]]|\[[^[\]]{0,99}\]){1,300})\](?:\((?:[^()]|\([^()]{0,99}\)){0,500}\)|\[[^[\]]{0,99}\])/g,

@@ -25,7 +25,7 @@ import { readAbout, readAuthors } from './properties';
 import type { DecisionRecord } from './record';
 import { findClaims } from './replacement-claims';
 import type { ClaimingRecord } from './replacements';
-import { isIndexText, isRecordTemplate, listSections } from './shape';
+import { countRecordLinks, isIndexText, isRecordTemplate, listSections } from './shape';
 import { findStatusText, listNoticeHeadings, readStatus } from './status';
 import { summarize } from './summary';
 import { readTitle } from './title';
@@ -44,6 +44,9 @@ export interface FileFacts {
   readonly isIndex: boolean;
   readonly isTemplate: boolean;
 }
+
+/** Matches a page that only includes another file, and a symlink that was checked out as text. */
+const ONLY_A_POINTER = /^(?:(?:\.\. (?:md)?include::|include::|--8<--|\{[%{][# ]?include).*|[\w./-]+\.md)$/;
 
 type Exists = (file: string) => boolean;
 type Location = Pick<Candidate, 'path' | 'name' | 'mayBeLog'>;
@@ -91,7 +94,10 @@ function readRecord({ path, name }: Location, markdown: string, exists: Exists, 
   const properties = listProperties(record);
   const entry = logEntry ?? convertRecordToDecision(record, [name, getName(getParent(path))]);
   const heading = readTitle(logEntry === undefined ? name : '', record);
-  const title = logEntry === undefined ? heading.title : toPlainText(logEntry.title) || logEntry.title;
+  const title =
+    logEntry === undefined
+      ? heading.title
+      : readTitle('', { title: logEntry.title, parts: [], body: '' }).title || logEntry.title;
   const statusText = [findStatusText(record, text) || (logEntry?.fields['status'] ?? ''), ...listNoticeHeadings(record)]
     .join('\n\n')
     .trim();
@@ -120,7 +126,12 @@ function splitLog(name: string, markdown: string): readonly ParsedEntry[] {
   const log = /^arc42/i.test(name)
     ? readDecisionChapter(text)
     : readDecisionLog(addFieldHeadings(text), true, isSerialName(name));
-  return log?.entries ?? [];
+  const found = log?.entries ?? [];
+  // The remarks around a list of records aren't decisions.
+  const isIndex =
+    countRecordLinks(text) >= found.length &&
+    found.every(({ date, fields }) => date === undefined && Object.keys(fields).length < 2);
+  return isIndex ? [] : found;
 }
 
 /**
@@ -140,7 +151,7 @@ export function readRecordFile(location: Location, fileText: string, exists: Exi
   }
   const { facts, record, sections } = readRecord(location, markdown, exists);
   return {
-    records: markdown.trim() === '' ? [] : [facts],
+    records: markdown.trim() === '' || ONLY_A_POINTER.test(text.trim()) ? [] : [facts],
     sections,
     isLog: false,
     isIndex: isIndexText(facts.document),

@@ -7,12 +7,13 @@ import { isDatedName, toNameWords } from './paths';
 const RFC_SECTION =
   /^(?:motivation|propos(?:al|ed \w+)|detailed (?:design|explanation)|drawbacks|non goals|unresolved questions)$/;
 
-/** Lists the typical parts that a document has: status, context, decision, rationale, consequence, options, proposal. */
+/** Lists the typical parts that a document has, such as `status`, `context`, `decision` and `proposal`. */
 export function listSections({ parts }: RecordParts, hasStatus: boolean): readonly string[] {
   const sections = parts.flatMap(({ name }) => {
     const words = normalizeFieldName(name);
     const field = classifyFieldName(name.split(':', 1)[0] ?? '') ?? '';
     if (RFC_SECTION.test(words)) return field === 'context' ? ['proposal', field] : 'proposal';
+    if (/^(?:deciders|decision (?:drivers|makers))$/.test(words)) return 'drivers';
     // Guides and tickets have these too.
     if (/^(?:solution|resolution|outcome|issue|impact|why)$/.test(words)) return 'context';
     if (/^(?:considered )?(?:options|alternatives)(?: considered)?$/.test(words)) return 'options';
@@ -51,3 +52,6 @@ export function isRecordTemplate(name: string, record: RecordParts): boolean {
     isTemplate(name, record) || (!hasOwnNumber && /\d/.test(name) && /template$|^example$/.test(toNameWords(name)))
   );
 }
+
+export const countRecordLinks = (text: string): number =>
+  text.match(/\]\([^()\s\d]{0,200}\d{3}[^()\s]{0,200}\.(?:mdx?|adoc|rst)\)/g)?.length ?? 0;

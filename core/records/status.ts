@@ -47,8 +47,12 @@ const isStep = (line: string): boolean =>
     );
   });
 
+/** Matches a label that was left empty, such as `Superseded by: n/a`. */
+const UNUSED_LABEL =
+  /^[-*+> _]{0,9}(?:\w+ed[-_ ](?:by|on)[*_ ]{0,3}:(?![*_ ]{0,3}\n+ *(?:[-*+] )?(?:\[|ADR))|\w+ed[*_]{0,2}:(?=[*_ ]{0,3}[^\s*_]))[^\p{L}\p{N}\n]{0,9}(?:(?:n\/a|none|nothing|not yet|tbd|(?:adr-)?(?:xxx|nnn)\w?)\b.*|no|null)?$/gimu;
+
 function listStatementLines(text: string): readonly string[] {
-  const lines = unwrapLines(text).replaceAll(ABOUT_OTHERS, '').split('\n');
+  const lines = unwrapLines(text.replaceAll(UNUSED_LABEL, '')).replaceAll(ABOUT_OTHERS, '').split('\n');
   const first = lines.findIndex((line) => classifyStatusText(line) !== undefined);
   const end = lines.findIndex(
     (line, index) => index > first && /\b(?:options?|alternatives?|related)\b.{0,40}:\W*$/i.test(line),
@@ -71,7 +75,13 @@ function describe(stage: EntryStatus, lines: readonly string[]): RecordStatus {
     .map((text) => text.replaceAll(/^[^\p{L}\p{N}]+|(?: (?:by|and))?[^\p{L}\p{N})]*$/gu, ''))
     .find((text) => classifyStatusText(text) === stage);
   const isSuperseded = stage === 'past' && lines.some((line) => /super[sc]eded/i.test(line));
-  return { stage, status: capitalize(status ?? (isSuperseded ? 'Superseded' : STAGE_WORDS[stage])) };
+  return {
+    stage,
+    status: capitalize(
+      status?.replace(/^[A-Z]{4,}\b/, (word) => word.toLowerCase()) ??
+        (isSuperseded ? 'Superseded' : STAGE_WORDS[stage]),
+    ),
+  };
 }
 
 /** Returns what a record's front matter, labels, tables and headings say about its status. */
@@ -94,7 +104,7 @@ export function findStatusText(record: RecordParts, text: string): string {
   const [, inline] =
     /(?:^#+|[|·•]) \**status\**:\** ?([^|·•\n]+)/im.exec(top) ??
     /(!\[[^[\]]*\]\([^()\s]*\/badge\/status-[^()]*\))/i.exec(top) ??
-    /^#{3,} status\n+(.+)/im.exec(top) ??
+    /^(?:#{3,6} status\n|\*\*status\*\*)\s{1,9}(.+)/im.exec(top) ??
     [];
   return (
     stated.join('\n\n').trim() ||

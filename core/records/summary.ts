@@ -16,13 +16,13 @@ const OTHER_TOPIC =
   /\b(?:rejected|discarded|not chosen|alternatives?|options|considered|pros|cons|drivers|criteria|non.goals|contents|consequences|status)\b|^option\b/i;
 const CHOSEN = /(?<!not )\b(?:chosen|selected|accepted|adopted)\b/i;
 const DECIDES =
-  /^chosen \w+|\b(?:we|team)(?:'ve|’ve| have| has| therefore| ultimately)* (?:decided?|chose|choose|chosen|agreed?|selected|opted|settled|propose)\b|\b(?:decision (?:is|was)(?: made)? to|(?:was|been|is) (?:decided|chosen|selected)|this \w+ proposes)\b/i;
+  /^chosen \w+|\b(?:we|team)(?:'ve|’ve| have| has| therefore| ultimately)* (?:decided?|chose|choose|chosen|agreed?|selected|opted|settled|propose)\b(?! not| against)|\b(?:decision (?:is|was)(?: made)? to|(?:was|been|is) (?:decided|chosen|selected)|this \w+ proposes)\b/i;
 const INTENDS = /\bwe(?: will| shall|['’]ll| are going to| use| adopt)\b/i;
 const REJECTS =
   /^(?:rejected|alternatives?|(?:good|bad|neutral), because)\b|\b(?:was|were|is|are|we) (?:also |first )?(?:rejected|discarded|ruled out|not chosen)\b|\bwe (?:also |first |have )?(?:considered|evaluated|looked at)\b/i;
 const POINTS_AHEAD = /[:：]$|\b(?:as follows|the following(?: \w+){0,3}|below)\.?$/i;
 const BOILERPLATE =
-  /^(?:(?:status|date|authors?|deciders|tags|technical story|note)\b.{0,3}:|see\b|https?:\S+$|(?:accepted|approved|proposed)\W*$|the key ?words\b|\[!|:::|\{[{%:]|import .* from )/i;
+  /^(?:(?:status|date|authors?|deciders|tags|technical story|note)\b.{0,3}:|see\b|https?:\S+$|(?:accepted|approved|proposed|implemented)(?: (?:and|on|by|in) .{0,30})?\W{0,3}$|the key ?words\b|\[!|:::|\{[{%:]|import .* from )/i;
 
 const countWords = (text: string): number => text.split(' ').length + (text.match(/[\u3040-\u9FFF]/g)?.length ?? 0) / 3;
 const endSentence = (text: string): string =>
@@ -90,7 +90,7 @@ function listSentences(section: string): readonly string[] {
     const { kind, text = '' } = passages[index] ?? {};
     const own = [...splitSentences(text)];
     const last = own.at(-1) ?? '';
-    if (POINTS_AHEAD.test(last) || /\b(?:because|will|to|that)$/.test(last)) {
+    if (POINTS_AHEAD.test(last) || /\b(?:because|will|to|that|are|is)$/.test(last)) {
       const items: string[] = [];
       while (kind === 'paragraph' && passages[index + 1]?.kind === 'item') items.push(passages[++index]?.text ?? '');
       const isOtherTopic = OTHER_TOPIC.test(last) && !DECIDES.test(last) && !INTENDS.test(last);
@@ -130,7 +130,7 @@ function shorten(text: string): string {
 
 const DECISION_SECTION =
   /^(?:decisions?(?! (?:drivers?|makers?|date|criteria|log|record|owners?|status|matrix|factors|context|history))(?: .*)?|conclusions?|recommendations?|(?:chosen|selected|recommended) \w+)$/;
-const PROPOSAL_SECTION = /^(?:proposal|(?:proposed|suggested) \w+|solution|(?:detailed )?design|approach)$/;
+const PROPOSAL_SECTION = /^(?:proposals?|(?:proposed|suggested) \w+|solution|(?:detailed )?design|approach)$/;
 
 /** Whether a heading introduces what was decided, as opposed to what an RFC proposes. */
 export const isDecisionHeading = (name: string): boolean =>
@@ -160,6 +160,7 @@ export function summarize(title: string, { parts, body }: RecordParts): string {
       ),
     () => read((name) => PROPOSAL_SECTION.test(normalizeFieldName(name))),
     () => from([...listSentences(body), ...read((name) => !OTHER_TOPIC.test(name))], DECIDES),
+    () => from([...listSentences(body), ...read((name) => !OTHER_TOPIC.test(name))], INTENDS),
     // The problem isn't the answer, but it describes a record that states none.
     () =>
       decision.length > 0

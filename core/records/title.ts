@@ -10,7 +10,7 @@ import { isNoticeHeading } from './status';
 const MAX_LENGTH = 500;
 /** Matches the ways to say "ADR" before a number or a colon. */
 const RECORD_WORDS =
-  /^(?:(?:architect\w+ |design )?decision(?: record)?(?: \(ADR\))?|entscheidung|beslissing|besluit|décision|decisión|decisão|decisione|decyzja|決定|决策|决定)(?: n[°ºo.]+)?(?=[-_ #]{0,3}\d| ?:| [–—-] |$)/i;
+  /^(?:(?:architect\w+ |design )?decision(?: record)?(?: \(ADR\))?|entscheidung|beslissing|besluit|décision|decisión|decisão|decisione|decyzja|결정|決定|决策|决定)(?: n[°ºo.]+)?(?=[-_ #]{0,3}\d| ?:| [–—-] |$)/i;
 const KIND_PREFIX =
   /^(?:(?:ADR|RFC|title)(?:[- ](?:X{3,4}|N{3,4}))?(?: ?[:：]| [–—-] |$|[- ](?=\d{4}-?\d\d-?\d\d))|\[(?:ADR|RFC)\]) */i;
 
