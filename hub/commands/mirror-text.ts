@@ -1,6 +1,7 @@
 /** What `ctx hub mirror` prints. Paths, titles and Git's errors come from a repository, so they are escaped. */
 import { formatUtcTime, pluralize, shortenCommit } from '../../core/base/units';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
+import { shellCommand } from '../../core/base/shell-quote';
 import { hideLogins } from '../mirror/address';
 import type { FileProblem, PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';
@@ -17,6 +18,30 @@ function formatList(heading: string, items: readonly string[]): string[] {
 }
 
 const formatProblem = ({ file, message }: FileProblem): string => `${file}: ${message}`;
+
+/** `--records` replaces the folders that a mirror reads, so the command repeats them. */
+function formatAddCommand(settings: MirrorSettings, { recordFolders }: PassReport, added: readonly string[]): string {
+  const { url, project, branch, folder, records } = settings;
+  const paths = new Set([...(records.length > 0 ? records : recordFolders), ...added]);
+  const options = [
+    ...(folder === '' ? [] : ['--folder', folder]),
+    ...[...paths].flatMap((file) => ['--records', file || '.']),
+  ];
+  return shellCommand`ctx hub mirror ${url} --project ${project} --branch ${branch} ${options}`;
+}
+
+function formatOmissions(report: PassReport, settings: MirrorSettings): string[] {
+  const { found, leftOut, waiting } = report;
+  const describe = (folder: FileProblem): string =>
+    `${formatProblem(folder)} To add it: ${formatAddCommand(settings, report, [folder.file])}`;
+  const noRecords = `No decision records were found. If there are any: ${formatAddCommand(settings, report, [])} --records <folder>`;
+  const reread = `ctx now reads ${pluralize(waiting.length, 'file')} differently, and readers keep what they had. To preview the change: ctx hub mirror --reread`;
+  return [
+    ...(found.records + leftOut.length === 0 ? [noRecords] : []),
+    ...formatList('Left out:', leftOut.map(describe)),
+    ...(waiting.length > 0 ? [reread] : []),
+  ];
+}
 
 const formatFindings = ({ held, problems }: PassReport): string[] => [
   ...formatList(
@@ -41,23 +66,33 @@ const REPLACED_PUBLISHERS = {
   mirror: "Replaces the project's present mirror.",
 } as const;
 
-export function formatPreview(preview: MirrorPreview): string {
-  const { settings, commit, found, recordFolders, publishedIds, retired, notes, readers, replaces } = preview;
+function formatChanges({ publishedIds, rereadCount, retired }: PassReport): string[] {
+  const missing = retired.flatMap(({ title, file }) => (file === undefined ? toSingleLine(title) : []));
+  const leftovers = retired.flatMap(({ title, file }) =>
+    file === undefined ? [] : `${toSingleLine(title)} (${file})`,
+  );
+  const converted =
+    rereadCount === 0 ? '' : ` (${rereadCount} converted to the text as written, with the same numbers and flags)`;
+  return [
+    `To publish: ${publishedIds.length}${converted}`,
+    ...formatList(`To retire, because the branch doesn't have them: ${missing.length}`, missing),
+    ...(missing.length > 0 ? ['Merging a retired entry makes it current again.'] : []),
+    ...formatList(`To retire, because they aren't records of their own: ${leftovers.length}`, leftovers),
+  ];
+}
+
+export function formatPreview(preview: MirrorPreview, isReread: boolean): string {
+  const { settings, commit, found, recordFolders, notes, readers, replaces } = preview;
   const folders = recordFolders.length === 0 ? '' : ` (in ${toSingleLine(recordFolders.join(', '), 300)})`;
-  const isEmpty = found.entries + found.records + found.rules === 0;
-  return formatLines(`Mirror ${formatSource(settings)} as the project ${settings.project}`, [
+  return formatLines(`${isReread ? 'Reread' : 'Mirror'} ${formatSource(settings)} as the project ${settings.project}`, [
     `Branch: ${formatBranch(settings.branch, commit)}`,
     `Found: ${pluralize(found.records, 'decision record')}${folders}, ${countEntries(found.entries)} and ${pluralize(found.rules, 'rule')}`,
-    ...(isEmpty ? ['If the repository has ADRs, name their folder with --records.'] : []),
-    `To publish: ${publishedIds.length}`,
-    ...formatList(
-      `To retire, because the branch doesn't have them: ${retired.length}`,
-      retired.map(({ title }) => toSingleLine(title)),
-    ),
+    ...formatOmissions(preview, settings),
+    ...formatChanges(preview),
     ...formatFindings(preview),
     ...formatList('Notes:', notes.map(formatProblem)),
     `Readers: ${readers.length === 0 ? '' : `${toSingleLine(readers.join(', '), 300)}, and `}anyone invited later without read limits`,
-    ...(replaces === undefined ? [] : [REPLACED_PUBLISHERS[replaces]]),
+    ...(replaces === undefined || isReread ? [] : [REPLACED_PUBLISHERS[replaces]]),
     'Anyone who can merge can publish. Everything else becomes a draft.',
   ]);
 }
@@ -80,6 +115,7 @@ export function formatMirror(status: MirrorStatus, isUpdate: boolean): string {
     ...[failure?.problem, failure?.advice, isUpdate && state === 'ok' ? changes : undefined].flatMap(
       (line) => line ?? [],
     ),
+    ...(lastPass && settings ? formatOmissions(lastPass, settings) : []),
     ...(lastPass === undefined ? [] : formatFindings(lastPass)),
   ]);
 }
@@ -96,12 +132,15 @@ export function summarizeMirror({ project, branch, commit, checked_at, stale, la
   return escapeLine([project, formatBranch(branch, commit), ...findings].join(', '));
 }
 
-function toReportJson({ found, recordFolders, publishedIds, retired, held, problems, notes }: PassReport) {
+function toReportJson(report: PassReport) {
+  const { found, recordFolders, leftOut, publishedIds, waiting, retired, held, problems, notes } = report;
   const heldEntries = held.map(({ id, file, reason, message }) => ({ id, file, reason, message }));
   return {
     found,
     record_folders: recordFolders,
+    left_out: leftOut,
     published: publishedIds.length,
+    awaiting_reread: waiting,
     retired,
     held: heldEntries,
     problems,
@@ -138,6 +177,7 @@ export function toPreviewJson(preview: MirrorPreview): object {
     commit,
     replaces,
     readers,
+    converted: preview.rereadCount,
     ...toReportJson(preview),
   };
 }

@@ -14,7 +14,7 @@ import { formatMirror, formatPreview, toMirrorJson, toPreviewJson } from './mirr
 
 type MirrorFlags = CommandFlags<
   'project' | 'branch' | 'folder' | 'allow' | 'remove',
-  'now' | 'resume' | 'yes' | 'dryRun' | 'findRecords'
+  'now' | 'resume' | 'reread' | 'yes' | 'dryRun' | 'findRecords'
 > & { readonly records?: readonly string[] };
 type MirrorRun = CommandRun<MirrorFlags>;
 
@@ -41,8 +41,9 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   const { io, flags } = run;
   if (io.stderrIsTty) io.stderr('Fetching the repository…\n');
   const preview = await request<MirrorPreview>(run, 'preview', source);
+  const isReread = source.reread === true;
   if (flags.dryRun === true) {
-    run.printResult('hub_mirror_preview', toPreviewJson(preview), formatPreview(preview));
+    run.printResult('hub_mirror_preview', toPreviewJson(preview), formatPreview(preview, isReread));
     return [];
   }
   const giveUp = async (error: HubError): Promise<never> => {
@@ -53,21 +54,25 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   const missing = preview.problems.find(({ file }) => flags.records !== undefined && source.records?.includes(file));
   if (missing !== undefined)
     return giveUp(new HubError('bad_data', escapeLine(`${missing.file}: ${missing.message} Nothing was changed.`)));
-  io.stderr(formatPreview(preview));
+  io.stderr(formatPreview(preview, isReread));
   if (flags.yes !== true && !io.stdinIsTty)
-    throw new HubError('usage', 'Nothing was changed. To add the mirror without a prompt, pass --yes.');
-  if (flags.yes !== true && !(await promptConfirm('Mirror it? [y/N] ', io.signal)))
+    throw new HubError(
+      'usage',
+      `Nothing was changed. To ${isReread ? 'reread' : 'add'} the mirror without a prompt, pass --yes.`,
+    );
+  if (flags.yes !== true && !(await promptConfirm(`${isReread ? 'Publish this' : 'Mirror it'}? [y/N] `, io.signal)))
     return giveUp(new HubError('usage', 'Nothing was changed.'));
   return requestMirrors(run, 'add', preview.settings);
 }
 
 async function runAdd(run: MirrorRun, address: string): Promise<void> {
-  const { project, branch, folder = '', dryRun, findRecords } = run.flags;
+  const { project, branch, folder = '', dryRun, findRecords, reread } = run.flags;
   const records = findRecords === true ? [] : run.flags.records;
   const root = parseRepositoryPath(folder, '--folder');
   const mirrors = await addMirror(run, {
     url: parseMirrorAddress(address, run.io.cwd),
     folder: root,
+    reread,
     project: project === undefined ? undefined : requireProjectName(project),
     branch: branch === undefined ? undefined : parseBranchName(branch),
     // People also give the path from the repository's root.
@@ -88,6 +93,45 @@ async function runResume(run: MirrorRun): Promise<void> {
     if (mirror.settings) mirrors.push(...(await addMirror(run, mirror.settings).catch(onHubError(keepPaused))));
   }
   printMirrors(run, mirrors, true);
+}
+
+async function listMirrorsToReread(run: MirrorRun): Promise<readonly MirrorStatus[]> {
+  const name = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
+  const mirrors = (await requestMirrors(run, 'list')).filter(({ project }) => project === (name ?? project));
+  if (mirrors.length === 0)
+    throw new HubError(
+      'usage',
+      name === undefined ? NO_MIRRORS : `${name} isn't mirrored. To list the mirrors: ctx hub mirror`,
+    );
+  if (mirrors.every(({ state }) => state === 'elsewhere'))
+    throw new HubError('config', 'Nothing was changed. Run this command on the node where the mirror was added.');
+  return mirrors;
+}
+
+async function runReread(run: MirrorRun): Promise<void> {
+  const mirrors: MirrorStatus[] = [];
+  const previews: MirrorPreview[] = [];
+  for (const { project, state, settings, lastPass } of await listMirrorsToReread(run)) {
+    // One repository that is gone, or one preview that is declined, must not stop the others.
+    const skip = ({ code, message }: HubError): [] => {
+      run.io.stderr(`ctx: ${project}: ${escapeLine(message)}\n`);
+      run.exit.code = ERROR_CODE_INFO[code].exit;
+      return [];
+    };
+    const source = settings && { ...settings, reread: true };
+    if (source === undefined) run.io.stderr(`${project} is mirrored by another node. Reread it there.\n`);
+    else if (state === 'paused')
+      skip(new HubError('config', 'The mirror is paused. First run: ctx hub mirror --resume'));
+    else if (lastPass?.baseline.keepsText === false) run.io.stderr(`${project} has nothing to reread.\n`);
+    else if (run.flags.dryRun === true)
+      previews.push(...[await request<MirrorPreview>(run, 'preview', source).catch(onHubError(skip))].flat());
+    else mirrors.push(...(await addMirror(run, source).catch(onHubError(skip))));
+  }
+  if (run.flags.dryRun === true) {
+    const text = previews.map((preview) => formatPreview(preview, true)).join('\n');
+    run.printResult('hub_mirror_previews', { previews: previews.map(toPreviewJson) }, text);
+  } else if (mirrors.length > 0) printMirrors(run, mirrors, true);
+  else run.printResult('hub_mirrors', { mirrors: [] }, '');
 }
 
 async function runAllow(run: MirrorRun, name: string): Promise<void> {
@@ -139,12 +183,19 @@ async function runNow(run: MirrorRun): Promise<void> {
 }
 
 function checkFlags(flags: MirrorFlags, address: string | undefined): void {
-  const { now, resume, allow, remove, project, branch, folder, records, findRecords, dryRun } = flags;
+  const { now, resume, reread, allow, remove, project, branch, folder, records, findRecords, dryRun } = flags;
   if (records !== undefined && findRecords === true)
     throw new HubError('usage', 'Use only one of --records and --find-records.');
-  if ([address, now, resume, allow, remove].filter((value) => value !== undefined).length > 1)
-    throw new HubError('usage', 'Use only one of an address, --now, --allow, --remove and --resume.');
-  const settings = [allow === undefined ? project : undefined, branch, folder, records, findRecords, dryRun];
+  if ([address ?? reread, now, resume, allow, remove].filter((value) => value !== undefined).length > 1)
+    throw new HubError('usage', 'Use only one of an address, --now, --allow, --remove, --reread and --resume.');
+  const settings = [
+    (allow ?? reread) === undefined ? project : undefined,
+    reread === undefined ? dryRun : undefined,
+    branch,
+    folder,
+    records,
+    findRecords,
+  ];
   if (address === undefined && settings.some((value) => value !== undefined))
     throw new HubError(
       'usage',
@@ -153,11 +204,12 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
 }
 
 async function runMirror(run: MirrorRun, address?: string): Promise<void> {
-  const { now, resume, allow, remove } = run.flags;
+  const { now, resume, reread, allow, remove } = run.flags;
   checkFlags(run.flags, address);
   if (address !== undefined) return runAdd(run, address);
   if (allow !== undefined) return runAllow(run, allow);
   if (remove !== undefined) return runRemove(run, remove);
+  if (reread === true) return runReread(run);
   if (resume === true) return runResume(run);
   return now === true ? runNow(run) : runList(run);
 }
@@ -192,5 +244,6 @@ export function addMirrorCommand(hub: Command, context: HubCommandContext): void
     .option('--now', 'Update all mirrors, wait, and fail if one fails')
     .option('--allow <id>', 'Publish an entry that is held back')
     .option('--remove <project>', 'Stop mirroring a project. Its entries stay')
+    .option('--reread', 'Convert the ADRs that an older ctx published')
     .option('--resume', 'Resume the mirrors that a restore has paused');
 }

@@ -4,10 +4,20 @@ import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { projectSchema } from '../../core/protocol/schemas';
+import { commitSchema } from '../../core/protocol/mirror';
 import type { Disk } from './disk';
 import { readWholeFile, removeIfExists, replaceWholeFile } from './durable-file';
 
 const FORMAT = 1;
+
+/** The point in the branch and in the log after which a mirror publishes records as documents. */
+const baselineSchema = z.object({
+  commit: commitSchema.optional(),
+  sequence: z.number(),
+  /** Whether the files that haven't changed since then wait for `ctx hub mirror --reread`. */
+  keepsText: z.boolean(),
+});
+export type Baseline = Readonly<z.infer<typeof baselineSchema>>;
 
 export const mirrorSettingsSchema = z.object({
   project: projectSchema,
@@ -19,6 +29,8 @@ export const mirrorSettingsSchema = z.object({
   records: z.array(z.string()).readonly(),
   /** The identifier that the repository's clones register with. */
   repository: z.string().optional(),
+  /** Version 0.7.0 stores none. */
+  baseline: baselineSchema.optional(),
 });
 export type MirrorSettings = Readonly<z.infer<typeof mirrorSettingsSchema>>;
 

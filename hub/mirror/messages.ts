@@ -1,7 +1,7 @@
 /** The calls that the hub makes to the mirror process, and their results. */
 import type { ErrorCode } from '../../core/base/errors';
 import type { PublishedEntry } from '../../core/entry/entry';
-import type { MirrorSettings } from '../data-dir/mirror-list';
+import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
 
 export interface BranchTip {
   readonly branch: string;
@@ -46,8 +46,16 @@ export interface PassReport {
   /** What the tip has. */
   readonly found: Readonly<Record<'entries' | 'records' | 'rules', number>>;
   readonly recordFolders: readonly string[];
+  /** The folders that may hold records, but aren't read. */
+  readonly leftOut: readonly FileProblem[];
   readonly publishedIds: readonly string[];
-  readonly retired: readonly { readonly id: string; readonly title: string }[];
+  /** How many of them are unchanged records that readers had in the legacy layout. */
+  readonly rereadCount: number;
+  /** The files that wait for a reread. */
+  readonly waiting: readonly string[];
+  readonly baseline: Baseline;
+  /** An entry has a `file` if that is still there, but the entry was never a record. */
+  readonly retired: readonly { readonly id: string; readonly title: string; readonly file?: string }[];
   readonly held: readonly HeldEntry[];
   /** Why readers may get something other than the tip. */
   readonly problems: readonly FileProblem[];
@@ -68,6 +76,9 @@ export interface PlanRequest extends InClone {
   readonly settings: MirrorSettings;
   readonly log: ProjectLog;
   readonly allowed: readonly string[];
+  /** The last commit that any mirror of the project has published in full. */
+  readonly lastCommit?: string | undefined;
+  readonly reread?: boolean | undefined;
 }
 
 interface MirrorCalls {

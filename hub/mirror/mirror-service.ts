@@ -20,7 +20,7 @@ import type { CallFailure, HeldEntry } from './messages';
 import { MirrorProcess } from './mirror-process';
 import { type MirrorPreview, previewMirror, type PreviewRequest } from './preview';
 import { ProjectLines } from './project-lines';
-import { type PassContext, type PassResult, runPass } from './run-pass';
+import { findBaseline, type PassContext, type PassResult, runPass } from './run-pass';
 
 /** After a failure, a mirror rests this many times as long as it took, so that a huge repository isn't always loading. */
 const REST_FACTOR = 4;
@@ -323,9 +323,15 @@ export class MirrorService {
     }
     const previous = activity.isOutdated === true ? undefined : activity.lastPass;
     activity.isOutdated = false;
-    const pass = await runPass(this.context, mirror, previous, signal);
+    const baseline = findBaseline(this.context, mirror);
+    const pass = await runPass(this.context, { ...mirror, baseline }, previous, signal);
     if (pass !== previous) {
-      await this.change(project, (stored) => ({ ...stored, position: engine.head() }));
+      // A reread may have replaced the mirror during the pass.
+      await this.change(project, (stored) => ({
+        ...stored,
+        position: engine.head(),
+        ...(stored.publisher === mirror.publisher && { baseline: pass.baseline }),
+      }));
       const { commit, publishedIds, retired, held, problems } = pass;
       const counts = { published: publishedIds.length, retired: retired.length, held: held.length };
       if (commit !== previous?.commit || counts.published + counts.retired > 0)

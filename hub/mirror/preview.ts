@@ -7,7 +7,7 @@ import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { ClientDirectory } from '../state/client-directory';
 import { parseBranchName } from './address';
 import type { PassReport, ProjectInfo } from './messages';
-import type { PassContext } from './run-pass';
+import { findBaseline, findLastCommit, type PassContext } from './run-pass';
 
 export const previewRequestSchema = z.object({
   url: z.string(),
@@ -15,6 +15,7 @@ export const previewRequestSchema = z.object({
   project: projectSchema.optional(),
   branch: z.string().optional(),
   records: z.array(z.string()).readonly().optional(),
+  reread: z.boolean().optional(),
 });
 export type PreviewRequest = Readonly<z.infer<typeof previewRequestSchema>>;
 
@@ -87,10 +88,20 @@ export async function previewMirror(
 
   await hub.engine.catchUp();
   const project = request.project ?? existing?.project ?? chooseProject(info, hub.engine.clients);
-  const settings = { project, url, branch: info.branch, folder, records, repository: info.repository };
+  const baseline = existing && findBaseline(context, existing);
+  const settings = { project, url, branch: info.branch, folder, records, repository: info.repository, baseline };
+  // Other folders would have no effect while their files wait.
+  const reread = request.reread === true || records.join('\n') !== (existing?.records ?? records).join('\n');
   const log = await lines.read(project, await lines.count(project));
   const allowed = existing?.allowed ?? [];
-  const { versions: _, ...report } = await process.call('plan', { clone, settings, log, allowed }, signal);
+  const planRequest = { clone, settings, log, allowed, reread, lastCommit: findLastCommit(context, project) };
+  const { versions: _, ...report } = await process.call('plan', planRequest, signal);
   const replaces = hub.mirrorAdmin.findPublisherKind(project);
-  return { ...report, settings, commit: info.commit, replaces, readers: listReaders(hub.engine.clients, project) };
+  return {
+    ...report,
+    settings: { ...settings, baseline: report.baseline },
+    commit: info.commit,
+    replaces,
+    readers: listReaders(hub.engine.clients, project),
+  };
 }

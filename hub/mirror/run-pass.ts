@@ -3,7 +3,7 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES } from '../../core/base/limits';
 import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
 import type { PublishedEntry } from '../../core/entry/entry';
-import type { StoredMirror } from '../data-dir/mirror-list';
+import type { Baseline, StoredMirror } from '../data-dir/mirror-list';
 import type { HubContext } from '../server/hub-context';
 import type { MirrorAdmin } from '../server/mirror-admin';
 import { handlePublish } from '../server/publish';
@@ -25,6 +25,15 @@ export interface PassResult extends PassReport {
   readonly commit: string;
   /** The state of the log that needs no further pass. */
   readonly counts: LineCounts;
+}
+
+export const findLastCommit = ({ hub }: PassContext, project: string): string | undefined =>
+  hub.engine.clients.findMirror(project)?.last_pass?.commit;
+
+/** A mirror of 0.7.0 starts from what it has published. So does a restored one that is still keeping that text. */
+export function findBaseline(context: PassContext, { project, baseline, paused }: StoredMirror): Baseline {
+  if (baseline !== undefined && !(paused && baseline.keepsText)) return baseline;
+  return { commit: findLastCommit(context, project), sequence: context.hub.engine.head().sequence, keepsText: true };
 }
 
 function* splitIntoBatches(versions: readonly PublishedEntry[]): Generator<readonly PublishedEntry[]> {
@@ -92,7 +101,8 @@ export async function runPass(
     await hub.engine.catchUp();
     const counts = await lines.count(project);
     const log = await lines.read(project, counts);
-    const { versions, ...report } = await process.call('plan', { clone, settings: mirror, log, allowed }, signal);
+    const request = { clone, settings: mirror, log, allowed, lastCommit: findLastCommit(context, project) };
+    const { versions, ...report } = await process.call('plan', request, signal);
     const storedCount = await publish(context, mirror, versions, counts, signal);
     for (const entry of report.retired) retired.set(entry.id, entry);
     for (const id of report.publishedIds) publishedIds.add(id);

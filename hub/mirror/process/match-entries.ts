@@ -1,96 +1,50 @@
 /** Finds the entry that each record or renamed entry already has, so that it keeps its number. No I/O. */
-import { groupBy } from '../../../core/base/group-by';
 import { getTitle } from '../../../core/entry/entry';
 import { findRecordPath } from '../../../core/entry/record-source';
-import { toPlainTitle } from '../../../core/entry/untrusted-text';
 import { type Chain, type ProjectChains, type TipItem } from './tip';
 import { isRemoval } from '../../../core/lifecycle/verdicts';
+import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
+import { parseRecordContent } from '../../../core/entry/record-content';
+import { sha256 } from '../../../core/machine/files/sha256';
+import { deriveRecordId, type KnownEntry, matchRecords, type RecordName } from '../../../core/records/identity';
 
-export interface RecordName {
-  readonly file: string;
-  readonly title: string;
-  /** The ID that its path gives it. */
-  readonly ownId: string;
-  /** The paths and IDs that it had before Git shows a rename, newest first. */
-  readonly formerFiles: readonly string[];
-  readonly formerIds: readonly string[];
-}
-
-/** A chain or a committed copy that a record may continue. */
-interface Candidate {
-  readonly id: string;
-  readonly ids: readonly string[];
-  readonly file: string | undefined;
-  readonly title: string | undefined;
-}
-
-const toTitleKey = (title: string): string => toPlainTitle(title).toLowerCase();
-
-function describeChain({ id, versions, shown }: Chain): Candidate {
+function describeChain({ id, versions, shown, counting }: Chain): KnownEntry & { readonly id: string } {
   const version = shown ?? versions.findLast(({ isWithheld }) => !isWithheld);
-  const ids = [id, ...versions.map((other) => other.id)];
-  return { id, ids, file: version && findRecordPath(version), title: version && toTitleKey(getTitle(version.content)) };
+  return {
+    id,
+    ids: [id, ...versions.map((other) => other.id)],
+    path: version && findRecordPath(version),
+    title: version && getTitle(version.content),
+    draft: counting === undefined ? parseRecordContent(version?.content ?? '') : undefined,
+  };
 }
 
-/** Pairs records with candidates, by the strongest evidence first. @param recordFiles the files that have records */
-function pairRecords(
-  records: readonly RecordName[],
-  candidates: readonly Candidate[],
-  recordFiles: ReadonlyMap<string, readonly RecordName[]>,
-): Map<RecordName, Candidate> {
-  const pairs = new Map<RecordName, Candidate>();
-  const taken = new Set<Candidate>();
-  const pairBy = (
-    getKeys: (record: RecordName) => readonly string[],
-    getCandidateKeys: (candidate: Candidate) => readonly string[],
-    mustBeUnique = false,
-  ): void => {
-    const keyed = candidates.flatMap((candidate) =>
-      taken.has(candidate) ? [] : getCandidateKeys(candidate).map((key) => ({ key, candidate })),
-    );
-    const candidatesByKey = groupBy(keyed, ({ key }) => key);
-    const unpaired = records.filter((record) => !pairs.has(record));
-    const rivals = groupBy(mustBeUnique ? unpaired : [], (record) => getKeys(record).join('\n'));
-    for (const record of unpaired) {
-      const keys = getKeys(record);
-      const matches = keys.flatMap((key) => candidatesByKey.get(key) ?? []);
-      if (mustBeUnique && (matches.length > 1 || rivals.get(keys.join('\n'))?.length !== 1)) continue;
-      const { candidate } = matches.find((match) => !taken.has(match.candidate)) ?? {};
-      if (candidate === undefined) continue;
-      pairs.set(record, candidate);
-      taken.add(candidate);
-    }
-  };
-  const inFile = ({ file }: Candidate, values: readonly (string | undefined)[]): string[] =>
-    file === undefined ? [] : values.map((value) => `${file}\n${value ?? ''}`);
-  const pairByFile = (getFiles: (record: RecordName) => readonly string[]): void => {
-    pairBy(
-      (record) => getFiles(record).map((file) => `${file}\n${toTitleKey(record.title)}`),
-      (candidate) => inFile(candidate, [candidate.title]),
-    );
-    // In a decision log, the path alone doesn't say which record is meant.
-    pairBy(
-      (record) => (recordFiles.get(record.file)?.length === 1 ? getFiles(record) : []),
-      ({ file }) => (file === undefined ? [] : [file]),
-    );
-  };
-  pairBy(
-    ({ file, ownId }) => [`${file}\n${ownId}`],
-    (candidate) => inFile(candidate, candidate.ids),
+interface MatchInput {
+  readonly entries: readonly TipItem[];
+  /** The path that each imported entry in `.context` came from, by ID. */
+  readonly copyPaths: ReadonlyMap<string, string>;
+  readonly records: readonly RecordName[];
+  readonly chains: ProjectChains;
+  /** Whether a file is where the mirror looks for records, and gave no error. */
+  readonly isReadable: (file: string) => boolean;
+}
+
+/** Finds each record's imported copy, and the IDs of all copies that give way to their files. */
+function matchCopies({ entries, copyPaths, records, chains, isReadable }: MatchInput) {
+  const copies = entries.flatMap(({ id, content }) => {
+    const path = copyPaths.get(id);
+    return path === undefined ? [] : { id, ids: [id], path, title: getTitle(content) };
+  });
+  const copiesByRecord = matchRecords(records, copies, sha256);
+  const wholeFiles = new Set(
+    records.flatMap(({ path, key, formerPaths = [] }) => (key === '' ? [path, ...formerPaths] : [])),
   );
-  pairByFile(({ file }) => [file]);
-  pairByFile(({ formerFiles }) => formerFiles);
-  // An erased entry has neither a path nor a title.
-  pairBy(
-    ({ ownId, formerIds }) => [ownId, ...formerIds],
-    ({ ids, file }) => (file !== undefined && recordFiles.has(file) ? [] : ids),
+  // Earlier versions also made copies of a record's parts, and of files that aren't records.
+  const leftovers = copies.filter(
+    ({ id, path }) =>
+      wholeFiles.has(path) || (isReadable(path) && parseMirrorMeta(chains.find(id)?.shown ?? {})?.isRecord),
   );
-  pairBy(
-    ({ title }) => [toTitleKey(title)],
-    ({ file, title }) => (file === undefined || title === undefined || recordFiles.has(file) ? [] : [title]),
-    true,
-  );
-  return pairs;
+  return { copiesByRecord, replacedIds: new Set([...copiesByRecord.values(), ...leftovers].map(({ id }) => id)) };
 }
 
 export interface Identities {
@@ -100,19 +54,9 @@ export interface Identities {
   readonly recordIds: readonly string[];
 }
 
-/** @param copyPaths the path that each imported entry in `.context` came from, by ID */
-export function matchEntries(
-  tipEntries: readonly TipItem[],
-  copyPaths: ReadonlyMap<string, string>,
-  records: readonly RecordName[],
-  chains: ProjectChains,
-): Identities {
-  const recordFiles = groupBy(records, ({ file }) => file);
-  const copies = tipEntries
-    .filter(({ id }) => copyPaths.has(id))
-    .map(({ id, content }) => ({ id, ids: [id], file: copyPaths.get(id), title: toTitleKey(getTitle(content)) }));
-  const copiesByRecord = pairRecords(records, copies, recordFiles);
-  const replacedIds = new Set([...copiesByRecord.values()].map(({ id }) => id));
+export function matchEntries(input: MatchInput): Identities {
+  const { entries: tipEntries, records, chains } = input;
+  const { copiesByRecord, replacedIds } = matchCopies(input);
 
   /** The chains that are spoken for, and the IDs that new ones will have. */
   const claims = new Set<Chain | string>();
@@ -141,7 +85,8 @@ export function matchEntries(
   const continueChains = (isWanted: (chain: Chain) => boolean): void => {
     const candidates = decisions.filter((chain) => !claims.has(chain) && isWanted(chain)).map(describeChain);
     const unmatched = records.filter((record) => !recordIds.has(record));
-    for (const [record, { id }] of pairRecords(unmatched, candidates, recordFiles)) recordIds.set(record, claim(id));
+    for (const [record, { id }] of matchRecords(unmatched, candidates, sha256, records))
+      recordIds.set(record, claim(id));
   };
   continueChains(({ counting, shown }) => counting !== undefined && !isRemoval(shown?.content));
   // Other entries refer to a copy by its ID.
@@ -154,5 +99,8 @@ export function matchEntries(
     const id = entryIds.get(item) ?? item.id;
     return id === item.id ? item : { ...item, id, ownId: item.id };
   });
-  return { entries, recordIds: records.map((record) => recordIds.get(record) ?? claim(record.ownId)) };
+  return {
+    entries,
+    recordIds: records.map((record) => recordIds.get(record) ?? claim(deriveRecordId(record, sha256))),
+  };
 }

@@ -4,7 +4,7 @@ import { deriveVersionId } from '../../../core/client/outbox/build-version';
 import { toAdoptionId } from '../../../core/entry/adoption-id';
 import { checkContent, getTitle, type PublishedEntry } from '../../../core/entry/entry';
 import { compareNewestFirst, toEntryTimestamp } from '../../../core/entry/entry-time';
-import { formatMirrorTool, parseMirrorMeta } from '../../../core/entry/mirror-meta';
+import { formatMirrorTool, parseMirrorMeta, REREAD_TOOL } from '../../../core/entry/mirror-meta';
 import { addBacklogMark, MAX_LISTED_BACKLOG } from '../../../core/entry/backlog';
 import { markImport } from '../../../core/lifecycle/imports';
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
@@ -17,14 +17,16 @@ import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../../core/rules/formats/rule-entry';
 import type { FileProblem, HeldEntry, PassPlan } from '../messages';
 import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
+import type { Upgrade } from './upgrade';
 import { buildVersionChains } from '../../../core/entry/version-chains';
-import { isRemoval, REMOVED_STATUS } from '../../../core/lifecycle/verdicts';
+import { isRemoval, NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../core/lifecycle/verdicts';
 
 export interface PassInput {
   readonly project: string;
   /** No two of them belong to the same chain. */
   readonly items: readonly TipItem[];
   readonly chains: ProjectChains;
+  readonly upgrade: Pick<Upgrade, 'findLeftover' | 'updateStatus'>;
   /** Says why something that the tip lacks may only be out of reach, in which case it isn't retired. */
   readonly findDoubt: (chain: Chain, shown: LoggedVersion) => FileProblem | undefined;
   readonly readText: (file: string) => string | undefined;
@@ -35,7 +37,10 @@ export interface PassInput {
   readonly now: Date;
 }
 
-type Text = Pick<TipItem, 'kind' | 'id' | 'type' | 'content' | 'date' | 'ownId' | 'linkFolder'>;
+type Text = Pick<
+  TipItem,
+  'kind' | 'id' | 'type' | 'content' | 'date' | 'ownId' | 'linkFolder' | 'isReread' | 'isOverdue'
+>;
 
 /** Builds a version with an unused ID, because the hub would take any other for a duplicate, and keep its `draft`. */
 function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: PassInput) {
@@ -63,18 +68,19 @@ function identifyVersion(text: Text, chain: Chain | undefined, { chains, now }: 
 }
 
 function buildMirrorVersion(text: Text, chain: Chain | undefined, input: PassInput): PublishedEntry {
-  const { kind, type, content } = text;
+  const { kind, type, content, isReread = false } = text;
   const via =
     kind === 'rule' || kind === 'adoption' ? input.via.commit : addLinkFolder(input.via.file, text.linkFolder);
   const version: PublishedEntry = {
     ...identifyVersion(text, chain, input),
     type,
     content,
-    meta: { tool: formatMirrorTool({ isRecord: kind === 'record' }), via },
+    meta: { tool: isReread ? REREAD_TOOL : formatMirrorTool({ isRecord: kind === 'record' }), via },
     ...(findSecret(content) !== undefined && { allow_secret: true }),
   };
+  if (text.isOverdue === true) return addBacklogMark(version);
   // Repeating a text isn't an edit, so it keeps its date and doesn't count as unread.
-  const repeated = chain?.shown?.content === content ? chain.shown : undefined;
+  const repeated = isReread || chain?.shown?.content === content ? chain?.shown : undefined;
   return repeated === undefined ? version : addBacklogMark({ ...version, timestamp: repeated.timestamp });
 }
 
@@ -98,7 +104,7 @@ function createHoldFinder(input: PassInput): (item: TipItem, chain: Chain | unde
   const withheldTexts = new Map(
     chains.versions.filter(({ isWithheld }) => isWithheld).map((version) => [version.content_sha256, version]),
   );
-  return ({ id, file, content, formerIds = [] }, chain) => {
+  return ({ kind, id, file, content, formerIds = [], withheldParts = [] }, chain) => {
     const counting = [chain, ...formerIds.map((formerId) => chains.find(formerId))].find(
       (candidate) => candidate?.counting !== undefined,
     )?.counting;
@@ -107,9 +113,15 @@ function createHoldFinder(input: PassInput): (item: TipItem, chain: Chain | unde
     const hasCounted = chain?.versions.some((version) => version.meta?.draft === undefined && isReadable(version));
     const sameText =
       hasCounted === true ? undefined : withheldTexts.get(hashContent(sha256, encodeJsonString(content)));
-    const withheldIds = [counting, sameText].flatMap((version) => (version?.isWithheld === true ? version.id : []));
-    const held = { id, file, key: sha256Hex([...withheldIds, content].join('\n')).slice(0, 32) };
+    // A record's hash also depends on its layout and on Git's facts, so it can't show that a draft was corrected.
+    const newest = kind === 'record' && hasCounted !== true ? chain?.versions.at(-1) : undefined;
+    const withheldIds = [counting, sameText ?? newest].flatMap((version) =>
+      version?.isWithheld === true ? version.id : [],
+    );
+    const held = { id, file, key: sha256Hex([...withheldIds, ...withheldParts, content].join('\n')).slice(0, 32) };
     if (withheldIds.length > 0) return { ...held, reason: 'withdrawn', message: 'It was retracted or hidden.' };
+    if (withheldParts.length > 0)
+      return { ...held, reason: 'withdrawn', message: 'An entry that was retracted or hidden may be a part of it.' };
     // If readers have this text already, its author has allowed it.
     const secret = chain?.versions.some(isReadable) === true ? undefined : findSecret(content);
     if (secret === undefined) return undefined;
@@ -135,56 +147,90 @@ function findContentProblem({ file, content }: TipItem): FileProblem | undefined
   }
 }
 
-export function planPass(
-  input: PassInput,
-): Pick<PassPlan, 'versions' | 'publishedIds' | 'retired' | 'held' | 'problems'> {
-  const { project, items, chains, allowed } = input;
+/** The plan while it is being made. */
+interface Steps {
+  readonly versions: PublishedEntry[];
+  readonly publishedIds: string[];
+  readonly retired: PassPlan['retired'][number][];
+  readonly held: HeldEntry[];
+  readonly problems: FileProblem[];
+  readonly waiting: string[];
+}
+
+/** Builds a version that changes only the status of the text that readers have. */
+function buildStatusVersion(chain: Chain, shown: LoggedVersion, content: string, input: PassInput): PublishedEntry {
+  const kind = parseMirrorMeta(shown)?.isRecord === true ? 'record' : chain.kind;
+  return buildMirrorVersion({ kind, id: chain.id, type: shown.type, content }, chain, input);
+}
+
+function keepText(file: string, chain: Chain | undefined, input: PassInput, steps: Steps): void {
+  steps.waiting.push(file);
+  const content = chain && input.upgrade.updateStatus(chain);
+  if (content === undefined || chain?.shown === undefined || content === chain.shown.content) return;
+  steps.versions.push(buildStatusVersion(chain, chain.shown, content, input));
+  steps.publishedIds.push(chain.id);
+}
+
+function planItems(input: PassInput, steps: Steps): void {
+  const { items, chains, allowed } = input;
   const findHold = createHoldFinder(input);
-  const versions: PublishedEntry[] = [];
-  const publishedIds: string[] = [];
-  const held: HeldEntry[] = [];
-  const problems: FileProblem[] = [];
-  const presentChains = new Set<Chain | undefined>();
   // Oldest first, so that entries get their numbers in the order in which they were written.
   for (const item of items.toSorted((a, b) => compareNewestFirst(b, a))) {
     const chain = chains.find(item.id, item.kind);
-    presentChains.add(chain);
     if (isPublished(item, chain, chains) || (item.isGuideline === true && chain === undefined)) continue;
-    const problem = findContentProblem(item);
-    const hold = problem === undefined ? findHold(item, chain) : undefined;
-    if (problem !== undefined) problems.push(problem);
-    else if (hold !== undefined && !allowed.has(hold.key)) held.push(hold);
+    // Nothing is held back from readers who have the record.
+    const isKept = item.waits === true && item.kind === 'record' && chain?.counting?.isWithheld === false;
+    const problem = isKept ? undefined : findContentProblem(item);
+    const hold = isKept || problem !== undefined ? undefined : findHold(item, chain);
+    if (problem !== undefined) steps.problems.push(problem);
+    else if (hold !== undefined && !allowed.has(hold.key)) steps.held.push(hold);
+    else if (hold === undefined && item.waits === true) keepText(item.file, chain, input, steps);
     else {
-      versions.push(buildMirrorVersion(item, chain, input));
-      publishedIds.push(item.id);
+      steps.versions.push(buildMirrorVersion(item, chain, input));
+      steps.publishedIds.push(item.id);
     }
   }
+}
 
-  const retired: PassPlan['retired'][number][] = [];
+function planRetirements(input: PassInput, steps: Steps): void {
+  const { project, items, chains, upgrade } = input;
+  const presentChains = new Set(items.map(({ id, kind }) => chains.find(id, kind)));
+  const unpublishedFiles = new Set([...steps.held, ...steps.problems].map(({ file }) => file));
   for (const chain of chains.all) {
-    const { kind, id, shown } = chain;
-    const content = shown && !presentChains.has(chain) ? formatRemoval(chain, shown, project) : undefined;
-    if (shown === undefined || content === undefined) continue;
-    const doubt = input.findDoubt(chain, shown);
-    if (doubt !== undefined) {
-      problems.push(doubt);
-      continue;
+    const { id, shown } = chain;
+    const removal = shown && !presentChains.has(chain) ? formatRemoval(chain, shown, project) : undefined;
+    if (shown === undefined || removal === undefined) continue;
+    const { file = '', waits = false, wasNeverRecord = false } = upgrade.findLeftover(chain) ?? {};
+    const doubt = waits || wasNeverRecord ? undefined : input.findDoubt(chain, shown);
+    if (waits) keepText(file, chain, input, steps);
+    else if (doubt !== undefined) steps.problems.push(doubt);
+    else if (!wasNeverRecord) {
+      steps.versions.push(buildStatusVersion(chain, shown, removal, input));
+      steps.retired.push({ id, title: getTitle(shown.content) });
+    } else if (!unpublishedFiles.has(file)) {
+      // Readers keep a record's parts until they get the whole.
+      const version = buildStatusVersion(chain, shown, setStatusField(shown.content, NOT_A_RECORD_STATUS), input);
+      steps.versions.push(addBacklogMark({ ...version, timestamp: shown.timestamp }));
+      steps.retired.push({ id, title: getTitle(shown.content), file });
     }
-    const wasRecord = parseMirrorMeta(shown)?.isRecord === true;
-    versions.push(
-      buildMirrorVersion({ kind: wasRecord ? 'record' : kind, id, type: shown.type, content }, chain, input),
-    );
-    retired.push({ id, title: getTitle(shown.content) });
   }
+}
+
+function markBacklog(versions: readonly PublishedEntry[], { chains }: PassInput): readonly PublishedEntry[] {
   const isFirstPass = !chains.versions.some((version) => parseMirrorMeta(version));
-  const hasRecords = chains.versions.some((version) => parseMirrorMeta(version)?.isRecord);
+  if (isFirstPass && versions.length > MAX_LISTED_BACKLOG) return versions.map(addBacklogMark);
+  const isNew = ({ supersedes = '' }: PublishedEntry): boolean => chains.find(supersedes)?.counting === undefined;
   // Once a project has records, new ones are news, however many a pass finds after an outage.
-  const isArrival = (version: PublishedEntry): boolean =>
-    chains.find(version.supersedes ?? '')?.counting === undefined &&
-    !(hasRecords && parseMirrorMeta(version)?.isRecord === true);
-  const marked =
-    isFirstPass && versions.length > MAX_LISTED_BACKLOG
-      ? versions.map(addBacklogMark)
-      : markImport(versions, isArrival);
-  return { versions: marked, publishedIds, retired, held, problems };
+  const hasRecords = chains.versions.some((version) => parseMirrorMeta(version)?.isRecord);
+  return markImport(
+    versions,
+    (version) => isNew(version) && !(hasRecords && parseMirrorMeta(version)?.isRecord === true),
+  );
+}
+
+export function planPass(input: PassInput): Pick<PassPlan, keyof Steps> {
+  const steps: Steps = { versions: [], publishedIds: [], retired: [], held: [], problems: [], waiting: [] };
+  planItems(input, steps);
+  planRetirements(input, steps);
+  return { ...steps, versions: markBacklog(steps.versions, input), waiting: [...new Set(steps.waiting)].sort() };
 }

@@ -5,8 +5,6 @@ import { CONTEXT_DIR, transliterate } from '../../../core/client/project/project
 import { normalizeProjectName } from '../../../core/client/project/project-name';
 import { isProjectName, type StoredEntry, toProjectName } from '../../../core/entry/entry';
 import { findRecordPath } from '../../../core/entry/record-source';
-import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { linkReplacements } from '../../../core/import/link-replacements';
 import { findLinkFolder } from '../../../core/markdown/linked-paths';
 import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
 import { createHistoryReader, type HistoryReader } from '../../../core/git/document-history';
@@ -18,26 +16,28 @@ import {
   toBranchName,
 } from '../../../core/git/project-settings';
 import { isSameRepository, normalizeRemoteUrl } from '../../../core/git/remote-url';
-import { decodeSource, deriveImportId } from '../../../core/import/convert-sources';
-import { isAdrDirFile } from '../../../core/import/find-records';
-import { isImportable } from '../../../core/records/formats/source-locations';
+import { decodeSource } from '../../../core/records/formats/source-text';
 import { sha256 } from '../../../core/machine/files/sha256';
-import { formatLocalDay } from '../../../core/markdown/draft';
 import { isDerivedId } from '../../../core/markdown/model';
-import { parseContext } from '../../../core/markdown/parse';
-import { renderDraft } from '../../../core/markdown/render';
 import { LF } from '../../../core/protocol/log-line';
-import type { MirrorSettings } from '../../data-dir/mirror-list';
 import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
-import { matchEntries, type RecordName } from './match-entries';
-import { type PassInput, planPass } from './plan-pass';
-import { readTipEntries, type TipEntries } from './read-entries';
-import { findRecordFolder, readTipRecords, type TipRecords, toNote } from './read-records';
-import { readTipRules, type TipRules } from './read-rules';
+import { matchEntries } from './match-entries';
+import { planPass } from './plan-pass';
+import { readTipEntries } from './read-entries';
+import { readTipRecords } from './read-records';
+import { readTipRules } from './read-rules';
 import { readFormerIds } from './renames';
-import { type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from './tip';
-import { LINK_MESSAGE, TipFiles, tryRead } from './tip-files';
+import { formatLocation, type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from './tip';
+import { isInFolder, TipFiles, tryRead } from './tip-files';
 import { isRemoval } from '../../../core/lifecycle/verdicts';
+import { isReread } from '../../../core/entry/mirror-meta';
+import { formatRecordContent } from '../../../core/records/content';
+import { deriveRecordId, listRecordIds } from '../../../core/records/identity';
+import type { RecordLocation } from '../../../core/records/record';
+import { readBaseline } from './baseline';
+import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
+import { findOrigins } from './origins';
+import { Upgrade } from './upgrade';
 
 const toPrefix = (folder: string): string => (folder === '' ? '' : `${folder}/`);
 
@@ -69,24 +69,8 @@ function parseLog({ lines, withheldIds }: ProjectLog): ProjectChains {
   return new ProjectChains(versions);
 }
 
-interface Tip {
-  readonly files: TipFiles;
-  readonly entries: TipEntries;
-  readonly records: TipRecords;
-  readonly rules: TipRules;
-}
-
-type FormerPaths = ReadonlyMap<string, readonly string[]>;
-
 const listKnownPaths = ({ all }: ProjectChains): ReadonlySet<string> =>
   new Set(all.flatMap(({ shown }) => (shown && !isRemoval(shown.content) ? (findRecordPath(shown) ?? []) : [])));
-
-/** Only an entry's first version has its date, so the history is needed only for new records. */
-async function findDates(files: readonly string[], chains: ProjectChains, readHistory: HistoryReader, now: Date) {
-  const knownPaths = listKnownPaths(chains);
-  const { origins } = await readHistory(files.filter((file) => !knownPaths.has(file)));
-  return new Map(files.map((file) => [file, origins.get(file)?.day ?? formatLocalDay(now)]));
-}
 
 /** Reads Git's history only if something that the hub or a copy knows may have been renamed. */
 async function readRenames(
@@ -96,10 +80,18 @@ async function readRenames(
   readHistory: HistoryReader,
 ) {
   const { files, entries, records, rules } = tip;
-  const hasErasedEntry = chains.all.some(({ counting }) => counting?.isWithheld === true);
-  const isPathGone = [...listKnownPaths(chains), ...entries.copyPaths.values()].some((file) => !files.exists(file));
+  const hasErasedEntry = chains.all.some(
+    ({ counting, versions }) => (counting ?? versions.at(-1))?.isWithheld === true,
+  );
+  // A draft's file may have been renamed in review. That matters only in the pass that first sees the record.
+  const knownPaths = listKnownPaths(chains);
+  const hasNewRecord = records.all.some((record) => !knownPaths.has(record.path));
+  const draftPaths = chains.all.flatMap(({ counting, versions }) =>
+    hasNewRecord && counting === undefined ? versions.flatMap((version) => findRecordPath(version) ?? []) : [],
+  );
+  const isPathGone = [...knownPaths, ...draftPaths, ...entries.copyPaths.values()].some((file) => !files.exists(file));
   const tipPaths = [
-    ...records.drafts.map(({ source }) => source),
+    ...records.all.map((record) => record.path),
     ...records.failures.keys(),
     ...rules.items.map(({ file }) => file),
   ];
@@ -111,78 +103,38 @@ async function readRenames(
 
 /** Lists the tip's items, each with the ID that the hub knows it by. */
 function identifyItems(
-  { files, entries, records, rules }: Tip,
+  { files, entries, records, rules, isReadable }: Tip,
   chains: ProjectChains,
   formerPaths: FormerPaths,
   formerIds: ReadonlyMap<string, readonly string[]>,
-): { readonly items: readonly TipItem[]; readonly notes: readonly FileProblem[] } {
-  const recordNames = records.drafts.map(({ source, key, draft }): RecordName => {
-    const formerFiles = formerPaths.get(source) ?? [];
-    const ids = formerFiles.map((file) => deriveImportId(draft.type, file, key, sha256));
-    return { file: source, title: draft.title, ownId: draft.id, formerFiles, formerIds: ids };
-  });
+): readonly TipItem[] {
+  const named = records.all.map((record) => ({ ...record, formerPaths: formerPaths.get(record.path) }));
   const tipEntries = entries.items.map((item) => ({
     ...item,
     formerIds: formerIds.get(item.id),
     linkFolder: findLinkFolder(item.content, item.file, files.exists),
   }));
-  const matches = matchEntries(tipEntries, entries.copyPaths, recordNames, chains);
-  const drafts = records.drafts.map((record, index) => ({
-    ...record,
-    draft: { ...record.draft, id: matches.recordIds[index] ?? record.draft.id },
-  }));
-  const linked = linkReplacements(drafts);
-  const recordItems = linked.drafts.map(({ source, draft }, index): TipItem => {
-    const { id, type, date } = draft;
-    const content = parseContext(type, renderDraft(draft)).entries[0]?.content ?? '';
-    const { ownId, formerIds: ids } = recordNames[index] ?? {};
-    return { kind: 'record', id, type, content, file: source, date, ownId, formerIds: ids };
+  const matches = matchEntries({
+    entries: tipEntries,
+    copyPaths: entries.copyPaths,
+    records: named,
+    chains,
+    isReadable,
+  });
+  const recordIds = new Map(named.map((record, index) => [formatLocation(record), matches.recordIds[index]]));
+  const getId = (location: RecordLocation): string =>
+    recordIds.get(formatLocation(location)) ?? deriveRecordId(location, sha256);
+  const recordItems = named.map((record): TipItem => {
+    const { path: file, date } = record;
+    const [ownId, ...ids] = listRecordIds(record, sha256);
+    const content = formatRecordContent(record, getId);
+    return { kind: 'record', id: getId(record), type: 'decision', content, file, date, ownId, formerIds: ids, record };
   });
   const ruleItems = rules.items.map((item) => ({
     ...item,
     formerIds: formerPaths.get(item.file)?.flatMap((file) => rules.findRuleId(file) ?? []),
   }));
-  return { items: [...matches.entries, ...recordItems, ...ruleItems], notes: linked.notices.map(toNote) };
-}
-
-const reportMissingFolder = (file: string): FileProblem => ({
-  file,
-  message: 'It is missing, so nothing from it was retired. To retire all of it, commit the folder with only a README.',
-});
-
-function createDoubtFinder(tip: Tip, settings: MirrorSettings, formerPaths: FormerPaths): PassInput['findDoubt'] {
-  const { files, entries, records, rules } = tip;
-  const failures = new Map(
-    [...records.failures].flatMap(([file, message]) =>
-      [file, ...(formerPaths.get(file) ?? [])].map((name) => [name, { file, message }] as const),
-    ),
-  );
-  const findMissingFolder = (folder: string): FileProblem | undefined => {
-    const link = files.findLink(folder);
-    if (link !== undefined) return { file: link, message: LINK_MESSAGE };
-    return folder === '' || files.exists(folder) ? undefined : reportMissingFolder(folder);
-  };
-  return ({ kind }, shown) => {
-    if (kind !== 'entry')
-      return findMissingFolder(CONTEXT_DIR) ?? (kind === 'rule' ? rules.ruleProblems : rules.adoptionProblems)[0];
-    const file = findRecordPath(shown);
-    const doubt = entries.doubts.get(shown.type) ?? entries.findMove(shown.content);
-    // A copy of a record was in `.context`, and a handwritten entry's `Source` may be anything.
-    if (
-      file === undefined ||
-      parseMirrorMeta(shown)?.isRecord === false ||
-      !isImportable(file) ||
-      /^\.\.\/|^\w+:/.test(file)
-    )
-      return findMissingFolder(CONTEXT_DIR) ?? doubt;
-    const adrDirProblem = records.problems.find((problem) => isAdrDirFile(problem.file));
-    return (
-      failures.get(file) ??
-      findMissingFolder(findRecordFolder(file, settings.records)) ??
-      (files.exists(file) ? adrDirProblem : undefined) ??
-      doubt
-    );
-  };
+  return [...matches.entries, ...recordItems, ...ruleItems];
 }
 
 /** Only operators see the mirror's address, so files get links only if a clone has shared the same repository's page. */
@@ -198,42 +150,21 @@ const omitRepeats = (problems: readonly FileProblem[]): FileProblem[] => [
   ...new Map(problems.map((problem) => [`${problem.file}\n${problem.message}`, problem])).values(),
 ];
 
-export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
-  const { clone, settings } = request;
-  const { project, folder, url, repository } = settings;
-  const now = new Date();
+async function readTip({ clone, settings }: PlanRequest, readHistory: HistoryReader): Promise<Tip> {
+  const { project, folder, records: namedPaths } = settings;
   const files = await TipFiles.open(clone, folder);
   const entries = await readTipEntries(files, project);
   const rules = await readTipRules(files, project);
-  const chains = parseLog(request.log);
-  const readHistory = createHistoryReader(clone, toPrefix(folder));
-  const records = await readTipRecords(
-    files,
-    settings.records,
-    (undated) => findDates(undated, chains, readHistory, now),
-    now,
-  );
-  requireItemCount(entries.items.length - entries.copyPaths.size + rules.items.length + records.drafts.length);
-  const tip = { files, entries, records, rules };
-  const { formerPaths, formerIds } = await readRenames(request, tip, chains, readHistory);
-  const { items, notes } = identifyItems(tip, chains, formerPaths, formerIds);
-  const plan = planPass({
-    project,
-    items,
-    chains,
-    findDoubt: createDoubtFinder(tip, settings, formerPaths),
-    readText: (file) =>
-      tryRead(
-        () => decodeSource(files.loaded.get(file) ?? Buffer.of()),
-        () => undefined,
-      ),
-    allowed: new Set(request.allowed),
-    via: {
-      file: formatFileVia({ repository, filesUrl: findFilesUrl(chains, url) }),
-      commit: (await readCheckoutCommit(clone))?.via ?? '',
-    },
-    now,
-  });
+  const records = await readTipRecords(files, namedPaths, (paths) => findOrigins(clone, paths, readHistory));
+  requireItemCount(entries.items.length - entries.copyPaths.size + rules.items.length + records.all.length);
+  const [paths, brokenFiles] = [new Set(files.paths), new Set(records.problems.map(({ file }) => file))];
+  const isNamed = (file: string): boolean =>
+    namedPaths.length === 0 || namedPaths.some((named) => isInFolder(file, named));
+  const isReadable = (file: string): boolean => paths.has(file) && isNamed(file) && !brokenFiles.has(file);
+  return { files, entries, records, rules, isReadable };
+}
+
+function describeTip({ files, records }: Tip, items: readonly TipItem[], chains: ProjectChains, folder: string) {
   const count = (kind: TipItem['kind']): number => items.filter((item) => item.kind === kind).length;
   const guidelineCount = items.filter(({ id, isGuideline }) => isGuideline === true && !chains.find(id)).length;
   const guidelineNote = {
@@ -245,14 +176,54 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     message: `It is a nested project, and is left out. To mirror it too, use --folder ${toPrefix(folder)}${file}.`,
   }));
   return {
-    ...plan,
     found: { entries: count('entry') - guidelineCount, records: count('record'), rules: count('rule') },
-    recordFolders: [
-      ...new Set(records.drafts.map(({ source }) => findRecordFolder(source, settings.records) || source)),
-    ],
+    recordFolders: records.folders,
+    leftOut: records.leftOut,
+    notes: omitRepeats([...nestedNotes, ...records.notes, ...(guidelineCount > 0 ? [guidelineNote] : [])]),
+  };
+}
+
+export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
+  const { clone, settings } = request;
+  const { project, folder, url, repository } = settings;
+  const readHistory = createHistoryReader(clone, toPrefix(folder));
+  const tip = await readTip(request, readHistory);
+  const { files, entries, records, rules, isReadable } = tip;
+  const chains = parseLog(request.log);
+  const { formerPaths, formerIds } = await readRenames(request, tip, chains, readHistory);
+  const items = identifyItems(tip, chains, formerPaths, formerIds);
+  const facts = await readBaseline(
+    request,
+    files,
+    items.flatMap(({ record }) => record ?? []),
+    chains,
+  );
+  const upgrade = new Upgrade({ ...facts, items, chains, recordFolders: records.folders, isReadable });
+  const plan = planPass({
+    project,
+    items: upgrade.markItems(),
+    chains,
+    upgrade,
+    findDoubt: createDoubtFinder(tip, settings, formerPaths),
+    readText: (file) =>
+      tryRead(
+        () => decodeSource(files.loaded.get(file) ?? Buffer.of()),
+        () => undefined,
+      ),
+    allowed: new Set(request.allowed),
+    via: {
+      file: formatFileVia({ repository, filesUrl: findFilesUrl(chains, url) }),
+      commit: (await readCheckoutCommit(clone))?.via ?? '',
+    },
+    now: new Date(),
+  });
+  return {
+    ...plan,
+    ...describeTip(tip, items, chains, folder),
+    baseline: facts.baseline,
+    rereadCount: plan.versions.filter(isReread).length,
     problems: omitRepeats(
       [entries.problems, rules.ruleProblems, rules.adoptionProblems, records.problems, plan.problems].flat(),
     ),
-    notes: omitRepeats([...nestedNotes, ...records.notes, ...notes, ...(guidelineCount > 0 ? [guidelineNote] : [])]),
   };
 }

@@ -1,34 +1,18 @@
-/** Converts a commit's decision records in place, as `ctx import` would. */
+/** Reads a commit's decision records, and sorts what the reader reports into problems and notes. */
 import path from 'node:path';
-import { HubError } from '../../../core/base/errors';
-import { MAX_CONTENT_BYTES } from '../../../core/base/limits';
-import {
-  convertSources,
-  decodeSource,
-  type DraftFromSource,
-  type ImportNotice,
-  listUndatedSources,
-  parseSource,
-} from '../../../core/import/convert-sources';
-import { findRecords, isAdrDirFile } from '../../../core/import/find-records';
-import {
-  isDecisionsName,
-  isDefaultLocation,
-  isImportable,
-  isIndexFile,
-  isUnsupportedFormat,
-} from '../../../core/records/formats/source-locations';
-import { sha256 } from '../../../core/machine/files/sha256';
-import { findConflicts } from '../../../core/markdown/conflict-markers';
-import { formatLocalDate } from '../../../core/markdown/draft';
-import { capitalize } from '../../../core/markdown/fields';
+import { readRecords } from '../../../core/records/read-records';
+import type { DecisionRecord, FileTree, RecordNote } from '../../../core/records/record';
+import { isDecisionsName, isIndexFile } from '../../../core/records/formats/source-locations';
 import type { FileProblem } from '../messages';
 import { requireItemCount } from './tip';
-import { isInFolder, LINK_MESSAGE, listParents, type TipFiles, tryRead } from './tip-files';
+import { isInFolder, LINK_MESSAGE, listParents, type TipFiles } from './tip-files';
 
 export interface TipRecords {
-  readonly drafts: readonly DraftFromSource[];
-  /** The files that were looked at but gave no record, or lost one to an error, with the reason. */
+  readonly all: readonly DecisionRecord[];
+  readonly folders: readonly string[];
+  /** The folders that may hold records, but aren't read. */
+  readonly leftOut: readonly FileProblem[];
+  /** The files that were looked at but gave no record, with the reason. */
   readonly failures: ReadonlyMap<string, string>;
   readonly problems: readonly FileProblem[];
   readonly notes: readonly FileProblem[];
@@ -37,89 +21,50 @@ export interface TipRecords {
 /** Returns the folder whose absence means that a record is out of reach, rather than deleted. '' is the root. */
 export function findRecordFolder(file: string, namedPaths: readonly string[]): string {
   const parents = listParents(file);
+  // A numbered folder is one record's, and is deleted along with it.
+  const sharedParents = /^(?:[a-z]{2,4}[-_])?\d+(?:[-_]|$)/i.test(path.posix.basename(parents[0] ?? ''))
+    ? parents.slice(1)
+    : parents;
   return (
     namedPaths.find((namedPath) => isInFolder(file, namedPath)) ??
-    parents.findLast((folder) => isDecisionsName(path.posix.basename(folder))) ??
-    parents[0] ??
+    sharedParents.findLast((folder) => isDecisionsName(path.posix.basename(folder))) ??
+    sharedParents[0] ??
     ''
   );
 }
 
-async function listRecordFiles(files: TipFiles, namedPaths: readonly string[], problems: FileProblem[]) {
-  if (namedPaths.length > 0) {
-    const namedFiles = namedPaths.flatMap((namedPath) => {
-      const link = files.findLink(namedPath);
-      const found = files.paths.filter((file) => isInFolder(file, namedPath) && !isInFolder(file, '.context'));
-      if (link !== undefined) problems.push({ file: link, message: LINK_MESSAGE });
-      else if (found.length === 0)
-        problems.push({ file: namedPath, message: "--records names it, but the project doesn't have it." });
-      return found.filter((file) => isImportable(file) || files.isLink(file));
-    });
-    return [...new Set(namedFiles)].sort();
-  }
-  const adrDirTexts = new Map<string, string>();
-  for (const [file, read] of await files.read(files.paths.filter(isAdrDirFile), MAX_CONTENT_BYTES)) {
-    const report = (message: string): number => problems.push({ file, message });
-    tryRead(() => adrDirTexts.set(file, decodeSource(read())), report);
-  }
-  const found = findRecords(files.paths, adrDirTexts);
-  problems.push(...found.problems.map(({ source, reason }) => ({ file: source, message: reason })));
-  const linkedFolders = files.paths.filter(
-    (file) => files.isLink(file) && !isImportable(file) && isDefaultLocation(`${file}/0001-record.md`),
-  );
-  return [...found.records, ...linkedFolders];
+function listLinkedFolders(files: TipFiles, namedPaths: readonly string[]): FileProblem[] {
+  const isLinkedFolder = (file: string): boolean =>
+    files.isLink(file) && /(?:^|[/._-])(?:adrs?|decisions)$/i.test(file);
+  return (namedPaths.length > 0 ? namedPaths : files.paths.filter(isLinkedFolder)).flatMap((folder) => {
+    const link = files.findLink(folder);
+    return link === undefined ? [] : { file: link, message: LINK_MESSAGE };
+  });
 }
 
-function decodeRecord(bytes: Buffer): string {
-  const text = decodeSource(bytes);
-  if (findConflicts(text).length > 0) throw new HubError('bad_data', 'It has an unresolved merge conflict.');
-  return text;
-}
-
-export const toNote = ({ source, text }: ImportNotice): FileProblem => ({
-  file: source,
-  message: `${capitalize(text)}.`,
-});
+const toProblem = ({ path: file, message }: RecordNote): FileProblem => ({ file, message });
 
 export async function readTipRecords(
   files: TipFiles,
   namedPaths: readonly string[],
-  findDates: (undatedFiles: readonly string[]) => Promise<ReadonlyMap<string, string>>,
-  now: Date,
+  findOrigins: NonNullable<FileTree['findOrigins']>,
 ): Promise<TipRecords> {
-  const problems: FileProblem[] = [];
-  const failures = new Map<string, string>();
-  const recordFiles = await listRecordFiles(files, namedPaths, problems);
-  requireItemCount(recordFiles.length);
-  const parsedFiles = [...(await files.read(recordFiles, MAX_CONTENT_BYTES))].flatMap(([source, read]) => {
-    const report = (message: string): void => {
-      failures.set(source, message);
-      problems.push({ file: source, message });
-    };
-    return tryRead(() => parseSource({ source, text: decodeRecord(read()) }, files.exists), report) ?? [];
-  });
-
-  const commitDates = await findDates(listUndatedSources(parsedFiles));
-  const converted = convertSources(parsedFiles, { now: formatLocalDate(now), commitDates, sha256 });
-  const drafts = converted.drafts.filter(({ draft }) => draft.type === 'decision');
-  requireItemCount(drafts.length);
-
-  const sources = new Set(drafts.map(({ source }) => source));
-  const notes = converted.notices.filter(({ source, needsReview }) => needsReview && sources.has(source)).map(toNote);
-  for (const { source: file, reason: message, isError } of converted.skippedSources) {
-    if (isError || !sources.has(file)) failures.set(file, message);
-    if (isError) problems.push({ file, message });
-    else if (!isIndexFile(path.posix.basename(file))) notes.push({ file, message });
-  }
-  for (const file of recordFiles.filter((candidate) => !sources.has(candidate) && !failures.has(candidate))) {
-    const message = 'It has guidelines or learnings, but a mirror takes only decisions from records.';
-    failures.set(file, message);
-    notes.push({ file, message });
-  }
-  const folders = new Set([...sources].map((file) => path.posix.dirname(file)));
-  for (const file of files.paths.filter(isUnsupportedFormat)) {
-    if (file.includes('/') && folders.has(path.posix.dirname(file)))
-      notes.push({ file, message: 'ctx reads only Markdown, AsciiDoc and reStructuredText.' });
-  }
-  return { drafts, failures, problems, notes };
+  const { records, folders, doubtful, skipped, notes } = await readRecords(
+    { paths: files.paths, exists: files.exists, read: (paths, maxBytes) => files.read(paths, maxBytes), findOrigins },
+    { folders: namedPaths },
+  );
+  requireItemCount(records.length);
+  const links = listLinkedFolders(files, namedPaths);
+  const errors = skipped.filter((skip) => skip.isError && !links.some(({ file }) => file === skip.path));
+  const otherFiles = skipped.filter((skip) => !skip.isError && !isIndexFile(path.posix.basename(skip.path)));
+  const recordFiles = new Set(records.map((record) => record.path));
+  const failures = skipped.filter((skip) => skip.isError || !recordFiles.has(skip.path));
+  return {
+    all: records,
+    folders,
+    leftOut: doubtful.map(toProblem),
+    failures: new Map(failures.map((skip) => [skip.path, skip.message])),
+    problems: [...links, ...errors.map(toProblem)],
+    notes: [...notes, ...otherFiles].map(toProblem),
+  };
 }

@@ -45,9 +45,9 @@ export class TipFiles {
   }
 
   /** @throws HubError `bad_data` if the commit has no such folder */
-  static async open(clone: string, folder: string): Promise<TipFiles> {
+  static async open(clone: string, folder: string, commit = 'HEAD'): Promise<TipFiles> {
     const prefix = folder === '' ? '' : `${folder}/`;
-    const entries = (await listTreeEntries(clone, 'HEAD', prefix === '' ? [] : [prefix], MAX_LISTING_BYTES))
+    const entries = (await listTreeEntries(clone, commit, prefix === '' ? [] : [prefix], MAX_LISTING_BYTES))
       .filter((entry) => entry.path.startsWith(prefix))
       .map((entry) => [entry.path.slice(prefix.length), entry] as const);
     if (entries.length > 0 || folder === '') return new TipFiles(clone, new Map(entries));
@@ -59,6 +59,8 @@ export class TipFiles {
   readonly exists = (file: string): boolean => this.entries.has(file) || this.hasFolder(file);
 
   readonly hasFolder = (folder: string): boolean => this.folders.has(folder.replace(/\/$/, '') || '.');
+
+  readonly getBlob = (file: string): string | undefined => this.entries.get(file)?.blob;
 
   readonly isLink = (file: string): boolean => this.entries.get(file)?.isLink === true;
 
@@ -84,8 +86,8 @@ export class TipFiles {
       else if (size > maxBytes) contents.set(file, fail(`The file is larger than ${maxBytes / 1024} KiB.`));
       else {
         contents.set(file, () => bytes);
+        if (!this.loaded.has(file)) this.totalBytes += size;
         this.loaded.set(file, bytes);
-        this.totalBytes += size;
       }
       if (this.totalBytes > MAX_TIP_BYTES) {
         throw new HubError('too_large', `The entries, records and rules take more than ${MAX_TIP_BYTES / MIB} MiB.`, {

@@ -5,6 +5,11 @@ import type { EntryType, StoredEntry } from '../../../core/entry/entry';
 import { groupRuleVersions } from '../../../core/entry/rule-id';
 import { buildVersionChains } from '../../../core/entry/version-chains';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
+import { parseRecordContent } from '../../../core/entry/record-content';
+import { findRecordPath } from '../../../core/entry/record-source';
+import { isRemoval } from '../../../core/lifecycle/verdicts';
+import type { RecordName } from '../../../core/records/identity';
+import type { DecisionRecord, RecordLocation } from '../../../core/records/record';
 import { MAX_ITEMS } from '../limits';
 
 export type ItemKind = 'entry' | 'record' | 'rule' | 'adoption';
@@ -25,7 +30,18 @@ export interface TipItem {
   readonly linkFolder?: string | undefined;
   /** An imported guideline stays in its project, unless a user has shared it. */
   readonly isGuideline?: boolean | undefined;
+  readonly record?: DecisionRecord & RecordName;
+  /** Set if only the upgrade has changed it, so that it waits for a reread. */
+  readonly waits?: boolean;
+  /** Set if readers have the same record already, in the legacy layout. */
+  readonly isReread?: boolean;
+  /** Set for an old record that an earlier version of ctx has missed. It isn't news. */
+  readonly isOverdue?: boolean;
+  /** The IDs of the withheld versions that may have been parts of its file. */
+  readonly withheldParts?: readonly string[];
 }
+
+export const formatLocation = ({ path, key }: RecordLocation): string => `${path}\n${key}`;
 
 export interface LoggedVersion extends StoredEntry {
   /** Whether it is retracted, redacted or hidden. Its content must then not be used. */
@@ -44,6 +60,12 @@ export interface Chain {
   /** The last such version that readers receive. */
   readonly shown: LoggedVersion | undefined;
 }
+
+/** Returns the file of an entry that readers have as an import or a mirror of 0.7.0 wrote it. */
+export const findLegacyPath = ({ shown }: Chain): string | undefined =>
+  shown === undefined || parseRecordContent(shown.content) !== undefined || isRemoval(shown.content)
+    ? undefined
+    : findRecordPath(shown);
 
 function toChain(kind: Chain['kind'], id: string, versions: readonly LoggedVersion[]): Chain {
   // Adoption reports aren't marked, because only the repository's count.

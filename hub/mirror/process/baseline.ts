@@ -1,0 +1,68 @@
+/** Compares the tip with the mirror's baseline: the commit after which it publishes records as documents. */
+import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
+import { readGit, tryGit } from '../../../core/git/stream';
+import type { RecordName } from '../../../core/records/identity';
+import { readRecords } from '../../../core/records/read-records';
+import type { DecisionRecord } from '../../../core/records/record';
+import type { Baseline } from '../../data-dir/mirror-list';
+import type { PlanRequest } from '../messages';
+import { findLegacyPath, formatLocation, type ProjectChains } from './tip';
+import { TipFiles } from './tip-files';
+
+export interface BaselineFacts {
+  readonly baseline: Baseline;
+  /** Whether a mirror had published anything before the baseline. */
+  readonly wasMirrored: boolean;
+  readonly isSameFile: (file: string) => boolean;
+  /** In a log, a record can be unchanged although its file isn't. */
+  readonly isSameRecord: (record: DecisionRecord) => boolean;
+  /** Whether the baseline has the record, under any of its paths. */
+  readonly hadRecord: (record: RecordName) => boolean;
+}
+
+/** After a force-push, the clone may lack a commit. A later one does as well, because every pass since has compared. */
+async function findCommit({ clone, settings, lastCommit }: PlanRequest): Promise<string> {
+  for (const commit of [settings.baseline?.commit, lastCommit]) {
+    if (commit !== undefined && (await tryGit(clone, ['cat-file', '-e', `${commit}:${settings.folder}`])) !== undefined)
+      return commit;
+  }
+  return (await readGit(clone, ['rev-parse', 'HEAD'])).trim();
+}
+
+/** A mirror that takes over from another node also takes over what that node was keeping. */
+function createBaseline({ all, versions }: ProjectChains, isTakeover: boolean): Baseline {
+  const keepsText =
+    isTakeover &&
+    all.some((chain) => parseMirrorMeta(chain.shown ?? {})?.isRecord && findLegacyPath(chain) !== undefined);
+  return { sequence: versions.at(-1)?.sequence ?? 0, keepsText };
+}
+
+export async function readBaseline(
+  request: PlanRequest,
+  tipFiles: TipFiles,
+  records: readonly (DecisionRecord & RecordName)[],
+  chains: ProjectChains,
+): Promise<BaselineFacts> {
+  const { clone, settings, lastCommit, reread = false } = request;
+  const { sequence, keepsText } = settings.baseline ?? createBaseline(chains, lastCommit !== undefined);
+  const commit = await findCommit(request);
+  const earlierVersions = chains.versions.filter((version) => version.sequence <= sequence);
+  // Nothing depends on the comparison in a project that has only ever had documents.
+  const files =
+    keepsText || earlierVersions.length > 0 ? await TipFiles.open(clone, settings.folder, commit) : tipFiles;
+  const isSameFile = (file: string): boolean => files.exists(file) && files.getBlob(file) === tipFiles.getBlob(file);
+  const listPaths = ({ path, formerPaths = [] }: RecordName): string[] => [path, ...formerPaths].filter(files.exists);
+  const logs = [...new Set(records.filter(({ path, key }) => key !== '' && !isSameFile(path)).flatMap(listPaths))];
+  const logged = logs.length === 0 ? [] : (await readRecords(files, { folders: logs })).records;
+  const documents = new Map(logged.map((record) => [formatLocation(record), record.document]));
+  return {
+    baseline: { commit, sequence, keepsText: keepsText && !reread },
+    wasMirrored: earlierVersions.some((version) => parseMirrorMeta(version)),
+    isSameFile,
+    isSameRecord: (record) => isSameFile(record.path) || documents.get(formatLocation(record)) === record.document,
+    hadRecord: (record) =>
+      listPaths(record).some(
+        (path) => record.key === '' || isSameFile(path) || documents.has(formatLocation({ path, key: record.key })),
+      ),
+  };
+}
