@@ -8,6 +8,7 @@ import { removeAllInvisible } from '../entry/untrusted-text';
 import { INVITATION_CODE } from './invitation';
 import { parseToken, TOKEN_LENGTH } from './token';
 import { isTechnicalName } from './technical-name';
+import { isMethodName, isTechnicalProse } from './technical-prose';
 
 /**
  * Requires a prefix to start a word, because some prefixes also occur at the end of ordinary words, such as `sk-` in
@@ -151,6 +152,7 @@ const SECRET_LABEL = new RegExp(
 /** Matches a mention of a secret anywhere before the value on the same line. */
 const SECRET_MENTION =
   /pass(?:w|phrase|code|\b)|pwd|secret|token|credential|(?:api|access|private|account)[ _-]?key|bearer|authorization|login| -u | --user /i;
+const PASSWORD_MENTION = /pass(?:w|phrase|code|\b)|pwd| -u | --user /i;
 
 /** Token shapes: a prefix followed by random characters, as in `acme_pat_7fK2…`, or random characters alone. */
 const PREFIXED_TOKEN = /^[a-z][a-z0-9]{1,15}[_-][\w-]{20}/i;
@@ -210,11 +212,13 @@ function classifyCandidate(candidate: Candidate, fullText: string): string | und
   if (transitionRatio < 0.08 || isInGoogleDocumentLink(candidate, fullText)) return undefined;
   const leadingText = text.slice(0, MAX_EXAMINED_LENGTH);
   const precedingText = getLinePrefix(fullText, offset);
-  if (PASSWORD_LABEL.test(precedingText)) return isPlaceholder(leadingText) ? undefined : 'a password';
+  const isHarmless = (): boolean => isPlaceholder(leadingText) || isMethodName(text);
+  if (PASSWORD_LABEL.test(precedingText)) return isHarmless() ? undefined : 'a password';
   if ((transitionRatio >= 0.2 ? text.length >= 12 : MANY_DIGITS.test(leadingText)) && SECRET_LABEL.test(precedingText))
-    return isPlaceholder(leadingText) ? undefined : 'a secret value';
+    return isHarmless() ? undefined : 'a secret value';
   if (transitionCount < 3) return undefined;
   if (transitionRatio < 0.25 || HEXADECIMAL.test(leadingText) || isLabeledUuid(leadingText)) return undefined;
+  if (isTechnicalProse(text, PASSWORD_MENTION.test(precedingText))) return undefined;
   if (SECRET_MENTION.test(precedingText)) return isPlaceholder(leadingText) ? undefined : 'a secret value';
   const isToken = PREFIXED_TOKEN.test(leadingText) || (precedingText.trim() !== '' && RANDOM_TOKEN.test(text));
   if (!isToken || HASH_NAME.test(leadingText) || HASH_OR_URL_CONTEXT.test(precedingText)) return undefined;
@@ -259,7 +263,7 @@ function findCtxToken(text: string): Finding | undefined {
 
 /** Matches a private key. Key data must follow the header, because documentation often mentions the header alone. */
 const PRIVATE_KEY =
-  /Private-Lines: \d{1,3}\s{1,9}[\w+/]{16}|---- ?BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)? ?-----?[\s"'\\+,>|]{0,40}(?:[A-Z][\w-]{1,40}: (?:[^\n]{0,100}\n\s{0,20}|\S{1,100}\s{1,20})){0,4}[\w+/\\]{16}/;
+  /Private-Lines: \d{1,3}[\s>]{1,12}[\w+/]{16}|---- ?BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)? ?-----?[\s"'\\+,>|]{0,40}(?:[A-Z][\w-]{1,40}: (?:[^\n]{0,100}\n[\s>]{0,24}|\S{1,100}\s{1,20})){0,4}[\w+/\\]{16}/;
 
 function findPrivateKey(text: string): Finding | undefined {
   const match = PRIVATE_KEY.exec(text);
@@ -309,10 +313,18 @@ const DISTINCT_PREFIX_LENGTH = 20;
 /** Returns the 1-based line on which an entry's secret is in the file that the entry came from. */
 export function findSecretLine(content: string, fileText: string): number | undefined {
   const [text, source] = [removeAllInvisible(content), removeAllInvisible(fileText)];
-  const [rest = ''] = /.+/.exec(text.slice(findFirst(text)?.offset ?? text.length)) ?? [];
-  // A conversion may have changed the markup that follows the secret.
-  const start = [rest, rest.slice(0, DISTINCT_PREFIX_LENGTH)].find((part) => part !== '' && source.includes(part));
-  return start === undefined ? undefined : source.slice(0, source.indexOf(start)).split('\n').length;
+  const offset = findFirst(text)?.offset;
+  if (offset === undefined) return undefined;
+  const [rest = ''] = /.+/.exec(text.slice(offset)) ?? [];
+  // The same word may be harmless on an earlier line, and a conversion may have changed the markup around it.
+  const parts = [
+    getLinePrefix(text, offset) + rest,
+    rest,
+    rest.slice(0, DISTINCT_PREFIX_LENGTH),
+    /^[\w-]{8,}/.exec(rest)?.[0],
+  ];
+  const start = parts.find((part = '') => part !== '' && source.includes(part));
+  return start === undefined ? undefined : source.slice(0, source.indexOf(start)).split(/\r\n?|\n/).length;
 }
 
 function scanText(text: string): FoundSecret | undefined {

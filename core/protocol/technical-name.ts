@@ -45,7 +45,7 @@ interface Evidence {
 const sum = (evidence: readonly Evidence[], key: keyof Evidence): number =>
   evidence.reduce((total, item) => total + (item[key] ?? 0), 0);
 
-const isPronounceable = (word: string): boolean => /[aeiouy]/i.test(word) && !/[^aeiouy]{4}/i.test(word);
+export const isPronounceable = (word: string): boolean => /[aeiouy]/i.test(word) && !/[^aeiouy]{4}/i.test(word);
 
 /** @param words lowercase words, separated by whitespace */
 const toSet = (words: string): ReadonlySet<string> => new Set(words.trim().split(/\s+/));
@@ -99,6 +99,8 @@ const COMMON_NAME_WORDS = toSet(`
   tomcat torch transformers triton trixie turbo unity us use vagrant varnish vault ventura web west whisper win
   windows worker xenial yarn zephyr zone
 `);
+
+export const isTechnicalTerm = (word: string): boolean => JARGON.has(word.toLowerCase());
 
 /** Examines the text between two separators. */
 function examinePart(part: string, index: number): readonly Evidence[] {

@@ -27,7 +27,9 @@ function formatAddCommand(settings: MirrorSettings, { recordFolders }: PassRepor
     ...(folder === '' ? [] : ['--folder', folder]),
     ...[...paths].flatMap((file) => ['--records', file || '.']),
   ];
-  return shellCommand`ctx hub mirror ${url} --project ${project} --branch ${branch} ${options}`;
+  // A login must not be shown, and the address may not work without it.
+  const address = hideLogins(url) === url ? url : '<url>';
+  return shellCommand`ctx hub mirror ${address} --project ${project} --branch ${branch} ${options}`;
 }
 
 function formatOmissions(report: PassReport, settings: MirrorSettings): string[] {

@@ -104,7 +104,7 @@ function createHoldFinder(input: PassInput): (item: TipItem, chain: Chain | unde
   const withheldTexts = new Map(
     chains.versions.filter(({ isWithheld }) => isWithheld).map((version) => [version.content_sha256, version]),
   );
-  return ({ kind, id, file, content, formerIds = [], withheldParts = [] }, chain) => {
+  return ({ record, id, file, content, formerIds = [], withheldParts = [] }, chain) => {
     const counting = [chain, ...formerIds.map((formerId) => chains.find(formerId))].find(
       (candidate) => candidate?.counting !== undefined,
     )?.counting;
@@ -114,7 +114,7 @@ function createHoldFinder(input: PassInput): (item: TipItem, chain: Chain | unde
     const sameText =
       hasCounted === true ? undefined : withheldTexts.get(hashContent(sha256, encodeJsonString(content)));
     // A record's hash also depends on its layout and on Git's facts, so it can't show that a draft was corrected.
-    const newest = kind === 'record' && hasCounted !== true ? chain?.versions.at(-1) : undefined;
+    const newest = record !== undefined && hasCounted !== true ? chain?.versions.at(-1) : undefined;
     const withheldIds = [counting, sameText ?? newest].flatMap((version) =>
       version?.isWithheld === true ? version.id : [],
     );
@@ -125,7 +125,9 @@ function createHoldFinder(input: PassInput): (item: TipItem, chain: Chain | unde
     // If readers have this text already, its author has allowed it.
     const secret = chain?.versions.some(isReadable) === true ? undefined : findSecret(content);
     if (secret === undefined) return undefined;
-    const line = findSecretLine(content, readText(file) ?? '') ?? `${secret.line} of the entry`;
+    // A record's summary repeats a part of its document, but not line by line.
+    const text = record !== undefined && findSecret(record.document)?.kind === secret.kind ? record.document : content;
+    const line = findSecretLine(text, readText(file) ?? '') ?? `${secret.line} of the entry`;
     return { ...held, reason: 'secret', message: `It may contain a secret (${secret.kind}) on line ${line}.` };
   };
 }

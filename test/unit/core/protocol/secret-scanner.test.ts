@@ -27,6 +27,28 @@ describe('secrets', () => {
     for (const text of CLEAN_TEXTS) assert.equal(findSecret(inEntry(text)), undefined, text);
   });
 
+  it('are detected just as well in a quotation', () => {
+    const texts = SEEDS.flatMap(secretSamples).map(({ text }) => text);
+    for (const text of [...texts, `Private-Lines: 1\n${'AAAAIQ'.repeat(4)}`].filter((sample) => findSecret(sample)))
+      assert.deepEqual(findSecret(text.replaceAll(/^/gm, '> ')), findSecret(text), text);
+  });
+
+  it('do not include the names of standards and functions beside a word such as "token"', () => {
+    const names = `mTLS+OAuth2 SigV4-based RS256/ES256 OAuth2/OIDC+PKCE X25519+ChaCha20 authN/authZ IPv4/IPv6 **OAuth2.1+DPoP**
+      findAllByUserId toBase64Url getV2ApiKey ApiGatewayV2 v1alpha1 S3+KMS-backed Auth0+Okta sqlite3@5.1.7 adr/ADR-31.md`;
+    for (const name of names.split(/\s+/)) assert.equal(findSecret(`The token goes through ${name}.`), undefined, name);
+    for (const text of ['Password: Argon2id', 'The password is SHA256-hashed.', 'Auth: mTLS+OAuth2+DPoP'])
+      assert.equal(findSecret(text), undefined, text);
+    for (const text of [
+      'The token of staging is OAuth2-x7Kq9Zt2Lm4P',
+      'The password of staging is Redis7-php8-Vue3',
+      'The password of staging is MyDogIsOnTv',
+      'password: OAuth2024',
+      'password: Argon2Horse',
+    ])
+      assert.notEqual(findSecret(text), undefined, text);
+  });
+
   it('do not include a UUID with ordinary words around it, unless a word suggests a key', () => {
     const uuid = ['7c2f4a90', '3b1d', '4e6f', '8a25', '9d0c1e5b7f34'].join('-');
     for (const text of [
