@@ -15,6 +15,7 @@ const recordSchema = z.object({
   client: z.string(),
   person: z.string().optional(),
   revoked_at: z.string().optional(),
+  mirror: z.unknown().optional(),
 });
 const personSchema = z.object({
   name: z.string(),
@@ -40,7 +41,10 @@ function listOutsideClients({ records }: Members): Members['records'] {
   const thisMachine = getMachineName();
   const isOutside = (client: string): boolean =>
     client.includes('@') && !toUserAndMachine(client).endsWith(`@${thisMachine}`);
-  return records.filter(({ client, person, revoked_at }) => (person ?? revoked_at) === undefined && isOutside(client));
+  // A mirror's client is the hub itself.
+  return records.filter(
+    ({ client, person, revoked_at, mirror }) => (person ?? revoked_at ?? mirror) === undefined && isOutside(client),
+  );
 }
 
 /** Whether anyone has joined the hub, or still can with an invitation. */
