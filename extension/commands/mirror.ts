@@ -24,6 +24,7 @@ interface Preview extends Pass {
   readonly branch: string;
   readonly readers: readonly string[];
   readonly replaces?: string;
+  readonly left_out?: readonly { readonly file: string }[];
 }
 
 interface Added {
@@ -35,12 +36,14 @@ function listSome(names: readonly string[]): string {
   return [...names.slice(0, MAX_LISTED).map((name) => toSingleLine(name, 60)), ...rest].join(', ');
 }
 
-function describePreview({ branch, found, retired, readers, replaces }: Preview): string {
+function describePreview({ branch, found, retired, readers, replaces, left_out = [] }: Preview): string {
   const contents = `${pluralize(found.records, 'decision record')}, ${pluralize(found.entries, 'entry', 'entries')} and ${pluralize(found.rules, 'rule')}`;
   const retiredTitles = listSome(retired.map(({ title }) => title));
   return [
     `The hub publishes what is merged into ${branch}, which is now ${contents}. Everything else becomes a draft.`,
-    retired.length > 0 && `It retires what the branch doesn't have: ${retiredTitles}.`,
+    retired.length > 0 && `It retires what the branch doesn't have, until you merge it: ${retiredTitles}.`,
+    left_out.length > 0 &&
+      `It leaves out ${listSome(left_out.map(({ file }) => file))}. To add a folder, run "ctx hub mirror".`,
     (replaces === 'token' || replaces === 'link') && `It revokes the ${replaces} of the project's CI job.`,
     `Readers: ${listSome([...readers, 'anyone you invite'])}.`,
   ]

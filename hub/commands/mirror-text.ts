@@ -33,7 +33,7 @@ function formatAddCommand(settings: MirrorSettings, { recordFolders }: PassRepor
 }
 
 function formatOmissions(report: PassReport, settings: MirrorSettings): string[] {
-  const { found, leftOut, waiting } = report;
+  const { found, leftOut = [], waiting = [] } = report;
   const describe = (folder: FileProblem): string =>
     `${formatProblem(folder)} To add it: ${formatAddCommand(settings, report, [folder.file])}`;
   const noRecords = `No decision records were found. If there are any: ${formatAddCommand(settings, report, [])} --records <folder>`;
@@ -68,7 +68,7 @@ const REPLACED_PUBLISHERS = {
   mirror: "Replaces the project's present mirror.",
 } as const;
 
-function formatChanges({ publishedIds, rereadCount, retired }: PassReport): string[] {
+function formatChanges({ publishedIds, rereadCount = 0, retired }: PassReport): string[] {
   const missing = retired.flatMap(({ title, file }) => (file === undefined ? toSingleLine(title) : []));
   const leftovers = retired.flatMap(({ title, file }) =>
     file === undefined ? [] : `${toSingleLine(title)} (${file})`,

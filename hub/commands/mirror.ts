@@ -27,6 +27,12 @@ const request = async <T>({ dataDir, io }: MirrorRun, action: string, parameters
 const requestMirrors = async (run: MirrorRun, action: string, parameters?: object): Promise<readonly MirrorStatus[]> =>
   (await request<{ readonly mirrors: readonly MirrorStatus[] }>(run, action, parameters)).mirrors;
 
+async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<MirrorPreview> {
+  const preview = await request<MirrorPreview>(run, 'preview', source);
+  if (source.reread !== true || preview.baseline !== undefined) return preview;
+  throw new HubError('config', 'The hub still runs an older version of ctx. Restart it, and try again.');
+}
+
 const NO_MIRRORS = 'No repository is mirrored. To add one: ctx hub mirror <url>';
 
 function printMirrors(run: MirrorRun, mirrors: readonly MirrorStatus[], isUpdate: boolean): void {
@@ -40,7 +46,7 @@ function printMirrors(run: MirrorRun, mirrors: readonly MirrorStatus[], isUpdate
 async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readonly MirrorStatus[]> {
   const { io, flags } = run;
   if (io.stderrIsTty) io.stderr('Fetching the repository…\n');
-  const preview = await request<MirrorPreview>(run, 'preview', source);
+  const preview = await requestPreview(run, source);
   const isReread = source.reread === true;
   if (flags.dryRun === true) {
     run.printResult('hub_mirror_preview', toPreviewJson(preview), formatPreview(preview, isReread));
@@ -122,9 +128,9 @@ async function runReread(run: MirrorRun): Promise<void> {
     if (source === undefined) run.io.stderr(`${project} is mirrored by another node. Reread it there.\n`);
     else if (state === 'paused')
       skip(new HubError('config', 'The mirror is paused. First run: ctx hub mirror --resume'));
-    else if (lastPass?.baseline.keepsText === false) run.io.stderr(`${project} has nothing to reread.\n`);
+    else if (lastPass?.baseline?.keepsText === false) run.io.stderr(`${project} has nothing to reread.\n`);
     else if (run.flags.dryRun === true)
-      previews.push(...[await request<MirrorPreview>(run, 'preview', source).catch(onHubError(skip))].flat());
+      previews.push(...[await requestPreview(run, source).catch(onHubError(skip))].flat());
     else mirrors.push(...(await addMirror(run, source).catch(onHubError(skip))));
   }
   if (run.flags.dryRun === true) {

@@ -42,18 +42,19 @@ export interface HeldEntry {
   readonly key: string;
 }
 
+/** The command may get this from a hub of 0.7.0 that is still running, which leaves out the optional fields. */
 export interface PassReport {
   /** What the tip has. */
   readonly found: Readonly<Record<'entries' | 'records' | 'rules', number>>;
   readonly recordFolders: readonly string[];
   /** The folders that may hold records, but aren't read. */
-  readonly leftOut: readonly FileProblem[];
+  readonly leftOut?: readonly FileProblem[];
   readonly publishedIds: readonly string[];
   /** How many of them are unchanged records that readers had in the legacy layout. */
-  readonly rereadCount: number;
+  readonly rereadCount?: number;
   /** The files that wait for a reread. */
-  readonly waiting: readonly string[];
-  readonly baseline: Baseline;
+  readonly waiting?: readonly string[];
+  readonly baseline?: Baseline;
   /** An entry has a `file` if that is still there, but the entry was never a record. */
   readonly retired: readonly { readonly id: string; readonly title: string; readonly file?: string }[];
   readonly held: readonly HeldEntry[];
@@ -63,7 +64,7 @@ export interface PassReport {
   readonly notes: readonly FileProblem[];
 }
 
-export interface PassPlan extends PassReport {
+export interface PassPlan extends Required<PassReport> {
   readonly versions: readonly PublishedEntry[];
 }
 

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { backupTarget, logFile } from '../../support/hub-log';
 import { listChildProcesses } from '../../support/process-stats';
 import { succeeded } from '../../support/projects';
-import { checkLaptop, checkReaders } from './checks';
+import { checkLaptop, checkReaders, readApplying } from './checks';
 import { Model } from './model';
 import { findTopic, KINDS, type Text, type Tree, writeTree } from './texts';
 import type { Laptop, World } from './world';
@@ -174,10 +174,12 @@ async function retract(world: World): Promise<boolean> {
   return code === 0;
 }
 
-async function redact(world: World): Promise<boolean> {
+async function redact(world: World, isWanted: (key: string) => boolean = () => true): Promise<boolean> {
   const log = world.readLog();
   const { id, topic = '' } =
-    world.random.oneOf(log.filter((version) => version.topic !== '' && !version.isErased)) ?? {};
+    world.random.oneOf(
+      log.filter((version) => version.topic !== '' && !version.isErased && isWanted(version.key ?? '')),
+    ) ?? {};
   if (id === undefined) return false;
   succeeded(await world.operate('redact', `shop/${id}`));
   world.noteErasures(log);
@@ -192,6 +194,28 @@ async function allow(world: World): Promise<boolean> {
   if (held === undefined) return false;
   await finishPass(world, '--allow', held.id);
   return true;
+}
+
+/** Redacts one record and flags another. A reread must then change nothing but the records' layout. */
+async function reread(world: World): Promise<boolean> {
+  const reader = world.readers[0] ?? assert.fail();
+  const isRecord = (text: string): boolean => text.includes('docs/adr/');
+  const listRecords = async () =>
+    (await readApplying(reader, 'list')).filter(({ content }) => isRecord(content)).sort((a, b) => a.number - b.number);
+  await redact(world, isRecord);
+  const flagged = world.random.oneOf(await listRecords());
+  if (flagged !== undefined) await reader.print('flag', String(flagged.number), 'We ship by rail now');
+  const before = await listRecords();
+  assert.equal(
+    before.some(({ flag }) => flag !== undefined),
+    flagged !== undefined,
+  );
+  succeeded(await world.operate('mirror', '--reread', '--yes'));
+  await finishPass(world, '--now');
+  const after = await listRecords();
+  const toFacts = ({ number, first_id, flag, edited }: (typeof after)[number]) => ({ number, first_id, flag, edited });
+  assert.deepEqual(after.map(toFacts), before.map(toFacts));
+  return after.some(({ content }, index) => content !== before[index]?.content);
 }
 
 /** Makes a backup, or restores the last one. */
@@ -245,6 +269,7 @@ export const ACTIONS: readonly (readonly [name: string, count: number, action: A
   ['kill', 1, killPass],
   ['retract', 1, retract],
   ['redact', 1, redact],
+  ['reread', 1, reread],
   ['allow', 1, allow],
   ['restore', 2, restore],
 ];

@@ -10,13 +10,16 @@ interface Listed {
   readonly content: string;
   readonly stage: string;
   readonly number: number;
+  readonly first_id: string;
+  readonly flag?: object;
+  readonly edited?: object;
   readonly counted?: { readonly content: string };
 }
 
 const describeText = (text: Text): string => `${text.topic} ${text.stage} ${getKey(text)}`;
 const listApplying = ({ model }: World): Text[] => model.listCounting().filter(({ stage }) => stage !== 'obsolete');
 
-async function readApplying(reader: Folder, ...args: readonly string[]): Promise<readonly Listed[]> {
+export async function readApplying(reader: Folder, ...args: readonly string[]): Promise<readonly Listed[]> {
   const { entries } = await reader.json<{ entries: Listed[] }>(...args, '--project', 'shop', '--limit', '200');
   return entries.filter(({ stage }) => stage === 'current' || stage === 'proposed');
 }

@@ -45,7 +45,8 @@ describe('a simulated team with a mirror (needs Git and ps)', function () {
       const world = await World.start(new Random(seed));
       try {
         const effective = await simulate(world);
-        for (const name of ['draft', 'pass', 'kill', 'redact', 'restore']) assert.ok(effective.has(name), name);
+        for (const name of ['draft', 'pass', 'kill', 'redact', 'reread', 'restore'])
+          assert.ok(effective.has(name), name);
       } catch (error) {
         const file = `${TRANSCRIPT_FOLDER}/seed-${seed}.log`;
         fs.mkdirSync(TRANSCRIPT_FOLDER, { recursive: true });

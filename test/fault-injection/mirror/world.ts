@@ -76,7 +76,8 @@ export class World {
   ) {}
 
   static async start(random: Random): Promise<World> {
-    return new World(random, await startHub({ args: ['--port', String(await freePort()), '--no-rate-limit'] }));
+    const args = ['--port', String(await freePort()), '--no-rate-limit'];
+    return new World(random, await startHub({ args, program: unpackReleasedProgram('ca7918b') }));
   }
 
   async setUp(): Promise<void> {
@@ -84,11 +85,25 @@ export class World {
     this.git(this.host, 'init', '-q');
     this.git(this.host, 'remote', 'add', 'origin', this.remote);
     await this.host.print('init');
-    const kinds = ['record', 'rule', 'decision', 'record', 'task', 'learning'] as const;
+    const kinds = [
+      'record',
+      'rule',
+      'decision',
+      'record',
+      'task',
+      'learning',
+      'record',
+      'record',
+      'record',
+      'record',
+    ] as const;
     this.commit(new Map(kinds.map((kind) => this.createText(kind)).map((text) => [text.topic, text])));
     this.push();
     succeeded(await this.operate('mirror', `file://${this.remote}`, '--yes'));
     this.model.runPass(this.tip);
+    // The first pass was that of 0.7.0, so that there is something to reread.
+    await this.hub.stop();
+    await this.restartHub();
     const released = unpackReleasedProgram('9576f88');
     for (const [name, program] of [['ada'], ['bob'], ['old', released]] as const) {
       const user = await joinTeam(this.hub, name, program);

@@ -12,13 +12,24 @@ export const mirrorPassMutants = [
     name: "mirror: a pass retires the entries of a file that it can't read",
     tests,
     grep: 'bad input',
-    edits: [['planPass', 'doubt !== undefined', 'false']],
+    edits: [['planRetirements', 'doubt !== undefined', 'false']],
   },
   {
     name: 'mirror: a pass publishes a retracted entry again',
     tests,
     grep: 'holding back',
     edits: [['createHoldFinder', 'withheldIds.length > 0', 'false']],
+  },
+  {
+    name: 'mirror: an upgrade converts records by itself',
+    tests: ['test/unit/hub/mirror/upgrade.test.ts'],
+    edits: [['Upgrade.mustWait', '!baseline.keepsText', 'true']],
+  },
+  {
+    name: 'mirror: a whole record brings back its redacted part',
+    tests: ['test/unit/hub/mirror/upgrade.test.ts'],
+    grep: 'redacted',
+    edits: [['createHoldFinder', 'withheldParts.length > 0', 'false']],
   },
   {
     name: 'mirror: a restored hub keeps publishing',

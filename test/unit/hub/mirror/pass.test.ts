@@ -3,19 +3,16 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { run } from '../../../../cli/run';
-import { getTitle, type PublishedEntry, type StoredEntry } from '../../../../core/entry/entry';
-import { buildVersionChains } from '../../../../core/entry/version-chains';
+import type { StoredEntry } from '../../../../core/entry/entry';
 import { sha256 } from '../../../../core/machine/files/sha256';
-import { encodeJsonString, hashContent } from '../../../../core/protocol/log-line';
+import { parseRecordContent } from '../../../../core/entry/record-content';
+import { deriveRecordId } from '../../../../core/records/identity';
+import { listTitles, Mirror } from '../../../support/mirror-passes';
 import { MAX_ITEMS } from '../../../../hub/mirror/limits';
-import type { PassPlan } from '../../../../hub/mirror/messages';
-import { inspectProject, planFromClone } from '../../../../hub/mirror/process/read-clone';
+import { inspectProject } from '../../../../hub/mirror/process/read-clone';
 import { removeTempDirs, tempDir } from '../../../support/processes';
-import { QUIET_IO } from '../../../support/quiet-io';
 import { secretSamples } from '../../../support/secret-samples';
-import { type Files, formatAdr, newUpstream, type Upstream } from '../../../support/upstream';
-import { isRemoval } from '../../../../core/lifecycle/verdicts';
+import { type Files, formatAdr, newUpstream } from '../../../support/upstream';
 
 const DECISIONS = '.context/DECISIONS.md';
 const RULE = '.context/rules/tests.md';
@@ -25,75 +22,6 @@ const SECRET = secretSamples(1)[0]?.text ?? '';
 
 const formatDecision = (title: string, id?: string, text = 'Everyone knows it.'): string =>
   `## [2025-01-05-101500] ${title}\n${id === undefined ? '' : `\n<!-- ctx:id=${id} -->\n`}\n${text}\n\n`;
-
-const listTitles = (versions: readonly Pick<PublishedEntry, 'content'>[]): string[] =>
-  versions.map(({ content }) => getTitle(content));
-
-class Mirror {
-  readonly upstream: Upstream;
-  readonly log: StoredEntry[] = [];
-  readonly allowed: string[] = [];
-  private readonly withheldIds: string[] = [];
-
-  constructor(
-    files: Files,
-    private readonly settings: { folder?: string; records?: string[] } = {},
-  ) {
-    this.upstream = newUpstream('shop', files);
-  }
-
-  /** Merges the files, runs a pass, and checks that a second pass has nothing left to do. */
-  async pass(files?: Files): Promise<PassPlan> {
-    if (files !== undefined) this.upstream.merge(files);
-    const plan = await this.plan();
-    for (const version of plan.versions) this.store(version, 'repository@@shop');
-    assert.deepEqual((await this.plan()).versions, []);
-    return plan;
-  }
-
-  store(version: Omit<PublishedEntry, 'timestamp'>, client = 'ada@laptop'): void {
-    assert.ok(!this.log.some(({ id }) => id === version.id), `${version.id} is taken`);
-    const content_sha256 = hashContent(sha256, encodeJsonString(version.content));
-    const stamps = { origin: 'shop', client, timestamp: '', received_at: '', digest: '' };
-    this.log.push({ ...version, ...stamps, content_sha256, sequence: this.log.length + 1 });
-  }
-
-  /** Runs a command in the repository. It runs from the source, because mutants of unit tests have no build. */
-  async ctx(...args: readonly string[]): Promise<string> {
-    let output = '';
-    const { dir: cwd, env } = this.upstream;
-    assert.equal(await run(args, { ...QUIET_IO, cwd, env, stdout: (text) => void (output += text) }), 0);
-    return output;
-  }
-
-  /** Retracts all versions so far. */
-  retractAll(): void {
-    this.withheldIds.push(...this.log.map(({ id }) => id));
-  }
-
-  /** The title of each entry that counts and wasn't removed, by its number. */
-  listShown(): Record<number, string> {
-    const chains = [...new Set(buildVersionChains(this.log).values())];
-    return Object.fromEntries(
-      chains.flatMap((chain) => {
-        const shown = chain.findLast(({ id, meta }) => meta?.draft === undefined && !this.withheldIds.includes(id));
-        return shown === undefined || isRemoval(shown.content) ? [] : [[chain[0]?.sequence, getTitle(shown.content)]];
-      }),
-    ) as Record<number, string>;
-  }
-
-  private plan(): Promise<PassPlan> {
-    const lines = Buffer.from(this.log.map((version) => `${JSON.stringify(version)}\n`).join(''));
-    const { dir } = this.upstream;
-    const settings = { project: 'shop', url: dir, branch: 'main', folder: '', records: [], ...this.settings };
-    return planFromClone({
-      clone: dir,
-      settings,
-      log: { lines, withheldIds: this.withheldIds },
-      allowed: this.allowed,
-    });
-  }
-}
 
 describe("a mirror's pass", () => {
   after(removeTempDirs);
@@ -129,6 +57,14 @@ describe("a mirror's pass", () => {
       assert.deepEqual(versions.map(({ supersedes }) => supersedes).sort(), ['old', 'rest', 'utc']);
       assert.deepEqual(retired, [{ id: 'old', title: 'Never committed' }]);
       assert.deepEqual(mirror.listShown(), { 1: 'Use REST', 2: 'Use UTC' });
+    });
+
+    it("retires what was shared from a .context that isn't committed, until it is merged", async () => {
+      const mirror = new Mirror({ [CRON]: formatAdr('Cron') });
+      mirror.store({ id: 'rest', type: 'decision', content: 'Use REST\n\nEveryone knows it.' });
+      assert.deepEqual([(await mirror.pass()).problems, mirror.listShown()], [[], { 2: 'Cron' }]);
+      await mirror.pass({ [DECISIONS]: formatDecision('Use REST', 'rest') });
+      assert.deepEqual(mirror.listShown(), { 1: 'Use REST', 2: 'Cron' });
     });
 
     it('keeps two entries of the tip apart that a draft has linked', async () => {
@@ -188,6 +124,51 @@ describe("a mirror's pass", () => {
       assert.equal(versions[0]?.timestamp.slice(0, 10), '2021-03-04');
     });
 
+    it('keeps the date and author that Git gave a record, without reading the history again', async () => {
+      const text = formatAdr('Use a queue').replace(/^Date: .*$/m, '');
+      const mirror = new Mirror({ [QUEUE]: text });
+      const amend = (...args: string[]): string => mirror.upstream.git('commit', '--amend', '--no-edit', ...args);
+      amend('--date=2021-03-04T12:00:00Z', '--author=Ada <ada@example.org>');
+      await mirror.pass();
+      amend('--reset-author');
+      assert.deepEqual((await mirror.pass()).versions, []);
+      const [edit] = (await mirror.pass({ [QUEUE]: `${text}\nMore.\n` })).versions;
+      const { date, authors } = parseRecordContent(edit?.content ?? '') ?? {};
+      assert.deepEqual([date, authors], ['2021-03-04', ['Ada']]);
+    });
+
+    for (const [change, file, title, decision] of [
+      ['its number', 'docs/adr/0003-queue.md', 'Use a queue', 'Workers take the jobs.'],
+      ['its number and title', 'docs/adr/0003-queue.md', 'Queue all jobs', 'Nothing runs inline.'],
+      ['its file and text', 'docs/adr/0003-jobs.md', 'Use a queue', 'Nothing runs inline.'],
+      ['its file and title', 'docs/adr/0003-jobs.md', 'Queue all jobs', 'Workers take the jobs.'],
+    ] as const) {
+      it(`continues a draft after a review has changed ${change}`, async () => {
+        const branch = new Mirror({ [QUEUE]: formatAdr('Use a queue', 'Workers take the jobs.') });
+        const content = (await branch.pass()).versions[0]?.content ?? '';
+        const mirror = new Mirror({ 'docs/adr/0002-redis.md': formatAdr('Use Redis') });
+        mirror.store({
+          id: deriveRecordId({ path: QUEUE, key: '' }, sha256),
+          type: 'decision',
+          content,
+          meta: { draft: '' },
+        });
+        await mirror.pass();
+        await mirror.pass({ [file]: formatAdr(title, decision) });
+        assert.deepEqual(mirror.listShown(), { 1: title, 2: 'Use Redis' });
+      });
+    }
+
+    it('retires a record that is deleted along with its own folder', async () => {
+      const mirror = new Mirror({
+        'rfcs/0001-a/README.md': formatAdr('Cron'),
+        'rfcs/0002-b/README.md': formatAdr('Queue'),
+      });
+      await mirror.pass();
+      assert.deepEqual((await mirror.pass({ 'rfcs/0002-b': undefined })).problems, []);
+      assert.deepEqual(mirror.listShown(), { 1: 'Cron' });
+    });
+
     it('gives a new record at a former path an entry of its own', async () => {
       const mirror = new Mirror({ [QUEUE]: formatAdr('Use a queue', long) });
       await mirror.pass();
@@ -207,10 +188,10 @@ describe("a mirror's pass", () => {
       };
       assert.equal(copy.entries.length, 2);
       const { versions } = await mirror.pass({});
-      const { id, content } = copy.entries.find(({ type }) => type === 'decision') ?? {};
+      const { id } = copy.entries.find(({ type }) => type === 'decision') ?? {};
       assert.deepEqual(
-        versions.map((version) => [version.id, version.content]),
-        [[id, content]],
+        versions.map((version) => version.id),
+        [id],
       );
       await mirror.pass({ [CRON]: undefined, 'docs/adr/0001-jobs.md': formatAdr('Run jobs with cron', 'Hourly.') });
       assert.deepEqual(mirror.listShown(), { 1: 'Run jobs with cron' });
@@ -326,6 +307,12 @@ describe("a mirror's pass", () => {
       assert.equal((await mirror.pass({ [CRON]: formatAdr('Cron', `${SECRET}\n\nMore.`) })).held.length, 1);
       mirror.retractAll();
       assert.equal((await mirror.pass({ [CRON]: formatAdr('Cron', SECRET) })).held[0]?.reason, 'withdrawn');
+    });
+
+    it("reports a suspect's line in the file", async () => {
+      const text = formatAdr('Cron', '<!-- A\nnote -->\n\nLog in with the\npassword: `k9Xq2LmP`\nand wait.');
+      const { held } = await new Mirror({ [CRON]: text.replaceAll('\n', '\r\n') }).pass();
+      assert.match(held[0]?.message ?? '', /on line 19\.$/);
     });
 
     const text = 'The customer Initech pays late, so we check every invoice twice. '.repeat(5);

@@ -1,0 +1,85 @@
+/** Runs a mirror's passes on real commits, with a log in memory. */
+import assert from 'node:assert/strict';
+import { run } from '../../cli/run';
+import { getTitle, type PublishedEntry, type StoredEntry } from '../../core/entry/entry';
+import { buildVersionChains } from '../../core/entry/version-chains';
+import { sha256 } from '../../core/machine/files/sha256';
+import { encodeJsonString, hashContent } from '../../core/protocol/log-line';
+import type { Baseline } from '../../hub/data-dir/mirror-list';
+import type { PassPlan } from '../../hub/mirror/messages';
+import { planFromClone } from '../../hub/mirror/process/read-clone';
+import { QUIET_IO } from './quiet-io';
+import { type Files, newUpstream, type Upstream } from './upstream';
+import { isRemoval } from '../../core/lifecycle/verdicts';
+
+export const listTitles = (versions: readonly Pick<PublishedEntry, 'content'>[]): string[] =>
+  versions.map(({ content }) => getTitle(content));
+
+export class Mirror {
+  readonly upstream: Upstream;
+  readonly log: StoredEntry[] = [];
+  readonly allowed: string[] = [];
+  readonly withheldIds: string[] = [];
+  baseline: Baseline | undefined;
+
+  constructor(
+    files: Files,
+    private readonly settings: { folder?: string; records?: string[] } = {},
+  ) {
+    this.upstream = newUpstream('shop', files);
+  }
+
+  /** Merges the files, runs a pass, and checks that a second pass has nothing left to do. */
+  async pass(files?: Files, { reread = false } = {}): Promise<PassPlan> {
+    if (files !== undefined) this.upstream.merge(files);
+    const plan = await this.plan(reread);
+    this.baseline = plan.baseline;
+    for (const version of plan.versions) this.store(version, 'repository@@shop');
+    assert.deepEqual((await this.plan()).versions, []);
+    return plan;
+  }
+
+  store(version: Omit<PublishedEntry, 'timestamp'>, client = 'ada@laptop'): void {
+    assert.ok(!this.log.some(({ id }) => id === version.id), `${version.id} is taken`);
+    const content_sha256 = hashContent(sha256, encodeJsonString(version.content));
+    const stamps = { origin: 'shop', client, timestamp: '', received_at: '', digest: '' };
+    this.log.push({ ...version, ...stamps, content_sha256, sequence: this.log.length + 1 });
+  }
+
+  /** Runs a command in the repository. It runs from the source, because mutants of unit tests have no build. */
+  async ctx(...args: readonly string[]): Promise<string> {
+    let output = '';
+    const { dir: cwd, env } = this.upstream;
+    assert.equal(await run(args, { ...QUIET_IO, cwd, env, stdout: (text) => void (output += text) }), 0);
+    return output;
+  }
+
+  /** Retracts all versions so far. */
+  retractAll(): void {
+    this.withheldIds.push(...this.log.map(({ id }) => id));
+  }
+
+  /** The title of each entry that counts and wasn't removed, by its number. */
+  listShown(): Record<number, string> {
+    const chains = [...new Set(buildVersionChains(this.log).values())];
+    return Object.fromEntries(
+      chains.flatMap((chain) => {
+        const shown = chain.findLast(({ id, meta }) => meta?.draft === undefined && !this.withheldIds.includes(id));
+        return shown === undefined || isRemoval(shown.content) ? [] : [[chain[0]?.sequence, getTitle(shown.content)]];
+      }),
+    ) as Record<number, string>;
+  }
+
+  private plan(reread = false): Promise<PassPlan> {
+    const lines = Buffer.from(this.log.map((version) => `${JSON.stringify(version)}\n`).join(''));
+    const { dir } = this.upstream;
+    const settings = { project: 'shop', url: dir, branch: 'main', folder: '', records: [], ...this.settings };
+    return planFromClone({
+      clone: dir,
+      settings: { ...settings, baseline: this.baseline },
+      reread,
+      log: { lines, withheldIds: this.withheldIds },
+      allowed: this.allowed,
+    });
+  }
+}
