@@ -23,7 +23,7 @@ const STANDARD = new RegExp(
   'iy',
 );
 const SHORT_WORDS = /^(?:as|at|by|db|id|if|in|is|js|md|of|on|or|py|to|ts|up|rs|go)$/i;
-const WORD = /[A-Z]?[a-z]{2,14}(?![a-z])|[A-Z]{2,6}(?![a-z])/y;
+const WORD = /[A-Z]?[a-z]{1,14}(?![a-z])|[A-Z]{2,6}(?![a-z])/y;
 const VERSION = /[vV]\d{1,2}(?!\d)|@\d{1,2}(?:\.(?:\d{1,2}|x)){1,2}/y;
 const NUMBER = /\d{1,3}(?!\d)/y;
 const SEPARATOR = /[-_./+*]+|^@|\?$/y;

@@ -65,7 +65,7 @@ story('a mirror that is upgraded from 0.7.0', () => {
     await oldClone.print('init');
     await oldClone.print('connection', 'register', '--project', 'shop', '--no-input');
     reader = await startProject(await joinTeam(hub, 'bob'), 'web');
-    await reader.print('flag', String((await find(reader, 'cron')).number), 'Jobs overlap');
+    await reader.print('flag', String((await find(reader, 'cron')).number), 'outdated', 'Jobs overlap');
     await operate('redact', String((await find(reader, 'Initech')).number));
     await hub.stop();
     const log = logEntries(hub.dataDir);

@@ -204,7 +204,7 @@ async function reread(world: World): Promise<boolean> {
     (await readApplying(reader, 'list')).filter(({ content }) => isRecord(content)).sort((a, b) => a.number - b.number);
   await redact(world, isRecord);
   const flagged = world.random.oneOf(await listRecords());
-  if (flagged !== undefined) await reader.print('flag', String(flagged.number), 'We ship by rail now');
+  if (flagged !== undefined) await reader.print('flag', String(flagged.number), 'outdated', 'We ship by rail now');
   const before = await listRecords();
   assert.equal(
     before.some(({ flag }) => flag !== undefined),

@@ -202,7 +202,7 @@ describe("a mirror's pass", () => {
       const files = {
         [CRON]: formatAdr('At the root'),
         'api/docs/adr/0001-a.md': formatAdr('Usual folder'),
-        'api/why/0001-a.md': formatAdr('Named folder'),
+        'api/why/0001-a.md': '# Named folder\n\nWe keep it.\n',
         'api/sdk/.context/DECISIONS.md': formatDecision('Nested entry'),
         'api/sdk/docs/adr/0001-a.md': formatAdr('Nested record'),
       };
@@ -248,7 +248,7 @@ describe("a mirror's pass", () => {
       ['.context/rules.yml', /Line \d+/, () => ({ '.context/rules.yml': 'folders: [', [RULE]: undefined })],
       [CRON, /not UTF-8/, () => ({ [CRON]: Buffer.from(formatAdr('Café'), 'latin1') })],
       [CRON, /larger than/, () => ({ [CRON]: formatAdr('Cron', 'word '.repeat(250_000)) })],
-      [CRON, /No decision records/, () => ({ [CRON]: '' })],
+      [CRON, /It is empty/, () => ({ [CRON]: '' })],
       [CRON, /merge conflict/, () => ({ [CRON]: formatAdr('Cron', '<<<<<<< a\nHourly.\n=======\nDaily.\n>>>>>>> b') })],
       [CRON, /symbolic link/, () => ({ [CRON]: { link: path.join(outside().link, '0001-cron.md') } })],
       ['docs/adr', /missing/, () => ({ docs: undefined })],
