@@ -33,14 +33,18 @@ export async function remindOfDecisions(context: HookContext, startedAt: number)
   if (!fs.existsSync(paths.contextDir)) return '';
   const reader = await resolveReaderProject(paths, context.io.env);
   const codeLinks = await CodeLinks.load(await openHookCatalog(context, reader), { isCandidate: mayHaveAbout });
-  const hasDecisions = codeLinks.entries.some(({ kind }) => kind === 'decision');
+  const hasDecisions = codeLinks.entries.some(({ kind, source }) => kind === 'decision' && source !== 'record');
   const change = hasDecisions ? await readTurnChange(paths.root, startedAt) : undefined;
   if (change === undefined) return '';
   const getKey = ({ id, first_id: firstId = id }: EntryView): string => firstId;
-  // Sending an agent back costs a turn, which a folder or glob would do for almost any change.
+  // Sending an agent back costs a turn, which a folder or glob would do for almost any change. A record that was
+  // never shared doesn't either, because its team hasn't asked ctx for anything.
   const links = (await findAboutLinks(codeLinks, paths.root, change.files)).filter(
     ({ kind, entry }) =>
-      (kind === 'lines' || kind === 'file') && isReliable(entry) && !state.reminded.includes(getKey(entry)),
+      (kind === 'lines' || kind === 'file') &&
+      entry.source !== 'record' &&
+      isReliable(entry) &&
+      !state.reminded.includes(getKey(entry)),
   );
   const decisions = groupByEntry(await dropChangedEntries(links, paths.root, change.base, change.files));
   state.reminded.push(...decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry }) => getKey(entry)));

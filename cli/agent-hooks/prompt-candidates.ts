@@ -19,7 +19,7 @@ import { toSingleLine } from '../../core/entry/untrusted-text';
 import { isDerivedId } from '../../core/markdown/model';
 import { decodeTextFile } from '../../core/rules/base/decode';
 import { type HookContext, openHookCatalog } from './hook-context';
-import { type EntryView, isReliable } from '../../core/view/entry-view';
+import { type EntryView, isReliable, isInCheckout } from '../../core/view/entry-view';
 
 interface Candidate extends PromptCandidate {
   readonly key: string;
@@ -54,13 +54,21 @@ function toCandidate(entry: EntryView, root: string): Candidate {
   const { id, name = id, type, origin, title, content, file, line, rule, newer_version: newerVersion } = entry;
   if (rule !== undefined)
     return { key: name, location: `${toSingleLine(file)}:${line}  rule`, type, origin, rule, title, content };
+  if (entry.isRecord === true)
+    return {
+      key: id,
+      location: [toSingleLine(entry.path ?? ''), entry.label ?? []].flat().join('  '),
+      type,
+      title,
+      content,
+    };
   if (origin === undefined)
     return {
       ...{ key: id, location: `${path.relative(root, file)}:${line}`, type },
       title: formatNewerVersionTag(entry) + title,
       content: newerVersion?.content === undefined ? content : `${content}\n\n${newerVersion.content}`,
     };
-  const location = `${entry.number ?? ''}  ${type}  ${isOtherProjectConvention(entry) ? formatPractice(origin) : origin}`;
+  const location = `${entry.label === undefined ? (entry.number ?? '') : `${origin}/${entry.label}`}  ${type}  ${isOtherProjectConvention(entry) ? formatPractice(origin) : origin}`;
   const isImported = [id, entry.supersedes ?? ''].some(isDerivedId);
   return { key: entryKey({ origin, id }), location, type, origin, title, content, isImported };
 }
@@ -78,9 +86,9 @@ async function findMatches(query: PromptQuery, catalog: Catalog): Promise<readon
   );
   const toCandidates = (views: readonly EntryView[]): Candidate[] =>
     views.filter(isReliable).map((entry) => toCandidate(entry, paths.root));
-  const received = toCandidates(entries.filter(({ source }) => source === 'hub'));
+  const received = toCandidates(entries.filter((entry) => !isInCheckout(entry)));
   const candidates = [
-    ...toCandidates(entries.filter(({ source, rule }) => source === 'local' && rule === undefined)),
+    ...toCandidates(entries.filter((entry) => isInCheckout(entry) && entry.rule === undefined)),
     ...toCandidates(entries.filter(({ rule }) => rule !== undefined)),
     ...(received.length === 0 ? [] : readGuidelines(paths.root)),
     ...received,
@@ -92,9 +100,12 @@ async function findMatches(query: PromptQuery, catalog: Catalog): Promise<readon
     .map(({ title }) => toSubject(title));
   if (subject === undefined || corpusStats.omitted?.entries === 0) return matches;
   const subjects = [subject, ...otherSubjects] as const;
-  const counterparts = (await catalog.findCandidates(subjects, { source: 'local', limit: 0 })).entries.filter(
-    ({ id, title }) => subjects.some((other) => isOnSubject(title, other)) && !candidates.some(({ key }) => key === id),
-  );
+  const counterparts = (await catalog.findCandidates(subjects, { project: catalog.project, limit: 0 })).entries
+    .filter(isInCheckout)
+    .filter(
+      ({ id, title }) =>
+        subjects.some((other) => isOnSubject(title, other)) && !candidates.some(({ key }) => key === id),
+    );
   return counterparts.length === 0
     ? matches
     : findRelevantEntries(query, [...toCandidates(counterparts), ...candidates], corpusStats);

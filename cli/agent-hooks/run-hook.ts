@@ -6,7 +6,7 @@ import path from 'node:path';
 import { isStopMessage } from '../../core/agent/stop-message';
 import { getErrorMessage } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { findProject, projectPaths } from '../../core/client/project/project-directory';
+import { projectPaths } from '../../core/client/project/project-directory';
 import { findGitCommonDir, findRepositoryRoot } from '../../core/git/repository';
 import { requireRuleRoot } from '../../core/client/rules/rule-projects';
 import { type Env, userHome } from '../../core/machine/files/platform';
@@ -20,6 +20,7 @@ import { conversationSchema, hasConversation, updateConversation } from './hook-
 import { runPromptHook } from './prompt-hook';
 import { forgetMentions, runSessionHook, runSubagentHook } from './session-hook';
 import { runStopHook, startTurn } from './stop-hook';
+import { findFirstProject } from '../../core/client/records/find-project';
 
 const HOOKS: Readonly<Record<HookKind, (context: HookContext) => Promise<string>>> = {
   session: runSessionHook,
@@ -57,9 +58,8 @@ async function runWithoutProject(context: HookContext): Promise<string> {
 }
 
 async function getHookText(options: HookOptions, input: HookInput, io: ProgramIo, warn: HookContext['warn']) {
-  const home = userHome(io.env);
   const folders = input.folders.length === 0 ? [io.cwd] : input.folders.map((folder) => path.resolve(io.cwd, folder));
-  const project = folders.map((folder) => findProject(folder, home)).find((candidate) => candidate !== undefined);
+  const project = await findFirstProject(folders, io.env);
   const paths = project ?? projectPaths(await requireFolderToCheck(folders[0] ?? io.cwd, input, io.env));
   const runHandler = project === undefined ? runWithoutProject : HOOKS[input.kind];
   const isCompaction = COMPACTION_EVENTS.includes(input.event);

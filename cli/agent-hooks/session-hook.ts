@@ -45,7 +45,7 @@ async function findRuleUpdates({ paths, io }: HookContext, readerPaths: ProjectP
 }
 
 async function loadDecisions(catalog: Catalog) {
-  const { entries } = await catalog.list({ source: 'local', types: ['decision'] });
+  const entries = await catalog.listOwn(['decision']);
   const decisions = selectNewestDecisions(entries.filter(isReliable));
   return { project: catalog.project, decisions: decisions.map(await catalog.checkSources(decisions)) };
 }
@@ -67,10 +67,13 @@ async function describeSession(context: HookContext, isCompacted: boolean): Prom
     await writeHookState(stateFile, { from: startCursor ?? null, to: endCursor, at: now.toISOString() }, io.env).catch(
       warn,
     );
+  const twinSequences = await catalog.listTwinSequences();
   return formatSessionStart({
     ...(await loadDecisions(catalog)),
     ruleUpdates: await findRuleUpdates(context, readerPaths),
-    receivedEntries: newEntries.filter(({ flag }) => flag === undefined),
+    receivedEntries: newEntries.filter(
+      ({ flag, sequence, stage }) => flag === undefined && (stage === 'obsolete' || !twinSequences.has(sequence)),
+    ),
     nowMs: now.getTime(),
     isFirst: startCursor === undefined,
   });

@@ -24,6 +24,7 @@ import type { Catalog } from '../../core/client/catalog/catalog';
 import { toReleasedText, pickLifecycleFields } from '../../core/view/entry-json';
 import type { EntryView } from '../../core/view/entry-view';
 import { openCatalog } from '../common/open-catalog';
+import { findReadableProject } from '../../core/client/records/find-project';
 
 export interface PacketOptions extends JsonFlag {
   readonly budget: string;
@@ -88,9 +89,9 @@ type EntrySelection = Pick<PacketRequest, 'local' | 'matchingCount' | 'shared' |
 async function selectNewestEntries(catalog: Catalog, includeHub: boolean): Promise<EntrySelection> {
   // Skip the archive. It never holds any of the newest 1,000 entries, so an archived entry can supersede only other
   // archived entries.
-  const { entries } = await (includeHub ? catalog.list({}, 'in effect') : catalog.list({ source: 'local' }));
+  const entries = includeHub ? (await catalog.list({}, 'in effect')).entries : await catalog.listOwn();
   const activeEntries = entries.filter((entry) => entry.rule === undefined && isActiveForTeam(entry));
-  const localEntries = activeEntries.filter(({ source }) => source === 'local').map(toPacketEntry);
+  const localEntries = activeEntries.filter(({ source }) => !includeHub || source !== 'hub').map(toPacketEntry);
   if (!includeHub) return { local: rankLocalEntries(localEntries), shared: undefined, isForTask: false };
   const sharedEntries = activeEntries.filter(({ source }) => source === 'hub').map(toPacketEntry);
   return {
@@ -109,7 +110,7 @@ const MAX_GUARANTEED_MATCHES = 5;
 async function selectRelevantEntries(catalog: Catalog, query: Query): Promise<EntrySelection> {
   const { entries } = await catalog.list({}, 'in effect');
   const localEntries = entries.filter(
-    (entry) => entry.source === 'local' && entry.rule === undefined && isActiveForTeam(entry),
+    (entry) => entry.source !== 'hub' && entry.rule === undefined && isActiveForTeam(entry),
   );
   const findMatches = (candidates: readonly EntryView[]) =>
     searchWithNewerVersions(query, candidates).map(({ entry }) => entry);
@@ -155,7 +156,7 @@ export async function printAgentPacket(options: PacketOptions, context: CommandC
   if (!Number.isSafeInteger(budgetTokens) || budgetTokens < MIN_BUDGET_TOKENS)
     throw new HubError('usage', `--budget must be a whole number of tokens, at least ${MIN_BUDGET_TOKENS}.`);
   const query = await buildQuery(options, io);
-  const paths = requireCurrentProject(context);
+  const paths = (await findReadableProject(io.cwd, io.env)) ?? requireCurrentProject(context);
   const includeHub = options.includeHub === true || options.diff !== undefined;
   const readerPaths = includeHub || query !== undefined ? await syncBeforeRead(paths, io) : paths;
   if (options.includeHub === true) await warnIfNeverConnected(paths, io);

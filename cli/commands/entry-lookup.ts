@@ -6,7 +6,7 @@ import { userHome } from '../../core/machine/files/platform';
 import { describeRenumberedLink, parseEntryLink } from '../../core/protocol/entry-link';
 import { HubError } from '../../core/base/errors';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
-import { sanitizeLine } from '../common/output';
+import { createNoticePrinter, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
@@ -33,7 +33,7 @@ export function createUnknownIdError(id: string): HubError {
  * @throws HubError `usage` if several entries match, `bad_data` if none does
  */
 export async function resolveEntry(reference: string, { io }: IoContext): Promise<ResolvedEntry> {
-  const paths = await requireReadableProject(io.cwd, io.env);
+  const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
   const catalog = await openCatalog(paths, io, { reader: await syncBeforeRead(paths, io), needsLineNumbers: true });
   const [found] = await catalog.get([reference]);
   if (found !== undefined) return { ...found, catalog };

@@ -6,7 +6,7 @@ import { type UserFeed, markAsRead, markReadUpTo, loadUserFeed } from '../../cor
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import {
   describeMissingConnection,
-  requireReadableProject,
+  requireHubProject,
   resolveReaderProject,
 } from '../../core/client/setup/reader-project';
 import { ENTRY_KINDS } from '../../core/entry/entry-kind';
@@ -96,7 +96,7 @@ function markShownItems(page: UserFeed, { since, project, kind }: EntryQuery, re
 
 async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: CommandContext): Promise<void> {
   const { env } = io;
-  const paths = await requireReadableProject(io.cwd, env);
+  const paths = await requireHubProject(io.cwd, env);
   const reader = await resolveReaderProject(paths, env);
   const missingConnection = await describeMissingConnection(reader, env);
   if (missingConnection !== undefined) throw new HubError('config', missingConnection);

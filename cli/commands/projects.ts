@@ -12,7 +12,7 @@ import { syncBeforeRead } from '../common/sync-before-read';
 import type { CommandContext } from './command-context';
 import { onHubError } from '../../core/base/errors';
 import { openCatalog } from '../common/open-catalog';
-import { requireReadableProject } from '../../core/client/setup/reader-project';
+import { requireHubProject } from '../../core/client/setup/reader-project';
 
 type ListedProject = ProjectTotals & { readonly mirror: MirrorInfo | undefined };
 
@@ -39,7 +39,7 @@ function formatTable(projects: readonly ListedProject[], currentName: string): s
 }
 
 async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<void> {
-  const paths = await syncBeforeRead(await requireReadableProject(io.cwd, io.env), io);
+  const paths = await syncBeforeRead(await requireHubProject(io.cwd, io.env), io);
   const connection = await requireConnection(paths, io.env);
   const { project: currentName, types, origins, days } = connection;
   const warn = onHubError(({ message }) => {

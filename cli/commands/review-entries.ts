@@ -21,14 +21,22 @@ import { parseLimit } from '../common/entry-options';
 import { formatFlagAnswers } from '../common/flag-report';
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatUnmergedAnswers } from '../common/unmerged-answers';
-import { printResult, formatJsonOutput, type JsonFlag, pluralize, sanitizeLine, sanitizeBlock } from '../common/output';
+import {
+  printResult,
+  formatJsonOutput,
+  type JsonFlag,
+  pluralize,
+  sanitizeLine,
+  sanitizeBlock,
+  createNoticePrinter,
+} from '../common/output';
 import { readFileOrStdin } from './add-input';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
 import { reportHeld, reportShares } from './share-report';
 import { addUnmergedWork } from '../../core/client/review/unmerged-work';
 import { toEntryJson } from '../../core/view/entry-json';
-import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
+import { type EntryView, getEntryNumber, getShortName } from '../../core/view/entry-view';
 import { openCatalog } from '../common/open-catalog';
 import { CodeLinks } from '../../core/client/catalog/code-links';
 import { buildDiffArgs } from '../../core/git/diff';
@@ -36,10 +44,11 @@ import { findChangeDecisions, findObsoleteCitations } from '../../core/client/re
 import { formatChangeDecisions } from '../../core/code-links/change-comment';
 import type { LinkedEntry, ChangeLink } from '../../core/code-links/file-links';
 import { toLinkedJson } from '../../core/code-links/link-json';
-import { describeChangeLinks } from '../../core/code-links/link-text';
+import { describeChangeLinks, formatLabeledTitle } from '../../core/code-links/link-text';
 import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { extractSentences } from '../../core/search/excerpts';
+import { findReadableProject } from '../../core/client/records/find-project';
 
 export interface ReviewOptions extends JsonFlag {
   readonly questions?: boolean;
@@ -53,10 +62,19 @@ export interface ReviewOptions extends JsonFlag {
 /** The sync timeout for `--diff`. It is long because CI jobs start with an empty cache. */
 const DIFF_SYNC_TIMEOUT_MS = 60_000;
 
-type EntryLocation = Pick<EntryView, 'file' | 'line' | 'sequence' | 'number'>;
+const INCOMPLETE_NOTE = "This review is incomplete, because the hub's entries couldn't be read.";
 
-const formatLocation = ({ file, line, sequence, number = sequence }: EntryLocation, { io }: CommandContext): string =>
-  sequence === undefined ? sanitizeLine(`${path.relative(io.cwd, file)}:${line}`) : `ctx show ${number}`;
+type EntryLocation = Pick<EntryView, 'file' | 'line' | 'sequence' | 'number' | 'isRecord' | 'path'>;
+
+const formatLocation = (
+  { file, line, sequence, number = sequence, isRecord, path: record }: EntryLocation,
+  { io }: CommandContext,
+): string =>
+  isRecord === true && record !== undefined
+    ? sanitizeLine(record)
+    : sequence === undefined
+      ? sanitizeLine(`${path.relative(io.cwd, file)}:${line}`)
+      : `ctx show ${number}`;
 
 export async function runReview(options: ReviewOptions, context: CommandContext): Promise<void> {
   const { io } = context;
@@ -74,12 +92,15 @@ interface Review {
   /** The decisions about a change, or else the obsolete ones that code still cites. */
   readonly decisions: readonly LinkedEntry<ChangeLink>[];
   readonly isDiff: boolean;
+  readonly project: string;
+  /** Set if the hub's entries couldn't be read. */
+  readonly cacheError: HubError | undefined;
 }
 
 /** @param base reviews only the entries that relate to the changes since this commit */
 async function collectFindings(base: string | undefined, context: CommandContext): Promise<Review> {
   const { io } = context;
-  const paths = requireCurrentProject(context);
+  const paths = (await findReadableProject(io.cwd, io.env, createNoticePrinter(io))) ?? requireCurrentProject(context);
   const readerPaths = await syncBeforeRead(paths, io, base === undefined ? undefined : DIFF_SYNC_TIMEOUT_MS);
   const catalog = await openCatalog(paths, io, { reader: readerPaths, needsLineNumbers: true });
   if (base !== undefined) {
@@ -87,23 +108,35 @@ async function collectFindings(base: string | undefined, context: CommandContext
     const findings = await reviewDiff(catalog, base, diffArgs);
     const isListed = ({ entry }: LinkedEntry): boolean => findings.some((finding) => finding.entry.id === entry.id);
     const decisions = (await findChangeDecisions(catalog, diffArgs)).filter((decision) => !isListed(decision));
-    return { findings, decisions, isDiff: true };
+    return { findings, decisions, isDiff: true, project: catalog.project, cacheError: catalog.cacheError };
   }
   const links = await CodeLinks.load(catalog);
   const localFindings = await reviewProject(catalog, new Date(), true, links.entries);
   const ownFindings = [...(await findUnmergedFindings(catalog)), ...localFindings];
   const findings = await addFlagFindings(catalog, await addUnmergedWork(catalog, ownFindings));
-  return { findings, decisions: await findObsoleteCitations(catalog, links), isDiff: false };
+  return {
+    findings,
+    decisions: await findObsoleteCitations(catalog, links),
+    isDiff: false,
+    project: catalog.project,
+    cacheError: catalog.cacheError,
+  };
 }
 
 /** Describes the entries that relate to the changes since a commit, for a pull request. */
 export async function formatDiffAsMarkdown(base: string, context: CommandContext): Promise<string> {
-  const { findings, decisions } = await collectFindings(base, context);
+  const { findings, decisions, cacheError } = await collectFindings(base, context);
   const sections = [
     formatChangeDecisions(decisions, (entry) => entry.record ?? formatLocation(entry, context)),
     formatDiffReview(
-      findings.map(({ entry, about }) => ({ ...entry, about, location: formatLocation(entry, context) })),
+      findings.map(({ entry, about }) => ({
+        ...entry,
+        title: formatLabeledTitle(entry),
+        about,
+        location: formatLocation(entry, context),
+      })),
     ),
+    cacheError === undefined ? '' : `${INCOMPLETE_NOTE}\n`,
   ];
   return sections.filter((section) => section !== '').join('\n');
 }
@@ -115,7 +148,7 @@ function printDecisions({ decisions, isDiff }: Review, limit: number, context: C
   for (const { entry, links } of decisions.slice(0, limit)) {
     const label = entry.stage === 'obsolete' && isDiff ? '[obsolete] ' : '';
     const lines = [
-      `${entry.id}  ${label}${toSingleLine(entry.title)}`,
+      `${entry.label ?? entry.id}  ${label}${toSingleLine(entry.title)}`,
       ...getWarnings(entry).map(formatWarning),
       entry.stage === 'obsolete' ? '' : extractSentences(entry.content),
       describeChangeLinks(links),
@@ -127,18 +160,26 @@ function printDecisions({ decisions, isDiff }: Review, limit: number, context: C
 
 function printFindings(review: Review, limit: number, flags: JsonFlag, context: CommandContext): void {
   const { io } = context;
-  const { findings, decisions, isDiff } = review;
+  const { findings, decisions, isDiff, cacheError } = review;
+  if (cacheError !== undefined) io.stderr(`${INCOMPLETE_NOTE}\n`);
   const shownFindings = findings.slice(0, limit);
   if (flags.json === true) {
     const entries = shownFindings.map(({ entry, why: reasons }) => ({ ...toEntryJson(entry), why: reasons }));
     const linked = decisions.length > 0 && { [isDiff ? 'decisions' : 'cited']: decisions.map(toLinkedJson) };
-    io.stdout(formatJsonOutput('review', { entries, left: findings.length - shownFindings.length, ...linked }));
+    io.stdout(
+      formatJsonOutput('review', {
+        entries,
+        left: findings.length - shownFindings.length,
+        ...linked,
+        incomplete: cacheError && true,
+      }),
+    );
     return;
   }
   for (const { entry, why: reasons, about, hasBranch } of shownFindings) {
     const originLabel = entry.origin === undefined ? '' : `${entry.origin}  `;
     io.stdout(
-      `${entry.id}  ${entry.kind}  ${originLabel}${sanitizeLine(entry.title)}\n    ${formatLocation(entry, context)}\n`,
+      `${entry.label === undefined ? entry.id : getShortName(entry, review.project)}  ${entry.kind}  ${originLabel}${sanitizeLine(entry.title)}\n    ${formatLocation(entry, context)}\n`,
     );
     for (const reason of reasons) if (reason !== '') io.stdout(`    ${sanitizeLine(reason)}\n`);
     if (entry.share_state === 'unmerged' && about === undefined && hasBranch !== true) {
@@ -147,9 +188,9 @@ function printFindings(review: Review, limit: number, flags: JsonFlag, context: 
         io.stdout(`    ${line}\n`);
     }
     if (entry.flag !== undefined && about === undefined)
-      io.stdout(`    ${formatFlagAnswers(entry.kind, getEntryNumber(entry) ?? entry.id)}\n`);
+      io.stdout(`    ${formatFlagAnswers(entry.kind, getEntryNumber(entry) ?? entry.id, entry.record)}\n`);
   }
-  if (findings.length + decisions.length === 0) io.stderr('No entries need review.\n');
+  if (findings.length + decisions.length === 0 && cacheError === undefined) io.stderr('No entries need review.\n');
   else if (findings.length > shownFindings.length)
     io.stderr(`${findings.length - shownFindings.length} more. Raise --limit to see them.\n`);
   if (findings.length > 0 && decisions.length > 0) io.stdout('\n');
@@ -165,7 +206,10 @@ async function listEntriesWithoutQuestions(
   const { io } = context;
   const catalog = await openCatalog(requireCurrentProject(context), io);
   const matchingEntries = (await catalog.list({ source: 'local' })).entries.filter(
-    (entry) => entry.stage !== 'obsolete' && getMetadataField(entry.content, 'questions') === undefined,
+    (entry) =>
+      entry.stage !== 'obsolete' &&
+      entry.isRecord !== true &&
+      getMetadataField(entry.content, 'questions') === undefined,
   );
   const shownEntries = matchingEntries.slice(0, limit);
   if (json === true) {

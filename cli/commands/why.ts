@@ -5,16 +5,15 @@ import { HubError } from '../../core/base/errors';
 import { getAt } from '../../core/base/get-at';
 import { pluralize } from '../../core/base/units';
 import { type CodeFile, findFileEntries } from '../../core/client/catalog/code-links';
-import { resolveCodeLocation, readCodeText } from '../../core/client/project/code-file';
+import { readCodeText } from '../../core/client/project/code-file';
 import { findCitations } from '../../core/code-links/citations';
 import { type FileLink, isCode, groupByEntry } from '../../core/code-links/file-links';
 import { toLinkedJson } from '../../core/code-links/link-json';
 import { describeLinks } from '../../core/code-links/link-text';
 import { type JsonFlag, formatJsonOutput, addCommand } from '../../core/command-line/program';
-import { userHome } from '../../core/machine/files/platform';
 import { capitalize } from '../../core/markdown/fields';
 import { extractSentences } from '../../core/search/excerpts';
-import { formatEntryRows } from '../common/entry-output';
+import { formatEntryLines } from '../common/entry-output';
 import { openCatalog } from '../common/open-catalog';
 import { sanitizeLine, createNoticePrinter } from '../common/output';
 import { syncBeforeRead } from '../common/sync-before-read';
@@ -22,6 +21,11 @@ import { getTerminalStyle, formatRow } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { SUMMARIES } from './summaries';
 import { isMirrored } from '../../core/client/state/connection-file';
+import { resolveCodeLocation } from '../../core/client/catalog/code-location';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { listShortIds } from '../../core/client/catalog/short-ids';
+import { groupBy } from '../../core/base/group-by';
+import { type EntryView, getShortName } from '../../core/view/entry-view';
 
 /** Lists the citations that lead nowhere. An RFC is usually the IETF's, and a path may be any document. */
 function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileLink[]): string {
@@ -33,8 +37,20 @@ function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileL
   return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
 }
 
+/** A path tells apart the records that have one label. An entry with no short name gets its shortest ID. */
+async function listNames(catalog: Catalog, entries: readonly EntryView[]): Promise<string[]> {
+  const [shortIds, byLabel] = [await listShortIds(catalog, entries), groupBy(entries, ({ label }) => label)];
+  return entries.map((entry, index) => {
+    const { label, path: file } = entry;
+    if (label === undefined) return getAt(shortIds, index);
+    return byLabel.get(label)?.length === 1 || file === undefined
+      ? getShortName(entry, catalog.project)
+      : sanitizeLine(file);
+  });
+}
+
 async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext): Promise<void> {
-  const { paths, file, lines: range } = resolveCodeLocation(typedPath, [io.cwd], userHome(io.env));
+  const { paths, file, lines: range } = await resolveCodeLocation(typedPath, [io.cwd], io.env, createNoticePrinter(io));
   const [{ lines, problem }, name] = [readCodeText(path.join(paths.root, file)), sanitizeLine(file)];
   if (problem !== undefined) createNoticePrinter(io)(`${file} ${problem}, so it wasn't searched for citations.`);
   const lineCount = lines.length - Number(lines.at(-1) === '');
@@ -48,7 +64,8 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
     return;
   }
   const entries = linked.map(({ entry }) => entry);
-  const [rows, style] = [await formatEntryRows(catalog, entries, {}, io), getTerminalStyle(io)];
+  const style = getTerminalStyle(io);
+  const rows = formatEntryLines(entries, true, style, await listNames(catalog, entries));
   for (const [index, { entry, links }] of linked.entries()) {
     // An obsolete entry's row names its successor, and its summary is outdated.
     const details = [
@@ -65,9 +82,10 @@ async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext
   if (lines.length === 0 && problem === undefined) io.stderr("This is a folder, so its files weren't searched.\n");
   const unknownCitations = formatUnknownCitations({ file, lines }, allLinks);
   if (unknownCitations === '') return;
+  await catalog.warnAboutDoubts();
   const advice = (await isMirrored(paths, io.env))
     ? 'A record appears once it is merged, unless the mirror holds it back.'
-    : 'To add this project\'s decision records, run "ctx import".';
+    : 'If ctx misses a folder of records, list it under "records" in .context/project.yml.';
   io.stderr(`No entry matches ${unknownCitations}. ${advice}\n`);
 }
 

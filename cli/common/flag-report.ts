@@ -3,8 +3,13 @@ import type { EntryKind } from '../../core/entry/entry-kind';
 import { formatFlag, toSingleLine } from '../../core/entry/untrusted-text';
 import type { FlaggedView } from '../../core/view/entry-view';
 
-/** @param id an identifier that is safe to print */
-export function formatFlagAnswers(kind: EntryKind, id: string | number): string {
+/**
+ * @param id an identifier that is safe to print
+ * @param record the file that a mirror reads the entry from, which ctx can't always change
+ */
+export function formatFlagAnswers(kind: EntryKind, id: string | number, record?: string): string {
+  if (record !== undefined)
+    return `If it still applies: ctx review confirm ${id}. If not, change the status in ${toSingleLine(record, 300)}, and merge that.`;
   const [problem, command] = kind === 'rule' ? ['To change it:', 'edit'] : ['If not:', 'review retire'];
   return `If it still applies: ctx review confirm ${id}. ${problem} ctx ${command} ${id}`;
 }
@@ -15,10 +20,10 @@ const MAX_LISTED_FLAGS = 10;
 export function formatOpenFlags(flags: readonly FlaggedView[], project: string): string[] {
   const lines = flags
     .slice(0, MAX_LISTED_FLAGS)
-    .flatMap(({ number, origin, kind, title, flag }) => [
+    .flatMap(({ number, origin, kind, title, flag, record }) => [
       `  #${number}  ${kind}  ${origin === project ? '' : `${origin}  `}${toSingleLine(title)}`,
       `    ${formatFlag(flag)}`,
-      `    ${formatFlagAnswers(kind, number)}${origin === project ? '' : ` (in ${origin})`}`,
+      `    ${formatFlagAnswers(kind, number, record)}${origin === project ? '' : ` (in ${origin})`}`,
     ]);
   const moreCount = flags.length - MAX_LISTED_FLAGS;
   return moreCount > 0 ? [...lines, `  and ${moreCount} more: ctx review --limit ${flags.length}`] : lines;

@@ -12,9 +12,9 @@ interface OpenOptions extends Pick<Catalog['options'], 'needsLineNumbers'> {
 
 export async function openCatalog(
   paths: ProjectPaths,
-  io: Pick<ProgramIo, 'env' | 'stderr'>,
+  io: Pick<ProgramIo, 'cwd' | 'env' | 'stderr'>,
   options: OpenOptions = {},
 ): Promise<Catalog> {
-  const [{ env }, onWarning] = [io, createNoticePrinter(io)];
-  return new Catalog({ paths, project: await readProjectName(paths, env, onWarning), env, onWarning, ...options });
+  const [{ cwd, env }, onWarning] = [io, createNoticePrinter(io)];
+  return new Catalog({ paths, project: await readProjectName(paths, env, onWarning), cwd, env, onWarning, ...options });
 }

@@ -36,6 +36,10 @@ export class KnowledgeBase {
 
   constructor(private readonly options: KnowledgeOptions) {}
 
+  get cwd(): string {
+    return this.options.cwd;
+  }
+
   get isInProject(): boolean {
     return findProject(this.options.cwd, userHome(this.options.env)) !== undefined;
   }
@@ -51,7 +55,7 @@ export class KnowledgeBase {
   /** Unlike {@link requireWritableProject}, this also works for a user who has only joined a hub. */
   async open(directory = this.options.cwd): Promise<SyncedCatalog> {
     const [{ env, sync }, onWarning] = [this.options, this.warnOnce];
-    const paths = await requireReadableProject(directory, env);
+    const paths = await requireReadableProject(directory, env, onWarning);
     const reader = await resolveReaderProject(paths, env);
     const { isCurrent, failure } = await sync(reader);
     const project = await readProjectName(paths, env, onWarning);
@@ -59,7 +63,7 @@ export class KnowledgeBase {
     const readSyncTime = async () => (await readSyncProgress(reader, env).catch(onHubError(() => undefined)))?.at;
     const ageNote = describeCacheAge(isCurrent ? new Date().toISOString() : await readSyncTime());
     return {
-      catalog: new Catalog({ paths, project, reader, env, onWarning }),
+      catalog: new Catalog({ paths, project, reader, cwd: directory, env, onWarning }),
       connectionProblem,
       freshnessNote:
         connectionProblem ?? (failure === undefined ? ageNote : `${ageNote} Syncing failed: ${escapeLine(failure)}`),

@@ -4,11 +4,11 @@ import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { findFileEntries } from '../../core/client/catalog/code-links';
-import { resolveCodeLocation, readCodeText } from '../../core/client/project/code-file';
+import { readCodeText } from '../../core/client/project/code-file';
 import { describeLinks } from '../../core/code-links/link-text';
-import { userHome } from '../../core/machine/files/platform';
 import { extractSentences } from '../../core/search/excerpts';
 import { type EntryQuery, createEntryTest } from '../../core/view/entry-query';
+import { resolveCodeLocation } from '../../core/client/catalog/code-location';
 
 const NO_RESULT = { hits: [], note: '' };
 
@@ -18,7 +18,7 @@ export async function searchByPath(catalog: Catalog, text: string, query: EntryQ
   // A single word such as "docs" is a topic, even if a folder has that name.
   if (!/[./\\]/.test(text) || text.includes('\0')) return NO_RESULT;
   try {
-    const location = resolveCodeLocation(text.replace(/^(["`])(.*)\1$/, '$2'), [paths.root], userHome(env));
+    const location = await resolveCodeLocation(text.replace(/^(["`])(.*)\1$/, '$2'), [paths.root], env);
     if (location.paths.root !== fs.realpathSync.native(paths.root)) return NO_RESULT;
     const { file, lines: range } = location;
     const { lines, problem } = readCodeText(path.join(paths.root, file));

@@ -6,10 +6,9 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { McpServer } from '@modelcontextprotocol/server';
 import { requireReadableProject } from '../../core/client/setup/reader-project';
-import { findProject } from '../../core/client/project/project-directory';
 import { HubError, onHubError } from '../../core/base/errors';
-import { userHome } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
+import { findFirstProject } from '../../core/client/records/find-project';
 
 /** Keeps a tool call from hanging when a client advertises roots but never responds. */
 const ROOTS_TIMEOUT_MS = 1_000;
@@ -56,7 +55,13 @@ export function createProjectResolver(
   projectOption: string | undefined,
 ): () => Promise<string> {
   const listRoots = createRootLister(server);
-  const isProject = (dir: string): boolean => path.isAbsolute(dir) && findProject(dir, userHome(env)) !== undefined;
+  const findFolder = async (folders: readonly string[]): Promise<string | undefined> =>
+    (
+      await findFirstProject(
+        folders.filter((dir) => path.isAbsolute(dir)),
+        env,
+      )
+    )?.root;
   return async () => {
     if (projectOption !== undefined) {
       const optionFolder = path.resolve(cwd, projectOption);
@@ -66,10 +71,10 @@ export function createProjectResolver(
         `Folder ${optionFolder} does not exist. Fix --project in the MCP server configuration.`,
       );
     }
-    const claudeProjectDir = env['CLAUDE_PROJECT_DIR'];
-    if (claudeProjectDir !== undefined && isProject(claudeProjectDir)) return claudeProjectDir;
+    const claudeProjectDir = await findFolder([env['CLAUDE_PROJECT_DIR'] ?? '']);
+    if (claudeProjectDir !== undefined) return claudeProjectDir;
     const roots = (await listRoots()).flatMap(toLocalFolder);
-    const folder = [...roots, ...splitFolderList(env['WORKSPACE_FOLDER_PATHS'])].find(isProject) ?? cwd;
+    const folder = (await findFolder([...roots, ...splitFolderList(env['WORKSPACE_FOLDER_PATHS'])])) ?? cwd;
     // On a machine that has joined a hub, agents can read entries even when they aren't running in a project.
     if (await requireReadableProject(folder, env).catch(onHubError(() => undefined, 'config'))) return folder;
     throw new HubError('config', `${cwd} is not in a project. Pass your project's path in the "folder" argument.`);

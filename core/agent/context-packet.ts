@@ -16,6 +16,7 @@ import { listLabels, renderSharedEntry } from '../entry/entry-warnings';
 import { getStage } from '../entry/stage';
 import { getStageNotes } from '../entry/stage-notes';
 import type { RuleProvenance } from '../view/entry-view';
+import { toReadableText } from '../entry/record-content';
 
 export interface PacketEntry extends Searchable {
   /** The entry's ID prefixed with its project name. Set when the ID alone is ambiguous. */
@@ -64,7 +65,7 @@ function fenceIfUnclosed(text: string): string {
 const MAX_NEWER_VERSION_BYTES = 800;
 
 function renderLocalEntry(entry: PacketEntry): string {
-  const body = escapeInvisible(entry.content.slice(entry.title.length)).trim();
+  const body = escapeInvisible(toReadableText(entry.content).slice(entry.title.length)).trim();
   const datePrefix = entry.date === undefined ? '' : `[${entry.date.slice(0, 10)}] `;
   const sourceSuffix = entry.rule === undefined ? '' : ` (${toCodeSpan(entry.rule.file)})`;
   const heading = `### ${datePrefix}${escapeInvisible(entry.title)}${sourceSuffix}`;

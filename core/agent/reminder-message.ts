@@ -12,8 +12,8 @@ const ADVICE = [
 
 export function formatReminder(decisions: readonly LinkedEntry<ChangeLink>[]): string {
   if (decisions.length === 0) return '';
-  const items = decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry: { id, title, content }, links }) => {
-    const lines = [`${toSingleLine(title)} (${id})`, extractSentences(content), describeChangeLinks(links)];
+  const items = decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry: { id, label = id, title, content }, links }) => {
+    const lines = [`${toSingleLine(title)} (${label})`, extractSentences(content), describeChangeLinks(links)];
     return lines.filter((line) => line !== '').join('\n  ');
   });
   const omittedCount = decisions.length - items.length;

@@ -10,7 +10,9 @@ import { wrapInFence, toSingleLine } from '../entry/untrusted-text';
 import { formatNewerVersionTag, type ShareFields } from '../entry/share-notes';
 import { getStage, getStageLabel } from '../entry/stage';
 import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
-import type { ReceivedView } from '../view/entry-view';
+import type { ReceivedView, EntryView } from '../view/entry-view';
+import { formatLabeledTitle } from '../code-links/link-text';
+import { parseLabel } from '../records/number';
 
 const MAX_DECISIONS = 5;
 const MAX_NEWS_ENTRIES = 5;
@@ -38,7 +40,7 @@ const SUBAGENT_GUIDANCE = [
 interface LocalDecisions {
   readonly project: string;
   /** Local decisions, with dates as written in the file. */
-  readonly decisions: readonly (DatedEntry & ShareFields & { readonly title: string })[];
+  readonly decisions: readonly (DatedEntry & ShareFields & Pick<EntryView, 'title' | 'label' | 'isRecord'>)[];
 }
 
 interface SessionStart extends LocalDecisions {
@@ -50,16 +52,24 @@ interface SessionStart extends LocalDecisions {
   readonly nowMs: number;
 }
 
-export const selectNewestDecisions = <E extends DatedEntry>(decisions: readonly E[]): readonly E[] =>
-  decisions.toSorted(compareNewestFirst).slice(0, MAX_DECISIONS);
+const getLabelNumber = ({ label = '' }: Pick<EntryView, 'label'>): number => parseLabel(label)?.value ?? 0;
+
+/** Of the records of one day, the one with the highest number is the newest. */
+export const selectNewestDecisions = <E extends DatedEntry & Pick<EntryView, 'label'>>(
+  decisions: readonly E[],
+): readonly E[] =>
+  decisions
+    .toSorted((a, b) => compareNewestFirst(a, b) || getLabelNumber(b) - getLabelNumber(a))
+    .slice(0, MAX_DECISIONS);
 
 function formatDecisions({ project, decisions }: LocalDecisions): string {
   if (decisions.length === 0) return '';
   const lines = selectNewestDecisions(decisions).map(
-    ({ title, date = '', ...decision }) =>
-      `- ${date.slice(0, 10)} ${formatNewerVersionTag(decision)}${toSingleLine(title)}\n`,
+    ({ date = '', ...decision }) =>
+      `- ${date.slice(0, 10)} ${formatNewerVersionTag(decision)}${toSingleLine(formatLabeledTitle(decision))}\n`,
   );
-  return `\nRecent decisions in this project (${project}), from .context/:\n\n${lines.join('')}`;
+  const places = new Set(decisions.map(({ isRecord }) => (isRecord === true ? 'its ADRs' : '.context/')));
+  return `\nRecent decisions in this project (${project}), from ${[...places].join(' and ')}:\n\n${lines.join('')}`;
 }
 
 function formatRuleUpdates({ ruleUpdates }: SessionStart): string {
@@ -97,7 +107,7 @@ function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): Received
 function formatNewsLine(entry: ReceivedView): string {
   const { number, type, origin, date } = entry;
   const label = getStageLabel(entry);
-  const title = (label === undefined ? '' : `[${label}] `) + toSingleLine(entry.title);
+  const title = (label === undefined ? '' : `[${label}] `) + toSingleLine(formatLabeledTitle(entry));
   return [number, type, origin, date, title].join('  ');
 }
 

@@ -3,7 +3,7 @@ import { toPlainTitle } from '../entry/untrusted-text';
 import { formatCodeSpan } from '../review/diff-relevance';
 import type { EntryView } from '../view/entry-view';
 import { type LinkedEntry, type ChangeLink, MAX_CHANGE_DECISIONS } from './file-links';
-import { describeChangeLinks } from './link-text';
+import { describeChangeLinks, formatLabeledTitle } from './link-text';
 
 /**
  * @param getLocation says where to read an entry
@@ -20,7 +20,7 @@ export function formatChangeDecisions(
       successor === undefined ? '' : `, and replaced by ${formatCodeSpan(toPlainTitle(successor.title))}`;
     const flagNote = flag === undefined ? '' : ` is flagged as ${flag.kind}`;
     const note = stage === 'obsolete' ? ` is **obsolete**${successorNote}` : flagNote;
-    return `- ${formatCodeSpan(toPlainTitle(entry.title))}${note}. ${describeChangeLinks(links, formatCodeSpan)} (${formatCodeSpan(getLocation(entry))})`;
+    return `- ${formatCodeSpan(toPlainTitle(formatLabeledTitle(entry)))}${note}. ${describeChangeLinks(links, formatCodeSpan)} (${formatCodeSpan(getLocation(entry))})`;
   });
   const omittedCount = decisions.length - items.length;
   const overflow = omittedCount === 0 ? '' : `\n${omittedCount} more: \`ctx review --diff\`\n`;

@@ -1,63 +1,79 @@
 /** Finds the decisions that a citation's number or path stands for. No I/O. */
 import { groupBy } from '../base/group-by';
-import { getSourcePath } from '../entry/record-source';
-import { getRecordNumber, type RecordNumber } from '../records/number';
+import { parseLabel } from '../records/number';
 import type { EntryView } from '../view/entry-view';
-import { type CitationTarget, toCitedName } from './citations';
+import { countSharedFolders, getScopeDepth, keepBest, rankPresence } from '../view/record-reference';
+import { type Citation, type CitationTarget, toCitedName } from './citations';
 
-interface CitableRecord {
-  readonly entry: EntryView;
-  readonly number: RecordNumber | undefined;
-  /** The file that it was imported from, or an empty string. */
-  readonly source: string;
+/** What may tell which of several records a citation means. */
+export interface CitationContext {
+  /** The citing file's lines. Those that aren't known may be missing. */
+  readonly lines?: readonly (string | undefined)[];
+  /** The files of the change that has the citation. */
+  readonly changedFiles?: { has(file: string): boolean };
 }
 
-/** Counts the folders that two paths have in common, from the root. */
-function countSharedFolders(a: string, b: string): number {
-  const [folders, otherFolders] = [a.split('/').slice(0, -1), b.split('/').slice(0, -1)];
-  const index = folders.findIndex((name, depth) => name !== otherFolders[depth]);
-  return index === -1 ? folders.length : index;
-}
+/** A comment may wrap between a record's number and its path. */
+const PATH_DISTANCE = 2;
 
-/** Prefers the records in the citing file's own part of the repository. */
-function keepNearest(records: readonly CitableRecord[], file: string): readonly CitableRecord[] {
-  const depths = records.map(({ source }) => countSharedFolders(source, file));
-  const maxDepth = Math.max(...depths);
-  return records.filter((_, index) => depths[index] === maxDepth);
+/** Scores how much of a record's path a text has. Its name says more than its folder, and a longer path more again. */
+function scoreMention({ path = '' }: EntryView, lines: readonly (string | undefined)[]): number {
+  const text = lines.join('\n').toLowerCase().replaceAll('\\', '/');
+  const [{ name }, folders] = [toCitedName(path), path.toLowerCase().split('/').slice(0, -1)];
+  const hasName = /\d\D/.test(name) && text.includes(name);
+  const hasFolder = text.includes(folders.length === 1 ? `${folders.join()}/` : folders.join('/'));
+  return Number(hasName) + (hasFolder ? folders.length / (folders.length + 1) : 0);
 }
 
 export class CitedRecords {
-  private readonly recordsByNumber: ReadonlyMap<number | undefined, readonly CitableRecord[]>;
-  private readonly recordsByName: ReadonlyMap<string, readonly CitableRecord[]>;
+  private readonly recordsByNumber: ReadonlyMap<number | undefined, readonly EntryView[]>;
+  private readonly recordsByName: ReadonlyMap<string, readonly EntryView[]>;
 
   constructor(entries: readonly EntryView[]) {
-    const records = entries
-      .filter(({ kind }) => kind === 'decision')
-      .map((entry) => ({ entry, number: getRecordNumber(entry.content), source: getSourcePath(entry.content) ?? '' }));
-    this.recordsByNumber = groupBy(records, ({ number }) => number?.value);
+    const records = entries.filter(({ label, path }) => (label ?? path) !== undefined);
+    this.recordsByNumber = groupBy(records, ({ label = '' }) => parseLabel(label)?.value);
     // A file that holds several decisions stands for none of them.
-    const ownFiles = [...groupBy(records, ({ source }) => source).values()].filter(({ length }) => length === 1);
-    this.recordsByName = groupBy(ownFiles.flat(), ({ source }) => toCitedName(source).name);
+    const ownFiles = [...groupBy(records, ({ path }) => path).values()]
+      .map((inFile) => keepBest(inFile, rankPresence))
+      .filter(({ length }) => length === 1);
+    this.recordsByName = groupBy(ownFiles.flat(), ({ path = '' }) => toCitedName(path).name);
   }
 
-  /** @param file the citing file */
-  find(target: Exclude<CitationTarget, { kind: 'link' }>, file: string): EntryView[] {
-    const records = target.kind === 'number' ? this.findByNumber(target) : this.findByPath(target);
-    return keepNearest(records, file).flatMap(({ entry, source }) => (source === file ? [] : entry));
+  /** @param file the citing file @returns several records if the citation is ambiguous */
+  find(
+    { target, line, text }: Citation,
+    file: string,
+    { lines = [], changedFiles }: CitationContext = {},
+  ): EntryView[] {
+    if (target.kind === 'link') return [];
+    const getLines = (distance: number) =>
+      target.kind === 'path' ? [text] : lines.slice(Math.max(0, line - 1 - distance), line + distance);
+    const records = keepBest(
+      target.kind === 'number' ? this.findByNumber(target) : this.findByPath(target),
+      (record) => scoreMention(record, getLines(0)),
+      (record) => scoreMention(record, getLines(PATH_DISTANCE)),
+      // A module's own records come before the change's, and those before the whole repository's.
+      (record) => Math.max(0, getScopeDepth(record, file)),
+      ({ path = '' }) => changedFiles?.has(path) === true,
+      rankPresence,
+      (record) => getScopeDepth(record, file),
+      (record) => countSharedFolders(record, file),
+    );
+    return records.filter(({ path }) => path !== file);
   }
 
-  private findByNumber({ number: { series, value }, group }: CitationTarget & { kind: 'number' }): CitableRecord[] {
-    // A record's series often comes from its folder, which can have any name. Code says "ADR" for all of those.
+  private findByNumber({ number: { series, value }, group }: CitationTarget & { kind: 'number' }): EntryView[] {
+    // Code says "ADR" for a record of any series but an RFC.
     return (this.recordsByNumber.get(value) ?? []).filter(
-      ({ number, source }) =>
-        (number?.series === 'rfc') === (series === 'rfc') &&
-        (group === undefined || source.toLowerCase().split(/[-_/]/).includes(group)),
+      ({ label = '', path = '' }) =>
+        label.startsWith('RFC-') === (series === 'rfc') &&
+        (group === undefined || `${label}/${path}`.toLowerCase().split(/[-_/]/).includes(group)),
     );
   }
 
-  private findByPath({ name, folder }: CitationTarget & { kind: 'path' }): CitableRecord[] {
+  private findByPath({ name, folder }: CitationTarget & { kind: 'path' }): EntryView[] {
     return (this.recordsByName.get(name) ?? []).filter(
-      ({ source }) => source !== '' && (folder === undefined || toCitedName(source).folder === folder),
+      ({ path }) => path !== undefined && (folder === undefined || toCitedName(path).folder === folder),
     );
   }
 }

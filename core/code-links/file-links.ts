@@ -4,14 +4,13 @@ import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';
 import { isLeftBehind } from '../entry/share-notes';
 import { toPlainTitle } from '../entry/untrusted-text';
-import { getSourcePath } from '../entry/record-source';
 import { findLinkedPaths } from '../markdown/linked-paths';
-import type { EntryView } from '../view/entry-view';
+import { type EntryView, describeRecord } from '../view/entry-view';
 import { AboutField, type AboutMatch, toPathKey } from './about';
 import { type Citation, toCitedName } from './citations';
-import { CitedRecords } from './cited-records';
+import { CitedRecords, type CitationContext } from './cited-records';
 import { TEXT_FILE_PATTERN } from '../review/missing-files';
-import { getRecordNumber } from '../records/number';
+import { parseLabel } from '../records/number';
 
 /** From the strongest to the weakest. */
 const LINK_KINDS = ['lines', 'file', 'folder', 'glob', 'citation', 'text'] as const;
@@ -20,6 +19,8 @@ export interface FileLink extends Omit<AboutMatch, 'kind'> {
   readonly kind: (typeof LINK_KINDS)[number];
   readonly entry: EntryView;
   readonly citation?: Citation;
+  /** Set if the citation fits other records just as well. */
+  readonly isAmbiguous?: boolean;
 }
 
 /** A link of one of several files, such as those that a change touches. */
@@ -87,7 +88,7 @@ export class FileLinker {
       .map((entry) => {
         const text = getLinkingText(entry);
         const listPaths = (): string[] =>
-          [...findLinkedPaths(text).values()].flatMap(({ path }) => (path === getSourcePath(text) ? [] : path));
+          [...findLinkedPaths(text).values()].flatMap(({ path }) => (path === entry.path ? [] : path));
         return { entry, text, about: new AboutField(text), getPaths: lazy(listPaths) };
       });
   }
@@ -115,10 +116,10 @@ export class FileLinker {
   }
 
   /** Resolves the citations of records, whatever their stage. It skips links, which may be for any project. */
-  findCited(file: string, citations: readonly Citation[]): FileLink[] {
+  findCited(file: string, citations: readonly Citation[], context?: CitationContext): FileLink[] {
     return citations.flatMap((citation) => {
-      const entries = citation.target.kind === 'link' ? [] : this.getRecords().find(citation.target, file);
-      return entries.map((entry) => toCitationLink(entry, citation));
+      const entries = this.getRecords().find(citation, file, context);
+      return entries.map((entry) => ({ ...toCitationLink(entry, citation), isAmbiguous: entries.length > 1 }));
     });
   }
 }
@@ -128,8 +129,10 @@ export function createCandidateTest(file: string, citations: readonly Citation[]
   const name = file.slice(file.lastIndexOf('/') + 1);
   const numbers = new Set(citations.map(({ target }) => (target.kind === 'number' ? target.number.value : NaN)));
   const recordNames = new Set(citations.map(({ target }) => (target.kind === 'path' ? target.name : undefined)));
-  const isCited = (text: string): boolean =>
-    numbers.has(getRecordNumber(text)?.value ?? -1) || recordNames.has(toCitedName(getSourcePath(text) ?? '').name);
+  const isCited = (content: string): boolean => {
+    const { label = '', path = '' } = describeRecord({ type: 'decision', content }) ?? {};
+    return numbers.has(parseLabel(label)?.value ?? -1) || recordNames.has(toCitedName(path).name);
+  };
   return (text) => mayHaveAbout(text) || text.includes(name) || (citations.length > 0 && isCited(text));
 }
 

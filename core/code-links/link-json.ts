@@ -7,6 +7,13 @@ export function toLinkedJson({ entry, links }: LinkedEntry<FileLink & Partial<Ch
   return {
     ...toEntryJson(entry),
     summary: extractSentences(entry.content),
-    links: links.map(({ kind, text, file, lines }) => ({ kind, text, file, line: lines?.start, end_line: lines?.end })),
+    links: links.map(({ kind, text, file, lines, isAmbiguous }) => ({
+      kind,
+      text,
+      file,
+      line: lines?.start,
+      end_line: lines?.end,
+      ambiguous: isAmbiguous || undefined,
+    })),
   };
 }

@@ -26,7 +26,9 @@ function describeLinksOfKind({ kind, text }: FileLink, links: readonly FileLink[
     case 'glob':
       return `about ${toSingleLine(text)}`;
     case 'citation':
-      return `cited on ${formatLines(links)}`;
+      return links.every(({ isAmbiguous }) => isAmbiguous)
+        ? `possibly cited on ${formatLines(links)}, where ${toSingleLine(text)} is ambiguous`
+        : `cited on ${formatLines(links)}`;
     case 'text':
       return 'mentions this file';
   }
@@ -37,6 +39,10 @@ export const describeLinks = (links: readonly FileLink[]): string =>
   [...groupBy(links, ({ kind }) => kind).values()]
     .flatMap((linksOfKind) => (linksOfKind[0] === undefined ? [] : describeLinksOfKind(linksOfKind[0], linksOfKind)))
     .join('; ');
+
+/** Puts a record's label before its title, as in `ADR-41: Use a queue`. */
+export const formatLabeledTitle = ({ label, title }: Pick<EntryView, 'label' | 'title'>): string =>
+  label === undefined || title.startsWith(label) ? title : `${label}: ${title}`;
 
 /** Labels a citation with its entry's title. An obsolete entry gives way to its successor. */
 export function formatCitedTitle({ stage, title, successor }: EntryView, maxLength?: number): string {

@@ -14,7 +14,7 @@ import { type Replacement, type Lifecycle, type Version, toProjectReplacements }
 import type { TaskState } from '../markdown/model';
 import { parseRecordContent } from '../entry/record-content';
 import { getSourcePath, RECORD_EXTENSION } from '../entry/record-source';
-import { getRecordNumber } from '../records/number';
+import { getRecordNumber, formatLabel } from '../records/number';
 import { escapeLine } from '../entry/untrusted-text';
 
 export interface RuleProvenance {
@@ -45,6 +45,8 @@ export interface FileEntry {
   readonly origin?: string | undefined;
   /** Set for a decision record that is read where its team keeps it, and not from `.context`. */
   readonly isRecord?: boolean | undefined;
+  /** Set for a record of a mirrored project that the hub doesn't have. */
+  readonly isDraft?: boolean | undefined;
 }
 
 /**
@@ -117,8 +119,10 @@ interface FileFacts extends CommonFacts {
   readonly shared?: Lifecycle | undefined;
 }
 
-interface VersionFacts extends CommonFacts {
+export interface VersionFacts extends CommonFacts {
   readonly version: StoredEntry;
+  /** Set for a record that the reader's checkout has too. An edit there changes its text, but not its stage. */
+  readonly inCheckout?: { readonly editedContent?: string } | undefined;
   readonly location?: Pick<FileEntry, 'file' | 'line'> | undefined;
 }
 
@@ -155,9 +159,10 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
   const mirrored = hasNewestText ? (share.isMirrored ?? shared?.fields.mirrored) : share?.isMirrored;
   return {
     ...({
-      source: file.isRecord === true ? 'record' : 'local',
+      source: file.isRecord === true && (share?.versions ?? []).length === 0 ? 'record' : 'local',
+      ...(file.isRecord === true && { isRecord: true }),
       kind: rule === undefined ? type : 'rule',
-      stage,
+      stage: file.isDraft === true && stage !== 'obsolete' ? 'draft' : stage,
     } as const),
     ...{ id, type, title, content, standing, date, tags, section, state, file: file.file, line, rule, origin },
     ...{ number: first?.sequence, first_id: first?.id, author, imported, edited },
@@ -174,28 +179,30 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
 }
 
 /** The newest version stands for the entry, and has the text that counts. An earlier one keeps its own, and gets no notes. */
-function describeReceived({ version, lifecycle: { fields, shown, versions }, location }: VersionFacts) {
+function describeReceived({ version, lifecycle: { fields, shown, versions }, location, inCheckout }: VersionFacts) {
   const { stage, number = version.sequence, first_id: firstId = version.id, author, imported } = fields;
   const newestId = versions.at(-1)?.id;
   const isNewest = newestId === version.id;
   const text = isNewest ? shown : (versions.find(({ id }) => id === version.id) ?? version);
   // A mirrored entry keeps its date until a draft is merged.
   const { timestamp } = isNewest && fields.mirrored === true ? shown : version;
+  const content = inCheckout?.editedContent ?? text.content;
   const arrival = toArrivedEntry({ ...version, timestamp });
   return {
     ...({ source: 'hub', file: '', line: 0, ...location } as const),
     ...arrival,
+    ...(inCheckout && { isRecord: true }),
     // A draft that goes back to the text that counts, or is too old to show, isn't news either.
     ...(isNewest && fields.mirrored && shown.id !== version.id && !fields.proposed && { isMarkedBacklog: true }),
     ...findFutureSkew(version),
     ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),
-    ...{ type: version.type, title: getTitle(text.content), content: text.content, standing: getEntryStatus(text) },
+    ...{ type: version.type, title: getTitle(content), content, standing: getEntryStatus(text) },
     ...{ number, first_id: firstId, date: timestamp.slice(0, 'YYYY-MM-DD'.length), tags: [] },
   };
 }
 
 /** A record keeps its own date after an edit. A copy, or what 0.7.0 mirrored, tells only its path and number. */
-function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'content'>) {
+export function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'content'>) {
   if (type !== 'decision') return undefined;
   const record = parseRecordContent(content);
   if (record !== undefined) {
@@ -205,7 +212,7 @@ function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'content'>) 
   const [source = '', number] = [getSourcePath(content), getRecordNumber(content)];
   const isFile = RECORD_EXTENSION.test(source) && !source.includes('://');
   return {
-    label: number && `${number.series === 'rfc' ? 'RFC' : 'ADR'}-${number.value}`,
+    label: number && formatLabel(number),
     path: isFile ? source : undefined,
   };
 }
@@ -250,6 +257,9 @@ export function getShortName(entry: EntryView, project: string): string {
 /** Returns the sequence number of the newest shared version, which read marks and the hub's requests use. */
 export const getNewestSequence = ({ sequence, shared_as }: EntryView): number | undefined =>
   sequence ?? shared_as?.at(-1);
+
+/** Whether the reader's own files have the entry. That includes a record for which the hub's entry stands. */
+export const isInCheckout = ({ source, isRecord }: EntryView): boolean => source !== 'hub' || isRecord === true;
 
 /** Whether an agent may act on the entry after reading only its title. */
 export const isReliable = (entry: EntryView): boolean =>

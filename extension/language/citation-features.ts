@@ -5,22 +5,22 @@ import { type Hover, type Location, MarkupKind, type Position, Range } from 'vsc
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { Catalog } from '../../core/client/catalog/catalog';
 import { CodeLinks } from '../../core/client/catalog/code-links';
-import { findProject } from '../../core/client/project/project-directory';
 import { resolveReaderProject } from '../../core/client/setup/reader-project';
 import { readProjectName } from '../../core/client/state/connection-file';
 import { splitLines, findCitations } from '../../core/code-links/citations';
 import { createCandidateTest } from '../../core/code-links/file-links';
-import { userHome } from '../../core/machine/files/platform';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { isAtCitation, describeCitedEntry, findDefinition } from './citation-hints';
 import { getDocumentPath } from './rules/document-projects';
+import { findReadableProject } from '../../core/client/records/find-project';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 
 /** Reads no entries unless there is a citation at the position. */
 async function findCitedAt(document: TextDocument | undefined, position: Position) {
   const [file, { env }] = [document && getDocumentPath(document.uri), process];
   const [line = ''] = splitLines(document?.getText(Range.create(position.line, 0, position.line + 1, 0)) ?? '');
   const citation = findCitations([line], position.line + 1).find((candidate) => isAtCitation(candidate, position));
-  const paths = citation && file !== undefined ? findProject(path.dirname(file), userHome(env)) : undefined;
+  const paths = citation && file !== undefined ? await findReadableProject(path.dirname(file), env) : undefined;
   if (citation === undefined || file === undefined || paths === undefined) return undefined;
   const [project, reader] = [
     await readProjectName(paths, env, () => undefined),
@@ -29,17 +29,20 @@ async function findCitedAt(document: TextDocument | undefined, position: Positio
   const catalog = new Catalog({ paths, project, reader, env });
   const name = toRelativePath(paths.root, file);
   const codeLinks = await CodeLinks.load(catalog, { isCandidate: createCandidateTest(name, [citation]) });
-  return { citation, catalog, entries: (await codeLinks.findCited(name, [citation])).map(({ entry }) => entry) };
+  const links = await codeLinks.findCited(name, [citation], { lines: splitLines(document?.getText() ?? '') });
+  return { citation, catalog, entries: links.map(({ entry }) => entry) };
 }
 
 export async function getCitationHover(document: TextDocument | undefined, position: Position): Promise<Hover | null> {
   const cited = await findCitedAt(document, position);
   if (cited === undefined || cited.entries.length === 0) return null;
   const { column, text } = cited.citation;
+  const isAmbiguous = cited.entries.length > 1;
   const sections = cited.entries.map((entry) => {
     const { title, paragraphs, credits } = describeCitedEntry(entry, cited.catalog.project);
-    return [title, ...paragraphs, credits].join('\n');
+    return [title, ...paragraphs, credits, ...(isAmbiguous ? [toSingleLine(entry.path ?? '')] : [])].join('\n');
   });
+  if (isAmbiguous) sections.unshift(`${text} is ambiguous. Add the record's path beside it.`);
   // Editors differ in how they escape Markdown, and the text is other people's.
   const contents = { kind: MarkupKind.PlainText, value: sections.join('\n\n') };
   return { contents, range: Range.create(position.line, column, position.line, column + text.length) };

@@ -7,29 +7,27 @@ import { getKindInfo } from '../../core/entry/entry-kind';
 import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
 import { listCredits } from '../../core/entry/stage-notes';
 import { toSafeName, toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
-import { getSourcePath } from '../../core/entry/record-source';
 import { extractSentences } from '../../core/search/excerpts';
-import { getRecordNumber } from '../../core/records/number';
 import type { EntryView } from '../../core/view/entry-view';
 
 export interface CitationHint {
   readonly title: string;
   /** Plain text: the entry's sentence, and anything that the reader must know before relying on it. */
   readonly paragraphs: readonly string[];
-  /** Such as `ADR 12 · ada · 2025-03-04`. */
+  /** Such as `ADR-12 · ada · 2025-03-04`. */
   readonly credits: string;
 }
 
 export function describeCitedEntry(entry: EntryView, project: string): CitationHint {
-  const { kind, stage, content, date, origin = project } = entry;
-  const record = kind === 'decision' ? getRecordNumber(content) : undefined;
-  const name = record && `${record.series === 'rfc' ? 'RFC' : 'ADR'} ${record.value}`;
+  const { kind, label, authors = [], stage, content, date, origin = project } = entry;
   const credits = [
-    name ?? getKindInfo(kind).name,
+    label ?? getKindInfo(kind).name,
     ...(stage === 'current' ? [] : [stage]),
     ...(origin === project ? [] : [toSafeName(origin)]),
     // The user who imported a record isn't its author.
-    ...(entry.imported === true || entry.record !== undefined ? [] : listCredits(entry).slice(0, 1)),
+    ...(entry.imported === true || entry.path !== undefined
+      ? authors.slice(0, 1).map((name) => toSingleLine(name))
+      : listCredits(entry).slice(0, 1)),
     ...(date === undefined ? [] : [toSingleLine(date.slice(0, 'YYYY-MM-DD'.length))]),
   ];
   const paragraphs = [...getWarnings(entry).map(formatWarning), extractSentences(content)].filter(
@@ -46,7 +44,7 @@ export const isAtCitation = (
 /** Prefers the record that the entry came from. @returns undefined if the checkout has no file with the entry */
 export function findDefinition(entry: EntryView, { paths, project }: Pick<Catalog, 'paths' | 'project'>) {
   if ((entry.origin ?? project) !== project) return undefined;
-  const record = path.resolve(paths.root, getSourcePath(entry.content) ?? '');
+  const record = path.resolve(paths.root, entry.path ?? '');
   const isFile = record.startsWith(paths.root + path.sep) && fs.existsSync(record) && fs.statSync(record).isFile();
   if (isFile) return { file: record, line: 1 };
   return entry.source === 'local' ? { file: entry.file, line: entry.line } : undefined;

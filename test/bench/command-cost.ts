@@ -7,6 +7,15 @@ import { median } from './statistics';
 
 const MS_PER_CLOCK_TICK = 10;
 
+/**
+ * Prints the peak memory usage on exit. `maxRSS` can't be used, because a child process inherits that value from the
+ * benchmark process.
+ */
+export const MEMORY_METER = String.raw`process.on('exit', () => {
+  const fs = require('node:fs');
+  fs.writeSync(2, /VmHWM:.*/.exec(fs.readFileSync('/proc/self/status', 'utf8'))[0]);
+});`;
+
 export interface Cost {
   readonly wallMs: number;
   readonly cpuMs: number;

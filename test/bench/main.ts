@@ -18,6 +18,7 @@ import { postgresGroup } from './groups/postgres';
 import { promptsGroup } from './groups/prompts';
 import { publishGroup } from './groups/publish';
 import { recallGroup } from './groups/recall';
+import { recordsGroup } from './groups/records';
 import { recoveryGroup } from './groups/recovery';
 import { replayGroup } from './groups/replay';
 import { searchGroup } from './groups/search';
@@ -39,6 +40,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   check: checkGroup,
   editor: editorGroup,
   search: searchGroup,
+  records: recordsGroup,
   recall: recallGroup,
   semantic: semanticGroup,
   prompts: promptsGroup,

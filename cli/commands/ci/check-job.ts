@@ -24,6 +24,7 @@ import { createPathRebaser } from '../rules/project-paths';
 import { buildCheckReport, getCheckExitCode } from '../rules/run-check';
 import { summarizeWeakenings } from '../rules/weakening-report';
 import { type CiJob, joinHubForJob, runCiJob } from './job';
+import { findReadableProject } from '../../../core/client/records/find-project';
 
 export interface CheckJobOptions {
   readonly strict?: boolean;
@@ -113,11 +114,11 @@ async function checkPullRequest(options: CheckJobOptions, job: CiJob): Promise<v
     throw new HubError('config', "The checkout doesn't contain the pull request's commits.", { advice });
   }
 
-  const hasContextDir = fs.existsSync(paths.contextDir);
-  if (!hasContextDir && (await findCommittedProject(paths.root, base)) === undefined) requireCurrentProject(job);
+  const hasEntries = (await findReadableProject(paths.root, io.env, job.warn)) !== undefined;
+  if (!hasEntries && (await findCommittedProject(paths.root, base)) === undefined) requireCurrentProject(job);
 
   // Sync first, so that the check can warn about retracted rules.
-  const relatedMarkdown = target?.number === undefined || !hasContextDir ? '' : await describeRelatedEntries(job, base);
+  const relatedMarkdown = target?.number === undefined || !hasEntries ? '' : await describeRelatedEntries(job, base);
   const report = await buildCheckReport(paths.root, { base, paths: [] }, io);
   job.exit.code = getCheckExitCode(report, options);
   const rebasePath = createPathRebaser(paths.root, checkout.root);

@@ -8,7 +8,7 @@ import {
   readConnection,
   requireConnection,
 } from '../../../core/client/state/connection-file';
-import { requireReadableProject, resolveReaderProject } from '../../../core/client/setup/reader-project';
+import { requireHubProject, resolveReaderProject } from '../../../core/client/setup/reader-project';
 import { migrateMovedProject } from '../../../core/client/setup/moved-project';
 import { Journal } from '../../../core/client/cache/journal';
 import { recordJournal } from '../../../core/client/cache/journal-list';
@@ -41,7 +41,7 @@ import { formatMergedDrafts } from '../share-report';
 async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   await warnAboutNestedProjects('sync', io);
-  const paths = await requireReadableProject(io.cwd, io.env);
+  const paths = await requireHubProject(io.cwd, io.env);
   const readerPaths = await resolveReaderProject(paths, io.env);
   // Reading works in a project that isn't connected, and may advise this command. It still fails, because it can't send.
   if (readerPaths !== paths && (await trySync(readerPaths.root, io)).failure === undefined)

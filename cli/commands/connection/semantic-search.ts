@@ -1,7 +1,7 @@
 /** `ctx connection semantic-search`: shows or changes whether this user's searches go to the hub. */
 import type { Command } from 'commander';
 import { HubError } from '../../../core/base/errors';
-import { requireReadableProject } from '../../../core/client/setup/reader-project';
+import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { allowQueries, getSemanticAccess, type SemanticAccess } from '../../../core/client/catalog/semantic-access';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { addCommand, type JsonFlag, printResult, sanitizeLine } from '../../common/output';
@@ -20,7 +20,7 @@ const DESCRIPTIONS: Readonly<Record<SemanticAccess['state'], (hub: string) => st
 async function run(setting: string | undefined, flags: JsonFlag, { io }: CommandContext): Promise<void> {
   if (setting !== undefined && setting !== 'on' && setting !== 'off')
     throw new HubError('usage', `The setting must be on or off, not "${sanitizeLine(setting)}".`);
-  const reader = await syncBeforeRead(await requireReadableProject(io.cwd, io.env), io);
+  const reader = await syncBeforeRead(await requireHubProject(io.cwd, io.env), io);
   const connection = await requireConnection(reader, io.env);
   if (setting !== undefined) await allowQueries(io.env, connection, setting === 'on');
   const { state } = await getSemanticAccess(connection, io.env);

@@ -12,7 +12,7 @@ import { explainWorktreeName } from '../../../core/client/project/worktree-name'
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { type ProjectStates, readProjectStates, usesRules } from '../../../core/client/share-states/project-states';
 import { readCursor } from '../../../core/client/cache/project-cache';
-import { requireReadableProject } from '../../../core/client/setup/reader-project';
+import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { getPersonName, getTitle } from '../../../core/entry/entry';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
@@ -66,7 +66,7 @@ const omitLeftToMirror = (states: ProjectStates): ProjectStates => ({
  */
 async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImports: readonly StaleSource[]) {
   const { env, signal } = io;
-  const paths = await requireReadableProject(io.cwd, env);
+  const paths = await requireHubProject(io.cwd, env);
   const connection = await requireConnection(paths, env);
   const nameWarning = explainWorktreeName(paths, connection.project);
   if (nameWarning !== undefined) createNoticePrinter(io)(`${nameWarning.problem} ${nameWarning.advice}`);
@@ -291,7 +291,7 @@ function formatSummary({
 async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?: boolean }, context: CommandContext) {
   const printLines = (lines: readonly string[]): void => context.io.stdout(`${lines.join('\n')}\n`);
   if (isBrief === true) await warnAboutNestedProjects('status', context.io);
-  const paths = await requireReadableProject(context.io.cwd, context.io.env);
+  const paths = await requireHubProject(context.io.cwd, context.io.env);
   const staleImports = await findStaleSources(paths, context.io.signal);
   const status = await collectStatus(context, isBrief === true, staleImports).catch((error: unknown) => {
     // Imports don't need a hub, so report them even if the project isn't connected.

@@ -2,7 +2,7 @@
 import { HubError } from '../../../core/base/errors';
 import { withReaderSession } from '../../../core/client/follow/hub-source';
 import { normalizeProjectName } from '../../../core/client/project/project-name';
-import { requireReadableProject } from '../../../core/client/setup/reader-project';
+import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { readAdoptionInput } from '../../../core/client/rules/read-adoption';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import type { AdoptionQuery, SourceAdoption } from '../../../core/protocol/adoption-api';
@@ -53,7 +53,7 @@ export async function showAdoption(
 ): Promise<void> {
   const { io } = context;
   const target = argument && (await resolveRuleNumber(argument, context));
-  const paths = await requireReadableProject(io.cwd, io.env);
+  const paths = await requireHubProject(io.cwd, io.env);
   const adoptionInput = await withReaderSession({ paths, env: io.env, signal: io.signal }, readAdoptionInput);
   const project = options.project && normalizeProjectName(options.project);
   if (project !== undefined && !adoptionInput.projects.has(project)) {

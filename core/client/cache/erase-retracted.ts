@@ -25,7 +25,7 @@ import { Outbox } from '../outbox/outbox';
 import { getExportPath, writeExport } from './markdown-export';
 import { isSameHub, getCachePath, createProjectCache, type ProjectCache } from './project-cache';
 import { applyRetraction } from '../outbox/apply-retraction';
-import { removeIndexFiles } from '../local-index/index-file';
+import { removeIndexFiles } from '../state/index-folder';
 
 type RetractedIds = Pick<Retraction, 'origin' | 'ids'>;
 type LinePredicate = (line: string) => boolean;

@@ -1,38 +1,29 @@
 /** Loads what a catalog reads from: the project's files, their share states and the cache. Each is loaded once. */
-import { onHubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
+import fs from 'node:fs';
+import { onHubError, type HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { entryKey, type StoredEntry } from '../../entry/entry';
 import { ENTRY_TYPES, mapEntryTypes } from '../../entry/entry-types';
 import { getRuleEntryId } from '../../entry/rule-id';
 import { describeVersion } from '../../lifecycle/lifecycle';
-import { isRemoval } from '../../lifecycle/verdicts';
 import { EntryReader, type CheckoutFacts } from '../../machine/cache-db/entry-reader';
-import {
-  type CacheView,
-  type CachedEntry,
-  createExportLineLookup,
-  selectAmbiguousIds,
-} from '../../machine/cache-db/queries';
+import { type CacheView, createExportLineLookup } from '../../machine/cache-db/queries';
 import type { Sqlite } from '../../machine/database/sqlite';
 import type { Env } from '../../machine/files/platform';
 import type { EntryQuery } from '../../view/entry-query';
-import {
-  type ShareFacts,
-  type EntryView,
-  type ReceivedView,
-  type FileEntry,
-  buildEntryView,
-  toFileVersion,
-} from '../../view/entry-view';
+import { type ShareFacts, type EntryView, type FileEntry, buildEntryView, toFileVersion } from '../../view/entry-view';
 import { getExportPath } from '../cache/markdown-export';
 import { findProjectCache, buildCacheView } from '../cache/project-cache';
-import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
 import { LocalIndex } from '../local-index/local-index';
 import type { ProjectPaths } from '../project/project-directory';
 import { findHubFolder, ensureHubFolder } from '../state/hub-folder';
-import { readComparedStates, type ComparedStates, createCheckoutEntries, getFileShare } from './checkout-entries';
+import { readComparedStates, type ComparedStates, createCheckoutEntries } from './checkout-entries';
 import { loadRuleEntries, type RuleMode, findUnlistedRules } from './rule-entries';
+import { addRecords, type CheckoutFiles } from './checkout-records';
+import { createSnapshot, type Snapshot, type SnapshotQuery } from './snapshot';
+import { RecordIndex } from '../local-index/record-index';
+import { checkRecords } from '../records/load-records';
+import { isReadOnlyProject } from '../setup/reader-project';
 
 export interface CatalogOptions {
   readonly paths: ProjectPaths;
@@ -43,41 +34,16 @@ export interface CatalogOptions {
   readonly reader?: ProjectPaths | undefined;
   /** Receives warnings about the project's files and its cache, each of them once. */
   readonly onWarning?: ((message: string) => void) | undefined;
+  /** Where the user is. A record's path may start there, and of the records with one number, the nearest is meant. */
+  readonly cwd?: string | undefined;
   /** Looks up the line of each received entry in the export, which is slow. */
   readonly needsLineNumbers?: boolean | undefined;
 }
 
-/** What one query works with, during one transaction. */
-export interface Snapshot {
-  /** Undefined if nothing was received, or the cache is unusable. */
-  readonly sql: Sqlite | undefined;
-  /** Selects the cached entries that aren't read from the project's files. */
-  readonly view: CacheView;
-  readonly index: LocalIndex;
-  /** The local entries that the query may return. */
-  readonly localEntries: readonly IndexedEntry[];
-  readonly reader: EntryReader;
-  readonly getShare: (entry: IndexedEntry) => ShareFacts;
-  readonly describeLocal: (entries: readonly IndexedEntry[]) => EntryView[];
-  readonly describeReceived: (rows: readonly CachedEntry[]) => ReceivedView[];
-}
-
-/**
- * Drops duplicate entries that come from a fork. Compares both ID and text, because IDs are unique only within a
- * project. Rules are kept, because their IDs come from their names, and each project's rule has its own followers.
- */
-function dropForkCopies(entries: readonly ReceivedView[]): ReceivedView[] {
-  const currentEntries = entries.filter(({ superseded_by }) => superseded_by === undefined);
-  const entriesById = groupBy(currentEntries, ({ id }) => id);
-  const findFirstCopy = ({ id, content }: EntryView) =>
-    entriesById.get(id)?.find((candidate) => candidate.content === content);
-  return entries.filter(
-    (entry) => entry.superseded_by !== undefined || entry.kind === 'rule' || findFirstCopy(entry) === entry,
-  );
-}
-
 export class CatalogSource {
   private readonly warnings = new Set<string>();
+  /** Set once a query has had to do without the cache. */
+  cacheError: HubError | undefined;
   private ruleStates: ReadonlyMap<string, ShareFacts> | undefined;
 
   constructor(readonly options: CatalogOptions) {}
@@ -93,9 +59,22 @@ export class CatalogSource {
   /** @returns undefined if the project isn't connected @throws HubError if the connection is unusable */
   readonly findCache = lazy(() => findProjectCache(this.reader, this.options.env, this.warn));
 
-  private readonly loadStates = lazy(async () => {
-    const { paths, env, project } = this.options;
-    return readComparedStates(findHubFolder(paths, env), project, await this.loadIndex());
+  readonly checkRecords = lazy(async () => {
+    const { paths, env } = this.options;
+    return isReadOnlyProject(paths, env) ? undefined : checkRecords(paths, env);
+  });
+
+  private readonly loadFiles = lazy(async () => {
+    const [{ paths, env, project }, index, records] = [this.options, await this.loadIndex(), await this.checkRecords()];
+    const recordIndex = records && (await RecordIndex.load(paths, env, records));
+    const cache = recordIndex && (await this.findCache().catch(onHubError(() => undefined)));
+    const files: CheckoutFiles = recordIndex
+      ? await addRecords(this.options, index, recordIndex.entries, cache)
+      : index;
+    // Comparing can write to `.context/hub`, and nothing was shared from a repository without that folder.
+    const folder = fs.existsSync(paths.contextDir) ? findHubFolder(paths, env) : undefined;
+    const states = await readComparedStates(folder, project, files);
+    return { files, states, indexes: recordIndex ? [index, recordIndex] : [index] };
   });
 
   private readonly loadCacheView = lazy(async () => {
@@ -113,22 +92,28 @@ export class CatalogSource {
    * Runs a query on the files and the cache. If the cache is unusable, it warns and uses only the files.
    * @throws HubError if the project's files can't be read
    */
-  async read<T>(query: Pick<EntryQuery, 'source' | 'types'>, work: (snapshot: Snapshot) => T): Promise<T> {
-    const [index, states] = [await this.loadIndex(), await this.loadStates()];
-    if (query.source !== 'hub') index.listWarnings(query.types ?? ENTRY_TYPES).forEach(this.warn);
-    const run = (sql?: Sqlite, view: CacheView = { localSequences: [], types: [] }) => ({
-      result: work(this.createSnapshot(query, index, states, sql, view)),
-    });
+  async read<T>(query: SnapshotQuery, work: (snapshot: Snapshot) => T): Promise<T> {
+    const [{ source, types = ENTRY_TYPES }, { project }] = [query, this.options];
+    const { files, states, indexes } = await this.loadFiles();
+    if (source !== 'hub') (await this.loadIndex()).listWarnings(types).forEach(this.warn);
+    if (source !== 'hub' && source !== 'local' && types.includes('decision'))
+      (await this.checkRecords())?.warnings.forEach(this.warn);
+    const run = (sql?: Sqlite, cacheView: CacheView = { localSequences: [], types: [] }) => {
+      const checkout = this.describeCheckout(files, states);
+      const reader = new EntryReader(sql, { checkout, locate: this.createLocator(sql, cacheView) });
+      return { result: work(createSnapshot(query, { project, files, indexes, states, sql, cacheView, reader })) };
+    };
     const runOnCache = async () => {
       const [cache, view] = [await this.findCache(), await this.loadCacheView()];
       return cache?.entries.read((sql) => run(sql, view));
     };
-    const runOnFiles = onHubError(({ message }) => {
-      this.warn(message);
+    const runOnFiles = onHubError((error) => {
+      this.cacheError = error;
+      this.warn(error.message);
       return run();
     });
     const { result } = (await runOnCache().catch(runOnFiles)) ?? run();
-    await index.save();
+    for (const index of indexes) await index.save();
     return result;
   }
 
@@ -193,10 +178,10 @@ export class CatalogSource {
     });
   }
 
-  private describeCheckout(index: LocalIndex, states: ComparedStates | undefined): CheckoutFacts {
+  private describeCheckout(files: CheckoutFiles, states: ComparedStates | undefined): CheckoutFacts {
     const { project } = this.options;
     return {
-      ...createCheckoutEntries(index, project),
+      ...createCheckoutEntries(files, project),
       project,
       getVersionShare: (id) => this.ruleStates?.get(getRuleEntryId(id) ?? id) ?? states?.missing.get(id),
     };
@@ -206,49 +191,5 @@ export class CatalogSource {
     const exportPaths = mapEntryTypes((type) => getExportPath(this.reader, type));
     const getLine = sql && this.options.needsLineNumbers === true ? createExportLineLookup(sql, view) : () => 0;
     return (entry: StoredEntry) => ({ file: exportPaths[entry.type], line: getLine(entry) });
-  }
-
-  private createSnapshot(
-    { source, types = ENTRY_TYPES }: Pick<EntryQuery, 'source' | 'types'>,
-    index: LocalIndex,
-    states: ComparedStates | undefined,
-    sql: Sqlite | undefined,
-    cacheView: CacheView,
-  ): Snapshot {
-    // An entry that no file has is read from the cache, like another project's.
-    const unfiledSequences = new Set(source === undefined ? cacheView.unfiledSequences : []);
-    const missingVersions = [...(states?.missing.values() ?? [])].flatMap(({ versions }) => versions);
-    const missingSequences = new Set(missingVersions.map(({ sequence }) => sequence));
-    const isInFiles = (sequence: number): boolean => !unfiledSequences.has(sequence) && !missingSequences.has(sequence);
-    // An entry that was deleted before it was ever committed has no file either.
-    const wasDeleted = ({ entry }: CachedEntry): boolean =>
-      unfiledSequences.has(entry.sequence) && isRemoval(entry.content);
-    const checkout = this.describeCheckout(index, states);
-    const reader = new EntryReader(sql, { checkout, locate: this.createLocator(sql, cacheView) });
-    const getShare = (entry: IndexedEntry): ShareFacts => getFileShare(entry, index, states);
-    const findAmbiguousIds = (local: readonly IndexedEntry[], received: readonly StoredEntry[]) =>
-      sql && selectAmbiguousIds(sql, cacheView, local, received);
-    return {
-      ...{ sql, index, reader, getShare },
-      view: {
-        localSequences: cacheView.localSequences.filter(isInFiles),
-        localRuleSequences: cacheView.localRuleSequences ?? [],
-        types: cacheView.types.filter((type) => types.includes(type)),
-      },
-      localEntries: source === 'hub' ? [] : index.entries.filter(({ type }) => types.includes(type)),
-      describeLocal: (entries) =>
-        reader.describeFiles(
-          entries.map((entry) => ({ file: toFileEntry(entry), share: getShare(entry) })),
-          findAmbiguousIds(entries, []),
-        ),
-      describeReceived(allRows) {
-        const rows = allRows.filter((row) => !wasDeleted(row));
-        const ambiguousIds = findAmbiguousIds(
-          [],
-          rows.map(({ entry }) => entry),
-        );
-        return dropForkCopies(rows.map((row) => reader.describe(row, ambiguousIds)));
-      },
-    };
   }
 }

@@ -6,7 +6,7 @@
  *
  * A catalog reads the project's files once, so open a new one for each command or request. It never syncs.
  */
-import { onHubError } from '../../base/errors';
+import { onHubError, type HubError } from '../../base/errors';
 import type { StoredEntry } from '../../entry/entry';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
 import { isWrittenBy, type ArrivedEntry } from '../../entry/read-mark';
@@ -42,6 +42,7 @@ import { type Listing, sortInFileOrder, listEntries } from './list-entries';
 import { type ProjectContents, loadProjectContents } from './project-contents';
 import type { RuleMode } from './rule-entries';
 import { preloadDatabase } from '../../machine/database/database';
+import { listSequences } from './snapshot';
 
 function listOpenFlags(reader: EntryReader, { project, client }: Connection): FlaggedView[] {
   return reader
@@ -76,10 +77,22 @@ export class Catalog {
     return this.source.reader;
   }
 
+  /** Set if a query has had to do without the cache, so that its result may lack entries. */
+  get cacheError(): HubError | undefined {
+    return this.source.cacheError;
+  }
+
   /** Reports a problem, unless this catalog has already reported it. */
   readonly warn = (message: string): void => this.source.warn(message);
 
-  list(query: EntryQuery = {}, rules?: RuleMode): Promise<Listing> {
+  /** Names the folders that may hold records, but were left out. Only a full list or an empty result needs that. */
+  async warnAboutDoubts({ source, types = ENTRY_TYPES, project }: EntryQuery = {}): Promise<void> {
+    if (source === undefined && project === undefined && types.includes('decision'))
+      (await this.source.checkRecords())?.doubts.forEach(this.warn);
+  }
+
+  async list(query: EntryQuery = {}, rules?: RuleMode): Promise<Listing> {
+    await this.warnAboutDoubts(query);
     return this.source.withRuleStates(
       () => listEntries(this.source, query, rules),
       ({ entries }) => entries,
@@ -93,6 +106,7 @@ export class Catalog {
       () => searchEntries(this.source, text, query, options),
       listEntriesOf,
     );
+    if (hits.length === 0) await this.warnAboutDoubts(query);
     const mark = await this.checkSources(listEntriesOf(hits));
     return hits.map((hit) => ({ ...hit, entry: mark(hit.entry) }));
   }
@@ -114,6 +128,7 @@ export class Catalog {
       () => lookUpEntries(this.source, identifiers, policy),
       listEntriesOf,
     );
+    if (results.includes(undefined)) await this.warnAboutDoubts();
     const mark = await this.checkSources(listEntriesOf(results));
     return results.map((found) => found && { ...found, entry: mark(found.entry) });
   }
@@ -123,8 +138,8 @@ export class Catalog {
    * entries that will be shown.
    * @returns a function that sets `changed_source` on an entry that is behind
    */
-  async checkSources(entries: readonly Pick<EntryView, 'id' | 'origin'>[]) {
-    const ids = entries.flatMap(({ id, origin }) => (origin === undefined ? id : []));
+  async checkSources(entries: readonly Pick<EntryView, 'id' | 'origin' | 'isRecord'>[]) {
+    const ids = entries.flatMap(({ id, origin, isRecord }) => (origin === undefined && isRecord !== true ? id : []));
     const files = await findStaleCopies(this.paths, ids);
     return <E extends Pick<EntryView, 'id' | 'origin'>>(entry: E): E =>
       entry.origin === undefined && files.has(entry.id) ? { ...entry, changed_source: files.get(entry.id) } : entry;
@@ -135,7 +150,26 @@ export class Catalog {
     return references.length === 0 ? [] : loadByReferences(this.source, references);
   }
 
-  /** Lists the project's entries as their files have them. It reads neither Git nor the cache. */
+  /** Lists what the checkout has: the entries in `.context` and its records, whether or not those were shared. */
+  listOwn(types?: readonly EntryType[]): Promise<EntryView[]> {
+    return this.source.read({ types }, ({ localEntries, describeLocal }) =>
+      describeLocal(sortInFileOrder(localEntries, this.paths)),
+    );
+  }
+
+  /** Lists the hub's versions of the checkout's records, which a query for received entries returns too. */
+  listTwinSequences(): Promise<ReadonlySet<number | undefined>> {
+    return this.source.read({ source: 'hub' }, ({ files }) => new Set(listSequences(files.duplicates)));
+  }
+
+  /** Lists the project's decision records by folder and number, each as the one entry that stands for it. */
+  async listRecords(): Promise<EntryView[]> {
+    const { entries } = await this.list({ project: this.project, types: ['decision'], includesArchived: true });
+    const { compare } = new Intl.Collator('en', { numeric: true });
+    return entries.filter(({ path }) => path !== undefined).sort((a, b) => compare(a.path ?? '', b.path ?? ''));
+  }
+
+  /** Lists the entries in `.context` as their files have them. It reads neither Git nor the cache. */
   async listFiles(): Promise<FileEntry[]> {
     return sortInFileOrder((await this.source.loadIndex()).entries, this.paths).map(toFileEntry);
   }

@@ -5,11 +5,12 @@ import type { Version, Versions } from '../../lifecycle/lifecycle';
 import type { CheckoutEntries } from '../../machine/cache-db/version-source';
 import { type ShareFacts, listNumberedVersions, toFileVersion } from '../../view/entry-view';
 import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
-import { type LocalIndex, isSettled } from '../local-index/local-index';
+import { isSettled } from '../local-index/local-index';
 import { readEntryStates } from '../share-states/entry-states';
 import type { ProjectItem } from '../share-states/project-item';
 import type { HubFolder } from '../state/hub-folder';
 import { getAt } from '../../base/get-at';
+import type { CheckoutFiles } from './checkout-records';
 
 /** The share states that needed a comparison. Any other entry in a file is shared. */
 export interface ComparedStates {
@@ -18,21 +19,30 @@ export interface ComparedStates {
   readonly missing: ReadonlyMap<string, ProjectItem>;
 }
 
+const hasShareState = (entry: IndexedEntry, { versions, twins }: CheckoutFiles): boolean =>
+  entry.isRecord !== true || (versions?.has(entry.id) === true && twins?.has(entry) !== true);
+
 /** Compares only the entries that aren't settled, which are few in a project that shares its entries. */
 export async function readComparedStates(
   folder: HubFolder | undefined,
   project: string,
-  { entries, versions }: LocalIndex,
+  files: CheckoutFiles,
 ): Promise<ComparedStates | undefined> {
+  const { entries, versions, twins, isMirrored } = files;
   if (folder === undefined || versions === undefined) return undefined;
   const [unsettled, settledIds]: [IndexedEntry[], string[]] = [[], []];
   for (const entry of entries) {
-    if (isSettled(entry, versions.get(entry.id))) settledIds.push(entry.id);
+    if (!hasShareState(entry, files)) {
+      // Without a mirror, a twin is what remains of a deleted copy, and is reported as such.
+      if (isMirrored === true) settledIds.push(twins?.get(entry)?.newest.entry.id ?? entry.id);
+    } else if (isSettled(entry, versions.get(entry.id))) settledIds.push(entry.id);
     else unsettled.push(entry);
   }
   const query = { folder, project, versions, entries: unsettled.map(toFileEntry), settledIds, types: ENTRY_TYPES };
   const items = await readEntryStates(query);
-  const missingItems = items.slice(unsettled.length).filter(({ state }) => state !== 'pending');
+  const missingItems = items
+    .slice(unsettled.length)
+    .filter(({ state, content }) => state !== 'pending' && content === undefined);
   return {
     byEntry: new Map(unsettled.map((entry, index) => [entry, getAt(items, index)])),
     missing: new Map(missingItems.map((item) => [item.id, item])),
@@ -41,15 +51,15 @@ export async function readComparedStates(
 
 export function getFileShare(
   entry: IndexedEntry,
-  { versions }: LocalIndex,
+  files: CheckoutFiles,
   states: ComparedStates | undefined,
 ): ShareFacts {
-  if (states === undefined) return { state: 'local', versions: [] };
-  return states.byEntry.get(entry) ?? { state: 'shared', versions: versions?.get(entry.id) ?? [] };
+  if (states === undefined || !hasShareState(entry, files)) return { state: 'local', versions: [] };
+  return states.byEntry.get(entry) ?? { state: 'shared', versions: files.versions?.get(entry.id) ?? [] };
 }
 
 export function createCheckoutEntries(
-  { entries, versions: sharedVersions }: LocalIndex,
+  { entries, versions: sharedVersions, aliases = new Map() }: CheckoutFiles,
   origin: string,
 ): CheckoutEntries {
   const listIds = (id: string): string[] => [id, ...(sharedVersions?.get(id) ?? []).map((version) => version.id)];
@@ -57,7 +67,7 @@ export function createCheckoutEntries(
     const first = listNumberedVersions(sharedVersions?.get(entry.id)).find(({ redacted }) => redacted !== true);
     return { ...toFileVersion(toFileEntry(entry), origin), sequence: first?.sequence ?? Infinity };
   };
-  const indexEntries = lazy(() => new Map(entries.map((entry) => [entry.id, entry])));
+  const indexEntries = lazy(() => new Map([...aliases, ...entries.map((entry) => [entry.id, entry] as const)]));
   const versionsByEntry = new Map<IndexedEntry, Versions>();
   return {
     find(name) {

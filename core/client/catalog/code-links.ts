@@ -20,6 +20,7 @@ import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from './catalog';
 import { isLinkedHub } from './entry-links';
 import { readFileAsNamed } from './named-lines';
+import type { CitationContext } from '../../code-links/cited-records';
 
 /** A file, or a folder, whose entries are wanted. */
 export interface CodeFile {
@@ -46,7 +47,7 @@ export class CodeLinks {
   }
 
   /**
-   * Loads the project's entries: those in its files, its mirrored records, and what teammates have shared.
+   * Loads the project's entries: those in its files, its records, and what teammates have shared.
    * @param isCandidate skips the entries whose text fails it, which is much faster
    * @param followsLines whether to look in Git's history for lines that the entry doesn't quote
    */
@@ -70,7 +71,7 @@ export class CodeLinks {
       aboutLinks.flatMap(({ entry, kind }) => (['lines', 'file'].includes(kind) ? entry : [])),
     );
     const textLinks = this.linker.findByText(code.file).filter(({ entry }) => !aboutEntries.has(entry));
-    return [...aboutLinks, ...(await this.findCited(code.file, citations)), ...textLinks];
+    return [...aboutLinks, ...(await this.findCited(code.file, citations, code)), ...textLinks];
   }
 
   /** Lines follow the code. If it isn't clear where they are now, the link is to the whole file. */
@@ -89,8 +90,8 @@ export class CodeLinks {
     return links;
   }
 
-  async findCited(file: string, citations: readonly Citation[]): Promise<FileLink[]> {
-    const links = this.linker.findCited(file, citations);
+  async findCited(file: string, citations: readonly Citation[], context?: CitationContext): Promise<FileLink[]> {
+    const links = this.linker.findCited(file, citations, context);
     const entryLinks = citations.filter(({ target }) => target.kind === 'link').slice(0, MAX_ENTRY_LINKS);
     for (const citation of entryLinks) {
       const { text, target } = citation;

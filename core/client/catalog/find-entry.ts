@@ -11,6 +11,7 @@ import type { EntryView } from '../../view/entry-view';
 import type { IndexedEntry } from '../local-index/indexed-entry';
 import type { CatalogSource } from './catalog-source';
 import { sortInFileOrder } from './list-entries';
+import { findRecord } from './find-record';
 
 interface EntryIdentifier {
   /** A project, or the name of a followed source. */
@@ -123,17 +124,17 @@ export function loadByReferences(source: CatalogSource, references: readonly str
   const parts = references.map((reference) => reference.replace(/^.*[/*]/, ''));
   const isNamed = (id: string): boolean => parts.some((part) => id.startsWith(part) || id.endsWith(part));
   const numbers = new Set(parts.map(Number));
-  return source.read({}, ({ sql, view, index, localEntries, describeLocal, describeReceived }) => {
+  return source.read({ includesTwins: true }, ({ sql, view, files, localEntries, describeLocal, describeReceived }) => {
     const isMeant = ({ id }: IndexedEntry): boolean =>
       isNamed(id) ||
-      (index.versions?.get(id) ?? []).some((version) => isNamed(version.id) || numbers.has(version.sequence ?? 0));
+      (files.versions?.get(id) ?? []).some((version) => isNamed(version.id) || numbers.has(version.sequence ?? 0));
     const rows = references.flatMap((reference) =>
       sql === undefined ? [] : selectEntriesByReference(sql, view, reference),
     );
-    return [
-      ...describeLocal(sortInFileOrder(localEntries.filter(isMeant), source.options.paths)),
-      ...describeReceived([...new Map(rows.map((row) => [row.entry.sequence, row])).values()]),
-    ];
+    const local = describeLocal(sortInFileOrder(localEntries.filter(isMeant), source.options.paths));
+    const rowsBySequence = new Map(rows.map((row) => [row.entry.sequence, row]));
+    for (const { sequence = 0 } of local) rowsBySequence.delete(sequence);
+    return [...local, ...describeReceived([...rowsBySequence.values()])];
   });
 }
 
@@ -145,7 +146,8 @@ async function withNewestVersion(source: CatalogSource, match: EntryView): Promi
 }
 
 /**
- * Looks in all projects. Numbers and complete IDs take precedence over rule names, and those over parts of IDs.
+ * Looks in all projects. Numbers and complete IDs take precedence over rule names, those over a record's label or path,
+ * and those over parts of IDs.
  * @returns a result for each text
  * @throws HubError `usage` if several entries match one
  */
@@ -164,7 +166,8 @@ export async function lookUpEntries(
   if (references.length === 0) return texts.map(() => undefined);
   const [entries, { versions }] = [await loadByReferences(source, references), await source.loadIndex()];
 
-  const lookUp = async ({ project, id }: EntryIdentifier): Promise<EntryView | undefined> => {
+  const lookUp = async (text: string): Promise<EntryView | undefined> => {
+    const { project, id } = parseIdentifier(text);
     if (id === '') return undefined;
     const ruleId = toRuleId(id);
     const isInProject = ({ origin = source.options.project }: EntryView): boolean => origin === (project ?? origin);
@@ -182,11 +185,11 @@ export async function lookUpEntries(
       ruleId === undefined
         ? undefined
         : matchRule(ruleId, project, entries, rules, source.describeRules(rules.allEntries));
-    return rule ?? (requiresFullId ? undefined : matchPart());
+    return rule ?? (await findRecord(source, text)) ?? (requiresFullId ? undefined : matchPart());
   };
   const results: (FoundEntry | undefined)[] = [];
-  for (const identifier of identifiers) {
-    const match = await lookUp(identifier);
+  for (const text of texts) {
+    const match = await lookUp(text);
     results.push(match && (await withNewestVersion(source, match)));
   }
   return results;

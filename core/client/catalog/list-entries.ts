@@ -21,7 +21,8 @@ export interface Listing {
 
 /** The name of an entry's own file starts with the writer's local time, so name order is wrong across time zones. */
 export function sortInFileOrder(entries: readonly IndexedEntry[], paths: ProjectPaths): IndexedEntry[] {
-  const hasOwnFile = ({ type, file }: IndexedEntry): boolean => hasHeadingEntries(type) && file !== paths.files[type];
+  const hasOwnFile = ({ type, file, isRecord }: IndexedEntry): boolean =>
+    isRecord !== true && hasHeadingEntries(type) && file !== paths.files[type];
   return ENTRY_TYPES.flatMap((type) => {
     const entriesOfType = entries.filter((entry) => entry.type === type);
     const newestFirst = entriesOfType
@@ -42,12 +43,11 @@ export async function listEntries(source: CatalogSource, query: EntryQuery, rule
   const { includesArchived = false, limit, isCandidate } = query;
   const isMatch = createEntryTest(query, project);
   const mergeRules = await source.loadRuleMerger(query, rules);
-  return source.read(query, ({ sql, view, localEntries, getShare, describeLocal, describeReceived }) => {
+  return source.read(query, ({ sql, view, localEntries, hasOtherText, describeLocal, describeReceived }) => {
     const hasReceived = sql !== undefined && query.source !== 'local';
     const rows = hasReceived ? selectNewestEntries(sql, view, includesArchived, toSearchFilter(query)) : [];
     // A teammate's newer version has other text than the file, and a draft has other text than the one that counts.
-    const mayMatch = (entry: IndexedEntry): boolean =>
-      isCandidate?.(entry.readText()) !== false || getShare(entry).newerVersion !== undefined;
+    const mayMatch = (entry: IndexedEntry): boolean => isCandidate?.(entry.readText()) !== false || hasOtherText(entry);
     const keptRows = rows.filter(({ entry }) => isCandidate?.(entry.content) !== false || isDraft(entry));
     const keptEntries = project === (query.project ?? project) ? localEntries.filter(mayMatch) : [];
     const views = [...describeLocal(sortInFileOrder(keptEntries, paths)), ...describeReceived(keptRows)];

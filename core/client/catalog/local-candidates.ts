@@ -11,10 +11,10 @@ import {
 } from '../../search/rank';
 import { hasRecordNumber } from '../../records/number';
 import { MAX_CORRECTED_WORDS, listShorterTerms, listRespelledTerms } from '../../search/spelling';
-import { findPostings, classifyByTerms, type TermClassifier } from '../../search/term-table';
+import { classifyByTerms, type TermClassifier } from '../../search/term-table';
 import type { EntryView } from '../../view/entry-view';
 import type { ProjectPaths } from '../project/project-directory';
-import type { Snapshot } from './catalog-source';
+import type { Snapshot } from './snapshot';
 import { sortInFileOrder } from './list-entries';
 import { getAt } from '../../base/get-at';
 
@@ -40,7 +40,6 @@ const listPositions = (postings: Postings): number[] => postings.filter((_, offs
 class Selection {
   private readonly views: EntryView[] = [];
   private readonly selected = new Set<number>();
-  private readonly rows: readonly number[];
   private readonly lengths: readonly number[];
   private readonly postingsByTerm: ReadonlyMap<string, Postings>;
 
@@ -48,23 +47,21 @@ class Selection {
     private readonly snapshot: Snapshot,
     private readonly request: CandidateRequest,
   ) {
-    const { index, localEntries } = snapshot;
-    const types = new Set(localEntries.map(({ type }) => type));
-    this.rows = index.entries.map((_, row) => row).filter((row) => types.has(getAt(index.entries, row).type));
+    const { localEntries } = snapshot;
     this.lengths = localEntries.map(({ length }) => length);
     const terms = [...new Set(request.queries.flatMap((query) => query.terms))];
-    const postings = findPostings(index.getTerms(), this.rows, terms.length, classifyByTerms(terms));
+    const postings = snapshot.findPostings(terms.length, classifyByTerms(terms));
     this.postingsByTerm = new Map(terms.map((term, group) => [term, postings[group] ?? []]));
   }
 
   run(paths: ProjectPaths): LocalCandidates {
     const { queries, similarSequences } = this.request;
-    const { localEntries, getShare } = this.snapshot;
+    const { localEntries, files, getShare, hasOtherText } = this.snapshot;
     for (const query of queries) this.addMatches(query);
     for (const [position, entry] of localEntries.entries()) {
-      const { newerVersion, versions } = getShare(entry);
+      const { versions } = files.twins?.get(entry) ?? getShare(entry);
       // The table has only the file's words.
-      if (newerVersion !== undefined || versions.some(({ sequence = 0 }) => similarSequences?.has(sequence) === true))
+      if (hasOtherText(entry) || versions.some(({ sequence = 0 }) => similarSequences?.has(sequence) === true))
         this.selected.add(position);
     }
     const positions = [...this.selected].sort((a, b) => a - b);
@@ -112,14 +109,14 @@ class Selection {
     const terms = new Set([...listShorterTerms(word), ...(mayBeMistyped ? listRespelledTerms(word) : [])]);
     const classify: TermClassifier = (term) =>
       term !== word.term && (terms.has(term) || term.startsWith(word.text)) ? [0] : undefined;
-    return findPostings(this.snapshot.index.getTerms(), this.rows, 1, classify)[0] ?? [];
+    return this.snapshot.findPostings(1, classify)[0] ?? [];
   }
 
   private getPostings(term: string): Postings {
     return this.postingsByTerm.get(term) ?? [];
   }
 
-  private rank(postings: readonly Postings[], positions: Iterable<number> = this.rows.keys()): number[] {
+  private rank(postings: readonly Postings[], positions: Iterable<number> = this.lengths.keys()): number[] {
     const { scores } = scoreEntries(postings, this.lengths, EMPTY_CORPUS_STATS);
     const getScore = (position: number): number =>
       (scores[position] ?? 0) * (this.snapshot.localEntries[position]?.standing === 'holds' ? 1 : OBSOLETE_DISCOUNT);

@@ -24,7 +24,7 @@ export async function readFileAsNamed(
   file: string,
   { entry, text }: FileLink,
 ): Promise<readonly string[] | undefined> {
-  const entryFile = entry.source === 'local' ? entry.file : entry.record && path.join(root, entry.record);
+  const entryFile = entry.source !== 'hub' ? entry.file : entry.record && path.join(root, entry.record);
   if (entryFile === undefined) return undefined;
   const firstLine = entry.source === 'local' ? entry.line : 1;
   const entryLines = splitLines((await readRegularFile(entryFile))?.bytes.toString() ?? '');

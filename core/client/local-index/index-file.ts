@@ -2,26 +2,12 @@
  * Stores a project's index in `~/.ctx/index`: a line of JSON, and then the term table and the texts, which are decoded
  * only if they are used. A file that is missing, unreadable or incomplete isn't an error, because it is just rebuilt.
  */
-import fs from 'node:fs';
-import path from 'node:path';
 import { lazy } from '../../base/lazy';
-import { DAY_MS } from '../../base/units';
-import { writeFileAtomic } from '../../machine/files/atomic-file';
-import { rethrowFileError } from '../../machine/files/file-errors';
-import { type Env, ctxHome, createPrivateDir, PRIVATE_FILE_MODE } from '../../machine/files/platform';
-import { readChecked, listDirectory } from '../../machine/files/regular-file';
-import { sha256Hex } from '../../machine/files/sha256';
+import { readChecked } from '../../machine/files/regular-file';
 import type { TermTable } from '../../search/term-table';
 import type { EntryVersion } from '../outbox/entry-versions';
-import type { ProjectPaths } from '../project/project-directory';
 import type { IndexedFile, IndexedEntry } from './indexed-entry';
-
-declare const CTX_VERSION: string;
-
-/** Increase this number when the layout, the parser, the statuses or the terms change within a release. */
-const FORMAT = 1;
-/** The index of a project that was deleted still has its text, so an index that isn't rewritten expires. */
-const MAX_AGE_MS = 30 * DAY_MS;
+import { saveInIndexFolder } from '../state/index-folder';
 
 export interface IndexData {
   /** Derived IDs depend on the project's name. */
@@ -42,11 +28,6 @@ interface Header extends Pick<IndexData, 'project' | 'versionsStamp' | 'versions
   /** The lengths of the parts that follow: the table's vocabulary and row ends, its cells, and the texts. */
   readonly byteLengths: readonly [number, number, number];
 }
-
-const getIndexDir = (env: Env): string => ctxHome(env, 'index');
-
-export const getIndexPath = ({ root }: ProjectPaths, env: Env): string =>
-  path.join(getIndexDir(env), `${sha256Hex(root).slice(0, 16)}-${CTX_VERSION}-${FORMAT}`);
 
 function decode(bytes: Buffer): IndexData | undefined {
   const tableStart = bytes.indexOf('\n') + 1;
@@ -100,27 +81,5 @@ export function readIndexFile(file: string): IndexData | undefined {
   }
 }
 
-function removeExpiredFiles(dir: string): void {
-  for (const file of listDirectory(dir).map((name) => path.join(dir, name)))
-    if (Date.now() - fs.statSync(file).mtimeMs > MAX_AGE_MS) fs.rmSync(file);
-}
-
-/** Does nothing unless this user has a ctx folder. sudo can keep $HOME, and root's files would be in that user's way. */
-export async function writeIndexFile(file: string, data: IndexData): Promise<void> {
-  const dir = path.dirname(file);
-  try {
-    const { uid } = fs.statSync(path.dirname(dir));
-    if (uid !== (process.getuid?.() ?? uid)) return;
-    await createPrivateDir(dir);
-    await writeFileAtomic(file, encode(data), { mode: PRIVATE_FILE_MODE });
-    removeExpiredFiles(dir);
-  } catch {
-    // Reading must work on a full or read-only disk.
-  }
-}
-
-/** Deletes the indexes of all of the user's projects. @throws HubError if one remains */
-export const removeIndexFiles = (env: Env): Promise<void> =>
-  fs.promises
-    .rm(getIndexDir(env), { recursive: true, force: true })
-    .catch(rethrowFileError('delete', getIndexDir(env)));
+export const writeIndexFile = (file: string, data: IndexData): Promise<void> =>
+  saveInIndexFolder(file, () => encode(data));

@@ -7,11 +7,11 @@ import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { findHiddenTextProblems } from '../../markdown/diagnose';
 import { getSharedContent } from '../../markdown/parse';
-import type { FileEntry } from '../../view/entry-view';
+import { type FileEntry, describeRecord, type EntryView } from '../../view/entry-view';
 import { type ContextFile, readContextFile } from '../project/context-file';
 import { getLocalId } from '../project/local-entries';
 
-export interface IndexedEntry extends Omit<FileEntry, 'content'> {
+export interface IndexedEntry extends Omit<FileEntry, 'content'>, Pick<EntryView, 'label' | 'path'> {
   /** Set if the file has no ID comment for it. */
   readonly isIdDerived?: true | undefined;
   /** The hash of the text that would be shared. */
@@ -81,8 +81,10 @@ export async function readIndexedFile(
       mayReplace: content.includes('**Replaces') || undefined,
       standing: 'holds',
     } as const;
-    const standing = knownEntries.get(getTextKey(unclassified))?.standing ?? getEntryStatus({ type, content });
-    return { ...unclassified, standing };
+    const knownEntry = knownEntries.get(getTextKey(unclassified));
+    const standing = knownEntry?.standing ?? getEntryStatus({ type, content });
+    const { label, path } = knownEntry ?? describeRecord({ type, content }) ?? {};
+    return { ...unclassified, standing, label, path };
   });
   return { ...name, sha256: sha256Hex(contextFile.text), warning: describeHiddenText(contextFile), entries };
 }

@@ -7,7 +7,6 @@ import { onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry-types';
 import { buildVersionChains } from '../../entry/version-chains';
-import { withFileErrors } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
 import { type TermTable, buildTermTable, readTermCounts, countEntryTerms } from '../../search/term-table';
 import { type EntryVersion, readVersions, type VersionIndex } from '../outbox/entry-versions';
@@ -15,29 +14,14 @@ import { wasRetracted } from '../outbox/share-ledger';
 import { listContextFiles } from '../project/context-file';
 import type { ProjectPaths } from '../project/project-directory';
 import { type HubFolder, getBackupPath, findHubFolder } from '../state/hub-folder';
-import { type IndexData, getIndexPath, readIndexFile, writeIndexFile } from './index-file';
+import { type IndexData, readIndexFile, writeIndexFile } from './index-file';
 import { type IndexedEntry, type IndexedFile, readIndexedFile, getTextKey, toFileEntry } from './indexed-entry';
 import { getAt } from '../../base/get-at';
+import { MISSING_STAMP, readTrustedStamp } from '../../machine/files/trusted-stamp';
+import { getIndexPath } from '../state/index-folder';
 
-/** File times advance in ticks of a few milliseconds, or of up to two seconds if they have no fraction, as on FAT. */
-const FINE_TICK_MS = 100;
-const COARSE_TICK_MS = 2_100;
-const MISSING_STAMP = 'missing';
-
-/**
- * Returns a value that changes whenever the file does. A file that has just changed could change again within the same
- * tick, and keep its times. Like Git's racy entries, it gets an empty stamp, which never matches.
- */
-function readTrustedStamp(file: string): string {
-  const nowMs = Date.now();
-  const stats = withFileErrors('read', file, () => fs.lstatSync(file, { throwIfNoEntry: false }));
-  if (stats === undefined) return MISSING_STAMP;
-  const { ino, size, mtimeMs, ctimeMs } = stats;
-  const tickMs = mtimeMs % 1_000 === 0 ? COARSE_TICK_MS : FINE_TICK_MS;
-  return nowMs - Math.max(mtimeMs, ctimeMs) < tickMs ? '' : `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
-}
-
-const listEntries = ({ files }: Pick<IndexData, 'files'>): IndexedEntry[] => files.flatMap(({ entries }) => entries);
+export const listEntries = ({ files }: Pick<IndexData, 'files'>): IndexedEntry[] =>
+  files.flatMap(({ entries }) => entries);
 
 async function updateFiles(paths: ProjectPaths, project: string, known: IndexData | undefined): Promise<IndexedFile[]> {
   const knownFiles = new Map(known?.files.map((indexedFile) => [indexedFile.file, indexedFile]));
@@ -78,7 +62,7 @@ async function readLeanVersions(folder: HubFolder, entries: readonly IndexedEntr
 }
 
 /** Counts the terms of only those entries that the known table lacks. */
-function updateTerms(entries: readonly IndexedEntry[], known: IndexData | undefined): TermTable {
+export function updateTerms(entries: readonly IndexedEntry[], known: IndexData | undefined): TermTable {
   const table = known?.readTerms?.();
   const knownRows = new Map(known && listEntries(known).map((entry, row) => [getTextKey(entry), row]));
   return buildTermTable(entries.length, (row) => {

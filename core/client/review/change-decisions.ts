@@ -6,14 +6,12 @@ import { mayHaveCitation, findCitations, CITATION_HINT } from '../../code-links/
 import {
   type ChangeLink,
   isContextPath,
-  type FileLink,
   isCode,
   type LinkedEntry,
   groupByEntry,
   keepObsoleteCitations,
 } from '../../code-links/file-links';
 import { overlaps } from '../../code-links/follow-lines';
-import { getSourcePath } from '../../entry/record-source';
 import { type ChangedFile, readChangedLines, type DiffLine } from '../../git/changed-lines';
 import { runGit } from '../../git/query';
 import { findRepositoryRoot } from '../../git/repository';
@@ -53,13 +51,34 @@ export async function findAboutLinks(links: CodeLinks, root: string, files: Chan
   return changeLinks;
 }
 
+type NumberedLine = Pick<DiffLine, 'text' | 'line'>;
+
+/** Resolves the citations in some lines of a file. The lines around them may say which record is meant. */
+async function findCitedInLines(
+  links: CodeLinks,
+  file: string,
+  citingLines: readonly NumberedLine[],
+  knownLines: readonly NumberedLine[],
+  changedFiles?: ChangedFiles,
+): Promise<ChangeLink[]> {
+  const lines: string[] = [];
+  // Removed lines share a number.
+  for (const { text, line } of knownLines) lines[line - 1] = `${lines[line - 1] ?? ''} ${text}`;
+  const citations = citingLines.flatMap(({ text, line }) => findCitations([text], line));
+  const citedLinks = await links.findCited(file, citations, { lines, ...(changedFiles && { changedFiles }) });
+  return citedLinks.map((link) => ({ ...link, file }));
+}
+
+/** A wrong record in a review is worse than none. */
+function dropAmbiguous(links: readonly ChangeLink[], catalog: Catalog): ChangeLink[] {
+  for (const { isAmbiguous, text, file } of links)
+    if (isAmbiguous === true)
+      catalog.warn(`${text} in ${file} is ambiguous, so no record is listed for it. Add the record's path beside it.`);
+  return links.filter(({ isAmbiguous }) => isAmbiguous !== true);
+}
+
 /** Finds the current decisions that are cited at a changed line, and the obsolete ones that the change starts to cite. */
 async function findCitationLinks(links: CodeLinks, root: string, files: ChangedFiles): Promise<ChangeLink[]> {
-  const findCited = (file: string, lines: readonly DiffLine[]): Promise<FileLink[]> =>
-    links.findCited(
-      file,
-      lines.flatMap(({ text, line }) => findCitations([text], line)),
-    );
   const [changeLinks, addedLinks, removedEntries] = [[] as ChangeLink[], [] as ChangeLink[], new Set<EntryView>()];
   for (const [file, change] of files) {
     if (!isCode(file)) continue;
@@ -67,7 +86,7 @@ async function findCitationLinks(links: CodeLinks, root: string, files: ChangedF
       ? readLines(root, file).map((text, index): DiffLine => ({ sign: '+', text, line: index + 1 }))
       : change.lines;
     for (const [sign, signedLines] of groupBy(lines, (line) => line.sign)) {
-      const citedLinks = (await findCited(file, signedLines)).map((link) => ({ ...link, file }));
+      const citedLinks = await findCitedInLines(links, file, signedLines, lines, files);
       for (const link of citedLinks) if (link.entry.stage === 'current') changeLinks.push(link);
       for (const link of keepObsoleteCitations(citedLinks)) {
         if (sign === '+') addedLinks.push(link);
@@ -89,7 +108,7 @@ export async function dropChangedEntries(
 ): Promise<ChangeLink[]> {
   const entries = [...new Set(links.map(({ entry }) => entry))];
   const kept = new Set(await keepUnchangedEntries(entries, root, base, (file) => files.has(file)));
-  return links.filter(({ entry }) => kept.has(entry) && !files.has(getSourcePath(entry.content) ?? ''));
+  return links.filter(({ entry }) => kept.has(entry) && !files.has(entry.path ?? ''));
 }
 
 /**
@@ -105,7 +124,10 @@ export async function findChangeDecisions(
   if (files.size === 0) return [];
   const links = await CodeLinks.load(catalog);
   // A path in a decision's text is left out, because most changes to that file have nothing to do with the decision.
-  const allLinks = [...(await findAboutLinks(links, root, files)), ...(await findCitationLinks(links, root, files))];
+  const allLinks = [
+    ...(await findAboutLinks(links, root, files)),
+    ...dropAmbiguous(await findCitationLinks(links, root, files), catalog),
+  ];
   const decisions = groupByEntry(await dropChangedEntries(allLinks, root, diffArgs.at(-1) ?? '', files));
   return decisions.sort((a, b) => Number(b.entry.stage === 'obsolete') - Number(a.entry.stage === 'obsolete'));
 }
@@ -121,12 +143,10 @@ export async function findObsoleteCitations(catalog: Catalog, links: CodeLinks):
   );
   // Git exits with 1 if nothing matches.
   if ((result?.exitCode ?? 0) > 1) catalog.warn('Skipped the citations in the code, because "git grep" failed.');
-  const obsoleteLinks: ChangeLink[] = [];
-  for (const [, file = '', line, text = ''] of (result?.stdout.toString() ?? '').matchAll(
-    /([^\0]+)\0(\d+)\0([^\n]*)\n/gy,
-  )) {
-    const citedLinks = isCode(file) ? await links.findCited(file, findCitations([text], Number(line))) : [];
-    obsoleteLinks.push(...keepObsoleteCitations(citedLinks).map((link) => ({ ...link, file })));
-  }
-  return groupByEntry(obsoleteLinks);
+  const matches = (result?.stdout.toString() ?? '').matchAll(/([^\0]+)\0(\d+)\0([^\n]*)\n/gy);
+  const allLines = Array.from(matches, ([, file = '', line, text = '']) => ({ file, line: Number(line), text }));
+  const obsoleteLinks: ChangeLink[][] = [];
+  for (const [file, lines] of groupBy(allLines, (line) => line.file))
+    if (isCode(file)) obsoleteLinks.push(keepObsoleteCitations(await findCitedInLines(links, file, lines, lines)));
+  return groupByEntry(obsoleteLinks.flat());
 }

@@ -101,7 +101,7 @@ export async function reviewDiff(
   const { paths } = catalog;
   const files = await listDiffFiles(paths.root, diffArgs, GENERATED_FILES);
   const history = await findRemovedFiles(paths.root, diffArgs);
-  const localEntries = (await catalog.list({ source: 'local' })).entries.filter(({ stage }) => stage !== 'obsolete');
+  const localEntries = (await catalog.listOwn()).filter(({ stage }) => stage !== 'obsolete');
   const isChanged = (file: string): boolean => files.some((changedFile) => `/${changedFile}`.endsWith(`/${file}`));
   const entries = await keepUnchangedEntries(localEntries, paths.root, diffArgs.at(-1) ?? ref, isChanged);
   const mentionedNames = new Set(entries.flatMap(({ content }) => [...extractCodeNames(content)]));
@@ -135,9 +135,13 @@ export async function reviewDiff(
     types,
     limit: 100,
   });
+  const ownSequences = await catalog.listTwinSequences();
   const otherProjectEntries = candidates.filter(
     (entry) =>
-      entry.origin !== catalog.project && entry.flag === undefined && ['current', 'proposed'].includes(getStage(entry)),
+      entry.origin !== catalog.project &&
+      !ownSequences.has(entry.sequence) &&
+      entry.flag === undefined &&
+      ['current', 'proposed'].includes(getStage(entry)),
   );
   const hits = findRelatedEntries(topic, otherProjectEntries, corpusStats).slice(0, MAX_FROM_OTHER_PROJECTS);
   return [...localFindings, ...hits.map(({ entry, line }) => ({ entry, about: line, why: [line] }))];

@@ -16,8 +16,8 @@ export async function keepUnchangedEntries(
   base: string,
   isChanged: (file: string) => boolean,
 ): Promise<EntryView[]> {
-  const changedEntries = new Set<EntryView>();
-  const localEntries = entries.filter(({ source }) => source === 'local');
+  const changedEntries = new Set(entries.filter(({ isRecord, path = '' }) => isRecord === true && isChanged(path)));
+  const localEntries = entries.filter(({ source, isRecord }) => source === 'local' && isRecord !== true);
   for (const [file, fileEntries] of groupBy(localEntries, (entry) => toRelativePath(root, entry.file))) {
     const [{ type } = {}] = fileEntries;
     if (type === undefined || !isChanged(file)) continue;

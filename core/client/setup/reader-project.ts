@@ -10,6 +10,11 @@ import {
 } from '../state/connection-file';
 import { readJoinedHubs } from '../state/joined-hubs';
 import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
+import { findReadableProject } from '../records/find-project';
+
+const getReadOnlyRoot = (env: Env): string => ctxHome(env, 'anywhere');
+
+export const isReadOnlyProject = ({ root }: ProjectPaths, env: Env): boolean => root === getReadOnlyRoot(env);
 
 export async function ensureReadOnlyProject(env: Env): Promise<ProjectPaths | undefined> {
   // Ignore errors here, because commands that need the list of joined hubs report any problems with that file.
@@ -17,7 +22,7 @@ export async function ensureReadOnlyProject(env: Env): Promise<ProjectPaths | un
   if (hub === undefined) return undefined;
   const { addresses, token, client, hub_id, trust } = hub;
   const [hub_addr = '', ...peers] = addresses;
-  const paths = projectPaths(ctxHome(env, 'anywhere'));
+  const paths = projectPaths(getReadOnlyRoot(env));
   const savedConnection = await readConnection(paths, env).catch(() => undefined);
   if (savedConnection?.token !== token) {
     fs.mkdirSync(paths.contextDir, { recursive: true, mode: PRIVATE_DIR_MODE });
@@ -52,12 +57,21 @@ export async function describeMissingConnection(readerProject: ProjectPaths, env
   return `Entries from other projects are not included. ${(await createNotConnectedError(readerProject, env)).message}`;
 }
 
-/** Like `requireProject`, but for commands that only read. Outside a project, only received entries are available. */
-export async function requireReadableProject(cwd: string, env: Env): Promise<ProjectPaths> {
+/** Like `requireProject`, but for commands that need only a connection. Outside a project, that is the user's. */
+export async function requireHubProject(cwd: string, env: Env): Promise<ProjectPaths> {
   const home = userHome(env);
   const project = findProject(cwd, home) ?? (await ensureReadOnlyProject(env));
   if (project !== undefined) return project;
   const advice =
     'Run "ctx init" in your project, or join a hub to read its entries from any folder: ctx join <invitation>';
   throw new HubError('config', `No .context folder in ${cwd} or its parents. ${advice}`);
+}
+
+/** Like {@link requireHubProject}, but for commands that read entries, which a repository's decision records are too. */
+export async function requireReadableProject(
+  cwd: string,
+  env: Env,
+  onWarning?: (message: string) => void,
+): Promise<ProjectPaths> {
+  return (await findReadableProject(cwd, env, onWarning)) ?? requireHubProject(cwd, env);
 }

@@ -20,6 +20,7 @@ import {
   listNumberedVersions,
   toFileVersion,
   type FlaggedView,
+  type VersionFacts,
 } from '../../view/entry-view';
 import type { Sqlite } from '../database/sqlite';
 import { selectVersion } from './feed-queries';
@@ -73,10 +74,10 @@ export class EntryReader {
   }
 
   /** @param ambiguousIds the IDs that several projects use */
-  describe(row: CachedEntry, ambiguousIds = NO_IDS): ReceivedView {
+  describe(row: CachedEntry, ambiguousIds = NO_IDS, facts?: Pick<VersionFacts, 'inCheckout' | 'share'>): ReceivedView {
     const { entry: version } = row;
     const { checkout, locate } = this.options;
-    const source = checkout?.find(version) === undefined ? this.inCheckout : this.shared;
+    const source = facts === undefined && checkout?.find(version) === undefined ? this.inCheckout : this.shared;
     const lifecycle = this.findLifecycle(row, source);
     const flags = this.getFlags();
     return buildEntryView({
@@ -88,6 +89,7 @@ export class EntryReader {
       share: version.origin === checkout?.project ? checkout.getVersionShare(version.id) : undefined,
       name: ambiguousIds.has(version.id) ? entryKey(version) : undefined,
       location: locate?.(version),
+      ...facts,
     });
   }
 

@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { listSourceFiles } from '../../support/source-files';
 import type { Bench } from '../bench';
-import { compareCosts, type Cost, measureCommand, runIn } from '../command-cost';
+import { compareCosts, type Cost, measureCommand, runIn, MEMORY_METER } from '../command-cost';
 import { CTX } from '../hub';
 import { compareWithAlint } from '../peers/alint';
 import { atMost, figureRow, missingRow, type Row } from '../report';
@@ -31,15 +31,6 @@ export const CHECKED_RULES: readonly (readonly [name: string, forbid: string, as
   ['no-trailing-space', String.raw`[ \t]+$`],
   ['no-access-key', String.raw`\bAKIA[0-9A-Z]{16}\b`],
 ];
-
-/**
- * Prints the peak memory usage on exit. `maxRSS` can't be used, because a child process inherits that value from the
- * benchmark process.
- */
-const MEMORY_METER = String.raw`process.on('exit', () => {
-  const fs = require('node:fs');
-  fs.writeSync(2, /VmHWM:.*/.exec(fs.readFileSync('/proc/self/status', 'utf8'))[0]);
-});`;
 
 /** Each copy of the rules has different patterns and globs, so that no work can be shared between them. */
 function writeRules(tree: string, copies: number): void {

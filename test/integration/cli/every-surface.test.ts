@@ -18,6 +18,7 @@ import { unpackReleasedProgram } from '../../support/released';
 import { runCommand } from '../../support/run-command';
 import { type Folder, joinTeam, openFolder, startProject } from '../../support/team';
 import { visitPage } from '../../support/web-ui-client';
+import { createRepository, formatAdr, writeFiles } from '../../support/record-repository';
 
 /** Each entry's title, number, stage and flag. Every title starts with "Parcels". */
 const EXPECTED = [
@@ -290,4 +291,67 @@ describe('the same entries on every surface', () => {
       }
     }
   });
+});
+
+describe('records in place on every surface', () => {
+  const [CURRENT, OBSOLETE] = ['Parcels by rail', 'Parcels by sea'];
+  const CODE = '// See ADR-2, which came after ADR-1.\n';
+  let repository: ReturnType<typeof createRepository>;
+  let folder: Folder;
+  let agent: AgentClient;
+
+  before(async () => {
+    repository = createRepository({
+      'docs/adr/0001-sea.md': formatAdr(`1. ${OBSOLETE}`, 'Superseded by [2](0002-rail.md)'),
+      'docs/adr/0002-rail.md': formatAdr(`2. ${CURRENT}`),
+    });
+    writeFiles(repository, { 'src/ship.ts': CODE });
+    folder = openFolder(path.join(repository.cwd, 'src'), repository.env);
+    agent = await startAgent({ dir: folder.cwd, env: folder.env });
+  });
+  after(async () => {
+    await agent.close();
+    removeTempDirs();
+  });
+
+  const runHook = async (...args: string[]): Promise<string> => {
+    const [{ cwd, env }, stdin] = [folder, JSON.stringify({ session_id: args.join(), prompt: `${CURRENT}?` })];
+    return succeeded(await runCommand(['agent', '--hook', '--format', 'text', ...args], { cwd, env, stdin })).stdout;
+  };
+  /** Each surface, and whether it also shows the obsolete record. */
+  const SURFACES: Record<string, readonly [() => Promise<string>, boolean]> = {
+    'ctx list': [() => folder.print('list', '--json'), true],
+    'ctx list --status': [() => folder.print('list', '--status', 'current', '--json'), false],
+    'ctx search': [() => folder.print('search', 'parcels', '--json'), true],
+    'ctx show': [() => folder.print('show', 'ADR-2', '--json'), false],
+    'ctx why': [() => folder.print('why', 'ship.ts'), true],
+    'ctx review --diff': [() => folder.print('review', '--diff'), true],
+    'a pull request': [() => folder.print('review', '--diff', '--markdown'), true],
+    'ctx agent': [() => folder.print('agent'), false],
+    'the session hook': [runHook, false],
+    'the prompt hook': [() => runHook('--prompt'), false],
+    "MCP's search": [() => agent.call('search_team_knowledge', { query: 'parcels' }), true],
+    "MCP's search for a file": [() => agent.call('search_team_knowledge', { query: 'src/ship.ts' }), true],
+    "MCP's full entries": [() => agent.call('get_team_entries', { ids: ['ADR-1', 'docs/adr/0002-rail.md'] }), true],
+    "the editor's side bar": [
+      async () =>
+        JSON.stringify(
+          await new Catalog({ paths: projectPaths(repository.cwd), project: 'shop', env: folder.env }).listRecords(),
+        ),
+      true,
+    ],
+  };
+
+  for (const [surface, [read, showsObsolete]] of Object.entries(SURFACES))
+    it(`${surface} names them, and writes nothing`, async () => {
+      const text = await read();
+      assert.ok(text.includes(CURRENT) && text.includes('ADR-2'), text);
+      assert.deepEqual(
+        [text.includes(OBSOLETE), /obsolete|superseded|\[past\]/i.test(text)],
+        [showsObsolete, showsObsolete],
+        text,
+      );
+      assert.deepEqual(fs.readdirSync(repository.cwd).sort(), ['.git', 'docs', 'src']);
+      assert.equal(git(repository, 'status', '--porcelain', '--ignored', '-uall'), '?? src/ship.ts\n');
+    });
 });

@@ -1,0 +1,154 @@
+/**
+ * Makes each of a checkout's records appear once, although `.context` may have a copy of it, and the hub a twin.
+ *
+ * | The project is | With a copy | With a twin                                        | With neither |
+ * | -------------- | ----------- | -------------------------------------------------- | ------------ |
+ * | mirrored       | the record  | the twin, which says what counts                   | a draft      |
+ * | connected      | the copy    | a local entry if the record was shared, else below | the record   |
+ * | unconnected    | the copy    | the twin while it says the same, else the record   | the record   |
+ */
+import { onHubError } from '../../base/errors';
+import { getTitle } from '../../entry/entry';
+import { parseRecordContent } from '../../entry/record-content';
+import { isDraft } from '../../lifecycle/lifecycle';
+import { isRemoval } from '../../lifecycle/verdicts';
+import type { EntryReader } from '../../machine/cache-db/entry-reader';
+import { type CachedChain, selectRecordChains, selectRepositoryIds } from '../../machine/cache-db/record-queries';
+import type { Env } from '../../machine/files/platform';
+import { sha256 } from '../../machine/files/sha256';
+import { isDerivedId } from '../../markdown/model';
+import { type KnownEntry, matchRecords } from '../../records/identity';
+import { describeRecord, type EntryView } from '../../view/entry-view';
+import type { ProjectCache } from '../cache/project-cache';
+import type { IndexedEntry } from '../local-index/indexed-entry';
+import type { LocalIndex } from '../local-index/local-index';
+import type { IndexedRecord } from '../local-index/record-index';
+import type { ProjectPaths } from '../project/project-directory';
+import { findRepositoryId } from '../records/record-history';
+
+/** The entries that a checkout's files have. */
+export interface CheckoutFiles extends Pick<LocalIndex, 'versions'> {
+  /** Those in `.context`, and then the records. */
+  readonly entries: readonly IndexedEntry[];
+  /** Maps the ID of a record or a copy that is left out to the entry that stands for it. */
+  readonly aliases?: ReadonlyMap<string, IndexedEntry>;
+  readonly twins?: ReadonlyMap<IndexedEntry, CachedChain>;
+  /** The twins, and their duplicates in forks of the project. */
+  readonly duplicates?: readonly CachedChain[];
+  readonly isMirrored?: boolean;
+  /** Set if the cache has all that the mirror has published, so that any other record is a draft. */
+  readonly hasAllTwins?: boolean;
+}
+
+interface Place {
+  readonly paths: ProjectPaths;
+  readonly project: string;
+  readonly env: Env;
+}
+
+/** Lists the projects on the hub that may have these records, the most likely first. Forks have the same ID. */
+async function listTwinProjects({ paths, project, env }: Place, cache: ProjectCache): Promise<string[]> {
+  const repositories = (await cache.entries.read(selectRepositoryIds)) ?? new Map<string, undefined>();
+  const listClones = (id: string | undefined): string[] =>
+    [...repositories.keys()].filter((name) => id !== undefined && repositories.get(name) === id);
+  if (cache.connection.project === project) return [project, ...listClones(repositories.get(project))];
+  if (repositories.size === 0) return [];
+  const { readProjectFile } = await import('../project/project-file');
+  const { name = [] } = (await readProjectFile(paths).catch(onHubError(() => undefined))) ?? {};
+  const id = await findRepositoryId(paths, env);
+  // A shallow clone has no ID, so its folder's name has to do.
+  const isNamesake = id === undefined || id === (repositories.get(project) ?? id);
+  return [name, isNamesake ? project : [], listClones(id)].flat();
+}
+
+function toKnownEntry(chain: CachedChain): CachedChain & KnownEntry {
+  const { entry } = chain.newest;
+  const [ids, draft] = [chain.versions.map(({ id }) => id), isDraft(entry) ? { summary: '' } : undefined];
+  return { ...chain, ids, draft, path: describeRecord(entry)?.path, title: getTitle(entry.content) };
+}
+
+/** Of several entries with one path, the one that counts comes before a draft, and that before a deleted one. */
+const getRank = ({ newest: { entry } }: CachedChain): number => (isRemoval(entry.content) ? 2 : Number(isDraft(entry)));
+
+/** A copy, and what an earlier version mirrored, has no document to compare. */
+function hasSameText(record: IndexedEntry, content: string): boolean {
+  const [text, other] = [record.readText(), parseRecordContent(content)];
+  if (text === content) return true;
+  return (
+    getTitle(content) === record.title && (other === undefined || other.document === parseRecordContent(text)?.document)
+  );
+}
+
+async function findTwins(place: Place, cache: ProjectCache, records: readonly IndexedRecord[], index: LocalIndex) {
+  const [twins, duplicates] = [new Map<IndexedEntry, CachedChain>(), [] as CachedChain[]];
+  const { project, mirrored } = cache.connection;
+  const isConnected = project === place.project;
+  for (const origin of new Set(await listTwinProjects(place, cache))) {
+    const chains = (await cache.entries.read((sql) => selectRecordChains(sql, origin))) ?? [];
+    const entries = chains.toSorted((a, b) => getRank(a) - getRank(b)).map(toKnownEntry);
+    for (const [record, chain] of matchRecords(records, entries, sha256)) {
+      const { content } = chain.newest.entry;
+      const isTwin = isConnected ? origin === project : !twins.has(record);
+      const isShared = mirrored !== true && index.versions?.has(record.id) === true && parseRecordContent(content);
+      if (isTwin && !isShared) twins.set(record, chain);
+      if (isTwin || hasSameText(record, content)) duplicates.push(chain);
+    }
+  }
+  return { twins, duplicates };
+}
+
+function findCopies(records: readonly IndexedRecord[], { entries }: LocalIndex): Map<IndexedEntry, IndexedEntry> {
+  const copies = entries
+    .filter(({ type, id, isIdDerived }) => type === 'decision' && isDerivedId(id) && isIdDerived !== true)
+    .map((entry) => ({ entry, ids: [entry.id], path: entry.path, title: entry.title }));
+  return new Map([...matchRecords(records, copies, sha256)].map(([record, { entry }]) => [record, entry]));
+}
+
+async function hasAllDecisions({ connection: { types, days }, entries }: ProjectCache): Promise<boolean> {
+  if (types?.includes('decision') === false || days !== undefined) return false;
+  return (await entries.progress().catch(onHubError(() => undefined)))?.cursor !== undefined;
+}
+
+/** @param cache its errors are reported when the entries are read */
+export async function addRecords(
+  place: Place,
+  index: LocalIndex,
+  records: readonly IndexedRecord[],
+  cache: ProjectCache | undefined,
+): Promise<CheckoutFiles> {
+  const found = cache && (await findTwins(place, cache, records, index).catch(onHubError(() => undefined)));
+  const isMirrored = cache?.connection.mirrored === true && cache.connection.project === place.project;
+  const pairs = [...findCopies(records, index)].map(([record, copy]) =>
+    isMirrored ? { kept: record, omitted: copy } : { kept: copy, omitted: record },
+  );
+  const omittedEntries = new Set(pairs.map(({ omitted }) => omitted));
+  return {
+    ...found,
+    entries: [...index.entries, ...records].filter((entry) => !omittedEntries.has(entry)),
+    versions: index.versions,
+    aliases: new Map(pairs.map(({ omitted, kept }) => [omitted.id, kept])),
+    isMirrored,
+    hasAllTwins: isMirrored && found !== undefined && (await hasAllDecisions(cache)),
+  };
+}
+
+/** @returns the hub's entry for a record, or undefined if the record is to be shown as its file has it */
+export function describeTwin(
+  record: IndexedEntry,
+  files: CheckoutFiles,
+  reader: EntryReader,
+  ambiguousIds?: ReadonlySet<unknown>,
+): EntryView | undefined {
+  const { newest } = files.twins?.get(record) ?? {};
+  if (newest === undefined) return undefined;
+  const twin = reader.describe(newest, ambiguousIds, { inCheckout: {} });
+  const hasSameStatus = twin.standing === record.standing;
+  if (files.isMirrored !== true)
+    return hasSameStatus && twin.stage !== 'draft' && hasSameText(record, twin.content) ? twin : undefined;
+  const versions = reader.shared.loadVersions(newest) ?? [];
+  const isEdited = twin.stage !== 'obsolete' && !versions.some(({ content }) => hasSameText(record, content));
+  if (!isEdited) return twin;
+  // Another status doesn't count before it is merged, so such a text would contradict the stage.
+  const inCheckout = hasSameStatus ? { editedContent: record.readText() } : {};
+  return reader.describe(newest, ambiguousIds, { inCheckout, share: { state: 'edited', versions: [] } });
+}

@@ -1,0 +1,158 @@
+/** Presents a checkout's files and the cache to one query, so that no entry is in both. */
+import { groupBy } from '../../base/group-by';
+import { lazy } from '../../base/lazy';
+import { ENTRY_TYPES } from '../../entry/entry-types';
+import { isRemoval } from '../../lifecycle/verdicts';
+import type { EntryReader } from '../../machine/cache-db/entry-reader';
+import { type CacheView, type CachedEntry, selectAmbiguousIds } from '../../machine/cache-db/queries';
+import type { Sqlite } from '../../machine/database/sqlite';
+import type { EntryQuery } from '../../view/entry-query';
+import type { ShareFacts, EntryView, ReceivedView } from '../../view/entry-view';
+import { type IndexedEntry, toFileEntry } from '../local-index/indexed-entry';
+import type { LocalIndex } from '../local-index/local-index';
+import { type ComparedStates, getFileShare } from './checkout-entries';
+import { type CheckoutFiles, describeTwin } from './checkout-records';
+import { findPostings, type TermClassifier } from '../../search/term-table';
+import type { Postings } from '../../search/rank';
+import type { CachedChain } from '../../machine/cache-db/record-queries';
+
+/** What one query works with, during one transaction. */
+export interface Snapshot {
+  /** Undefined if nothing was received, or the cache is unusable. */
+  readonly sql: Sqlite | undefined;
+  /** Selects the cached entries that aren't read from the project's files. */
+  readonly view: CacheView;
+  readonly files: CheckoutFiles;
+  /** Searches the terms of `localEntries`. A posting has the position in that list. */
+  readonly findPostings: (groupCount: number, classify: TermClassifier) => Postings[];
+  /** The local entries that the query may return. */
+  readonly localEntries: readonly IndexedEntry[];
+  readonly reader: EntryReader;
+  readonly getShare: (entry: IndexedEntry) => ShareFacts;
+  /** Whether an entry's view may have other text than its file, so that the file's words can't rule it out. */
+  readonly hasOtherText: (entry: IndexedEntry) => boolean;
+  readonly describeLocal: (entries: readonly IndexedEntry[]) => EntryView[];
+  readonly describeReceived: (rows: readonly CachedEntry[]) => ReceivedView[];
+}
+
+/**
+ * Drops duplicate entries that come from a fork. Compares both ID and text, because IDs are unique only within a
+ * project. Rules are kept, because their IDs come from their names, and each project's rule has its own followers.
+ */
+function dropForkCopies(entries: readonly ReceivedView[]): ReceivedView[] {
+  const currentEntries = entries.filter(({ superseded_by }) => superseded_by === undefined);
+  const entriesById = groupBy(currentEntries, ({ id }) => id);
+  const findFirstCopy = ({ id, content }: EntryView) =>
+    entriesById.get(id)?.find((candidate) => candidate.content === content);
+  return entries.filter(
+    (entry) => entry.superseded_by !== undefined || entry.kind === 'rule' || findFirstCopy(entry) === entry,
+  );
+}
+
+export interface SnapshotQuery extends Pick<EntryQuery, 'source' | 'types' | 'project' | 'includesEarlierVersions'> {
+  /** Keeps the hub's versions of the checkout's records, so that their numbers and IDs can be looked up. */
+  readonly includesTwins?: boolean;
+}
+
+interface SnapshotParts {
+  readonly project: string;
+  readonly files: CheckoutFiles;
+  readonly indexes: readonly Pick<LocalIndex, 'entries' | 'getTerms'>[];
+  readonly states: ComparedStates | undefined;
+  readonly sql: Sqlite | undefined;
+  readonly cacheView: CacheView;
+  readonly reader: EntryReader;
+}
+
+export const listSequences = (chains: Iterable<Pick<CachedChain, 'versions'>> = []): number[] =>
+  [...chains].flatMap(({ versions }) => versions.map(({ sequence }) => sequence));
+
+/** Lists the cached versions for which a record in the result stands. */
+function listDuplicates(query: SnapshotQuery, { files, project }: SnapshotParts): number[] {
+  const { duplicates = [], twins } = files;
+  if (project !== (query.project ?? project)) return [];
+  const twinChains = new Set(twins?.values());
+  if (query.includesTwins === true || query.source === 'hub')
+    return listSequences(duplicates.filter((chain) => !twinChains.has(chain) && chain.newest.entry.origin === project));
+  return query.includesEarlierVersions === true
+    ? duplicates.map(({ newest }) => newest.entry.sequence)
+    : listSequences(duplicates);
+}
+
+function createPostingsFinder({ indexes }: SnapshotParts, entries: readonly IndexedEntry[]): Snapshot['findPostings'] {
+  const listTables = lazy(() => {
+    const wanted = new Set(entries);
+    return indexes
+      .map((index) => ({ index, rows: index.entries.flatMap((entry, row) => (wanted.has(entry) ? row : [])) }))
+      .filter(({ rows }) => rows.length > 0);
+  });
+  return (groupCount, classify) => {
+    let [merged, start]: [Postings[], number] = [[], 0];
+    for (const { index, rows } of listTables()) {
+      const postings = findPostings(index.getTerms(), rows, groupCount, classify);
+      const shift = (value: number, offset: number): number => (offset % 2 === 0 ? start + value : value);
+      merged = start === 0 ? postings : merged.map((values, group) => values.concat(postings[group]?.map(shift) ?? []));
+      start += rows.length;
+    }
+    return merged;
+  };
+}
+
+function createLocalDescriber(query: SnapshotQuery, parts: SnapshotParts): Snapshot['describeLocal'] {
+  const { files, states, sql, cacheView, reader } = parts;
+  const view = { ...cacheView, localSequences: [...cacheView.localSequences, ...listSequences(files.duplicates)] };
+  return (entries) => {
+    const twinVersions = entries.flatMap((entry) => files.twins?.get(entry)?.newest.entry ?? []);
+    const ambiguousIds = sql && selectAmbiguousIds(sql, view, entries, twinVersions);
+    const twins = entries.map((entry) => {
+      const twin = describeTwin(entry, files, reader, ambiguousIds);
+      // An unconnected clone may have another name than its twin's project.
+      return twin?.origin === (query.project ?? twin?.origin) ? twin : undefined;
+    });
+    const facts = entries
+      .filter((_, index) => twins[index] === undefined)
+      .map((entry) => ({
+        file: { ...toFileEntry(entry), isDraft: entry.isRecord && files.hasAllTwins },
+        share: getFileShare(entry, files, states),
+      }));
+    const fileViews = reader.describeFiles(facts, ambiguousIds).values();
+    return twins.flatMap((twin) => twin ?? fileViews.next().value ?? []);
+  };
+}
+
+export function createSnapshot(query: SnapshotQuery, parts: SnapshotParts): Snapshot {
+  const [{ source, types = ENTRY_TYPES }, { files, states, sql, cacheView, reader }] = [query, parts];
+  // An entry that no file has is read from the cache, like another project's.
+  const unfiledSequences = new Set(source === undefined ? cacheView.unfiledSequences : []);
+  const missingVersions = [...(states?.missing.values() ?? [])].flatMap(({ versions }) => versions);
+  const twinSequences = listSequences(files.twins && files.entries.flatMap((entry) => files.twins?.get(entry) ?? []));
+  const missingSequences = new Set([...missingVersions.map(({ sequence }) => sequence), ...twinSequences]);
+  const isInFiles = (sequence: number): boolean => !unfiledSequences.has(sequence) && !missingSequences.has(sequence);
+  const duplicates = new Set(listDuplicates(query, parts));
+  // An entry that was deleted before it was ever committed has no file either.
+  const isOmitted = ({ entry }: CachedEntry): boolean =>
+    duplicates.has(entry.sequence) || (unfiledSequences.has(entry.sequence) && isRemoval(entry.content));
+  const localEntries = source === 'hub' ? [] : files.entries.filter(({ type }) => types.includes(type));
+  return {
+    ...{ sql, files, reader, localEntries },
+    view: {
+      localSequences: [...cacheView.localSequences.filter(isInFiles), ...duplicates],
+      localRuleSequences: cacheView.localRuleSequences ?? [],
+      types: cacheView.types.filter((type) => types.includes(type)),
+    },
+    getShare: (entry) => getFileShare(entry, files, states),
+    hasOtherText(entry) {
+      const twin = files.isMirrored === true ? files.twins?.get(entry) : undefined;
+      if (twin !== undefined) return twin.newest.entry.content !== entry.readText();
+      return getFileShare(entry, files, states).newerVersion !== undefined;
+    },
+    findPostings: createPostingsFinder(parts, localEntries),
+    describeLocal: createLocalDescriber(query, parts),
+    describeReceived(allRows) {
+      const rows = allRows.filter((row) => !isOmitted(row));
+      const versions = rows.map(({ entry }) => entry);
+      const ambiguousIds = sql && selectAmbiguousIds(sql, cacheView, [], versions);
+      return dropForkCopies(rows.map((row) => reader.describe(row, ambiguousIds)));
+    },
+  };
+}

@@ -1,0 +1,41 @@
+/** Finds the project to read from. A repository that has decision records is one without any setup. */
+import path from 'node:path';
+import { findRepositoryRoot } from '../../git/repository';
+import { type Env, userHome } from '../../machine/files/platform';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
+import { checkRecords } from './load-records';
+import { isInsideFolder } from '../rules/rule-projects';
+
+/** A repository that holds the whole home folder isn't a project. */
+function findRepository(cwd: string, home: string): ProjectPaths | undefined {
+  const root = findRepositoryRoot(cwd);
+  const holdsHome = root !== undefined && isInsideFolder(toRelativePath(root, path.resolve(home)));
+  const isInHome = isInsideFolder(toRelativePath(path.resolve(home), path.resolve(cwd)));
+  return root === undefined || (holdsHome && isInHome) ? undefined : projectPaths(root);
+}
+
+/**
+ * Finds the nearest folder with `.context`, or else the repository's root if that has records.
+ * @param onWarning is told if there is no project because all records were unreadable or left out
+ */
+export async function findReadableProject(
+  cwd: string,
+  env: Env,
+  onWarning?: (message: string) => void,
+): Promise<ProjectPaths | undefined> {
+  const project = findProject(cwd, userHome(env));
+  const repository = project === undefined ? findRepository(cwd, userHome(env)) : undefined;
+  if (repository === undefined) return project;
+  const { count, warnings, doubts } = await checkRecords(repository, env);
+  if (count > 0) return repository;
+  for (const warning of [...warnings, ...doubts]) onWarning?.(warning);
+  return undefined;
+}
+
+/** Like {@link findReadableProject}, for the folders that an agent has open. One with `.context` comes first. */
+export async function findFirstProject(folders: readonly string[], env: Env): Promise<ProjectPaths | undefined> {
+  let [project] = folders.flatMap((folder) => findProject(folder, userHome(env)) ?? []);
+  for (const folder of folders) project ??= await findReadableProject(folder, env);
+  return project;
+}

@@ -1,0 +1,152 @@
+/**
+ * Lists the files of a working tree that may be decision records, or settings about them. A folder's time changes when
+ * a file is added or removed, so the saved list is checked with one `lstat` for each folder, and without Git.
+ */
+import fs from 'node:fs';
+import path from 'node:path';
+import { listIgnoredPaths } from '../../git/file-history';
+import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../git/repository';
+import { tryGit } from '../../git/stream';
+import { walkUp, isDirectory } from '../../machine/files/folders';
+import { type Env, userHome } from '../../machine/files/platform';
+import { sha256Hex } from '../../machine/files/sha256';
+import { isImportable, isUnsupportedFormat } from '../../records/formats/source-locations';
+import { CONTEXT_DIR, type ProjectPaths } from '../project/project-directory';
+import { IndexPart } from '../state/index-folder';
+import { digestFile, readStamp, refreshStamps, type WatchedPath } from './watched-paths';
+import { isRecordSetting, isRecordCandidate } from '../../records/paths';
+import { lazy } from '../../base/lazy';
+import { readRegularFile } from '../../machine/files/regular-file';
+import { onHubError } from '../../base/errors';
+
+export interface DocumentList {
+  /** Relative to the project, with `/` separators. Ignored files and nested projects are left out. */
+  readonly files: readonly string[];
+  /** Each name has a trailing slash, except for the root's, which is empty. */
+  readonly folders: readonly WatchedPath[];
+  /** If this is false, no file needs to be read. */
+  readonly mayHaveRecords: boolean;
+  readonly unreadableFolders: readonly string[];
+}
+
+interface SavedList extends DocumentList {
+  /** The files that say what Git ignores. */
+  readonly ignoreFiles: readonly string[];
+  readonly ignoreDigest: string;
+}
+
+const SAVED_LISTS = new IndexPart<SavedList>('documents');
+
+const PROJECT_MARKERS = ['.git', CONTEXT_DIR];
+const SKIPPED_FOLDERS = new Set([...PROJECT_MARKERS, 'node_modules']);
+/** Without Git, nothing says which folders hold dependencies or other projects. */
+const MAX_DEPTH_WITHOUT_GIT = 4;
+const MAX_DEPTH_IN_HOME = 2;
+/** A smaller tree is listed quickly, and is no reason to create the user's ctx folder. */
+const MIN_SLOW_FOLDERS = 50;
+
+const isListed = (name: string): boolean => isImportable(name) || isUnsupportedFormat(name) || isRecordSetting(name);
+
+/** Lists the names that matter, with a slash after a folder's. @returns undefined if the folder can't be read */
+function readNames(dir: string): string[] | undefined {
+  try {
+    return fs
+      .readdirSync(dir, { withFileTypes: true })
+      .filter((item) => item.isDirectory() || isListed(item.name) || item.name.startsWith('.git'))
+      .map((item) => (item.isDirectory() ? `${item.name}/` : item.name))
+      .sort();
+  } catch {
+    return undefined;
+  }
+}
+
+const digestNames = (names: readonly string[] | undefined): string =>
+  names === undefined ? 'unreadable' : names.length === 0 ? '' : sha256Hex(names.join('\0')).slice(0, 16);
+
+/** A tracked file is never ignored, and the size of Git's index changes when one is added. */
+function digestIgnoreRules(root: string, ignoreFiles: readonly string[]): string {
+  const repository = findRepositoryRoot(root);
+  const index = repository && fs.statSync(path.join(findGitDir(repository), 'index'), { throwIfNoEntry: false })?.size;
+  return sha256Hex([repository, index, ...ignoreFiles.map((file) => digestFile(file))].join());
+}
+
+async function listOuterIgnoreFiles(root: string, repository: string, env: Env): Promise<string[]> {
+  const configDir = path.join(env['XDG_CONFIG_HOME'] || path.join(userHome(env), '.config'), 'git');
+  const userFile = (await tryGit(root, ['config', '--path', '--get', 'core.excludesFile']))?.trim();
+  const parents = [...walkUp(root)].slice(1).filter(({ length }) => length >= repository.length);
+  return [
+    ...parents.map((dir) => path.join(dir, '.gitignore')),
+    ...['config', 'info/exclude'].map((name) => path.join(findGitCommonDir(repository), name)),
+    ...[path.join(userHome(env), '.gitconfig'), path.join(configDir, 'config')],
+    userFile ? path.resolve(repository, userFile) : path.join(configDir, 'ignore'),
+  ];
+}
+
+/** Git also lists a folder that has only ignored files so far, followed by those. A record may still be added there. */
+async function readIgnoredPaths(root: string): Promise<ReadonlySet<string>> {
+  const ignored = await listIgnoredPaths(root);
+  return new Set(ignored.filter((name, index) => !name.endsWith('/') || ignored[index + 1]?.startsWith(name) !== true));
+}
+
+async function searchTree(root: string, env: Env): Promise<SavedList> {
+  const isHome = root === path.resolve(userHome(env));
+  const repository = isHome ? undefined : findRepositoryRoot(root);
+  const [ignored, ignoreFiles] =
+    repository === undefined
+      ? [new Set<string>(), [] as string[]]
+      : await Promise.all([readIgnoredPaths(root), listOuterIgnoreFiles(root, repository, env)]);
+  const [files, unreadableFolders, folders]: [string[], string[], WatchedPath[]] = [[], [], []];
+  const visit = (folder: string, depthLeft: number): void => {
+    const dir = `${root}/${folder}`;
+    const [stamp, names] = [readStamp(dir), readNames(dir)];
+    folders.push([folder, stamp, digestNames(names)]);
+    if (names === undefined) unreadableFolders.push(folder);
+    if (folder !== '' && names?.some((name) => PROJECT_MARKERS.includes(name.replace('/', '')))) return;
+    for (const name of names ?? []) {
+      if (name === '.gitignore') ignoreFiles.push(dir + name);
+      if (ignored.has(folder + name)) continue;
+      if (isListed(name)) files.push(folder + name);
+      else if (name.endsWith('/') && depthLeft > 0 && !SKIPPED_FOLDERS.has(name.slice(0, -1)))
+        visit(folder + name, depthLeft - 1);
+    }
+  };
+  visit('', isHome ? MAX_DEPTH_IN_HOME : repository === undefined ? MAX_DEPTH_WITHOUT_GIT : Infinity);
+  const mayHaveRecords =
+    unreadableFolders.length > 0 || files.some((file) => isRecordCandidate(file) || isRecordSetting(file));
+  return {
+    files,
+    mayHaveRecords,
+    unreadableFolders,
+    folders,
+    ignoreFiles,
+    ignoreDigest: digestIgnoreRules(root, ignoreFiles),
+  };
+}
+
+async function updateList(paths: ProjectPaths, env: Env): Promise<DocumentList> {
+  const [{ root }, saved] = [paths, SAVED_LISTS.read(paths, env)];
+  const hasSameRules = saved !== undefined && saved.ignoreDigest === digestIgnoreRules(root, saved.ignoreFiles);
+  const folders = hasSameRules ? refreshStamps(root, saved.folders, (dir) => digestNames(readNames(dir))) : undefined;
+  if (saved !== undefined && folders === saved.folders) return saved;
+  const list = saved && folders ? { ...saved, folders } : await searchTree(root, env);
+  await SAVED_LISTS.write(paths, env, list, list.folders.length >= MIN_SLOW_FOLDERS);
+  return list;
+}
+
+export async function listDocuments(paths: ProjectPaths, env: Env): Promise<DocumentList> {
+  const [list, settings] = [await updateList(paths, env), `${CONTEXT_DIR}/project.yml`];
+  const { bytes } = (await readRegularFile(path.join(paths.root, settings)).catch(onHubError(() => undefined))) ?? {};
+  // Most projects name no folder there. A zero byte means UTF-16.
+  const mayNameFolder = /record|decision|\0/i.test(bytes?.toString() ?? '');
+  return mayNameFolder ? { ...list, mayHaveRecords: true, files: [settings, ...list.files] } : list;
+}
+
+/** Creates a test for whether the project has any file or folder. An ignored folder isn't in other clones. */
+export function createPathTest(root: string, { folders }: DocumentList): (file: string) => boolean {
+  const getFolders = lazy(() => new Set(folders.map(([name]) => name)));
+  return (file) => {
+    if (getFolders().has(`${file}/`)) return true;
+    const isInProject = getFolders().has(file.slice(0, file.lastIndexOf('/') + 1));
+    return isInProject && fs.existsSync(`${root}/${file}`) && !isDirectory(`${root}/${file}`);
+  };
+}

@@ -1,0 +1,52 @@
+/** Reads a working tree's decision records where they are. It writes only to the user's ctx folder. */
+import { lazy } from '../../base/lazy';
+import type { Env } from '../../machine/files/platform';
+import { sha256Hex } from '../../machine/files/sha256';
+import type { RecordCollection } from '../../records/record';
+import type { ProjectPaths } from '../project/project-directory';
+import { IndexPart } from '../state/index-folder';
+import { listDocuments, createPathTest, type DocumentList } from './list-documents';
+import type { TreeReading, TreeSummary } from './read-tree';
+import { readHistoryHead } from './record-history';
+import { digestProjectFile, refreshStamps } from './watched-paths';
+
+/** What is known about the records without parsing them. */
+export interface RecordSet extends Pick<TreeSummary, 'count' | 'warnings' | 'doubts' | 'stamp'> {
+  readonly read: () => Promise<TreeReading>;
+}
+
+const SAVED_SUMMARIES = new IndexPart<TreeSummary & { readonly listDigest: string }>('records');
+
+async function findValidSummary(
+  paths: ProjectPaths,
+  env: Env,
+  documents: DocumentList,
+  listDigest: string,
+): Promise<TreeSummary | undefined> {
+  const saved = SAVED_SUMMARIES.read(paths, env);
+  if (saved?.listDigest !== listDigest) return undefined;
+  const hasPath = createPathTest(paths.root, documents);
+  if (saved.lookups.some(([file, exists]) => hasPath(file) !== exists)) return undefined;
+  const files = refreshStamps(paths.root, saved.files, digestProjectFile);
+  if (files === undefined || (saved.head !== undefined && saved.head !== (await readHistoryHead(paths.root))))
+    return undefined;
+  if (files !== saved.files) await SAVED_SUMMARIES.write(paths, env, { ...saved, files });
+  return saved;
+}
+
+/** Finds out whether anything has changed since the records were last read, and reads them only if so. */
+export async function checkRecords(paths: ProjectPaths, env: Env): Promise<RecordSet> {
+  const documents = await listDocuments(paths, env);
+  // The parsers are slow to load.
+  const read = lazy(async () => (await import('./read-tree')).readTree(paths, env, documents));
+  if (!documents.mayHaveRecords) return { count: 0, warnings: [], doubts: [], stamp: '', read };
+  const listDigest = sha256Hex([...documents.files, ...documents.unreadableFolders].join('\0'));
+  const saved = await findValidSummary(paths, env, documents, listDigest);
+  const summary = saved ?? (await read()).summary;
+  if (saved === undefined) await SAVED_SUMMARIES.write(paths, env, { ...summary, listDigest });
+  return { ...summary, read };
+}
+
+/** Parses only the files that have changed since the last call, in any process. */
+export const loadRecords = async (paths: ProjectPaths, env: Env): Promise<RecordCollection> =>
+  (await (await checkRecords(paths, env)).read()).collection;

@@ -1,0 +1,152 @@
+/** Gives `readRecords` a working tree, and notes everything that its result depends on. */
+import { HubError, onHubError } from '../../base/errors';
+import type { Env } from '../../machine/files/platform';
+import { sha256Hex } from '../../machine/files/sha256';
+import type { CachedFile, FactsCache } from '../../records/file-reader';
+import { isDecisionsName, isUnsupportedFormat } from '../../records/formats/source-locations';
+import { readRecords } from '../../records/read-records';
+import type { FileTree, RecordCollection, RecordNote } from '../../records/record';
+import { readVersions } from '../outbox/entry-versions';
+import { wasRetracted } from '../outbox/share-ledger';
+import type { ProjectPaths } from '../project/project-directory';
+import { readWorkingTreeFile } from '../rules/working-tree';
+import { findHubFolder } from '../state/hub-folder';
+import { IndexPart } from '../state/index-folder';
+import { createPathTest, type DocumentList } from './list-documents';
+import { findOrigins, readHistoryHead } from './record-history';
+import { getRecordContent, getRecordId } from './record-text';
+import { digestProjectFile, readStamp, type WatchedPath } from './watched-paths';
+
+export interface TreeSummary {
+  readonly count: number;
+  /** About the records and settings that can't be read. */
+  readonly warnings: readonly string[];
+  /** About what may be records, but was left out. */
+  readonly doubts: readonly string[];
+  /** Changes whenever a record does. */
+  readonly stamp: string;
+  readonly files: readonly WatchedPath[];
+  /** The paths that records refer to. */
+  readonly lookups: CachedFile['lookups'];
+  /** Set if a date or an author comes from Git. See `readHistoryHead`. */
+  readonly head: string | undefined;
+}
+
+export interface TreeReading {
+  readonly collection: RecordCollection;
+  readonly summary: TreeSummary;
+  /** A file may keep retracted text, but ctx must not keep a copy of it. */
+  readonly retractedPaths: ReadonlySet<string>;
+}
+
+type SavedFacts = readonly [file: string, { readonly digest: string; readonly facts: CachedFile }];
+
+const SAVED_FACTS = new IndexPart<readonly SavedFacts[]>('record-facts');
+const MAX_NOTES = 5;
+
+class WorkingTree implements FileTree, FactsCache {
+  readonly paths: readonly string[];
+  readonly watched = new Map<string, WatchedPath>();
+  readonly lookups = new Map<string, boolean>();
+  readonly facts: Map<string, SavedFacts[1]>;
+  hasNewFacts = false;
+  head: string | undefined;
+  private readonly hasPath: (file: string) => boolean;
+
+  constructor(
+    private readonly project: ProjectPaths,
+    private readonly env: Env,
+    documents: DocumentList,
+  ) {
+    this.paths = documents.files;
+    this.hasPath = createPathTest(project.root, documents);
+    this.facts = new Map(SAVED_FACTS.read(project, env));
+  }
+
+  read(files: readonly string[], maxBytes: number) {
+    const readBytes = (file: string): Uint8Array => {
+      this.watch(file);
+      const content = readWorkingTreeFile(this.project.root, file, maxBytes, true);
+      if (content === undefined)
+        throw new HubError('bad_data', "It isn't a regular file, and ctx doesn't follow links.");
+      if (content.size > maxBytes) throw new HubError('too_large', `It is larger than ${maxBytes / 1024} KiB.`);
+      return content.bytes;
+    };
+    return Promise.resolve(new Map(files.map((file) => [file, () => readBytes(file)])));
+  }
+
+  exists(file: string): boolean {
+    const exists = this.lookups.get(file) ?? this.hasPath(file);
+    this.lookups.set(file, exists);
+    return exists;
+  }
+
+  async findOrigins(files: readonly string[]) {
+    this.head = await readHistoryHead(this.project.root);
+    return findOrigins(this.project, this.env, this.head, files);
+  }
+
+  get(file: string): CachedFile | undefined {
+    const saved = this.facts.get(file);
+    return saved?.digest === this.watch(file) ? saved.facts : undefined;
+  }
+
+  set(file: string, facts: CachedFile): void {
+    this.facts.set(file, { digest: this.watch(file), facts });
+    this.hasNewFacts = true;
+  }
+
+  /** Call this before reading the file, so that a change in between is noticed next time. @returns its digest */
+  private watch(name: string): string {
+    const file = `${this.project.root}/${name}`;
+    const watched = this.watched.get(name) ?? [name, readStamp(file), digestProjectFile(file)];
+    this.watched.set(name, watched);
+    return watched[2];
+  }
+}
+
+function formatNotes(notes: readonly RecordNote[]): string[] {
+  const lines = notes.slice(0, MAX_NOTES).map(({ path, message }) => `Skipped ${path}. ${message}`);
+  const moreCount = notes.length - lines.length;
+  return moreCount === 0 ? lines : [...lines, `Skipped ${moreCount} more. To see them, run "ctx import --dry-run".`];
+}
+
+function listProblems({ skipped, doubtful }: RecordCollection, { unreadableFolders }: DocumentList) {
+  const advice = 'If it holds decision records, list it under "records" in .context/project.yml.';
+  return {
+    warnings: formatNotes([
+      ...unreadableFolders.filter(isDecisionsName).map((path) => ({ path, message: "The folder can't be read." })),
+      ...skipped.filter(({ isError }) => isError),
+    ]),
+    doubts: formatNotes([
+      ...doubtful.map(({ path }) => ({ path, message: advice })),
+      ...skipped.filter(({ path, isError }) => !isError && isUnsupportedFormat(path) && /\/[^/]*\d[^/]*$/.test(path)),
+    ]),
+  };
+}
+
+async function listRetractedPaths(paths: ProjectPaths, env: Env, { records }: RecordCollection): Promise<Set<string>> {
+  const folder = records.length === 0 ? undefined : findHubFolder(paths, env);
+  const versions = folder && (await readVersions(folder).catch(onHubError(() => undefined)));
+  const retracted = records.filter((record) => {
+    const chain = versions?.get(getRecordId(record)) ?? [];
+    if (!chain.some(({ redacted }) => redacted === true)) return false;
+    return chain.at(-1)?.redacted === true || wasRetracted(chain, sha256Hex(getRecordContent(record)));
+  });
+  return new Set(retracted.map(({ path }) => path));
+}
+
+export async function readTree(paths: ProjectPaths, env: Env, documents: DocumentList): Promise<TreeReading> {
+  const tree = new WorkingTree(paths, env, documents);
+  const collection = await readRecords(tree, { cache: tree });
+  const retractedPaths = await listRetractedPaths(paths, env, collection);
+  const facts = [...tree.facts].filter(([file]) => tree.watched.has(file) && !retractedPaths.has(file));
+  const { length: count } = collection.records;
+  if (tree.hasNewFacts || facts.length < tree.facts.size) await SAVED_FACTS.write(paths, env, facts, count > 0);
+  const summary = {
+    ...{ count, ...listProblems(collection, documents) },
+    stamp: sha256Hex(collection.records.map((record) => sha256Hex(JSON.stringify(record))).join()),
+    ...{ files: [...tree.watched.values()], lookups: [...tree.lookups], head: tree.head },
+  };
+  return { collection, summary, retractedPaths };
+}

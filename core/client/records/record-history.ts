@@ -1,0 +1,66 @@
+/** What Git's history says about a checkout's records. Walking it is slow, so the answers are saved. */
+import { onHubError } from '../../base/errors';
+import { createHistoryReader } from '../../git/document-history';
+import { readFolderPrefix, readRepositoryId } from '../../git/file-history';
+import { PLAIN_LOG } from '../../git/query';
+import { findRepositoryRoot } from '../../git/repository';
+import { splitNul, tryGit } from '../../git/stream';
+import type { Env } from '../../machine/files/platform';
+import type { FileOrigin } from '../../records/record';
+import type { ProjectPaths } from '../project/project-directory';
+import { IndexPart } from '../state/index-folder';
+
+interface SavedOrigins {
+  readonly head: string;
+  readonly origins: readonly (readonly [file: string, origin: FileOrigin])[];
+}
+
+const SAVED_ORIGINS = new IndexPart<SavedOrigins>('origins');
+const SAVED_IDS = new IndexPart<{ readonly head: string; readonly id: string | undefined }>('repository');
+
+/** Returns the commit that is checked out, or '' without a history. A shallow clone's first commit seems to add all. */
+export async function readHistoryHead(root: string): Promise<string> {
+  const output = findRepositoryRoot(root) && (await tryGit(root, ['rev-parse', '--is-shallow-repository', 'HEAD']));
+  return /^false\s+([\da-f]+)/.exec(output ?? '')?.[1] ?? '';
+}
+
+/** Keeps the origins of the files that no commit between the two heads adds or removes. */
+async function keepValidOrigins(root: string, saved: SavedOrigins | undefined, head: string) {
+  if (saved === undefined || saved.head === head) return new Map(saved?.origins);
+  const options = ['--no-renames', '--relative', '--diff-filter=AD', '--name-only', '--format=', '-z'];
+  const output = await tryGit(root, [...PLAIN_LOG, ...options, `${saved.head}...${head}`, '--']);
+  const changedFiles = new Set(splitNul(output ?? ''));
+  return new Map(output === undefined ? [] : saved.origins.filter(([file]) => !changedFiles.has(file)));
+}
+
+/** @param head see {@link readHistoryHead} */
+export async function findOrigins(
+  paths: ProjectPaths,
+  env: Env,
+  head: string,
+  files: readonly string[],
+): Promise<ReadonlyMap<string, FileOrigin>> {
+  if (head === '') return new Map();
+  const [{ root }, saved] = [paths, SAVED_ORIGINS.read(paths, env)];
+  const origins = await keepValidOrigins(root, saved, head);
+  const unknownFiles = files.filter((file) => !origins.has(file));
+  if (unknownFiles.length > 0) {
+    const readHistory = createHistoryReader(findRepositoryRoot(root) ?? root, await readFolderPrefix(root));
+    // A partial clone may lack what Git needs. The records then have only the dates and authors that they state.
+    const history = await readHistory(unknownFiles).catch(onHubError(() => undefined));
+    if (history === undefined) return origins;
+    for (const file of unknownFiles) origins.set(file, history.origins.get(file) ?? {});
+  }
+  if (unknownFiles.length > 0 || saved?.head !== head)
+    await SAVED_ORIGINS.write(paths, env, { head, origins: [...origins] }, true);
+  return origins;
+}
+
+/** Like `readRepositoryId`, for a clone that has no `.context/hub` in which to save it. */
+export async function findRepositoryId(paths: ProjectPaths, env: Env): Promise<string | undefined> {
+  const [head, saved] = [await readHistoryHead(paths.root), SAVED_IDS.read(paths, env)];
+  if (saved?.head === head) return saved.id;
+  const id = await readRepositoryId(paths.root);
+  await SAVED_IDS.write(paths, env, { head, id });
+  return id;
+}
