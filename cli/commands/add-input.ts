@@ -20,6 +20,8 @@ import type { InputFlags } from '../common/prompts';
 export interface AddFlags extends InputFlags {
   readonly [field: string]: unknown;
   readonly message?: readonly string[];
+  readonly adr?: boolean;
+  readonly adrFolder?: string;
   readonly edit?: boolean;
   readonly section?: string;
   readonly priority?: string;

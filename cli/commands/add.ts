@@ -1,34 +1,41 @@
 /** `ctx add`: writes an entry to its file and optionally shares it. The local write is never rolled back. */
 import path from 'node:path';
 import { Option, type Command } from 'commander';
-import { type ChangeResult, type NewEntry, requireAddedEntry } from '../../core/client/operations/change';
+import {
+  type AddedItem,
+  type ChangeResult,
+  type NewEntry,
+  requireAddedEntry,
+} from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import type { EntryReference } from '../../core/lifecycle/references';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { chooseProjectRoot, type ProjectPaths, projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { hasExplanation } from '../../core/markdown/completeness';
 import { readDraftParts } from '../../core/markdown/draft';
 import { capitalize, isPlaceholder } from '../../core/markdown/fields';
 import { hasHeadingEntries } from '../../core/markdown/parse';
-import type { AddedEntry } from '../../core/markdown/add-drafts';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
-import { ERROR_CODE_INFO, getErrorMessage } from '../../core/base/errors';
+import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
 import { getEntryStatus } from '../../core/entry/status';
-import { addCommand, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
+import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { createPrompter } from '../common/prompts';
 import { type AddFlags, readEntryInput } from './add-input';
 import { addInEditor, addWithPrompts, type EntryText } from './add-interactive';
-import { type CommandContext } from './command-context';
-import { openCurrentCheckout, requireReference } from './own-item';
-import { reportHeld, reportShares, shareOutcomeToJson } from './share-report';
+import { type CommandContext, requireCurrentProject } from './command-context';
+import { requireReference } from './own-item';
+import { reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { SUMMARIES } from './summaries';
 import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
 import type { EntryView } from '../../core/view/entry-view';
 import { resolveAboutPaths } from './about-paths';
+import { findReadableProject } from '../../core/client/records/find-project';
+import { openCommandCheckout } from '../common/open-checkout';
+import { asksForAdr, choosePlace } from './add-place';
 
 /**
  * Shares the new entry, and the retirement of those that it replaces. A failure is only a warning, because the entry is
@@ -59,7 +66,7 @@ async function shareNewEntry(id: string, checkout: Checkout, options: AddFlags, 
 
 /** Finds entries that the new one may replace, apart from those that it does. */
 async function findSimilar(
-  { id, entry: { title, content } }: AddedEntry,
+  { id, entry: { title, content } }: AddedItem,
   replacedEntries: readonly EntryReference[],
   { catalog }: Checkout,
 ): Promise<readonly EntryView[]> {
@@ -70,10 +77,11 @@ async function findSimilar(
 function formatSimilarEntries(similarEntries: readonly EntryView[]): string {
   if (similarEntries.length === 0) return '';
   const lines = similarEntries.map(
-    ({ id, name = id, title, origin = 'this project' }) => `  ${name}  ${origin}  ${toSingleLine(title)}\n`,
+    ({ id, name = id, label = name, title, origin = 'this project' }) =>
+      `  ${label}  ${origin}  ${toSingleLine(title)}\n`,
   );
   const hasCurrentLocalEntry = similarEntries.some(
-    (entry) => entry.source === 'local' && getEntryStatus(entry) !== 'past',
+    (entry) => entry.source !== 'hub' && getEntryStatus(entry) !== 'past',
   );
   const hint = hasCurrentLocalEntry
     ? 'If the new entry replaces one of these: ctx review retire <id> --by <new id>\n'
@@ -90,13 +98,21 @@ const formatTemplateField = (field: string): string => (field === 'body' ? 'a pa
  */
 async function createFromInput(input: NewEntry & EntryText, checkout: Checkout, options: AddFlags, io: ProgramIo) {
   const formatLabel = options.edit === true ? formatTemplateField : formatOption;
-  const save = (text: EntryText): Promise<ChangeResult> => {
+  const terminal = createPrompter(options, io);
+  const { folder, finish } = await choosePlace(input, checkout, options, io, terminal);
+  if (folder === undefined) requireCurrentProject({ io });
+  const save = async (text: EntryText): Promise<ChangeResult> => {
     // The user may have taken a while.
     checkout.reload();
-    return checkout.change({ kind: 'add', entry: { ...input, ...text }, formatLabel });
+    const addition = { entry: { ...input, ...text }, formatLabel };
+    const result = await (folder === undefined
+      ? checkout.change({ kind: 'add', ...addition })
+      : checkout.change({ kind: 'add record', folder, ...addition }));
+    await finish?.()?.catch(onHubError(({ message }) => createNoticePrinter(io)(message)));
+    return result;
   };
   const isTitleOnly = !isPlaceholder(input.title) && !hasExplanation(readDraftParts(input));
-  const prompter = options.edit === true || isTitleOnly ? createPrompter(options, io) : undefined;
+  const prompter = options.edit === true || isTitleOnly ? terminal : undefined;
   if (options.edit === true) return { result: await addInEditor(input, save, options, io, prompter), prompter };
   if (prompter === undefined) return { result: await save(input), prompter };
   return { result: await addWithPrompts(input, save, io, prompter), prompter };
@@ -111,19 +127,25 @@ async function askToShare(id: string, paths: ProjectPaths, io: ProgramIo, prompt
 
 async function runAdd(type: EntryType, titleArgument: string | undefined, options: AddFlags, context: CommandContext) {
   const { io } = context;
-  const checkout = await openCurrentCheckout(context);
-  const { paths } = checkout;
+  const paths =
+    (await findReadableProject(io.cwd, io.env)) ??
+    (asksForAdr(options) ? projectPaths(chooseProjectRoot(io.cwd)) : requireCurrentProject(context));
+  const checkout = await openCommandCheckout(paths, io);
   const input = await readEntryInput(type, titleArgument, options, io);
   const replaces: EntryReference[] = [];
   for (const reference of input.replaces) replaces.push(await requireReference(checkout, reference));
   const about = resolveAboutPaths(input.about, paths.root, io);
   const { result, prompter } = await createFromInput({ ...input, about, replaces }, checkout, options, io);
   const addedEntry = requireAddedEntry(result);
-  const { id, file, line, added: isAdded } = addedEntry;
+  const { id, file, line, added: isAdded, record } = addedEntry;
   const title = sanitizeTitle(addedEntry.entry.title);
   const printText = (text: string): void => (options.json === true ? undefined : io.stdout(text));
   const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
-  printText(`${isAdded ? `Added ${type} to ${location}` : `Already in ${location}`}: ${title} (${id})\n`);
+  if (record !== undefined)
+    printText(`Added ${sanitizeLine(`${record.label ?? type} in ${path.relative(io.cwd, file)}`)}: ${title}\n`);
+  else printText(`${isAdded ? `Added ${type} to ${location}` : `Already in ${location}`}: ${title} (${id})\n`);
+  reportSuperseded({ steps: result.steps.filter(({ edit }) => record !== undefined || edit?.kind === 'record') }, io);
+  for (const note of record?.notes ?? []) io.stderr(`${sanitizeLine(note)}\n`);
   await warnIfIgnored(paths, [file], io);
   const similarEntries = isAdded ? await findSimilar(addedEntry, replaces, checkout) : [];
   printText(formatSimilarEntries(similarEntries));
@@ -145,6 +167,7 @@ async function runAdd(type: EntryType, titleArgument: string | undefined, option
     file,
     line,
     added: isAdded,
+    ...(record && { label: record.label, path: record.path }),
     like: similarJson,
     ...(shareResult && { share: shareResult.json }),
   };
@@ -170,7 +193,10 @@ const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
       ['--rationale <text>', 'Why you chose this option'],
       ['--consequence <text>', 'What changes as a result'],
       ['--decision <text>', 'What was decided, if the title leaves something out'],
-      ['--status <text>', 'Status, such as Accepted (default) or Superseded'],
+      ['--status <text>', 'Status, such as Accepted (default) or Proposed'],
+      ['--adr', 'Write it as the next ADR (default if there are ADRs and no .context)'],
+      ['--no-adr', 'Write it in .context'],
+      ['--adr-folder <folder>', 'Write it as the next ADR in this folder'],
     ],
     example: '"Store timestamps in UTC" -m "UTC has no clock changes"',
   },

@@ -57,6 +57,8 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
       ? "It isn't in this folder's files."
       : `Deleted ${kind} from ${sanitizeLine(path.relative(io.cwd, location.file))}: ${sanitizeTitle(item.title)}`,
   );
+  if (plan.original !== undefined)
+    print(`That was a copy. Readers still get the decision from ${sanitizeLine(plan.original)}.`);
   if (files.length > 0) print(`Updated ${sanitizeLine(files.join(', '))}`);
   if (isQueued) print('It was waiting in the outbox, and will not be sent.');
 
@@ -81,7 +83,7 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   else if (canRetire && needsMerge && location !== undefined) print('Readers see it as retired once this is merged.');
   else if (canRetire && needsMerge) io.stderr('To retire it, pull, delete it, and merge that.\n');
   else if (canRetire) io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);
-  else if (!isQueued && (location === undefined || flags.share === true))
+  else if (!isQueued && plan.original === undefined && (location === undefined || flags.share === true))
     print("Other projects don't see it as current, so there is nothing to retire.");
   if (location === undefined && canRetire && !shouldRetire) context.exit.code = ERROR_CODE_INFO.bad_data.exit;
   if (isShared) io.stderr(`Its text stays on the hub. If it contains a secret, erase it: ctx retract ${id}\n`);

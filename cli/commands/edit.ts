@@ -23,7 +23,7 @@ import {
 import { createPrompter, type InputFlags } from '../common/prompts';
 import type { CommandContext } from './command-context';
 import { openCurrentCheckout, requireOwnId } from './own-item';
-import { reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
+import { printShareHint, reportHeld, reportShares, reportSuperseded, shareOutcomeToJson } from './share-report';
 import { SUMMARIES } from './summaries';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { formatRetractionAdvice } from '../../core/entry/shared-versions';
@@ -70,8 +70,15 @@ async function shareEdit(
   return result.outcomes;
 }
 
-/** A record isn't an entry until the mirror has converted it, so it is edited in place, and nothing is shared. */
-async function editRecord({ id, title }: ProjectItem, file: string, flags: EditFlags, io: ProgramIo): Promise<void> {
+/** A decision record is a document of its own, so it is edited in place. */
+async function editRecord(
+  checkout: Checkout,
+  item: ProjectItem,
+  record: string,
+  flags: EditFlags,
+  { io, exit }: CommandContext,
+): Promise<void> {
+  const [{ id, title }, file] = [item, path.join(checkout.paths.root, record)];
   const name = sanitizeLine(path.relative(io.cwd, file));
   const readText = async (): Promise<string | undefined> => (await readRegularFile(file))?.bytes.toString();
   const oldText = await readText();
@@ -83,8 +90,28 @@ async function editRecord({ id, title }: ProjectItem, file: string, flags: EditF
   }
   await editFile(file, `Edit ${name} directly, and merge the change.`, flags, io);
   const changed = (await readText()) !== oldText;
-  const text = changed ? `Saved ${name}. Readers get the change once it is merged.` : `${name} is unchanged.`;
-  printResult(flags, io, 'edited', { id, title, file, line: 1, changed, withdrawn: false }, `${text}\n`);
+  checkout.reload();
+  const isMirrored = await checkout.isMirrored();
+  const text = changed
+    ? `Saved ${name}.${isMirrored ? ' Readers get the change once it is merged.' : ''}`
+    : `${name} is unchanged.`;
+  if (flags.json !== true) io.stdout(`${text}\n`);
+  const savedItem = changed && !isMirrored ? await checkout.findItem(id) : undefined;
+  const shouldShare =
+    changed && (flags.share ?? (savedItem && (await askToShare(savedItem, io, createPrompter(flags, io)))));
+  const outcomes = shouldShare === true ? await shareEdit(checkout, item, io) : [];
+  exit.code = reportShares(outcomes, io, flags.json);
+  if (changed && shouldShare !== true) await printShareHint(checkout, [id], io);
+  const fields = {
+    id,
+    title,
+    file,
+    line: 1,
+    changed,
+    withdrawn: false,
+    ...(outcomes[0] && { share: shareOutcomeToJson(outcomes[0]) }),
+  };
+  printResult(flags, io, 'edited', fields, '');
 }
 
 async function runEdit(reference: string, flags: EditFlags, context: CommandContext): Promise<void> {
@@ -94,7 +121,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   const item = await checkout.findItemToEdit(await requireOwnId(checkout, reference, 'edit', io));
   const [{ id }, kind] = [item, getEntryKind(item)];
   const record = await checkout.findRecord(item);
-  if (record !== undefined) return editRecord(item, path.join(checkout.paths.root, record), flags, io);
+  if (record !== undefined) return editRecord(checkout, item, record, flags, context);
   if (item.location === undefined) {
     const advice = `If it is on another branch, merge that first. To retire it: ctx delete ${id} --share`;
     throw new HubError('bad_data', "This project shared it, but it isn't in this folder's files.", { advice });
@@ -165,7 +192,7 @@ Examples:
 
 export function addTo(program: Command, context: CommandContext): void {
   addCommand(program, 'edit', SUMMARIES.edit, HELP)
-    .argument('<id>', 'An ID, a number assigned by the hub, or the name of a rule')
+    .argument('<id>', 'An ID, a number assigned by the hub, or the name of an ADR or rule')
     .option('--share', 'Share the new version without asking')
     .option('--json', 'Print the result as JSON')
     .option('--no-input', 'Never prompt')

@@ -5,8 +5,14 @@ import path from 'node:path';
 import { userHome } from '../../core/machine/files/platform';
 import { createContextFiles } from '../../core/client/project/context-file';
 import { enableOneFilePerEntry, suggestOneFilePerEntry } from '../../core/client/project/entry-files';
-import { findProject, chooseProjectRoot, projectPaths } from '../../core/client/project/project-directory';
 import {
+  findProject,
+  chooseProjectRoot,
+  type ProjectPaths,
+  projectPaths,
+} from '../../core/client/project/project-directory';
+import {
+  isMirrored,
   LOST_KEY_REASON,
   usesRepositoryToken,
   wasConnectedWithAnotherKey,
@@ -15,7 +21,7 @@ import { requireProjectName } from '../../core/client/project/project-name';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { formatEntryLines } from '../common/entry-output';
-import { addCommand, printResult, sanitizeLine } from '../common/output';
+import { addCommand, pluralize, printResult, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { warnAboutThemes } from '../import/unimported-themes';
 import { warnIfIgnored } from '../common/warn-if-ignored';
@@ -26,6 +32,9 @@ import { shellQuote } from '../../core/base/shell-quote';
 import { requireReadableProject } from '../../core/client/setup/reader-project';
 import { openCatalog } from '../common/open-catalog';
 import { syncBeforeRead } from '../common/sync-before-read';
+import { createHubDir } from '../../core/client/project/hub-directory';
+import { installMergeDriver } from '../../core/client/project/merge-driver-setup';
+import { requireCheckedOut } from '../../core/git/sparse-checkout';
 
 interface InitFlags extends InputFlags {
   readonly share?: boolean;
@@ -54,6 +63,34 @@ const ONE_FILE_NOTE =
   'New entries go to their own files in .context/entries. Existing entries stay where they are.\n' +
   'Your teammates and CI jobs need ctx 0.2.0 or later to read the new files.';
 
+/** @returns the exit code, or undefined if the project keeps its connection */
+async function connect(
+  paths: ProjectPaths,
+  register: () => Promise<number>,
+  io: ProgramIo,
+): Promise<number | undefined> {
+  await requireCheckedOut(paths.contextDir);
+  await createHubDir(paths);
+  // Such a token can't register again, so connecting would move the project to a new local hub.
+  if (await usesRepositoryToken(paths, io.env)) {
+    io.stderr(
+      'This project is already connected with a repository token. To connect as yourself, run "ctx connection unregister" first.\n',
+    );
+    return undefined;
+  }
+  if (await wasConnectedWithAnotherKey(paths, io.env))
+    io.stderr(`ctx: warning: this project needs a new connection. ${LOST_KEY_REASON}.\n`);
+  return register();
+}
+
+async function suggestMirror(paths: ProjectPaths, io: ProgramIo): Promise<void> {
+  const { records } = await (await import('../../core/client/records/load-records')).loadRecords(paths, io.env);
+  if (records.length === 0) return;
+  io.stderr(
+    `\nThis project has ${pluralize(records.length, 'ADR')}, and connecting shares none. To share all that are merged, run this on the hub's machine:\n  ctx hub mirror <repository URL>\n`,
+  );
+}
+
 async function runInit(folder: string | undefined, flags: InitFlags, { io, exit, run }: CommandContext): Promise<void> {
   if (flags.project !== undefined && flags.share !== true) throw new HubError('usage', '--project needs --share.');
   // Check the name first, because a usage error from registering is taken to mean that there is no hub yet.
@@ -62,8 +99,14 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
     folder === undefined ? findProject(io.cwd, userHome(io.env)) : projectPaths(path.resolve(io.cwd, folder));
   const paths = requestedPaths ?? projectPaths(chooseProjectRoot(io.cwd));
   const isNewSubproject = !fs.existsSync(paths.root) && findProject(io.cwd, userHome(io.env)) !== undefined;
+  const projectIo = { ...io, stdout: flags.json === true ? io.stderr : io.stdout, cwd: paths.root };
+  const exitCode =
+    flags.share === true ? await connect(paths, () => connectToHub(run, projectIo, flags, project), io) : undefined;
+  // In a mirrored project, every clone runs this. Empty files would make `git pull` fail once a teammate commits theirs.
+  const hasMirror = flags.share === true && (await isMirrored(paths, io.env));
+  if (hasMirror && fs.existsSync(path.join(paths.contextDir, '.gitattributes'))) installMergeDriver(paths);
   const createdFiles = [
-    ...(await createContextFiles(paths)),
+    ...(hasMirror ? [] : await createContextFiles(paths)),
     ...(flags.oneFilePerEntry === true ? await enableOneFilePerEntry(paths) : []),
   ];
   const text = createdFiles.map((file) => `Created ${sanitizeLine(path.relative(io.cwd, file))}\n`).join('');
@@ -81,20 +124,10 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   await warnIfIgnored(paths, Object.values(paths.files), io);
   await warnAboutThemes(paths, io);
   if (flags.json !== true) await (await import('../import/guideline-advice')).printGuidelineAdvice(paths.root, io);
-  const stdout = flags.json === true ? io.stderr : io.stdout;
-  if (flags.share !== true) return;
-  // Such a token can't register again, so connecting would move the project to a new local hub.
-  if (await usesRepositoryToken(paths, io.env)) {
-    io.stderr(
-      'This project is already connected with a repository token. To connect as yourself, run "ctx connection unregister" first.\n',
-    );
-    return;
-  }
-  if (await wasConnectedWithAnotherKey(paths, io.env))
-    io.stderr(`ctx: warning: this project needs a new connection. ${LOST_KEY_REASON}.\n`);
-  const projectIo = { ...io, stdout, cwd: paths.root };
-  exit.code = await connectToHub(run, projectIo, flags, project);
-  if (exit.code === 0) await printNewestEntries(projectIo);
+  exit.code = exitCode ?? 0;
+  if (exitCode !== 0) return;
+  if (!hasMirror) await suggestMirror(paths, io);
+  await printNewestEntries(projectIo);
 }
 
 export function addTo(program: Command, context: CommandContext): void {

@@ -12,9 +12,11 @@ import { type CommandContext, requireCurrentProject } from './command-context';
 import { createUnknownIdError } from './entry-lookup';
 import type { EntryReference } from '../../core/lifecycle/references';
 import type { EntryView } from '../../core/view/entry-view';
+import { findReadableProject } from '../../core/client/records/find-project';
 
-export const openCurrentCheckout = (context: Pick<CommandContext, 'io'>): Promise<Checkout> =>
-  openCommandCheckout(requireCurrentProject(context), context.io);
+/** Opens the project, which may be a repository that has only ADRs. */
+export const openCurrentCheckout = async ({ io }: Pick<CommandContext, 'io'>): Promise<Checkout> =>
+  openCommandCheckout((await findReadableProject(io.cwd, io.env)) ?? requireCurrentProject({ io }), io);
 
 /** The words of the command, before the identifier. */
 type OwnCommand =

@@ -42,7 +42,7 @@ export function reportHeld({ steps }: ChangeResult, io: ProgramIo): void {
 }
 
 /** Says which files a share has changed, because the user has yet to commit them. */
-export function reportSuperseded({ steps }: ChangeResult, io: ProgramIo): void {
+export function reportSuperseded({ steps }: Pick<ChangeResult, 'steps'>, io: ProgramIo): void {
   for (const { isChanged, title, location } of steps) {
     if (!isChanged || location === undefined) continue;
     io.stderr(

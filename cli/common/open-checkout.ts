@@ -9,7 +9,7 @@ import { toCheckoutOptions } from './checkout-options';
 import { createNoticePrinter } from './output';
 
 export const openCommandCheckout = (paths: ProjectPaths, io: ProgramIo): Promise<Checkout> =>
-  openCheckout(paths, toCheckoutOptions(io, 'ctx'), PERSON_POLICY);
+  openCheckout(paths, { ...toCheckoutOptions(io, 'ctx'), cwd: io.cwd }, PERSON_POLICY);
 
 /** Rules work without a hub, so this reports no problem with the connection. */
 export const openRuleCheckout = (paths: ProjectPaths, io: ProgramIo): Promise<Checkout> =>

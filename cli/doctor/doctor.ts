@@ -10,7 +10,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { addCommand, printResult, type JsonFlag, sanitizeLine } from '../common/output';
 import { listThemeFiles } from '../../core/client/project/theme-files';
 import { checkAgents } from './agent-checks';
-import { type CheckResult, type CheckResults, okResult, skippedResult, unreadableResult } from './check-result';
+import { type CheckResult, type CheckResults, skippedResult, unreadableResult } from './check-result';
 import { checkConnection, checkHub, checkLocalHub, findHubToCheck } from './hub-checks';
 import {
   checkCommand,
@@ -25,6 +25,8 @@ import {
 } from './local-checks';
 import { checkSignIn } from './sign-in-checks';
 import { type PublicAddress, requirePublicAddress } from '../../core/protocol/public-address';
+import { findReadableProject } from '../../core/client/records/find-project';
+import { checkRecords, checkSettings } from './record-checks';
 
 const catchUnreadable = (result: Promise<CheckResult>): Promise<CheckResult> =>
   result.catch(onHubError(unreadableResult));
@@ -45,13 +47,16 @@ async function runChecks(
   };
   const hub = requestedHub ?? (await findHubToCheck(connection, io));
   const signInResults = hub && (await checkSignIn(hub, hub === requestedHub, io));
+  const readable = await findReadableProject(io.cwd, io.env);
+  const recordResults = readable && (await checkRecords(readable, io.env));
   if (paths === undefined) {
     const projectResult = skippedResult(`no .context in ${sanitizeLine(io.cwd)} or its parents`, 'Create it: ctx init');
-    return { ...machineResults, ...signInResults, project: projectResult, command: checkCommand(io) };
+    return { ...machineResults, ...signInResults, project: projectResult, ...recordResults, command: checkCommand(io) };
   }
   const hasImports = fs.existsSync(getImportHistoryPath(paths)) || listThemeFiles(paths).length > 0;
   const projectResults = {
-    project: okResult(sanitizeLine(paths.root)),
+    project: await catchUnreadable(checkSettings(paths)),
+    ...recordResults,
     'context files': await catchUnreadable(checkContextFiles(paths)),
     git: await catchUnreadable(checkGit(paths)),
     ...(hasImports ? { imports: await catchUnreadable(checkImports(paths, io)) } : {}),
@@ -108,7 +113,7 @@ async function runDoctor(flags: DoctorFlags, { io, version, exit }: DoctorContex
 
 const HELP = `
 Checks, in order: version, permissions, disk space, local hub, key file,
-project files, Git, imports, connection, address, DNS, TCP, TLS, HTTP,
+ADRs, project files, Git, imports, connection, address, DNS, TCP, TLS, HTTP,
 authentication, protocol, role, history, clock, outbox, AI agents, and which
 ctx is first on your PATH. For a hub with company sign-in, also checks the
 issuer, clocks, client ID and redirect address. Makes no changes, except to

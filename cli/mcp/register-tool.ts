@@ -11,6 +11,7 @@ import { toCheckoutOptions } from '../common/checkout-options';
 import type { ProgramIo } from '../../core/base/program-io';
 import { getRequestedVersion } from '../../core/client/catalog/find-entry';
 import type { EntryView } from '../../core/view/entry-view';
+import { findReadableProject } from '../../core/client/records/find-project';
 
 /** A tool's arguments, plus the optional project folder. */
 export type ToolArgs<Shape extends z.ZodRawShape> = z.infer<z.ZodObject<Shape>> & {
@@ -48,7 +49,12 @@ export async function openAgentCheckout(
   folder: string | undefined,
   io: ProgramIo,
 ): Promise<Checkout> {
-  return openCheckout(knowledgeBase.requireWritableProject(folder), toCheckoutOptions(io, 'mcp'), AGENT_POLICY);
+  const paths = folder === undefined ? undefined : await findReadableProject(folder, io.env);
+  return openCheckout(
+    paths ?? knowledgeBase.requireWritableProject(folder),
+    { ...toCheckoutOptions(io, 'mcp'), cwd: folder },
+    AGENT_POLICY,
+  );
 }
 
 /** @throws HubError `bad_data` if an identifier has matched nothing */

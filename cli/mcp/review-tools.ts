@@ -98,7 +98,7 @@ record its replacement, or add search questions. Verify the facts first, for exa
 
 export const UPDATE_INPUT = {
   id: z.string().min(1).max(200).describe('entry ID returned by another tool'),
-  state: z.enum(['done', 'skipped', 'open']).optional().describe('new state of a task'),
+  state: z.enum(['done', 'skipped', 'open', 'accepted']).optional().describe('new state of a task or proposed ADR'),
   old_text: z.string().min(1).max(100_000).optional().describe('incorrect text to replace'),
   new_text: z.string().max(100_000).optional().describe('replacement for old_text'),
   holds: z.boolean().optional().describe('true confirms a possibly stale entry; false retires the entry'),
@@ -121,7 +121,7 @@ async function buildUpdate(args: UpdateArgs, checkout: Checkout): Promise<Omit<E
   const retirement: Verdict | undefined =
     holds === false || replacement !== undefined ? { kind: 'retire', reason, by: replacement } : undefined;
   const update = {
-    state,
+    state: state === 'accepted' ? undefined : state,
     verdict: holds === true ? ({ kind: 'confirm' } as const) : retirement,
     correction: oldText === undefined || newText === undefined ? undefined : { oldText, newText },
     fields: questions.length === 0 ? undefined : { questions: questions.join(' ') },
@@ -136,6 +136,22 @@ async function buildUpdate(args: UpdateArgs, checkout: Checkout): Promise<Omit<E
 const STILL_FLAGGED_NOTICE =
   'The entry is still flagged. If this edit fixes the problem, call this again with holds = true.';
 
+/** Only a proposal, because making a draft count would skip its review. */
+async function acceptRecord(checkout: Checkout, id: string, args: UpdateArgs): Promise<string> {
+  if ((args.holds ?? args.replaced_by ?? args.old_text ?? args.questions) !== undefined)
+    throw new HubError('usage', 'Accept the ADR in a call of its own, with only id and state.');
+  const { record, content = '' } = requireMatch(await checkout.findItem(id));
+  if (record === undefined || getEntryStatus({ content }) !== 'proposed')
+    throw new HubError('usage', 'Only a proposed ADR can be accepted with this tool.');
+  const { steps } = await checkout.change({ kind: 'accept', id });
+  return steps
+    .map(
+      (step, index) =>
+        `${index === 0 ? 'Accepted' : 'Superseded'}: ${escapeLine(step.location?.file ?? step.id)}.${describeSharing(step)}`,
+    )
+    .join('\n');
+}
+
 export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBase, io: ProgramIo): Promise<string> {
   const entry = await requireEntry(knowledgeBase, args);
   const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
@@ -147,6 +163,7 @@ export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBa
         : `That project is in ${escapeLine(otherRoot)}, so edit it there.`;
     throw new HubError('usage', `This entry belongs to ${entry.origin ?? ''}, so you can't edit it.`, { advice });
   }
+  if (args.state === 'accepted') return acceptRecord(checkout, entry.id, args);
   const result = await updateAndDescribe(checkout, { id: entry.id, ...(await buildUpdate(args, checkout)) });
   const resolvesFlag = args.holds !== undefined || args.replaced_by !== undefined || (args.state ?? 'open') !== 'open';
   return entry.flag === undefined || resolvesFlag ? result : `${result}\n\n${STILL_FLAGGED_NOTICE}`;
@@ -175,13 +192,15 @@ export function describeDraft({ version, warning }: StepResult): string {
   return branch === undefined ? '' : ` It is a draft until ${branch === '' ? 'it' : formatBranch(branch)} is merged.`;
 }
 
+const describeSharing = (step: StepResult): string =>
+  describeUnsent(step) || (step.outcome === undefined ? '' : ` Readers will receive the change.${describeDraft(step)}`);
+
 /** Updates an entry, and says what changed, where the entry is, and whether the change was shared. */
 export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate): Promise<string> {
   const step = requireMatch((await checkout.change({ kind: 'update', updates: [update] })).steps[0]);
-  const { id, type, location, contents, isChanged, outcome } = step;
-  const sharingNote =
-    describeUnsent(step) || (outcome === undefined ? '' : ` Readers will receive the change.${describeDraft(step)}`);
-  if (location === undefined || contents === undefined) throw new Error('expected an entry in a file');
+  const { id, type, location, contents, isChanged } = step;
+  const sharingNote = describeSharing(step);
+  if (location === undefined || contents === undefined) return `Confirmed.${sharingNote}`;
   const place = `${location.file}:${location.line}`;
   if (!isChanged) return `${place} is already up to date.${sharingNote}`;
   const diff = formatLineDiff(`${contents.before}\n`, `${contents.after}\n`).trimEnd();

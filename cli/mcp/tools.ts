@@ -13,7 +13,13 @@ import { getTypeInfo } from '../../core/entry/entry-types';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
 import { formatFullEntries, formatHitList, formatNothingFound, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
 import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
-import { type ChangeResult, requireAddedEntry, AGENT_POLICY } from '../../core/client/operations/change';
+import {
+  type AddedItem,
+  type ChangeResult,
+  type NewEntry,
+  requireAddedEntry,
+  AGENT_POLICY,
+} from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import type { EntryReference } from '../../core/lifecycle/references';
 import { KnowledgeBase } from './knowledge-base';
@@ -21,8 +27,7 @@ import { orderByPrecedence } from '../../core/agent/precedence';
 import { findRepositoryRoot } from '../../core/git/repository';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { userHome } from '../../core/machine/files/platform';
-import type { AddedEntry } from '../../core/markdown/add-drafts';
-import { toSingleLine } from '../../core/entry/untrusted-text';
+import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { parseQuery } from '../../core/search/search';
 import { createBackgroundSync } from '../common/sync-before-read';
 import { createProjectResolver } from './project-folder';
@@ -79,7 +84,7 @@ async function runSearchTool(
   const wordHits = orderByPrecedence(candidates.filter(isNew), limit - fileHits.length);
   const hits = [...fileHits, ...wordHits];
   const isReordered =
-    hits.some(({ entry }) => entry.source === 'local') && hits.some(({ entry }) => entry.source === 'hub');
+    hits.some(({ entry }) => entry.source !== 'hub') && hits.some(({ entry }) => entry.source === 'hub');
   const firstLabel = fileHits.length > 0 ? 'those about this file' : isReordered ? "this project's" : undefined;
   const orderLabel = `${firstLabel === undefined ? '' : `${firstLabel} first, then `}most relevant first`;
   if (hits.length > 0) return `${formatHitList(hits, orderLabel)}\n\n${freshnessNote}`;
@@ -140,7 +145,7 @@ async function runRecentTool(
 
 const ADD_TOOL = {
   title: 'Add a decision, learning, convention or task',
-  description: `Add an entry to this project's .context files so it can be found later. Write full sentences; ${requiredFieldHints.join('; ')}. \
+  description: `Add an entry to this project so it can be found later. Write full sentences; ${requiredFieldHints.join('; ')}. \
 Set share = true to share it with other projects, but only if the user asked you to.`,
   annotations: { readOnlyHint: false, destructiveHint: false, idempotentHint: false, openWorldHint: true },
 };
@@ -157,16 +162,17 @@ const ADD_INPUT = {
   ),
   about: z.array(z.string().min(1).max(300)).max(20).default([]).describe('paths of related files'),
   replaces: z.array(z.string().min(1).max(200)).max(10).default([]).describe('IDs of the entries this one replaces'),
+  adr: z.boolean().optional().describe('write a decision as the next ADR; use it if the project has ADRs'),
   share: z.boolean().default(false).describe("also share the entry with the team's other projects"),
 };
 
 /** Lists the most similar local entries, since the new entry may replace one of them. */
 async function describeSimilarEntries(
-  { id, entry: { title, content } }: AddedEntry,
+  { id, entry: { title, content } }: AddedItem,
   { catalog }: Checkout,
 ): Promise<string> {
   const similarEntries = await findSimilarEntries(catalog, { id, title, content });
-  const localEntries = similarEntries.filter(({ source }) => source === 'local');
+  const localEntries = similarEntries.filter(({ source }) => source !== 'hub');
   if (localEntries.length === 0) return '';
   const entryList = localEntries.map((entry) => `${entry.name ?? entry.id} "${toSingleLine(entry.title)}"`).join(', ');
   return ` Similar: ${entryList}. If the new entry replaces one of them, call update_team_entry on it (replaced_by: ${id}).`;
@@ -187,6 +193,24 @@ function describeSharing({ steps: [step, ...retirements] }: ChangeResult): strin
   return notes.join('') + describeNewEntry();
 }
 
+/** @returns the folder if the entry is to be an ADR, or else a hint if it perhaps should have been one */
+async function choosePlace(
+  checkout: Checkout,
+  entry: NewEntry,
+  { adr, folder: near }: ToolArgs<typeof ADD_INPUT>,
+): Promise<{ readonly folder?: string | undefined; readonly hint?: string }> {
+  if (entry.type !== 'decision' && adr === true)
+    throw new HubError('usage', 'Only a decision can be an ADR. Omit adr.');
+  if (entry.type !== 'decision' || adr === false) return {};
+  const { usual, folders } = await checkout.findDecisionPlace({ ...entry, near });
+  if (adr === undefined && usual !== 'adr')
+    return usual === 'context' ? {} : { hint: 'This project has ADRs, so set adr = true for future decisions.' };
+  if (folders.length === 1) return { folder: folders[0] };
+  throw new HubError('usage', `This project has ADRs in several folders: ${escapeLine(folders.join(', '))}.`, {
+    advice: 'Add the right one to "about", or ask the user.',
+  });
+}
+
 /** Adds an entry. It is saved locally first, so a sharing failure can't lose it. */
 async function runAddTool(
   args: ToolArgs<typeof ADD_INPUT>,
@@ -200,16 +224,26 @@ async function runAddTool(
   const { type, title, body, section, questions, about } = args;
   const replaces: EntryReference[] = [];
   for (const id of args.replaces) replaces.push(requireMatch(await checkout.findReference(id)));
-  const result = await checkout.change({
-    kind: 'add',
-    entry: { type, title, body, section, questions, about, fields, replaces },
-  });
+  const entry = { type, title, body, section, questions, about, fields, replaces };
+  const { folder, hint = [] } = await choosePlace(checkout, entry, args);
+  if (folder === undefined) knowledgeBase.requireWritableProject(args.folder);
+  const result = await (folder === undefined
+    ? checkout.change({ kind: 'add', entry })
+    : checkout.change({
+        kind: 'add record',
+        folder,
+        entry: { ...entry, about: about.filter((file) => file !== folder) },
+      }));
   const addedEntry = requireAddedEntry(result);
-  const { id, file, line } = addedEntry;
+  const { id, file, line, record } = addedEntry;
+  const superseded = result.steps
+    .slice(1)
+    .flatMap(({ edit }) => (edit?.kind === 'record' ? `Marked ${edit.path} as superseded.` : []));
+  const notes = [hint, superseded, record?.notes ?? []].flat().map((note) => ` ${escapeLine(note)}`);
   const ignoreWarning = await findIgnoredFiles(checkout.paths, [file]);
   const warning = ignoreWarning === undefined ? '' : ` ${ignoreWarning.problem}. Tell the user.`;
   const similarNote = replaces.length > 0 ? '' : await describeSimilarEntries(addedEntry, checkout);
-  const savedMessage = `Written to ${file}:${line} as ${id}.${warning}${similarNote}`;
+  const savedMessage = `Written to ${file}:${line} as ${record?.label ?? id}.${notes.join('')}${warning}${similarNote}`;
   if (!args.share) return `${savedMessage} Not shared with other projects.${result.steps.map(describeUnsent).join('')}`;
   // Report that the entry was saved even if sharing fails. Otherwise, the agent would add the entry again.
   const sharingNote = await checkout
@@ -237,7 +271,12 @@ async function runFlagTool(
   knowledgeBase: KnowledgeBase,
   io: ProgramIo,
 ): Promise<string> {
-  const { origin, type, id } = await requireEntry(knowledgeBase, args);
+  const { origin, type, id, source } = await requireEntry(knowledgeBase, args);
+  // Retiring the team's ADR is more than an agent means by a flag.
+  if (source === 'record' && origin === undefined)
+    throw new HubError('usage', 'This ADR is a file in this project. Tell the user what is wrong with it.', {
+      advice: 'If they want it retired, call update_team_entry.',
+    });
   const checkout = await openAgentCheckout(knowledgeBase, args.folder, io);
   const reason = args.flag === 'harmful' ? `harmful: ${args.reason}` : args.reason;
   if (origin === undefined)
@@ -278,7 +317,10 @@ export function createMcpServer(io: ProgramIo, project?: string, sync = createBa
   });
   const server = new McpServer(
     { name: 'ctx', title: 'ctx Hub', version: CTX_VERSION },
-    { instructions: 'Decisions and learnings from this project and its team. Search them before you choose a design.' },
+    {
+      instructions:
+        'Decisions and learnings from this project and its team. Search them before you choose a design. If the project has ADRs, add decisions with adr = true.',
+    },
   );
   const resolveProject = createProjectResolver(server, io, project);
   const registerTool = createToolRegistrar(server, resolveProject, knowledgeBase, io);

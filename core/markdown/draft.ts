@@ -128,7 +128,7 @@ export function readDraftParts<D extends Pick<Draft, 'type' | 'fields' | 'body' 
   return { ...draft, body, fields: { ...fields, ...draft.fields } };
 }
 
-function checkCompleteness(draft: Draft, formatLabel: FieldLabel): void {
+export function checkCompleteness(draft: Draft, formatLabel: FieldLabel): void {
   const parts = readDraftParts(draft);
   const { type, title, section } = parts;
   // Under a label of the author's own, as in "**Cons**: none", a short answer is meant. An empty label introduces those.

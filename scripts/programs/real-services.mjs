@@ -1,5 +1,6 @@
-// `node scripts/programs/real-services.mjs [test name…]`: runs the tests in test/real-services, against Debian's Prometheus and a
-// pinned Keycloak. Mocha runs in namespaces that have no network except loopback, and that no process outlives.
+// `node scripts/programs/real-services.mjs [test name…]`: runs the tests in test/real-services, against Debian's Prometheus and
+// adr-tools, and a pinned Keycloak and log4brains.
+// Mocha runs in namespaces that have no network except loopback, and that no process outlives.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
@@ -12,9 +13,16 @@ import { mocha } from '../runner/suites.mjs';
 import { close } from '../runner/summary.mjs';
 
 const FOLDER = path.join(root, '.service-programs');
-const PROGRAMS = { prometheus: 'prometheus', java: 'default-jre-headless', mvn: 'maven', ip: 'iproute2' };
+const PROGRAMS = {
+  prometheus: 'prometheus',
+  java: 'default-jre-headless',
+  mvn: 'maven',
+  ip: 'iproute2',
+  adr: 'adr-tools',
+};
 const KEYCLOAK_VERSION = '26.5.6';
 const KEYCLOAK_SHA256 = 'fa3dd5df90b9ac006712c2f0991be4e8a6cb30ac538e0439ce2f45fc40f4c692';
+const LOG4BRAINS_VERSION = '1.1.0';
 const ISOLATE = isolate('--map-root-user');
 
 /** Keycloak is published as a Maven artifact. @returns its folder */
@@ -34,12 +42,27 @@ function installKeycloak() {
   return home;
 }
 
+/** @returns its script */
+function installLog4brains() {
+  const prefix = path.join(FOLDER, `log4brains-${LOG4BRAINS_VERSION}`);
+  const script = path.join(prefix, 'node_modules/.bin/log4brains');
+  const args = ['install', '--prefix', prefix, '--ignore-scripts', '--no-audit', `log4brains@${LOG4BRAINS_VERSION}`];
+  if (!fs.existsSync(script)) execFileSync('npm', args, { stdio: 'inherit' });
+  return script;
+}
+
 /** @param tests the names of bundled test files, such as `keycloak`, or `*` for all of them */
 export function testRealServices(name, tests, env = {}) {
   const files = tests.map((test) => `real-services/${test}.test.js`);
   const problem = installMissing(PROGRAMS) ?? (succeeds(...ISOLATE, 'true') ? undefined : 'Cannot create namespaces.');
-  if (problem === undefined)
-    return mocha(name, files, { ...env, CTX_KEYCLOAK: installKeycloak() }, [...ISOLATE, process.execPath]);
+  if (problem === undefined) {
+    const runs = (test) => tests.includes(test) || tests.includes('*');
+    const programs = {
+      ...(runs('keycloak') && { CTX_KEYCLOAK: installKeycloak() }),
+      ...(runs('adr-tools') && { CTX_LOG4BRAINS: installLog4brains() }),
+    };
+    return mocha(name, files, { ...env, ...programs }, [...ISOLATE, process.execPath]);
+  }
   console.log(problem);
   // Without the programs, the tests report themselves as not run.
   return isStrict ? failure(problem) : mocha(name, files, env);

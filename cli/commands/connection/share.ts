@@ -82,13 +82,19 @@ interface ShareContext {
 /** CI jobs start with an empty cache and must download the project's history. */
 const FULL_SYNC_TIMEOUT_MS = 60_000;
 
+/** Matches a label such as `ADR-7`, or a document's path. No type of entry looks like that. */
+const RECORD_NAME = /^(?![\da-f-]+$)(?:[^/]+\/)?\p{L}[\p{L}\s_#-]*\d+$|\.(?:mdx?|markdown|adoc|asciidoc|rst)$/iu;
+
 /** @returns the exit code, like every function that it calls to share something */
 export async function runShare(
   type: string | undefined,
   content: string | undefined,
   flags: ShareFlags,
-  { io }: CommandContext,
+  commandContext: CommandContext,
 ): Promise<number> {
+  if (type !== undefined && content === undefined && flags.id === undefined && RECORD_NAME.test(type))
+    return runShare(undefined, undefined, { ...flags, id: type }, commandContext);
+  const { io } = commandContext;
   checkFlags(type, flags);
   const { id, from: sourceFile, changed, rules, merged } = flags;
   const checkout = await openCurrentCheckout({ io });
@@ -395,6 +401,7 @@ isn't shared. To write and share a new entry, use "ctx add … --share". The ID 
 a rule is rule:<name>.
 
 Examples:
+  $ ctx share ADR-7
   $ ctx share --changed
   $ ctx share --type decision,learning
   $ ctx share --id 0199f3a2
@@ -403,7 +410,7 @@ Examples:
 /** @param name `publish` is the command's original name, which still works */
 export function addShareCommand(parent: Command, name: 'share' | 'publish', context: CommandContext): void {
   addCommand(parent, name, SUMMARIES.share, HELP)
-    .argument('[type]', 'decision, learning, convention or task')
+    .argument('[type]', "decision, learning, convention or task, or an ADR's name or path")
     .argument('[content]', 'Text to send without saving it in a file (- for standard input)')
     .option('--pending', 'Send the entries in the outbox (default)')
     .option('--changed', 'Share edited entries as new versions')

@@ -53,6 +53,15 @@ export interface ImportEvidence {
 export interface ChangeArguments {
   /** Writes a new entry. @param formatLabel names a field in an error message, such as `--context` */
   readonly add: { readonly entry: NewEntry; readonly formatLabel?: FieldLabel | undefined };
+  /** Writes a decision as the next ADR in a folder. See `Checkout.findDecisionPlace`. */
+  readonly 'add record': {
+    readonly entry: Omit<NewEntry, 'type' | 'id'>;
+    /** From the project's root. */
+    readonly folder: string;
+    readonly formatLabel?: FieldLabel | undefined;
+    /** Accepts a title alone, for a user who writes the rest in the file. */
+    readonly isUnfinished?: boolean;
+  };
   /** Writes another project's entry as a new one, which says where it came from. */
   readonly copy: { readonly entry: UntrustedEntry };
   /** Replaces the text that the user saw. @param text has LF line endings */
@@ -138,7 +147,26 @@ export const toError = ({ code, problem, ...options }: Refusal): HubError => new
  */
 export type Question = 'overwrite' | 'reshare' | 'unshared edits' | 'secret';
 
+/** The new text of a decision record's file. */
+export interface RecordEdit {
+  readonly kind: 'record';
+  /** From the project's root. */
+  readonly path: string;
+  readonly text: string;
+  /** Undefined for a new file. */
+  readonly previousText?: string;
+  /** A new file's path up to the end of its number, which no other record may start with. */
+  readonly numbered?: string | undefined;
+}
+
+export interface AddedItem extends Omit<AddedEntry, 'entry' | 'updated'> {
+  readonly entry: Pick<AddedEntry['entry'], 'title' | 'content'>;
+  /** Set for an ADR. The notes are for the user. */
+  readonly record?: { readonly label: string | undefined; readonly path: string; readonly notes: readonly string[] };
+}
+
 export type FileEdit =
+  | RecordEdit
   | { readonly kind: 'add'; readonly draft: Draft }
   | { readonly kind: 'replace'; readonly text: string }
   | ({ readonly kind: 'update' } & PartEdit)
@@ -149,6 +177,7 @@ export interface Step extends Pick<ProjectItem, 'id' | 'type' | 'title'> {
   /** Where the item was when the step was planned. The step fails if its text has changed since. */
   readonly location?: ItemLocation | undefined;
   readonly edit?: FileEdit | undefined;
+  readonly added?: AddedItem | undefined;
   /** The text in the form that would be shared, before and after an update. */
   readonly contents?: { readonly before: string; readonly after: string };
   /** Drops the item's queued versions, and for a deleted item also the retirements that it caused. */
@@ -180,7 +209,6 @@ export interface Plan {
 export interface StepResult extends Step {
   /** Whether a file was written, or for an item without one, whether anything was done. */
   readonly isChanged: boolean;
-  readonly added?: AddedEntry | undefined;
   readonly wasWithdrawn?: boolean;
   /** What else was written because a rule's file has changed. */
   readonly ruleUpdate?: { readonly files: readonly string[]; readonly warnings: readonly string[] };
@@ -206,8 +234,8 @@ export interface ChangeResult {
   readonly totals?: SendTotals | undefined;
 }
 
-/** Returns the entry that a change of the kind `add` has written. */
-export function requireAddedEntry({ steps: [step] }: ChangeResult): AddedEntry {
+/** Returns the entry that a change of the kind `add` or `add record` has written. */
+export function requireAddedEntry({ steps: [step] }: ChangeResult): AddedItem {
   if (step?.added === undefined) throw new Error('expected an added entry');
   return step.added;
 }

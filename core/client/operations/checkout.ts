@@ -28,11 +28,13 @@ import type { SendOptions } from './send-steps';
 import type { EntryReference } from '../../lifecycle/references';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
+import type { DecisionPlace, PlaceHints } from './record-folders';
 
 type Planner<K extends ChangeKind> = (loaded: LoadedProject, change: Change<K>, policy: Policy) => Promise<Plan>;
 
 const PLANNERS = {
   add: async (...args) => (await import('./plan-add')).planAddition(...args),
+  'add record': async (...args) => (await import('./plan-record')).planRecord(...args),
   copy: async (loaded, change) => (await import('./plan-add')).planCopy(loaded, change),
   edit: (_, { item: { id, type, title, location }, text }): Promise<Plan> =>
     Promise.resolve({ steps: [{ id, type, title, location, edit: { kind: 'replace', text } }] }),
@@ -134,9 +136,20 @@ export class Checkout {
     return item;
   }
 
-  /** Returns the path of the decision record that a mirror has converted an item from, relative to the project. */
+  /** Returns the path of the decision record that an item comes from, relative to the project. */
   async findRecord(item: ProjectItem): Promise<string | undefined> {
     return (await import('./mirrored-records')).findRecord(this.loaded, item);
+  }
+
+  /** Says whether a new decision is an ADR, and in which folder. */
+  async findDecisionPlace(hints: PlaceHints = {}): Promise<DecisionPlace> {
+    return (await import('./record-folders')).findDecisionPlace(this.loaded, hints);
+  }
+
+  /** Saves the user's answer in `project.yml`. @param folder undefined for `.context` */
+  async saveDecisionPlace(folder: string | undefined): Promise<void> {
+    await (await import('./record-folders')).saveDecisionPlace(this.paths, folder);
+    this.reload();
   }
 
   /** Whether the hub publishes what is merged, so that nothing has to be shared. */
@@ -180,8 +193,7 @@ export class Checkout {
    */
   async apply(plan: Plan, options: SendOptions = {}): Promise<ChangeResult> {
     try {
-      const savedSteps: StepResult[] = [];
-      for (const step of plan.steps) savedSteps.push(await this.withdraw(await editFiles(this.loaded, step)));
+      const savedSteps = await this.save(plan);
       const { steps, totals } = await this.send(plan, savedSteps, options);
       const finishedSteps: StepResult[] = [];
       for (const step of steps) finishedSteps.push(await this.clearFlag(step));
@@ -195,8 +207,9 @@ export class Checkout {
   async change<K extends ChangeKind>(change: Change<K>, options?: SendOptions): Promise<ChangeResult> {
     for (let attempt = 1; ; attempt++) {
       const plan: Plan = await this.plan(change);
-      // Another process may change the entry first. With one step, nothing has been written then.
-      const mayRetry = attempt < MAX_ATTEMPTS && plan.steps.length === 1 && plan.steps[0]?.edit?.kind === 'update';
+      // Another process may change the entry first. With one step, or only records, nothing has been written then.
+      const kinds = plan.steps.map(({ edit }) => edit?.kind);
+      const mayRetry = attempt < MAX_ATTEMPTS && (kinds.join() === 'update' || [...new Set(kinds)].join() === 'record');
       const result = await this.apply(plan, options).catch(
         onHubError((error) => (mayRetry ? undefined : Promise.reject(error)), 'locked'),
       );
@@ -307,6 +320,18 @@ export class Checkout {
     if (this.hasReceived || findRepositoryRoot(this.paths.root) === undefined) return;
     const versions = await this.loaded.readVersions();
     if (!change.ids.every((id) => versions.has(id))) await this.receive();
+  }
+
+  private async save({ steps }: Plan): Promise<StepResult[]> {
+    const saveSteps = async (): Promise<StepResult[]> => {
+      const savedSteps: StepResult[] = [];
+      for (const step of steps) savedSteps.push(await this.withdraw(await editFiles(this.loaded, step)));
+      return savedSteps;
+    };
+    const records = steps.flatMap(({ edit }) => (edit?.kind === 'record' ? edit : []));
+    return records.length === 0
+      ? saveSteps()
+      : (await import('./record-files')).writeRecords(this.loaded, records, saveSteps);
   }
 
   private async withdraw(step: StepResult): Promise<StepResult> {

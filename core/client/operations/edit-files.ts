@@ -66,6 +66,8 @@ export async function editFiles(loaded: LoadedProject, step: Step): Promise<Step
     const added = await addEntry(paths, edit.draft, writeOptions);
     return { ...step, title: added.entry.title, added, isChanged: added.added };
   }
+  // `writeRecords` has written all of the plan's records together.
+  if (edit?.kind === 'record') return { ...step, isChanged: edit.text !== edit.previousText };
   if (edit === undefined || location === undefined) return { ...step, isChanged: false };
   if (isRuleEntryId(step.id)) {
     await editRule(loaded, location, edit);

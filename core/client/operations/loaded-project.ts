@@ -16,9 +16,13 @@ import type { ProjectPaths } from '../project/project-directory';
 import { isMirrored, readConnection } from '../state/connection-file';
 import { ensureHubFolder, findHubFolder, type HubFolder } from '../state/hub-folder';
 import { Catalog } from '../catalog/catalog';
+import { getSourcePath } from '../../entry/record-source';
+import { readEntryStates } from '../share-states/entry-states';
 
 export interface CheckoutOptions {
   readonly env: Env;
+  /** Where a record's path starts, and which folder's record a number means. */
+  readonly cwd?: string | undefined;
   /** The program that makes the changes, which is recorded with each version. */
   readonly tool: 'ctx' | 'mcp' | 'vscode';
   readonly signal?: AbortSignal | undefined;
@@ -57,7 +61,9 @@ export class LoadedProject {
   readonly getFolder = lazy((): HubFolder => ensureHubFolder(this.paths, this.options.env));
 
   readonly isMirrored = lazy(() => isMirrored(this.paths, this.options.env));
-  readonly getCatalog = lazy(() => new Catalog({ paths: this.paths, project: this.project, env: this.options.env }));
+  readonly getCatalog = lazy(
+    () => new Catalog({ paths: this.paths, project: this.project, env: this.options.env, cwd: this.options.cwd }),
+  );
 
   readonly getHistory = lazy(() => new VersionHistory(this.getFolder(), this.project));
 
@@ -81,6 +87,11 @@ export class LoadedProject {
       versions: await this.readVersions(),
     }),
   );
+
+  readonly readRecords = lazy(async () => {
+    const { RecordItems } = await import('../share-states/record-items');
+    return RecordItems.load(this.paths, this.options.env, await this.readVersions());
+  });
 
   readonly readRuleStates = lazy(() => addRuleStates(this.getFolder(), NO_STATES));
 
@@ -134,10 +145,33 @@ export class LoadedProject {
   }
 
   /**
-   * @param id the ID of any version of an entry or rule
+   * @param id the ID of any version of an entry, rule or decision record
    * @returns undefined if the project neither has it nor has shared it
    */
   async findItem(id: string): Promise<ProjectItem | undefined> {
+    const item = await this.findContextItem(id);
+    if (item === undefined) return this.findRecordItem(id);
+    if (item.type !== 'decision' || item.record !== undefined) return item;
+    // In a mirrored project, a record beats its imported copy.
+    const mayBeRecord =
+      item.content === undefined || (getSourcePath(item.content) !== undefined && (await this.isMirrored()));
+    return (mayBeRecord ? await this.findRecordItem(id) : undefined) ?? item;
+  }
+
+  private async findRecordItem(id: string): Promise<ProjectItem | undefined> {
+    const records = await this.readRecords();
+    const record = records.find(id);
+    // Without a mirror, removing a shared copy retires the decision.
+    if (record === undefined || (records.isConverted(record) && !(await this.isMirrored()))) return undefined;
+    const facts = records.toFacts(record);
+    if (facts.versions.length === 0) return withOneSidedState(facts);
+    const query = { folder: this.getFolder(), project: this.project, versions: await this.readVersions() };
+    const [state] = await readEntryStates({ ...query, entries: [facts], types: [] });
+    return state && { ...facts, ...state };
+  }
+
+  /** Like {@link findItem}, but finds the imported copy of a mirrored record. */
+  async findContextItem(id: string): Promise<ProjectItem | undefined> {
     const localEntry = (await this.indexEntries()).get(id);
     const ruleId = localEntry === undefined ? getRuleEntryId(id) : undefined;
     if (ruleId !== undefined) return this.findRule(ruleId);

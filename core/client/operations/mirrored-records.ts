@@ -1,13 +1,18 @@
-/** Finds the decision record that a mirror has converted an entry from. Only a change to that file changes the entry. */
+/** Finds the decision record that an entry comes from. Only a change to that file changes the entry. */
 import { HubError } from '../../base/errors';
 import { findMirroredRecord } from '../../entry/record-source';
 import { toSingleLine } from '../../entry/untrusted-text';
 import type { ProjectItem } from '../share-states/project-item';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { LoadedProject } from './loaded-project';
+import { shellCommand } from '../../base/shell-quote';
 
 /** @returns the record's path in the project, which this checkout may lack */
-export async function findRecord(loaded: LoadedProject, { versions }: ProjectItem): Promise<string | undefined> {
+export async function findRecord(
+  loaded: LoadedProject,
+  { versions, record }: ProjectItem,
+): Promise<string | undefined> {
+  if (record !== undefined) return record.path;
   if (!(await loaded.isMirrored())) return undefined;
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
   const [counted] = texts.dropLastDrafts(versions).slice(-1);
@@ -15,22 +20,18 @@ export async function findRecord(loaded: LoadedProject, { versions }: ProjectIte
   return text && findMirroredRecord(text);
 }
 
-const ADVICE = {
-  accept: 'Set the status in that file',
-  retire: 'Mark it as deprecated or superseded in that file',
-  delete: 'Delete that file',
-  edit: 'Edit that file',
-} as const;
-
 /** @throws HubError `usage` if the item comes from a record */
 export async function assertNotRecord(
   loaded: LoadedProject,
   item: ProjectItem,
-  action: keyof typeof ADVICE,
+  action: 'change status' | 'delete' | 'edit',
 ): Promise<void> {
   const record = await findRecord(loaded, item);
   if (record === undefined) return;
-  throw new HubError('usage', `"${toSingleLine(item.title)}" comes from ${toSingleLine(record, 300)}.`, {
-    advice: `${ADVICE[action]}, and merge the change.`,
-  });
+  const advice = {
+    'change status': "This checkout doesn't have that record. Pull, or check out the default branch.",
+    delete: shellCommand`ctx keeps decision records. If it no longer applies: ctx review retire ${record}`,
+    edit: 'Edit that file, and merge the change.',
+  }[action];
+  throw new HubError('usage', `"${toSingleLine(item.title)}" comes from ${toSingleLine(record, 300)}.`, { advice });
 }

@@ -63,6 +63,14 @@ async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectIt
   return entries.filter((entry) => entry.id !== id && chain.has(entry.id) && getEntryStatus(entry.entry) === 'holds');
 }
 
+async function findReplacedRecords(loaded: LoadedProject, { content = '' }: ProjectItem): Promise<ProjectItem[]> {
+  const references = findReplacedReferences(content).filter(({ origin }) => origin === undefined);
+  const items = await Promise.all(references.map(({ id }) => loaded.findItem(id)));
+  return items.flatMap((item) =>
+    item?.record && getEntryStatus({ content: item.content ?? '' }) === 'holds' ? item : [],
+  );
+}
+
 /** Finds the latest draft since the last version that counts. Among several branches', it prefers that of the file's text. */
 async function findDraft(
   loaded: LoadedProject,
@@ -150,7 +158,7 @@ export async function planAcceptance(
     throw new HubError('usage', 'A rule applies for as long as its file exists, so there is nothing to accept.');
   if (type === 'task')
     throw new HubError('usage', `${name} is a task.`, { advice: `To reopen it: ctx task reopen ${id}` });
-  await assertNotRecord(loaded, item, 'accept');
+  if (item.record === undefined) await assertNotRecord(loaded, item, 'change status');
   const isMirrored = await loaded.isMirrored();
   const status = content === undefined ? undefined : getEntryStatus({ type, content });
   const draft = status === 'proposed' || status === 'past' ? undefined : await findDraft(loaded, item);
@@ -173,9 +181,14 @@ export async function planAcceptance(
     newerVersion?.merged !== true &&
     newerVersion?.content === replaceStatusField(content ?? '', getAcceptedStatus(item));
   if (isBehind && !lacksOnlyAcceptance && !isMirrored) throw createBehindError(title);
+  if (item.record !== undefined) {
+    const { planRecordAcceptance } = await import('./plan-record-status');
+    return { steps: await planRecordAcceptance(loaded, item, item.record), was: STAGES_BY_STATUS[status], id, title };
+  }
 
   const acceptance: EntryUpdate[] = status === 'holds' ? [] : [{ id, fields: { status: getAcceptedStatus(item) } }];
-  const retirements = (await findRivals(loaded, item)).map((rival): EntryUpdate => ({
+  const rivals = [...(await findRivals(loaded, item)), ...(await findReplacedRecords(loaded, item))];
+  const retirements = rivals.map((rival): EntryUpdate => ({
     id: rival.id,
     verdict: { kind: 'retire', by: { id } },
   }));

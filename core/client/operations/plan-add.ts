@@ -11,6 +11,7 @@ import type { Change, EntryUpdate, NewEntry, Plan, Policy, Step } from './change
 import type { LoadedProject } from './loaded-project';
 import { getEntryStatus } from '../../entry/status';
 import { renderDraft } from '../../markdown/render';
+import { shellCommand } from '../../base/shell-quote';
 
 /** Cleans the input, and gives it an ID and a date. */
 function buildDraft(input: NewEntry): Draft {
@@ -41,7 +42,12 @@ export async function planAddition(
   for (const reference of isProposal ? [] : replaces) {
     // Another project's entry still applies there, and a rule or an entry that has no file here can't be marked.
     const item = reference.origin === undefined ? await loaded.findItem(reference.id) : undefined;
-    if (item?.location !== undefined && !isRuleEntryId(item.id)) replacedEntries.push(reference);
+    // A mirror retires its record when the replacement is merged, whatever the record's file says.
+    if (item?.record !== undefined && item.isMirrored === true)
+      loaded.options.onNotice?.(
+        shellCommand`To mark the ADR's file as superseded too: ctx review retire ${item.record.path} --by ${id}`,
+      );
+    else if (item?.location !== undefined && !isRuleEntryId(item.id)) replacedEntries.push(reference);
   }
   // Repeating the command with the same ID has no effect.
   if (replacedEntries.length === 0 || (await loaded.findItem(id))?.location !== undefined) return { steps: [addition] };

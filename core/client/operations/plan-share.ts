@@ -1,4 +1,5 @@
 /** Plans the changes that send: one item, all edits, a deletion, or text without a file. */
+import fs from 'node:fs';
 import { v7 as uuid } from 'uuid';
 import { HubError } from '../../base/errors';
 import { checkPublishedEntry, normalizeContent } from '../../entry/entry';
@@ -25,6 +26,11 @@ async function addText(item: ProjectItem): Promise<ItemWithText> {
 /** @throws HubError `bad_data` if there is nothing to send */
 async function planById(loaded: LoadedProject, id: string, change: Change<'share'>): Promise<Step> {
   const item = await loaded.findItem(id);
+  // The outbox would create `.context`, and so change where the next decision goes.
+  if (!fs.existsSync(loaded.paths.contextDir))
+    throw new HubError('config', "This repository isn't connected to a hub.", {
+      advice: 'Run "ctx init --share" first.',
+    });
   if (item?.content !== undefined) return planWholeText(loaded, await addText(item), change);
   if (isRuleEntryId(id)) {
     // While a rule file is invalid, a missing rule may just be unreadable.
@@ -50,12 +56,27 @@ async function planWaitingRetirements(loaded: LoadedProject, steps: readonly Ste
   const retirements: Step[] = [];
   const { items, blockedItems } = await loaded.readEntryStates();
   for (const candidate of [...items, ...blockedItems]) {
+    if (candidate.record !== undefined) continue;
     const { id, awaitedId = '' } = candidate;
     // The user has to learn that the retirement of a retracted entry isn't sent.
     const isWaiting = newIds.has(awaitedId) || (candidate.state === 'retracted' && isReplaced(candidate.content));
     if (!isWaiting || plannedIds.has(id)) continue;
     const item = await addText(candidate);
     retirements.push({ ...(await planOwnChange(loaded, { item, after: item, fields: ['status'] })), awaitedId });
+  }
+  return retirements;
+}
+
+/** Plans the retirements of the shared decision records that these steps replace. Their files already say so. */
+async function planRecordRetirements(loaded: LoadedProject, steps: readonly Step[]): Promise<Step[]> {
+  const retirements: Step[] = [];
+  for (const { id: awaitedId, version } of steps) {
+    for (const id of version === undefined ? [] : listReplacedIds(version)) {
+      const item = await loaded.findItem(id);
+      if (item?.record === undefined || item.state !== 'edited' || steps.some((step) => step.id === item.id)) continue;
+      const { planStatusShare } = await import('./plan-record-status');
+      retirements.push({ ...(await planStatusShare(loaded, item, item.record)), awaitedId });
+    }
   }
   return retirements;
 }
@@ -76,7 +97,9 @@ async function listReplacements(loaded: LoadedProject, steps: readonly Step[]): 
 /** Adds the retirements that go with these steps. A handwritten `Replaces` field then works like `--replaces`. */
 async function addRetirements(loaded: LoadedProject, steps: readonly Step[], policy: Policy): Promise<Step[]> {
   const stepsById = new Map(
-    [...steps, ...(await planWaitingRetirements(loaded, steps))].map((step) => [step.id, step]),
+    [...steps, ...(await planWaitingRetirements(loaded, steps)), ...(await planRecordRetirements(loaded, steps))].map(
+      (step) => [step.id, step],
+    ),
   );
   const updates = await listRetirements(loaded, await listReplacements(loaded, steps));
   if (updates.length === 0) return [...stepsById.values()];

@@ -18,7 +18,7 @@ import { VIA_NO_FILE } from '../history/provenance';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import type { Change, Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
-import { assertNotRecord } from './mirrored-records';
+import { assertNotRecord, findRecord } from './mirrored-records';
 import { toSendingStep, toStep } from './share-rules';
 import { isSuperseded } from './superseded-entries';
 import { assertUnambiguous } from './edit-files';
@@ -28,6 +28,8 @@ import { SharedTexts } from '../share-states/shared-texts';
 export interface DeletionPlan extends Plan {
   /** Has no location if the text is already gone from the files, so that only retiring it is left. */
   readonly item: ProjectItem;
+  /** The mirrored record that the item is only a copy of. Deleting the copy changes nothing for readers. */
+  readonly original: string | undefined;
   /** Whether the last commit or the index has this text, so that it can be restored. */
   readonly isInGit: boolean;
   /** Whether it is in the outbox and was never sent. Deleting it then also drops it from there. */
@@ -70,25 +72,29 @@ export async function isCurrentOnHub(loaded: LoadedProject, item: ProjectItem): 
 }
 
 export async function planDeletion(loaded: LoadedProject, { id }: Change<'delete'>): Promise<DeletionPlan> {
-  const item = await loaded.requireItem(id);
-  await assertNotRecord(loaded, item, 'delete');
+  const item = (await loaded.findContextItem(id)) ?? (await loaded.requireItem(id));
+  const isInContext = item.location !== undefined && item.record === undefined;
+  if (!isInContext) await assertNotRecord(loaded, await loaded.requireItem(id), 'delete');
+  const original = await findRecord(loaded, item);
   await assertUnambiguous(loaded, item.id);
   const { location, content = '', versions } = item;
   const isQueued = versions.length > 0 && versions.every(({ sequence }) => sequence === undefined);
-  const canRetire = !isQueued && (await isCurrentOnHub(loaded, item));
+  const canRetire = original === undefined && !isQueued && (await isCurrentOnHub(loaded, item));
   const step: Step = {
     ...toStep(item),
     edit: location && { kind: 'delete' },
-    withdrawal: isQueuedFromElsewhere(item) ? undefined : 'deleted',
+    withdrawal: original !== undefined || isQueuedFromElsewhere(item) ? undefined : 'deleted',
   };
   return {
     steps: [step],
     item,
+    original,
     // If it was replaced in turn, the entries before it stay obsolete.
-    replacementIds: isSuperseded(content) ? [] : [item.id, ...versions.map((version) => version.id)],
+    replacementIds:
+      original !== undefined || isSuperseded(content) ? [] : [item.id, ...versions.map((version) => version.id)],
     isQueued,
     isInGit: location !== undefined && (await hasCommittedText(location)),
-    isShared: !isQueued && versions.some(({ redacted }) => redacted !== true),
+    isShared: original === undefined && !isQueued && versions.some(({ redacted }) => redacted !== true),
     canRetire,
     isDraft: canRetire && (await dropLastDrafts(loaded, item)).length === 0,
   };

@@ -21,6 +21,7 @@ import { assertNotRecord, findRecord } from './mirrored-records';
 import { holdRetirement, type ItemWithText, planOwnChange, toStep } from './share-rules';
 import { findPreviousStatus, hasLostReplacement, listRetirements, selectSuperseded } from './superseded-entries';
 import { shellCommand } from '../../base/shell-quote';
+import type { DecisionRecord } from '../../records/record';
 
 const getToday = (): string => formatLocalDay(new Date());
 
@@ -51,11 +52,13 @@ async function buildVerdictFields(
   const wasRetired = getMetadataField(content, 'status')?.startsWith('Retired on ') === true;
   if (wasRetired || hasLostReplacement(await loaded.readEntries(), content))
     return { ...fields, status: await findPreviousStatus(loaded.getFolder(), type, versions) };
-  const problem = `"${toSingleLine(title)}" is marked as obsolete.`;
-  throw new HubError('bad_data', problem, {
+  throw createObsoleteError({ id, title });
+}
+
+const createObsoleteError = ({ id, title }: Pick<ProjectItem, 'id' | 'title'>): HubError =>
+  new HubError('bad_data', `"${toSingleLine(title)}" is marked as obsolete.`, {
     advice: shellCommand`To make it current again, and retire what replaced it: ctx accept ${id}`,
   });
-}
 
 /** Returns the ID of the unshared entry that a retirement would have to wait for. */
 async function findAwaitedId(loaded: LoadedProject, verdict: Verdict | undefined): Promise<string | undefined> {
@@ -166,6 +169,23 @@ async function planWithoutFile(loaded: LoadedProject, item: ProjectItem, verdict
   return { ...(await planRetirement(loaded, item, status)), clearsFlag: hasFlag ? 'version' : undefined };
 }
 
+/** A decision record has none of ctx's fields, so only a verdict applies to it. */
+async function planInRecord(
+  loaded: LoadedProject,
+  item: ProjectItem,
+  record: DecisionRecord,
+  update: EntryUpdate,
+): Promise<Step> {
+  const { verdict, state, correction, fields } = update;
+  if ((state ?? correction ?? fields) !== undefined) await assertNotRecord(loaded, item, 'edit');
+  if (verdict?.kind === 'retire')
+    return (await import('./plan-record-status')).planRecordRetirement(loaded, item, record, verdict);
+  if (getEntryStatus({ content: item.content ?? '' }) === 'past') throw createObsoleteError(item);
+  const step = await planWithoutFile(loaded, item, verdict);
+  const held = `An ADR has no date of confirmation, so ${toSingleLine(record.path, 300)} is unchanged.`;
+  return step.clearsFlag === undefined ? { ...step, held } : step;
+}
+
 export async function planUpdates(loaded: LoadedProject, options: UpdateOptions, policy: Policy): Promise<Plan> {
   const stepsById = new Map<string, Step>();
   const updates = [...options.updates];
@@ -176,6 +196,10 @@ export async function planUpdates(loaded: LoadedProject, options: UpdateOptions,
     const replacement = update.verdict?.kind === 'retire' ? update.verdict.by : undefined;
     if (replacement?.origin === undefined && replacement?.id === id)
       throw new HubError('bad_data', 'An entry cannot replace itself.');
+    if (item.record !== undefined) {
+      stepsById.set(id, await planInRecord(loaded, item, item.record, update));
+      continue;
+    }
     // A change to the copy of a mirrored record would never count.
     const isRecord = update.verdict?.kind === 'confirm' && (await findRecord(loaded, item)) !== undefined;
     const step =
@@ -197,7 +221,9 @@ export async function planRequestedUpdates(
 ): Promise<Plan> {
   for (const { id, verdict, correction } of change.updates) {
     if (verdict?.kind !== 'retire' && correction === undefined) continue;
-    await assertNotRecord(loaded, await loaded.requireItem(id), verdict?.kind === 'retire' ? 'retire' : 'edit');
+    const item = await loaded.requireItem(id);
+    if (item.record === undefined)
+      await assertNotRecord(loaded, item, verdict?.kind === 'retire' ? 'change status' : 'edit');
   }
   return planUpdates(loaded, change, policy);
 }
@@ -214,8 +240,9 @@ export async function planRestore(loaded: LoadedProject, change: Change<'restore
 export async function planWarnings(loaded: LoadedProject, policy: Policy): Promise<Plan> {
   const { reviewProject } = await import('../review/review');
   const findings = await reviewProject(loaded.getCatalog(), new Date());
+  const entries = await loaded.indexEntries();
   const updates = findings.flatMap(({ entry: { id, content, shared_as: numbers }, warning }) =>
-    warning === undefined || getStaleNote(content) !== undefined || numbers === undefined
+    warning === undefined || getStaleNote(content) !== undefined || numbers === undefined || !entries.has(id)
       ? []
       : [{ id, fields: { 'not confirmed': warning } }],
   );

@@ -21,6 +21,8 @@ import type { LoadedProject } from './loaded-project';
 import { isOnDefaultBranch } from '../../git/default-branch';
 import { SharedTexts } from '../share-states/shared-texts';
 import { isOwnRetraction, formatRetractionAdvice } from '../../entry/shared-versions';
+import { parseRecordContent } from '../../entry/record-content';
+import { omitStatus } from '../../records/writing/edit-status';
 
 /** An item with the text that it would send. */
 export type ItemWithText = ProjectItem & TextForms;
@@ -158,8 +160,11 @@ export async function planOwnChange(
     item.newerVersion?.merged === true && item.isMirrored !== true ? [] : await readTextsSinceCounted(loaded, item);
   const differsApartFrom = (names: readonly FieldName[]): boolean => {
     // The after-merge job adds its warning without committing it.
-    const strip = (text: string): string =>
-      removeFormatting([...names, 'not confirmed' as const].reduce(removeMetadataField, text));
+    const strip = (text: string): string => {
+      const record = names.includes('status') ? parseRecordContent(text) : undefined;
+      if (record !== undefined) return `${record.title}\n${omitStatus(record.document)}`;
+      return removeFormatting([...names, 'not confirmed' as const].reduce(removeMetadataField, text));
+    };
     const baseTexts = [newestText, ...otherTexts].filter((text) => text !== undefined).map(strip);
     return listForms(item).every((text) => !baseTexts.includes(strip(text)));
   };

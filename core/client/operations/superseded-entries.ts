@@ -35,8 +35,9 @@ export async function listRetirements(
   for (const replacement of replacements) {
     const replacedIds = listReplacedIds(replacement).filter((id) => replacement.earlierIds?.includes(id) !== true);
     for (const replacedId of replacedIds) {
-      const { id = '', type = replacement.type, content, blocker } = (await loaded.findItem(replacedId)) ?? {};
-      if (content === undefined || blocker !== undefined || isRuleEntryId(id) || successorIds.has(id)) continue;
+      const { id = '', type = replacement.type, content, blocker, record } = (await loaded.findItem(replacedId)) ?? {};
+      if (content === undefined || (blocker ?? record) !== undefined || isRuleEntryId(id) || successorIds.has(id))
+        continue;
       // Entries that replace each other must not all become obsolete.
       let successorId: string | undefined = replacement.id;
       while (successorId !== undefined && successorId !== id) successorId = successorIds.get(successorId);

@@ -33,6 +33,7 @@ import { carryRetractions, readProjectIds } from './carry-retractions';
 import { chooseProject, type ProjectChoice, recordChoice } from './choose-project';
 import { type FindProjectUse, findUseByClients, findUseByEntries } from './project-use';
 import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/token';
+import { isProjectFileCommitted } from '../project/project-file';
 
 interface RegistrationOptions {
   /** The name that the user chose. For the default, see {@link chooseProject}. */
@@ -226,7 +227,9 @@ async function saveRegistration(
   }
   const otherUsers = filterOtherUsers(sharingUsers ?? [], connection);
   // A project without readable entries looks new, but its first user may be about to commit the file.
-  const mayRecord = requestedName !== undefined || otherUsers.length === 0;
+  // A mirror tells clones the name itself, and an untracked file would block a pull that brings one.
+  const isNamedByMirror = hello.mirrored === true && !(await isProjectFileCommitted(paths));
+  const mayRecord = !isNamedByMirror && (requestedName !== undefined || otherUsers.length === 0);
   const wasRecorded =
     mayRecord &&
     (await recordChoice(paths, issuedToken.choice).catch(

@@ -47,7 +47,10 @@ export class MergedTexts {
   }
 
   /** @returns the branch's text without formatting, no text if it lacks the entry, or undefined if Git fails */
-  async read(item: VersionedItem): Promise<readonly string[] | undefined> {
+  async read(item: VersionedItem, content?: string): Promise<readonly string[] | undefined> {
+    const recordTexts = await this.history.listRecordTexts({ ...item, content }, item.versions);
+    if (recordTexts.length > 0)
+      return (await (await this.history.openRecords()).readTip(recordTexts, this.ref))?.map(removeFormatting);
     const tip = this.tips.get(item.type) ?? this.readTip(item.type);
     this.tips.set(item.type, tip);
     const entries = await tip;
@@ -57,7 +60,7 @@ export class MergedTexts {
 
   /** Whether the branch has this text of an entry, or if it is a deletion, has deleted the entry. */
   async has(item: VersionedItem, content: string, texts: SharedTexts): Promise<boolean> {
-    const [mergedTexts, plainText] = [await this.read(item), removeFormatting(content)];
+    const [mergedTexts, plainText] = [await this.read(item, content), removeFormatting(content)];
     const isDeletion = isRemoval(content);
     if (isDeletion ? mergedTexts?.length !== 0 : mergedTexts?.includes(plainText) !== true) return false;
     // A clone that hasn't fetched for a while also lacks the entry, or has the text that a draft goes back to.

@@ -19,6 +19,8 @@ import { isUnchanged, type ItemComparer, StateResolver } from './state-resolver'
 import type { ProjectItem, ItemFacts } from './project-item';
 import { listVersionIds, VersionHistory } from './version-base';
 import { isWithheldText } from '../outbox/build-version';
+import { parseRecordContent } from '../../entry/record-content';
+import { isMirrored } from '../state/connection-file';
 
 interface ComparedEntry {
   readonly id: string;
@@ -83,6 +85,11 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
     isTruncated: async ({ type }, refs) => (await history.readHistory(type, refs))?.isTruncated === true,
     isDeletedIn: (item, refs) => isDeletedInCommits(folder.project, item, refs),
     async readTipText(item, ref) {
+      const recordTexts = await history.listRecordTexts(item, item.versions);
+      if (recordTexts.length > 0) {
+        const merged = await (await history.openRecords()).readTip(recordTexts, ref);
+        return merged && (merged[0] === undefined ? 'deleted' : { text: merged[0] });
+      }
       const tip = tips.get(item.type) ?? readBranchTip(folder.project, project, item.type, ref);
       tips.set(item.type, tip);
       const texts = await tip;
@@ -122,19 +129,46 @@ function listMissingItems(
   });
 }
 
+/** Adds the decision records that were shared from a checkout. Those that were never shared have no state. */
+async function addRecords(query: StateQuery, items: readonly ItemFacts[]): Promise<readonly ItemFacts[]> {
+  const { folder, versions } = query;
+  const absent = listMissingItems(query, items).flatMap((item) =>
+    item.type === 'decision' ? item.versions.slice(-1) : [],
+  );
+  const texts = await SharedTexts.load(folder, absent);
+  const hasMirror = absent.length > 0 && (await isMirrored(folder.project, folder.env));
+  const shared = absent.filter(
+    (version) => (!hasMirror || texts.getDraft(version) !== undefined) && isRecord(texts.getContent(version)),
+  );
+  const differs = (item: ItemFacts): boolean => isRecord(item.content) && !isUnchanged(item);
+  if (shared.length === 0 && !items.some(differs)) return items;
+  const records = await (await import('./record-items')).RecordItems.load(folder.project, folder.env, versions);
+  const findFacts = (id: string): ItemFacts | undefined => {
+    const record = records.find(id);
+    return record && records.toFacts(record);
+  };
+  return [
+    ...items.map((item) => (differs(item) ? { ...item, content: findFacts(item.id)?.content ?? item.content } : item)),
+    ...shared.flatMap(({ id }) => findFacts(id) ?? []),
+  ];
+}
+
+const isRecord = (content = ''): boolean => parseRecordContent(content) !== undefined;
+
 /**
- * @returns the state of each of the given entries, in order, followed by the entries that are in no file and are
- * deleted, unmerged or pending
+ * @returns the state of each of the given entries, in order, followed by the other shared decision records, and the
+ * entries that are in no file and are deleted, unmerged or pending
  */
 export async function readEntryStates(query: StateQuery): Promise<readonly ProjectItem[]> {
   const history = new VersionHistory(query.folder, query.project);
-  const fileItems: ItemFacts[] = [];
+  const givenItems: ItemFacts[] = [];
   for (const entry of query.entries) {
     const { id, type, title, date } = entry;
     const item = { id, type, title, date, content: getSharedContent(entry), versions: query.versions.get(id) ?? [] };
     const isSettled = isUnchanged(item) && item.versions.at(-1)?.redacted !== true;
-    fileItems.push(isSettled ? item : { ...item, legacyContent: await history.findLegacyContent(item) });
+    givenItems.push(isSettled ? item : { ...item, legacyContent: await history.findLegacyContent(item) });
   }
+  const fileItems = await addRecords(query, givenItems);
   const differingItems = new Set(fileItems.filter((item) => !isUnchanged(item)));
   const missingItems = listMissingItems(query, fileItems);
   const comparedItems = [...differingItems, ...missingItems];
@@ -157,7 +191,8 @@ export async function readEntryStates(query: StateQuery): Promise<readonly Proje
     const isSuccessor = (candidate: ItemFacts): boolean =>
       candidate.type === item.type &&
       contents.some((text = '') => computeSimilarity(candidate.title, getTitle(text)) >= MIN_RENAME_SIMILARITY);
-    const mayBeRenamed = neverSharedItems.size > 0 && isDerivedId(versions[0]?.id ?? '') && !isRemoval(content);
+    const mayBeRenamed =
+      neverSharedItems.size > 0 && isDerivedId(versions[0]?.id ?? '') && !isRemoval(content) && !isRecord(content);
     // Readers already know that an obsolete entry doesn't apply. A draft deletion only waits for its merge.
     const [counted] = resolver.texts.dropLastDrafts(versions).slice(-1);
     const shownContent = counted && !isRemoval(content) ? resolver.texts.getContent(counted) : content;

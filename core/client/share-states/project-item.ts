@@ -1,6 +1,7 @@
 import type { EntryType } from '../../entry/entry';
 import type { NewerVersion, ShareState } from '../../entry/share-state';
 import type { EntryVersion } from '../outbox/entry-versions';
+import type { DecisionRecord } from '../../records/record';
 
 /** What the files and the ledger say about an entry or rule, before they are compared. */
 export interface ItemFacts {
@@ -41,6 +42,8 @@ export interface ProjectItem extends ItemFacts {
   readonly isColleagues?: boolean;
   /** The branch, if the newest version is a draft. Known only if the file differs from it. */
   readonly draft?: string | undefined;
+  /** Set for a decision record in the working tree, such as an ADR. */
+  readonly record?: DecisionRecord | undefined;
   /** Undefined if no file has the item. */
   readonly location?: ItemLocation | undefined;
   /** Why it can't be shared: its file has a merge conflict, or another entry has its ID. */

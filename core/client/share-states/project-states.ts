@@ -4,7 +4,7 @@
  */
 import { ENTRY_TYPES } from '../../entry/entry';
 import { getEntryStatus } from '../../entry/status';
-import { findUntitledReferences, isSupersededBy } from '../../lifecycle/references';
+import { findSuccessorReference, findUntitledReferences, isSupersededBy } from '../../lifecycle/references';
 import { sha256Hex } from '../../machine/files/sha256';
 import { comesFromRuleFiles, readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { readImportHistory } from '../project/import-history';
@@ -18,6 +18,7 @@ import { getComparedText } from './state-resolver';
 import { listVersionIds } from './version-base';
 import type { ProjectItem } from './project-item';
 import { wasRetracted } from '../outbox/share-ledger';
+import { isDerivedId } from '../../markdown/model';
 
 export interface ProjectStates {
   readonly items: readonly ProjectItem[];
@@ -57,10 +58,33 @@ function findAwaitedId(item: ProjectItem, itemsById: ReadonlyMap<string, Project
   return undefined;
 }
 
+/** Finds the decision records that replace a shared entry, and were never shared themselves. */
+async function findNewSuccessorRecords(
+  { project, env }: HubFolder,
+  states: readonly ProjectItem[],
+  versions: VersionIndex,
+): Promise<ProjectItem[]> {
+  const ids = states
+    .flatMap(({ state, content = '' }) =>
+      state === 'shared' || state === 'local' ? [] : (findSuccessorReference(content)?.id ?? []),
+    )
+    .filter((id) => isDerivedId(id) && !versions.has(id));
+  if (ids.length === 0) return [];
+  const records = await (await import('./record-items')).RecordItems.load(project, env, versions);
+  return ids
+    .flatMap((id) => records.find(id) ?? [])
+    .map((record) => ({ ...records.toFacts(record), state: 'local', hasUnsharedEdit: false }));
+}
+
 /** Adds what only the files show. @param states the state of each of the entries, in order, and then of missing ones */
-function addFileFacts(states: readonly ProjectItem[], localEntries: readonly LocalEntry[]): ProjectItem[] {
-  const itemsById = new Map(states.map((item) => [item.id, item]));
+function addFileFacts(
+  states: readonly ProjectItem[],
+  localEntries: readonly LocalEntry[],
+  newRecords: readonly ProjectItem[],
+): ProjectItem[] {
+  const itemsById = new Map([...newRecords, ...states].map((item) => [item.id, item]));
   return states.map((item, index) => {
+    if (item.record !== undefined) return item.awaitedId === undefined ? item : { ...item, hasUnsharedEdit: false };
     const { location, blocker } = localEntries[index] ?? {};
     const isUnsent = item.versions.length > 0 && !['shared', 'pending', 'retracted'].includes(item.state);
     const awaitedId = isUnsent ? findAwaitedId(item, itemsById) : undefined;
@@ -78,7 +102,7 @@ export async function readProjectEntryStates(
   const entries = localEntries.map(({ entry, id }) => ({ ...entry, id }));
   const versions = known?.versions ?? (await readVersions(folder));
   const entryStates = await readEntryStates({ folder, project, versions, entries, types: ENTRY_TYPES });
-  const states = addFileFacts(entryStates, localEntries);
+  const states = addFileFacts(entryStates, localEntries, await findNewSuccessorRecords(folder, entryStates, versions));
   const blockedEntries = localEntries.filter(({ blocker }) => blocker !== undefined);
   // Deleted entries can't be detected reliably while a file has a merge conflict or a duplicate ID.
   const blockedTypes = new Set(blockedEntries.map(({ entry }) => entry.type));

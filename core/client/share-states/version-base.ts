@@ -28,6 +28,8 @@ import { readContextFiles } from '../project/context-file';
 import { getLocalId } from '../project/local-entries';
 import { SharedTexts } from './shared-texts';
 import { type ContextEntry, isDerivedId } from '../../markdown/model';
+import { lazy } from '../../base/lazy';
+import { parseRecordContent } from '../../entry/record-content';
 
 /** Which shared version the local text is based on. */
 type VersionBase = 'newest' | 'older';
@@ -270,14 +272,34 @@ export class VersionHistory {
     refs?: readonly string[],
   ): Promise<(CommittedText & { readonly sendableContent: string })[]> {
     const history = await this.readHistory(localText.type, refs);
-    return listVersionIds(localText, chain)
-      .flatMap((id) => history?.texts.get(id)?.commits ?? [])
+    const recordTexts = await this.listRecordTexts(localText, chain);
+    const commits =
+      recordTexts.length > 0
+        ? await (await this.openRecords()).listCommits(recordTexts, refs)
+        : listVersionIds(localText, chain).flatMap((id) => history?.texts.get(id)?.commits ?? []);
+    return commits
       .map((commit) => {
         const content = getTextAsShared(commit, chain);
         const sha256 = content === commit.content ? commit.sha256 : sha256Hex(content);
         return { ...commit, content, sha256, sendableContent: commit.content };
       })
       .sort((a, b) => a.position - b.position);
+  }
+
+  readonly openRecords = lazy(
+    async () => new (await import('./record-history')).RecordHistory(this.folder.project.root),
+  );
+
+  /** Lists the known texts of a decision record, and nothing for any other entry. */
+  async listRecordTexts(
+    { id, type, content }: Pick<LocalText, 'id' | 'type'> & { readonly content?: string | undefined },
+    chain: readonly EntryVersion[],
+  ): Promise<string[]> {
+    if (type !== 'decision' || !isDerivedId(chain[0]?.id ?? id)) return [];
+    if (content !== undefined && parseRecordContent(content) === undefined) return [];
+    const texts = await this.loadTexts(chain);
+    const contents = [content ?? [], ...chain.map((version) => texts.getContent(version) ?? [])].flat();
+    return parseRecordContent(contents.at(-1) ?? '') === undefined ? [] : contents;
   }
 
   /** The ledger has the versions that this folder sent, so most entries need no look at the cache. */

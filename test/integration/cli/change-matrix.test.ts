@@ -91,6 +91,18 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
       arrives: SUPERSEDED,
     },
   ],
+  'add record': [
+    {
+      name: 'ctx add --adr --replaces --share',
+      run: ({ cli, id, name }) =>
+        cli('add', 'decision', `After ${name}`, '-m', 'New.', '--adr', '--replaces', id, '--share'),
+      arrives: SUPERSEDED,
+    },
+    {
+      name: 'add_team_entry with adr',
+      run: (bob) => bob.mcp('add_team_entry', { ...successorArguments(bob), adr: true }),
+    },
+  ],
   copy: [
     {
       name: "the editor's Copy into Project, of a replacement",

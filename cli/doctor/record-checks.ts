@@ -1,0 +1,55 @@
+/** Checks a project's decision records, and the settings in `project.yml`. */
+import path from 'node:path';
+import { groupBy } from '../../core/base/group-by';
+import { splitRecordPath } from '../../core/client/operations/record-neighbors';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { loadRecords } from '../../core/client/records/load-records';
+import { PROJECT_FILE } from '../../core/git/project-settings';
+import type { Env } from '../../core/machine/files/platform';
+import { readRegularFile } from '../../core/machine/files/regular-file';
+import { parseSettings } from '../../core/records/settings';
+import { pluralize, sanitizeLine } from '../common/output';
+import { type CheckResult, type CheckResults, okResult, warningResult } from './check-result';
+
+const MAX_PROBLEMS = 10;
+
+export async function checkSettings({ root }: ProjectPaths): Promise<CheckResult> {
+  const { bytes = Buffer.alloc(0) } = (await readRegularFile(path.join(root, PROJECT_FILE))) ?? {};
+  const keys = parseSettings(bytes)?.ignoredKeys;
+  if (keys?.length === 0) return okResult(sanitizeLine(root));
+  const problem = keys === undefined ? "isn't valid YAML" : `has settings that ctx ignores: ${keys.join(', ')}`;
+  return warningResult(
+    sanitizeLine(`${PROJECT_FILE} ${problem}`),
+    'Write one setting per line, as in "defaultBranch: develop".',
+  );
+}
+
+/** @returns no result for a project without records */
+export async function checkRecords(paths: ProjectPaths, env: Env): Promise<CheckResults> {
+  const { records, folders, skipped, doubtful } = await loadRecords(paths, env);
+  // Each folder counts on its own.
+  const groups = groupBy(
+    records.filter(({ label }) => label !== undefined),
+    (record) => [record.label, record.key === '' ? splitRecordPath(record.path)[0] : record.path].join(),
+  );
+  const duplicates = [...groups.values()]
+    .filter((group) => group.length > 1)
+    .map((group) => `duplicate number ${group[0]?.label ?? ''}: ${group.map((record) => record.path).join(', ')}`);
+  const [errors = [], doubts = []] = [skipped.filter(({ isError }) => isError), doubtful].map((notes) =>
+    notes.map((note) => `${note.path}: ${note.message}`),
+  );
+  const details = [...duplicates, ...errors, ...doubts];
+  if (records.length + details.length === 0) return {};
+  const message = [
+    `${pluralize(records.length, 'decision record')}${folders.length > 0 ? ` in ${folders.join(', ')}` : ''}`,
+    ...details.slice(0, MAX_PROBLEMS),
+    ...(details.length > MAX_PROBLEMS ? [`and ${details.length - MAX_PROBLEMS} more`] : []),
+  ]
+    .map(sanitizeLine)
+    .join('\n');
+  if (duplicates.length > 0) return { records: warningResult(message, 'Give the newer record the next free number.') };
+  return {
+    records:
+      errors.length > 0 ? warningResult(message, 'Fix those files, so that ctx can read them.') : okResult(message),
+  };
+}

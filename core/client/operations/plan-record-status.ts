@@ -1,0 +1,201 @@
+/** Plans accepting, retiring and replacing decision records, which changes only their status lines. */
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { classifyStatusText, type EntryStatus, getEntryStatus } from '../../entry/status';
+import type { EntryReference } from '../../lifecycle/references';
+import { toRelativePath } from '../../machine/files/relative-path';
+import type { DecisionRecord } from '../../records/record';
+import { editStatus, type Mention, removeSupersedes } from '../../records/writing/edit-status';
+import { parseName } from '../../records/writing/file-name';
+import { escapeInline, outlineRecord } from '../../records/writing/outline';
+import type { StatusKind } from '../../records/writing/status-style';
+import type { ProjectItem } from '../share-states/project-item';
+import type { RecordEdit, Step, Verdict } from './change';
+import type { LoadedProject } from './loaded-project';
+import { formatPath, isMarkdown, previewRecords, readRecordText } from './record-files';
+import { listNeighbors, readNeighbors, splitRecordPath } from './record-neighbors';
+import { holdRetirement, planOwnChange, toStep } from './share-rules';
+
+/** A decision that a record's status refers to. */
+export interface Target {
+  readonly title: string;
+  /** Undefined for another project's. */
+  readonly id?: string | undefined;
+  readonly path?: string | undefined;
+  readonly label?: string | undefined;
+}
+
+export interface StatusChange {
+  readonly record: DecisionRecord;
+  readonly kind: StatusKind;
+  readonly successor?: Target | undefined;
+  readonly reason?: string | undefined;
+}
+
+const getOwnStatus = ({ status = '' }: DecisionRecord): EntryStatus => classifyStatusText(status) ?? 'holds';
+export const getRecordStatus = (record: DecisionRecord): EntryStatus =>
+  record.replacedBy.length > 0 ? 'past' : getOwnStatus(record);
+
+/** A link's text is the record's heading, as in adr-tools. */
+export const toTarget = ({ path: file, key, label, title }: DecisionRecord, id: string, text: string): Target => ({
+  ...{ id, label, path: file },
+  title: (key === '' ? outlineRecord(text).title?.name.replaceAll(/\\(?=\W)/g, '') : undefined) ?? title,
+});
+
+export async function findTarget(loaded: LoadedProject, { origin, id, title }: EntryReference): Promise<Target> {
+  if (origin !== undefined) return { title: `${origin}/${id}` };
+  const item = await loaded.findItem(id);
+  const record = (await loaded.readRecords()).find(id);
+  if (record !== undefined) return toTarget(record, item?.id ?? id, (item?.record && item.location?.text) ?? '');
+  return {
+    id,
+    title: item?.title ?? title ?? id,
+    path: item?.location && toRelativePath(loaded.paths.root, item.location.file),
+  };
+}
+
+/** @param from the record that mentions it */
+export function toMention({ title, path: file, label }: Target, from: string): Mention {
+  if (file === undefined) return { markdown: escapeInline(title), plain: title };
+  const url = path.posix
+    .relative(path.posix.dirname(from), file)
+    .replaceAll(/[ ()<>#?%]/g, (character) => `%${character.charCodeAt(0).toString(16)}`);
+  const markdown = `[${escapeInline(title)}](${url})`;
+  const [folder, name] = splitRecordPath(file);
+  const { digits } = parseName(name);
+  return {
+    markdown,
+    plain: label && digits && folder === splitRecordPath(from)[0] ? label.replace(/\d+$/, digits) : markdown,
+  };
+}
+
+const createStatusError = (record: DecisionRecord, problem: string, advice = 'Edit its status yourself.'): HubError =>
+  new HubError('bad_data', `${formatPath(record.path)} ${problem}, so nothing was changed.`, { advice });
+
+function toEdit(
+  root: string,
+  records: readonly DecisionRecord[],
+  { record, kind, successor, reason }: StatusChange,
+): RecordEdit {
+  if (!isMarkdown(record.path)) throw createStatusError(record, "isn't Markdown, the only format that ctx writes");
+  if (record.key !== '') throw createStatusError(record, 'holds several records');
+  const previousText = readRecordText(root, record.path);
+  if (/^<{7} /m.test(previousText)) throw createStatusError(record, 'has a merge conflict', 'Resolve it first.');
+  const mention = successor && toMention(successor, record.path);
+  const text = editStatus(
+    mention === undefined ? previousText : removeSupersedes(previousText, mention),
+    { kind, successor: mention, reason: reason && escapeInline(reason.trim().replaceAll(/\s+/g, ' ')) },
+    readNeighbors(root, listNeighbors(records, splitRecordPath(record.path)[0])),
+  );
+  if (text !== undefined) return { kind: 'record', path: record.path, text, previousText };
+  throw createStatusError(
+    record,
+    'has no status that ctx can change safely',
+    'Edit its status yourself, or give it one line such as "Status: Accepted" below its title.',
+  );
+}
+
+/** Plans sending a record's new status, if the record was shared. */
+export async function planStatusShare(loaded: LoadedProject, item: ProjectItem, after: DecisionRecord): Promise<Step> {
+  const [items, { id, content = '' }] = [await loaded.readRecords(), item];
+  if (item.record === undefined)
+    return {
+      ...toStep(item),
+      held: `${formatPath(after.path)} has an imported copy. To update that too: ctx import --changed`,
+    };
+  if (items.isConverted(after))
+    return { ...toStep(item), held: `Readers get the change to ${formatPath(after.path)} once it is merged.` };
+  return planOwnChange(loaded, {
+    item: { ...item, content },
+    after: { id, content: items.getContent(after) },
+    fields: ['status'],
+  });
+}
+
+/**
+ * @param addition the new record, if the same plan writes one
+ * @throws HubError `bad_data` unless readers would understand each change as it is meant
+ */
+export async function planStatusChanges(
+  loaded: LoadedProject,
+  changes: readonly StatusChange[],
+  addition?: RecordEdit,
+): Promise<Step[]> {
+  if (changes.length === 0) return [];
+  const [{ root }, items] = [loaded.paths, await loaded.readRecords()];
+  const planned = changes.map((change) => ({ ...change, edit: toEdit(root, items.collection.records, change) }));
+  const preview = await previewRecords(loaded, [...planned.map(({ edit }) => edit), ...(addition ? [addition] : [])]);
+  const steps: Step[] = [];
+  for (const { record, kind, successor, edit } of planned) {
+    const after = preview.find((candidate) => candidate.path === record.path);
+    if (after === undefined || getRecordStatus(after) !== (kind === 'accepted' ? 'holds' : 'past'))
+      throw createStatusError(record, `wouldn't read as ${kind}, because another line or record contradicts that`);
+    const item = await loaded.requireItem(items.getId(record));
+    const awaitedId = successor?.id;
+    const isWaiting =
+      awaitedId !== undefined &&
+      item.record !== undefined &&
+      item.versions.length > 0 &&
+      !(await loaded.findItem(awaitedId))?.versions.length;
+    const step = isWaiting
+      ? holdRetirement(item, successor?.label ?? awaitedId)
+      : await planStatusShare(loaded, item, after);
+    const location = { file: path.join(root, record.path), line: 1, text: edit.text.replace(/^\uFEFF/, '') };
+    steps.push({ ...step, edit, location, awaitedId, contents: { before: edit.previousText ?? '', after: edit.text } });
+  }
+  return steps;
+}
+
+/** A record keeps the successor that it names. */
+export function assertReplaceable(record: DecisionRecord, successor: Target): void {
+  const other = record.replacedBy.find((location) => location.path !== successor.path);
+  if (other !== undefined)
+    throw createStatusError(
+      record,
+      `is already superseded by ${formatPath(other.path)}`,
+      'Replace that record instead.',
+    );
+}
+
+export async function planRecordRetirement(
+  loaded: LoadedProject,
+  item: ProjectItem,
+  record: DecisionRecord,
+  { by, reason }: Verdict & { kind: 'retire' },
+): Promise<Step> {
+  const successor = by && (await findTarget(loaded, by));
+  if (successor?.id === item.id) throw new HubError('bad_data', 'An entry cannot replace itself.');
+  if (successor !== undefined) assertReplaceable(record, successor);
+  const status = getRecordStatus(record);
+  const kind = successor ? 'superseded' : status === 'proposed' ? 'rejected' : 'deprecated';
+  const [step] = await planStatusChanges(
+    loaded,
+    status === 'past' && !successor ? [] : [{ record, kind, successor, reason }],
+  );
+  return (
+    step ?? {
+      ...toStep(item),
+      contents: { before: '', after: '' },
+      held: `${formatPath(record.path)} was already obsolete, and is unchanged.`,
+    }
+  );
+}
+
+/** Accepts a proposal and retires its predecessors, or restores a record and retires its successors. */
+export async function planRecordAcceptance(
+  loaded: LoadedProject,
+  { id, content = '' }: ProjectItem,
+  record: DecisionRecord,
+): Promise<Step[]> {
+  const [items, status] = [await loaded.readRecords(), getEntryStatus({ content })];
+  const find = (locations: DecisionRecord['replaces']): DecisionRecord[] =>
+    locations.flatMap((location) => items.find(items.getId(location)) ?? []);
+  const rivals = new Set(status === 'holds' ? [] : find([...record.replaces, ...record.replacedBy]));
+  // The set grows during this loop.
+  for (const rival of rivals) for (const next of find(rival.replacedBy)) if (next !== record) rivals.add(next);
+  const successor = await findTarget(loaded, { id });
+  const retirements = [...rivals]
+    .filter((rival) => getRecordStatus(rival) !== 'past')
+    .map((rival): StatusChange => ({ record: rival, kind: 'superseded', successor }));
+  return planStatusChanges(loaded, status === 'holds' ? [] : [{ record, kind: 'accepted' }, ...retirements]);
+}

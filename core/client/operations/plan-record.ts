@@ -1,0 +1,159 @@
+/** Plans a new decision record, and the status changes of the decisions that it replaces. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { isRuleEntryId } from '../../entry/rule-id';
+import { tryGit } from '../../git/stream';
+import { listDirectory } from '../../machine/files/regular-file';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { checkCompleteness, cleanDraft, formatLocalDay, readDraftParts } from '../../markdown/draft';
+import type { Draft } from '../../markdown/model';
+import { nameRecord, parseName } from '../../records/writing/file-name';
+import { renderRecord } from '../../records/writing/template';
+import type { Change, EntryUpdate, Plan, Policy, RecordEdit, Step } from './change';
+import type { LoadedProject } from './loaded-project';
+import {
+  assertReplaceable,
+  findTarget,
+  getRecordStatus,
+  planStatusChanges,
+  type StatusChange,
+  type Target,
+  toMention,
+  toTarget,
+} from './plan-record-status';
+import { planUpdates } from './plan-update';
+import { formatPath, previewRecords, resolveInside } from './record-files';
+import { listNeighbors, listTakenNames, readNeighbors, readTemplate, splitRecordPath } from './record-neighbors';
+
+type Addition = Change<'add record'>;
+
+function toDraft({ entry, formatLabel = String, isUnfinished = false }: Addition): Draft {
+  const input = { ...entry, type: 'decision', id: '', date: '', fields: entry.fields ?? {} } as const;
+  // A text with headings is already a record's, and keeps its labels where they are.
+  const draft = cleanDraft(/^##? /m.test(input.body ?? '') ? input : readDraftParts(input));
+  checkCompleteness({ ...draft, isWholeText: false, ...(isUnfinished && { body: draft.title }) }, formatLabel);
+  return draft;
+}
+
+async function buildFile(
+  loaded: LoadedProject,
+  change: Addition,
+  folder: string,
+  targets: readonly Target[],
+): Promise<RecordEdit> {
+  const [{ root }, day] = [loaded.paths, formatLocalDay(new Date())];
+  const {
+    title,
+    body = '',
+    fields: { status = 'Accepted', ...fields },
+  } = toDraft(change);
+  const neighbors = listNeighbors((await loaded.readRecords()).collection.records, folder);
+  const { name, digits } = nameRecord(
+    title,
+    day,
+    neighbors.map((file) => splitRecordPath(file)[1]),
+    await listTakenNames(loaded, folder),
+  );
+  const file = path.posix.join(folder, name);
+  if (fs.existsSync(resolveInside(root, file)))
+    throw new HubError(
+      'cannot_create',
+      `${formatPath(file)} already exists, so nothing was changed. Choose another title.`,
+    );
+  const header = {
+    ...{ title, digits, day, status: status.replaceAll(/\s+/g, ' '), about: change.entry.about ?? [] },
+    author: (await tryGit(root, ['config', 'user.name']))?.trim() || undefined,
+    replaces: targets.map((target) => toMention(target, file)),
+  };
+  const text = renderRecord({ ...header, fields, body }, readTemplate(root, folder), readNeighbors(root, neighbors));
+  return {
+    kind: 'record',
+    path: file,
+    text,
+    numbered: digits && path.posix.join(folder, parseName(name).prefix + digits),
+  };
+}
+
+async function planRetirements(
+  loaded: LoadedProject,
+  targets: readonly Target[],
+  successor: Target & { id: string },
+  edit: RecordEdit,
+  policy: Policy,
+): Promise<Step[]> {
+  const items = await loaded.readRecords();
+  const [changes, updates]: [StatusChange[], EntryUpdate[]] = [[], []];
+  for (const { id, path: file } of targets) {
+    const record = id === undefined ? undefined : items.find(id);
+    if (record !== undefined) {
+      assertReplaceable(record, successor);
+      changes.push({ record, kind: 'superseded', successor });
+    } else if (id !== undefined && file !== undefined && !isRuleEntryId(id))
+      updates.push({ id, verdict: { kind: 'retire', by: { id: successor.id, title: successor.title } } });
+  }
+  return [
+    ...(await planStatusChanges(loaded, changes, edit)),
+    ...(await planUpdates(loaded, { updates }, policy)).steps,
+  ];
+}
+
+/** Says what is left for the user to do. */
+async function listNotes(
+  loaded: LoadedProject,
+  { entry }: Addition,
+  folder: string,
+  targets: readonly Target[],
+  isCurrent: boolean,
+): Promise<string[]> {
+  const items = await loaded.readRecords();
+  const index = listDirectory(path.join(loaded.paths.root, folder)).find((name) =>
+    /^(?:readme|index|toc|summary)\.\w+$/i.test(name),
+  );
+  const unmarked = targets.filter(
+    ({ id = '', path: file }) => file === undefined || (!isCurrent && items.find(id) === undefined),
+  );
+  return [
+    ...(index === undefined
+      ? []
+      : [`If ${formatPath(path.posix.join(folder, index))} lists the records, add this one. ctx doesn't edit it.`]),
+    ...(entry.questions?.length ? ['An ADR has no search questions, so those were left out.'] : []),
+    ...unmarked.map(
+      ({ title }) => `"${formatPath(title)}" isn't an ADR in this checkout, so it stays current until it is retired.`,
+    ),
+  ];
+}
+
+/** @throws HubError if anything is unclear. Nothing is written then. */
+export async function planRecord(loaded: LoadedProject, change: Addition, policy: Policy): Promise<Plan> {
+  const [{ root }, items] = [loaded.paths, await loaded.readRecords()];
+  const folder = toRelativePath(root, resolveInside(root, change.folder)) || '.';
+  const allTargets = await Promise.all((change.entry.replaces ?? []).map((reference) => findTarget(loaded, reference)));
+  const targets = [...new Map(allTargets.map((target) => [target.id ?? target.title, target])).values()];
+  const edit = await buildFile(loaded, change, folder, targets);
+  const record = (await previewRecords(loaded, [edit])).find((candidate) => candidate.path === edit.path);
+  if (record === undefined)
+    throw new HubError(
+      'bad_data',
+      `ctx wouldn't read ${formatPath(edit.path)} as a decision record, so nothing was changed.`,
+      {
+        advice: 'Choose another title, or name the folder under "records" in .context/project.yml.',
+      },
+    );
+  const [id, file, { title, label }] = [items.getId(record), path.join(root, edit.path), record];
+  // A proposal replaces nothing until it is accepted.
+  const isCurrent = getRecordStatus(record) === 'holds';
+  const retirements = isCurrent
+    ? await planRetirements(loaded, targets, { ...toTarget(record, id, edit.text), id }, edit, policy)
+    : [];
+  const notes = await listNotes(loaded, change, folder, targets, isCurrent);
+  const added = {
+    id,
+    file,
+    line: 1,
+    added: true,
+    entry: { title, content: items.getContent(record) },
+    record: { label, path: edit.path, notes },
+  };
+  return { steps: [{ id, type: 'decision', title, edit, added }, ...retirements] };
+}

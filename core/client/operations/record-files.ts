@@ -1,0 +1,148 @@
+/** Reads and writes the files of decision records. A change to several of them happens completely or not at all. */
+import { isUtf8 } from 'node:buffer';
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError, onHubError } from '../../base/errors';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { requireCheckedOut } from '../../git/sparse-checkout';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { withFileErrors } from '../../machine/files/file-errors';
+import { walkUp } from '../../machine/files/folders';
+import { isMarkedReadOnly, isWindows } from '../../machine/files/platform';
+import { listDirectory, readSmallFileBytes } from '../../machine/files/regular-file';
+import { readRecords } from '../../records/read-records';
+import type { DecisionRecord, FileTree } from '../../records/record';
+import { decodeTextFile, detectBomEncoding } from '../../rules/base/decode';
+import { createPathTest, listDocuments } from '../records/list-documents';
+import type { RecordEdit } from './change';
+import { createChangedError } from './edit-files';
+import type { LoadedProject } from './loaded-project';
+
+const MAX_SHOWN_PATH = 300;
+export const formatPath = (file: string): string => toSingleLine(file, MAX_SHOWN_PATH);
+export const isMarkdown = (file: string): boolean => /\.(?:mdx?|markdown)$/i.test(file);
+
+/** @returns the absolute path @throws HubError `cannot_create` if it leaves the project or passes a symbolic link */
+export function resolveInside(root: string, file: string): string {
+  const resolved = path.resolve(root, file);
+  const parts = path.relative(root, resolved).split(path.sep);
+  if (path.join(root, ...parts) !== resolved || parts.some((part) => /^\.(?:\.|git)$/i.test(part)))
+    throw new HubError(
+      'cannot_create',
+      `${formatPath(file)} is outside the project's files. Choose a folder inside the project.`,
+    );
+  const link = [...walkUp(resolved)].find(
+    (place) =>
+      place.length > root.length &&
+      withFileErrors('read', place, () => fs.lstatSync(place, { throwIfNoEntry: false }))?.isSymbolicLink(),
+  );
+  if (link === undefined) return resolved;
+  throw new HubError(
+    'cannot_create',
+    `${formatPath(path.relative(root, link))} is a symbolic link, which ctx doesn't follow. Replace it, or use its target's path.`,
+  );
+}
+
+/** Keeps a byte order mark. @throws HubError if the file isn't readable text */
+export function readRecordText(root: string, file: string): string {
+  const bytes = readSmallFileBytes(resolveInside(root, file));
+  if (detectBomEncoding(bytes) !== 'utf-8') return `\uFEFF${decodeTextFile(bytes) ?? ''}`;
+  if (isUtf8(bytes) && !bytes.includes(0)) return bytes.toString();
+  throw new HubError(
+    'bad_data',
+    `${formatPath(file)} is not UTF-8 text, so nothing was changed. Save it as UTF-8, and try again.`,
+  );
+}
+
+/** Returns the working tree as it would be after the edits. */
+export async function openTree(loaded: LoadedProject, edits: readonly RecordEdit[]): Promise<FileTree> {
+  const { root } = loaded.paths;
+  const { records } = (await loaded.readRecords()).collection;
+  const documents = await listDocuments(loaded.paths, loaded.options.env);
+  const hasPath = createPathTest(root, documents);
+  const edited = new Map(edits.map((edit) => [edit.path, Buffer.from(edit.text)]));
+  const readBytes = (file: string): Buffer => edited.get(file) ?? readSmallFileBytes(resolveInside(root, file));
+  return {
+    paths: [...new Set([...documents.files, ...edited.keys()])],
+    exists: (file) => edited.has(file) || hasPath(file),
+    read: (files) => Promise.resolve(new Map(files.map((file) => [file, () => readBytes(file)]))),
+    findOrigins: () =>
+      Promise.resolve(new Map(records.map((record) => [record.path, { day: record.date, author: record.authors[0] }]))),
+  };
+}
+
+/** Reads the records as they would be after the edits, to check that those mean what they should. */
+export const previewRecords = async (
+  loaded: LoadedProject,
+  edits: readonly RecordEdit[],
+): Promise<readonly DecisionRecord[]> => (await readRecords(await openTree(loaded, edits))).records;
+
+type Undo = () => Promise<void> | void;
+
+/** Root could write there anyway, but the folder's owner didn't mean that. */
+function assertWritableFolder(file: string): void {
+  const folder = [...walkUp(path.dirname(file))].find((candidate) => fs.existsSync(candidate)) ?? file;
+  if (isWindows || !isMarkedReadOnly(fs.statSync(folder).mode)) return;
+  throw new HubError(
+    'cannot_create',
+    `Cannot write in ${folder}: it is read-only. Make it writable (chmod u+w) and try again.`,
+  );
+}
+
+async function createRecord(root: string, { path: name, text, numbered }: RecordEdit, undos: Undo[]): Promise<void> {
+  const file = resolveInside(root, name);
+  const folder = path.dirname(file);
+  await requireCheckedOut(folder);
+  const newFolders = [...walkUp(folder)].filter((candidate) => !fs.existsSync(candidate));
+  withFileErrors('create', folder, () => fs.mkdirSync(folder, { recursive: true }));
+  undos.push(() => {
+    for (const newFolder of newFolders) if (listDirectory(newFolder).length === 0) fs.rmdirSync(newFolder);
+  });
+  await writeFileAtomic(file, text, { expected: { stats: undefined } });
+  undos.push(() => fs.rmSync(file, { force: true }));
+  if (numbered === undefined) return;
+  // Another process may have taken the same number for another title.
+  const [parent, start] = [path.join(root, path.dirname(numbered)), path.basename(numbered)];
+  const rivals = listDirectory(parent).filter(
+    (other) =>
+      other.startsWith(start) &&
+      /^\D/.test(other.slice(start.length)) &&
+      path.extname(other) === (parent === folder ? path.extname(file) : ''),
+  );
+  if (rivals.length > 1) throw createChangedError(parent);
+}
+
+async function updateRecord(
+  root: string,
+  { path: name, text, previousText }: RecordEdit,
+  undos: Undo[],
+): Promise<void> {
+  const file = resolveInside(root, name);
+  const [stats, bytes] = [fs.lstatSync(file, { throwIfNoEntry: false }), readSmallFileBytes(file)];
+  if (readRecordText(root, name) !== previousText) throw createChangedError(file);
+  const encoding = detectBomEncoding(bytes);
+  const encoded = Buffer.from(text, encoding === 'utf-8' ? 'utf8' : 'utf16le');
+  await writeFileAtomic(file, encoding === 'utf-16be' ? encoded.swap16() : encoded, { expected: { stats } });
+  undos.push(() => writeFileAtomic(file, bytes));
+}
+
+/** Writes the records, and then runs `finish`. If anything fails, the records are put back as they were. */
+export async function writeRecords<T>(
+  { paths: { root }, options }: LoadedProject,
+  edits: readonly RecordEdit[],
+  finish: () => Promise<T>,
+): Promise<T> {
+  const undos: Undo[] = [];
+  for (const edit of edits) assertWritableFolder(resolveInside(root, edit.path));
+  options.signal?.throwIfAborted();
+  try {
+    for (const edit of edits) await (edit.previousText === undefined ? createRecord : updateRecord)(root, edit, undos);
+    return await finish();
+  } catch (error) {
+    for (const undo of undos.toReversed())
+      await undo()?.catch(
+        onHubError(({ message }) => options.onNotice?.(`A status change couldn't be undone. ${message}`)),
+      );
+    throw error;
+  }
+}

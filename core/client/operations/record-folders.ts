@@ -1,0 +1,106 @@
+/** Decides whether a new decision is an ADR, and in which folder. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { PROJECT_FILE } from '../../git/project-settings';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { readRegularFile } from '../../machine/files/regular-file';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { parseSettings, updateSettings } from '../../records/settings';
+import { createHubDir } from '../project/hub-directory';
+import { CONTEXT_DIR, type ProjectPaths } from '../project/project-directory';
+import type { NewEntry } from './change';
+import type { LoadedProject } from './loaded-project';
+import { RECORD_EXTENSION } from '../../entry/record-source';
+import { listNamedFolders } from '../../records/named-folders';
+import { openTree } from './record-files';
+
+export interface DecisionPlace {
+  /** `undecided` if the project has both ADRs and `.context`, and no setting. Ask then, or else use `.context`. */
+  readonly usual: 'adr' | 'context' | 'undecided';
+  /** Where an ADR would go, from the project's root. Never empty. If there are several, the user has to choose. */
+  readonly folders: readonly string[];
+}
+
+export interface PlaceHints extends Pick<NewEntry, 'replaces' | 'about'> {
+  /** The absolute path of the folder or file in which the user works. */
+  readonly near?: string | undefined;
+}
+
+const DEFAULT_FOLDER = 'docs/adr';
+/** Some teams move a record into a folder that is named for its status. */
+export const STATUS_FOLDER =
+  /(?:^|\/)(?:archived?|superseded|deprecated|rejected|withdrawn|implemented|accepted|proposed|drafts?)$/i;
+
+export const isInFolder = (file: string, folder: string): boolean =>
+  folder === '.' || `${file}/`.startsWith(`${folder}/`);
+
+/** `services/pay/docs/adr` serves `services/pay`. @returns -1 if the folder serves another part of the project */
+function rateNearness(folder: string, file: string): number {
+  if (folder !== '.' && isInFolder(file, folder)) return folder.length;
+  const scope = path.posix.dirname(folder).replace(/(?:^|\/)(?:docs?|documentation|architecture)(?:\/.*)?$|^\.$/i, '');
+  return scope === '' || isInFolder(file, scope) ? scope.length : -1;
+}
+
+function selectNearest(folders: readonly string[], files: readonly string[]): readonly string[] {
+  const ratings = folders.map((folder) => Math.max(...files.map((file) => rateNearness(folder, file))));
+  const best = Math.max(...ratings);
+  return folders.filter((_, index) => ratings[index] === best);
+}
+
+async function readSetting({ paths, options }: LoadedProject): Promise<string | undefined> {
+  const { bytes } = (await readRegularFile(path.join(paths.root, PROJECT_FILE))) ?? {};
+  const settings = bytes && parseSettings(bytes);
+  if (bytes !== undefined && settings === undefined)
+    options.onNotice?.(`${PROJECT_FILE} isn't valid YAML, so its settings are ignored.`);
+  for (const key of settings?.ignoredKeys ?? [])
+    options.onNotice?.(`${PROJECT_FILE} has a setting "${key}" that ctx can't use.`);
+  const folder = settings?.get('decisions');
+  return folder && path.posix.normalize(folder.replaceAll('\\', '/')).replace(/(?<=.)\/$/, '');
+}
+
+/** Lists the folders that take new records, including one that another ADR tool has only set up. */
+async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
+  const { folders, records } = (await loaded.readRecords()).collection;
+  const files = records.filter(({ key }) => key === '').map((record) => record.path);
+  const found = folders
+    .map((folder) => folder || '.')
+    .filter((folder) => files.some((file) => file !== folder && isInFolder(file, folder)));
+  if (found.length === 0) {
+    const named = await listNamedFolders(await openTree(loaded, []), [], []);
+    return [...new Set(named.map((folder) => folder.path || '.'))].filter((folder) => !RECORD_EXTENSION.test(folder));
+  }
+  const open = found.filter((folder) => !STATUS_FOLDER.test(folder) || /accepted$/i.test(folder));
+  return open.length > 0 ? open : found;
+}
+
+export async function findDecisionPlace(
+  loaded: LoadedProject,
+  { near, replaces = [], about = [] }: PlaceHints,
+): Promise<DecisionPlace> {
+  const [{ root, contextDir }, setting, items] = [loaded.paths, await readSetting(loaded), await loaded.readRecords()];
+  const folders = await listFolders(loaded);
+  const namedFolder = setting === undefined || isInFolder(setting, CONTEXT_DIR) ? undefined : setting;
+  const usualWithoutSetting = folders.length === 0 ? 'context' : fs.existsSync(contextDir) ? 'undecided' : 'adr';
+  const usual = namedFolder !== undefined ? 'adr' : setting === undefined ? usualWithoutSetting : 'context';
+  const predecessors = replaces.flatMap(({ origin, id }) => (origin === undefined ? (items.find(id)?.path ?? []) : []));
+  if (folders.length === 0 || (namedFolder !== undefined && predecessors.length === 0))
+    return { usual, folders: [namedFolder ?? DEFAULT_FOLDER] };
+  return {
+    usual,
+    folders: selectNearest(
+      folders,
+      predecessors.length > 0 ? predecessors : [toRelativePath(root, near ?? root), ...about],
+    ),
+  };
+}
+
+/** @param folder undefined for `.context` */
+export async function saveDecisionPlace(paths: ProjectPaths, folder: string | undefined): Promise<void> {
+  const file = path.join(paths.root, PROJECT_FILE);
+  const { bytes = Buffer.alloc(0), stats } = (await readRegularFile(file)) ?? {};
+  const text = updateSettings(bytes, { decisions: folder ?? CONTEXT_DIR });
+  if (text === undefined) throw new HubError('config', `${PROJECT_FILE} isn't valid YAML. Fix it, and try again.`);
+  await createHubDir(paths);
+  await writeFileAtomic(file, text, { expected: { stats } });
+}

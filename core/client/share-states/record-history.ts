@@ -1,0 +1,98 @@
+/** Reads a shared decision record's committed texts, as `entry-history.ts` does for the entries in `.context`. */
+import path from 'node:path';
+import { onHubError } from '../../base/errors';
+import { parseRecordContent } from '../../entry/record-content';
+import { readGitBlobs } from '../../git/changes';
+import { listTreeEntries } from '../../git/committed-tree';
+import { listFileVersions } from '../../git/file-history';
+import { sha256, sha256Hex } from '../../machine/files/sha256';
+import { formatRecordContent } from '../../records/content';
+import { deriveRecordId } from '../../records/identity';
+import { readRecords } from '../../records/read-records';
+import type { DecisionRecord, FileTree } from '../../records/record';
+import type { CommittedText } from '../history/entry-history';
+import { toSharedForm } from './record-items';
+
+const MAX_COMMITS = 30;
+
+const listPaths = (contents: readonly string[]): string[] => [
+  ...new Set(contents.flatMap((content) => parseRecordContent(content)?.path ?? [])),
+];
+
+/** Each method takes the texts that are known of one record. Use one instance per command. */
+export class RecordHistory {
+  private readonly trees = new Map<string, Promise<readonly DecisionRecord[]>>();
+
+  constructor(private readonly root: string) {}
+
+  /** @param refs revisions in `git log` syntax */
+  async listCommits(contents: readonly string[], refs: readonly string[] = []): Promise<CommittedText[]> {
+    const commits: CommittedText[] = [];
+    for (const file of listPaths(contents).toReversed()) {
+      const versions = await listFileVersions(this.root, `:(literal)${file}`, [
+        `--max-count=${MAX_COMMITS}`,
+        ...refs,
+      ]).catch(onHubError(() => []));
+      for (const { commit, blob } of versions) {
+        const records = await this.read(blob, file, () => Promise.resolve([{ path: file, blob }])).catch(
+          onHubError(() => []),
+        );
+        for (const content of selectTexts(records, contents))
+          commits.push({ content, commit, position: commits.length, sha256: sha256Hex(content) });
+      }
+    }
+    return commits;
+  }
+
+  /** @returns no text if the branch lacks the record, or undefined if Git fails */
+  async readTip(contents: readonly string[], ref: string): Promise<string[] | undefined> {
+    const texts: string[] = [];
+    // A neighbor may be the only one to say that the record is superseded.
+    for (const folder of new Set(listPaths(contents).map((file) => path.posix.dirname(file)))) {
+      const records = await this.read(ref, folder, () => listTreeEntries(this.root, ref, [folder])).catch(
+        onHubError(() => undefined),
+      );
+      if (records === undefined) return undefined;
+      texts.push(...selectTexts(records, contents));
+    }
+    return texts;
+  }
+
+  private read(
+    object: string,
+    place: string,
+    list: () => Promise<readonly { path: string; blob: string }[]>,
+  ): Promise<readonly DecisionRecord[]> {
+    const load = async (): Promise<readonly DecisionRecord[]> => {
+      const blobs = new Map((await list()).map((entry) => [entry.path, entry.blob]));
+      const read: FileTree['read'] = async (files, maxBytes) => {
+        const contents = new Map<string, () => Uint8Array>();
+        for await (const { bytes } of readGitBlobs(
+          this.root,
+          files.map((file) => blobs.get(file) ?? ''),
+          maxBytes,
+        ))
+          contents.set(files[contents.size] ?? '', () => bytes);
+        return contents;
+      };
+      return (await readRecords({ paths: [...blobs.keys()], read }, { folders: [place] })).records;
+    };
+    const records = this.trees.get(`${object}:${place}`) ?? load();
+    this.trees.set(`${object}:${place}`, records);
+    return records;
+  }
+}
+
+function selectTexts(records: readonly DecisionRecord[], contents: readonly string[]): string[] {
+  const known = contents.flatMap((content) => parseRecordContent(content) ?? []);
+  return records
+    .filter((record) =>
+      known.some(({ path: file, title }) => file === record.path && (record.key === '' || title === record.title)),
+    )
+    .map((record) =>
+      toSharedForm(
+        formatRecordContent(record, (location) => deriveRecordId(location, sha256)),
+        contents,
+      ),
+    );
+}

@@ -1,0 +1,132 @@
+/** Matches the working tree's decision records with the versions that the project has shared. */
+import path from 'node:path';
+import { getTitle } from '../../entry/entry';
+import { parseRecordContent } from '../../entry/record-content';
+import { findRecordPath } from '../../entry/record-source';
+import { getEntryStatus } from '../../entry/status';
+import { isRemoval } from '../../lifecycle/verdicts';
+import type { Env } from '../../machine/files/platform';
+import { readSmallFileBytes } from '../../machine/files/regular-file';
+import { sha256, sha256Hex } from '../../machine/files/sha256';
+import { removeFormatting } from '../../markdown/formatting';
+import { formatRecordContent } from '../../records/content';
+import { deriveRecordId, type KnownEntry, matchRecords } from '../../records/identity';
+import type { DecisionRecord, RecordCollection, RecordLocation } from '../../records/record';
+import { decodeTextFile } from '../../rules/base/decode';
+import type { EntryVersion, VersionIndex } from '../outbox/entry-versions';
+import type { ProjectPaths } from '../project/project-directory';
+import { loadRecords } from '../records/load-records';
+import { findHubFolder, type HubFolder } from '../state/hub-folder';
+import type { ItemFacts, ProjectItem } from './project-item';
+import { SharedTexts } from './shared-texts';
+import { wasRetracted } from '../outbox/share-ledger';
+
+interface SharedChain extends KnownEntry {
+  readonly versions: readonly EntryVersion[];
+  readonly contents: readonly string[];
+}
+
+export type RecordFacts = ItemFacts &
+  Pick<ProjectItem, 'location' | 'awaitedId'> & { readonly content: string; readonly record: DecisionRecord };
+
+/**
+ * Returns the shared text that says the same as a record's content, or else that content. Its date and authors may come
+ * from Git, so they differ between clones, and change with the first commit.
+ */
+export function toSharedForm(content: string, sharedContents: readonly string[]): string {
+  const getEssence = (text: string): string => {
+    const { title, path: file, document = '' } = parseRecordContent(text) ?? {};
+    return [title, file, getEntryStatus({ content: text }), isRemoval(text), removeFormatting(document)].join('\n');
+  };
+  return sharedContents.findLast((text) => text === content || getEssence(text) === getEssence(content)) ?? content;
+}
+
+async function listChains(folder: HubFolder, index: VersionIndex): Promise<SharedChain[]> {
+  const chains = [...new Set(index.values())].filter(([first]) => first?.type === 'decision');
+  const texts = await SharedTexts.load(folder, chains.flat());
+  return chains.map((versions) => {
+    const contents = versions.flatMap((version) => texts.getContent(version) ?? []);
+    const [counted] = texts.dropLastDrafts(versions).slice(-1);
+    const content = (counted && texts.getContent(counted)) ?? contents.at(-1);
+    const file = content && findRecordPath({ type: 'decision', content });
+    return { versions, contents, ids: versions.map(({ id }) => id), path: file, title: content && getTitle(content) };
+  });
+}
+
+export class RecordItems {
+  private readonly chains = new Map<string, SharedChain>();
+  private readonly recordsById = new Map<string, DecisionRecord>();
+
+  private constructor(
+    private readonly root: string,
+    readonly collection: RecordCollection,
+    chains: readonly SharedChain[],
+  ) {
+    const matches = matchRecords(collection.records, chains, sha256);
+    for (const record of collection.records) {
+      const [id, chain] = [deriveRecordId(record, sha256), matches.get(record)];
+      if (chain !== undefined) this.chains.set(id, chain);
+      for (const knownId of [id, ...(chain?.ids ?? [])]) this.recordsById.set(knownId, record);
+    }
+  }
+
+  static async load(paths: ProjectPaths, env: Env, index: VersionIndex): Promise<RecordItems> {
+    const [collection, folder] = [await loadRecords(paths, env), findHubFolder(paths, env)];
+    const chains = folder === undefined || collection.records.length === 0 ? [] : await listChains(folder, index);
+    return new RecordItems(paths.root, collection, chains);
+  }
+
+  /** @param id the record's own, or that of any of its versions */
+  find(id: string): DecisionRecord | undefined {
+    return this.recordsById.get(id);
+  }
+
+  readonly getId = (location: RecordLocation): string =>
+    this.getChain(location)?.ids[0] ?? deriveRecordId(location, sha256);
+
+  /** Whether readers have it as an import or an earlier mirror has converted it, instead of as a document. */
+  isConverted(location: RecordLocation): boolean {
+    const content = this.getChain(location)?.contents.at(-1);
+    return content !== undefined && parseRecordContent(content) === undefined;
+  }
+
+  getContent(record: DecisionRecord): string {
+    const { versions = [], contents = [] } = this.getChain(record) ?? {};
+    // Retracted text must still be recognized after its first commit has given it an author and a date.
+    const earlierForms = versions.some(({ redacted }) => redacted)
+      ? [{}, { authors: [] }, { date: undefined }, { authors: [], date: undefined }]
+      : [];
+    const retracted = earlierForms
+      .map((facts) => formatRecordContent({ ...record, ...facts }, this.getId))
+      .find((text) => wasRetracted(versions, sha256Hex(text)));
+    return retracted ?? toSharedForm(formatRecordContent(record, this.getId), contents);
+  }
+
+  toFacts(record: DecisionRecord): RecordFacts {
+    const {
+      title,
+      date,
+      replacedBy: [successor],
+    } = record;
+    const { versions = [], contents = [] } = this.getChain(record) ?? {};
+    const file = path.join(this.root, record.path);
+    const location = { file, line: 1, text: decodeTextFile(readSmallFileBytes(file)) ?? '' };
+    const isCurrentForReaders = contents.slice(-1).some((content) => getEntryStatus({ content }) !== 'past');
+    const awaitedId = isCurrentForReaders && successor && !this.getChain(successor) ? this.getId(successor) : undefined;
+    return {
+      id: this.getId(record),
+      type: 'decision',
+      title,
+      date,
+      content: this.getContent(record),
+      versions,
+      record,
+      location,
+      awaitedId,
+    };
+  }
+
+  private getChain(location: RecordLocation): SharedChain | undefined {
+    return this.chains.get(deriveRecordId(location, sha256));
+  }
+}

@@ -1,0 +1,116 @@
+/** Changes a record's status in its own style, and no other line. No I/O. */
+import { classifyStatusText } from '../../entry/status';
+import { detectLineEnding } from '../../markdown/insert';
+import {
+  decodeValue,
+  encodeValue,
+  type Field,
+  holdsFields,
+  type Outline,
+  outlineRecord,
+  replaceSpans,
+  setField,
+} from './outline';
+import { isStatusName, locateStatuses, splitRemarks, type StatusKind, wordStatus } from './status-style';
+
+/** How a record refers to another decision. */
+export interface Mention {
+  /** Usually a link. */
+  readonly markdown: string;
+  /** For front matter, such as `ADR-0008`. */
+  readonly plain: string;
+}
+
+export interface NewStatus {
+  readonly kind: StatusKind;
+  readonly successor?: Mention | undefined;
+  /** One line. */
+  readonly reason?: string | undefined;
+}
+
+/** More words are a sentence, which ctx can't rewrite. */
+const MAX_STATUS_WORDS = 4;
+
+function isReplaceable(field: Field, { text }: Outline): boolean {
+  const [status, remarks] = splitRemarks(decodeValue(field));
+  // The value may be on the next line, or continue there.
+  if (field.form === 'front matter' && /^\r?\n[ \t]+[^\s#]/.test(text.slice(field.line.end))) return false;
+  // Later rows are a history.
+  if (field.form === 'column' && /^\r?\n\|/.test(text.slice(field.line.end))) return false;
+  if (status === '' || /^[[!|>{<]|~~|→|->|^see\b/i.test(status)) return false;
+  const stage = classifyStatusText(status);
+  // A link is wrapped, or says what replaces only a part.
+  if (status.includes('[') && !status.includes('[^') && (stage !== 'past' || !status.includes(']'))) return false;
+  const isWrapped = remarks === '' && /^\r?\n[ \t]*[\p{Ll}[(]/u.test(text.slice(field.end));
+  if (field.form === 'section' && isWrapped) return false;
+  const wordCount = status.replace(/\[.*/, '').match(/\p{L}+/gu)?.length ?? 0;
+  return wordCount <= (stage === undefined ? 2 : MAX_STATUS_WORDS);
+}
+
+/** @param isBrief whether the text has the details, so that front matter keeps a single word for its tools */
+function formatStatus(
+  field: Field,
+  { kind, successor, reason }: NewStatus,
+  neighbors: readonly Outline[],
+  isBrief: boolean,
+): string {
+  const [status, remarks] = splitRemarks(decodeValue(field));
+  const phrase = wordStatus(kind, neighbors, field);
+  if (isBrief) return kind === 'superseded' ? phrase.replace(/ \S+$/, '') : phrase;
+  const [, opening = ''] = /^[^\p{L}*_]*([*_]{1,2})/u.exec(status) ?? [];
+  const isClosed = status.split(opening).length > 2;
+  const name = field.form === 'front matter' ? successor?.plain : successor?.markdown;
+  // A date or a reason belongs to the old status. Other remarks may still apply.
+  const isOutdated = /^(?:\P{L}|and|implemented)*$/iu.test(remarks)
+    ? remarks !== '.'
+    : remarks.startsWith(':') && classifyStatusText(status) === 'past';
+  const closing = isClosed || isOutdated ? opening : '';
+  return `${opening}${phrase}${name ? ` ${name}` : ''}${closing}${reason ? `: ${reason}` : ''}${isOutdated ? '' : remarks}`;
+}
+
+/** In MADR, the status is an optional key of the front matter. */
+function addStatus(outline: Outline, status: NewStatus, neighbors: readonly Outline[]): string | undefined {
+  const { text, frontMatter, sections } = outline;
+  const line = frontMatter?.at(-1);
+  if (line === undefined || sections.some(({ name, heading }) => heading.level <= 2 && isStatusName(name)))
+    return undefined;
+  const field: Field = { ...line, line, name: 'status', value: 'accepted', form: 'front matter' };
+  const value = encodeValue(field, formatStatus(field, status, neighbors, false));
+  return `${text.slice(0, line.end)}${detectLineEnding(text)}status: ${value}${text.slice(line.end)}`;
+}
+
+/** @returns undefined if it isn't clear which words are the status */
+export function editStatus(text: string, status: NewStatus, neighbors: readonly Outline[]): string | undefined {
+  const outline = outlineRecord(text);
+  const fields = locateStatuses(outline);
+  if (fields.length === 0) return addStatus(outline, status, neighbors);
+  const hasRepeatedForm = new Set(fields.map(({ form }) => form)).size < fields.length;
+  if (hasRepeatedForm || !fields.every((field) => isReplaceable(field, outline))) return undefined;
+  const edits = fields.map((field) =>
+    setField(field, formatStatus(field, status, neighbors, field.form === 'front matter' && fields.length > 1)),
+  );
+  return replaceSpans(text, edits);
+}
+
+/** Removes the status line which says that this record supersedes one other, so that the other can apply again. */
+export function removeSupersedes(text: string, { markdown, plain }: Mention): string {
+  const { frontMatter = [], header, sections } = outlineRecord(text);
+  const lines = [...frontMatter, ...header, ...sections.filter(holdsFields).flatMap((section) => section.lines)];
+  const names = [markdown.slice(Math.max(0, markdown.lastIndexOf(']('))), plain];
+  const claim = lines.find(
+    (line) =>
+      /^\W*super[sc]edes\b/i.test(line.text) &&
+      !/[)\d], /.test(line.text) &&
+      names.some((name) => line.text.includes(name)),
+  );
+  return claim === undefined ? text : text.slice(0, claim.start).replace(/(?:\r?\n){1,2}$/, '') + text.slice(claim.end);
+}
+
+/** Returns what stays the same when only a record's status changes. */
+export function omitStatus(text: string): string {
+  const edits = locateStatuses(outlineRecord(text)).map(({ form, line, ...value }) => ({
+    ...(form === 'column' ? value : line),
+    text: '',
+  }));
+  return replaceSpans(text, edits).replaceAll(/\s+/g, ' ');
+}

@@ -1,0 +1,183 @@
+/** Writes a new record's front matter, title and fields. It takes their form from a model, but none of its facts. */
+import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
+import type { Mention } from './edit-status';
+import {
+  decodeValue,
+  encodeValue,
+  escapeInline,
+  type Field,
+  isTableRule,
+  type Line,
+  type Outline,
+  replaceSpans,
+  setField,
+} from './outline';
+import { findMostCommon, isStatusName, locateStatuses } from './status-style';
+
+export interface Neighbor extends Outline {
+  /** The number in its file name. */
+  readonly digits: string | undefined;
+}
+
+export interface RecordStyle {
+  /** The folder's template, or else its newest record. */
+  readonly model: Outline;
+  readonly isTemplate: boolean;
+  /** Newest first. */
+  readonly neighbors: readonly Neighbor[];
+}
+
+export interface RecordHeader {
+  readonly title: string;
+  readonly digits: string | undefined;
+  readonly status: string;
+  /** `YYYY-MM-DD`. */
+  readonly day: string;
+  readonly author: string | undefined;
+  readonly about: readonly string[];
+  readonly replaces: readonly Mention[];
+}
+
+const AUTHOR_NAME = /^(?:(?:author|decider|decision maker|owner|auteur|decideur)(?: ?s)?|autor(?:en|es)?|entscheider)$/;
+const NUMBER_NAME = /^(?:(?:adr|rfc)(?: id| number)?|id|number|nav order|sidebar position|weight|order)$/;
+/** These keys place a page in a website, and say nothing about the decision. */
+const SITE_KEY = /^(?:layout|(?:grand )?parent|(?:doc )?type|kind|toc|lang)$/;
+const NUMBER_PLACEHOLDER = /[{[<]{1,2} ?(?:number|num|id|n+|x+) ?[}\]>]{1,2}|\b(?:number|n{3,5}|x{2,5}|0{3,5})\b/i;
+const NUMBERED_TITLE = /^(\[?(?:\p{L}+[-_ #]{1,2}){0,3}\p{Lu}{0,4})(\d{1,6})(\]?\s?[.:)–—-]?\s+)/u;
+
+const padLike = (digits: string, model: string): string =>
+  String(Number(digits)).padStart(model.startsWith('0') ? model.length : 0, '0');
+
+/** Returns what the folder's titles start with, such as `8. ` or `ADR-008: `. */
+function formatTitlePrefix(
+  getTitle: (outline: Outline) => string | undefined,
+  digits: string | undefined,
+  { model, neighbors }: RecordStyle,
+): string {
+  const toPrefix = (title: string, ownDigits: string | undefined): string => {
+    const [, before = '', number, after = ''] = NUMBERED_TITLE.exec(title) ?? [];
+    const isOwnNumber = Number(number) === Number(ownDigits) || /^\W?(?:ADR|RFC)/.test(before);
+    if (digits !== undefined && number !== undefined && isOwnNumber) return before + padLike(digits, number) + after;
+    return /^(?:ADR|RFC|Decision|[\w ]{0,20}Decision Record): /i.exec(title)?.[0] ?? '';
+  };
+  const prefixes = neighbors.flatMap((neighbor) => {
+    const title = getTitle(neighbor);
+    return title === undefined ? [] : toPrefix(title, neighbor.digits);
+  });
+  const fill = (placeholder: string): string =>
+    '0'.repeat(/num|id/i.test(placeholder) ? 1 : placeholder.replaceAll(/\W/g, '').length);
+  return findMostCommon(prefixes) ?? toPrefix((getTitle(model) ?? '').replace(NUMBER_PLACEHOLDER, fill), '0');
+}
+
+function findValue({ fields }: Outline, name: string): string | undefined {
+  const field = fields.find((candidate) => candidate.name === name);
+  return field && decodeValue(field);
+}
+
+/** Follows the formats in which a day can't be mistaken for a month. */
+function formatDay(day: string, model: string): string {
+  if (/^\d\d\.\d\d\.\d{4}/.test(model)) return day.split('-').toReversed().join('.');
+  return /^\d{4}\/\d/.test(model) ? day.replaceAll('-', '/') : day;
+}
+
+/** @returns undefined if ctx doesn't know the new record's value for a field or section */
+export function fillValue(name: string, header: RecordHeader, style: RecordStyle): string | undefined {
+  const [key, kind] = [normalizeFieldName(name), classifyFieldName(name)];
+  const [example = ''] = [...style.neighbors, style.model].flatMap((outline) => findValue(outline, name) ?? []);
+  if (kind === 'status') return header.status;
+  if (kind === 'date' || kind === 'updated') return formatDay(header.day, example);
+  if (kind === 'title' || key === 'sidebar label')
+    return formatTitlePrefix((outline) => findValue(outline, name), header.digits, style) + header.title;
+  if (AUTHOR_NAME.test(key)) return header.author;
+  if (SITE_KEY.test(key) && style.model.frontMatter?.some(({ text }) => text.startsWith(name)) === true)
+    return /^[\p{L}\d]/u.test(example) ? example : undefined;
+  if (key === 'revision') return '1';
+  if (!NUMBER_NAME.test(key) || header.digits === undefined) return undefined;
+  const [, prefix = '', digits = ''] = /^([a-z-]*)(\d+)/i.exec(example) ?? [];
+  return prefix + padLike(header.digits, digits);
+}
+
+/** Lists the fields that follow the status. */
+export function listExtraFields(
+  { replaces, about }: RecordHeader,
+  form: keyof Mention,
+): (readonly [name: string, values: readonly string[]])[] {
+  const fields = [
+    ['Supersedes', replaces.map((mention) => mention[form])],
+    ['Applies to', about.map((file) => (form === 'plain' ? file : `\`${file}\``))],
+  ] as const;
+  return fields.filter(([, values]) => values.length > 0);
+}
+
+/** Writes them in the form of the status field. */
+function formatExtraFields(status: Field, header: RecordHeader): string[] {
+  const { form, name: statusName, line, start, end } = status;
+  return listExtraFields(header, form === 'front matter' ? 'plain' : 'markdown').map(([name, values]) => {
+    const value = encodeValue({ form, value: '' }, values.join(', '));
+    if (form === 'front matter')
+      return `${name.toLowerCase().replace(' ', '_')}: ${name === 'Supersedes' ? value : JSON.stringify(values)}`;
+    if (form !== 'line') return form === 'row' ? `| ${name} | ${value} |` : `\n${name}: ${value}`;
+    const label = line.text
+      .slice(0, start - line.start)
+      .replace(statusName, /^\p{Ll}/u.test(statusName) ? name.toLowerCase() : name);
+    return `${label.trimEnd()} ${value}${line.text.slice(end - line.start).trim()}`;
+  });
+}
+
+function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
+  const source = style.model.text.slice(line.start, line.end);
+  const values = fields.map(({ name }) => fillValue(name, header, style));
+  // A template's required field stays, empty. A neighbor's may be peculiar to that record.
+  const isRequired = style.isTemplate && !/optional|remove|super[sc]ed|replace|applies.to/i.test(source);
+  if (values.every((value) => value === undefined) && !isRequired && fields[0]?.form !== 'column') return [];
+  const edits = fields.map((field, index) => {
+    const [value = '', isTitle] = [values[index], classifyFieldName(field.name) === 'title'];
+    // YAML would read a title such as 2048 as a number.
+    const { start, end, text } = setField(
+      isTitle && /^\d/.test(value) ? { ...field, value: '""' } : field,
+      isTitle && field.form !== 'front matter' ? escapeInline(value) : value,
+    );
+    return {
+      start: start - line.start,
+      end: field.form === 'front matter' ? line.text.length : end - line.start,
+      text,
+    };
+  });
+  const lineBreak = source.endsWith('  ') ? '  ' : '';
+  const status = fields.find(({ name }) => isStatusName(name));
+  const hasExtras = status !== undefined && status.start === locateStatuses(style.model).at(-1)?.start;
+  return [replaceSpans(line.text, edits).trimEnd(), ...(hasExtras ? formatExtraFields(status, header) : [])].map(
+    (text) => text + lineBreak,
+  );
+}
+
+/** Keeps the title, the fields and their layout, and drops all prose. */
+export function renderLines(lines: readonly Line[], header: RecordHeader, style: RecordStyle): string {
+  const { title, fields } = style.model;
+  const rendered = lines.flatMap((line, index) => {
+    if (title !== undefined && line.end > title.heading.start && line.start < title.heading.end) {
+      if (line.start > title.heading.textStart) return [];
+      return formatHeading(
+        formatTitlePrefix((outline) => outline.title?.name, header.digits, style) + escapeInline(header.title),
+        title.heading,
+      );
+    }
+    const lineFields = fields.filter((field) => field.line.start === line.start);
+    if (lineFields.length > 0) return renderFieldLine(line, lineFields, header, style);
+    const isLayout =
+      /^\s*$|^-{3,}\s*$/.test(line.text) || isTableRule(line.text) || isTableRule(lines[index + 1]?.text);
+    return isLayout ? line.text.trimEnd() : [];
+  });
+  return rendered
+    .join('\n')
+    .replaceAll(/\n{3,}/g, '\n\n')
+    .trim();
+}
+
+export const formatHeading = (
+  text: string,
+  { level, isSetext }: { readonly level: number; readonly isSetext: boolean },
+): string =>
+  isSetext && /^\p{L}/u.test(text)
+    ? `${text}\n${(level === 1 ? '=' : '-').repeat(text.length)}`
+    : `${'#'.repeat(level)} ${text}`;

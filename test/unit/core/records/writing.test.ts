@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict';
+import fc from 'fast-check';
+import { parse } from 'yaml';
+import { editStatus, omitStatus } from '../../../../core/records/writing/edit-status';
+import { nameRecord } from '../../../../core/records/writing/file-name';
+import { outlineRecord } from '../../../../core/records/writing/outline';
+import { type NewRecord, renderRecord } from '../../../../core/records/writing/template';
+
+const LINK = '[Queue](0008-queue.md)';
+const supersede = (text: string): string | undefined =>
+  editStatus(text, { kind: 'superseded', successor: { markdown: LINK, plain: 'ADR-0008' } }, [outlineRecord(text)]);
+const REST = '\n\n## Context\n\nStatus: Accepted\n\n### Status\n\nRejected';
+
+describe("changing a record's status", () => {
+  const STYLES = [
+    ['# T\n\n## Status\n\n@\n\nAmended by [2](0002-a.md)', 'Accepted', `Superseded by ${LINK}`],
+    ['# T\n\n## Status\n<!-- Proposed -->\n@', '✅ Accepted on 2024-01-05', `Superseded by ${LINK}`],
+    ['# T\n\n## Status\n\n**@**. Applies to jobs only.', 'Accepted', `Superseded by ${LINK}`],
+    ['T\n=\n\nStatus\n---\n\n@', 'ACCEPTED', `SUPERSEDED BY ${LINK}`],
+    ['# T\n\n## Status: @', 'Accepted', `Superseded by ${LINK}`],
+    ['# T\n\n* Status: @ <!-- optional -->', 'accepted', `superseded by ${LINK}`],
+    ['# T\n\n**Status:**\u00A0@ · **Date:** 2024-01-05  ', 'Accepted', `Superseded by ${LINK}`],
+    ['# T\n\n**Status:** @  **Date:** 2024-01-05', 'Accepted', `Superseded by ${LINK}`],
+    ['# T\n\n**Status: @**', 'Accepted', `Superseded by ${LINK}`],
+    ['# T\n\n**Statut :** @', 'Accepté', `Remplacé par ${LINK}`],
+    ['# T\n\n| Key | Value |\n|-|-|\n| Status | @ |', 'Approved', `Superseded by ${LINK}`],
+    ['| Status | Date |\n|-|-|\n| @ | 2024-01-05 |', 'Accepted', `Superseded by ${LINK}`],
+    ['---\nstatus: "@" # ours\n---\n# T', 'accepted', 'superseded by ADR-0008'],
+    ['---\nparent: ADRs@\n---\n# T', '', '\nstatus: superseded by ADR-0008'],
+    [
+      '---\nstatus: @',
+      'Accepted\n---\n# T\n## Status\nAccepted',
+      `Superseded\n---\n# T\n## Status\nSuperseded by ${LINK}`,
+    ],
+  ] as const;
+  for (const [layout, from, to] of STYLES)
+    it(`changes only the status in ${JSON.stringify(layout)}`, () => {
+      const [before = '', after = ''] = [from, to].map((status) => layout.replace('@', status) + REST);
+      const onWindows = (text: string): string => `\uFEFF${text.replaceAll('\n', '\r\n')}`;
+      assert.equal(supersede(before), after);
+      assert.equal(supersede(onWindows(before)), onWindows(after));
+      assert.equal(omitStatus(before), omitStatus(after));
+    });
+
+  const UNCLEAR = [
+    '# T',
+    '# T\n\n## Status\n\nPartially superseded by [ADR\n9](0009-a.md)',
+    '# T\n\n```\nStatus: Accepted\n```',
+    '# T\n\n## Status\n\nWe talked this over, and most of us liked it.',
+    '# T\n\n## Status\n\n- Proposed in May\n- Accepted in June',
+    '# T\n\n## Status\n\n- [ ] Proposed\n- [x] Accepted',
+    '# T\n\n| Date | Status |\n|-|-|\n| May | Proposed |\n| June | Accepted |',
+    '---\nstatus:\n  - accepted\n---\n# T',
+  ];
+  for (const text of UNCLEAR)
+    it(`leaves ${JSON.stringify(text)} alone`, () => assert.equal(supersede(text + REST), undefined));
+});
+
+describe('naming a record', () => {
+  const NAMES = [
+    ['0009-a-b.md', '0010-use-a-queue.md'],
+    ['ADR-099_A_b.markdown', 'ADR-100_Use_a_queue.markdown'],
+    ['ADR-PAY-9.md', 'ADR-PAY-10.md'],
+    ['7 - a b.md', '8 - use a queue.md'],
+    ['20240105-a.md', '20260301-use-a-queue.md'],
+    ['2024-01-05_a-b/README.md', '2026-03-01_use-a-queue/README.md'],
+    ['003-a.rst', '004-use-a-queue.md'],
+    ['use-s3.md', 'use-a-queue.md'],
+  ] as const;
+  for (const [neighbor, name] of NAMES)
+    it(`follows ${neighbor}`, () =>
+      assert.equal(nameRecord('Use a queue', '2026-03-01', [neighbor], [neighbor, '9999-template.md']).name, name));
+});
+
+describe('writing a record', () => {
+  const RECORD: NewRecord = {
+    title: 'Use a queue',
+    digits: '0008',
+    status: 'Accepted',
+    day: '2026-03-01',
+    author: 'ada',
+    about: [],
+    replaces: [],
+    fields: {},
+    body: 'Cron overlaps.',
+  };
+  const NEIGHBOR =
+    '---\ntitle: Cron\nnav_order: 7\nparent: ADRs\ntags:\n  - cron\n---\n# ADR-007: Cron\n\n- Status: approved\n- Deciders: bob\n- Ticket: 12\n\nCron is fine.\n\n## Context\n\nOld.\n\n## Crontab syntax\n\n## Decision\n\nOld.\n';
+  const follow = (text: string, record = RECORD): string =>
+    renderRecord(record, undefined, [{ ...outlineRecord(text), digits: '0007' }]);
+
+  it("takes a neighbor's form and line ends, and none of its facts", () => {
+    const expected =
+      '---\ntitle: Use a queue\nnav_order: 8\nparent: ADRs\n---\n\n# ADR-008: Use a queue\n\n- Status: approved\n- Deciders: ada\n\n## Context\n\nCron overlaps.\n\n## Decision\n\nUse a queue.\n';
+    assert.equal(follow(NEIGHBOR), expected);
+    assert.equal(follow(NEIGHBOR.replaceAll('\n', '\r\n')), expected.replaceAll('\n', '\r\n'));
+  });
+
+  it("keeps a template's sections, and its guidance only as comments in an unfinished record", () => {
+    const template =
+      '# ADR-NNN: {title}\n\nStatus: {a | b}\n\n## Decision\n\nSay what.\n\n## Security\n\nList risks.\n\n## Links <!-- optional -->\n';
+    assert.equal(
+      renderRecord(RECORD, template, []),
+      '# ADR-008: Use a queue\n\nStatus: Accepted\n\n## Decision\n\nUse a queue.\n\nCron overlaps.\n\n## Security\n',
+    );
+    assert.match(renderRecord({ ...RECORD, body: '' }, template, []), /## Security\n\n<!-- List risks. -->/);
+  });
+
+  const mix = (...parts: string[]) =>
+    fc.array(fc.constantFrom(...parts), { minLength: 1, maxLength: 30 }).map((texts) => texts.join(''));
+
+  it('keeps any title as text, in front matter and in the file name', () => {
+    const titles = mix('a', '1', 'null', ': x', ' #', '"', "'", '../', '\\', '$&', '[', '<!--', '決', '---', '|');
+    const check = (title: string): void => {
+      const text = follow(NEIGHBOR, { ...RECORD, title });
+      assert.deepEqual(parse(text.split(/^---$/m)[1] ?? ''), { title, nav_order: 8, parent: 'ADRs' });
+      assert.deepEqual(
+        outlineRecord(text).sections.map(({ name }) => name),
+        ['Context', 'Decision'],
+      );
+      assert.match(nameRecord(title, RECORD.day, [], []).name, /^0001-[\p{L}\d-]{1,60}\.md$/u);
+    };
+    fc.assert(fc.property(titles, check), { seed: 1, numRuns: 300 });
+  });
+
+  it("keeps the user's text with any model, and any record's other text with a new status", () => {
+    const texts = mix(
+      '\n',
+      '\n\n',
+      '---\n',
+      '# T\n',
+      '## Status\n',
+      '## Context\n',
+      'Status: ',
+      'Accepted',
+      '|',
+      '|-|-|\n',
+      '```',
+      '<!--',
+      '-->',
+      '**',
+      '- ',
+      '\n\nOur own words stay here.\n\n',
+    );
+    const check = (text: string): void => {
+      assert.match(renderRecord(RECORD, text, []), /^Cron overlaps\.$/m);
+      assert.doesNotMatch(follow(text), /own words/);
+      assert.equal(
+        (supersede(text) ?? text).split('Our own words stay here.').length,
+        text.split('Our own words stay here.').length,
+      );
+    };
+    fc.assert(fc.property(texts, check), { seed: 1, numRuns: 1_000 });
+  });
+});
