@@ -6,8 +6,6 @@
 import { isPronounceable, isTechnicalTerm } from './technical-name';
 
 const MAX_LENGTH = 80;
-/** Shorter random text can pass for a word with a version. */
-const MIN_PRODUCT_LENGTH = 10;
 
 /** Standards and products that are written with a version or a size, or in mixed case. */
 const STANDARDS = String.raw`
@@ -27,8 +25,9 @@ const WORD = /[A-Z]?[a-z]{1,14}(?![a-z])|[A-Z]{2,6}(?![a-z])/y;
 const VERSION = /[vV]\d{1,2}(?!\d)|@\d{1,2}(?:\.(?:\d{1,2}|x)){1,2}/y;
 const NUMBER = /\d{1,3}(?!\d)/y;
 const SEPARATOR = /[-_./+*]+|^@|\?$/y;
+const VERSIONED_NAME = /^[A-Za-z][a-z]{2,}(?:[A-Z][a-z]{2,}|V\d|S3|K8s){2,}\.?$/;
 const CODE_NAME =
-  /^[@*_]*(?:\w+\.)?(?:get|set|is|has|can|to|on|use|find|load|read|add|new|sign|log|check|parse|create|verify)[A-Z]|By[A-Z]|^@[A-Z]/;
+  /^[@*_]*(?:\w+\.)?(?:get|set|is|has|can|to|on|use|find|load|read|add|new|sign|log|check|parse|create|verify)[A-Z]|[a-z]{3}By[A-Z]|^@[A-Z]/;
 
 function matchAt(pattern: RegExp, text: string, offset: number): string | undefined {
   pattern.lastIndex = offset;
@@ -72,10 +71,15 @@ const CODE_LINK = /^\/\/[\w./-]{1,120}\/(?:blob|tree|commit)\/[\da-f]{7,40}(?:\/
 
 /** @param mayBePassword people make passwords of products' names, such as `Redis7-Kafka3` */
 export function isTechnicalProse(text: string, mayBePassword: boolean): boolean {
-  const kinds = new Set(readPieces(text).map(({ kind }) => kind));
+  const pieces = readPieces(text);
+  const kinds = new Set(pieces.map(({ kind }) => kind));
   if (kinds.size === 0) return CODE_LINK.test(text);
-  if (kinds.has('product')) return !mayBePassword && text.length >= MIN_PRODUCT_LENGTH;
-  return kinds.has('standard') || CODE_NAME.test(text);
+  if (kinds.has('product') && mayBePassword) return false;
+  if (CODE_NAME.test(text) || !kinds.has('plain')) return true;
+  // Random letters and digits can pass for a few words around a term as short as `S3` or `V4`.
+  const isTelling = ({ kind, text: term }: Piece): boolean =>
+    kind !== 'plain' && (term.length > 4 || /\w[-_./+@]\w/.test(text));
+  return pieces.some(isTelling) || VERSIONED_NAME.test(text);
 }
 
 /** Whether the text after a label such as "Password:" only names a method, as `Argon2id` and `SHA256-hashed` do. */
