@@ -1,6 +1,6 @@
 /** Compares the tip with the mirror's baseline: the commit after which it publishes records as documents. */
 import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { readGit, tryGit } from '../../../core/git/stream';
+import { readGit, readGitLines, tryGit } from '../../../core/git/stream';
 import type { RecordName } from '../../../core/records/identity';
 import { readRecords } from '../../../core/records/read-records';
 import type { DecisionRecord } from '../../../core/records/record';
@@ -20,9 +20,18 @@ export interface BaselineFacts {
   readonly hadRecord: (record: RecordName) => boolean;
 }
 
+/** A restored hub doesn't know which commit its log has, but it knows when the mirror last published. */
+async function estimateCommit(clone: string, { versions }: ProjectChains): Promise<string | undefined> {
+  const time = versions.findLast((version) => parseMirrorMeta(version))?.received_at;
+  if (time === undefined) return undefined;
+  return (await readGitLines(clone, ['rev-list', '-1', '--first-parent', `--before=${time}`, 'HEAD']))[0];
+}
+
 /** After a force-push, the clone may lack a commit. A later one does as well, because every pass since has compared. */
-async function findCommit({ clone, settings, lastCommit }: PlanRequest): Promise<string> {
-  for (const commit of [settings.baseline?.commit, lastCommit]) {
+async function findCommit({ clone, settings, lastCommit }: PlanRequest, chains: ProjectChains): Promise<string> {
+  const { baseline } = settings;
+  const first = baseline && (baseline.commit ?? (await estimateCommit(clone, chains)));
+  for (const commit of [first, lastCommit]) {
     if (commit !== undefined && (await tryGit(clone, ['cat-file', '-e', `${commit}:${settings.folder}`])) !== undefined)
       return commit;
   }
@@ -45,7 +54,7 @@ export async function readBaseline(
 ): Promise<BaselineFacts> {
   const { clone, settings, lastCommit, reread = false } = request;
   const { sequence, keepsText } = settings.baseline ?? createBaseline(chains, lastCommit !== undefined);
-  const commit = await findCommit(request);
+  const commit = await findCommit(request, chains);
   const earlierVersions = chains.versions.filter((version) => version.sequence <= sequence);
   // Nothing depends on the comparison in a project that has only ever had documents.
   const files =
