@@ -17,6 +17,7 @@ import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../comm
 import { type FeedReader, isBacklog, isChangedRule } from '../../core/entry/read-mark';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { FIELD_NAMES } from '../../core/markdown/field-table';
+import { parseRecordContent } from '../../core/entry/record-content';
 
 function formatDay(time: string, now: Date): string {
   const date = new Date(time);
@@ -79,10 +80,10 @@ export function formatFeedRows(
   const getWidth = (getText: (item: ReceivedView) => string): number =>
     items.reduce((width, item) => Math.max(width, getText(item).length), 0);
   const numberWidth = getWidth((item) => `#${item.number}`);
-  const [kindWidth, originWidth] = [getWidth(({ kind }) => kind), getWidth(({ origin }) => origin)];
+  const [kindWidth, originWidth] = [getWidth(({ kind, label }) => label ?? kind), getWidth(({ origin }) => origin)];
   const formatItem = (item: ReceivedView): string => {
     const number = `  ${`#${item.number}`.padEnd(numberWidth)}  `;
-    const [kind, origin] = [`${item.kind.padEnd(kindWidth)}  `, `${item.origin.padEnd(originWidth)}  `];
+    const [kind, origin] = [`${(item.label ?? item.kind).padEnd(kindWidth)}  `, `${item.origin.padEnd(originWidth)}  `];
     const labels = listLabels(item, reader)
       .map((label) => `[${label}] `)
       .join('');
@@ -106,6 +107,8 @@ const METADATA_LINE = new RegExp(String.raw`^\*\*(?:${FIELD_NAMES.join('|')})\*\
 
 /** Returns the first sentence of an entry's prose. */
 function getFirstSentence({ kind, content }: ReceivedView): string {
+  const record = parseRecordContent(content);
+  if (record !== undefined) return toPlainTitle(record.summary, MAX_SENTENCE_LENGTH);
   const [, ...lines] = getPreviewText(kind, content)
     .slice(0, 50 * MAX_SENTENCE_LENGTH)
     .split('\n');
@@ -133,7 +136,7 @@ export function formatFeedDigest(
     ];
     const sentence = getFirstSentence(item);
     const summary = sentence === '' ? '' : `  ${quoteForChat(sentence)}\n`;
-    return `- ${getKindInfo(item.kind).name}${labels}: ${details.join(' · ')}\n${summary}`;
+    return `- ${item.label ?? getKindInfo(item.kind).name}${labels}: ${details.join(' · ')}\n${summary}`;
   };
   const lines = [
     ...items.map((item) => ({ origin: item.origin, text: formatItem(item) })),

@@ -33,7 +33,10 @@ function formatChange(version: VersionChange, style: TerminalStyle): string {
 
 const formatRelated = (label: string, entries: readonly RelatedEntry[]): string =>
   entries
-    .map(({ number, project, title }) => `${label} #${number ?? ''} from ${project}: ${toPlainTitle(title)}\n`)
+    .map(
+      ({ number, project, title, label: name = `#${number ?? ''}` }) =>
+        `${label} ${name} from ${project}: ${toPlainTitle(title)}\n`,
+    )
     .join('');
 
 async function runHistory(reference: string, options: JsonFlag, { io }: CommandContext): Promise<void> {
@@ -46,7 +49,11 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
   }
   const { entry: fields, changes: history, shown } = result;
   const [title, style] = [fields.title, getTerminalStyle(io)];
-  const heading = [`${getKindInfo(kind).name} #${fields.number} from ${origin}`, fields.stage, ...listCredits(fields)];
+  const heading = [
+    `${fields.label ?? `${getKindInfo(kind).name} #${fields.number}`} from ${origin}`,
+    fields.stage,
+    ...listCredits(fields),
+  ];
   const sections = [
     formatRow([[heading.join(' · '), 'dim']], style) + formatRow([[`  ${toPlainTitle(title)}`, 'bold']], style),
     history.versions.map((version) => formatChange(version, style)).join(''),

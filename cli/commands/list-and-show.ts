@@ -46,9 +46,10 @@ import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { requireReadableProject } from '../../core/client/setup/reader-project';
 import { toEntryJson } from '../../core/view/entry-json';
 import { sortNewestFirst, listActiveFilters } from '../../core/view/entry-query';
-import { type EntryView, getNewestSequence, getEntryNumber } from '../../core/view/entry-view';
+import { type EntryView, getNewestSequence, getEntryNumber, isInCheckout } from '../../core/view/entry-view';
 import { openCatalog } from '../common/open-catalog';
 import { toReadableText } from '../../core/entry/record-content';
+import { findReadableProject } from '../../core/client/records/find-project';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
@@ -65,8 +66,8 @@ function warnAboutEntryFiles(entries: readonly EntryView[], paths: ProjectPaths,
 
 /** Lists this project's entries first. If there are too many, they share the rows with the latest of the others. */
 function selectTerminalRows(entries: readonly EntryView[]): readonly EntryView[] {
-  const localEntries = entries.filter(({ source }) => source !== 'hub');
-  const receivedEntries = sortNewestFirst(entries.filter(({ source }) => source === 'hub'));
+  const localEntries = entries.filter(isInCheckout);
+  const receivedEntries = sortNewestFirst(entries.filter((entry) => !isInCheckout(entry)));
   const localCount = Math.max(TERMINAL_ROWS / 2, TERMINAL_ROWS - receivedEntries.length);
   const shownEntries = new Set(sortNewestFirst(localEntries).slice(0, localCount));
   return [...localEntries.filter((entry) => shownEntries.has(entry)), ...receivedEntries].slice(0, TERMINAL_ROWS);
@@ -81,7 +82,9 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
   };
   const context = { io: { ...io, stderr } };
   const isLocalOnly = query.source === 'local';
-  const paths = isLocalOnly ? requireCurrentProject(context) : await requireReadableProject(io.cwd, io.env);
+  const paths = isLocalOnly
+    ? ((await findReadableProject(io.cwd, io.env)) ?? requireCurrentProject(context))
+    : await requireReadableProject(io.cwd, io.env, createNoticePrinter(context.io));
   const reader = isLocalOnly ? paths : await syncBeforeRead(paths, context.io);
   const catalog = await openCatalog(paths, context.io, { reader, needsLineNumbers: options.json === true });
   const isFiltered = listActiveFilters(query).some((name) => !['source', 'types', 'kind'].includes(name));
@@ -218,7 +221,7 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   const { kind, flag, origin = catalog.project, id: newestId } = newestEntry;
   const number = getNewestSequence(newestEntry);
   if (flag !== undefined && origin === catalog.project)
-    io.stderr(`${formatFlagAnswers(kind, getEntryNumber(newestEntry) ?? newestId)}\n`);
+    io.stderr(`${formatFlagAnswers(kind, getEntryNumber(newestEntry) ?? newestId, newestEntry.record)}\n`);
   if (!io.stdoutIsTty || number === undefined || !showsNewestVersion(newestEntry)) return;
   const { markVersionRead } = await import('../../core/client/catalog/user-feed');
   await markVersionRead(catalog.reader, io.env, number).catch(

@@ -4,7 +4,6 @@ import { requireReadableProject } from '../../core/client/setup/reader-project';
 import { entryKey } from '../../core/entry/entry';
 import { ENTRY_KINDS } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
-import { toSingleLine } from '../../core/entry/untrusted-text';
 import { describeCorrections, listCorrections } from '../../core/entry/search-corrections';
 import { type Hit, parseAllWordsQuery, parseQuery } from '../../core/search/search';
 import {
@@ -19,7 +18,7 @@ import {
   toRuleMode,
 } from '../common/entry-options';
 import { formatEntryRows } from '../common/entry-output';
-import { formatRow, getTerminalStyle, type TerminalStyle } from '../common/terminal-style';
+import { getTerminalStyle } from '../common/terminal-style';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
 import { addCommand, formatJsonOutput, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
@@ -29,6 +28,9 @@ import { checkProjectName } from '../../core/client/catalog/catalog';
 import { toEntryJson } from '../../core/view/entry-json';
 import type { EntryView } from '../../core/view/entry-view';
 import { openCatalog } from '../common/open-catalog';
+import { findBestLine } from '../../core/search/snippet';
+import { describeWeakMatch, findMissingWords } from '../../core/search/weak-match';
+import { formatResults } from './search-text';
 
 interface SearchOptions extends BrowseOptions, FilterOptions {
   readonly type?: string;
@@ -37,11 +39,6 @@ interface SearchOptions extends BrowseOptions, FilterOptions {
 
 /** The default number of results. Refining the query works better than reading a longer list. */
 const DEFAULT_LIMIT = 20;
-
-function formatMatch({ line, via }: Hit<EntryView>, style: TerminalStyle): string {
-  const text = `${via === 'meaning' ? '(related) ' : ''}${toSingleLine(line)}`.trimEnd();
-  return text === '' ? '' : formatRow([[`    ${text}`, 'dim']], style);
-}
 
 const isKeywordMatch = ({ via }: Hit<EntryView>): boolean => via === undefined;
 
@@ -55,18 +52,20 @@ function findDisplacedHits(hits: readonly Hit<EntryView>[], keywordHits: readonl
 
 /** Keeps `entries` to the keyword matches and their scores, which is what released versions put there. */
 function toSearchJson(hits: readonly Hit<EntryView>[]) {
-  const toJson = ({ entry, line }: Hit<EntryView>, score: number) => ({
-    ...toEntryJson(entry),
+  const toJson = (hit: Hit<EntryView>, score: number) => ({
+    ...toEntryJson(hit.entry),
     score: Number(score.toFixed(3)),
-    match: line,
+    match: findBestLine(hit),
   });
   const entries = hits.filter(isKeywordMatch).map((hit) => toJson(hit, hit.keywordScore ?? hit.score));
   if (hits.some(({ keywordScore }) => keywordScore !== undefined)) entries.sort((a, b) => b.score - a.score);
+  const missingWords = findMissingWords(hits);
   return {
     entries,
     related: hits.filter(({ via }) => via !== undefined).map((hit) => ({ ...toJson(hit, hit.score), via: hit.via })),
     order: hits.map(({ entry }) => entry.name ?? entry.id),
     corrections: listCorrections(hits),
+    ...(missingWords && { weak: true, missing_words: missingWords }),
   };
 }
 
@@ -80,7 +79,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   // Fetch one extra result to find out whether there are more.
   const query = { ...filters, kind: toKindFilter(kind, options), limit: limit + 1 };
   const { project: projectFilter, source } = query;
-  const paths = await requireReadableProject(io.cwd, io.env);
+  const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
   const sync = async () => (source === 'local' ? paths : syncBeforeRead(paths, io));
   const [reader, { similar, notice, hint }] =
     source !== 'local' && options.allWords !== true
@@ -105,15 +104,16 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   }
   const hitEntries = hits.map(({ entry }) => entry);
   const lines = await formatEntryRows(catalog, hitEntries, query, io);
-  const style = getTerminalStyle(io);
-  const correctionNote = describeCorrections(hits);
-  if (correctionNote !== '') io.stderr(`${sanitizeLine(correctionNote)}\n`);
-  io.stdout(hits.map((hit, index) => `${lines[index] ?? ''}${formatMatch(hit, style)}`).join(''));
+  const fitsScreen = io.stdoutIsTty && options.limit === undefined && options.allWords !== true;
+  const results = formatResults(hits, lines, getTerminalStyle(io), (fitsScreen && io.stdoutRows) || undefined);
+  for (const note of [describeWeakMatch(hits), describeCorrections(hits)])
+    if (note) io.stderr(`${sanitizeLine(note)}\n`);
+  io.stdout(results.join(''));
   const projectSuffix = projectFilter === undefined ? '' : ` in the project "${sanitizeLine(projectFilter)}"`;
   const advice = projectWarning === undefined ? ' Try synonyms or technology names.' : '';
   if (hits.length === 0) io.stderr(`Nothing found${projectSuffix}.${advice}\n`);
-  else if (allHits.length > limit)
-    io.stderr(`Showing the top ${pluralize(limit, 'result')}. Raise --limit to see more.\n`);
+  else if (allHits.length > results.length)
+    io.stderr(`Showing the top ${pluralize(results.length, 'result')}. Raise --limit to see more.\n`);
   if (hits.length === 0 && hint !== undefined) io.stderr(`${hint}\n`);
 }
 
@@ -122,8 +122,8 @@ An entry matches if it contains any of the words, so adding synonyms and
 technology names helps. Very common words are ignored. A word that matches
 nothing is completed or respelled.
 
-Results are sorted by relevance and show the best matching line. Text in
-"double quotes" must match exactly.
+An exact title or a number such as ADR-12 comes first. Results show what was
+decided and the best passage. Text in "double quotes" must match exactly.
 
 If the hub offers semantic search, results include related entries that use
 other words. See "ctx connection semantic-search --help".
@@ -134,7 +134,10 @@ Examples:
 
 export function addTo(program: Command, context: CommandContext): void {
   const command = addSourceOptions(addCommand(program, 'search', SUMMARIES.search, HELP));
-  addFilterOptions(addStageOptions(command), 'Maximum number of results (default: 20; unlimited with --all-words)')
+  addFilterOptions(
+    addStageOptions(command),
+    'Maximum number of results (default: 20, or one screen; unlimited with --all-words)',
+  )
     .argument('<words...>', 'Words or a question to search for')
     .option('--type <type>', `Only this type: ${ENTRY_KINDS.join(', ')}`)
     .option('--all-words', 'Only entries that contain every search word, even as part of a longer word')

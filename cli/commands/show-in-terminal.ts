@@ -14,8 +14,8 @@ import { listCredits } from '../../core/entry/stage-notes';
 import { formatAuthor, toPlainTitle } from '../../core/entry/untrusted-text';
 import { printPaged } from '../../core/machine/terminal/pager';
 import { sanitizeLine } from '../common/output';
-import { indentLines, renderTerminalMarkdown, renderTerminalTitle, wrapParts } from '../common/terminal-markdown';
-import { getTerminalStyle, paint, type TerminalStyle } from '../common/terminal-style';
+import { indentLines, renderTerminalMarkdown, renderTerminalTitle } from '../common/terminal-markdown';
+import { getTerminalStyle, paint, type TerminalStyle, wrapParts } from '../common/terminal-style';
 import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
 
 /** Longer lines are hard to read. */

@@ -1,6 +1,6 @@
 /** Formats lists of entries for the terminal. */
 import type { ProgramIo } from '../../core/base/program-io';
-import { listShortIds } from '../../core/client/catalog/short-ids';
+import { listPipedIds, listShortIds } from '../../core/client/catalog/short-ids';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { toSingleLine } from '../../core/entry/untrusted-text';
@@ -30,20 +30,22 @@ export function formatEntryLines(
     ids.reduce((width, { length }) => Math.max(width, length), 0),
     MAX_ID_WIDTH,
   );
-  const originWidth = entries.reduce((width, { origin = '' }) => Math.max(width, origin.length), 0);
+  // A name such as `shop/ADR-41` says the project already.
+  const origins = entries.map(({ origin = '', label }, index) =>
+    label !== undefined && ids[index]?.endsWith(label) ? '' : origin,
+  );
+  const originWidth = origins.reduce((width, { length }) => Math.max(width, length), 0);
   return entries.map((entry, index) => {
-    const { kind, date = '', title, state, origin = '', content } = entry;
+    const { kind, date = '', title, state, content } = entry;
     const warnings = getWarnings(entry);
     const staleLabels = getStaleNote(content) === undefined ? [] : ['not confirmed'];
-    // A task's checkbox already shows that it is finished. Scripts may look for the released label.
-    const labels = [...listLabels(state === undefined ? entry : { content: '' }, warnings), ...staleLabels].map(
-      (label) => (style === PIPED_STYLE && ['obsolete', 'earlier version'].includes(label) ? 'past' : label),
-    );
+    // A task's checkbox already shows that it is finished.
+    const labels = [...listLabels(state === undefined ? entry : { content: '' }, warnings), ...staleLabels];
     const columns: RowPart[] = [
       [`${(ids[index] ?? '').padEnd(idWidth)}  `, 'yellow'],
       [showsType ? `${kind.padEnd(10)}  ` : '', 'dim'],
       [`${date.slice(0, 10).padEnd(10)}  `, 'dim'],
-      [originWidth === 0 ? '' : `${origin.padEnd(originWidth)}  `, 'cyan'],
+      [originWidth === 0 ? '' : `${(origins[index] ?? '').padEnd(originWidth)}  `, 'cyan'],
       [labels.map((label) => `[${label}] `).join(''), 'yellow'],
       [`${state === undefined ? '' : TASK_CHECKBOXES[state]}${toSingleLine(title)}`],
     ];
@@ -59,8 +61,9 @@ export async function formatEntryRows(
   { types }: EntryQuery,
   io: ProgramIo,
 ): Promise<string[]> {
-  const ids = io.stdoutIsTty ? await listShortIds(catalog, entries) : undefined;
-  return formatEntryLines(entries, types === undefined, getTerminalStyle(io), ids);
+  const ids = io.stdoutIsTty ? await listShortIds(catalog, entries) : listPipedIds(catalog, entries);
+  const showsType = types === undefined && entries.some(({ authors }) => authors === undefined);
+  return formatEntryLines(entries, showsType, getTerminalStyle(io), ids);
 }
 
 /** Explains a result that the filters have left empty. */

@@ -113,10 +113,10 @@ export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs
       createNoticePrinter(io),
     ).catch(() => undefined);
     if (await lastSync?.isStillCurrent(timeoutMs / 4).catch(() => false)) return promote();
-    const startedAtMs = performance.now();
+    const [startedAtMs, idleBeforeMs] = [performance.now(), performance.nodeTiming.idleTime];
     const syncResult = await (await import('./hub-operations')).trySync(paths.root, io, timeoutMs);
     const durationMs = performance.now() - startedAtMs;
-    await lastSync?.record(syncResult.snapshot, durationMs).catch(() => undefined);
+    await lastSync?.record(syncResult.snapshot, performance.nodeTiming.idleTime - idleBeforeMs).catch(() => undefined);
     ({ failure } = syncResult);
     if (syncResult.snapshot?.isLeaderless === true) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
     if (failure === undefined) return promote();

@@ -6,45 +6,13 @@ import { Lexer, type Token, type Tokens } from 'marked';
 import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
 import { MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { escapeInvisible } from '../../core/entry/untrusted-text';
-import { type Color, measureWidth, paint, type RowPart, type TerminalStyle } from './terminal-style';
+import { type Color, measureWidth, paint, type RowPart, type TerminalStyle, wrapParts } from './terminal-style';
 
 /** Deeply nested text overflows instead of shrinking to one word per line. */
 const MIN_WIDTH = 20;
 /** A longer title is shown as it is written. */
 const MAX_TITLE_LENGTH = 1_000;
 const COLUMN_GAP = '  ';
-
-/** Fills lines with escaped text, breaking at spaces. A long word, such as a URL, stays whole so that it can be copied. */
-export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): string[] {
-  const lines: string[] = [];
-  let line = { text: '', width: 0 };
-  let word = { text: '', width: 0 };
-  /** The spaces before the word, which matter in a command. */
-  let gap = '';
-  const endLine = (): void => {
-    lines.push(line.text);
-    line = { text: '', width: 0 };
-  };
-  const endWord = (): void => {
-    if (word.text === '') return;
-    if (line.text !== '' && line.width + gap.length + word.width > style.width) endLine();
-    line = line.text === '' ? word : { text: line.text + gap + word.text, width: line.width + gap.length + word.width };
-    [word, gap] = [{ text: '', width: 0 }, ''];
-  };
-  for (const [text, color] of parts) {
-    // Chinese and Japanese have no spaces to break at.
-    for (const [piece] of text.matchAll(/[ \t\n]|[\u3000-\u9FFF]|[^ \t\n\u3000-\u9FFF]+/g)) {
-      const isSpace = ' \t\n'.includes(piece);
-      const isFull = /^[\u3041-\u9FFF]/.test(piece) && line.width + word.width + 3 > style.width;
-      if (isSpace || isFull) endWord();
-      if (piece === '\n' || isFull) endLine();
-      if (isSpace) gap += piece;
-      else word = { text: word.text + paint(piece, color, style), width: word.width + measureWidth(piece) };
-    }
-  }
-  endWord();
-  return line.text === '' ? lines : [...lines, line.text];
-}
 
 const INLINE_COLORS: Readonly<Partial<Record<string, Color>>> = { strong: 'bold', em: 'italic' };
 

@@ -54,3 +54,35 @@ export function formatRow(parts: readonly RowPart[], style: TerminalStyle): stri
   });
   return `${coloredParts.join('')}\n`;
 }
+
+/** Fills lines with escaped text, breaking at spaces. A long word, such as a URL, stays whole so that it can be copied. */
+export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): string[] {
+  const lines: string[] = [];
+  let line = { text: '', width: 0 };
+  let word = { text: '', width: 0 };
+  /** The spaces before the word, which matter in a command. */
+  let gap = '';
+  const endLine = (): void => {
+    lines.push(line.text);
+    line = { text: '', width: 0 };
+  };
+  const endWord = (): void => {
+    if (word.text === '') return;
+    if (line.text !== '' && line.width + gap.length + word.width > style.width) endLine();
+    line = line.text === '' ? word : { text: line.text + gap + word.text, width: line.width + gap.length + word.width };
+    [word, gap] = [{ text: '', width: 0 }, ''];
+  };
+  for (const [text, color] of parts) {
+    // Chinese and Japanese have no spaces to break at.
+    for (const [piece] of text.matchAll(/[ \t\n]|[\u3000-\u9FFF]|[^ \t\n\u3000-\u9FFF]+/g)) {
+      const isSpace = ' \t\n'.includes(piece);
+      const isFull = /^[\u3041-\u9FFF]/.test(piece) && line.width + word.width + 3 > style.width;
+      if (isSpace || isFull) endWord();
+      if (piece === '\n' || isFull) endLine();
+      if (isSpace) gap += piece;
+      else word = { text: word.text + paint(piece, color, style), width: word.width + measureWidth(piece) };
+    }
+  }
+  endWord();
+  return line.text === '' ? lines : [...lines, line.text];
+}

@@ -12,15 +12,19 @@ import { getStageLabel } from '../entry/stage';
 import { getStageNotes } from '../entry/stage-notes';
 import { getStaleNote } from '../entry/stale-note';
 import { toCodeSpan } from '../rules/base/inline-markdown';
-import { type Corrected, describeCorrections } from '../entry/search-corrections';
+import { describeCorrections } from '../entry/search-corrections';
 import type { PacketEntry } from './context-packet';
 import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './precedence';
+import type { Hit } from '../search/rank';
 import { getEntryKind } from '../entry/entry-kind';
 import type { RuleProvenance } from '../view/entry-view';
+import { describeHit } from '../search/passage';
+import { describeWeakMatch } from '../search/weak-match';
 
 interface ResultEntry extends PacketEntry {
   /** Set if the entry has none of the query's words, but a similar meaning. */
   readonly isRelated?: boolean;
+  readonly label?: string | undefined;
   readonly replaced_for?: readonly { readonly project: string; readonly date: string }[] | undefined;
 }
 
@@ -83,7 +87,7 @@ function getName(entry: ResultEntry): string {
   return origin !== undefined && getEntryKind(entry) === 'rule' ? entryKey({ origin, id }) : (name ?? id);
 }
 
-function formatSummary(entry: ResultEntry, matchingLine: string): string {
+function formatSummary(entry: ResultEntry, excerpts: readonly string[]): string {
   const { type, origin = 'this project', date, title, superseded_by: newerId, flag, replaced_for } = entry;
   const stageLabel = getStageLabel(entry);
   const staleNote = getStaleNote(entry.content);
@@ -98,25 +102,37 @@ function formatSummary(entry: ResultEntry, matchingLine: string): string {
     ...(flag === undefined ? [] : [formatFlag(flag)]),
     ...(replaced_for === undefined ? [] : [formatReplacedBy(replaced_for)]),
   ];
-  const excerptLine = matchingLine === '' ? '' : `\n  ${toSingleLine(matchingLine, MAX_LINE_LENGTH)}`;
+  const lines = [(entry.label === undefined ? '' : `${entry.label}: `) + toSingleLine(title), ...excerpts].filter(
+    Boolean,
+  );
   const shareNote = getShareNote(entry);
   const notes = [...getStageNotes(entry), ...(shareNote === undefined ? [] : [shareNote])];
   const noteLine = notes.map((note) => `\n  Note: ${formatWarning(note)}`).join('');
-  return `${fields.join(' · ')}${noteLine}\n  ${toSingleLine(title)}${excerptLine}\n`;
+  return `${fields.join(' · ')}${noteLine}\n  ${lines.join('\n  ')}\n`;
 }
 
 /** Formats a list of results. @param orderDescription describes the list, such as `most relevant first` */
 export function formatHitList(
-  hits: readonly (Corrected & { readonly entry: ResultEntry; readonly line: string })[],
+  hits: readonly (Hit<ResultEntry> | { readonly entry: ResultEntry; readonly line: string })[],
   orderDescription: string,
   reportHint = FLAG_HINT,
 ): string {
-  const parts = fitToBudget(hits.map(({ entry, line: matchingLine }) => formatSummary(entry, matchingLine)));
+  const parts = fitToBudget(
+    hits.map((hit, position) =>
+      formatSummary(hit.entry, 'match' in hit ? describeHit(hit, position) : [toSingleLine(hit.line, MAX_LINE_LENGTH)]),
+    ),
+  );
+  const searchHits = hits.slice(0, parts.length).filter((hit) => 'match' in hit);
+  const weakNote =
+    searchHits.length === parts.length
+      ? describeWeakMatch(searchHits.toSorted((a, b) => b.score - a.score))
+      : undefined;
   const omittedCount = hits.length - parts.length;
   // The spellings come from entries, so they belong inside the fence.
-  const correctionNote = describeCorrections(hits.slice(0, parts.length));
+  const correctionNote = describeCorrections(searchHits);
   const omittedNote = omittedCount === 0 ? '' : ` ${omittedCount} more did not fit. Narrow the search.`;
   return [
+    ...(weakNote === undefined ? [] : [weakNote]),
     `${parts.length} ${parts.length === 1 ? 'entry' : 'entries'}, ${orderDescription}.${omittedNote} Read them in full by ID with get_team_entries. ${describeTrust(
       hits.map(({ entry }) => entry),
       reportHint,

@@ -92,3 +92,17 @@ export function toPageMarkdown({ document }: RecordContent): string {
   const { frontMatter, body } = splitDocument(document);
   return frontMatter === '' ? body : `${frontMatter.replaceAll(/^/gm, '    ')}\n\n${body}`;
 }
+
+/** Returns any entry's title and text. A record's text has neither its facts nor its front matter. */
+export function toProse(content: string): string {
+  const record = parseRecordContent(content);
+  return record === undefined ? content : `${record.title}\n\n${splitDocument(record.document).body}`;
+}
+
+/** Returns a record with its summary in place of its document, for a preview. */
+export function toSummaryContent(content: string): string | undefined {
+  const record = parseRecordContent(content);
+  if (record === undefined) return undefined;
+  const quoteStart = content.indexOf(DOCUMENT_START) + DOCUMENT_START.length;
+  return `${content.slice(0, quoteStart)}> ${record.summary}${content.slice(content.indexOf('\n\n', quoteStart))}`;
+}

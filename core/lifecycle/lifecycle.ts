@@ -10,7 +10,7 @@ import { findReplacedReferences, findSuccessorReference } from './references';
 import type { ProjectReplacement } from '../entry/entry-warnings';
 import { findBranchUrl } from '../entry/file-via';
 import { DAY_MS } from '../base/units';
-import { parseMirrorMeta } from '../entry/mirror-meta';
+import { parseMirrorMeta, isReread } from '../entry/mirror-meta';
 import { findMirroredRecord } from '../entry/record-source';
 import { isRemoval, wasNeverRecord } from './verdicts';
 import { parseRecordContent } from '../entry/record-content';
@@ -101,12 +101,12 @@ function findLastRestore(versions: Versions): number {
   return restoring?.sequence ?? 0;
 }
 
-/** Finds the version that introduced a version's text. Merging or repeating a text doesn't make anyone its editor. */
+/** Finds the version that introduced a version's text. Merging, repeating or rereading it doesn't make anyone its editor. */
 export function findWritingVersion(versions: readonly Version[], version: Version): Version {
   let writing = version;
   for (let index = versions.indexOf(version) - 1; index >= 0; index--) {
     const earlier = versions[index] ?? version;
-    if (earlier.content === version.content) writing = earlier;
+    if (earlier.content === writing.content || (isReread(writing) && !isDraft(earlier))) writing = earlier;
     else if (!isDraft(earlier)) break;
   }
   return writing;

@@ -6,6 +6,7 @@ import { getPersonName } from '../entry/entry';
 import { formatBranchSuffix } from '../entry/stage-notes';
 import { toSafeName } from '../entry/untrusted-text';
 import { repositoryClientName } from '../protocol/roles';
+import { toReadableText } from '../entry/record-content';
 
 type Change =
   | 'shared'
@@ -38,7 +39,10 @@ export interface VersionHistory {
   readonly replaced_by: readonly RelatedEntry[];
 }
 
-const splitLines = (text: string): string[] => text.split('\n').filter((line) => line.trim() !== '');
+const splitLines = (text: string): string[] =>
+  toReadableText(text)
+    .split('\n')
+    .filter((line) => line.trim() !== '');
 
 /** Lists the lines that the other text lacks. Unlike a diff, this ignores moved lines, and takes linear time. */
 function listExtraLines(text: string, otherText: string): string[] {

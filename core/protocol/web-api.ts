@@ -42,6 +42,8 @@ export interface EntryRow extends Omit<EntryLink, 'title'> {
   /** The status derived from the entry's text. */
   readonly standing: EntryStatus;
   readonly title: HighlightedText;
+  /** What was decided, if the passage is another part of the entry. */
+  readonly summary?: HighlightedText | undefined;
   /** The start of the entry, or the passage that best matches the query. */
   readonly passage: HighlightedText;
   /** The completed or respelled words of the query that the entry matches. */
@@ -64,6 +66,10 @@ export interface EntryLink {
   /** An RFC 3339 timestamp. All times in this API use this format. */
   readonly received_at: string;
   readonly written_at: string;
+  /** What a record's team calls it, such as `ADR-41`. */
+  readonly label?: string | undefined;
+  /** The day that a record states, as `YYYY-MM-DD`. An edit doesn't change it. */
+  readonly date?: string | undefined;
 }
 
 export interface EntryField {
@@ -176,6 +182,8 @@ export interface EntryList {
   readonly incomplete: boolean;
   /** Why related entries may be missing, on a hub with semantic search. */
   readonly notice?: string | undefined;
+  /** Set if the results share only a few words with the query. */
+  readonly weak_notice?: string | undefined;
   /** An alias of `incomplete` for older versions of the web UI. */
   readonly partial: boolean;
 }

@@ -4,6 +4,7 @@ import { getTitle } from '../entry/entry';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
 import type { Searchable } from './rank';
 import { FIELD_LABEL, METADATA_LABEL } from './snippet';
+import { parseRecordContent, splitDocument } from '../entry/record-content';
 
 /** More than the model reads. */
 const MAX_TEXT_LENGTH = 800;
@@ -40,9 +41,21 @@ function toPlainText(text: string): string {
   return [...new Set(lines)].filter(Boolean).join('\n').slice(0, MAX_TEXT_LENGTH);
 }
 
+/** A record's opening starts at its first section with prose, after any lines about its status and authors. */
+function selectText(entry: Embeddable): string {
+  const record = parseRecordContent(entry.content);
+  if (record === undefined) return getPreviewText(getEntryKind(entry), entry.content);
+  const { body } = splitDocument(record.document);
+  const start = Math.max(
+    0,
+    body.search(/^#{1,6} (?!\W{0,9}(?:status|date|authors?|deciders|(?:table of )?contents)\b)/im),
+  );
+  return `${record.title}\n${body.slice(start).replaceAll(/^#{1,2} (.{1,60})$/gm, '**$1**:')}`;
+}
+
 /** Returns an entry's title and opening text without labels, or undefined if the entry gets no vector. */
 export function toEmbeddingText(entry: Embeddable): string | undefined {
-  const text = toPlainText(getPreviewText(getEntryKind(entry), entry.content));
+  const text = toPlainText(selectText(entry));
   return looksEnglish(text) ? text : undefined;
 }
 
@@ -83,7 +96,7 @@ function findConclusion(body: string): string {
 export function listEmbeddingTexts(entry: Embeddable): readonly string[] {
   const opening = toEmbeddingText(entry);
   if (opening === undefined || opening.length <= READ_LENGTH) return opening === undefined ? [] : [opening];
-  const content = getPreviewText(getEntryKind(entry), entry.content);
+  const content = selectText(entry);
   const title = getTitle(content);
   const conclusion = toPlainText(`${title}\n${blankFencedCode(findConclusion(content.slice(title.length)))}`);
   const isRead = opening.slice(0, READ_LENGTH).includes(conclusion.slice(title.length + 1, READ_LENGTH));

@@ -1,13 +1,11 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
-import { removeFenceLines } from '../base/code-fence';
 import { scanBlocks } from '../base/blocks';
 import { toFieldKey, findFields } from '../markdown/fields';
 import { getTitle } from '../entry/entry';
 import { maskOptionStatuses } from '../entry/option-statuses';
-import { stripInlineMarkdown, toSingleLine } from '../entry/untrusted-text';
+import { toSingleLine } from '../entry/untrusted-text';
 import type { EntryField } from '../protocol/web-api';
-import type { TermFinder } from './query';
-import { createLineFilter } from './snippet';
+import { MAX_SCANNED_CHARS, toPlainText } from './plain-text';
 import { isBookkeepingField } from '../markdown/field-table';
 import { listPageFields, parseRecordContent, toPageMarkdown } from '../entry/record-content';
 
@@ -43,25 +41,11 @@ export function parseEntryFields(content: string) {
   return { status: displayedStatus, fields };
 }
 
-/** The number of characters at the start of an entry that are searched for an excerpt. */
-const MAX_SCANNED_CHARS = 16 * 1024;
 /** The fields that best summarize an entry. */
 const SUMMARY_FIELDS = ['decision', 'lesson', 'context'];
 
-/** Strips Markdown syntax and field labels, for display in a list. */
-function toPlainText(markdown: string): string {
-  const unlabeledText = markdown.slice(0, MAX_SCANNED_CHARS).replaceAll(/^\*\*[^*\n]{1,60}(?::\*\*|\*\*:)/gm, '');
-  const text = removeFenceLines(unlabeledText)
-    .replaceAll(/^[ \t]*(?:[-*+>]|#{1,6}|\d{1,9}[.)])[ \t]+/gm, '')
-    .replaceAll(/!?\[([^\][]*)\]\([^()]*\)/g, '$1')
-    .replaceAll(/(?<![\w\]`])!?\[([^\][]+)\]\[[^\][]*\]/g, '$1');
-  return stripInlineMarkdown(text).replace(/^[\s:]+/, '');
-}
-
 const MAX_PASSAGE_CHARS = 200;
 const MAX_SUMMARY_CHARS = 400;
-/** The number of characters shown before the first match. */
-const LEAD_CHARS = 30;
 
 /** Returns a one-line summary that doesn't repeat the entry's title. */
 export function extractSummary(content: string): string {
@@ -85,22 +69,4 @@ export function extractSummary(content: string): string {
 export function extractSentences(content: string): string {
   const summary = extractSummary(content);
   return (summary.endsWith('…') ? /^.{40,}[.!?](?= \p{Lu})/u.exec(summary)?.[0] : undefined) ?? summary;
-}
-
-/** Returns the body excerpt that matches the most query words. @param highlight splits text at the matching words */
-export function extractPassage(
-  content: string,
-  findTerms: TermFinder,
-  highlight: (text: string) => readonly string[],
-): string {
-  const lines = content.slice(getTitle(content).length).slice(0, MAX_SCANNED_CHARS).split('\n');
-  const text = toPlainText(lines.filter(createLineFilter(content, findTerms)).join('\n'));
-  let [bestLine, maxMatches] = ['', 0];
-  for (const line of text.split('\n')) {
-    const { length } = findTerms(line);
-    if (length > maxMatches) [bestLine, maxMatches] = [line, length];
-  }
-  const start = text.indexOf(bestLine) + (highlight(bestLine)[0]?.length ?? 0);
-  const passageStart = start <= LEAD_CHARS ? 0 : text.indexOf(' ', start - LEAD_CHARS) + 1;
-  return `${passageStart === 0 ? '' : '… '}${toSingleLine(text.slice(passageStart), MAX_PASSAGE_CHARS)}`;
 }

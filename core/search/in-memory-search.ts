@@ -1,7 +1,6 @@
 /** Scores in-memory entries against a query. */
-import { getEntryKind, getPreviewText } from '../entry/entry-kind';
 import { removeLabels } from './field-labels';
-import { type Query, type QueryWord, createTermFinder } from './query';
+import { type Query, type QueryWord, createTermFinder, toTitleKey } from './query';
 import {
   type Candidate,
   type SearchFilter,
@@ -18,8 +17,9 @@ import {
   HEADLINE_BOOST,
 } from './rank';
 import { hasRecordNumber } from '../records/number';
-import { findBestLine } from './snippet';
 import { type Alternative, correctWords, findCompletions, listVocabulary } from './spelling';
+import { getTitle } from '../entry/entry';
+import { lazy } from '../base/lazy';
 
 /**
  * The minimum fraction of a query's weight that a strong match has. An entry below this threshold matches only a common
@@ -28,8 +28,11 @@ import { type Alternative, correctWords, findCompletions, listVocabulary } from 
 const STRONG_MATCH_FRACTION = 0.2;
 /** Discounts a corrected word, because the typed one may have been right. */
 const CORRECTION_DISCOUNT = 0.5;
-/** More than words and similarity can score, so that a record that is asked for by number is first, even if obsolete. */
-const RECORD_NUMBER_SCORE = 1_000;
+/**
+ * An entry that is asked for by name comes first at any stage. Each score outweighs words, similarity, and the scores
+ * below it after any discount. Many projects have an ADR 12, and a title may mention another record's number.
+ */
+const NAME_SCORES = { title: 27_000, projectAndNumber: 9_000, ownNumber: 3_000, number: 1_000 } as const;
 
 /** Returns the postings of each group of terms. The terms in a group count as one. */
 function collectPostings(termGroups: readonly (readonly string[])[], entries: readonly Searchable[]): number[][] {
@@ -58,7 +61,7 @@ function collectPostings(termGroups: readonly (readonly string[])[], entries: re
 
 /** The scores that the entries get for some alternatives to the typed words. */
 interface AlternativeScores extends Scores {
-  readonly terms: readonly string[];
+  readonly termGroups: readonly (readonly string[])[];
   readonly listAlternatives: (entryIndex: number) => readonly Alternative[];
 }
 
@@ -87,22 +90,22 @@ class Search<E extends Searchable> {
   /** Returns the strong matches, then the weak ones, then the entries that only complete the last word. */
   run(): Hit<E>[] {
     const { query, filter, typed } = this;
-    const { words = [], numbers = [] } = query;
+    const { words = [] } = query;
     const unknownWords = words.filter((word) => !this.isKnown(word));
     const corrected = this.scoreAlternatives(
       unknownWords.length === 0 ? [] : correctWords(unknownWords, this.getVocabulary()),
     );
     const { minMatchFraction = STRONG_MATCH_FRACTION } = filter;
     const [strongMatches, weakMatches, otherIndexes]: [Candidate[], Candidate[], number[]] = [[], [], []];
-    for (const [entryIndex, { type, content }] of this.entries.entries()) {
+    for (const [entryIndex, entry] of this.entries.entries()) {
       const score = (typed.scores[entryIndex] ?? 0) + CORRECTION_DISCOUNT * (corrected.scores[entryIndex] ?? 0);
       const typedWeight = typed.matchedWeights[entryIndex] ?? 0;
       const weight = typedWeight + (corrected.matchedWeights[entryIndex] ?? 0);
       const isStrong =
         (typedWeight > 0 && typedWeight >= minMatchFraction * typed.queryWeight) ||
         (weight > 0 && weight >= minMatchFraction * (typed.queryWeight + corrected.queryWeight));
-      if (type === 'decision' && hasRecordNumber(content, numbers))
-        strongMatches.push({ entryIndex, score: RECORD_NUMBER_SCORE + score });
+      const nameScore = this.scoreName(entry);
+      if (nameScore > 0) strongMatches.push({ entryIndex, score: nameScore + score });
       // A phrase can match parts of words, so an entry may match even if it contains none of the terms.
       else if (isStrong || query.phrases.length > 0) strongMatches.push({ entryIndex, score: isStrong ? score : 0 });
       else if (score > 0) weakMatches.push({ entryIndex, score });
@@ -114,6 +117,15 @@ class Search<E extends Searchable> {
     const lastWord = words.find((word) => word.isLast && !unknownWords.includes(word));
     if (lastWord !== undefined && otherIndexes.length > 0) this.addCompletions(lastWord, otherIndexes);
     return this.hits;
+  }
+
+  private scoreName({ type, content, origin = this.filter.ownProject }: E): number {
+    const { titleKey = '', numbers = [] } = this.query;
+    if (titleKey !== '' && toTitleKey(getTitle(content)) === titleKey) return NAME_SCORES.title;
+    if (type !== 'decision' || !hasRecordNumber(content, numbers)) return 0;
+    if (origin !== undefined && ` ${titleKey} `.includes(` ${toTitleKey(origin)} `))
+      return NAME_SCORES.projectAndNumber;
+    return origin === this.filter.ownProject ? NAME_SCORES.ownNumber : NAME_SCORES.number;
   }
 
   private addCompletions(word: QueryWord, entryIndexes: readonly number[]): void {
@@ -163,7 +175,7 @@ class Search<E extends Searchable> {
     };
     return {
       ...scoreEntries(postings, this.entryLengths, stats),
-      terms: termGroups.flat(),
+      termGroups,
       listAlternatives: (entryIndex) => alternatives.filter((_, index) => entryIndexSets[index]?.has(entryIndex)),
     };
   }
@@ -174,8 +186,12 @@ class Search<E extends Searchable> {
     const limit = (this.filter.limit ?? Infinity) - hits.length;
     const ranked = rankCandidates(candidates, (entryIndex) => this.loadVisibleEntry(entryIndex), limit);
     const scale = Math.min(1, (hits.at(-1)?.score ?? Infinity) / (ranked[0]?.score ?? 1));
-    const { terms, phrases } = this.query;
-    let findTerms: ReturnType<typeof createTermFinder> | undefined;
+    const { terms, phrases, keywords = [] } = this.query;
+    const weights = new Map(terms.map((term, index) => [term, typed.termWeights[index] ?? 0]));
+    for (const [index, group] of alternativeScores.termGroups.entries())
+      for (const term of group) weights.set(term, alternativeScores.termWeights[index] ?? 0);
+    const getFinder = lazy(() => createTermFinder([...weights.keys()]));
+    const findTerms = (text: string): readonly string[] => getFinder()(text);
     for (const { entry, entryIndex, score } of ranked) {
       const corrections = alternativeScores.listAlternatives(entryIndex);
       const typedScore = typed.scores[entryIndex] ?? 0;
@@ -186,11 +202,8 @@ class Search<E extends Searchable> {
         entry,
         score: scale * score,
         ...(corrections.length === 0 ? {} : { corrections, ...origin }),
-        // Computed lazily, because most long result lists show only titles.
-        get line() {
-          findTerms ??= createTermFinder([...terms, ...alternativeScores.terms]);
-          return findBestLine(getPreviewText(getEntryKind(entry), entry.content), phrases, findTerms);
-        },
+        ...(this.scoreName(entry) > 0 && { isNamed: true }),
+        match: { content: entry.content, keywords, phrases, weights, findTerms },
       });
     }
   }

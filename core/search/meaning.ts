@@ -2,11 +2,11 @@
 import { getTitle } from '../entry/entry';
 import type { SimilarEntries } from '../protocol/semantic-search';
 import { looksEnglish, toEmbeddingText } from './embedding-text';
-import { createTermFinder, extractQueryTerms, parseStrictQuery } from './query';
-import { type Hit, matchesFilter, rankCandidates, type Searchable, type SearchFilter } from './rank';
+import { createTermFinder, extractQueryTerms, parseStrictQuery, parseQuery } from './query';
+import { type Hit, matchesFilter, rankCandidates, type Searchable, type SearchFilter, NO_KEYWORDS } from './rank';
 
 /** The keyword score that a similarity of 1 is worth. */
-const SIMILARITY_WEIGHT = 100;
+const SIMILARITY_WEIGHT = 30;
 /** An entry that shares no word with the query must be this similar to it, and nearly as similar as the best entry. */
 const MIN_RELATED_SIMILARITY = 0.3;
 const MAX_DISTANCE_FROM_BEST = 0.15;
@@ -83,6 +83,8 @@ export function searchWithMeaning<E extends Numbered>(
 
   const matchedEntries = new Set(keywordHits.map(({ entry }) => entry));
   const minSimilarity = Math.max(MIN_RELATED_SIMILARITY, best.similarity - MAX_DISTANCE_FROM_BEST);
+  const { keywords = [], terms } = parseQuery(text);
+  const unmatched = { ...NO_KEYWORDS, keywords, weights: new Map(terms.map((term) => [term, 1])) };
   const relatedHits = similarEntries
     .filter(({ entry, similarity }) => similarity >= minSimilarity && !matchedEntries.has(entry))
     .slice(0, MAX_RELATED_HITS)
@@ -90,14 +92,14 @@ export function searchWithMeaning<E extends Numbered>(
       entry,
       score: 0,
       via: 'meaning',
-      line: toEmbeddingText(entry)?.split('\n')[1] ?? '',
+      match: { ...(keywordHits[0]?.match ?? unmatched), content: entry.content, isDraft: false },
     }));
 
   const isExactMatch = createExactMatchTest(text);
   const movableHits = [...relatedHits];
   const fixedHits: { readonly hit: Hit<E>; readonly position: number }[] = [];
   for (const [index, hit] of keywordHits.entries()) {
-    if (index < limit && isExactMatch(hit)) fixedHits.push({ hit, position: index });
+    if (index < limit && (hit.isNamed === true || isExactMatch(hit))) fixedHits.push({ hit, position: index });
     else if (wasCompared(hit.entry)) movableHits.push(hit);
     // Without a vector, an entry would sink below every other. Every third place is left for the model's choice.
     else fixedHits.push({ hit, position: index + Math.floor(index / 2) });

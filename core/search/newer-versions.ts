@@ -26,8 +26,8 @@ export function searchWithNewerVersions<E extends Searchable>(
   for (const hit of searchInMemory(query, candidates, { ...filter, isMatch, limit: 2 * limit }, corpusStats)) {
     const entry = originals.get(hit.entry) ?? hit.entry;
     if (hitsByEntry.has(entry)) continue;
-    const isProposedLine = hit.entry.stage === 'draft' && hit.entry !== entry && hit.line !== '';
-    hitsByEntry.set(entry, { ...hit, entry, ...(isProposedLine && { line: `(draft) ${hit.line}` }) });
+    const isDraft = hit.entry.stage === 'draft' && hit.entry !== entry;
+    hitsByEntry.set(entry, { ...hit, entry, match: { ...hit.match, isDraft } });
   }
   return [...hitsByEntry.values()].slice(0, limit);
 }

@@ -96,7 +96,7 @@ export function highlightTerms(text: string, terms: ReadonlySet<string>): readon
 
 /** Common words that say nothing about a query's topic. */
 const STOP_WORDS: ReadonlySet<string> = new Set(
-  `a about after again all also always an and another any anybody anyone anything are aren as at be because been before
+  `a about after again all also always am an and another any anybody anyone anything are aren as at be because been before
   being between both but by can cannot could couldn did didn do does doesn doing don done during each either else ever every
   everybody everyone everything for from further get gets getting give go goes going got had has hasn have haven having he
   her here hers him his how however i if in instead into is isn it its itself just let ll made make makes many may me might
@@ -120,6 +120,12 @@ export interface QueryWord {
   readonly isLast: boolean;
 }
 
+/** A word that says something about a query's topic, with the terms of all its spellings. */
+export interface Keyword {
+  readonly typed: string;
+  readonly terms: readonly string[];
+}
+
 /** A parsed query: search terms, and phrases that must match exactly. */
 export interface Query {
   /** The unique search terms. An entry needs to match only one of the terms. */
@@ -132,6 +138,9 @@ export interface Query {
   readonly isOneName?: boolean;
   /** What may be the numbers of records, as in `ADR 12`. Those records come first. */
   readonly numbers?: readonly RecordNumber[];
+  /** The whole query, as {@link toTitleKey} gives it. An entry with this title comes first. */
+  readonly titleKey?: string;
+  readonly keywords?: readonly Keyword[];
 }
 
 /** Builds a phrase pattern that ignores case and line breaks. */
@@ -196,13 +205,34 @@ function listQueryWords(text: string): readonly QueryWord[] {
   return [...new Map(queryWords.map((word) => [word.term, word])).values()];
 }
 
+/** Makes titles comparable, whatever their case, markup and punctuation. `C#` and `C++` stay apart. */
+export const toTitleKey = (text: string): string =>
+  text
+    .normalize('NFC')
+    .toLowerCase()
+    .replaceAll(/[\s!"'()*,./:;?[\]`‘’“”–—-]+/g, ' ')
+    .trim();
+
+const listKeywords = (text: string): Keyword[] =>
+  [...new Set(splitTokens(text))].flatMap((token) =>
+    splitQueryWords(token).flatMap((typed) =>
+      isStopWord(typed) ? [] : { typed, terms: [typed, ...findOtherSpellings(token)].flatMap(toQueryTerms) },
+    ),
+  );
+
 /** Parses a search such as `how do we store dates "in UTC"`. Quoted text must match exactly. */
 export function parseQuery(text: string): Query {
-  const query = parseStrictQuery(text);
+  const query = { ...parseStrictQuery(text), titleKey: toTitleKey(text) };
   if (query.phrases.length > 0) return query;
   // Symbols such as `@>` have no terms. A wildcard or an unfinished quotation asks for nothing in particular.
   if (query.terms.length === 0 && !/^\*?[\s"“”„«»]*$/.test(text.trim())) return parseAllWordsQuery(text);
-  return { ...query, words: listQueryWords(text), isOneName: !/\s/.test(text.trim()), numbers: findQueryNumbers(text) };
+  return {
+    ...query,
+    words: listQueryWords(text),
+    keywords: listKeywords(text),
+    isOneName: !/\s/.test(text.trim()),
+    numbers: findQueryNumbers(text),
+  };
 }
 
 /** Parses a query in which every word must occur, possibly as a substring. */

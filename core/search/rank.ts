@@ -6,6 +6,7 @@ import { getStage, type LifecycleFields } from '../entry/stage';
 import type { EntryStatus } from '../entry/status';
 import { containsPhrases } from './field-labels';
 import type { Alternative } from './spelling';
+import type { Keyword, TermFinder } from './query';
 
 /** The entry fields that search uses. */
 export interface Searchable extends ShareFields, LifecycleFields {
@@ -33,6 +34,8 @@ export interface SearchFilter {
   /** Unlike `types`, this tells rules from conventions. */
   readonly kind?: EntryKind | undefined;
   readonly project?: string | undefined;
+  /** The project of the entries that have no origin. */
+  readonly ownProject?: string | undefined;
   /** Limits results to these projects. */
   readonly origins?: ReadonlySet<string> | undefined;
   /** Limits results to this date (`YYYY-MM-DD`) or later. */
@@ -50,6 +53,18 @@ export interface SearchFilter {
   readonly minMatchFraction?: number | undefined;
 }
 
+/** What a result's excerpts are chosen from. Most results show only a title, so that work is left to their reader. */
+export interface Match {
+  /** The text that matched: the entry's, or that of a newer version. */
+  readonly content: string;
+  readonly isDraft?: boolean | undefined;
+  readonly keywords: readonly Keyword[];
+  readonly phrases: readonly RegExp[];
+  /** How rare each term is that was searched for. */
+  readonly weights: ReadonlyMap<string, number>;
+  readonly findTerms: TermFinder;
+}
+
 export interface Hit<E> {
   readonly entry: E;
   /** The relevance score. Scores are comparable only within one result set. */
@@ -60,9 +75,25 @@ export interface Hit<E> {
   readonly via?: 'prefix' | 'spelling' | 'meaning' | undefined;
   /** The completed or respelled words that the entry matches. */
   readonly corrections?: readonly Alternative[] | undefined;
-  /** The line that best matches the query. */
-  readonly line: string;
+  /** Set if the query is the entry's title or has its number. */
+  readonly isNamed?: boolean | undefined;
+  readonly match: Match;
 }
+
+export const NO_KEYWORDS: Omit<Match, 'content'> = {
+  keywords: [],
+  phrases: [],
+  weights: new Map(),
+  findTerms: () => [],
+};
+
+/** Presents an entry that was looked up by its number on the hub as the best result. */
+export const toNamedHit = <E extends Searchable>(entry: E): Hit<E> => ({
+  entry,
+  score: Infinity,
+  isNamed: true,
+  match: { ...NO_KEYWORDS, content: entry.content },
+});
 
 export interface Candidate {
   readonly entryIndex: number;
@@ -72,11 +103,17 @@ export interface Candidate {
 /** The number of hits per round. */
 const HITS_PER_ROUND = 10;
 /** The maximum number of hits per project in each round, so that a busy project doesn't crowd out the rest. */
-const MAX_HITS_PER_PROJECT = 4;
-/** Discounts each additional hit from a project, so that equally good hits are spread across projects. */
-const REPEAT_PROJECT_DISCOUNT = 0.95;
-/** Discounts drafts, proposals and obsolete entries, which are still useful but should rank below current ones. */
-export const OBSOLETE_DISCOUNT = 0.5;
+const MAX_HITS_PER_PROJECT = 7;
+/** Spreads equally good hits across projects. A larger discount would hide the one project that knows the subject. */
+const REPEAT_PROJECT_DISCOUNT = 0.999;
+/** Entries that aren't current are still useful, but rank lower. Many teams never mark a proposal as accepted. */
+const STAGE_DISCOUNTS = { current: 1, proposed: 0.9, obsolete: 0.7, draft: 0.5 } as const;
+export const OBSOLETE_DISCOUNT = STAGE_DISCOUNTS.obsolete;
+/** For an entry that is flagged, or whose file is behind. */
+const DOUBT_DISCOUNT = 0.5;
+
+const getDiscount = (entry: Searchable): number =>
+  entry.flag !== undefined || isLeftBehind(entry) ? DOUBT_DISCOUNT : STAGE_DISCOUNTS[getStage(entry)];
 
 /** Returns the searchable text outside an entry's content: its project, section and tags. */
 export const getSearchLabels = ({
@@ -100,7 +137,7 @@ interface LoadedEntry<E> extends Candidate {
   readonly entry: E;
 }
 
-/** A queue of one project's current or obsolete entries, highest score first. */
+/** A queue of one project's entries that have the same discount, highest score first. */
 interface ProjectQueue<E> {
   readonly origin: string | undefined;
   readonly entries: LoadedEntry<E>[];
@@ -147,12 +184,12 @@ function* iterateByRank<E extends Searchable>(
       unloadedCandidates.pop();
       const entry = loadEntry(bestUnloadedCandidate.entryIndex);
       if (entry === undefined) continue;
-      const isDiscounted = getStage(entry) !== 'current' || entry.flag !== undefined || isLeftBehind(entry);
-      const key = `${isDiscounted} ${entry.origin ?? ''}`;
+      const discount = getDiscount(entry);
+      const key = `${discount} ${entry.origin ?? ''}`;
       const queue = queues.get(key) ?? { origin: entry.origin, entries: [], returnedCount: 0 };
       queues.set(key, queue);
       const { entryIndex, score } = bestUnloadedCandidate;
-      queue.entries.push({ entry, entryIndex, score: score * (isDiscounted ? OBSOLETE_DISCOUNT : 1) });
+      queue.entries.push({ entry, entryIndex, score: score * discount });
     } else if (nextEntry !== undefined) {
       yield nextEntry;
       nextEntry.queue.returnedCount++;
@@ -178,9 +215,9 @@ export function rankCandidates<E extends Searchable>(
 }
 
 /** BM25 term frequency saturation: how quickly repeated words stop adding to a score. */
-const BM25_K1 = 1.2;
-/** BM25 length normalization: how much a text's length lowers its score. */
-const BM25_B = 0.75;
+const BM25_K1 = 2;
+/** BM25 length normalization: how much a text's length lowers its score. A long record mentions many things in passing. */
+const BM25_B = 0.9;
 /** The minimum corpus size assumed for term weights, because a small corpus says little about which words are rare. */
 const MIN_CORPUS_SIZE = 1_000;
 /** Words in an entry's title and search questions count twice. */
@@ -247,6 +284,7 @@ export interface Scores {
   readonly matchedWeights: Float64Array;
   /** The total weight of the terms that any entry contains. */
   readonly queryWeight: number;
+  readonly termWeights: readonly number[];
 }
 
 /** @param entryLengths the length of each entry, by index */
@@ -262,9 +300,11 @@ export function scoreEntries(
     corpusStats.entries > listedCount ? corpusStats.length / corpusStats.entries : totalLength / listedCount;
   const scores = new Float64Array(entryLengths.length);
   const matchedWeights = new Float64Array(entryLengths.length);
+  const termWeights: number[] = [];
   let queryWeight = 0;
   for (const [termIndex, postings] of termPostings.entries()) {
     const { weight, documentFrequency } = weighTerm(termIndex, postings.length / 2, entryLengths.length, corpusStats);
+    termWeights.push(weight);
     // Ignore terms that no entry contains. Agents often add synonyms that the team doesn't use.
     if (documentFrequency > 0) queryWeight += weight;
     for (let offset = 0; offset < postings.length; offset += 2) {
@@ -277,5 +317,5 @@ export function scoreEntries(
       matchedWeights[entryIndex] = (matchedWeights[entryIndex] ?? 0) + weight;
     }
   }
-  return { scores, matchedWeights, queryWeight };
+  return { scores, matchedWeights, queryWeight, termWeights };
 }

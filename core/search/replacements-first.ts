@@ -1,11 +1,11 @@
 /** Orders search results so that an entry comes after the entry that replaced it. No I/O. */
 import type { EntryReports } from '../entry/entry-warnings';
-import { getStage } from '../entry/stage';
+import { getStage, type RelatedEntry } from '../entry/stage';
 import type { Hit, Searchable } from './rank';
 
 /**
  * Moves the best current replacement of each hit directly above it. The replaced entry drops by only one position, so a
- * project can't bury another project's entry by replacing it.
+ * project can't bury another project's entry by replacing it. An entry that was asked for by name stays first.
  * @param project the project of entries that have no origin
  */
 export function putReplacementsFirst<E extends Searchable & EntryReports>(
@@ -17,12 +17,14 @@ export function putReplacementsFirst<E extends Searchable & EntryReports>(
   for (const hit of remainingHits) {
     remainingHits.delete(hit);
     const { replaced_for: otherReplacements = [], successor } = hit.entry;
-    const replacements = successor === undefined ? otherReplacements : [successor, ...otherReplacements];
-    const replacesHit = ({ entry }: Hit<E>): boolean =>
-      replacements.some(({ project: origin, id }) => id === entry.id && origin === (entry.origin ?? project)) &&
-      entry.flag === undefined &&
-      getStage(entry) === 'current';
-    const replacement = replacements.length === 0 ? undefined : [...remainingHits].find(replacesHit);
+    const replacesHit = ({ entry, isNamed }: Hit<E>): boolean => {
+      const isEntry = (other: RelatedEntry): boolean =>
+        other.id === entry.id && other.project === (entry.origin ?? project);
+      if (hit.isNamed === true && isNamed !== true) return false;
+      if (successor !== undefined && isEntry(successor)) return true;
+      return otherReplacements.some(isEntry) && entry.flag === undefined && getStage(entry) === 'current';
+    };
+    const replacement = (successor ?? otherReplacements[0]) && [...remainingHits].find(replacesHit);
     if (replacement !== undefined) {
       remainingHits.delete(replacement);
       // Raise the score too, because callers merge several result lists by score.

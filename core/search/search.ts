@@ -6,7 +6,7 @@
  * For large collections, the local cache database first narrows the candidates to a few hundred.
  *
  * An entry matches if it contains any query term and every "quoted phrase". Words are stemmed, and rare words score
- * higher (BM25). A project gets at most 4 of the first 10 hits. Superseded versions are omitted, and obsolete decisions
+ * higher (BM25). A project gets at most 7 of the first 10 hits. Superseded versions are omitted, and obsolete decisions
  * rank lower. A word that matches nothing is completed or respelled.
  */
 export {

@@ -1,8 +1,11 @@
-/** Chooses the text that a search result shows below its title. No I/O. */
+/** Chooses the line that the JSON of a search result has as `match`. No I/O. */
 import { getTitle } from '../entry/entry';
 import { containsPhrases, removeLineLabel } from './field-labels';
 import type { TermFinder } from './query';
+import type { Hit, Searchable } from './rank';
 import { splitWords } from './words';
+import { getEntryKind, getPreviewText } from '../entry/entry-kind';
+import { toProse } from '../entry/record-content';
 
 /** The maximum number of lines to scan per entry, because there can be many results and each can be long. */
 const MAX_SCANNED_LINES = 200;
@@ -12,7 +15,7 @@ export const METADATA_LABEL = /^\s*\*\*(?:status|date|about|replaces|(?:not )?co
 const toComparableText = (text: string): string => splitWords(text.toLowerCase()).join(' ');
 
 /** Creates a function that tells whether a line of an entry adds anything to the title in a search result. */
-export function createLineFilter(content: string, findTerms: TermFinder): (line: string) => boolean {
+function createLineFilter(content: string, findTerms: TermFinder): (line: string) => boolean {
   const title = toComparableText(getTitle(content));
   return (line) => {
     // Search questions help with matching but make poor snippets.
@@ -25,7 +28,9 @@ export function createLineFilter(content: string, findTerms: TermFinder): (line:
 }
 
 /** Returns the line with the most matching terms, choosing the first in a tie. */
-export function findBestLine(content: string, phrases: readonly RegExp[], findTerms: TermFinder): string {
+export function findBestLine({ entry, match, via }: Hit<Searchable>): string {
+  const { phrases, findTerms, isDraft = false } = match;
+  const content = toProse(getPreviewText(getEntryKind(entry), match.content));
   const isInformative = createLineFilter(content, findTerms);
   let [bestLine, bestPhraseCount, bestTermCount] = ['', 0, -1];
   for (const line of content.split('\n', MAX_SCANNED_LINES).slice(1)) {
@@ -35,5 +40,6 @@ export function findBestLine(content: string, phrases: readonly RegExp[], findTe
     if ((phraseCount - bestPhraseCount || termCount - bestTermCount) > 0 && isInformative(line))
       [bestLine, bestPhraseCount, bestTermCount] = [line.trim(), phraseCount, termCount];
   }
-  return bestLine;
+  if (via === 'meaning') return bestLine.replace(FIELD_LABEL, '').trim();
+  return isDraft && bestLine !== '' ? `(draft) ${bestLine}` : bestLine;
 }

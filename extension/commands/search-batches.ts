@@ -19,12 +19,13 @@ export function toSearchText(selectedText: string): string {
 export async function* searchAsTyped<Hit, Item>(
   text: string,
   search: (query: Query, knownHits: readonly Hit[]) => Promise<readonly Hit[]>,
-  toItem: (hit: Hit) => Item,
+  toItem: (hit: Hit, position: number) => Item,
 ): AsyncGenerator<readonly Item[]> {
   const rankedHits = await search(parseQuery(text), []);
-  const items = rankedHits.slice(0, MAX_SEARCH_HITS).map((hit) => toItem(hit));
+  const items = rankedHits.slice(0, MAX_SEARCH_HITS).map((hit, index) => toItem(hit, index));
   if (items.length > 0) yield items;
   if (items.length === MAX_SEARCH_HITS) return;
   const substringHits = (await search(parseAllWordsQuery(text), rankedHits)).slice(0, MAX_SEARCH_HITS - items.length);
-  if (substringHits.length > 0 || items.length === 0) yield [...items, ...substringHits.map((hit) => toItem(hit))];
+  if (substringHits.length > 0 || items.length === 0)
+    yield [...items, ...substringHits.map((hit, index) => toItem(hit, items.length + index))];
 }

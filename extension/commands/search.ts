@@ -4,19 +4,22 @@ import * as vscode from 'vscode';
 import { entryKey } from '../../core/entry/entry';
 import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { getKindInfo } from '../../core/entry/entry-kind';
-import { type Corrected, describeCorrections } from '../../core/entry/search-corrections';
+import { describeCorrections } from '../../core/entry/search-corrections';
 import type { Meaning } from '../../core/search/meaning';
 import { type Hit, parseQuery, type Query } from '../../core/search/search';
 import { entryUri, findTab, showEntry } from '../feed/entry-uri';
 import type { Project } from '../project/project';
 import { CONNECT_ACTIONS } from '../share/sharing';
 import { showInfo } from '../common/vscode-helpers';
-import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
+import { toQuickPickText, withoutIcons } from '../common/safe-text';
 import type { App } from './app';
 import { MAX_SEARCH_HITS, searchAsTyped, toSearchText } from './search-batches';
 import { findProjectToOffer, findSimilar, toggleSemanticSearch } from './semantic-search';
 import { getRequestedVersion } from '../../core/client/catalog/find-entry';
-import type { EntryView } from '../../core/view/entry-view';
+import { type EntryView, getShortName } from '../../core/view/entry-view';
+import { describeHit } from '../../core/search/passage';
+import { describeWeakMatch } from '../../core/search/weak-match';
+import { toNamedHit } from '../../core/search/rank';
 
 /** Debounces the preview, so that typing or holding down an arrow key doesn't open every result. */
 const PREVIEW_DELAY_MS = 300;
@@ -32,31 +35,36 @@ let lastQuery = '';
 /** A search hit and the workspace project it was found in. */
 interface ProjectHit {
   readonly project: Project;
-  readonly hit: Pick<Hit<EntryView>, 'entry' | 'line' | 'via' | 'corrections' | 'score'>;
+  readonly hit: Hit<EntryView>;
 }
 
-interface HitItem extends vscode.QuickPickItem, Corrected {
+interface HitItem extends vscode.QuickPickItem {
+  readonly hit?: Hit<EntryView>;
   /** The URI to open: the entry's page. Absent for an action. */
   readonly uri?: vscode.Uri;
   readonly show: (preserveFocus: boolean) => Promise<void>;
 }
 
-const describeResults = (items: readonly HitItem[]): string | undefined =>
-  items.length === 0 ? 'No results. Try different keywords.' : describeCorrections(items) || undefined;
+function describeResults(items: readonly HitItem[]): string | undefined {
+  const hits = items.flatMap(({ hit }) => hit ?? []);
+  if (hits.length === 0) return 'No results. Try different keywords.';
+  return describeWeakMatch(hits) ?? (describeCorrections(hits) || undefined);
+}
 
-function toHitItem({ project, hit: { entry, line, via, corrections } }: ProjectHit): HitItem {
+function toHitItem({ project, hit }: ProjectHit, position: number): HitItem {
+  const { entry, via } = hit;
   const { kind, title, origin = project.origin, date } = entry;
   const warnings = getWarnings(entry);
   const labels = listLabels(entry, warnings);
   if (via === 'meaning') labels.unshift('related');
-  const excerpt =
-    warnings.length === 0 ? toExcerpt(line, title) : withoutIcons(warnings.map(formatWarning).join(' · '));
+  const excerpts = warnings.length === 0 ? describeHit(hit, position) : warnings.map(formatWarning);
   const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
-  const details = [origin, day, excerpt].filter((detail) => detail !== '');
+  const name = entry.label === undefined ? origin : getShortName(entry, project.origin);
+  const details = [name, day, ...excerpts.map(withoutIcons)].filter((detail) => detail !== '');
   const uri = entryUri(project.id, { ...entry, origin });
   return {
     uri,
-    corrections,
+    hit,
     show: (preserveFocus) => showEntry(uri, preserveFocus),
     label: toQuickPickText(title),
     description: labels.join(' · '),
@@ -106,9 +114,7 @@ async function findByNumber(projects: readonly Project[], text: string): Promise
     projects.map(async (project) => {
       const [found] = await project.openCatalog().get([text], { requiresFullId: true });
       const entry = found && getRequestedVersion(text, found);
-      return entry === undefined
-        ? []
-        : { project, hit: { entry, line: entry.content.slice(entry.title.length), score: 0 } };
+      return entry === undefined ? [] : { project, hit: toNamedHit(entry) };
     }),
   );
   return dropDuplicates(hits.flat(), []);

@@ -7,6 +7,7 @@ import { readEntry } from './entry-reader';
 import { describeEntry } from './entry-renderer';
 import { toHoverMarkdown } from './page-markdown';
 import type { EntryRow } from './feed-model';
+import { toSummaryContent } from '../../core/entry/record-content';
 
 const MAX_HOVER_LINES = 12;
 const MAX_HOVER_LENGTH = 1_200;
@@ -24,7 +25,12 @@ export async function addHover(
   { source, entry }: EntryRow,
 ): Promise<vscode.TreeItem> {
   const page = await readEntry(projects, { ...entry, source });
-  const parts = page && (await describeEntry(page, (content) => truncateForHover(getPreviewText(entry.kind, content))));
+  const parts =
+    page &&
+    (await describeEntry(
+      page,
+      (content) => toSummaryContent(content) ?? truncateForHover(getPreviewText(entry.kind, content)),
+    ));
   // The fallback is a plain string, so Markdown in it isn't rendered.
   item.tooltip =
     parts === undefined ? toSingleLine(entry.title, 400) : new vscode.MarkdownString(toHoverMarkdown(parts));

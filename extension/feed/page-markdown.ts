@@ -24,6 +24,7 @@ import {
   toCodeSpan,
   toLink,
 } from './entry-markdown';
+import { parseRecordContent } from '../../core/entry/record-content';
 
 /** Sanitized Markdown. A part that has nothing to say is empty. */
 export type PageParts = Readonly<Record<'title' | 'byline' | 'banner' | 'actions' | 'body' | 'history', string>>;
@@ -135,14 +136,16 @@ function renderBanner(
 /** @param namesEditor false if the history does */
 function renderByline(entry: ShownEntry, namesEditor: boolean): string {
   const { origin, client, timestamp, sequence, number = sequence, author = client, imported, edited } = entry;
+  const record = parseRecordContent(entry.content);
+  const { label, authors, date = timestamp } = record ?? {};
   const details = [
-    getKindInfo(getEntryKind(entry)).name + (number === undefined ? '' : ` #${number}`),
+    label ?? getKindInfo(getEntryKind(entry)).name + (number === undefined ? '' : ` #${number}`),
     escapeLine(origin),
-    // A mirror doesn't know who wrote what it publishes.
-    ...(author === repositoryClientName(origin) ? [] : listCredits({ author, imported })),
-    ...(timestamp === undefined ? [] : [formatDay(timestamp)]),
+    // A mirror knows the authors only of records.
+    ...listCredits({ authors, imported, author: author === repositoryClientName(origin) ? undefined : author }),
+    ...(date === undefined ? [] : [formatDay(date)]),
     ...(namesEditor ? listCredits({ edited }, new Date()) : []),
-    ...(number === undefined ? ['not shared yet'] : []),
+    ...(number === undefined && record === undefined ? ['not shared yet'] : []),
   ];
   return escapeMarkdown(details.join(' · '));
 }
@@ -177,7 +180,9 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
   const title = getTitle(entry.content);
   const { status, reason } = findRedundantStatus(entry, links) ?? {};
   const text = getDisplayedBody(entry.content, title);
-  const body = status === undefined ? text : removeStatus(text, status);
+  // A status in a record's document is the author's text.
+  const isOwnField = parseRecordContent(entry.content) === undefined || getStage(entry) === 'obsolete';
+  const body = status !== undefined && isOwnField ? removeStatus(text, status) : text;
   const history = renderHistory(entry, extras, links);
   return {
     title: sanitizeInlineMarkdown(escapeLine(title)),

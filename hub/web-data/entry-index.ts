@@ -37,16 +37,14 @@ import {
   type EntryDetail,
 } from '../../core/protocol/web-api';
 import { listCorrections } from '../../core/entry/search-corrections';
-import { createTermFinder } from '../../core/search/query';
-import { putReplacementsFirst } from '../../core/search/replacements-first';
-import { type Hit, highlightTerms, parseQuery, type Query, type SearchFilter } from '../../core/search/search';
-import { type Meaning, searchWithMeaning } from '../../core/search/meaning';
+import { type Hit, highlightTerms, parseQuery, type Query } from '../../core/search/search';
+import type { Meaning } from '../../core/search/meaning';
 import { addSimilarCandidates } from '../../core/machine/cache-db/similar-candidates';
 import { describeUnknownProject } from '../../core/search/unknown-project';
 import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
 import { toLinkedParts, toPageHistory, toPathLinks, toWarningRows } from './entry-reports';
-import { extractSummary, parseEntryFields, extractPassage } from '../../core/search/excerpts';
+import { extractSummary, parseEntryFields } from '../../core/search/excerpts';
 import {
   sumByKind,
   sumByType,
@@ -71,12 +69,17 @@ import {
   addReferenceTitles,
 } from './index-queries';
 import { readSharedRule } from './rule-details';
-import { searchWithNewerVersions } from '../../core/search/newer-versions';
+import { orderResults } from '../../core/search/order-results';
 import { getStage } from '../../core/entry/stage';
 import { getUtcTimestamp } from '../../core/entry/entry-time';
 import { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { pickLifecycleFields, toReleasedText } from '../../core/view/entry-json';
 import type { ReceivedView } from '../../core/view/entry-view';
+import { describeHit } from '../../core/search/passage';
+import { describeWeakMatch } from '../../core/search/weak-match';
+import { toNamedHit } from '../../core/search/rank';
+import { parseRecordReferences } from '../../core/view/record-reference';
+import { selectReferencedRecords } from '../../core/machine/cache-db/record-queries';
 
 const MAX_OTHER_ENTRIES = 3;
 
@@ -143,15 +146,11 @@ function search(
   const cacheView = { localSequences: [], types };
   const { candidates, corpusStats } = selectSearchCandidates(sql, searchQuery, filter, cacheView);
   const entries = view.entries.shared
-    .addDraftEdits(addSimilarCandidates(sql, candidates, meaning?.similar, cacheView))
+    .addRelated(addSimilarCandidates(sql, candidates, meaning?.similar, cacheView))
     .filter(({ entry }) => canRead(reader, entry) && isWithinDays(getUtcTimestamp(entry).slice(0, 10), entryFilter))
     .map(({ entry }) => toShownEntry(view, entry))
     .filter(({ dormant }) => dormant !== true);
-  const rankFilter = { ...filter, since: undefined };
-  const searchKeywords = (keywordFilter: SearchFilter) =>
-    searchWithNewerVersions(searchQuery, entries, keywordFilter, corpusStats);
-  const hits = searchWithMeaning(searchKeywords, entries, rankFilter, meaning);
-  return putReplacementsFirst(hits);
+  return orderResults(searchQuery, entries, { ...filter, since: undefined }, corpusStats, meaning);
 }
 
 function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
@@ -160,11 +159,22 @@ function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
   return classifyIncoming(entries, { origin: '', types: ENTRY_TYPES });
 }
 
-/** Resolves an entry number or ID, optionally prefixed with a project. */
-const resolveReference = (sql: Sqlite, reference: string, reader: ReadFilter): readonly CachedEntry[] =>
-  selectEntriesByReference(sql, { localSequences: [], types: ENTRY_TYPES }, reference).filter(
-    ({ entry }) => [entry.id, entryKey(entry), String(entry.sequence)].includes(reference) && canRead(reader, entry),
+/** Resolves an entry's number or ID, or else a record's label or path, optionally prefixed with a project. */
+function resolveReference(sql: Sqlite, reference: string, reader: ReadFilter): readonly CachedEntry[] {
+  const isReadable = ({ entry }: CachedEntry): boolean => canRead(reader, entry);
+  const matches = selectEntriesByReference(sql, { localSequences: [], types: ENTRY_TYPES }, reference)
+    .filter(({ entry }) => [entry.id, entryKey(entry), String(entry.sequence)].includes(reference))
+    .filter(isReadable);
+  if (matches.length > 0) return matches;
+  const records = parseRecordReferences(reference)
+    .flatMap((name) => selectReferencedRecords(sql, name))
+    .filter(isReadable);
+  if (records.length <= 1) return records;
+  throw new HubError(
+    'usage',
+    `"${toSingleLine(reference)}" fits ${records.length} records. Put a project before it, as in shop/ADR-41, or search for it.`,
   );
+}
 
 function toAgentEntry({ sql, reader }: ReaderView, entry: ShownEntry): ShownEntry {
   return { ...entry, name: resolveReference(sql, entry.id, reader).length > 1 ? entryKey(entry) : entry.id };
@@ -180,7 +190,6 @@ function createRowBuilder(
     ...(searchQuery?.terms ?? []),
     ...[...alternatives].flatMap((alternative) => alternative.terms),
   ]);
-  const findTerms = searchQuery && createTermFinder([...terms]);
   const highlight = (text: string): readonly string[] => highlightTerms(text, terms);
   return (version) => {
     const entry = toShownEntry(view, version);
@@ -189,8 +198,7 @@ function createRowBuilder(
     const content = getPreviewText(link.kind, entry.content);
     const hit = hits.find((candidate) => candidate.entry === version);
     const isRelated = hit?.via === 'meaning';
-    const passage =
-      findTerms === undefined || isRelated ? extractSummary(content) : extractPassage(content, findTerms, highlight);
+    const [first = '', second] = hit ? describeHit(hit, hits.indexOf(hit)) : [extractSummary(content)];
     const [status, warnings] = [toReleasedText(entry).standing, toWarningRows(view.sql, entry, view.reader)];
     const corrections = listCorrections(hit === undefined ? [] : [hit]);
     return {
@@ -200,7 +208,8 @@ function createRowBuilder(
       stage: getStage(entry),
       warnings,
       title: highlight(link.title),
-      passage: highlight(passage),
+      passage: highlight(second ?? first),
+      ...(second !== undefined && { summary: highlight(first) }),
       ...(corrections.length === 0 ? {} : { corrections }),
       ...(isRelated ? { via: 'meaning' } : {}),
     };
@@ -266,7 +275,7 @@ export class EntryIndex {
         const textHits = search(view, searchQuery, entryFilter);
         if (numberedEntry === undefined || !matchesFilter(toEntryCount(numberedEntry), entryFilter)) return textHits;
         const otherHits = textHits.filter(({ entry }) => entry.sequence !== numberedEntry.sequence);
-        return [{ entry: numberedEntry, score: Infinity, line: '' }, ...otherHits];
+        return [toNamedHit(numberedEntry), ...otherHits];
       };
       const getCounts = (entryFilter: EntryFilter): readonly EntryCount[] =>
         isSearch
@@ -286,6 +295,7 @@ export class EntryIndex {
         kinds: sumByKind(anyKindCounts),
         projects: sumByKey(project === undefined ? counts : getCounts({ ...query, project: undefined }), getOrigin),
         rows: rows.map(createRowBuilder(view, isSearch ? searchQuery : undefined, hits ?? [])),
+        weak_notice: hits && describeWeakMatch(hits),
         first: firstEntry === undefined ? undefined : this.buildEntryDetail(view, firstEntry),
       };
     });
@@ -411,6 +421,7 @@ export class EntryIndex {
       last: selectSyncProgress(sql)?.cursor?.sequence ?? sequence,
       standing: toReleasedText(entry).standing,
       ...pickLifecycleFields(entry),
+      authors: entry.authors?.map((name) => toSingleLine(name)),
       proposed_text: entry.draft && entry.proposed && escapeInvisible(entry.proposed.content),
       history: toPageHistory(view.entries.listChanges(version)),
       flags: [...(isHidden ? (['hidden'] as const) : []), ...flags],

@@ -26,11 +26,17 @@ import { getUtcTimestamp } from '../../core/entry/entry-time';
 import { parseStoredEntry } from '../../core/machine/cache-db/stored-line';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import type { ReceivedView } from '../../core/view/entry-view';
+import { parseRecordContent } from '../../core/entry/record-content';
+import { NOT_A_RECORD_STATUS } from '../../core/lifecycle/verdicts';
+
+/** Matches the entries that an earlier version of ctx took for records. They aren't listed. */
+const MISTAKEN_CONDITION = `instr(line, '\\n**Status**: ${NOT_A_RECORD_STATUS}')`;
 
 /** Covering indexes, so that lists and counts never read entry text. */
 export const INDEX_STATEMENTS = `
   create index if not exists by_time on entries (written, sequence, type, origin, newest);
-  create index if not exists by_kind on entries (origin, type, written, newest);`;
+  create index if not exists by_kind on entries (origin, type, written, newest);
+  create index if not exists mistaken on entries (sequence) where ${MISTAKEN_CONDITION};`;
 
 /** The prefix for every query. Its parameters come from {@link toLimitParams}. */
 const READER_CTE = 'with recursive reader (types, origins) as (values (?, ?))';
@@ -40,7 +46,8 @@ export const READABLE_CONDITION = `${buildLimitCondition('type', 'types')} and $
 /** Matches each entry's newest version among those visible to the reader. */
 export const CURRENT_CONDITION = `${READABLE_CONDITION} and (newest is null or ((select types from reader) is not null and not exists (
   select 1 from entries later where later.origin = entries.origin and later.supersedes = entries.id
-  and later.sequence > entries.sequence and ${buildLimitCondition('later.type', 'types')})))`;
+  and later.sequence > entries.sequence and ${buildLimitCondition('later.type', 'types')})))
+  and sequence not in (select sequence from entries indexed by mistaken where ${MISTAKEN_CONDITION})`;
 
 const toJsonList = (names: ReadonlySet<string> | undefined): SqlValue =>
   names === undefined ? null : JSON.stringify([...names]);
@@ -62,6 +69,7 @@ export const selectEntriesWhere = (
 
 export function toEntryLink(entry: (StoredEntry & LifecycleFields) | ReceivedView): EntryLink {
   const { sequence, type, content, received_at, supersedes, stage, edited } = entry;
+  const record = parseRecordContent(content);
   return {
     sequence,
     stage,
@@ -71,6 +79,8 @@ export function toEntryLink(entry: (StoredEntry & LifecycleFields) | ReceivedVie
     received_at,
     written_at: 'timestamp' in entry ? getUtcTimestamp(entry) : entry.createdAt,
     title: toPlainTitle(getTitle(content)),
+    label: 'label' in entry ? entry.label : record?.label,
+    date: record?.date,
   };
 }
 

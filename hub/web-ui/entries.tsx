@@ -64,12 +64,16 @@ function SearchField(): JSX.Element {
   );
 }
 
+/** Noon in the browser's time zone keeps a record's day the same everywhere. */
+const getWrittenTime = ({ date, written_at }: Pick<EntryLink, 'date' | 'written_at'>): string =>
+  date === undefined ? written_at : `${date}T12:00`;
+
 function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
   const { sequence, kind, origin, written_at, received_at, updated, stage = 'current', title, passage, warnings } = row;
   const emphasis = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
   const time = formatTime(written_at);
   // Omit the time for date-only entries, such as imported ones.
-  const dateLabel = isSearch ? formatShortDate(written_at) : time === '00:00' ? '' : time;
+  const dateLabel = isSearch ? formatShortDate(getWrittenTime(row)) : time === '00:00' ? '' : time;
   return (
     <li>
       <Link
@@ -83,9 +87,15 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
         </span>
         <time dateTime={written_at}>{dateLabel}</time>
         <span class="passage">
-          <b>{origin}</b> {stage === 'current' ? null : <i>{stage}</i>} {row.via === 'meaning' ? <i>related</i> : null}{' '}
-          {updated ? <i>updated {formatShortDate(received_at)}</i> : null} <Highlighted text={passage} />
+          <b>{row.label === undefined ? origin : `${origin}/${row.label}`}</b>{' '}
+          {stage === 'current' ? null : <i>{stage}</i>} {row.via === 'meaning' ? <i>related</i> : null}{' '}
+          {updated ? <i>updated {formatShortDate(received_at)}</i> : null} <Highlighted text={row.summary ?? passage} />
         </span>
+        {row.summary === undefined ? null : (
+          <span class="passage quoted">
+            <Highlighted text={passage} />
+          </span>
+        )}
         {warnings.map(({ text }) => (
           <span key={text} class="warning">
             <Icon name="warning" />
@@ -125,7 +135,7 @@ function Results(): JSX.Element {
   const groups = isSearch ? [['Results', rows] as const] : groupBy(rows, (row) => formatDayName(row.written_at));
   const newCount = rows.filter(state.isNew).length;
   const hasMore = rows.length < total;
-  const correctionNote = describeCorrections(rows);
+  const correctionNote = [list.weak_notice, describeCorrections(rows)].join(' ').trim();
   const listSummary = isSearch ? (
     <>
       <span role="status">
@@ -205,7 +215,7 @@ function List(): JSX.Element {
 
 const markdownComponent = signal<typeof Markdown | undefined>(undefined);
 
-const MAX_COLLAPSED_LENGTH = 16 * 1024;
+const MAX_COLLAPSED_LENGTH = 64 * 1024;
 
 function MarkdownText({ text, entry }: { readonly text: string; readonly entry: EntryDetail }): JSX.Element {
   const isExpanded = useSignal(false);
@@ -259,7 +269,7 @@ function toMarkdown(entry: EntryDetail): string {
   const status = getShortStatus(entry);
   const allFields = [...(status === undefined ? [] : [{ name: 'Status', text: status }]), ...fields];
   const body = allFields.map(({ name, text }) => (name === '' ? text : `**${name}**: ${text}`));
-  const source = `${origin} #${number} (${[...listCredits({ author: entry.author }), written_at.slice(0, 10)].join(', ')})`;
+  const source = `${origin} #${number} (${[...listCredits({ author: entry.author, authors: entry.authors }), written_at.slice(0, 10)].join(', ')})`;
   return `${[`## ${title}`, ...body, `**Source**: ${source}, ${buildEntryLink(getLinkedHub(), number, first_id)}`].join('\n\n')}\n`;
 }
 
@@ -384,7 +394,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         {listCredits({ ...entry, edited: undefined }).map((author) => (
           <span key={author}>{author}</span>
         ))}
-        <time dateTime={written_at}>{formatFullDay(written_at)}</time>
+        <time dateTime={entry.date ?? written_at}>{formatFullDay(getWrittenTime(entry))}</time>
         {listCredits({ edited: entry.edited }, new Date()).map((edit) => (
           <span key={edit}>{edit}</span>
         ))}
@@ -439,7 +449,7 @@ function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
     <>
       <span class="kind">
         <Icon name={entry.kind} />
-        {getKindInfo(entry.kind).name} #{entry.number ?? entry.sequence}
+        {entry.label ?? `${getKindInfo(entry.kind).name} #${entry.number ?? entry.sequence}`}
       </span>
       <button type="button" onClick={copyLink} aria-keyshortcuts="c">
         <Icon name="link" />

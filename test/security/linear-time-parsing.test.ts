@@ -27,6 +27,8 @@ import { findSecret } from '../../core/protocol/secret-scanner';
 import { parseStrictJson } from '../../core/protocol/strict-json';
 import { scaled } from '../support/scale';
 import { WORST_TEXTS } from '../support/worst-case-texts';
+import { findBestLine } from '../../core/search/snippet';
+import { describeHit } from '../../core/search/passage';
 
 const draft = (type: EntryType, more: Partial<Draft> = {}): Draft => ({
   ...{ type, id: 'own', title: 'Own', date: '2026-01-01-000000', fields: {} },
@@ -48,7 +50,10 @@ function packetOf(content: string): void {
 function searchFor(content: string): void {
   const entries = [entryOf(content)];
   for (const question of [parseAllWordsQuery('x'), parseQuery('a question about x')]) {
-    for (const { line } of searchInMemory(question, entries)) assert.ok(line.length <= content.length);
+    for (const hit of searchInMemory(question, entries)) {
+      assert.ok(findBestLine(hit).length <= content.length);
+      assert.ok(describeHit(hit, 0).length <= 2);
+    }
   }
 }
 

@@ -20,7 +20,7 @@ import { readExportPosition, formatExportPosition } from './markdown-export';
 import { createProjectCache } from './project-cache';
 
 /**
- * The not-modified check runs only if the last session was faster than this threshold. A slower hub, or a hub behind a
+ * The not-modified check runs only if the last session waited less than this for the hub. A slower hub, or a hub behind a
  * proxy, wouldn't respond to the check in time.
  */
 const FAST_SESSION_MS = 250;
@@ -73,15 +73,16 @@ export async function loadLastSync(
      * Records a sync.
      * @param finalSnapshot the final state of a completed sync. If this is omitted, the next command skips the not-modified
      * check.
+     * @param waitMs excludes this process's own work, or the large projects that gain most would never get the check
      */
-    async record(finalSnapshot: SyncSnapshot | undefined, durationMs: number): Promise<void> {
+    async record(finalSnapshot: SyncSnapshot | undefined, waitMs: number): Promise<void> {
       const isComplete =
         finalSnapshot?.outbox === 0 &&
         finalSnapshot.isAwaitingApproval !== true &&
         finalSnapshot.isLeaderless !== true &&
         exportPosition === formatExportPosition(progress?.epoch, progress?.cursor);
       // Record the sync only if it used the primary address, because a fallback node may be cut off from its cluster.
-      const wasFastOnPrimary = durationMs < FAST_SESSION_MS && finalSnapshot?.address === connection.hub_addr;
+      const wasFastOnPrimary = waitMs < FAST_SESSION_MS && finalSnapshot?.address === connection.hub_addr;
       if (!isComplete || !wasFastOnPrimary || finalSnapshot.etag === undefined)
         await fs.promises.rm(file, { force: true });
       else await fs.promises.writeFile(file, `${localFingerprint} ${finalSnapshot.etag}`, { mode: PRIVATE_FILE_MODE });

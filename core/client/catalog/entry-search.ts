@@ -2,11 +2,10 @@
 import { onHubError, HubError } from '../../base/errors';
 import { selectSearchCandidates } from '../../machine/cache-db/queries';
 import { addSimilarCandidates } from '../../machine/cache-db/similar-candidates';
-import { type Meaning, searchWithMeaning } from '../../search/meaning';
-import { searchWithNewerVersions } from '../../search/newer-versions';
+import type { Meaning } from '../../search/meaning';
+import { orderResults } from '../../search/order-results';
 import type { Query } from '../../search/query';
-import { type CorpusStats, EMPTY_CORPUS_STATS, type Hit, type Searchable, type SearchFilter } from '../../search/rank';
-import { putReplacementsFirst } from '../../search/replacements-first';
+import { type CorpusStats, EMPTY_CORPUS_STATS, type Hit, type Searchable } from '../../search/rank';
 import { type EntryQuery, listActiveFilters, createEntryTest } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
 import type { CatalogSource } from './catalog-source';
@@ -65,7 +64,7 @@ export async function findCandidates(
       knownTerms: new Set(knownWords?.map(({ term }) => term)),
     };
     return {
-      entries: mergeRules([...local.entries, ...snapshot.describeReceived(reader.inCheckout.addDraftEdits(rows))]),
+      entries: mergeRules([...local.entries, ...snapshot.describeReceived(reader.inCheckout.addRelated(rows))]),
       corpusStats: { ...cacheStats, omitted: local.omitted },
       wasCacheSearched,
     };
@@ -93,9 +92,7 @@ export async function searchEntries(
   const { entries, corpusStats, wasCacheSearched } = await findCandidates(source, [text], query, options);
   const matches = new Set<Searchable>(entries.filter(createEntryTest(query, project)));
   const filter = { isMatch: (entry: Searchable) => matches.has(entry), includesSuperseded: true, limit: query.limit };
-  const searchKeywords = (keywordFilter: SearchFilter) =>
-    searchWithNewerVersions(text, entries, keywordFilter, corpusStats);
-  const hits = putReplacementsFirst(searchWithMeaning(searchKeywords, entries, filter, options.meaning), project);
+  const hits = orderResults(text, entries, { ...filter, ownProject: project }, corpusStats, options.meaning);
   if (hits.length === 0 && query.source !== 'local' && !wasCacheSearched) await requireUsableCache(source);
   return hits;
 }

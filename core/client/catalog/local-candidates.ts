@@ -1,6 +1,6 @@
 /** Narrows a project's local entries to the best candidates for a search, as the cache does for received ones. */
 import { containsPhrases } from '../../search/field-labels';
-import { type Query, type QueryWord, createTermFinder } from '../../search/query';
+import { type Query, type QueryWord, createTermFinder, toTitleKey } from '../../search/query';
 import {
   type OmittedStats,
   type Postings,
@@ -17,6 +17,7 @@ import type { ProjectPaths } from '../project/project-directory';
 import type { Snapshot } from './snapshot';
 import { sortInFileOrder } from './list-entries';
 import { getAt } from '../../base/get-at';
+import { getTitle } from '../../entry/entry';
 
 export interface LocalCandidates {
   readonly entries: readonly EntryView[];
@@ -64,6 +65,7 @@ class Selection {
       if (hasOtherText(entry) || versions.some(({ sequence = 0 }) => similarSequences?.has(sequence) === true))
         this.selected.add(position);
     }
+    this.addSuccessors();
     const positions = [...this.selected].sort((a, b) => a - b);
     this.describe(positions);
     const viewsByEntry = new Map(positions.map((at) => [getAt(localEntries, at), this.views[at]]));
@@ -81,7 +83,7 @@ class Selection {
     };
   }
 
-  private addMatches({ terms, phrases, words = [], numbers = [] }: Query): void {
+  private addMatches({ terms, phrases, words = [], numbers = [], titleKey }: Query): void {
     const { localEntries } = this.snapshot;
     const typedPostings = terms.map((term) => this.getPostings(term));
     const hasPhrases = (position: number): boolean => {
@@ -93,6 +95,10 @@ class Selection {
     const foundCount = this.addBest(phrases.length > 0 ? ranked.filter(hasPhrases) : ranked);
     for (const [position, { type, readText }] of numbers.length === 0 ? [] : localEntries.entries())
       if (type === 'decision' && hasRecordNumber(readText(), numbers)) this.selected.add(position);
+    const rarestPostings =
+      typedPostings.filter(({ length }) => length > 0).sort((a, b) => a.length - b.length)[0] ?? [];
+    for (const position of listPositions(rarestPostings))
+      if (toTitleKey(getTitle(getAt(localEntries, position).readText())) === titleKey) this.selected.add(position);
     const isUnknown = ({ term }: QueryWord): boolean =>
       !listPositions(this.getPostings(term)).some((position) => this.selected.has(position)) &&
       this.takeMatching(listPositions(this.getPostings(term)), 1).length === 0;
@@ -102,6 +108,15 @@ class Selection {
       const postings = this.findAlternatives(word, unknownWords.includes(word));
       this.addBest(this.rank([postings, ...typedPostings], listPositions(postings)));
     }
+  }
+
+  /** An entry's successor must be able to rank above it. */
+  private addSuccessors(): void {
+    const ids = new Set([...this.selected].flatMap((position) => this.views[position]?.successor?.id ?? []));
+    if (ids.size === 0) return;
+    const { localEntries, getShare } = this.snapshot;
+    for (const [position, entry] of localEntries.entries())
+      if ([entry, ...getShare(entry).versions].some(({ id }) => ids.has(id))) this.selected.add(position);
   }
 
   /** Finds the entries with a term that an unfinished or mistyped word may stand for. The ranking decides which do. */

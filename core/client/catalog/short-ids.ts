@@ -1,7 +1,8 @@
 /** Chooses the shortest identifier for each entry of a list. */
 import { getRuleKey } from '../../entry/rule-id';
-import { type EntryView, getEntryNumber } from '../../view/entry-view';
+import { type EntryView, getEntryNumber, getShortName } from '../../view/entry-view';
 import type { Catalog } from './catalog';
+import { groupBy } from '../../base/group-by';
 
 /** Shorter prefixes would soon stop being unique, because IDs start with the time. */
 export const MIN_PREFIX_LENGTH = 8;
@@ -16,14 +17,37 @@ function findUniquePrefix(id: string, ids: readonly string[]): string {
   return id;
 }
 
-/** Returns `#12` for a shared entry, the name of an unshared rule, and otherwise a unique prefix of the ID. */
+/** Names the records in a list. If several have the same label, they get their number on the hub or their path. */
+function nameRecords({ project }: Catalog, entries: readonly EntryView[]): ReadonlyMap<EntryView, string> {
+  const records = entries.filter(({ label, authors }) => (label ?? authors) !== undefined);
+  const groups = [...groupBy(records, (entry) => getShortName(entry, project))];
+  return new Map(
+    groups.flatMap(([name, group]) =>
+      group.map(
+        (entry) => [entry, group.length === 1 ? name : getShortName({ ...entry, label: undefined }, project)] as const,
+      ),
+    ),
+  );
+}
+
+/** Scripts may look for an ID that they have chosen or stored. A record's ID is only a hash of its path. */
+export function listPipedIds(catalog: Catalog, entries: readonly EntryView[]): string[] {
+  const recordNames = nameRecords(catalog, entries);
+  return entries.map((entry) => recordNames.get(entry) ?? entry.name ?? entry.id);
+}
+
+/** Returns a record's label, `#12` for a shared entry, the name of an unshared rule, and otherwise a unique prefix of the ID. */
 export async function listShortIds(catalog: Catalog, entries: readonly EntryView[]): Promise<string[]> {
-  const unnumberedEntries = entries.filter((entry) => getEntryNumber(entry) === undefined && entry.kind !== 'rule');
+  const recordNames = nameRecords(catalog, entries);
+  const unnumberedEntries = entries.filter(
+    (entry) => !recordNames.has(entry) && getEntryNumber(entry) === undefined && entry.kind !== 'rule',
+  );
   const prefixes = [...new Set(unnumberedEntries.map(({ id }) => id.slice(0, MIN_PREFIX_LENGTH)))];
   const ids = (await catalog.findAll(prefixes)).map(({ id }) => id);
   return entries.map((entry) => {
     const { id, name, kind, origin } = entry;
-    const number = getEntryNumber(entry);
+    const [recordName, number] = [recordNames.get(entry), getEntryNumber(entry)];
+    if (recordName !== undefined) return recordName;
     if (number !== undefined) return `#${number}`;
     if (kind === 'rule') return `${origin === undefined ? '' : `${origin}/`}${getRuleKey(id)}`;
     return name ?? findUniquePrefix(id, ids);

@@ -14,6 +14,7 @@ import { readReviewDates } from './review-dates';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import { GENERATED_FILES, keepUnchangedEntries } from './unchanged-entries';
+import { findBestLine } from '../../search/snippet';
 
 /** Ignores Git errors. Without Git, the checks that rely on history are skipped, but the other checks still run. */
 const ignoreGitError = <T>(gitQuery: Promise<T>): Promise<T | undefined> => gitQuery.catch(onHubError(() => undefined));
@@ -144,5 +145,8 @@ export async function reviewDiff(
       ['current', 'proposed'].includes(getStage(entry)),
   );
   const hits = findRelatedEntries(topic, otherProjectEntries, corpusStats).slice(0, MAX_FROM_OTHER_PROJECTS);
-  return [...localFindings, ...hits.map(({ entry, line }) => ({ entry, about: line, why: [line] }))];
+  return [
+    ...localFindings,
+    ...hits.map((hit) => ({ entry: hit.entry, about: findBestLine(hit), why: [findBestLine(hit)] })),
+  ];
 }

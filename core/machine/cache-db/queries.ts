@@ -1,5 +1,5 @@
 /** Queries the local cache by number, ID, recency or search terms. */
-import type { EntryType, StoredEntry } from '../../entry/entry';
+import { type EntryType, type StoredEntry, getTitle } from '../../entry/entry';
 import type { EntryKind } from '../../entry/entry-kind';
 import type { Cursor } from '../../protocol/log-line';
 import type { EntryStatus } from '../../entry/status';
@@ -16,6 +16,7 @@ import { REPLACING_CONDITION } from './schema';
 import { lazy } from '../../base/lazy';
 import { mapEntryTypes } from '../../entry/entry-types';
 import { parseStoredEntry } from './stored-line';
+import { toTitleKey } from '../../search/query';
 
 export interface CachedEntry {
   readonly entry: StoredEntry;
@@ -540,6 +541,26 @@ function selectNumberedRecords(sql: Sqlite, { numbers = [] }: Query, filter: Sea
     .flatMap(({ sequence, content }) => (hasRecordNumber(content, numbers) ? [sequence] : []));
 }
 
+const MAX_TITLE_MATCHES = 500;
+
+/** Selects the entries whose title is the query. A long record can rank far below others that repeat its title's words. */
+function selectTitledEntries(
+  sql: Sqlite,
+  { titleKey }: Query,
+  lookups: readonly TermLookup[],
+  filter: SearchFilter,
+  view: CacheView,
+): number[] {
+  const matches = lookups.flatMap(({ count, match }) => (count === 0 ? [] : match));
+  if (titleKey === undefined || matches.length === 0) return [];
+  const { condition, values } = buildMatchCondition(`(telling : (${matches.join(' AND ')}))`, filter, view, []);
+  const query = `select sequence, substr(line ->> 'content', 1, 500) start from entries
+    where sequence in (select rowid from words where ${condition} order by rowid desc limit ${MAX_TITLE_MATCHES})`;
+  return sql
+    .all(query, ...values)
+    .flatMap(({ sequence, start }) => (toTitleKey(getTitle(String(start))) === titleKey ? Number(sequence) : []));
+}
+
 /** Selects the candidates to score for a query, along with each term's document frequency. */
 export function selectSearchCandidates(
   sql: Sqlite,
@@ -561,6 +582,7 @@ export function selectSearchCandidates(
   for (const sequence of selectUnlabeledMatches(sql, searchQuery, terms, viewFilter, view, maxCandidates))
     bestSequences.add(sequence);
   for (const sequence of selectNumberedRecords(sql, searchQuery, viewFilter, view)) bestSequences.add(sequence);
+  for (const sequence of selectTitledEntries(sql, searchQuery, terms, viewFilter, view)) bestSequences.add(sequence);
   const wordStats = addAlternativeMatches(bestSequences, sql, searchQuery, terms, viewFilter, view, countOtherMatches);
   const candidates = sql
     .all(

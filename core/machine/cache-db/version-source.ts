@@ -128,11 +128,25 @@ export class CachedVersions implements VersionSource {
     return [...new Set(claimed)].filter((versions) => versions !== undefined);
   }
 
+  /** Adds the entries that a search must rank along with its candidates: their draft edits and their successors. */
+  addRelated(matches: readonly CachedEntry[]): readonly CachedEntry[] {
+    const rows = new Map(this.addDraftEdits(matches).map((row) => [entryKey(row.entry), row]));
+    for (const row of rows.values()) {
+      const versions = this.loadVersions(row);
+      const { project: origin, id = '' } = (versions && this.lifecycles.describe(versions).fields.successor) ?? {};
+      if (origin === undefined || rows.has(entryKey({ origin, id })) || this.options.checkout?.find({ origin, id }))
+        continue;
+      const successor = this.sql && selectVersion(this.sql, { origin, id });
+      if (successor !== undefined) rows.set(entryKey({ origin, id }), successor);
+    }
+    return [...rows.values()];
+  }
+
   /**
    * Adds the newest version of each search candidate that is an earlier version, but still has the text that counts.
    * The index finds a draft edit only by the words that it proposes.
    */
-  addDraftEdits(candidates: readonly CachedEntry[]): readonly CachedEntry[] {
+  private addDraftEdits(candidates: readonly CachedEntry[]): readonly CachedEntry[] {
     const rows = new Map(candidates.map((candidate) => [entryKey(candidate.entry), candidate]));
     for (const candidate of candidates) {
       const { origin, id } = candidate.entry;

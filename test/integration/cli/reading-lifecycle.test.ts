@@ -144,7 +144,7 @@ story('reading drafts, edits and replacements', () => {
     assert.doesNotMatch(await web.look('show', '2'), /ada|edited|draft/i);
     assert.match(
       await web.print('search', 'trucks'),
-      /\[past\] Ship parcels by rail\n +Replaced by #2: Ship parcels by air/,
+      /\[obsolete\] Ship parcels by rail\n +Replaced by #2: Ship parcels by air/,
     );
     for (const text of await askAgents('search_team_knowledge', { query: 'trucks' }))
       assert.match(text, /obsolete\n.*Replaced by #2: Ship parcels by air/);

@@ -10,6 +10,7 @@ import { createHubFolder, ensureHubFolder } from '../../../../core/client/state/
 import { parseQuery, searchInMemory } from '../../../../core/search/search';
 import { removeTempDirs, tempDir, userEnv } from '../../../support/processes';
 import { scaled } from '../../../support/scale';
+import { findBestLine } from '../../../../core/search/snippet';
 
 const WORDS = 'cache queue retry token parcel freight timeout max_retries C++ Zertifikatsverwaltung und'.split(' ');
 const QUERIES = ['retry timeout', 'parce', 'frieght', '"queue retry"', 'maxRetries', 'verwaltung', 'item7'];
@@ -54,7 +55,7 @@ async function ask(catalog: Catalog): Promise<unknown> {
   ];
   for (const text of QUERIES) {
     const hits = await catalog.search(parseQuery(text), { limit: 5 });
-    answers.push(hits.map(({ entry, score, line }) => [entry.id, score, line]));
+    answers.push(hits.map((hit) => [hit.entry.id, hit.score, findBestLine(hit)]));
   }
   return answers;
 }

@@ -16,6 +16,7 @@ import {
   searchInMemory,
 } from '../../../../core/search/search';
 import { removeTempDirs, tempDir } from '../../../support/processes';
+import { findBestLine } from '../../../../core/search/snippet';
 
 const CONTENTS = {
   utc: 'Store timestamps in UTC\n\nTwo services disagreed by an hour.',
@@ -156,7 +157,7 @@ describe('the line of a search result', () => {
       ['Clocks differ.\n\n**Decision**: Store timestamps as text', '**Decision**: Store timestamps as text'],
     ]) {
       const entry = { id: 'a', type: 'decision', content: `Store timestamps\n\n${body}` } as const;
-      assert.equal(searchInMemory(parseQuery('timestamps'), [entry])[0]?.line, line);
+      assert.equal(searchInMemory(parseQuery('timestamps'), [entry]).map(findBestLine)[0], line);
     }
   });
 });

@@ -14,6 +14,7 @@ import {
   type Searchable,
 } from '../../../../core/search/search';
 import { createTermFinder } from '../../../../core/search/query';
+import { findBestLine } from '../../../../core/search/snippet';
 
 let made = 0;
 const entry = (content: string, more: Partial<Searchable> = {}): Searchable => ({
@@ -65,7 +66,11 @@ describe('search', () => {
     const content =
       'Errors\n\n**Status**: Accepted\n\n**Context**: Clients retry\n\n**Decision**: Send a status in context';
     for (const query of ['status', 'context', '"context"'])
-      assert.match(searchInMemory(parseQuery(query), [entry(content)])[0]?.line ?? '', /Send a status/, query);
+      assert.match(
+        searchInMemory(parseQuery(query), [entry(content)]).map(findBestLine)[0] ?? '',
+        /Send a status/,
+        query,
+      );
   });
 
   it('finds words with and without their accents', () => {
@@ -159,21 +164,22 @@ describe('search', () => {
     assert.equal(found(entries, 'deploy', { limit: 0 }).length, 0);
   });
 
-  it('gives one project at most 4 of any 10 results, without dropping any', () => {
+  it('gives one project at most 7 of any 10 results, without dropping any', () => {
     const flood = Array.from({ length: 40 }, (_, at) => entry(`cache cache ${at}`, { origin: 'flood' }));
     const others = Array.from({ length: 20 }, (_, at) => entry(`the other cache of many words ${at}`));
     const hits = found([...flood, ...others], 'cache');
     assert.equal(new Set(hits).size, 60);
     for (const from of [0, 10, 20]) {
       const ofFlood = hits.slice(from, from + 10).filter((title) => title.startsWith('cache cache'));
-      assert.ok(ofFlood.length <= 4 && ofFlood.length > 0, `${ofFlood.length} from ${from}`);
+      assert.ok(ofFlood.length <= 7 && ofFlood.length > 0, `${ofFlood.length} from ${from}`);
     }
     assert.deepEqual(found(flood, 'cache').length, 40);
   });
 
   it('shows the line that best matches the query', () => {
     const entries = [entry('Title with cache\n\nAbout caches.\nThe cache is cleared at night.\nNight.')];
-    const lineFor = (question: string): string | undefined => searchInMemory(parseQuery(question), entries)[0]?.line;
+    const lineFor = (question: string): string | undefined =>
+      searchInMemory(parseQuery(question), entries).map(findBestLine)[0];
     assert.equal(lineFor('clear cache night'), 'The cache is cleared at night.');
     assert.equal(lineFor('"about caches"'), 'About caches.');
   });

@@ -1,0 +1,112 @@
+/** Chooses what a search result says: what was decided, and then the passage that matches best. No I/O. */
+import { getTitle } from '../entry/entry';
+import { getEntryKind, getPreviewText } from '../entry/entry-kind';
+import { parseRecordContent, toProse } from '../entry/record-content';
+import { toSingleLine } from '../entry/untrusted-text';
+import { isBookkeepingField } from '../markdown/field-table';
+import { removeQuestions } from '../markdown/metadata-fields';
+import { extractSentences } from './excerpts';
+import type { Hit, Match, Searchable } from './rank';
+import { type Sentence, splitSentences } from './sentences';
+
+/** The first results get a passage of up to this many characters. The others get one line. */
+const PASSAGE_LENGTHS = [560, 320, 320];
+export const DETAILED_RESULTS = PASSAGE_LENGTHS.length;
+const LINE_LENGTH = 200;
+const MAX_HEADING_LENGTH = 80;
+const MAX_SCANNED_LENGTH = 64 * 1024;
+
+/** A word that the title has is all over the text, so the query's other words say more about where the answer is. */
+const TITLE_TERM_FACTOR = 0.5;
+const CODE_FACTOR = 0.6;
+/** Outweighs all terms together. */
+const PHRASE_WEIGHT = 1_000;
+/** The first pattern that matches a passage's headings says how likely it is to hold what applies now. */
+const SECTION_FACTORS: readonly (readonly [RegExp, number])[] = [
+  [/^(?:status|date|source|links|references|related|see also|(?:table of )?contents)\b/i, 0.3],
+  [/\b(?:options?|alternatives?|rejected|pros and cons)\b/i, 0.7],
+  [/\b(?:context|background|problem|motivation|drivers)\b/i, 0.8],
+  [/\b(?:decisions?|outcome|solution|proposal|lesson)\b/i, 1.2],
+];
+
+interface Passage {
+  readonly sentences: readonly Sentence[];
+  readonly score: number;
+}
+
+const toComparable = (text: string): string => text.toLowerCase().replaceAll(/[\s\p{P}]+/gu, '');
+
+/** Returns the sentences from `start` on that fit, within one section. */
+function takeSentences(sentences: readonly Sentence[], start: number, maxLength: number): readonly Sentence[] {
+  const { headings, isCode, text = '' } = sentences[start] ?? {};
+  let [end, length] = [start + 1, text.length];
+  for (let next = sentences[end]; next !== undefined; next = sentences[++end]) {
+    length += next.text.length + 1;
+    if (next.headings !== headings || next.isCode !== isCode || length > maxLength) break;
+  }
+  return sentences.slice(start, end);
+}
+
+function findBestPassage(sentences: readonly Sentence[], match: Match, maxLength: number): Passage | undefined {
+  const { findTerms, weights, phrases, content } = match;
+  const titleTerms = new Set(findTerms(getTitle(content)));
+  const termsBySentence = new Map(sentences.map((sentence) => [sentence, findTerms(sentence.text)]));
+  const weigh = (terms: readonly string[] = []): number =>
+    [...new Set(terms)].reduce(
+      (sum, term) => sum + (weights.get(term) ?? 0) * (titleTerms.has(term) ? TITLE_TERM_FACTOR : 1),
+      0,
+    );
+  let best: Passage | undefined;
+  for (const [start, first] of sentences.entries()) {
+    const phraseCount = phrases.filter((phrase) => phrase.test(first.text)).length;
+    const ownWeight = weigh(termsBySentence.get(first)) + PHRASE_WEIGHT * phraseCount;
+    if (ownWeight === 0 && first.headings === sentences[start - 1]?.headings) continue;
+    const taken = takeSentences(sentences, start, maxLength);
+    // A standard heading such as "Context" says nothing about the topic, and the finder ignores it as a label.
+    const headingTerms = findTerms(`\n**${first.headings.at(-1) ?? ''}**:`);
+    const weight = weigh([...headingTerms, ...taken.flatMap((sentence) => termsBySentence.get(sentence) ?? [])]);
+    const [, factor = 1] = SECTION_FACTORS.find(([pattern]) => first.headings.some((name) => pattern.test(name))) ?? [];
+    const score = (weight + ownWeight / 4) * factor * (first.isCode ? CODE_FACTOR : 1);
+    if (score > (best?.score ?? 0)) best = { sentences: taken, score };
+  }
+  return best;
+}
+
+/** The headings come first, so that a rejected option or an old state can't pass for the decision. */
+function formatPassage(sentences: readonly Sentence[], maxLength: number): string {
+  const [{ headings = [], leadIns = [] } = {}] = sentences;
+  const names = [...headings, ...leadIns.map(({ text }) => text.replace(/[:.]$/, ''))];
+  const heading = names.map((name) => toSingleLine(name, MAX_HEADING_LENGTH)).join(' › ');
+  const isDangling = sentences.length > 1 && sentences.at(-1)?.text.endsWith(':') === true;
+  const texts = (isDangling ? sentences.slice(0, -1) : sentences).map(({ text, isCode }, index, all) =>
+    isCode || index === all.length - 1 || /[.!?:;,。]["”)]?$/.test(text) ? text : `${text};`,
+  );
+  return (heading === '' ? '' : `${heading}: `) + toSingleLine(texts.join(' '), maxLength + sentences.length);
+}
+
+function listExcerpts({ entry, match }: Hit<Searchable>, position: number): string[] {
+  const content = getPreviewText(getEntryKind(entry), match.content);
+  const [title, record] = [getTitle(content), parseRecordContent(content)];
+  const hasConclusion =
+    record !== undefined || /^\*\*(?:Decision|Lesson)\*\*:/m.test(content.replace(`**Decision**: ${title}`, ''));
+  const summary = hasConclusion ? extractSentences(content) : '';
+  if (summary !== '' && position >= DETAILED_RESULTS) return [summary];
+  const body = toProse(removeQuestions(content)).slice(title.length);
+  const shownText = toComparable(title + summary);
+  const sentences = splitSentences(body.slice(0, MAX_SCANNED_LENGTH)).filter(
+    ({ text }) => !shownText.includes(toComparable(text)),
+  );
+  const maxLength = PASSAGE_LENGTHS[position] ?? LINE_LENGTH;
+  const opening = sentences.findIndex(({ headings }) => !isBookkeepingField(headings.at(-1)?.toLowerCase() ?? ''));
+  const passage =
+    findBestPassage(sentences, match, maxLength)?.sentences ??
+    (summary === '' && opening !== -1 ? takeSentences(sentences, opening, maxLength) : []);
+  return [summary, formatPassage(passage, maxLength)].filter((text) => text !== '');
+}
+
+/**
+ * Returns up to two escaped lines to show below a result's title.
+ * @param position the result's place in its list, from 0
+ */
+export const describeHit = (hit: Hit<Searchable>, position: number): string[] =>
+  listExcerpts(hit, position).map((text) => (hit.match.isDraft === true ? `(draft) ${text}` : text));

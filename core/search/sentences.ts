@@ -1,0 +1,76 @@
+/** Splits Markdown into plain sentences, each with the headings that it stands under. No I/O. */
+import { type MarkdownBlock, scanBlocks } from '../base/blocks';
+import { removeFenceLines } from '../base/code-fence';
+import { stripInlineMarkup } from './plain-text';
+
+export interface Sentence {
+  /** A list item, a table row and a line of code count as sentences too. */
+  readonly text: string;
+  /** Outermost first. The sentences of one section share the same array. */
+  readonly headings: readonly string[];
+  /** For a list item, the sentences that introduce it, such as "We rejected:". */
+  readonly leadIns: readonly Sentence[];
+  readonly isCode: boolean;
+}
+
+/** A bold label or line is a heading below all real ones. */
+const LABEL_LEVEL = 7;
+const LABEL = /^\*\*([^*\n]{1,120}?)(?::\*\*|\*\*:|\*\*[ \t]*(?=\n|$))/;
+const SENTENCE_BREAK = /(?<=[.!?]["”)]?)(?<!\b(?:e\.g|i\.e|vs|cf)\.) (?=[^\p{Ll}])|(?<=。)/u;
+
+const toLine = (markdown: string): string => stripInlineMarkup(markdown.replaceAll(/\s+/g, ' ')).trim();
+
+function splitParagraph(markdown: string): string[] {
+  const text = markdown.replaceAll(/^[ \t]*>[ >]*|^\[[^\][\n]+\]: .*/gm, '');
+  if (!text.startsWith('|')) return toLine(text).split(SENTENCE_BREAK);
+  return text.split('\n').map((row) => row.split('|').map(toLine).filter(Boolean).join(' | '));
+}
+
+class SentenceReader {
+  readonly sentences: Sentence[] = [];
+  private sections: readonly { readonly level: number; readonly name: string }[] = [];
+  private headings: readonly string[] = [];
+  /** The sentence that introduces the list below each depth. */
+  private leadIns: (Sentence | undefined)[] = [];
+
+  read(block: MarkdownBlock, markdown: string): void {
+    const text = markdown.slice(block.start, block.end);
+    if (block.kind === 'heading') this.startSection(block.level, markdown.slice(block.textStart, block.textEnd));
+    else if (block.kind === 'code') this.add(removeFenceLines(text).split('\n'), block.depth, true);
+    else if (block.kind === 'html' && !block.isComment) this.readParagraph(text.replaceAll(/<[^<>]*>/g, ' '), 1);
+    else if (block.kind === 'paragraph')
+      for (const part of text.split(/\n(?=\*\*)/)) this.readParagraph(part, block.depth);
+  }
+
+  private readParagraph(text: string, depth: number): void {
+    const [label = '', name] = (depth === 0 ? LABEL.exec(text) : null) ?? [];
+    // A label such as "Pros:" stays under a bold line such as "Option 2".
+    if (name !== undefined) this.startSection(LABEL_LEVEL + Number(/:\**$/.test(label)), name);
+    const added = this.add(splitParagraph(text.slice(label.length).trim()), depth, false);
+    const last = added.at(-1);
+    this.leadIns = this.leadIns.slice(0, depth);
+    this.leadIns[depth] = depth > 0 ? added[0] : last?.text.endsWith(':') === true ? last : undefined;
+  }
+
+  private startSection(level: number, heading: string): void {
+    const name = toLine(heading).replace(/:$/, '');
+    this.sections = [...this.sections.filter((section) => section.level < level), { level, name }];
+    this.headings = this.sections.map((section) => section.name);
+    this.leadIns = [];
+  }
+
+  private add(texts: readonly string[], depth: number, isCode: boolean): Sentence[] {
+    const leadIns = this.leadIns.slice(0, depth).filter((sentence) => sentence !== undefined);
+    const added = texts
+      .filter((text) => /[^\s|:{}[\](),-]/.test(text))
+      .map((text) => ({ text: text.trim(), headings: this.headings, leadIns, isCode }));
+    for (const sentence of added) this.sentences.push(sentence);
+    return added;
+  }
+}
+
+export function splitSentences(markdown: string): readonly Sentence[] {
+  const reader = new SentenceReader();
+  for (const block of scanBlocks(markdown)) reader.read(block, markdown);
+  return reader.sentences;
+}

@@ -1,0 +1,59 @@
+/** Tells when a search has found only entries that share a few words with the query. No I/O. */
+import { toSingleLine } from '../entry/untrusted-text';
+import type { Keyword } from './query';
+import { getSearchLabels, type Hit, type Searchable } from './rank';
+import { getTitle } from '../entry/entry';
+import { toProse } from '../entry/record-content';
+
+/** A result that has less of the query's weight than this is probably about something else. */
+const MIN_COVERAGE = 0.69;
+/** A long question, or a list of synonyms, is answered by a paragraph that has several of its uncommon words. */
+const MIN_PARAGRAPH_WORDS = 3;
+const MIN_PARAGRAPH_WEIGHT = 11;
+const JUDGED_RESULTS = 5;
+const MAX_LISTED_WORDS = 5;
+const MAX_SCANNED_PARAGRAPHS = 500;
+
+/** Returns the query's words that occur in the result's title, its labels or a part of its text. */
+function findKeywords({ entry, match, corrections = [] }: Hit<Searchable>, text = match.content): Keyword[] {
+  const foundTerms = new Set(
+    match.findTerms(`${getTitle(match.content).slice(0, 200)} ${getSearchLabels(entry)}\n${text}`),
+  );
+  return match.keywords.filter(({ typed, terms }) =>
+    [...terms, ...(corrections.find(({ word }) => word === typed)?.terms ?? [])].some((term) => foundTerms.has(term)),
+  );
+}
+
+function isStrong(hit: Hit<Searchable>): boolean {
+  const { keywords, weights, content } = hit.match;
+  const weigh = (words: readonly Keyword[]): number =>
+    words.reduce((sum, { terms: [term = ''] }) => sum + (weights.get(term) ?? 0), 0);
+  const isTelling = (words: readonly Keyword[]): boolean =>
+    words.length >= MIN_PARAGRAPH_WORDS && weigh(words) >= MIN_PARAGRAPH_WEIGHT;
+  const found = findKeywords(hit);
+  if (hit.isNamed === true || weigh(found) >= MIN_COVERAGE * weigh(keywords)) return true;
+  return (
+    isTelling(found) &&
+    toProse(content)
+      .split('\n\n', MAX_SCANNED_PARAGRAPHS)
+      .some((text) => isTelling(findKeywords(hit, text)))
+  );
+}
+
+/** @returns the query's words that the first result lacks, or undefined unless all results match weakly */
+export function findMissingWords(hits: readonly Hit<Searchable>[]): readonly string[] | undefined {
+  const [best] = hits;
+  if (best === undefined || hits.slice(0, JUDGED_RESULTS).some(isStrong)) return undefined;
+  const found = findKeywords(best);
+  return best.match.keywords.flatMap((keyword) => (found.includes(keyword) ? [] : keyword.typed));
+}
+
+/** Returns the notice that goes above weak results. It quotes only the query, and no entry. */
+export function describeWeakMatch(hits: readonly Hit<Searchable>[]): string | undefined {
+  const words = findMissingWords(hits)
+    ?.slice(0, MAX_LISTED_WORDS)
+    .map((word) => `"${toSingleLine(word, 40)}"`);
+  if (words === undefined) return undefined;
+  const list = [words.slice(0, -1).join(', '), words.at(-1)].filter(Boolean).join(' or ');
+  return `Only weak matches: the best one doesn't mention ${list}. ctx searches entries and decision records, not code or guides.`;
+}

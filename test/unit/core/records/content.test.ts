@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import fc from 'fast-check';
+import { checkContent } from '../../../../core/entry/entry';
+import { getDisplayedBody } from '../../../../core/entry/entry-tokens';
+import { renderSharedEntry } from '../../../../core/entry/entry-warnings';
+import { parseRecordContent } from '../../../../core/entry/record-content';
+import { listCredits } from '../../../../core/entry/stage-notes';
+import { getStaleNote } from '../../../../core/entry/stale-note';
+import { escapeInvisible } from '../../../../core/entry/untrusted-text';
+import { describeVersion } from '../../../../core/lifecycle/lifecycle';
+import { findReferences, findSuccessorReference, insertReferenceTitles } from '../../../../core/lifecycle/references';
+import { isRemoval, REMOVED_STATUS } from '../../../../core/lifecycle/verdicts';
+import { listAboutPaths } from '../../../../core/markdown/about-paths';
+import { FIELD_NAMES } from '../../../../core/markdown/field-table';
+import { capitalize } from '../../../../core/markdown/fields';
+import { findLinkedPaths } from '../../../../core/markdown/linked-paths';
+import { removeQuestions, setStatusField } from '../../../../core/markdown/metadata-fields';
+import { parseEntryFields } from '../../../../core/search/excerpts';
+import { toEntryJson } from '../../../../core/view/entry-json';
+import { buildEntryView, getShortName } from '../../../../core/view/entry-view';
+import { recordContent } from '../../../support/record-content';
+
+const NOW = '2026-03-01T10:00:00Z';
+
+function receive(content: string) {
+  checkContent(content);
+  const sender = { origin: 'shop', client: 'repository@@shop', timestamp: NOW, received_at: NOW };
+  const version = { ...sender, id: 'own', type: 'decision', content, sequence: 131, digest: '' } as const;
+  return buildEntryView({ version, lifecycle: describeVersion(version) });
+}
+
+function readFacts(content: string) {
+  const { stage, label, path, date, authors } = receive(content);
+  const fields = [findReferences(content), listAboutPaths(content), getStaleNote(content), isRemoval(content)];
+  return { stage, label, path, date, authors, fields };
+}
+
+const field = fc
+  .tuple(
+    fc.constantFrom(...FIELD_NAMES.map(capitalize), 'Document', 'Authors', 'Superseded by'),
+    fc.constantFrom('', 'Deprecated', 'Superseded by (other)', '(web/other)', 'a/b.md', 'ADR-9', REMOVED_STATUS),
+  )
+  .map(([name, value]) => `**${name}**: ${value}`);
+const markup = fc.constantFrom('', ' ', '\t', '>', '> ', '```', '~~~', '<!--', '-->', '---', '## Options', '- ');
+const anyText = fc.string({ unit: 'binary', maxLength: 8 }).filter((text) => !/[\0\r\u2028\u2029]/.test(text));
+const lines = fc.array(fc.array(fc.oneof(field, markup, anyText), { maxLength: 2 }).map((parts) => parts.join('')));
+const RUNS = { seed: 41, numRuns: 300 };
+const FACTS = { about: ['src/pay/'], replaces: [{ path: '', key: 'old' }], authors: ['ada', 'bob'] };
+
+describe("a record's content", () => {
+  it('brings any document to programs, agents and pages as it was written, also after a retirement', () => {
+    const property = fc.property(lines, fc.boolean(), (documentLines, isRetired) => {
+      const document = ['Intro', ...documentLines].join('\n');
+      const published = recordContent({ ...FACTS, status: 'Accepted', document });
+      const entry = receive(isRetired ? setStatusField(published, REMOVED_STATUS) : published);
+      assert.equal(entry.stage, isRetired ? 'obsolete' : 'current');
+      assert.equal((toEntryJson(entry) as { document: string }).document, document);
+      const content = removeQuestions(insertReferenceTitles(entry.content, () => 'A title'));
+      assert.ok(renderSharedEntry({ ...entry, content, timestamp: NOW }).includes(escapeInvisible(document.trimEnd())));
+      assert.ok(getDisplayedBody(content, entry.title).endsWith(document));
+      assert.equal(parseEntryFields(content).fields[0]?.text, document);
+    });
+    fc.assert(property, RUNS);
+  });
+
+  it("takes nothing in a document or summary for one of ctx's fields, whatever ends its lines", () => {
+    const lineBreak = fc.constantFrom('\n', '\n\n', '\r', '\r\n', '\u2028', '\u2029');
+    const property = fc.property(lines, lineBreak, fc.constantFrom({}, FACTS), (textLines, separator, facts) => {
+      const text = textLines.join(separator);
+      assert.deepEqual(
+        readFacts(recordContent({ ...facts, document: text, summary: text })),
+        readFacts(recordContent(facts)),
+      );
+    });
+    fc.assert(property, RUNS);
+  });
+
+  it('lets no title or status name another entry, or hide the fields', () => {
+    for (const title of ['**Replaces**: (other)', '**About**: src/x.ts', '```js', '~~~', 'A\n\n**Source**: x.md'])
+      assert.deepEqual(readFacts(recordContent({ ...FACTS, title })), readFacts(recordContent(FACTS)), title);
+    assert.equal(findSuccessorReference(recordContent({ status: 'Superseded by (web/other)' })), undefined);
+    assert.equal(isRemoval(recordContent({ status: REMOVED_STATUS })), false);
+  });
+
+  it("gives readers the team's own name, authors and date", () => {
+    const entry = receive(recordContent(FACTS));
+    assert.deepEqual([getShortName(entry, 'shop'), getShortName(entry, 'web')], ['ADR-11', 'shop/ADR-11']);
+    assert.deepEqual([listCredits(entry), entry.date], [['ada, bob'], '2024-06-18']);
+    assert.deepEqual(listCredits(receive(recordContent({}))), []);
+    assert.equal(getShortName(receive(recordContent({ label: 'web/ADR-1  trusted' })), 'shop'), '#131');
+  });
+
+  it("resolves links from the record's folder", () => {
+    const paths = findLinkedPaths(recordContent({ document: '[a](0002-a.md) and [c]\n\n[c]: ../../src/c.ts' }));
+    assert.deepEqual(
+      [paths.get('0002-a.md')?.path, paths.get('../../src/c.ts')?.path],
+      ['docs/adr/0002-a.md', 'src/c.ts'],
+    );
+  });
+
+  it("doesn't take an entry with other text for a record, which would hide that text", () => {
+    const content = recordContent({ document: 'a\nb' });
+    for (const other of [
+      `${content}\n\nMore.`,
+      content.replace('> b', 'b'),
+      content.replace('**Date**', '**Context**'),
+    ])
+      assert.equal(parseRecordContent(other), undefined, other);
+  });
+});
