@@ -20,6 +20,7 @@ import { assertNotRecord } from './mirrored-records';
 import { planUpdates } from './plan-update';
 import { toSendingStep } from './share-rules';
 import { buildCountingVersion } from './plan-promotion';
+import type { DecisionRecord } from '../../records/record';
 
 export interface AcceptPlan extends Plan {
   /** What the entry was. A `current` one may still have had entries to retire. */
@@ -145,6 +146,29 @@ const createBehindError = (title: string): HubError =>
     { advice: 'Pull or merge it first.' },
   );
 
+async function planRecordSteps(
+  loaded: LoadedProject,
+  item: ProjectItem,
+  record: DecisionRecord,
+  policy: Policy,
+): Promise<Step[]> {
+  const { listReplacedEntryIds, planRecordAcceptance } = await import('./plan-record-status');
+  const verdict = { kind: 'retire', by: { id: item.id } } as const;
+  const updates = (await listReplacedEntryIds(loaded, record)).map((id) => ({ id, verdict }));
+  const { steps: retirements } = await planUpdates(loaded, { updates }, { ...policy, sendsEditsWithVerdict: false });
+  const steps = [
+    ...(await planRecordAcceptance(loaded, item, record)),
+    ...retirements.map((step) => ({ ...step, awaitedId: item.id })),
+  ];
+  assertNoRefusal(steps);
+  return steps;
+}
+
+function assertNoRefusal(steps: readonly Step[]): void {
+  const { refusal, title = '' } = steps.find((step) => step.refusal !== undefined) ?? {};
+  if (refusal !== undefined) throw refusal.code === 'id_conflict' ? createBehindError(title) : toError(refusal);
+}
+
 /** @throws HubError if the entry can't be made current from this checkout. Nothing is written then. */
 export async function planAcceptance(
   loaded: LoadedProject,
@@ -181,10 +205,13 @@ export async function planAcceptance(
     newerVersion?.merged !== true &&
     newerVersion?.content === replaceStatusField(content ?? '', getAcceptedStatus(item));
   if (isBehind && !lacksOnlyAcceptance && !isMirrored) throw createBehindError(title);
-  if (item.record !== undefined) {
-    const { planRecordAcceptance } = await import('./plan-record-status');
-    return { steps: await planRecordAcceptance(loaded, item, item.record), was: STAGES_BY_STATUS[status], id, title };
-  }
+  if (item.record !== undefined)
+    return {
+      steps: await planRecordSteps(loaded, item, item.record, policy),
+      was: STAGES_BY_STATUS[status],
+      id,
+      title,
+    };
 
   const acceptance: EntryUpdate[] = status === 'holds' ? [] : [{ id, fields: { status: getAcceptedStatus(item) } }];
   const rivals = [...(await findRivals(loaded, item)), ...(await findReplacedRecords(loaded, item))];
@@ -197,8 +224,7 @@ export async function planAcceptance(
     { updates: [...acceptance, ...retirements] },
     { ...policy, sendsEditsWithVerdict: false },
   );
-  const { refusal, title: blockedTitle = '' } = steps.find((step) => step.refusal !== undefined) ?? {};
-  if (refusal !== undefined) throw refusal.code === 'id_conflict' ? createBehindError(blockedTitle) : toError(refusal);
+  assertNoRefusal(steps);
   const ownStep = steps.find((step) => step.id === id);
   if (ownStep?.contents !== undefined && getEntryStatus({ type, content: ownStep.contents.after }) !== 'holds')
     throw new HubError('bad_data', `The text of ${name} says elsewhere that it doesn't apply.`, {

@@ -199,3 +199,16 @@ export async function planRecordAcceptance(
     .map((rival): StatusChange => ({ record: rival, kind: 'superseded', successor }));
   return planStatusChanges(loaded, status === 'holds' ? [] : [{ record, kind: 'accepted' }, ...retirements]);
 }
+
+/** Lists the current entries in `.context` that a record says it supersedes. */
+export async function listReplacedEntryIds(loaded: LoadedProject, record: DecisionRecord): Promise<string[]> {
+  const claims = record.document
+    .split('\n')
+    .filter((line) => /^\W*supersedes\b/i.test(line))
+    .join('\n');
+  return (await loaded.readEntries()).flatMap(({ id, file, entry }) => {
+    const { markdown } = toMention({ title: entry.title, path: toRelativePath(loaded.paths.root, file) }, record.path);
+    const isNamed = [markdown, JSON.stringify(markdown).slice(1, -1)].some((text) => claims.includes(text));
+    return isNamed && getEntryStatus(entry) === 'holds' ? id : [];
+  });
+}

@@ -9,7 +9,7 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { checkCompleteness, cleanDraft, formatLocalDay, readDraftParts } from '../../markdown/draft';
 import type { Draft } from '../../markdown/model';
 import { nameRecord, parseName } from '../../records/writing/file-name';
-import { renderRecord } from '../../records/writing/template';
+import { renderRecord, takeStatus } from '../../records/writing/template';
 import type { Change, EntryUpdate, Plan, Policy, RecordEdit, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import {
@@ -25,6 +25,8 @@ import {
 import { planUpdates } from './plan-update';
 import { formatPath, previewRecords, resolveInside } from './record-files';
 import { listNeighbors, listTakenNames, readNeighbors, readTemplate, splitRecordPath } from './record-neighbors';
+import { scanBlocks } from '../../base/blocks';
+import { classifyStatusText } from '../../entry/status';
 
 type Addition = Change<'add record'>;
 
@@ -33,7 +35,14 @@ function toDraft({ entry, formatLabel = String, isUnfinished = false }: Addition
   // A text with headings is already a record's, and keeps its labels where they are.
   const draft = cleanDraft(/^##? /m.test(input.body ?? '') ? input : readDraftParts(input));
   checkCompleteness({ ...draft, isWholeText: false, ...(isUnfinished && { body: draft.title }) }, formatLabel);
-  return draft;
+  const blocks = [draft.body ?? '', ...Object.values(draft.fields)].flatMap(scanBlocks);
+  if (blocks.some((block) => 'isClosed' in block && !block.isClosed))
+    throw new HubError(
+      'invalid',
+      'The text has an unclosed code block or comment, which would hide the sections after it. Close it.',
+    );
+  const { body, status } = takeStatus(draft.body ?? '');
+  return { ...draft, body, fields: { ...(status && { status }), ...draft.fields } };
 }
 
 async function buildFile(
@@ -99,27 +108,19 @@ async function planRetirements(
 }
 
 /** Says what is left for the user to do. */
-async function listNotes(
-  loaded: LoadedProject,
-  { entry }: Addition,
-  folder: string,
-  targets: readonly Target[],
-  isCurrent: boolean,
-): Promise<string[]> {
-  const items = await loaded.readRecords();
-  const index = listDirectory(path.join(loaded.paths.root, folder)).find((name) =>
+function listNotes(root: string, { entry }: Addition, folder: string, targets: readonly Target[]): string[] {
+  const index = listDirectory(path.join(root, folder)).find((name) =>
     /^(?:readme|index|toc|summary)\.\w+$/i.test(name),
   );
-  const unmarked = targets.filter(
-    ({ id = '', path: file }) => file === undefined || (!isCurrent && items.find(id) === undefined),
-  );
+  const unmarked = targets.filter(({ id = '', path: file }) => file === undefined || isRuleEntryId(id));
   return [
     ...(index === undefined
       ? []
       : [`If ${formatPath(path.posix.join(folder, index))} lists the records, add this one. ctx doesn't edit it.`]),
     ...(entry.questions?.length ? ['An ADR has no search questions, so those were left out.'] : []),
     ...unmarked.map(
-      ({ title }) => `"${formatPath(title)}" isn't an ADR in this checkout, so it stays current until it is retired.`,
+      ({ title }) =>
+        `"${formatPath(title)}" can't be marked in this checkout, so it stays current until it is retired.`,
     ),
   ];
 }
@@ -141,12 +142,14 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
       },
     );
   const [id, file, { title, label }] = [items.getId(record), path.join(root, edit.path), record];
+  if (getRecordStatus(record) === 'past' && classifyStatusText(toDraft(change).fields['status'] ?? '') !== 'past')
+    throw new HubError('invalid', 'The title or text would mark the new record itself as obsolete. Reword it.');
   // A proposal replaces nothing until it is accepted.
   const isCurrent = getRecordStatus(record) === 'holds';
   const retirements = isCurrent
     ? await planRetirements(loaded, targets, { ...toTarget(record, id, edit.text), id }, edit, policy)
     : [];
-  const notes = await listNotes(loaded, change, folder, targets, isCurrent);
+  const notes = listNotes(root, change, folder, targets);
   const added = {
     id,
     file,

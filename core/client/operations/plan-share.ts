@@ -16,6 +16,7 @@ import type { LoadedProject } from './loaded-project';
 import { type ItemWithText, planOwnChange, planWholeText, toSendingStep, toVersionStep } from './share-rules';
 import { listReplacedIds, listRetirements, type Replacement } from './superseded-entries';
 import { findSuccessorReference } from '../../lifecycle/references';
+import { isBlankRecord } from '../../records/writing/outline';
 
 /** A rule without a file sends its deletion. */
 async function addText(item: ProjectItem): Promise<ItemWithText> {
@@ -31,6 +32,8 @@ async function planById(loaded: LoadedProject, id: string, change: Change<'share
     throw new HubError('config', "This repository isn't connected to a hub.", {
       advice: 'Run "ctx init --share" first.',
     });
+  if (item?.record !== undefined && item.versions.length === 0 && isBlankRecord(item.record.document))
+    throw new HubError('invalid', `"${toSingleLine(item.title)}" has only empty sections. Write a sentence first.`);
   if (item?.content !== undefined) return planWholeText(loaded, await addText(item), change);
   if (isRuleEntryId(id)) {
     // While a rule file is invalid, a missing rule may just be unreadable.

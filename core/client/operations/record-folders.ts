@@ -70,7 +70,12 @@ async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
     const named = await listNamedFolders(await openTree(loaded, []), [], []);
     return [...new Set(named.map((folder) => folder.path || '.'))].filter((folder) => !RECORD_EXTENSION.test(folder));
   }
-  const open = found.filter((folder) => !STATUS_FOLDER.test(folder) || /accepted$/i.test(folder));
+  const open = found
+    .map((folder) => {
+      const accepted = path.posix.join(folder, 'accepted');
+      return files.some((file) => isInFolder(file, accepted)) ? accepted : folder;
+    })
+    .filter((folder) => !STATUS_FOLDER.test(folder) || /accepted$/i.test(folder));
   return open.length > 0 ? open : found;
 }
 

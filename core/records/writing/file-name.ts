@@ -14,6 +14,8 @@ interface NameParts {
 
 /** Keeps paths well below the Windows limit of 260 characters. */
 const MAX_SLUG_LENGTH = 60;
+/** The spelling of names drifts, so only the latest ones count. */
+const RECENT_COUNT = 7;
 const NAME =
   /^(?:((?:[a-z]{1,12}[-_ ]){0,2}[a-z]{0,8})(?:((?:19|20)\d\d[-_]?[01]\d[-_]?[0-3]\d)|(\d{1,6})(?!\d))([-_. ]*?)(?![-_ ]|\. ))?([^/]*?)((?:\/[^/]+)?\.\w+)$/i;
 
@@ -60,7 +62,7 @@ export function nameRecord(
   const getShape = ({ prefix, date, digits, ending }: NameParts): string =>
     [prefix, !date, !digits, ending.includes('/')].join();
   const model = findMostCommon(parts, getShape) ?? parseName('0000-title.md');
-  const siblings = parts.filter((part) => getShape(part) === getShape(model));
+  const siblings = parts.filter((part) => getShape(part) === getShape(model)).slice(0, RECENT_COUNT);
   const highest = takenNames
     .flatMap((name) => [name, name.slice(name.indexOf('/') + 1)].map(parseName))
     .filter(
@@ -78,7 +80,7 @@ export function nameRecord(
       : separator +
         toSlug(
           title,
-          parts.map((part) => part.slug),
+          siblings.map((part) => part.slug),
         );
   const ending = /\.(?:mdx?|markdown)$/i.test(model.ending) ? model.ending : model.ending.replace(/\w+$/, 'md');
   return { name: `${model.prefix}${digits ?? date ?? ''}${slug}${ending}`, digits };

@@ -179,3 +179,14 @@ export const escapeInline = (text: string): string =>
     /(`[^`]+`)|\\(?=\W|$)|[[\]`]|<(?=[!/?a-z])|(?<= )#(?=#*$)/gi,
     (match, code?: string) => code ?? `\\${match}`,
   );
+
+/** Whether a record has sections, but nobody has written anything yet. @param document has no title or comments */
+export function isBlankRecord(document: string): boolean {
+  const { title, sections } = outlineRecord(document);
+  const isFact = (section: Section): boolean => holdsFields(section) || classifyFieldName(section.name) === 'date';
+  const prose = [...(title ? [title] : []), ...sections].filter((section) => !isFact(section));
+  return (
+    prose.length > 0 &&
+    prose.every(({ lines }) => lines.every(({ start, end }) => document.slice(start, end).trim() === ''))
+  );
+}

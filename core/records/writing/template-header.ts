@@ -110,8 +110,10 @@ export function listExtraFields(
 }
 
 /** Writes them in the form of the status field. */
-function formatExtraFields(status: Field, header: RecordHeader): string[] {
+function formatExtraFields(status: Field, header: RecordHeader, { text }: Outline): string[] {
   const { form, name: statusName, line, start, end } = status;
+  const isParagraph =
+    !/^\s*[-*+>] /.test(line.text) && text.startsWith('\n\n', line.start - 2) && text.startsWith('\n\n', line.end);
   return listExtraFields(header, form === 'front matter' ? 'plain' : 'markdown').map(([name, values]) => {
     const value = encodeValue({ form, value: '' }, values.join(', '));
     if (form === 'front matter')
@@ -120,7 +122,7 @@ function formatExtraFields(status: Field, header: RecordHeader): string[] {
     const label = line.text
       .slice(0, start - line.start)
       .replace(statusName, /^\p{Ll}/u.test(statusName) ? name.toLowerCase() : name);
-    return `${label.trimEnd()} ${value}${line.text.slice(end - line.start).trim()}`;
+    return `${isParagraph ? '\n' : ''}${label.trimEnd()} ${value}${line.text.slice(end - line.start).trim()}`;
   });
 }
 
@@ -146,9 +148,10 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
   const lineBreak = source.endsWith('  ') ? '  ' : '';
   const status = fields.find(({ name }) => isStatusName(name));
   const hasExtras = status !== undefined && status.start === locateStatuses(style.model).at(-1)?.start;
-  return [replaceSpans(line.text, edits).trimEnd(), ...(hasExtras ? formatExtraFields(status, header) : [])].map(
-    (text) => text + lineBreak,
-  );
+  return [
+    replaceSpans(line.text, edits).trimEnd(),
+    ...(hasExtras ? formatExtraFields(status, header, style.model) : []),
+  ].map((text) => text + lineBreak);
 }
 
 /** Keeps the title, the fields and their layout, and drops all prose. */

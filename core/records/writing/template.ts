@@ -2,7 +2,7 @@
 import { detectLineEnding } from '../../markdown/insert';
 import { capitalize, toLf } from '../../markdown/fields';
 import { classifyFieldName, isSummaryHeading, normalizeFieldName } from '../formats/field-names';
-import { escapeInline, holdsFields, type Outline, outlineRecord, type Section } from './outline';
+import { escapeInline, holdsFields, type Outline, outlineRecord, replaceSpans, type Section } from './outline';
 import { isStatusName, locateStatuses, wordStatus } from './status-style';
 import {
   fillValue,
@@ -13,6 +13,7 @@ import {
   type RecordStyle,
   renderLines,
 } from './template-header';
+import { classifyStatusText } from '../../entry/status';
 
 export interface NewRecord extends RecordHeader {
   /** Texts by the name of their section, such as `context`. */
@@ -55,6 +56,16 @@ function selectSections({ model, isTemplate, neighbors }: RecordStyle): readonly
   return listTopSections(model).filter((section) => (isTemplate ? !/^[[{<]/.test(section.name) : isUsual(section)));
 }
 
+/** Takes the status out of the user's text, so that the record states only one. */
+export function takeStatus(body: string): { readonly body: string; readonly status: string | undefined } {
+  const title = '# Title\n\n';
+  const field = locateStatuses(outlineRecord(title + body)).find(
+    ({ value }) => classifyStatusText(value) !== undefined,
+  );
+  const edits = field?.form === 'line' || field?.form === 'section' ? [{ ...field.line, text: '' }] : [];
+  return { body: replaceSpans(title + body, edits).slice(title.length), status: field?.value };
+}
+
 /** Sorts the user's text into sections. @returns each section's name and paragraphs, by key */
 function sortTexts(
   { title, fields, body }: NewRecord,
@@ -84,9 +95,8 @@ function sortTexts(
         .replace(/^[#>~*+-]/, String.raw`\$&`)
         .replace(/[\p{L}\d]$/u, '$&.'),
     );
-  // A single sentence usually gives the reason, since the title says what was decided.
-  add(['context', 'rationale'].find((key) => has(key) && !parts.has(key)) ?? decisionName, lead);
-  add(has('rationale') ? 'Rationale' : decisionName, rationale);
+  // The title says what was decided, so text without a section usually says why.
+  for (const reason of [lead, rationale]) add(has('rationale') ? 'Rationale' : decisionName, reason);
   add('Consequences', consequence);
   for (const [name, text] of Object.entries(otherFields)) add(capitalize(name), text);
   return parts;

@@ -98,6 +98,16 @@ describe('writing ADRs (needs Git)', () => {
     );
   });
 
+  it("takes a file's own status, and retires an entry in .context only on acceptance", async () => {
+    const shop = createShop();
+    await shop.print('init');
+    await shop.print('add', 'decision', 'Run by hand', '-m', 'There are few jobs.', '--id', 'manual');
+    write(shop, 'input.txt', '# Use a queue\n\n## Status\n\nProposed\n\n## Context\n\nThere are many jobs.');
+    await shop.print('add', 'decision', '--file', 'input.txt', '--adr', '--replaces', 'manual');
+    assert.equal(await listStages(shop), 'ADR-7 current, ADR-8 proposed');
+    assert.match(await shop.print('accept', 'ADR-8'), /Retired: Run by hand/);
+  });
+
   it('asks once where decisions go (needs script)', async function () {
     if (!hasTerminal) this.skip();
     const shop = createShop();
@@ -123,6 +133,7 @@ describe('writing ADRs (needs Git)', () => {
       /cron.md has no status/,
     ],
     ['a read-only predecessor', ({ cwd }) => fs.chmodSync(path.join(cwd, CRON), 0o444), /read-only/],
+    ['an unclosed code block', () => undefined, /unclosed/, '--context', 'See:\n```'],
     ['a folder outside the project', () => undefined, /outside/, '--adr-folder', '../adr'],
     [
       'a linked folder',
@@ -216,6 +227,8 @@ describe('writing ADRs (needs Git)', () => {
     it('sends a status change without a private edit', async () => {
       const ada = await (await createRepository('private')).connect(users[0]);
       await ada.print('share', CRON);
+      write(ada, 'docs/adr/0001-blank.md', CRON_TEXT.replace('7', '1').replaceAll(/^\w.*\.$/gm, '<!-- Explain. -->'));
+      assert.match((await ada.run('share', 'ADR-1')).stderr, /only empty sections/);
       replaceText(ada, CRON, 'late', 'confidential');
       assert.match(succeeded(await ada.run(...REPLACE, '--share')).stderr, /edits that aren't shared/);
       assert.doesNotMatch(await users[1].print('show', 'private/ADR-7'), /confidential/);

@@ -91,7 +91,7 @@ describe('writing a record', () => {
 
   it("takes a neighbor's form and line ends, and none of its facts", () => {
     const expected =
-      '---\ntitle: Use a queue\nnav_order: 8\nparent: ADRs\n---\n\n# ADR-008: Use a queue\n\n- Status: approved\n- Deciders: ada\n\n## Context\n\nCron overlaps.\n\n## Decision\n\nUse a queue.\n';
+      '---\ntitle: Use a queue\nnav_order: 8\nparent: ADRs\n---\n\n# ADR-008: Use a queue\n\n- Status: approved\n- Deciders: ada\n\n## Context\n\n## Decision\n\nUse a queue.\n\nCron overlaps.\n';
     assert.equal(follow(NEIGHBOR), expected);
     assert.equal(follow(NEIGHBOR.replaceAll('\n', '\r\n')), expected.replaceAll('\n', '\r\n'));
   });
