@@ -3,13 +3,15 @@ import assert from 'node:assert/strict';
 import { findCitations, splitLines } from '../../../../core/code-links/citations';
 import { createCandidateTest, FileLinker } from '../../../../core/code-links/file-links';
 import { followLines } from '../../../../core/code-links/follow-lines';
-import type { EntryView } from '../../../../core/view/entry-view';
+import { type EntryView, describeRecord } from '../../../../core/view/entry-view';
 import { Random } from '../../../fault-injection/simulation/random';
 
 const entry = (title: string, body: string, stage = 'current'): EntryView =>
   ({ id: title, kind: 'decision', title, stage, content: `${title}\n\n${body}` }) as EntryView;
-const record = (title: string, source: string, stage?: string): EntryView =>
-  entry(title, `Text.\n\n**Source**: ${source}`, stage);
+function record(title: string, source: string, stage?: string): EntryView {
+  const view = entry(title, `Text.\n\n**Source**: ${source}`, stage);
+  return { ...view, ...describeRecord({ ...view, type: 'decision' }) };
+}
 
 const rejectWarning = (message: string): void => assert.fail(message);
 
