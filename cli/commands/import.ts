@@ -260,10 +260,11 @@ async function findFiles(
   }
   const importedFiles = await findImportedFiles(paths, history);
   const discoveredFiles = isChangedOnly === true ? [] : await findSourceFiles(paths, pathArguments, cwd);
-  // An ignored file that was once imported by name is kept current.
+  // A file that was once imported is kept current, even if discovery leaves it out.
   const importedSources = new Set(importedFiles.map(({ source }) => source));
   const standardFiles = discoveredFiles.filter(
-    ({ source, isIgnored }) => isIgnored !== true || !importedSources.has(source),
+    ({ source, isIgnored, skipReason }) =>
+      (isIgnored !== true && skipReason === undefined) || !importedSources.has(source),
   );
   const sources = new Set(standardFiles.map(({ source }) => source));
   return [...standardFiles, ...importedFiles.filter(({ source }) => !sources.has(source))];

@@ -7,12 +7,12 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { readFirstCommitDates } from '../../core/git/file-history';
 import {
   convertSources,
-  decodeSource,
   listUndatedSources,
   type ParsedSource,
   type ParsedSources,
   parseSource,
 } from '../../core/import/convert-sources';
+import { decodeSource } from '../../core/records/formats/source-text';
 import { isImportable } from '../../core/records/formats/source-locations';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';

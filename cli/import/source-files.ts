@@ -11,15 +11,16 @@ import { followTextLinks } from '../../core/client/rules/instruction-source';
 import { findHiddenTextProblems } from '../../core/markdown/diagnose';
 import { compareStrings } from '../../core/markdown/fields';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
-import { HubError, onHubError } from '../../core/base/errors';
+import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
-import { listDirectory, readRegularFile } from '../../core/machine/files/regular-file';
-import { decodeTextFile } from '../../core/rules/base/decode';
-import { findRecords, isAdrDirFile } from '../../core/import/find-records';
+import { listDirectory } from '../../core/machine/files/regular-file';
+import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
+import { PROJECT_FILE } from '../../core/git/project-settings';
+import { isDefaultLocation } from '../../core/import/default-locations';
+import { readRecords } from '../../core/records/read-records';
 import {
   getAgentRuleFolder,
   isAgentInstructions,
-  isDefaultLocation,
   isGuidelineFile,
   isUnsupportedFormat,
   isImportable,
@@ -37,7 +38,7 @@ interface FoundFile {
   readonly isNamed: boolean;
   /** Whether Git ignores the file. Such a file may be private or generated, so it is reported instead of imported. */
   readonly isIgnored?: boolean;
-  /** The problem to report, if this is a setting and not a document. */
+  /** Why discovery left out this file or folder. */
   readonly skipReason?: string | undefined;
 }
 
@@ -104,13 +105,33 @@ async function findIgnoredFiles(root: string): Promise<readonly string[]> {
   return ignoredFiles;
 }
 
-async function readAdrDirFiles(root: string, files: readonly string[]): Promise<ReadonlyMap<string, string>> {
-  const texts = new Map<string, string>();
-  for (const name of files.filter(isAdrDirFile)) {
-    const file = await readRegularFile(path.join(root, name)).catch(onHubError(() => undefined));
-    if (file !== undefined) texts.set(name, decodeTextFile(file.bytes) ?? '');
-  }
-  return texts;
+/** Finds the records as a mirror would, and says why it leaves out the files and folders around them. */
+async function findRecordFiles(
+  root: string,
+  paths: readonly string[],
+): Promise<readonly Pick<SourceFile, 'source' | 'skipReason'>[]> {
+  const readBytes = (file: string, maxBytes: number): Uint8Array => {
+    const content = readWorkingTreeFile(root, file, maxBytes, true);
+    if (content === undefined || content.size > maxBytes) throw new HubError('bad_data', "It can't be read.");
+    return content.bytes;
+  };
+  const { records, skipped, doubtful } = await readRecords({
+    paths: [...new Set([...paths, PROJECT_FILE])].filter(
+      (file) => file !== PROJECT_FILE || fs.existsSync(path.join(root, file)),
+    ),
+    read: (files, maxBytes) => Promise.resolve(new Map(files.map((file) => [file, () => readBytes(file, maxBytes)]))),
+  });
+  return [
+    ...[...new Set(records.map((record) => record.path))].map((source) => ({ source })),
+    // The import reads these again, because it follows links, and has its own messages for what it can't read.
+    ...skipped
+      .filter((file) => !isAgentInstructions(file.path))
+      .map(({ path: source, message, isError }) => ({
+        source,
+        skipReason: isError && isImportable(source) ? undefined : message,
+      })),
+    ...doubtful.map(({ path: source, message }) => ({ source, skipReason: `${message} To import it, pass its path.` })),
+  ];
 }
 
 /** Finds importable files in the project's well-known locations. */
@@ -119,9 +140,11 @@ async function findDefaultFiles(paths: ProjectPaths): Promise<readonly FoundFile
   const allFiles = await listSearchedFiles(root);
   const contextFiles = Object.values(files);
   const foundFiles: FoundFile[] = contextFiles.map((file) => ({ file, isNamed: false }));
-  const { records, problems } = findRecords(allFiles, await readAdrDirFiles(root, allFiles));
-  for (const { source, reason } of problems)
-    foundFiles.push({ file: path.join(root, source), isNamed: false, skipReason: reason });
+  const records: string[] = [];
+  for (const { source, skipReason } of await findRecordFiles(root, allFiles)) {
+    if (skipReason === undefined) records.push(source);
+    else foundFiles.push({ file: path.join(root, source), isNamed: false, skipReason });
+  }
   // Importing a folder of rules would make each one both a convention and a rule.
   const instructionFiles = allFiles.filter(
     (name) => isAgentInstructions(name) && getAgentRuleFolder(name) === undefined,

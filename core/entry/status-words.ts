@@ -80,7 +80,7 @@ export const OBSOLETE_WORDS = `
 
 export const PROPOSED_WORDS = `
   proposed, proposal, propose~, propsed, suggested, suggestion, draft*, wip, work in progress, in progress, pending, open, rfc, request for comment*,
-  in review, under review, in discussion, under discussion, under consideration, under evaluation, being discussed, discussing, discussion,
+  in review, under review, in discussion, under discussion, under consideration, in consideration, under evaluation, being discussed, discussing, discussion,
   for review, for discussion, for comment*, to be decided, to be discussed, to be confirmed, to be approved, to be reviewed, needs revision, tbd, tbc,
   on hold, deferred, postponed, paused, parked, undecided, unapproved, idea, planned, needs review, needs decision, needs approval, needs discussion,
   ready for review, review, provisional, incomplete, placeholder, new, submitted, candidate, experimental, exploring, investigating, trial, needs a, feedback welcome, under construction,
@@ -118,7 +118,7 @@ export const PROPOSED_WORDS = `
  * follow a negation or another status word.
  */
 export const CURRENT_WORDS = `
-  accepted, accpeted, approved, adopted, agreed, active, valid, current, in force, in effect, effective, implemented, implementable, decided, ratified,
+  accepted, accpeted, approved, adopted, agreed, active, valid, current, in force, in effect, effective, implemented, implementable, implementing, decided, ratified,
   confirmed, released, ready for release, shipped, deployed, completed, final, finalized, done, merged, endorsed, enacted, used, in use, applicable, chosen, relevant, resolved, passed, reinstated, used, followed, binding, supported, needed, required, maintained, recommended,
   accurate, true, correct, pursued, selected, up to date, signed off, live, official, taken, applied, enforced, ok, good, wanted, doable, viable, possible, feasible
   angenommen*, akzeptiert*, beschlossen*, genehmigt*, gültig*, aktuell, aktiv*, in kraft, umgesetzt*, entschieden*, verabschiedet*,

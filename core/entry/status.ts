@@ -224,6 +224,7 @@ function readStatus(statusText: string): EntryStatus | undefined {
     : unstruckText;
   const plainText = unwrapLines(selectedText)
     .replaceAll(/\]\([^()\s]*\)/g, ']')
+    .replaceAll(/(?<=\p{L} ?)[[(](?=\d)/gu, '$& ')
     .replaceAll(/^[ \t]*>+|[*_`]+|&\w+;/gm, ' ');
   const lines = foldText(plainText)
     .split(/[\n;;]|<br ?\/? ?/)

@@ -10,12 +10,14 @@ import { checkDraftStructure, cleanDraft } from '../markdown/draft';
 import { toLegacyDraft } from '../markdown/legacy-draft';
 import { deriveId, type Draft } from '../markdown/model';
 import type { Sha256 } from '../protocol/log-line';
-import { getFileNumber, readLeadingNumber, type RecordNumber } from '../records/number';
+import { getFileNumber, getLogNumber, type RecordNumber } from '../records/number';
 import { addHeadingContext } from './guideline-headings';
+import { deriveRecordId } from '../records/identity';
+import { copyRecord } from './record-copies';
 import { parseImportFile } from './parse-file';
 import type { ParsedEntry } from '../records/formats/parsed-entries';
 import { findClaims, type ReplacementClaim } from '../records/replacement-claims';
-import { createLinkResolver } from '../records/formats/rewrite-links';
+import { createLinkResolver, type LinkResolver } from '../records/formats/rewrite-links';
 
 export interface SkippedSource {
   readonly source: string;
@@ -43,6 +45,8 @@ export interface DraftFromSource {
   readonly legacyDraft?: Draft | undefined;
   /** What 0.5.0 imported. It gave every current record the status "Accepted", and dropped the number in a heading. */
   readonly previousDraft?: Draft | undefined;
+  /** What 0.7.0 imported from the whole file, if that may differ. See `keepUnchangedCopies`. */
+  readonly earlierCopies?: readonly DraftFromSource[] | undefined;
   readonly former?: ParsedEntry['former'];
   /** The number by which other records refer to this one. */
   readonly number?: RecordNumber | undefined;
@@ -55,8 +59,6 @@ export interface ParsedSources {
   readonly skippedSources: SkippedSource[];
   readonly notices: ImportNotice[];
 }
-
-export { decodeSource } from '../records/formats/source-text';
 
 export interface SourceText {
   /** The path in the project, with `/` separators. */
@@ -73,6 +75,8 @@ interface SourceEntry {
   /** The body with its links rewritten, which 0.4.0 and earlier also did in theme files. */
   readonly legacyBody: string | undefined;
   readonly claims: readonly ReplacementClaim[];
+  readonly number: RecordNumber | undefined;
+  readonly earlierEntries?: readonly SourceEntry[];
 }
 
 const quote = (text: string): string => `"${toSingleLine(text, 60)}"`;
@@ -90,6 +94,20 @@ export function parseSource(sourceText: SourceText, exists: (file: string) => bo
   return { entries: parseEntries(sourceText, exists, report), ...report };
 }
 
+function rewriteEntry(entry: ParsedEntry, links: LinkResolver): Omit<SourceEntry, 'source' | 'sourceText'> {
+  const { rewrite } = links;
+  const fields = Object.fromEntries(Object.entries(entry.fields).map(([name, value]) => [name, rewrite(value)]));
+  const rewrittenParts = { title: rewrite(entry.title), body: entry.body && rewrite(entry.body), fields };
+  // An entry in a theme file was written for `.context`, and goes back there as it is.
+  const parts = entry.former === undefined ? rewrittenParts : {};
+  return {
+    entry: { ...entry, ...parts, headings: entry.headings?.map(rewrite) ?? [] },
+    legacyBody: rewrittenParts.body,
+    claims: entry.type === 'decision' && entry.isContextFormat !== true ? findClaims(entry, links) : [],
+    number: getLogNumber(entry),
+  };
+}
+
 function parseEntries(
   { source, text, isNamed = false }: SourceText,
   exists: (file: string) => boolean,
@@ -97,7 +115,9 @@ function parseEntries(
 ): SourceEntry[] {
   const skipSource = (reason: string, isError = false): number => skippedSources.push({ source, reason, isError });
   try {
-    const parsedFile = parseImportFile(source, text);
+    const plainFile = parseImportFile(source, text);
+    const copy = copyRecord(source, text, plainFile, exists);
+    const parsedFile = copy ?? plainFile;
     for (const { description, text: skippedText, isForTools } of parsedFile.skippedTexts) {
       if (isForTools === true) notices.push({ source, text: `skipped ${description}`, needsReview: false });
       else
@@ -107,30 +127,28 @@ function parseEntries(
     if (parsedFile.entries.length === 0 && !hasReportedSkip)
       skipSource('No decision records, learnings or conventions found.', isNamed);
     const links = createLinkResolver(source, text, exists);
-    const rewriteLinks = links.rewrite;
+    const convert = (entry: ParsedEntry): SourceEntry => ({ source, sourceText: text, ...rewriteEntry(entry, links) });
     return parsedFile.entries.map((entry) => {
-      const fields = Object.fromEntries(
-        Object.entries(entry.fields).map(([name, value]) => [name, rewriteLinks(value)]),
-      );
-      const rewrittenParts = { title: rewriteLinks(entry.title), body: entry.body && rewriteLinks(entry.body), fields };
-      const headings = entry.headings?.map(rewriteLinks) ?? [];
-      // An entry in a theme file was written for `.context`, and goes back there as it is.
-      const parts = entry.former === undefined ? rewrittenParts : {};
-      const claims = entry.type === 'decision' && entry.isContextFormat !== true ? findClaims(entry, links) : [];
+      const { claims, number, ...converted } = convert(entry);
       const { status } = entry.fields;
-      const isKnown = status === undefined || classifyStatusText(status) !== undefined;
       // A status may only say what the record supersedes.
-      if (!isKnown && !claims.some(({ place }) => place === 'status')) {
+      if (
+        status !== undefined &&
+        classifyStatusText(status) === undefined &&
+        !claims.some(({ place }) => place === 'status')
+      ) {
         const warning = `the status ${quote(status)} was not recognized, so the record counts as current`;
         notices.push({ source, text: warning, needsReview: true });
       }
-      return {
-        source,
-        sourceText: text,
-        entry: { ...entry, ...parts, headings },
-        legacyBody: rewrittenParts.body,
-        claims,
-      };
+      if (copy?.facts === undefined) return { ...converted, claims, number };
+      const { facts } = copy;
+      const isSame = JSON.stringify([entry]) === JSON.stringify(plainFile.entries);
+      const earlierEntries = isSame
+        ? []
+        : plainFile.entries
+            .map(convert)
+            .map((earlier) => (earlier.entry.key === '' ? { ...earlier, number: facts.number } : earlier));
+      return { ...converted, claims: facts.claims, number: facts.number, earlierEntries };
     });
   } catch (error) {
     skipSource(getErrorMessage(error), true);
@@ -172,21 +190,14 @@ function createDateFinder(
 }
 
 /** Leaves out the project name, which could change between imports. */
-export const deriveImportId = (type: EntryType, source: string, key: string, sha256: Sha256): string =>
-  deriveId('import', type, `${source}\n${key}`, sha256);
-
-/** A record in a log has its number in its heading, and any other in its title, its file's name or an `id` field. */
-function findRecordNumber(source: string, { key, number = '', fields }: ParsedEntry): RecordNumber | undefined {
-  const idNumber = readLeadingNumber(fields['id'] ?? fields['number'] ?? '');
-  if (key !== '') return readLeadingNumber(key) ?? idNumber;
-  const [titleNumber, fileNumber] = [readLeadingNumber(number), getFileNumber(source)];
-  // A copied record may still have the number of its original in its title.
-  return (fileNumber === undefined || fileNumber.value === titleNumber?.value ? titleNumber : fileNumber) ?? idNumber;
-}
+const deriveImportId = (type: EntryType, source: string, key: string, sha256: Sha256): string =>
+  type === 'decision'
+    ? deriveRecordId({ path: source, key }, sha256)
+    : deriveId('import', type, `${source}\n${key}`, sha256);
 
 /** Builds a draft. Decisions record their source path, because other files refer to ADRs by path. */
 function buildDraft(
-  { source, sourceText, entry, legacyBody, claims }: SourceEntry,
+  { source, sourceText, entry, legacyBody, claims, number: recordNumber, earlierEntries = [] }: SourceEntry,
   date: string,
   sha256: Sha256,
 ): DraftFromSource {
@@ -210,7 +221,6 @@ function buildDraft(
   const draft = isSame
     ? previousDraft
     : cleanDraft({ ...previousDraft, fields: { ...addedFields, ...previousDraft.fields } });
-  checkDraftStructure(draft);
   const legacyDraft = cleanDraft({ ...previousDraft, body: addHeadingContext({ ...entry, body: legacyBody }).body });
   return {
     source,
@@ -220,7 +230,8 @@ function buildDraft(
     previousDraft,
     legacyDraft: toLegacyDraft(legacyDraft),
     former: entry.former,
-    number: findRecordNumber(source, entry),
+    number: recordNumber,
+    earlierCopies: earlierEntries.map((earlier) => buildDraft(earlier, date, sha256)),
     claims,
   };
 }
@@ -248,7 +259,9 @@ export function convertSources(
   for (const sourceEntry of sourceEntries) {
     const { source, entry } = sourceEntry;
     try {
-      parsedSources.drafts.push(buildDraft(sourceEntry, findEntryDate(sourceEntry), sha256));
+      const sourceDraft = buildDraft(sourceEntry, findEntryDate(sourceEntry), sha256);
+      checkDraftStructure(sourceDraft.draft);
+      parsedSources.drafts.push(sourceDraft);
     } catch (error) {
       parsedSources.skippedSources.push({
         source,

@@ -66,6 +66,7 @@ function readDecisions(
   settings: readonly LabeledPart[],
   fileName: string,
   folder: string,
+  isOneRecord: boolean,
 ): ParsedEntries {
   // Remove the section anchors used in Rust RFCs: `[summary]: #summary`.
   const text = addFieldHeadings(rawText.replaceAll(/^\[[\w -]+\]: #\S*$/gm, ''));
@@ -74,14 +75,15 @@ function readDecisions(
   const isIndex = isIndexFile(fileName);
   const isFolderRecord = isIndex && isNumberedName(`${folder}-`);
   const isNamedAsLog = !isIndex && isDecisionsName(fileName);
-  const isSingleDecision = isFolderRecord || (isNumberedName(fileName) && !isNamedAsLog) || isTemplateName(fileName);
+  const isSingleDecision =
+    isOneRecord || isFolderRecord || (isNumberedName(fileName) && !isNamedAsLog) || isTemplateName(fileName);
   const decisionLog = isSingleDecision ? undefined : readDecisionLog(text, isNamedAsLog, isNumberedName(fileName));
-  if (decisionLog === undefined && isTemplate(isFolderRecord ? folder : fileName, record))
+  if (!isOneRecord && decisionLog === undefined && isTemplate(isFolderRecord ? folder : fileName, record))
     return { entries: [], skippedTexts: [{ description: 'a template', text }] };
   const isDecisionRecord = isIndex
     ? isFolderRecord || countStandardFields(record) > 2
     : isNumberedName(fileName) || record.parts.some((part) => isStandardFieldName(part.name));
-  if (decisionLog === undefined && isDecisionRecord) {
+  if (decisionLog === undefined && (isOneRecord || isDecisionRecord)) {
     const entry = convertRecordToDecision(record, isFolderRecord ? [folder] : [fileName, folder]);
     return {
       entries: [addFolderStatus(entry, folder)],
@@ -104,9 +106,10 @@ function stripAgentBlock(text: string): string {
 /**
  * Parses a file for import.
  * @param file the `/`-separated path, used to detect the format
+ * @param isOneRecord whether the file is known to be a single decision record
  * @throws HubError `bad_data` if parsing fails
  */
-export function parseImportFile(file: string, text: string): ParsedEntries {
+export function parseImportFile(file: string, text: string, isOneRecord = false): ParsedEntries {
   // Notion appends an ID to each file name.
   const [fileName = '', folder = ''] = file
     .split('/')
@@ -126,7 +129,7 @@ export function parseImportFile(file: string, text: string): ParsedEntries {
   const { text: visibleText, comments } = removeHtmlComments(body, true);
   const { entries, skippedTexts } = isGuidelineFile(file)
     ? readGuidelines(visibleText, settings, file, fileName)
-    : readDecisions(visibleText, settings, fileName, folder);
+    : readDecisions(visibleText, settings, fileName, folder, isOneRecord);
   const skippedSettings = isGuidelineFile(file)
     ? toSkippedSettings(settings.filter((setting) => !isScopeField(setting)))
     : [];

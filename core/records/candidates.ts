@@ -90,11 +90,12 @@ class CandidateFinder {
       if (!isOwn) return [];
       if (mayBeLog && !isAmongRecords) return { ...alone, kind: 'log' };
       if (!isAmongRecords)
-        return isSerialName(name) && (mainFile ?? path) === path
+        return (isSerialName(name) || (isSeries && /^adr[-_ ]/i.test(name))) && (mainFile ?? path) === path
           ? { ...alone, home: topic, kind: home?.kind ?? (topic === parent ? 'other' : 'designs') }
           : [];
       const isAttachment =
         isInAttachments ||
+        this.isNote(name, parent, home.path) ||
         (mainFile ?? path) !== path ||
         (path === mainFile && this.numberedFiles.has(toNumberKey(folder)));
       return { ...alone, home: home.path, kind: home.kind, isNested: topic.length > home.path.length, isAttachment };
@@ -103,18 +104,25 @@ class CandidateFinder {
 
   private findHome(folder: string): { readonly path: string; readonly kind: FolderKind | 'named' } | undefined {
     const path = listAncestors(folder).find((ancestor) => this.namedPaths.has(ancestor.normalize('NFC')));
+    // Naming the root doesn't name every folder in the project.
+    if (path === '' && skipStatusFolder(folder) !== '') return findHome(folder);
     const isNamed = path !== undefined && !SAMPLE_FOLDER.test(`${folder.slice(path.length)}/`);
     return isNamed ? { path, kind: 'named' } : findHome(folder);
+  }
+
+  /** A folder such as `reviews` is a topic if its files have numbers of their own. */
+  private isNote(name: string, folder: string, home: string): boolean {
+    return (
+      ATTACHMENTS.test(folder.slice(home.length)) &&
+      (getNameNumber(name) === undefined || this.numberedFiles.has(toNumberKey(`${home}/${name}`)))
+    );
   }
 
   private holdsAttachments(folder: string, home: string): boolean {
     const belongsToRecord = (ancestor: string): boolean =>
       this.mainFiles.get(ancestor) !== undefined ||
       (/\d{3}/.test(getName(ancestor)) && this.numberedFiles.has(toNumberKey(ancestor)));
-    return (
-      ATTACHMENTS.test(folder.slice(home.length)) ||
-      listAncestors(folder).some((ancestor) => ancestor.length > home.length && belongsToRecord(ancestor))
-    );
+    return listAncestors(folder).some((ancestor) => ancestor.length > home.length && belongsToRecord(ancestor));
   }
 }
 

@@ -22,8 +22,10 @@ const isCalledProposal: Test = ({ facts }) => /^(?:rf[cd]|\w{1,2}[ei]p)$/.test(f
 /** Decisions about people and money must not reach a hub by accident. */
 const PRIVATE_WORD =
   /(?:^| )(?:hr|hiring|recruit\w+|personnel|people|staff\w*|salar\w+|compensation|promotions?|legal|board|private|confidential|personal|sales|grants?)(?: |$)/;
+/** A website's translations and old versions, and an agent's memories, repeat the records. */
+const COPY_FOLDER = /\/(?:i18n|translations|versioned_docs|_site|_build|memories|backups?|worktrees)\//i;
 const NOTES_WORD =
-  /(?:^| )(?:reviews?|notes|meetings?|minutes|critiques?|analysis|audits?|reports?|plans?|planning|tasks?|issues?|tickets?|stories|sessions?|research|posts|blog|specs?|incidents?|postmortems?|i18n|versioned)(?: |$)/;
+  /(?:^| )(?:reviews?|notes|meetings?|minutes|critiques?|analysis|audits?|reports?|plans?|planning|tasks?|issues?|tickets?|stories|sessions?|research|posts|blog|specs?|incidents?|postmortems?|learnings|lessons)(?: |$)/;
 
 const isInNotes = (folder: string): boolean => NOTES_WORD.test(toNameWords(folder));
 
@@ -54,7 +56,9 @@ function judgeFiles({ kind, home, name }: Candidate, files: readonly ReadCandida
       // The log of one task or meeting is a working note.
       const isNotes = isInNotes(getParent(getParent(home)));
       return toVerdict(
-        !isNotes && (most(isDecision) || (isLog && /decision|entscheid|arc42/i.test(name) && isLogName(name))),
+        !isNotes &&
+          ((most(isDecision) && (isLog || isLogName(name))) ||
+            (isLog && /decision|entscheid|arc42/i.test(name) && isLogName(name))),
         isLog,
       );
     }
@@ -86,7 +90,8 @@ export function judgeFolder(first: Candidate, files: readonly ReadCandidate[]): 
     kind !== 'named' &&
     !/adr|archit/i.test(getName(home)) &&
     [home, getParent(home)].some((path) => PRIVATE_WORD.test(toNameWords(getName(path))));
-  return verdict === 'records' && isPrivate ? 'doubtful' : verdict;
+  const isCopy = kind !== 'named' && COPY_FOLDER.test(`/${home}/`);
+  return verdict === 'records' && (isPrivate || isCopy) ? 'doubtful' : verdict;
 }
 
 const INDEX_NAME =

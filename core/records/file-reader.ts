@@ -6,7 +6,7 @@ import { findConflicts } from '../markdown/conflict-markers';
 import type { Candidate } from './candidates';
 import type { ReadCandidate } from './discover';
 import { decodeSource } from './formats/source-text';
-import { getParent } from './paths';
+import { getName, getParent } from './paths';
 import { type FileFacts, readRecordFile } from './read-file';
 import type { FileTree } from './record';
 
@@ -68,6 +68,24 @@ export class FileReader {
     });
   }
 
+  /** Adds what the `kep.yaml` beside a record says, where the record itself doesn't. */
+  async addMetadata(files: readonly ReadCandidate[]): Promise<readonly ReadCandidate[]> {
+    const toMetadataPath = ({ path }: Candidate): string => `${getParent(path)}/kep.yaml`;
+    const described = files.filter((file) => file.name !== getName(file.path) && this.exists(toMetadataPath(file)));
+    await this.load(described.map((file) => ({ ...file, path: toMetadataPath(file) })));
+    return files.map((file) => {
+      const [metadata] = this.facts.get(toMetadataPath(file))?.records ?? [];
+      if (metadata === undefined) return file;
+      const records = file.facts.records.map((record) => ({
+        ...record,
+        ...(record.status === undefined && { status: metadata.status, stage: metadata.stage }),
+        date: record.date ?? metadata.date,
+        authors: record.authors.length > 0 ? record.authors : metadata.authors,
+      }));
+      return { ...file, facts: { ...file.facts, records } };
+    });
+  }
+
   private exists(target: string): boolean {
     const path = target.replace(/\/$/, '');
     return !/^(?:$|\/|\.\.?(?:\/|$))/.test(path) && (this.tree.exists?.(path) ?? this.getPaths().has(path));
@@ -86,7 +104,8 @@ export class FileReader {
   private parse({ path, name, mayBeLog }: Candidate, text: string): void {
     if (findConflicts(text).length > 0) throw new HubError('bad_data', 'It has an unresolved merge conflict.');
     const lookups = new Map<string, boolean>();
-    const facts = readRecordFile({ path, name, mayBeLog }, text, (target) => {
+    const document = path.endsWith('.yaml') ? `---\n${text}\n---\n` : text;
+    const facts = readRecordFile({ path, name, mayBeLog }, document, (target) => {
       lookups.set(target, this.exists(target));
       return this.exists(target);
     });

@@ -43,6 +43,15 @@ export function readLeadingNumber(text: string): RecordNumber | undefined {
 export const RECORD_WORD = /^(?:adr|rfc|dr|[tkp]ep|decision|record|entscheidung|d[ée]cisi[oó]n)s?$/i;
 export const toSeries = (word: string): string => word.toLowerCase().replace(/(?<=..)s$/, '');
 
+/** A record in a log has its number in its heading or in a field. */
+export const getLogNumber = ({
+  key,
+  fields,
+}: {
+  readonly key: string;
+  readonly fields: Readonly<Record<string, string>>;
+}): RecordNumber | undefined => readLeadingNumber(key) ?? readLeadingNumber(fields['id'] ?? fields['number'] ?? '');
+
 const KNOWN_SERIES = /^(?:[a-z]?adr|[a-z]?dr|ad|rf[cd]|[a-z]{1,2}ep|decision|record|proposal)$/;
 const isKnownSeries = (word: string): boolean => KNOWN_SERIES.test(word) && !/^(?:st|de|ke|pr|gr)ep$/.test(word);
 
@@ -113,7 +122,7 @@ export function getFileNumber(source: string): RecordNumber | undefined {
 }
 
 const NUMBER_IN_TITLE = new RegExp(
-  String.raw`^[[(#]?(${WORDS})?\[?(?!${DATE})(\d{1,6})(?:(?<=0\d\d)[a-z])?(?![\p{L}\p{N}%]|[.,/]\d)([\]) ]{0,3}(?:[.:：)\]|·]|[–—-]{1,3}(?= )|[–—]|$))?[ _:–—-]{0,4}`,
+  String.raw`^[[(#]?(${WORDS})?\[?(?!${DATE})(\d{1,6})(?:(?<=0\d\d)[a-z])?(?![\p{L}\p{N}%]|[.,/:]\d)([\]) ]{0,3}(?:[.:：)\]|·]|[–—-]{1,3}(?= )|[–—]|$))?[ _:–—-]{0,4}`,
   'iu',
 );
 
@@ -146,9 +155,8 @@ export function chooseNumber(name: string, title: string, idField = ''): RecordN
   const stated = inTitle ?? splitTitleNumber(idField, inName).number;
   if (inName === undefined || stated === undefined) return inName ?? stated;
   if (stated.value === inName.value) return inName.series === '' || stated.area !== undefined ? stated : inName;
-  // In `30-day-refunds.md` with the title "5. Offer 30 day refunds", the name only repeats the title.
-  const toWords = (text: string): readonly string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
-  return toWords(rest).join(' ').includes(toWords(name).slice(0, 2).join(' ')) ? stated : inName;
+  // A short number without padding may be a word, as in `3-tier-layout.md`.
+  return /^[1-9]\d?\D/.test(name) || rest.includes(`${/^[1-9]\d*/.exec(name)?.[0] ?? name} `) ? stated : inName;
 }
 
 const NUMBER_FIELD = /^\*\*Record\*\*: (.+)/m;

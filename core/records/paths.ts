@@ -43,7 +43,9 @@ const FOLDER_KINDS: readonly (readonly [FolderKind, RegExp])[] = [
 ];
 
 function classifyFolder(name: string): FolderKind | undefined {
-  const words = toNameWords(name.slice(0, 100));
+  const words = toNameWords(name.slice(0, 100)).replace(/ (\w+)$/, (end, word: string) =>
+    STATUS_FOLDER.test(word) ? '' : end,
+  );
   return FOLDER_KINDS.find(([, pattern]) => pattern.test(words))?.[0];
 }
 
@@ -51,7 +53,10 @@ const STATUS_FOLDER =
   /^(?:super[sc]eded|replaced|deprecated|rejected|declined|obsolete|withdrawn|retired|abandoned|archived?|proposed|drafts?|pending|in review|deferred|accepted|approved|adopted|active|implemented|completed|done|final)$/;
 
 /** Some teams record a status by moving the file to a folder such as `_superseded`. @returns its word */
-export const getFolderStatus = (name: string): string | undefined => STATUS_FOLDER.exec(toNameWords(name))?.[0];
+export const getFolderStatus = (name: string): string | undefined =>
+  STATUS_FOLDER.exec(
+    toNameWords(name).replace(/^(?:adrs?|rfcs?|proposals|decisions) | (?:adrs|rfcs|proposals|decisions)$/, ''),
+  )?.[0];
 
 /** Finds the nearest folder, starting with this one, whose name suggests records. */
 export function findHome(folder: string): { readonly path: string; readonly kind: FolderKind } | undefined {
@@ -94,6 +99,11 @@ export const isRecordSetting = (file: string): boolean =>
 export function isRecordCandidate(file: string): boolean {
   if (!isImportable(file)) return false;
   const [folder, name] = [getParent(file), getName(file)];
-  const hasName = isSerialName(name) || isSerialName(getName(folder)) || isLogName(name) || isTopicLogName(name);
+  const hasName =
+    /^adr[-_ ]/i.test(name) ||
+    isSerialName(name) ||
+    isSerialName(getName(folder)) ||
+    isLogName(name) ||
+    isTopicLogName(name);
   return (hasName || findHome(folder) !== undefined) && isOwnFolder(folder);
 }

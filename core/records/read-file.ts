@@ -17,10 +17,10 @@ import { findLabeledParts, type LabeledPart } from './formats/labels';
 import { convertToMarkdown } from './formats/markup-to-markdown';
 import { makeKeysUnique, type ParsedEntry } from './formats/parsed-entries';
 import { createLinkResolver } from './formats/rewrite-links';
+import { findHeadings } from './formats/section-tree';
 import { normalizeText } from './formats/source-text';
-import { readLeadingNumber } from './number';
+import { getLogNumber } from './number';
 import { getName, getParent, isSerialName } from './paths';
-import { toPlainText } from './plain-text';
 import { readAbout, readAuthors } from './properties';
 import type { DecisionRecord } from './record';
 import { findClaims } from './replacement-claims';
@@ -93,7 +93,7 @@ function readRecord({ path, name }: Location, markdown: string, exists: Exists, 
   const record = splitRecord(text, settings);
   const properties = listProperties(record);
   const entry = logEntry ?? convertRecordToDecision(record, [name, getName(getParent(path))]);
-  const heading = readTitle(logEntry === undefined ? name : '', record);
+  const heading = readTitle(logEntry === undefined ? name : '', record, findHeadings(text)[0]?.level);
   const title =
     logEntry === undefined
       ? heading.title
@@ -101,18 +101,22 @@ function readRecord({ path, name }: Location, markdown: string, exists: Exists, 
   const statusText = [findStatusText(record, text) || (logEntry?.fields['status'] ?? ''), ...listNoticeHeadings(record)]
     .join('\n\n')
     .trim();
+  const claimingStatus =
+    entry.fields['status'] === undefined
+      ? statusText
+      : [entry.fields['status'], ...listNoticeHeadings(record)].join('\n\n');
   const links = createLinkResolver(path, text, exists);
   const facts: RecordFacts = {
     source: path,
     key: entry.key,
     title,
-    number: heading.number ?? (logEntry?.isContextFormat === true ? undefined : readLeadingNumber(entry.key)),
+    number: heading.number ?? (logEntry && getLogNumber(logEntry)),
     ...readStatus(path, { ...record, title }, statusText),
     date: entry.date,
     authors: readAuthors(properties),
     about: readAbout(properties, links.resolve, exists),
     links: links.listTargets(),
-    claims: findClaims({ ...entry, fields: { ...entry.fields, status: statusText } }, links),
+    claims: findClaims({ ...entry, fields: { ...entry.fields, status: claimingStatus } }, links),
     summary: summarize(title, record),
     document: trimLines(heading.isInHeading ? removeTitleLine(markdown) : markdown),
   };

@@ -103,6 +103,9 @@ function applyFolderStyle(files: readonly ReadCandidate[], notes: RecordNote[]):
     usualSeries ??
     getFolderSeries(`${files[0]?.home ?? ''}/`) ??
     (count('proposal') > count('decision') ? 'rfc' : 'adr');
+  const isByYear = records.every(
+    ({ number }) => number === undefined || (number.series === '' && /^20[0-4]\d$/.test(String(number.value))),
+  );
   const orders = new Set(records.flatMap(({ date }) => date?.order ?? []));
   return records.map((record) => {
     const { source: path, number, date } = record;
@@ -110,7 +113,7 @@ function applyFolderStyle(files: readonly ReadCandidate[], notes: RecordNote[]):
       notes.push({ path, message: `"${date.text}" could be ${date.day} or ${date.alternativeDay}; using the first.` });
     return {
       ...record,
-      number: number && { ...number, series: number.series || series },
+      number: number === undefined || isByYear ? undefined : { ...number, series: number.series || series },
       date: date && orders.size === 1 && orders.has('month') ? { ...date, day: date.alternativeDay ?? date.day } : date,
     };
   });
@@ -166,7 +169,7 @@ function listEmptyFolders(named: readonly NamedFolder[], candidates: readonly Ca
       message:
         setting === undefined
           ? "--records names it, but the project doesn't have it."
-          : `It names "${path || '.'}", but this project has no records there.`,
+          : `It names the folder "${path || '.'}/", but this project has no records there.`,
       isError: true,
     }));
 }
@@ -178,12 +181,14 @@ export async function readRecords(
   const skipped: SkippedFile[] = [];
   const notes: RecordNote[] = [];
   const named = await listNamedFolders(tree, folders, skipped);
-  const candidates = listCandidates(tree.paths, new Set(named.map(({ path }) => path))).filter(
-    ({ kind }) => folders.length === 0 || kind === 'named',
+  const namedPaths = new Set(named.map(({ path }) => path));
+  const candidates = listCandidates(tree.paths, namedPaths).filter(
+    ({ kind }) => folders.length === 0 || namedPaths.has('') || kind === 'named',
   );
   const reader = new FileReader(tree, cache);
   const { accepted, doubtful } = await selectFolders(candidates, reader);
-  const groups = accepted.map((files) => selectFiles(files, reader, skipped));
+  const selected = await reader.addMetadata(accepted.flatMap((files) => selectFiles(files, reader, skipped)));
+  const groups = [...groupBy(selected, ({ home }) => home).values()];
   const homes = new Set(groups.flatMap(([first]) => first?.home ?? []));
   for (const path of tree.paths)
     if (isUnsupportedFormat(path) && path.includes('/') && homes.has(getParent(path)))

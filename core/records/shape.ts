@@ -48,9 +48,8 @@ export function isRecordTemplate(name: string, record: RecordParts): boolean {
   if (signs.filter(Boolean).length > 1) return true;
   // `0012-templates.md` and `0012-go-template.md` are about templates.
   if (hasOwnNumber && isTemplateName(name)) return /(?:^|adr |\d |decision |record )template$/.test(toNameWords(name));
-  return (
-    isTemplate(name, record) || (!hasOwnNumber && /\d/.test(name) && /template$|^example$/.test(toNameWords(name)))
-  );
+  if (hasOwnNumber) return hasBlankTitle && isTemplate(name, record);
+  return isTemplate(name, record) || (/\d/.test(name) && /template$|^example$/.test(toNameWords(name)));
 }
 
 export const countRecordLinks = (text: string): number =>

@@ -19,7 +19,7 @@ const STAGE_WORDS = { holds: 'Accepted', proposed: 'Proposed', past: 'Obsolete' 
 
 /** Matches the rest of a sentence from where it turns to another record, up to where it returns to this one. */
 const ABOUT_OTHERS =
-  /\b(?:super[sc]ed(?:es|ing)|replac(?:es|ing)|amends|extends|obsoletes|deprecates|revises|refines|updates|reverses|builds on|depends on|relate[sd] to|follows|unlike|instead of)\b(?! (?:this|it)\b)(?:(?![,;.] (?:and |but )?(?:now |later |itself )?(?:super[sc]eded|replaced) by |[;|→]|\p{L}\. ).)*/giu;
+  /\b(?:super[sc]ed(?:es|ing)|replac(?:es|ing)|amends|extends|obsoletes|deprecates|revises|refines|updates|reverses|builds on|depends on|relate[sd] to|follows|unlike|(?<=[,;(] ?)see(?! .{1,30} instead)|instead of)\b(?! (?:this|it)\b)(?:(?![,;.] (?:and |but )?(?:now |later |itself )?(?:super[sc]eded|replaced) by |[;|→]|\p{L}\. ).)*/giu;
 /** Matches a heading that is a notice. "Rejected" alone usually lists options. */
 const NOTICE_HEADING =
   /^\P{L}*(?:(?:note|update|warning)\P{L}+)?(?:this \w+ (?:is|was|has been) )?(?:super[sc]eded|replaced by|deprecated|obsolete|withdrawn)(?:\P{L}*$|\W+(?:by|in favou?r|on|see|as of)\b)/iu;
@@ -51,11 +51,22 @@ const isStep = (line: string): boolean =>
 const UNUSED_LABEL =
   /^[-*+> _]{0,9}(?:\w+ed[-_ ](?:by|on)[*_ ]{0,3}:(?![*_ ]{0,3}\n+ *(?:[-*+] )?(?:\[|ADR))|\w+ed[*_]{0,2}:(?=[*_ ]{0,3}[^\s*_]))[^\p{L}\p{N}\n]{0,9}(?:(?:n\/a|none|nothing|not yet|tbd|(?:adr-)?(?:xxx|nnn)\w?)\b.*|no|null)?$/gimu;
 
+/** In "Accepted, not implemented", the decision stands. */
+const PROGRESS =
+  /(?<=\b(?:accepted|approved|proposed|draft)\b[^]{1,80})\bnot (?:yet )?(?:implemented|deployed|enforced|shipped|released)\b/gi;
+
+/** Matches a label that only looks like a status, because it introduces consequences or options. */
+const STARTS_REMARKS = /^\W{0,4}(?:(?:positive|negative|neutral)\b|(?:rejected|dropped|removed|discarded)\**:\D*$)/i;
+
 function listStatementLines(text: string): readonly string[] {
-  const lines = unwrapLines(text.replaceAll(UNUSED_LABEL, '')).replaceAll(ABOUT_OTHERS, '').split('\n');
+  const lines = unwrapLines(text.replaceAll(UNUSED_LABEL, ''))
+    .replaceAll(ABOUT_OTHERS, '')
+    .replaceAll(PROGRESS, '')
+    .split('\n');
   const first = lines.findIndex((line) => classifyStatusText(line) !== undefined);
   const end = lines.findIndex(
-    (line, index) => index > first && /\b(?:options?|alternatives?|related)\b.{0,40}:\W*$/i.test(line),
+    (line, index) =>
+      index > first && (STARTS_REMARKS.test(line) || /\b(?:options?|alternatives?|related)\b.{0,40}:\W*$/i.test(line)),
   );
   return lines
     .slice(0, end === -1 ? undefined : end)
@@ -117,9 +128,10 @@ export function listNoticeHeadings({ title = '', parts, body }: RecordParts): re
   const firstSection = parts.findIndex(({ name }) => ['context', 'decision'].includes(classifyFieldName(name) ?? ''));
   const sections = parts.flatMap(({ name, text }, index) => {
     const isSection = text === '' || text.startsWith('\n');
+    const [line = ''] = text.trimStart().split('\n', 1);
+    if (classifyFieldName(name) === 'decision' && /^\W{0,4}super[sc]eded by /i.test(line)) return line;
     if (!isSection || !isNoticeHeading(name)) return [];
     if (/ by\W+\w/i.test(name)) return name;
-    const [line = ''] = text.trim().split('\n', 1);
     const isUnused =
       line === '' ? / by\W*$/i.test(name) : isPlaceholder(line) || /^\W*(?:no|not|none|n\/a)\b/i.test(line);
     return !isUnused && index < Math.max(1, firstSection)
@@ -149,6 +161,12 @@ function readMarkers({ title = '', parts, body }: RecordParts): RecordStatus | u
       line,
     ),
   );
+  const isOverruled = [firstLine, ...otherLines.slice(0, 4), ...notes].some((line) =>
+    /\d\S{0,200} (?:which )?super[sc]edes this (?:adr|decision|record|one)(?:\.|$)/i.test(
+      line.slice(0, MAX_SCANNED_LENGTH),
+    ),
+  );
+  if (isOverruled) return { stage: 'past', status: 'Superseded' };
   for (const line of ['', firstLine, ...notices, ...fields]) {
     const stage = getEntryStatus({ content: `${title}\n\n${line}` });
     if (stage !== 'holds') return describe(stage, [line || title]);
@@ -159,7 +177,7 @@ function readMarkers({ title = '', parts, body }: RecordParts): RecordStatus | u
 function readFolderStatus(file: string): RecordStatus | undefined {
   const folder = getParent(file);
   const names = folder
-    .slice(findHome(folder)?.path.length ?? 0)
+    .slice(getParent(findHome(folder)?.path ?? '').length)
     .split('/')
     .slice(-2);
   const word = names.map(getFolderStatus).findLast((name) => name !== undefined);

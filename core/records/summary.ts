@@ -20,6 +20,7 @@ const DECIDES =
 const INTENDS = /\bwe(?: will| shall|['’]ll| are going to| use| adopt)\b/i;
 const REJECTS =
   /^(?:rejected|alternatives?|(?:good|bad|neutral), because)\b|\b(?:was|were|is|are|we) (?:also |first )?(?:rejected|discarded|ruled out|not chosen)\b|\bwe (?:also |first |have )?(?:considered|evaluated|looked at)\b/i;
+const EMPTY_REASON = /,? because (?:it )?comes out best(?: \(see [^()]{1,60}\))?(?=\.|$)| \(see (?:below|above)\)/gi;
 const POINTS_AHEAD = /[:：]$|\b(?:as follows|the following(?: \w+){0,3}|below)\.?$/i;
 const BOILERPLATE =
   /^(?:(?:status|date|authors?|deciders|tags|technical story|note)\b.{0,3}:|see\b|https?:\S+$|(?:accepted|approved|proposed|implemented)(?: (?:and|on|by|in) .{0,30})?\W{0,3}$|the key ?words\b|\[!|:::|\{[{%:]|import .* from )/i;
@@ -48,7 +49,7 @@ function listPassages(section: string): readonly Passage[] {
       return block.depth > 0 ? [] : { kind: 'other', text: '' };
     // A bold line serves as a heading, so it doesn't continue in the next line.
     const marked = text.replace(/^\[[ x]\] /i, '').replace(/^(\*\*[^*\n]+[^*\n.:])\*\* *\n(?= *\p{Lu})/u, '$1**. ');
-    return { kind: block.depth > 0 ? 'item' : 'paragraph', text: toPlainText(marked) };
+    return { kind: block.depth > 0 ? 'item' : 'paragraph', text: toPlainText(marked).replaceAll(EMPTY_REASON, '') };
   });
 }
 
@@ -129,7 +130,7 @@ function shorten(text: string): string {
 }
 
 const DECISION_SECTION =
-  /^(?:decisions?(?! (?:drivers?|makers?|date|criteria|log|record|owners?|status|matrix|factors|context|history))(?: .*)?|conclusions?|recommendations?|(?:chosen|selected|recommended) \w+)$/;
+  /^(?:decisions?(?! (?:drivers?|makers?|date|criteria|log|record|owners?|status|matrix|factors|context|history))(?: .*)?|conclusions?|recommendations?|(?:chosen|selected|preferred|recommended) \w+)$/;
 const PROPOSAL_SECTION = /^(?:proposals?|(?:proposed|suggested) \w+|solution|(?:detailed )?design|approach)$/;
 
 /** Whether a heading introduces what was decided, as opposed to what an RFC proposes. */

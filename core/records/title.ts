@@ -34,20 +34,27 @@ interface RecordTitle {
   readonly isInHeading: boolean;
 }
 
-/** @param name see `Candidate.name` */
-export function readTitle(name: string, { title: heading = '', parts }: RecordParts): RecordTitle {
+/**
+ * @param name see `Candidate.name`
+ * @param level of the first heading. Below a title in front matter, a subheading starts a section.
+ */
+export function readTitle(name: string, { title: heading = '', parts }: RecordParts, level = 1): RecordTitle {
   const declared =
     parts
-      .find((part) => classifyFieldName(part.name) === 'title')
+      .find((part) => classifyFieldName(part.name) === 'title' || /^name$/i.test(part.name))
       ?.text.trim()
       .split('\n', 1)[0] ?? '';
-  const texts = [isNoticeHeading(heading) || /^(?:table of )?contents$/i.test(heading) ? '' : heading, declared].map(
-    clean,
-  );
+  const isSection =
+    isNoticeHeading(heading) ||
+    /^(?:(?:table of )?contents|meta(?:data)?)$/i.test(heading) ||
+    (level > 1 && /\p{L} \p{L}/u.test(declared) && !heading.includes(declared));
+  const texts = [isSection ? '' : heading, declared].map(clean);
   const id = parts.find((part) => /^(?:id|no|#|(?:adr[-_ ]?)?(?:number|id)|adr)$/i.test(part.name))?.text;
   const numbered = texts.find((text) => splitTitleNumber(text, getNameNumber(name)).number !== undefined);
   const number = chooseNumber(name, numbered ?? '', id?.trim());
-  const titles = texts.map((text) => removePrefixes(text, number));
+  // In `0007-7-day-trials.md`, the title starts with the same number by chance.
+  const isNumberRepeated = /^0*(\d+)[-_]\1\D/.test(name);
+  const titles = texts.map((text) => removePrefixes(text, isNumberRepeated ? undefined : number));
   const found = titles.find((text) => /[\p{L}\p{N}]/u.test(text) && !isPlaceholderTitle(text));
   // RFCs declare names such as `feature_flags`.
   const [, slug] = found === titles[0] ? [] : (/^`?([a-z\d]+(?:[-_][a-z\d]+)+)`?$/.exec(found ?? '') ?? []);

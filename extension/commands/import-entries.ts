@@ -5,7 +5,9 @@ import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
 import type { EntryType } from '../../core/entry/entry';
 import type { StaleSource } from '../../core/import/stale-source';
+import { isRecord, suggestImports } from '../../core/import/suggested-imports';
 import { showIgnoredWarning } from '../project/ignored-warning';
+import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { createConnectActions } from '../share/sharing';
 import { showLocalEntry } from '../feed/entry-uri';
@@ -37,9 +39,12 @@ export const importWith = ({ hub }: App, { paths }: Project, ...args: readonly s
 const listChangedEntries = ({ entries }: ImportResult): ImportResult['entries'] =>
   entries.filter(({ added, updated }) => added || updated);
 
-/** The entries that an import would add or update. */
+const checkMirrored = async (project: Project): Promise<boolean> =>
+  project.connection !== undefined && (await openEditorCheckout(project.paths)).isMirrored();
+
+/** The entries that an import would add or update, and that are worth offering. */
 const findImportable = async (app: App, project: Project): Promise<ImportResult['entries']> =>
-  listChangedEntries(await importWith(app, project, '--dry-run'));
+  suggestImports(listChangedEntries(await importWith(app, project, '--dry-run')), await checkMirrored(project));
 
 /** For example, "2 decisions, 5 conventions". */
 const formatCounts = (entries: ImportResult['entries']): string =>
@@ -55,8 +60,10 @@ async function showFirstImported(project: Project, result: ImportResult): Promis
 /** Builds one quick pick item per folder, with counts of new entries and any import warnings. */
 function createFolderItems(
   result: ImportResult,
+  isMirrored: boolean,
 ): readonly (vscode.QuickPickItem & { readonly files: readonly string[] })[] {
   const changedEntries = listChangedEntries(result);
+  const suggested = new Set(suggestImports(changedEntries, isMirrored));
   const getFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1) || source;
   return [...new Set(changedEntries.map(({ source }) => getFolder(source)))].map((folder) => {
     const folderEntries = changedEntries.filter(({ source }) => getFolder(source) === folder);
@@ -66,9 +73,12 @@ function createFolderItems(
     const label = files.length === 1 ? (files[0] ?? folder) : folder;
     return {
       label,
-      description: formatCounts(folderEntries),
+      description: [
+        formatCounts(folderEntries),
+        ...(isMirrored && folderEntries.every(isRecord) ? ['already mirrored'] : []),
+      ].join(' · '),
       files,
-      picked: true,
+      picked: folderEntries.some((entry) => suggested.has(entry)),
       ...(detail === '' ? {} : { detail }),
     };
   });
@@ -77,7 +87,7 @@ function createFolderItems(
 /** Shows a quick pick of everything that `ctx import` found, imports the selected items and offers to share them. */
 export async function runImport(app: App, project: Project): Promise<void> {
   const { name } = project;
-  const folderItems = createFolderItems(await importWith(app, project, '--dry-run'));
+  const folderItems = createFolderItems(await importWith(app, project, '--dry-run'), await checkMirrored(project));
   if (folderItems.length === 0) return showInfo(`Nothing new to import in ${name}.`);
   const pickedItems = await pickMany(folderItems, {
     title: 'Import into .context',

@@ -14,6 +14,7 @@ import { checkContent, type EntryType, normalizeContent, getTitle } from '../../
 import { HubError } from '../../core/base/errors';
 import { renderUntrustedEntry, toSingleLine } from '../../core/entry/untrusted-text';
 import { parseSource } from '../../core/import/convert-sources';
+import { readRecordFile } from '../../core/records/read-file';
 import { parseImportFile } from '../../core/import/parse-file';
 import { buildVersionChains } from '../../core/entry/version-chains';
 import {
@@ -58,6 +59,14 @@ function searchFor(content: string): void {
 }
 
 const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
+  'reading a decision record': (text) =>
+    readRecordFile(
+      { path: 'adr/01-a.md', name: '01-a.md', mayBeLog: false },
+      ['# A', '## Status', '## Files', '## Decision']
+        .map((heading) => `${heading}\n\n${text.slice(0, text.length / 8)}`)
+        .join('\n\n'),
+      () => false,
+    ),
   'the rules of content': (text) => checkContent(normalizeContent(text)),
   'the search for secrets': findSecret,
   'strict JSON': (text) => parseStrictJson(JSON.stringify({ text })),

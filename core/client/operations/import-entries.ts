@@ -14,12 +14,14 @@ import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import type { AddedEntry } from '../../markdown/add-drafts';
 import { createLineCounter } from '../../base/blocks';
-import { compareStrings, toFieldKey } from '../../markdown/fields';
+import { compareStrings } from '../../markdown/fields';
 import { type ContextEntry, deriveId } from '../../markdown/model';
 import { getEntryHeading, hasContent } from '../../markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { HubError } from '../../base/errors';
-import { groupBy } from '../../base/group-by';
+import { getSourcePath } from '../../entry/record-source';
+import { matchRecords } from '../../records/identity';
+import { keepUnchangedCopies } from '../project/unchanged-copies';
 import type { LinkedDraft } from '../../import/link-replacements';
 import {
   type ExistingEntry,
@@ -72,57 +74,31 @@ export interface ImportResult {
   readonly quietItems: ReadonlySet<SkippedSource | ImportNotice>;
 }
 
-/**
- * Reuses existing entry IDs when a source file has been renamed. A file counts as renamed if the old file is missing
- * and the new file's entry has the same title.
- */
-function reuseIdsOfRenamedFiles(
+/** Gives each record the ID of its copy, which stays when the file is renamed, because other records refer to it. */
+function reuseIds(
   { root }: ProjectPaths,
-  entries: readonly ContextEntry[],
-  allDrafts: readonly DraftFromSource[],
-) {
-  const ids = new Set(entries.map(({ id }) => id));
-  const orphans = entries.filter(({ fields }) => {
-    const source = fields.find(({ name }) => toFieldKey(name) === 'source')?.value;
-    return source !== undefined && !fs.existsSync(path.join(root, source));
-  });
-  if (orphans.length === 0) return allDrafts;
-  // Titles aren't unique: a repository may have several "Record architecture decisions" ADRs.
-  const orphansByTitle = groupBy(orphans, ({ title }) => title);
-  const newDraftsByTitle = groupBy(
-    allDrafts.filter(({ draft }) => !ids.has(draft.id)),
-    ({ draft }) => draft.title,
-  );
-  return allDrafts.map((sourceDraft) => {
-    const { draft } = sourceDraft;
-    const [orphan, secondOrphan] = orphansByTitle.get(draft.title) ?? [];
-    const isUnambiguous = secondOrphan === undefined && newDraftsByTitle.get(draft.title)?.length === 1;
-    if (ids.has(draft.id) || draft.fields['source'] === undefined || !isUnambiguous) return sourceDraft;
-    return orphan?.id === undefined ? sourceDraft : { ...sourceDraft, draft: { ...draft, id: orphan.id } };
-  });
-}
-
-/** Gives a record the ID that its entry has kept since its file was renamed, because other records refer to that ID. */
-function reuseIdsOfSameFiles(
   existingEntries: readonly ExistingEntry[],
   drafts: readonly DraftFromSource[],
 ): readonly DraftFromSource[] {
-  const [entryIds, draftIds] = [
-    new Set(existingEntries.map(({ id }) => id)),
-    new Set(drafts.map(({ draft }) => draft.id)),
-  ];
-  const unclaimedEntries = existingEntries.filter(({ id = '' }) => !draftIds.has(id));
-  const entriesBySource = groupBy(unclaimedEntries, ({ source }) => source);
-  const entriesByTitle = groupBy(unclaimedEntries, ({ source = '', title }) => `${source}\n${title}`);
+  const records = drafts
+    .filter(({ draft }) => draft.fields['source'] !== undefined)
+    .map((sourceDraft) => ({
+      path: sourceDraft.source,
+      key: sourceDraft.key,
+      title: sourceDraft.draft.title,
+      sourceDraft,
+    }));
+  const sources = new Set(records.map((record) => record.path));
+  const copies = existingEntries.flatMap(({ id, title, content, source = getSourcePath(content) }) => {
+    if (id === undefined || source === undefined) return [];
+    // A file that this import hasn't read keeps its copy.
+    return sources.has(source) || !fs.existsSync(path.join(root, source)) ? { id, ids: [id], path: source, title } : [];
+  });
+  const ids = new Map([...matchRecords(records, copies, sha256)].map(([{ sourceDraft }, { id }]) => [sourceDraft, id]));
   return drafts.map((sourceDraft) => {
-    const { source, key, draft } = sourceDraft;
-    if (entryIds.has(draft.id) || draft.fields['source'] === undefined) return sourceDraft;
-    // Only a record that is a whole file has no key.
-    const [{ id } = { id: undefined }, otherEntry] =
-      (key === '' ? entriesBySource.get(source) : entriesByTitle.get(`${source}\n${draft.title}`)) ?? [];
-    if (id === undefined || otherEntry !== undefined || draftIds.has(id)) return sourceDraft;
-    draftIds.add(id);
-    return { ...sourceDraft, draft: { ...draft, id } };
+    const { draft } = sourceDraft;
+    const id = ids.get(sourceDraft) ?? draft.id;
+    return id === draft.id ? sourceDraft : { ...sourceDraft, draft: { ...draft, id } };
   });
 }
 
@@ -272,8 +248,8 @@ async function importType(type: EntryType, allDrafts: readonly DraftFromSource[]
   if (draftsOfType.length === 0) return;
   const existingEntries = await readExistingEntries(run, type);
   const entries = existingEntries.map(({ entry }) => entry);
-  const renamedDrafts = reuseIdsOfRenamedFiles(paths, entries, keepFormerIds(run, existingEntries, draftsOfType));
-  const linked = linkImportedRecords(run, entries, reuseIdsOfSameFiles(existingEntries, renamedDrafts));
+  const renamedDrafts = reuseIds(paths, existingEntries, keepFormerIds(run, existingEntries, draftsOfType));
+  const linked = linkImportedRecords(run, entries, renamedDrafts);
   run.notices.push(...linked.notices);
   for (const folder of new Set(linked.unlinkedSources.map((source) => path.posix.dirname(source)))) {
     const reason = "Some records here replace each other, but weren't linked when they were imported.";
@@ -383,7 +359,8 @@ export async function importSources(
     notices: [],
     quietItems: new Set(),
   };
-  for (const type of ENTRY_TYPES) await importType(type, [...drafts, ...otherDrafts], run);
+  const allDrafts = keepUnchangedCopies([...drafts, ...otherDrafts], [...history.values()]);
+  for (const type of ENTRY_TYPES) await importType(type, allDrafts, run);
   notices.push(...run.notices);
   await reportRemovedEntries(notices, run);
   keepRecordsOfOtherSources(drafts, run);

@@ -2,12 +2,12 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../base/group-by';
-import { convertSources, type DraftFromSource, parseSource } from '../../import/convert-sources';
+import { convertSources, parseSource } from '../../import/convert-sources';
 import { linkReplacements } from '../../import/link-replacements';
-import { listContentVariants } from '../../import/match-entries';
 import { sha256 } from '../../machine/files/sha256';
 import { formatLocalDate } from '../../markdown/draft';
-import { hashUnformatted, type ImportRecord, matchesImportRecord } from './import-history';
+import type { ImportRecord } from './import-history';
+import { isSameText, keepUnchangedCopies } from './unchanged-copies';
 
 interface ImportedSource {
   readonly source: string;
@@ -17,11 +17,6 @@ interface ImportedSource {
   /** Whether the text differs from that of the last import, if only in its formatting or in other entries. */
   readonly isChanged: boolean;
 }
-
-const isSameText = (record: ImportRecord, sourceDraft: DraftFromSource): boolean =>
-  listContentVariants(sourceDraft).some(
-    (content) => matchesImportRecord(record, content) || record.unlinked === hashUnformatted(content),
-  );
 
 /**
  * @param newTexts the records in the same folder that were never imported, by path
@@ -37,7 +32,13 @@ export function compareWithSources(
     files.map((file) => parseSource(file, (target) => fs.existsSync(path.join(root, target)))),
     { now: formatLocalDate(new Date()), commitDates: new Map(), sha256 },
   );
-  const draftsBySource = groupBy(drafts, ({ source }) => source);
+  const draftsBySource = groupBy(
+    keepUnchangedCopies(
+      drafts,
+      sources.flatMap(({ records }) => records),
+    ),
+    ({ source }) => source,
+  );
   const replacingFiles = new Map<string, string | undefined>();
   for (const { source, key, draft, linkedSources } of newTexts.size === 0 ? [] : linkReplacements(drafts).drafts) {
     const successor = draft.fields['status']?.startsWith('Superseded by (') === true ? linkedSources?.at(-1) : '';

@@ -1,6 +1,7 @@
 /** Finds the decision records that were added to a folder after it was imported. */
 import path from 'node:path';
 import { isImportable, isNumberedName } from '../../records/formats/source-locations';
+import { findHome, isDatedName } from '../../records/paths';
 import { listDirectory } from '../../machine/files/regular-file';
 
 /** Lists the numbered records that come after the last imported one. Earlier ones may have been left out on purpose. */
@@ -14,5 +15,9 @@ export function listNewAdrs(root: string, folder: string, importedSources: reado
   const { compare } = new Intl.Collator('en', { numeric: true });
   const lastAdr = [...names].filter(isNumberedName).sort(compare).at(-1);
   if (lastAdr === undefined) return [];
-  return otherNames.filter((name) => compare(name, lastAdr) > 0).map((name) => path.posix.join(folder, name));
+  const newNames = otherNames.filter((name) => compare(name, lastAdr) > 0);
+  // One decision among dated notes doesn't make the other notes records.
+  const isSeries =
+    findHome(folder) !== undefined || names.size > (isDatedName(lastAdr) ? 1 : 0) + otherNames.length - newNames.length;
+  return (isSeries ? newNames : []).map((name) => path.posix.join(folder, name));
 }

@@ -70,13 +70,6 @@ export const isImportable = (file: string): boolean =>
 export const isUnsupportedFormat = (file: string): boolean =>
   /\.(?:txt|rtf|docx?|odt|pdf|html?|org|textile|wiki|pages)$/i.test(file);
 
-/**
- * Matches common paths for decision records: `architecture-decisions/`, `docs/adr/`, `.decisions/`, `adr-007-x.md`,
- * `arc42.md`, `DECISIONS.md`, `decisionLog.md`, `09_architecture_decisions.md`.
- */
-const DECISION_RECORD_PATH =
-  /(?:^|\/)(?:(?:\.|\w*[-_ ])?(?:adrs?|decisions?|decision[-_ ]?(?:records?|log)s?)\/.+|(?:[\w-]+[-_ ])?decisions?(?:[-_ ]?(?:log|records?))?\.\w+|rfcs?\/(?:\d[^/]*\/)?\d[^/]*|adrs?[-_ ]?\d[^/]*|arc42\.\w+)$/i;
-
 /** Matches folders that hold samples or templates, even inside a folder of decision records. */
 export const SAMPLE_FOLDER =
   /(?:^|\/)(?:[._]*(?:(?:tests?[-_])?fixtures?|test[-_]?data|samples?|templates?)_*|node_modules|\.context)\//i;
@@ -110,7 +103,12 @@ const AGENT_RULE_FOLDER = /^(?:[^/]+\/)*?\.(?:cursor\/rules|claude\/rules|github
 export const getAgentRuleFolder = (file: string): string | undefined => AGENT_RULE_FOLDER.exec(file)?.[0];
 
 /** Whether a file holds instructions for this project's agents, as opposed to a sample or a third party's copy. */
-export const isAgentInstructions = (file: string): boolean => AGENT_FILE.test(file) && isDefaultLocation(file);
+export function isAgentInstructions(file: string): boolean {
+  if (!AGENT_FILE.test(file) || CTX_RULES.test(file) || isManualPage(file)) return false;
+  // Inside a folder of rules, a subfolder such as `build` or `tests` is a topic.
+  const parentPath = file.replace(/(?<=^|\/)\.[\w-]+\/rules\/.*/, '');
+  return !SAMPLE_FOLDER.test(parentPath) && !VENDORED_FOLDER.test(parentPath);
+}
 
 const CONTRIBUTOR_GUIDE = new RegExp(
   `^(?:(?:docs?|\\.github)/(?:[^/]+/)?)?(?:contribute|style|${GUIDE_NAMES})\\.\\w+$|(?:^|/)contributing\\.\\w+$`,
@@ -132,22 +130,4 @@ export const isContributorGuide = (file: string): boolean =>
 export function isProjectSkill(file: string): boolean {
   const parentPath = /^((?:[^/]+\/)*?)\.[\w-]+\/skills\/.+\/SKILL\.md$/.exec(file)?.[1];
   return parentPath !== undefined && isProjectFolder(parentPath);
-}
-
-/** Whether a file is imported by default, without being listed explicitly. */
-export function isDefaultLocation(file: string): boolean {
-  if (CTX_RULES.test(file) || isManualPage(file)) return false;
-  // Inside a folder of rules or records, a subfolder such as `build` or `tests` is a topic.
-  if (AGENT_FILE.test(file)) {
-    const parentPath = file.replace(/(?<=^|\/)\.[\w-]+\/rules\/.*/, '');
-    return !SAMPLE_FOLDER.test(parentPath) && !VENDORED_FOLDER.test(parentPath);
-  }
-  // An agent's skill or command for writing records is often called `adr`.
-  if (/(?:^|\/)\.[\w-]+\/(?:commands|agents|prompts)\//.test(file)) return false;
-  if (/(?:^|\/)(?:skills\/(?:adrs?|decisions?|[^/]+[-_](?:adrs?|decisions?))\/|SKILL\.md$)/.test(file)) return false;
-  const matchStart = isImportable(file) ? file.search(DECISION_RECORD_PATH) : -1;
-  const parentPath = file.slice(0, matchStart + 1);
-  return (
-    matchStart !== -1 && !SAMPLE_FOLDER.test(file) && !VENDORED_FOLDER.test(parentPath) && !TEST_FOLDER.test(parentPath)
-  );
 }

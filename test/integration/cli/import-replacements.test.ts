@@ -96,7 +96,7 @@ describe('imported records that replace each other (needs Git)', () => {
     const { entries } = await json<{ entries: { id: string }[] }>(shop, 'import', 'docs/adr/0003-events.md');
     await output(shop, 'delete', entries[0]?.id ?? '', '--yes');
     writeRecord(shop, QUEUE, 'Queue', 'Superseded by ADR 3');
-    assert.match(await output(shop, 'import', '--changed'), /"ADR 3" matches no other imported record/);
+    assert.match(await output(shop, 'import', '--changed'), /"ADR 3" matches no other record/);
   });
 
   it('stay as an earlier version imported them, until one of them changes or the user asks', async () => {

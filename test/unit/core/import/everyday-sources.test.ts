@@ -4,7 +4,7 @@ import { getEntryStatus } from '../../../../core/entry/status';
 import { classifyFieldName } from '../../../../core/records/formats/field-names';
 import { parseImportFile } from '../../../../core/import/parse-file';
 import type { ParsedEntry } from '../../../../core/records/formats/parsed-entries';
-import { isDefaultLocation } from '../../../../core/records/formats/source-locations';
+import { isDefaultLocation } from '../../../../core/import/default-locations';
 
 const SECTIONS = '## Context\n\nLogins were lost.\n\n## Decision\n\nUse it.\n';
 

@@ -250,7 +250,7 @@ describe('replacements between imported records', () => {
     for (const reference of references) {
       const { summary, notes, records } = convertPair(`Superseded by ${reference}`);
       assert.deepEqual(summary, ['past', 'holds'], reference);
-      assert.match(notes.join(), /matches no other imported record/, reference);
+      assert.match(notes.join(), /matches no other record/, reference);
       assert.ok(records[0]?.content.includes(/\w[\w ]+/.exec(reference)?.[0] ?? '?'), reference);
     }
     const { summary, notes } = convert({

@@ -1,7 +1,7 @@
 /** Tests importing the formats that teams use in practice. */
 import assert from 'node:assert/strict';
 import { findDate } from '../../../../core/markdown/dates';
-import { isDefaultLocation } from '../../../../core/records/formats/source-locations';
+import { isDefaultLocation } from '../../../../core/import/default-locations';
 import { parseImportFile } from '../../../../core/import/parse-file';
 
 const read = (file: string, ...lines: string[]): ReturnType<typeof parseImportFile> =>
