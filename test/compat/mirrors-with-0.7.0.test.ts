@@ -37,7 +37,7 @@ story('a mirror that is upgraded from 0.7.0', () => {
     succeeded(await hubCommand(hub.dataDir, ...args)).stdout;
   const list = async (folder: Folder): Promise<Listed[]> => {
     await folder.print('sync');
-    return (await folder.json<{ entries: Listed[] }>('list', '--all')).entries;
+    return (await folder.json<{ entries: Listed[] }>('list')).entries;
   };
   const find = async (folder: Folder, text: string): Promise<Listed> =>
     (await list(folder)).find(({ title }) => title.includes(text)) ?? assert.fail(text);
