@@ -5,6 +5,7 @@ import type { HookInput } from './hook-input';
 import type { ConversationState } from './hook-state';
 import { Catalog } from '../../core/client/catalog/catalog';
 import { readProjectName } from '../../core/client/state/connection-file';
+import { getFoundRecords } from '../../core/client/records/find-project';
 
 export interface HookContext {
   readonly input: HookInput;
@@ -18,5 +19,12 @@ export interface HookContext {
 
 /** @param reader the project whose cache is read */
 export async function openHookCatalog({ paths, io: { env }, warn }: HookContext, reader = paths): Promise<Catalog> {
-  return new Catalog({ paths, reader, env, project: await readProjectName(paths, env, warn), onWarning: warn });
+  return new Catalog({
+    paths,
+    records: getFoundRecords(paths),
+    reader,
+    env,
+    project: await readProjectName(paths, env, warn),
+    onWarning: warn,
+  });
 }

@@ -4,6 +4,7 @@ import { Catalog } from '../../core/client/catalog/catalog';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { readProjectName } from '../../core/client/state/connection-file';
 import { createNoticePrinter } from './output';
+import { getFoundRecords } from '../../core/client/records/find-project';
 
 interface OpenOptions extends Pick<Catalog['options'], 'needsLineNumbers'> {
   /** The project whose cache is read, after a sync. By default, it is the project itself, as of its last sync. */
@@ -16,5 +17,13 @@ export async function openCatalog(
   options: OpenOptions = {},
 ): Promise<Catalog> {
   const [{ cwd, env }, onWarning] = [io, createNoticePrinter(io)];
-  return new Catalog({ paths, project: await readProjectName(paths, env, onWarning), cwd, env, onWarning, ...options });
+  return new Catalog({
+    paths,
+    records: getFoundRecords(paths),
+    project: await readProjectName(paths, env, onWarning),
+    cwd,
+    env,
+    onWarning,
+    ...options,
+  });
 }

@@ -22,7 +22,7 @@ import { loadRuleEntries, type RuleMode, findUnlistedRules } from './rule-entrie
 import { addRecords, type CheckoutFiles } from './checkout-records';
 import { createSnapshot, type Snapshot, type SnapshotQuery } from './snapshot';
 import { RecordIndex } from '../local-index/record-index';
-import { checkRecords } from '../records/load-records';
+import { checkRecords, type RecordSet } from '../records/load-records';
 import { isReadOnlyProject } from '../setup/reader-project';
 
 export interface CatalogOptions {
@@ -36,6 +36,8 @@ export interface CatalogOptions {
   readonly onWarning?: ((message: string) => void) | undefined;
   /** Where the user is. A record's path may start there, and of the records with one number, the nearest is meant. */
   readonly cwd?: string | undefined;
+  /** The project's records, if the caller has just checked them. */
+  readonly records?: RecordSet | undefined;
   /** Looks up the line of each received entry in the export, which is slow. */
   readonly needsLineNumbers?: boolean | undefined;
 }
@@ -60,8 +62,8 @@ export class CatalogSource {
   readonly findCache = lazy(() => findProjectCache(this.reader, this.options.env, this.warn));
 
   readonly checkRecords = lazy(async () => {
-    const { paths, env } = this.options;
-    return isReadOnlyProject(paths, env) ? undefined : checkRecords(paths, env);
+    const { paths, env, records } = this.options;
+    return isReadOnlyProject(paths, env) ? undefined : (records ?? checkRecords(paths, env));
   });
 
   private readonly loadFiles = lazy(async () => {

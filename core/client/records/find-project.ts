@@ -4,8 +4,13 @@ import { findRepositoryRoot } from '../../git/repository';
 import { type Env, userHome } from '../../machine/files/platform';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
-import { checkRecords } from './load-records';
+import { checkRecords, type RecordSet } from './load-records';
 import { isInsideFolder } from '../rules/rule-projects';
+
+const lookupChecks = new WeakMap<ProjectPaths, RecordSet>();
+
+/** Returns the records as they were when the project was found, so that a command needn't check them twice. */
+export const getFoundRecords = (paths: ProjectPaths): RecordSet | undefined => lookupChecks.get(paths);
 
 /** A repository that holds the whole home folder isn't a project. */
 function findRepository(cwd: string, home: string): ProjectPaths | undefined {
@@ -27,9 +32,10 @@ export async function findReadableProject(
   const project = findProject(cwd, userHome(env));
   const repository = project === undefined ? findRepository(cwd, userHome(env)) : undefined;
   if (repository === undefined) return project;
-  const { count, warnings, doubts } = await checkRecords(repository, env);
-  if (count > 0) return repository;
-  for (const warning of [...warnings, ...doubts]) onWarning?.(warning);
+  const records = await checkRecords(repository, env);
+  lookupChecks.set(repository, records);
+  if (records.count > 0) return repository;
+  for (const warning of [...records.warnings, ...records.doubts]) onWarning?.(warning);
   return undefined;
 }
 

@@ -60,8 +60,8 @@ function readNames(dir: string): string[] | undefined {
   }
 }
 
-const digestNames = (names: readonly string[] | undefined): string =>
-  names === undefined ? 'unreadable' : names.length === 0 ? '' : sha256Hex(names.join('\0')).slice(0, 16);
+/** A folder's digest is its list of names, so an unchanged folder is never read again. */
+const digestNames = (names: readonly string[] | undefined): string => JSON.stringify(names ?? null);
 
 /** A tracked file is never ignored, and the size of Git's index changes when one is added. */
 function digestIgnoreRules(root: string, ignoreFiles: readonly string[]): string {
@@ -88,7 +88,8 @@ async function readIgnoredPaths(root: string): Promise<ReadonlySet<string>> {
   return new Set(ignored.filter((name, index) => !name.endsWith('/') || ignored[index + 1]?.startsWith(name) !== true));
 }
 
-async function searchTree(root: string, env: Env): Promise<SavedList> {
+async function searchTree(root: string, env: Env, saved: SavedList | undefined): Promise<SavedList> {
+  const knownFolders = new Map(saved?.folders.map((watched) => [watched[0], watched]));
   const isHome = root === path.resolve(userHome(env));
   const repository = isHome ? undefined : findRepositoryRoot(root);
   const [ignored, ignoreFiles] =
@@ -98,7 +99,9 @@ async function searchTree(root: string, env: Env): Promise<SavedList> {
   const [files, unreadableFolders, folders]: [string[], string[], WatchedPath[]] = [[], [], []];
   const visit = (folder: string, depthLeft: number): void => {
     const dir = `${root}/${folder}`;
-    const [stamp, names] = [readStamp(dir), readNames(dir)];
+    const [stamp, [, knownStamp, digest = ''] = []] = [readStamp(dir), knownFolders.get(folder)];
+    const names =
+      stamp !== '' && stamp === knownStamp ? ((JSON.parse(digest) as string[] | null) ?? undefined) : readNames(dir);
     folders.push([folder, stamp, digestNames(names)]);
     if (names === undefined) unreadableFolders.push(folder);
     if (folder !== '' && names?.some((name) => PROJECT_MARKERS.includes(name.replace('/', '')))) return;
@@ -128,7 +131,7 @@ async function updateList(paths: ProjectPaths, env: Env): Promise<DocumentList> 
   const hasSameRules = saved !== undefined && saved.ignoreDigest === digestIgnoreRules(root, saved.ignoreFiles);
   const folders = hasSameRules ? refreshStamps(root, saved.folders, (dir) => digestNames(readNames(dir))) : undefined;
   if (saved !== undefined && folders === saved.folders) return saved;
-  const list = saved && folders ? { ...saved, folders } : await searchTree(root, env);
+  const list = saved && folders ? { ...saved, folders } : await searchTree(root, env, saved);
   await SAVED_LISTS.write(paths, env, list, list.folders.length >= MIN_SLOW_FOLDERS);
   return list;
 }

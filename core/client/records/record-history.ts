@@ -1,27 +1,46 @@
 /** What Git's history says about a checkout's records. Walking it is slow, so the answers are saved. */
+import fs from 'node:fs';
+import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { createHistoryReader } from '../../git/document-history';
 import { readFolderPrefix, readRepositoryId } from '../../git/file-history';
 import { PLAIN_LOG } from '../../git/query';
-import { findRepositoryRoot } from '../../git/repository';
+import { findRepositoryRoot, findGitCommonDir, findGitDir } from '../../git/repository';
 import { splitNul, tryGit } from '../../git/stream';
 import type { Env } from '../../machine/files/platform';
 import type { FileOrigin } from '../../records/record';
 import type { ProjectPaths } from '../project/project-directory';
 import { IndexPart } from '../state/index-folder';
+import { readSmallFile } from '../../machine/files/regular-file';
 
 interface SavedOrigins {
   readonly head: string;
   readonly origins: readonly (readonly [file: string, origin: FileOrigin])[];
 }
 
+const MAX_PATH_ARGUMENTS = 50;
+
 const SAVED_ORIGINS = new IndexPart<SavedOrigins>('origins');
 const SAVED_IDS = new IndexPart<{ readonly head: string; readonly id: string | undefined }>('repository');
 
+/** Reads `HEAD` without starting Git, which works unless its branch is packed. */
+function readLooseHead(repository: string): string | undefined {
+  try {
+    const commonDir = findGitCommonDir(repository);
+    if (fs.existsSync(path.join(commonDir, 'shallow'))) return '';
+    const head = readSmallFile(path.join(findGitDir(repository), 'HEAD'));
+    const [, ref] = /^ref: (refs\/.+)/.exec(head) ?? [];
+    return /^[\da-f]{40,}/.exec(ref === undefined ? head : readSmallFile(path.join(commonDir, ref)))?.[0];
+  } catch {
+    return undefined;
+  }
+}
+
 /** Returns the commit that is checked out, or '' without a history. A shallow clone's first commit seems to add all. */
 export async function readHistoryHead(root: string): Promise<string> {
-  const output = findRepositoryRoot(root) && (await tryGit(root, ['rev-parse', '--is-shallow-repository', 'HEAD']));
-  return /^false\s+([\da-f]+)/.exec(output ?? '')?.[1] ?? '';
+  const repository = findRepositoryRoot(root);
+  if (repository === undefined) return '';
+  return readLooseHead(repository) ?? (await tryGit(root, ['rev-parse', '--verify', 'HEAD']))?.trim() ?? '';
 }
 
 /** Keeps the origins of the files that no commit between the two heads adds or removes. */
@@ -31,6 +50,12 @@ async function keepValidOrigins(root: string, saved: SavedOrigins | undefined, h
   const output = await tryGit(root, [...PLAIN_LOG, ...options, `${saved.head}...${head}`, '--']);
   const changedFiles = new Set(splitNul(output ?? ''));
   return new Map(output === undefined ? [] : saved.origins.filter(([file]) => !changedFiles.has(file)));
+}
+
+/** A record that is still being written is no reason to walk the history. */
+async function keepCommitted(root: string, files: readonly string[]): Promise<readonly string[]> {
+  if (files.length === 0 || files.length > MAX_PATH_ARGUMENTS) return files;
+  return splitNul((await tryGit(root, ['ls-tree', '--name-only', '-z', 'HEAD', '--', ...files])) ?? '');
 }
 
 /** @param head see {@link readHistoryHead} */
@@ -43,7 +68,10 @@ export async function findOrigins(
   if (head === '') return new Map();
   const [{ root }, saved] = [paths, SAVED_ORIGINS.read(paths, env)];
   const origins = await keepValidOrigins(root, saved, head);
-  const unknownFiles = files.filter((file) => !origins.has(file));
+  const unknownFiles = await keepCommitted(
+    root,
+    files.filter((file) => !origins.has(file)),
+  );
   if (unknownFiles.length > 0) {
     const readHistory = createHistoryReader(findRepositoryRoot(root) ?? root, await readFolderPrefix(root));
     // A partial clone may lack what Git needs. The records then have only the dates and authors that they state.

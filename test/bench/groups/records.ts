@@ -98,7 +98,7 @@ function measureRecords(tree: string, count: number, runs: number): ReadonlyMap<
   for (const [name, args] of Object.entries(COMMANDS)) {
     costs.set(
       `first ${name}`,
-      measureCommand(tree, ['sh', '-c', 'rm -rf ../.ctx && exec "$@"', 'sh', ...ctx(args)], 2),
+      measureCommand(tree, ['sh', '-c', 'rm -rf ../.ctx && exec "$@"', 'sh', ...ctx(args)], 1),
     );
     costs.set(name, measureCommand(tree, ctx(args), runs));
   }

@@ -250,7 +250,7 @@ describe("a file's entries (needs Git)", () => {
       assert.equal(contents.kind, 'plaintext');
       assert.match(
         contents.value,
-        /^Store money as floats\nReplaced by .*cents\nWe chose.*\nADR 1 · obsolete · 2025-01-05$/,
+        /^Store money as floats\nReplaced by .*cents\nWe chose.*\nADR-1 · obsolete · 2025-01-05$/,
       );
       const [target] = (await ask('definition', 4)) as { uri: string }[];
       assert.equal(target?.uri, pathToFileURL(path.join(shop.dir, 'docs/adr/0001-floats.md')).href);
@@ -277,7 +277,7 @@ describe("a file's entries (needs Git)", () => {
     const args = ['--headless', '-n', '-i', 'NONE', '-u', path.join(dir, 'init.lua'), 'src/pool.ts'];
     const neovim = run(['nvim', ...args, '-S', path.join(dir, 'test.lua'), '-c', 'cquit'], { cwd: shop.dir, env });
     const { stdout, stderr } = await neovim.finished;
-    assert.match(stdout, /^Store money as cents\nWe chose it for a reason\.\nADR 2 · 2025-01-05/, stderr);
+    assert.match(stdout, /^Store money as cents\nWe chose it for a reason\.\nADR-2 · 2025-01-05/, stderr);
   });
 
   it("include mirrored records, a teammate's entries and links to another project, also offline", async () => {

@@ -16,6 +16,7 @@ import {
 import type { JobResult } from '../../support/code-host/job-machine';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { succeeded } from '../../support/projects';
+import { formatAdr } from '../../support/record-repository';
 
 const VIOLATION = { 'db/orders.sql': 'at TIMESTAMP\n' };
 
@@ -93,6 +94,15 @@ describe('the check job (needs Git and a POSIX shell)', function () {
 
     it('annotates new violations in a shallow clone, and creates, updates and removes one comment', () =>
       checkCommentLifecycle(check, /^::error file=db\/orders\.sql,line=1,col=4,[^]*^db\/orders\.sql:1:4 /m));
+
+    it('lists the cited records in place, in a repository without .context', async () => {
+      shop.switchTo('plain', 'main');
+      fs.rmSync(path.join(shop.dir, '.context'), { recursive: true });
+      shop.push({ 'docs/adr/0007-queue.md': formatAdr('7. Use a queue') });
+      const pull = openPull('jobs', { 'src/jobs.ts': '// See ADR-7.\n' }, { base: 'plain' });
+      assertJob(await check(pull), 0);
+      assert.match(pull.comments[0]?.body ?? '', /`ADR-7: Use a queue`\. Cited in `src\/jobs\.ts:1`/);
+    });
 
     it('fails a pull request from a fork, and reports in the job summary', async () => {
       const pull = openPull('fork', VIOLATION, { isFork: true });

@@ -19,6 +19,7 @@ import { runCommand } from '../../support/run-command';
 import { type Folder, joinTeam, openFolder, startProject } from '../../support/team';
 import { visitPage } from '../../support/web-ui-client';
 import { createRepository, formatAdr, writeFiles } from '../../support/record-repository';
+import { LspEditor } from '../../support/lsp-editor';
 
 /** Each entry's title, number, stage and flag. Every title starts with "Parcels". */
 const EXPECTED = [
@@ -318,6 +319,16 @@ describe('records in place on every surface', () => {
     const [{ cwd, env }, stdin] = [folder, JSON.stringify({ session_id: args.join(), prompt: `${CURRENT}?` })];
     return succeeded(await runCommand(['agent', '--hook', '--format', 'text', ...args], { cwd, env, stdin })).stdout;
   };
+  const readHover = async (): Promise<string> => {
+    const editor = await new LspEditor().initialize();
+    try {
+      const textDocument = { uri: await editor.open(path.join(folder.cwd, 'ship.ts'), CODE) };
+      const position = { line: 0, character: CODE.indexOf('ADR-2') };
+      return JSON.stringify(await editor.connection.sendRequest('textDocument/hover', { textDocument, position }));
+    } finally {
+      await editor.stop();
+    }
+  };
   /** Each surface, and whether it also shows the obsolete record. */
   const SURFACES: Record<string, readonly [() => Promise<string>, boolean]> = {
     'ctx list': [() => folder.print('list', '--json'), true],
@@ -333,6 +344,7 @@ describe('records in place on every surface', () => {
     "MCP's search": [() => agent.call('search_team_knowledge', { query: 'parcels' }), true],
     "MCP's search for a file": [() => agent.call('search_team_knowledge', { query: 'src/ship.ts' }), true],
     "MCP's full entries": [() => agent.call('get_team_entries', { ids: ['ADR-1', 'docs/adr/0002-rail.md'] }), true],
+    'the language server': [readHover, false],
     "the editor's side bar": [
       async () =>
         JSON.stringify(
