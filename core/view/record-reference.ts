@@ -52,9 +52,10 @@ const DOCUMENT_FOLDER = /^\.?(?:docs?|documentation|architecture|design|adrs?|rf
 
 /**
  * Measures the part of the repository that a record belongs to: 1 for `pay/docs/adr/0001-cents.md`, and 0 for `docs/adr`.
- * @returns -1 if the file is outside that part
+ * @returns -1 if the file is outside that part, or in the root, where a file may concern any part
  */
 export function getScopeDepth({ path = '' }: NamedRecord, file: string): number {
+  if (file.indexOf('/') < 1) return -1;
   const folders = path.split('/').slice(0, -1);
   const scope = folders.slice(
     0,

@@ -65,7 +65,7 @@ export async function findRecord(source: CatalogSource, text: string): Promise<E
       isOwn,
       rankPresence,
       (entry) => (reference.number ? entry.label === formatLabel(reference.number) : entry.path === reference.path),
-      (entry) => isOwn(entry) && cwd !== undefined && getScopeDepth(entry, here),
+      (entry) => isOwn(entry) && getScopeDepth(entry, here),
       (entry) => isOwn(entry) && countSharedFolders(entry, here),
     );
     if (candidates.length > 1) throw createAmbiguityError(text, candidates, project);
