@@ -27,7 +27,7 @@ const NUMBER = /\d{1,3}(?!\d)/y;
 const SEPARATOR = /[-_./+*]+|^@|\?$/y;
 const VERSIONED_NAME = /^[A-Za-z][a-z]{2,}(?:[A-Z][a-z]{2,}|V\d|S3|K8s){2,}\.?$/;
 const CODE_NAME =
-  /^[@*_]*(?:\w+\.)?(?:get|set|is|has|can|to|on|use|find|load|read|add|new|sign|log|check|parse|create|verify)[A-Z]|[a-z]{3}By[A-Z]|^@[A-Z]/;
+  /^[@*]*(?:\w+\.)?(?:get|set|is|has|can|to|on|use|find|load|read|add|new|sign|log|check|parse|create|verify)[A-Z]|[a-z]{3}By[A-Z]|^@[A-Z]/;
 
 function matchAt(pattern: RegExp, text: string, offset: number): string | undefined {
   pattern.lastIndex = offset;

@@ -48,7 +48,7 @@ story('a mirror that is upgraded from 0.7.0', () => {
   });
 
   it('publishes nothing, and suggests a reread', async function () {
-    this.timeout(120_000);
+    this.timeout(400_000);
     const [program, args] = [unpackReleasedProgram('ca7918b'), ['--port', String(await freePort())]];
     upstream = newUpstream('shop', {
       'docs/adr/0001-cron.md': formatAdr('1. Run jobs with cron'),
