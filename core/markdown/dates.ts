@@ -42,9 +42,19 @@ function buildMonthNumbers(): ReadonlyMap<string, number> {
 
 const getMonthNumbers = lazy(buildMonthNumbers);
 
+const ENGLISH_MONTHS = 'january february march april may june july august september october november december'.split(
+  ' ',
+);
+
+/** Loading the other languages takes longer than reading a hundred dates. @returns 0 for any other word */
+function getMonthNumber(name: string): number {
+  const index = ENGLISH_MONTHS.findIndex((month) => month === name || month.slice(0, 3) === name);
+  return index === -1 ? (getMonthNumbers().get(name) ?? 0) : index + 1;
+}
+
 /** Formats a date. @param month a number or a name @returns `undefined` if the date doesn't exist */
 function formatValidDay(year: string, month: string, day = '1'): string | undefined {
-  const monthNumber = /^\d/.test(month) ? month : String(getMonthNumbers().get(normalizeWord(month)) ?? 0);
+  const monthNumber = /^\d/.test(month) ? month : String(getMonthNumber(normalizeWord(month)));
   const fullYear = year.length < 4 ? `20${year.slice(-2)}` : year;
   const date = `${fullYear}-${monthNumber.padStart(2, '0')}-${day.padStart(2, '0')}`;
   return isCalendarDay(date) ? date : undefined;
@@ -95,6 +105,7 @@ const MAX_SEARCHED_LENGTH = 2_000;
 
 export function findDate(text: string): FoundDate | undefined {
   const leadingText = text.slice(0, MAX_SEARCHED_LENGTH).replaceAll(NO_BREAK_SPACES, ' ');
+  if (!/\d\d/.test(leadingText)) return undefined;
   let earliestIndex = Infinity;
   let earliestDate: FoundDate | undefined;
   for (const dateFormat of DATE_FORMATS) {

@@ -101,7 +101,7 @@ describe('what agents are told', () => {
       { content: 'Convention' },
     ]);
     const titles = (await runHook(shop)).lines.map((line) => line.split('  ').at(-1));
-    assert.deepEqual(titles.sort(), ['New decision', ...Array<string>(4).fill('New learning')]);
+    assert.deepEqual(titles.sort(), ['ADR-9: New decision', ...Array<string>(4).fill('New learning')]);
   });
 
   describe('about rules', () => {
