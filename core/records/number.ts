@@ -81,9 +81,7 @@ export function formatLabel({ series, area, value }: RecordNumber): string {
   return [name, ...(area === undefined ? [] : [area]), value].join('-').toUpperCase();
 }
 
-export const isSameLabel = (a: RecordNumber, b: RecordNumber): boolean => formatLabel(a) === formatLabel(b);
-
-/** Whether a label may mean a record, as `ADR-12` may mean `ADR-PAY-12` or `DR-12`. Try {@link isSameLabel} first. */
+/** Whether a label may mean a record, as `ADR-12` may mean `ADR-PAY-12` or `DR-12`. */
 export const fitsLabel = (wanted: RecordNumber, own: RecordNumber): boolean =>
   wanted.value === own.value &&
   (wanted.series === own.series || isGeneralSeries(wanted.series)) &&

@@ -19,9 +19,9 @@ export const isDatedName = (name: string): boolean =>
 export const isSerialName = (name: string): boolean => isDatedName(name) || getNameNumber(name) !== undefined;
 
 const DECISIONS =
-  'decisions?|\\w*entscheidungen|decisiones|decisoes|decisioni|beslissingen|besluiten|decyzje|(?:意思)?決定|决策';
+  'decisions?|\\w{0,20}entscheidungen|decisiones|decisoes|decisioni|beslissingen|besluiten|decyzje|(?:意思)?決定|决策';
 const TECHNICAL =
-  'ar(?:ch|qu)\\w*?|design|tech\\w*?|engineering|dev\\w*?|project|product|software|system|key|any|docs?|de|di|d';
+  'arch|ar(?:ch|qu)ite\\w{3,9}|design|tech(?:ni\\w{3,4})?|engineering|dev(?:elopment)?|project|product|software|system|key|any|docs?|de|di|d';
 const DECISIONS_NAME = `(?:(?:${TECHNICAL}) ?){0,3}(?:${DECISIONS})(?: ?(?:records?|logs?|register|history|${TECHNICAL})){0,2}`;
 
 /**

@@ -91,7 +91,7 @@ export function readAbout(
             PATH.test(word) &&
             /\w/.test(word) &&
             !word.includes('../') &&
-            (/\*[./]\S|\/\*|\/$|\/.*\.\w+(?::[\d-]+)?$/.test(word) ||
+            (/\*[./]\S|\/\*|\/$|\/[^/]*\.\w+(?::[\d-]+)?$/.test(word) ||
               ((/[./]/.test(word) || words.length === 1) && exists(word))),
         )
     );

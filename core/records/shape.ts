@@ -36,7 +36,7 @@ export function isRecordTemplate(name: string, record: RecordParts): boolean {
   const { title = '', parts } = record;
   const hasOwnNumber = isDatedName(name) || !/^(?:0|9{3,})$/.test(String(getNameNumber(name)?.value ?? 0));
   const hasBlankDate = parts.some(
-    (part) => classifyFieldName(part.name) === 'date' && /^\D*y{4}\D*$/i.test(part.text.slice(0, 100)),
+    (part) => classifyFieldName(part.name) === 'date' && /^(?=\D*$).*y{4}/i.test(part.text.slice(0, 100)),
   );
   const hasBlankTitle = title !== '' && isPlaceholderTitle(title.replace(BLANK_NUMBER, ''));
   const signs = [

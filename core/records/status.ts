@@ -7,7 +7,7 @@ import { findEmbeddedStatus } from './formats/labels';
 import { findHome, getFolderStatus, getParent } from './paths';
 import { splitSentences, toPlainText } from './plain-text';
 
-export interface RecordStatus {
+interface RecordStatus {
   /** One short line that `classifyStatusText` reads as the stage. */
   readonly status: string | undefined;
   readonly stage: EntryStatus;
@@ -83,7 +83,7 @@ function describe(stage: EntryStatus, lines: readonly string[]): RecordStatus {
   );
   const status = wordings
     .filter((text) => text.length <= MAX_LINE_LENGTH)
-    .map((text) => text.replaceAll(/^[^\p{L}\p{N}]+|(?: (?:by|and))?[^\p{L}\p{N})]*$/gu, ''))
+    .map((text) => text.replaceAll(/^[^\p{L}\p{N}]+|(?: (?:by|and))?[^\p{L}\p{N})]{0,20}$/gu, ''))
     .find((text) => classifyStatusText(text) === stage);
   const isSuperseded = stage === 'past' && lines.some((line) => /super[sc]eded/i.test(line));
   return {
@@ -142,9 +142,10 @@ export function listNoticeHeadings({ title = '', parts, body }: RecordParts): re
 }
 
 /** Reads a marker in the title, a notice below it, or a field such as `superseded-by`. */
-function readMarkers({ title = '', parts, body }: RecordParts): RecordStatus | undefined {
+function readMarkers({ title = '', parts, body }: RecordParts, hasStatus: boolean): RecordStatus | undefined {
   const fields = parts
-    .filter(({ name }) => classifyFieldName(name) === undefined)
+    // Beside a status, a key in front matter counts only once its successor is found.
+    .filter(({ name }) => classifyFieldName(name) === undefined && !(hasStatus && /^\w+-by$/i.test(name)))
     .filter(({ name, text }) => !text.startsWith('\n') || / by$/i.test(name))
     .map(({ name, text }) =>
       renderField(name.replaceAll(/[-_]|(?<=ed)(?=By)/g, ' '), text.trim().split('\n', 1)[0] ?? ''),
@@ -194,7 +195,7 @@ export function readStatus(file: string, record: RecordParts, statusText: string
   // Teams also archive the records that they have carried out.
   const found = [
     stated,
-    readMarkers(record),
+    readMarkers(record, stated !== undefined),
     stated !== undefined && folder?.status === 'Archived' ? undefined : folder,
   ];
   const known = found.find((status) => status?.stage === 'past') ?? found.find((status) => status !== undefined);

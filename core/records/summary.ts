@@ -134,7 +134,7 @@ const DECISION_SECTION =
 const PROPOSAL_SECTION = /^(?:proposals?|(?:proposed|suggested) \w+|solution|(?:detailed )?design|approach)$/;
 
 /** Whether a heading introduces what was decided, as opposed to what an RFC proposes. */
-export const isDecisionHeading = (name: string): boolean =>
+const isDecisionHeading = (name: string): boolean =>
   (classifyFieldName(name) === 'decision' || DECISION_SECTION.test(normalizeFieldName(name))) &&
   !PROPOSAL_SECTION.test(normalizeFieldName(name));
 

@@ -53,7 +53,7 @@ export function readTitle(name: string, { title: heading = '', parts }: RecordPa
   const numbered = texts.find((text) => splitTitleNumber(text, getNameNumber(name)).number !== undefined);
   const number = chooseNumber(name, numbered ?? '', id?.trim());
   // In `0007-7-day-trials.md`, the title starts with the same number by chance.
-  const isNumberRepeated = /^0*(\d+)[-_]\1\D/.test(name);
+  const isNumberRepeated = /^0*([1-9]\d*)[-_]\1\D/.test(name);
   const titles = texts.map((text) => removePrefixes(text, isNumberRepeated ? undefined : number));
   const found = titles.find((text) => /[\p{L}\p{N}]/u.test(text) && !isPlaceholderTitle(text));
   // RFCs declare names such as `feature_flags`.

@@ -75,7 +75,7 @@ function removeNumberPrefixes(entries: readonly ParsedEntry[]): readonly ParsedE
 }
 
 /** `2024-03-04: Use UTC` and `Use UTC (2024-03-04)` become `Use UTC`. */
-export function removeDate(title: string): string {
+function removeDate(title: string): string {
   const date = findDate(title);
   if (date === undefined || !title.includes(date.text)) return title;
   const [textBefore = '', textAfter = ''] = title.split(date.text, 2);

@@ -96,6 +96,9 @@ export function addDecisionHeadings(text: string): string {
 
 /** Converts field names that stand on their own line, such as `Status` above `Accepted`, to headings. */
 export function addFieldHeadings(text: string): string {
+  // Fast path: classifying the lines looks for a date in each.
+  if ((text.match(/^\p{L}[^.:|\n]{2,40}$/gmu) ?? []).filter((line) => classifyFieldName(line) !== undefined).length < 3)
+    return text;
   const lines = classifyLines(text);
   const isStandaloneFieldName = ({ text: line }: Line, lineIndex: number): boolean =>
     [lines[lineIndex - 1], lines[lineIndex + 1]].every(
