@@ -7,12 +7,14 @@ import { removeTempDirs, tempDir, userEnv } from '../support/processes';
 import { type Folder, openFolder } from '../support/team';
 
 const LOG4BRAINS = process.env['CTX_LOG4BRAINS'];
+/** `log4brains init` runs `log4brains`. */
+const PATH = [path.dirname(LOG4BRAINS ?? ''), process.env['PATH']].join(path.delimiter);
 
 describe('other ADR tools (needs adr-tools and log4brains)', function () {
   this.timeout(180_000);
   let shop: Folder;
   const run = (program: string, ...args: string[]): string =>
-    execFileSync(program, args, { cwd: shop.cwd, env: { ...shop.env, VISUAL: 'true' }, encoding: 'utf8' });
+    execFileSync(program, args, { cwd: shop.cwd, env: { ...shop.env, PATH, VISUAL: 'true' }, encoding: 'utf8' });
   const replace = (record: string) =>
     shop.print('add', 'decision', 'Use a queue', '-m', 'Cron overlaps.', '--replaces', record);
   const find = async (title: string) =>
@@ -25,6 +27,7 @@ describe('other ADR tools (needs adr-tools and log4brains)', function () {
     const home = tempDir();
     shop = openFolder(path.join(home, 'shop'), userEnv(home));
     runGit(shop, 'init', '-q');
+    runGit(shop, 'commit', '-q', '--allow-empty', '-m', 'Start');
   });
   after(removeTempDirs);
 
@@ -41,7 +44,7 @@ describe('other ADR tools (needs adr-tools and log4brains)', function () {
   });
 
   it('log4brains lists what ctx wrote, with its status', async () => {
-    const log4brains = (...args: string[]): string => run(process.execPath, LOG4BRAINS ?? '', ...args);
+    const log4brains = (...args: string[]): string => run('log4brains', ...args);
     log4brains('init', '--defaults');
     log4brains('adr', 'new', '--quiet', 'Use cron');
     assert.ok(await find('Use cron'));

@@ -229,7 +229,7 @@ export async function createNotConnectedError(paths: ProjectPaths, env: Env): Pr
     const canInit = wasNeverConnected && !isKeyLost && (await readJoinedHubs(env).catch(() => [])).length > 0;
     return new HubError(
       'config',
-      `${problem}. ${advice}: ${canInit ? 'ctx init --share' : 'ctx connection register'}.`,
+      `${problem}. ${advice}: ${canInit || !fs.existsSync(paths.contextDir) ? 'ctx init --share' : 'ctx connection register'}.`,
     );
   }
   const problem = `The project in ${paths.root} was connected to a hub at its previous location, ${previousFolder.realRoot}`;

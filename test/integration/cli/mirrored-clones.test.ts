@@ -190,7 +190,7 @@ describe('the clones of a mirrored project', () => {
     assert.deepEqual(listMarks('backfill'), ['']);
   });
 
-  it('gets records from the hub, opens a record to edit it, and names its file for other changes', async () => {
+  it('gets records from the hub, edits and retires one in its file, and never deletes it', async () => {
     const { repository, ada } = await mirror('records');
     fs.mkdirSync(path.join(ada.cwd, 'docs/adr'), { recursive: true });
     fs.writeFileSync(
@@ -200,21 +200,17 @@ describe('the clones of a mirrored project', () => {
     await repository.merge(hub, ada);
     const { entries } = await ada.json<{ entries: { id: string }[] }>('search', 'nightly');
     const id = entries[0]?.id ?? assert.fail('the clone lacks the record');
-    for (const args of [
-      ['review', 'retire', id],
-      ['accept', id],
-      ['delete', id, '--share'],
-    ]) {
-      const { code, stderr } = await ada.run(...args);
-      assert.notEqual(code, 0);
-      assert.ok(stderr.includes(`comes from ${RECORD}`), stderr);
-    }
+    const { code, stderr } = await ada.run('delete', id, '--share');
+    assert.notEqual(code, 0);
+    assert.ok(stderr.includes(`comes from ${RECORD}`), stderr);
     await ada.print('import', 'docs/adr');
     await ada.print('review', 'confirm', id);
     const editing = openFolder(ada.cwd, { ...ada.env, ...replacingEditor('nightly', 'hourly') });
     assert.match(await editing.print('edit', id), /once it is merged/);
     assert.match(fs.readFileSync(path.join(ada.cwd, RECORD), 'utf8'), /hourly/);
     assert.deepEqual(listMarks('records'), []);
+    assert.match(await ada.print('review', 'retire', id), /as a draft/);
+    assert.match(fs.readFileSync(path.join(ada.cwd, RECORD), 'utf8'), /^Deprecated$/m);
   });
 
   it("offers the mirror's project to a clone that connects later, whatever its folder is called", async () => {
