@@ -2,7 +2,7 @@
 import { groupBy } from '../base/group-by';
 import { parseLabel } from '../records/number';
 import type { EntryView } from '../view/entry-view';
-import { countSharedFolders, getScopeDepth, keepBest, rankPresence } from '../view/record-reference';
+import { keepNearest, getScopeDepth, keepBest, rankPresence } from '../view/record-reference';
 import { type Citation, type CitationTarget, toCitedName } from './citations';
 
 /** What may tell which of several records a citation means. */
@@ -52,14 +52,12 @@ export class CitedRecords {
       target.kind === 'number' ? this.findByNumber(target) : this.findByPath(target),
       (record) => scoreMention(record, getLines(0)),
       (record) => scoreMention(record, getLines(PATH_DISTANCE)),
-      // A module's own records come before the change's, and those before the whole repository's.
+      // A module's own records come before the change's.
       (record) => Math.max(0, getScopeDepth(record, file)),
       ({ path = '' }) => changedFiles?.has(path) === true,
       rankPresence,
-      (record) => getScopeDepth(record, file),
-      (record) => countSharedFolders(record, file),
     );
-    return records.filter(({ path }) => path !== file);
+    return keepNearest(records, file).filter(({ path }) => path !== file);
   }
 
   private findByNumber({ number: { series, value }, group }: CitationTarget & { kind: 'number' }): EntryView[] {

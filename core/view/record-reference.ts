@@ -52,10 +52,9 @@ const DOCUMENT_FOLDER = /^\.?(?:docs?|documentation|architecture|design|adrs?|rf
 
 /**
  * Measures the part of the repository that a record belongs to: 1 for `pay/docs/adr/0001-cents.md`, and 0 for `docs/adr`.
- * @returns -1 if the file is outside that part, or in the root, where a file may concern any part
+ * @returns -1 if the file is outside that part
  */
 export function getScopeDepth({ path = '' }: NamedRecord, file: string): number {
-  if (file.indexOf('/') < 1) return -1;
   const folders = path.split('/').slice(0, -1);
   const scope = folders.slice(
     0,
@@ -65,10 +64,17 @@ export function getScopeDepth({ path = '' }: NamedRecord, file: string): number 
 }
 
 /** Counts the folders that a record's path and a file's have in common, from the root. */
-export function countSharedFolders({ path = '' }: NamedRecord, file: string): number {
+function countSharedFolders({ path = '' }: NamedRecord, file: string): number {
   const [folders, otherFolders] = [path.split('/').slice(0, -1), file.split('/').slice(0, -1)];
   const index = folders.findIndex((name, depth) => name !== otherFolders[depth]);
   return index === -1 ? folders.length : index;
+}
+
+/** Keeps the records that share the most folders with a file. A neighboring module's never displaces the root's. */
+export function keepNearest<R extends NamedRecord>(records: readonly R[], file: string): readonly R[] {
+  const nearest = keepBest(records, (record) => countSharedFolders(record, file));
+  const isInScope = (record: R): boolean => getScopeDepth(record, file) >= 0;
+  return nearest.some(isInScope) ? nearest : [...records.filter(isInScope), ...nearest];
 }
 
 /** A deleted record, or a draft from another branch, may have the number of a record that is in use. */

@@ -8,8 +8,7 @@ import { formatLabel } from '../../records/number';
 import { createEntryTest } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
 import {
-  countSharedFolders,
-  getScopeDepth,
+  keepNearest,
   isReferenced,
   keepBest,
   parseRecordReferences,
@@ -60,14 +59,10 @@ export async function findRecord(source: CatalogSource, text: string): Promise<E
   const readings: RecordReference[] =
     typedPath === undefined ? references : [{ path: toProjectPath(typedPath) }, ...references];
   for (const reference of readings) {
-    const candidates = keepBest(
-      await loadCandidates(source, reference),
-      isOwn,
-      rankPresence,
-      (entry) => (reference.number ? entry.label === formatLabel(reference.number) : entry.path === reference.path),
-      (entry) => isOwn(entry) && getScopeDepth(entry, here),
-      (entry) => isOwn(entry) && countSharedFolders(entry, here),
+    const matches = keepBest(await loadCandidates(source, reference), isOwn, rankPresence, (entry) =>
+      reference.number ? entry.label === formatLabel(reference.number) : entry.path === reference.path,
     );
+    const candidates = matches.every(isOwn) ? keepNearest(matches, here) : matches;
     if (candidates.length > 1) throw createAmbiguityError(text, candidates, project);
     if (candidates.length === 1) return candidates[0];
   }
