@@ -209,7 +209,7 @@ describe('the clones of a mirrored project', () => {
     assert.match(await editing.print('edit', id), /once it is merged/);
     assert.match(fs.readFileSync(path.join(ada.cwd, RECORD), 'utf8'), /hourly/);
     assert.deepEqual(listMarks('records'), []);
-    assert.match(await ada.print('review', 'retire', id), /as a draft/);
+    assert.match(succeeded(await ada.run('review', 'retire', id)).stderr, /edits that aren't shared/);
     assert.match(fs.readFileSync(path.join(ada.cwd, RECORD), 'utf8'), /^Deprecated$/m);
   });
 
