@@ -26,13 +26,13 @@ export const PRACTICE_NOTE = "A convention is its own project's practice, not a 
 const MIN_SCORE_FRACTION = 0.4;
 
 /**
- * Selects search results and orders them by precedence. Only current entries without a flag get precedence, and those
- * that the query names.
+ * Selects search results and orders them by precedence. Only current entries without a flag get precedence, and the
+ * decisions that the query names.
  * @param hits more results than `limit`, most relevant first
  */
 export function orderByPrecedence<E extends RankedEntry>(hits: readonly Hit<E>[], limit: number): Hit<E>[] {
   const getHitPrecedence = ({ entry, isNamed }: Hit<E>): number => {
-    if (isNamed === true) return LOCAL_PRECEDENCE;
+    if (isNamed === true && entry.type === 'decision') return LOCAL_PRECEDENCE;
     return entry.flag === undefined && getStage(entry) === 'current' ? getPrecedence(entry) : OTHER_PRECEDENCE;
   };
   const minScore = MIN_SCORE_FRACTION * (hits[0]?.score ?? 0);

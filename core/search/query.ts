@@ -205,12 +205,13 @@ function listQueryWords(text: string): readonly QueryWord[] {
   return [...new Map(queryWords.map((word) => [word.term, word])).values()];
 }
 
-/** Makes titles comparable, whatever their case, markup and punctuation. `C#` and `C++` stay apart. */
+/** Makes titles comparable, whatever their case, markup and punctuation. Names such as `C#`, `max-age` and `max_age` stay apart. */
 export const toTitleKey = (text: string): string =>
   text
     .normalize('NFC')
     .toLowerCase()
-    .replaceAll(/[\s!"'()*,./:;?[\]`‘’“”–—-]+/g, ' ')
+    .replaceAll(/[\s!"'()*,./:;?[\]`‘’“”–—]+|(?<!\w)-|-(?!\w)/g, ' ')
+    .replaceAll(/ +/g, ' ')
     .trim();
 
 const listKeywords = (text: string): Keyword[] =>

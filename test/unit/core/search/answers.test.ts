@@ -34,7 +34,7 @@ describe('the order of records in a search', () => {
         record('other', { document: 'The shop.' }, { origin: 'billing' }),
         record('named', { title: 'Feature `flags`', document: filler }, { stage, successor }),
       ];
-      for (const text of ['feature flags', '"Feature `flags`"', 'Feature-Flags?', 'shop/ADR-11', 'adr 0011 shop'])
+      for (const text of ['feature flags', '"Feature `flags`"', 'FEATURE - flags?', 'shop/ADR-11', 'adr 0011 shop'])
         assert.equal(findIds(text, entries)[0], 'named', text);
     });
   }
