@@ -93,6 +93,15 @@ async function buildPage() {
 }
 
 /**
+ * One character outside ASCII makes V8 decode a whole bundle slowly, into twice the memory. Without template literals,
+ * esbuild leaves such characters only in regular expressions and comments, where an escape means the same.
+ */
+function escapeNonAscii(file) {
+  const escape = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replaceAll(/[\u0080-\uFFFF]/g, escape));
+}
+
+/**
  * Builds the shipped bundles into `outdir`. Use `plugins` to modify the sources and `define` to override constants.
  * @returns the paths of all bundled source files
  */
@@ -132,8 +141,13 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
     }),
     // The CLI isn't minified, so that stack traces in bug reports have function names and useful line numbers. Dynamic
     // imports are disabled because the code cache runs commands.js as a vm.Script, which can't use import().
-    esbuild.build({ ...options, entryPoints: commandLine, supported: { 'dynamic-import': false } }),
+    esbuild.build({
+      ...options,
+      entryPoints: commandLine,
+      supported: { 'dynamic-import': false, 'template-literal': false },
+    }),
   ]);
+  escapeNonAscii(path.join(outdir, 'commands.js'));
   const wasm = SQLITE.replace(/js$/, 'wasm');
   fs.copyFileSync(wasm, path.join(outdir, path.basename(wasm)));
   fs.copyFileSync(ONNX_RUNTIME, path.join(outdir, 'onnxruntime.wasm'));

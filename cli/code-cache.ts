@@ -96,8 +96,8 @@ function writeCache(file: string, buildId: string, script: vm.Script, mayCreateF
 /** Wraps a CommonJS file in its module function, starting on the first line so that line numbers match the file. */
 function readModuleSource(filename: string): string {
   const header = Buffer.from('(function (module, exports, require, __filename, __dirname) {');
-  // Joining bytes is faster than joining strings, which take two bytes per character for this file.
-  return Buffer.concat([header, fs.readFileSync(filename), Buffer.from('\n})')]).toString();
+  // The build leaves only ASCII in this file, so it needs no decoding.
+  return Buffer.concat([header, fs.readFileSync(filename), Buffer.from('\n})')]).toString('latin1');
 }
 
 /** Compiles a CommonJS file into a script that evaluates to its module function. */

@@ -132,8 +132,7 @@ export function formatHitList(
   const correctionNote = describeCorrections(searchHits);
   const omittedNote = omittedCount === 0 ? '' : ` ${omittedCount} more did not fit. Narrow the search.`;
   return [
-    ...(weakNote === undefined ? [] : [weakNote]),
-    `${parts.length} ${parts.length === 1 ? 'entry' : 'entries'}, ${orderDescription}.${omittedNote} Read them in full by ID with get_team_entries. ${describeTrust(
+    `${parts.length} ${parts.length === 1 ? 'entry' : 'entries'}, ${orderDescription}.${omittedNote}${weakNote === undefined ? '' : ` ${weakNote}`} Read them in full by ID with get_team_entries. ${describeTrust(
       hits.map(({ entry }) => entry),
       reportHint,
     )}`,

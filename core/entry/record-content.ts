@@ -26,8 +26,7 @@ export interface RecordContent {
   readonly document: string;
 }
 
-/** @returns undefined for any other entry, including an imported copy of a record */
-export function parseRecordContent(content: string): RecordContent | undefined {
+function parse(content: string): RecordContent | undefined {
   const start = content.indexOf(DOCUMENT_START);
   const end = start === -1 ? -1 : content.lastIndexOf('\n\n**Source**: ');
   if (end <= start) return undefined;
@@ -52,6 +51,15 @@ export function parseRecordContent(content: string): RecordContent | undefined {
       return quotedLines.replaceAll(/\n> ?/g, '\n').slice(1);
     },
   };
+}
+
+/** Describing an entry asks about the same text many times in a row. */
+let lastParsed: { readonly content: string; readonly record: RecordContent | undefined } | undefined;
+
+/** @returns undefined for any other entry, including an imported copy of a record */
+export function parseRecordContent(content: string): RecordContent | undefined {
+  if (lastParsed?.content !== content) lastParsed = { content, record: parse(content) };
+  return lastParsed.record;
 }
 
 /** Returns those of the named fields that a record has, as paragraphs. */

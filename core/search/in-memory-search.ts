@@ -186,7 +186,7 @@ class Search<E extends Searchable> {
     const limit = (this.filter.limit ?? Infinity) - hits.length;
     const ranked = rankCandidates(candidates, (entryIndex) => this.loadVisibleEntry(entryIndex), limit);
     const scale = Math.min(1, (hits.at(-1)?.score ?? Infinity) / (ranked[0]?.score ?? 1));
-    const { terms, phrases, keywords = [] } = this.query;
+    const { terms, phrases, keywords = [], isSynonymList } = this.query;
     const weights = new Map(terms.map((term, index) => [term, typed.termWeights[index] ?? 0]));
     for (const [index, group] of alternativeScores.termGroups.entries())
       for (const term of group) weights.set(term, alternativeScores.termWeights[index] ?? 0);
@@ -203,7 +203,7 @@ class Search<E extends Searchable> {
         score: scale * score,
         ...(corrections.length === 0 ? {} : { corrections, ...origin }),
         ...(this.scoreName(entry) > 0 && { isNamed: true }),
-        match: { content: entry.content, keywords, phrases, weights, findTerms },
+        match: { content: entry.content, keywords, isSynonymList, phrases, weights, findTerms },
       });
     }
   }

@@ -141,6 +141,8 @@ export interface Query {
   /** The whole query, as {@link toTitleKey} gives it. An entry with this title comes first. */
   readonly titleKey?: string;
   readonly keywords?: readonly Keyword[];
+  /** Whether the query is a list of synonyms, as agents send it, of which no entry is expected to have most. */
+  readonly isSynonymList?: boolean;
 }
 
 /** Builds a phrase pattern that ignores case and line breaks. */
@@ -221,6 +223,16 @@ const listKeywords = (text: string): Keyword[] =>
     ),
   );
 
+const MIN_SYNONYMS = 6;
+
+/** Unlike a sentence, a list has hardly any common words. */
+function isSynonymList(text: string): boolean {
+  const words = text.trim().split(/\s+/);
+  return (
+    words.length >= MIN_SYNONYMS && !text.includes('?') && words.filter(isStopWord).length < words.length / MIN_SYNONYMS
+  );
+}
+
 /** Parses a search such as `how do we store dates "in UTC"`. Quoted text must match exactly. */
 export function parseQuery(text: string): Query {
   const query = { ...parseStrictQuery(text), titleKey: toTitleKey(text) };
@@ -231,6 +243,7 @@ export function parseQuery(text: string): Query {
     ...query,
     words: listQueryWords(text),
     keywords: listKeywords(text),
+    isSynonymList: isSynonymList(text),
     isOneName: !/\s/.test(text.trim()),
     numbers: findQueryNumbers(text),
   };

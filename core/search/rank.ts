@@ -59,6 +59,7 @@ export interface Match {
   readonly content: string;
   readonly isDraft?: boolean | undefined;
   readonly keywords: readonly Keyword[];
+  readonly isSynonymList?: boolean | undefined;
   readonly phrases: readonly RegExp[];
   /** How rare each term is that was searched for. */
   readonly weights: ReadonlyMap<string, number>;
@@ -104,6 +105,7 @@ export interface Candidate {
 const HITS_PER_ROUND = 10;
 /** The maximum number of hits per project in each round, so that a busy project doesn't crowd out the rest. */
 const MAX_HITS_PER_PROJECT = 7;
+export const MAX_PROJECT_SHARE = MAX_HITS_PER_PROJECT / HITS_PER_ROUND;
 /** Spreads equally good hits across projects. A larger discount would hide the one project that knows the subject. */
 const REPEAT_PROJECT_DISCOUNT = 0.999;
 /** Entries that aren't current are still useful, but rank lower. Many teams never mark a proposal as accepted. */

@@ -7,7 +7,7 @@ import { toProse } from '../entry/record-content';
 
 /** A result that has less of the query's weight than this is probably about something else. */
 const MIN_COVERAGE = 0.69;
-/** A long question, or a list of synonyms, is answered by a paragraph that has several of its uncommon words. */
+/** A long question is answered by a paragraph that has several of its uncommon words. */
 const MIN_PARAGRAPH_WORDS = 3;
 const MIN_PARAGRAPH_WEIGHT = 11;
 const JUDGED_RESULTS = 5;
@@ -32,6 +32,7 @@ function isStrong(hit: Hit<Searchable>): boolean {
     words.length >= MIN_PARAGRAPH_WORDS && weigh(words) >= MIN_PARAGRAPH_WEIGHT;
   const found = findKeywords(hit);
   if (hit.isNamed === true || weigh(found) >= MIN_COVERAGE * weigh(keywords)) return true;
+  if (hit.match.isSynonymList === true && found.length > 1 && findKeywords(hit, '').length > 0) return true;
   return (
     isTelling(found) &&
     toProse(content)

@@ -30,7 +30,9 @@ const UNICODE_CAMEL_CASE = buildCamelCasePatterns(String.raw`\p{Lu}`, String.raw
  */
 const UNSPACED_SCRIPTS = String.raw`\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{scx=Hangul}\p{scx=Thai}\p{scx=Lao}\p{scx=Khmer}\p{scx=Myanmar}`;
 const UNSPACED_CHARACTER = new RegExp(`[${UNSPACED_SCRIPTS}]`, 'u');
-export const isUnspaced = (text: string): boolean => !ASCII_ONLY.test(text) && UNSPACED_CHARACTER.test(text);
+/** Rules out Latin text and its punctuation before that slow pattern is compiled. */
+const MAY_BE_UNSPACED = /[^\0-\u00B6\u00B8-\u024F\u2000-\u2BFF]/;
+export const isUnspaced = (text: string): boolean => MAY_BE_UNSPACED.test(text) && UNSPACED_CHARACTER.test(text);
 const SCRIPT_RUN = new RegExp(`[${UNSPACED_SCRIPTS}]+|[^${UNSPACED_SCRIPTS}]+`, 'gu');
 /** Matches the words to stem. Words longer than 30 letters are assumed to be hashes or other data. */
 const ENGLISH_WORD = /^[a-z]{3,30}$/;

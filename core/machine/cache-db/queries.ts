@@ -17,6 +17,7 @@ import { lazy } from '../../base/lazy';
 import { mapEntryTypes } from '../../entry/entry-types';
 import { parseStoredEntry } from './stored-line';
 import { toTitleKey } from '../../search/query';
+import { MAX_PROJECT_SHARE } from '../../search/rank';
 
 export interface CachedEntry {
   readonly entry: StoredEntry;
@@ -409,10 +410,12 @@ function addBestMatches(
   const excludedProjects: string[] = [];
   let ranking = rankMatches(sql, expression, filter, view, excludedProjects, limit);
   for (let round = 0; round < MAX_ROUNDS; round++) {
+    // Later rounds only fill the places that one project may not take.
+    const count = round === 0 ? maxCandidates : Math.ceil((1 - MAX_PROJECT_SHARE) * maxCandidates);
     const selectTopRows = (): readonly SqlRow[] =>
-      sql.all(TOP_RANKED_QUERY, ranking.sequencesJson, JSON.stringify(excludedProjects), maxCandidates);
+      sql.all(TOP_RANKED_QUERY, ranking.sequencesJson, JSON.stringify(excludedProjects), count);
     let topRows = selectTopRows();
-    if (topRows.length < maxCandidates && !ranking.isComplete) {
+    if (topRows.length < count && !ranking.isComplete) {
       ranking = rankMatches(sql, expression, filter, view, excludedProjects, limit);
       topRows = selectTopRows();
     }
@@ -422,9 +425,9 @@ function addBestMatches(
       countsByProject.set(origin, (countsByProject.get(origin) ?? 0) + 1);
     }
     const dominantProjects = [...countsByProject]
-      .filter(([, count]) => count > maxCandidates / 3)
+      .filter(([, projectCount]) => projectCount > MAX_PROJECT_SHARE * count)
       .map(([origin]) => origin);
-    if (topRows.length < maxCandidates || dominantProjects.length === 0) break;
+    if (topRows.length < count || dominantProjects.length === 0) break;
     excludedProjects.push(...dominantProjects);
   }
 }

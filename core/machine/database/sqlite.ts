@@ -95,13 +95,15 @@ function loadNodeBuild(): SqliteBuild | undefined {
 
 /**
  * Disables WebAssembly optimization. Optimizing takes half a second of CPU time and delays the exit of a finished
- * command.
+ * command. A function is also validated only when it is first called, which most of SQLite's never are.
  */
 function disableWasmOptimization(): void {
   const { setFlagsFromString } = require('node:v8') as typeof v8;
-  setFlagsFromString('--no-wasm-dynamic-tiering --no-wasm-tier-up');
+  setFlagsFromString('--no-wasm-dynamic-tiering --no-wasm-tier-up --wasm-lazy-validation');
   // Restore the flags on exit, because V8 accepts the code cache only if it was created with the default flags.
-  process.prependOnceListener('exit', () => setFlagsFromString('--wasm-dynamic-tiering --wasm-tier-up'));
+  process.prependOnceListener('exit', () =>
+    setFlagsFromString('--wasm-dynamic-tiering --wasm-tier-up --no-wasm-lazy-validation'),
+  );
 }
 
 function loadWasmBuild(): SqliteBuild {

@@ -1,5 +1,6 @@
 /** Maps common decision section names, in twelve languages, to ctx fields. No I/O. */
 import { getTypeInfo } from '../../entry/entry-types';
+import { lazy } from '../../base/lazy';
 
 /** Normalizes a name for comparison: lowercase, with no accents, punctuation or leading numbers. */
 export function normalizeFieldName(name: string): string {
@@ -11,10 +12,12 @@ export function normalizeFieldName(name: string): string {
     .replace(/^(?:\d+ )+(?=\D)/, '');
 }
 
-const toNameSet = (names: string): ReadonlySet<string> => new Set(names.split(/[|\n]+/).map(normalizeFieldName));
+/** Every command loads this module, and few need the names. */
+const toNameSet = (names: string): (() => ReadonlySet<string>) =>
+  lazy(() => new Set(names.split(/[|\n]+/).map(normalizeFieldName)));
 
 /** The known names for each field. `date` and `updated` set the entry's date instead of becoming fields. */
-const NAMES_BY_FIELD: Readonly<Record<string, ReadonlySet<string>>> = {
+const NAMES_BY_FIELD: Readonly<Record<string, () => ReadonlySet<string>>> = {
   status: toNameSet(`status|state|decision status|adr status|statut|état|estado|estatus|situação|stato|stan|toestand|
     ステータス|状態|状态|狀態|статус|состояние|상태`),
   context: toNameSet(`context|problem|problem statement|problem description|background|motivation|issue|situation|
@@ -53,7 +56,7 @@ const NAMES_BY_FIELD: Readonly<Record<string, ReadonlySet<string>>> = {
   ),
 };
 
-const SUMMARY_NAMES =
+const getSummaryNames =
   toNameSet(`summary|abstract|tl dr|tldr|overview|introduction|zusammenfassung|einleitung|résumé|resumen|
   resumo|sommario|riassunto|samenvatting|streszczenie|概要|摘要|аннотация|введение|요약|개요`);
 
@@ -69,7 +72,7 @@ function splitTranslations(name: string): readonly string[] {
   return names.length > 1 ? names : [];
 }
 
-const isSummaryName = (name: string): boolean => SUMMARY_NAMES.has(normalizeFieldName(name));
+const isSummaryName = (name: string): boolean => getSummaryNames().has(normalizeFieldName(name));
 
 /** Whether a heading introduces a summary, as in many RFCs. Such a heading can't be the document's title. */
 export const isSummaryHeading = (name: string): boolean =>
@@ -79,16 +82,21 @@ export const isSummaryHeading = (name: string): boolean =>
 const COMPOUND_NAME = /^(\S+) (?:and|und|et|y|e|en|i|и) .+$/;
 const UNSPACED_COMPOUND_NAME = /^[\p{Script=Han}\p{Script=Katakana}]+(?=[とおの和与與及])/u;
 
-const FIELDS_BY_NAME = new Map(
-  Object.entries(NAMES_BY_FIELD).flatMap(([field, names]) => [...names].map((name) => [name, field] as const)),
+const getFieldsByName = lazy(
+  () =>
+    new Map(
+      Object.entries(NAMES_BY_FIELD).flatMap(([field, getNames]) =>
+        [...getNames()].map((name) => [name, field] as const),
+      ),
+    ),
 );
 
 function classifyPlainName(name: string): string | undefined {
   const normalizedName = normalizeFieldName(name);
   return (
-    FIELDS_BY_NAME.get(normalizedName) ??
-    FIELDS_BY_NAME.get(COMPOUND_NAME.exec(normalizedName)?.[1] ?? '') ??
-    FIELDS_BY_NAME.get(UNSPACED_COMPOUND_NAME.exec(normalizedName)?.[0] ?? '')
+    getFieldsByName().get(normalizedName) ??
+    getFieldsByName().get(COMPOUND_NAME.exec(normalizedName)?.[1] ?? '') ??
+    getFieldsByName().get(UNSPACED_COMPOUND_NAME.exec(normalizedName)?.[0] ?? '')
   );
 }
 
@@ -136,7 +144,7 @@ export function classifyFieldName(name: string): string | undefined {
 export function isKindOfConsequence(name: string): boolean {
   const words = name.length > MAX_NAME_LENGTH || !/\P{L}/u.test(name) ? [] : normalizeFieldName(name).split(' ');
   const mentionsConsequence =
-    words.length > 1 && words.length <= 3 && words.some((word) => NAMES_BY_FIELD['consequence']?.has(word));
+    words.length > 1 && words.length <= 3 && words.some((word) => NAMES_BY_FIELD['consequence']?.().has(word));
   return mentionsConsequence && !isTranslatedFieldName(name);
 }
 

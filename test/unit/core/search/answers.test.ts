@@ -118,8 +118,14 @@ describe('the notice about weak matches', () => {
     );
   });
 
-  it("isn't given for a real match, a typo, a number or a phrase", () => {
-    for (const text of ['how do we run jobs', 'qeuue', 'what about payroll in ADR-11', '"too slow"']) {
+  it("isn't given for a real match, a typo, synonyms, a number or a phrase", () => {
+    for (const text of [
+      'how do we run jobs',
+      'qeuue',
+      'worker jobs celery sidekiq queue scheduler',
+      'what about payroll in ADR-11',
+      '"too slow"',
+    ]) {
       const hits = search(text, entries);
       assert.deepEqual([hits.length, findMissingWords(hits)], [1, undefined], text);
     }
