@@ -60,7 +60,9 @@ function formatValidDay(year: string, month: string, day = '1'): string | undefi
   return isCalendarDay(date) ? date : undefined;
 }
 
-const MONTH = String.raw`(?<month>\p{L}{3,12})\.?`;
+/** The months have Latin names. A pattern with all of Unicode's letters takes far longer to compile than to run. */
+const LETTER = String.raw`[a-z\u00C0-\u024F]`;
+const MONTH = String.raw`(?<month>${LETTER}{3,12})\.?`;
 const DAY = String.raw`(?<day>\d{1,2})(?:st|nd|rd|th|er|[.ºª°])?`;
 
 /** The supported date formats. A date without a day is read as the first of the month. */
@@ -68,10 +70,10 @@ const DATE_FORMATS: readonly RegExp[] = [
   /(?<![\d.])(?<year>\d{4})(?:[-/.]|年 ?)(?<month>\d{1,2})(?:[-/.]|月 ?)(?<day>\d{1,2})(?!\d)(?: ?日)?/gu,
   /(?<![\d./-])(?<first>\d{1,2})(?<mark>[-/.])(?<second>\d{1,2})\k<mark>(?<year>\d{4}|\d{2})(?![\d/-]|\.\d)/gu,
   new RegExp(String.raw`(?<!\d)${DAY}[ -]?(?:(?:de|of) )?${MONTH},?[ -](?:de )?(?<year>\d{4}|['’]\d\d)(?!\d)`, 'giu'),
-  new RegExp(String.raw`(?<!\p{L})${MONTH} ${DAY},? (?<year>\d{4})(?!\d)`, 'giu'),
+  new RegExp(String.raw`(?<!${LETTER})${MONTH} ${DAY},? (?<year>\d{4})(?!\d)`, 'giu'),
   new RegExp(String.raw`(?<!\d)(?<year>\d{4})[ -]${MONTH}[ -]${DAY}(?!\d)`, 'giu'),
   /(?<!\d)(?<year>20\d\d)(?<month>\d\d)(?<day>\d\d)(?!\d)/gu,
-  new RegExp(String.raw`(?<!\p{L})${MONTH} (?:de )?(?<year>\d{4})(?!\d)`, 'giu'),
+  new RegExp(String.raw`(?<!${LETTER})${MONTH} (?:de )?(?<year>\d{4})(?!\d)`, 'giu'),
   /(?<![\d./-])(?<year>\d{4})[-/](?<month>\d{2})(?![\d/-])/gu,
 ];
 

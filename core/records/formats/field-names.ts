@@ -4,6 +4,8 @@ import { lazy } from '../../base/lazy';
 
 /** Normalizes a name for comparison: lowercase, with no accents, punctuation or leading numbers. */
 export function normalizeFieldName(name: string): string {
+  // Most names are plain words.
+  if (/^[a-z]+(?: [a-z]+)*$/i.test(name)) return name.toLowerCase();
   const unaccentedName = name.normalize('NFKD').replaceAll(/\p{M}/gu, '').toLowerCase();
   return unaccentedName
     .replaceAll('&', ' and ')
