@@ -33,11 +33,15 @@ import { Sharing } from './share/sharing';
 import { provideWritingView } from './share/writing-view';
 import { registerCommands, setContext, showWarning } from './common/vscode-helpers';
 import { provideRowBadges } from './common/row-badges';
+import { RecordsView } from './records/records-view';
+import { provideRecordLenses } from './records/record-lenses';
+import { setGitCondition } from '../core/git/process';
 
 declare const CTX_VERSION: string;
 
 /** Extension internals that are exposed to tests as read-only values. */
 export interface ExtensionParts extends Pick<App, 'view' | 'projectsView' | 'projects' | 'rules'> {
+  readonly recordsView: RecordsView;
   readonly statusBar: StatusBar;
   readonly agentServers: AgentServers;
 }
@@ -48,7 +52,12 @@ let shutDown: (() => Promise<unknown>) | undefined;
 function updateContextKeys({ all }: WorkspaceProjects): void {
   const setContextIfAnyProject = (key: `ctxHub.${string}`, test: (project: Project) => boolean): void =>
     setContext(key, all.some(test));
-  setContextIfAnyProject('ctxHub.hasContext', ({ status }) => status.kind !== 'noContext');
+  setContextIfAnyProject('ctxHub.hasContext', ({ hasContent }) => hasContent);
+  setContextIfAnyProject('ctxHub.hasRecords', ({ records }) => records.all.length > 0);
+  setContextIfAnyProject(
+    'ctxHub.canMirror',
+    ({ connection, records }) => connection?.isLocal !== false && !records.all.some(({ entry }) => entry.mirrored),
+  );
   setContextIfAnyProject('ctxHub.connected', ({ connection }) => connection !== undefined);
   setContextIfAnyProject('ctxHub.usesLocalHub', ({ connection }) => connection?.isLocal === true);
   setContext('ctxHub.allConnected', all.length > 0 && all.every(({ connection }) => connection !== undefined));
@@ -107,6 +116,7 @@ function watchProxySettings(): vscode.Disposable {
 
 export async function activate(context: vscode.ExtensionContext): Promise<ExtensionParts> {
   const { subscriptions, workspaceState, extensionPath } = context;
+  setGitCondition(() => vscode.workspace.isTrusted);
   const log = vscode.window.createOutputChannel('ctx Hub', { log: true });
   const hub = new HubService(context, log, CTX_VERSION);
   const projects = new WorkspaceProjects(log, hub);
@@ -117,6 +127,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const rules = createRulesFeature(context, projects, languageService, log);
   const feed = new FeedController(view, projects, { ...rules, workspaceState, log });
   const projectsView = new ProjectsView(projects, view, feed, log);
+  const recordsView = new RecordsView(projects, view);
   const fileEntries = new FileEntries(projects);
   const pages = new OpenPages(projects, feed, log);
   const app: App = { rules, context, log, projects, view, feed, pages, projectsView, fileEntries, hub, sharing };
@@ -154,7 +165,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     ...[log, projects, view, feed, statusBar, languageService, agentServers.register()],
     ...[projectsView, fileEntries, provideRowBadges(), watchSetupStep(projects, hub)],
     ...[pages, provideEntryPages(projects), provideVersionDocuments(projects), provideWritingView()],
-    provideEntryWarnings(projects),
+    ...[recordsView, provideRecordLenses(projects), provideEntryWarnings(projects)],
     registerCommands(createCommandTable(app), log),
     watchImports(app),
     watchProxySettings(),
@@ -165,7 +176,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   await projects.update();
   reopenPreviewTabs().catch((error: unknown) => log.warn(`can't reopen a page: ${getErrorMessage(error)}`));
   if (vscode.workspace.isTrusted) void startLocalHubIfUsed(app);
-  return { view, projectsView, projects, rules, statusBar, agentServers };
+  return { view, projectsView, recordsView, projects, rules, statusBar, agentServers };
 }
 
 export async function deactivate(): Promise<void> {

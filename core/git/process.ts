@@ -82,11 +82,21 @@ function isProgram(file: string): boolean {
   }
 }
 
+let gitCondition = (): boolean => true;
+
+/** While the condition is false, this process works as if Git weren't installed. An untrusted workspace needs that. */
+export function setGitCondition(condition: () => boolean): void {
+  gitCondition = condition;
+}
+
+export const isGitEnabled = (): boolean => gitCondition();
+
 /**
  * Finds Git by searching only the PATH. By default, Windows searches the current folder first, and the repository
  * controls that folder.
  */
 export function findGit(): string | undefined {
+  if (!isGitEnabled()) return undefined;
   const folders = (process.env['PATH'] ?? '').split(path.delimiter).filter((dir) => path.isAbsolute(dir));
   const files = folders.map((dir) => path.join(dir, isWindows ? 'git.exe' : 'git'));
   return files.find(isProgram);

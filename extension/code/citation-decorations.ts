@@ -18,6 +18,8 @@ export const toCitationRange = ({ line, column, text }: Citation): vscode.Range 
 
 function formatLineTitle(links: readonly FileLink[]): string {
   const entries = [...new Set(links.map(({ entry }) => entry))];
+  const { isAmbiguous, text } = getAt(links, 0);
+  if (isAmbiguous === true) return `${text} is ambiguous`;
   return (
     formatCitedTitle(getAt(entries, 0), MAX_TITLE_LENGTH) +
     (entries.length === 1 ? '' : ` (and ${entries.length - 1} more)`)

@@ -7,14 +7,15 @@ import { describeCitedEntry, isAtCitation, findDefinition } from '../language/ci
 import type { Project } from '../project/project';
 import { toCitationRange } from './citation-decorations';
 import { type DocumentLinks, isShownInCode } from './document-links';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 
 /** Returns a command without arguments that opens an entry's page. */
 type GetOpenCommand = (project: Project, entry: EntryView) => string;
 
-function formatHover(project: Project, entry: EntryView, getOpenCommand: GetOpenCommand): vscode.MarkdownString {
+function formatHover(project: Project, entry: EntryView, command: string, showsPath: boolean): vscode.MarkdownString {
   const { title, paragraphs, credits } = describeCitedEntry(entry, project.origin);
-  const command = getOpenCommand(project, entry);
-  const footer = `${escapeMarkdown(credits)} · [Open](command:${command})`;
+  const details = showsPath ? `${credits} · ${toSingleLine(entry.path ?? '')}` : credits;
+  const footer = `${escapeMarkdown(details)} · [Open](command:${command})`;
   const hover = new vscode.MarkdownString(
     [`**${escapeMarkdown(title)}**`, ...paragraphs.map(escapeMarkdown), footer].join('\n\n'),
   );
@@ -41,8 +42,15 @@ export function registerCitationProviders(links: DocumentLinks, getOpenCommand: 
       {
         async provideHover(document, position) {
           const cited = await findCitedAt(document, position);
-          const contents = cited?.entries.map((entry) => formatHover(cited.project, entry, getOpenCommand)) ?? [];
-          return cited && new vscode.Hover(contents, cited.range);
+          if (cited === undefined) return undefined;
+          const { project, entries, range } = cited;
+          const isAmbiguous = entries.length > 1;
+          const contents = entries.map((entry) =>
+            formatHover(project, entry, getOpenCommand(project, entry), isAmbiguous),
+          );
+          const notice = `${document.getText(range)} is ambiguous. Add the record's path beside it.`;
+          if (isAmbiguous) contents.unshift(new vscode.MarkdownString(escapeMarkdown(notice)));
+          return new vscode.Hover(contents, range);
         },
       },
     ),

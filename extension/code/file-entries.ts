@@ -2,7 +2,7 @@
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { groupByEntry, type LinkedEntry } from '../../core/code-links/file-links';
-import { describeLinks } from '../../core/code-links/link-text';
+import { describeLinks, formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { getStageLabel } from '../../core/entry/stage';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
@@ -55,7 +55,7 @@ export class FileEntries implements vscode.Disposable {
     const linked = document && (await this.links.get(document));
     if (linked === undefined || linked.links.length === 0) return showInfo('No entries are about this file.');
     const items = groupByEntry(linked.links).map(({ entry, links }) => ({
-      label: toQuickPickText(entry.title),
+      label: toQuickPickText(formatLabeledTitle(entry)),
       description: withoutIcons([getStageLabel(entry) ?? [], describeLinks(links)].flat().join(', ')),
       detail: withoutIcons(extractSentences(entry.content)),
       iconPath: new vscode.ThemeIcon(getTypeInfo(entry.type).icon),
@@ -77,7 +77,7 @@ export class FileEntries implements vscode.Disposable {
       const label = entry.flag === undefined ? '' : `${entry.flag.kind}: `;
       return {
         // A lens swallows a plain space after an icon.
-        title: `$(${getTypeInfo(entry.type).icon})\u00A0${label}${withoutIcons(toPlainTitle(entry.title, MAX_TITLE_LENGTH))}`,
+        title: `$(${getTypeInfo(entry.type).icon})\u00A0${label}${withoutIcons(toPlainTitle(formatLabeledTitle(entry), MAX_TITLE_LENGTH))}`,
         tooltip: extractSentences(entry.content),
         command: getOpenCommand(linked.project, entry),
       };

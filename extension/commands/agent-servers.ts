@@ -83,6 +83,6 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
 
   /** The projects for which an MCP server is registered. The list is empty in Restricted Mode. */
   private get servedProjects(): WorkspaceProjects['all'] {
-    return vscode.workspace.isTrusted ? this.projects.all.filter(({ status }) => status.kind !== 'noContext') : [];
+    return vscode.workspace.isTrusted ? this.projects.all.filter(({ hasContent }) => hasContent) : [];
   }
 }

@@ -75,7 +75,10 @@ export async function chooseAmong(app: App, candidates: readonly Project[]): Pro
 
 /** Creates a project's `.context` folder if needed. Call this after the last prompt, so that canceling leaves no files. */
 export async function ensureContextFolder(project: Project): Promise<void> {
-  if (project.status.kind !== 'noContext') return;
+  if (project.status.kind === 'noContext') await createEntryFiles(project);
+}
+
+export async function createEntryFiles(project: Project): Promise<void> {
   await createContextFiles(project.paths);
   void showIgnoredWarning(project.paths, Object.values(project.paths.files));
   await project.refresh();

@@ -28,7 +28,7 @@ import { runImport } from './import-entries';
 import { mirrorRepository } from './mirror';
 import { newRule, turnIntoRule, turnRowIntoRule } from './new-rule';
 import { openRule, updateRuleIndexCommand } from './rule-files';
-import { acceptEntry, deleteEntry, editEntry } from './own-entries';
+import { acceptEntry, deleteEntry, editEntry, retireRecord } from './own-entries';
 import { resolveEntry } from './resolve-entry';
 import { updateImports } from './stale-imports';
 import { showSearch } from './search';
@@ -132,6 +132,8 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.acceptEntry': withEntry(acceptEntry),
     'ctxHub.feed.restoreEntry': withEntry(acceptEntry),
     'ctxHub.feed.replaceEntry': withEntry(share.replaceEntry),
+    'ctxHub.feed.retireRecord': withEntry(retireRecord),
+    'ctxHub.feed.shareRecord': withEntry(share.shareRecord),
     'ctxHub.feed.deleteEntry': withEntry(deleteEntry),
     'ctxHub.feed.takeBack': withEntry(feed.retractFromFeed),
     'ctxHub.feed.markRead': withEntry((_, { entry }) => app.feed.markRead(entry)),

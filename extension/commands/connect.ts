@@ -1,4 +1,5 @@
 /** Connects a project to the local hub, or to a remote hub using an invitation or the admin token. */
+import path from 'node:path';
 import * as vscode from 'vscode';
 import { buildFolderClientName, getDefaultNames, requireConnection } from '../../core/client/state/connection-file';
 import { findOrphanedOutboxes } from '../../core/client/setup/moved-project';
@@ -24,7 +25,7 @@ import { pickMany } from '../common/pick-many';
 import { showConfirmation, showInfo, getSetting, showSuccess } from '../common/vscode-helpers';
 import { queueNotification } from '../common/notification-queue';
 import { toMessageText } from '../common/safe-text';
-import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
+import { type App, chooseTrustedProject, createEntryFiles, requireTrust } from './app';
 import { parsePublicAddress } from '../../core/protocol/public-address';
 import { isSignInExpired } from '../project/connection-status';
 import { followMovedHub } from './follow-move';
@@ -34,6 +35,9 @@ import { listAddresses } from '../../core/client/transport/address-failover';
 import { findRenewalFailure } from '../../core/client/transport/sign-in-renewal';
 import { openEditorCheckout } from '../project/open-checkout';
 import { isTeamHub } from '../../core/machine/local-hub/private-hub';
+import { listDirectory } from '../../core/machine/files/regular-file';
+import { createHubDir } from '../../core/client/project/hub-directory';
+import { requireCheckedOut } from '../../core/git/sparse-checkout';
 
 const { env } = process;
 
@@ -49,24 +53,36 @@ async function askWhichProject({ problem, recordedName, newName }: ProjectChoice
   return (await vscode.window.showQuickPick(items, options))?.label;
 }
 
-/** @param customName overrides the default project name */
-async function connect(app: App, project: Project, registerAs: Register, customName?: string): Promise<void> {
-  await ensureContextFolder(project);
+/** @returns undefined if the user canceled */
+async function register(
+  app: App,
+  project: Project,
+  registerAs: Register,
+  name?: string,
+): Promise<RegistrationResult | undefined> {
   const onNotice = (message: string): void => void queueNotification(() => showInfo(toMessageText(message)));
   const log = (message: string): void => app.log.info(`${project.name}: ${message}`);
-  const result = await registerAs({ project: customName, onNotice, log }).catch((error: unknown) => {
-    if (error instanceof ProjectChoiceError) return error;
-    throw error;
+  return registerAs({ project: name, onNotice, log }).catch(async (error: unknown) => {
+    if (!(error instanceof ProjectChoiceError)) throw error;
+    const chosenName = await askWhichProject(error);
+    return chosenName === undefined ? undefined : register(app, project, registerAs, chosenName);
   });
-  if (result instanceof ProjectChoiceError) {
-    const chosenName = await askWhichProject(result);
-    return chosenName === undefined ? undefined : connect(app, project, registerAs, chosenName);
-  }
+}
+
+/** @param customName overrides the default project name */
+async function connect(app: App, project: Project, registerAs: Register, customName?: string): Promise<void> {
+  const { paths } = project;
+  // A failed attempt leaves the folder for the connection behind.
+  const isNew = listDirectory(paths.contextDir).every((name) => name === path.basename(paths.hubDir));
+  if (isNew) await requireCheckedOut(paths.contextDir).then(() => createHubDir(paths));
+  const result = await register(app, project, registerAs, customName);
+  if (result === undefined) return;
   const { connection, taken } = result;
   const { hub_addr: address, project: name, hub_id: hubId } = connection;
   const previousConnection = project.connection;
   await app.sharing.trustHub(project, { address, trust: connection.trust });
-  await project.refresh();
+  // In a mirrored project, empty files would make `git pull` fail once a teammate commits theirs.
+  await (isNew && connection.mirrored !== true ? createEntryFiles(project) : project.refresh());
   app.log.info(`${project.name}: connected to ${address} as ${name}`);
   if (previousConnection === undefined || previousConnection.hubId === hubId)
     showSuccess(`${name} is connected to ${address}`);
@@ -158,7 +174,7 @@ async function getConnectionNames({ paths }: Project): Promise<Omit<Registration
 const TEAM_AUDIENCE = 'Everyone on the hub can read the entries that you share.';
 
 /** Whether others can read what the local hub receives, now or when it is next opened. */
-async function isLocalHubShared({ hub }: App): Promise<boolean> {
+export async function isLocalHubShared({ hub }: App): Promise<boolean> {
   if ((await hub.localId()) === undefined) return false;
   return (await hub.find())?.isPrivate === false || isTeamHub(hub.dataDir);
 }
@@ -175,14 +191,19 @@ export async function connectToLocalHub(app: App, project: Project): Promise<voi
   else await registerWithLocalHub(app, project);
 }
 
-async function registerWithLocalHub(app: App, project: Project): Promise<void> {
+export async function registerWithLocalHub(app: App, project: Project, name?: string): Promise<void> {
   const { address } = await app.hub.start();
   const adminToken = await app.hub.adminToken();
   if (adminToken === undefined) {
     const problem = `The local hub's admin token wasn't found in ${app.hub.dataDir}.`;
     throw new HubError('config', `${problem} Run "Connect to a Hub…" to enter it manually.`);
   }
-  await connectWithAdminToken(app, project, { address, adminToken, ...(await getConnectionNames(project)) });
+  await connectWithAdminToken(app, project, {
+    address,
+    adminToken,
+    project: name,
+    ...(await getConnectionNames(project)),
+  });
 }
 
 async function connectToDepartedHub(app: App, project: Project, hub: DepartedHub): Promise<void> {

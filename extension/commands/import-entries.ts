@@ -42,9 +42,9 @@ const listChangedEntries = ({ entries }: ImportResult): ImportResult['entries'] 
 const checkMirrored = async (project: Project): Promise<boolean> =>
   project.connection !== undefined && (await openEditorCheckout(project.paths)).isMirrored();
 
-/** The entries that an import would add or update, and that are worth offering. */
+/** The entries that an import would add or update, and that are worth offering. ADRs are read where they are. */
 const findImportable = async (app: App, project: Project): Promise<ImportResult['entries']> =>
-  suggestImports(listChangedEntries(await importWith(app, project, '--dry-run')), await checkMirrored(project));
+  suggestImports(listChangedEntries(await importWith(app, project, '--dry-run')), true);
 
 /** For example, "2 decisions, 5 conventions". */
 const formatCounts = (entries: ImportResult['entries']): string =>
@@ -125,7 +125,7 @@ export async function offerImported(app: App, project: Project, result: ImportRe
 /** Lists the projects that have had the offer. Released versions store them under this name. */
 const OFFERED_PROJECTS_KEY = 'agentsAsked';
 
-/** Offers, once per project, to import its existing ADRs and guidelines. */
+/** Offers, once per project, to import its existing guidelines. */
 export async function offerFirstImport(app: App, project: Project): Promise<void> {
   const { globalState } = app.context;
   const offeredIds = globalState.get<readonly string[]>(OFFERED_PROJECTS_KEY, []);
@@ -134,7 +134,7 @@ export async function offerFirstImport(app: App, project: Project): Promise<void
   try {
     const count = (await findImportable(app, project)).length;
     if (count === 0) return;
-    const countText = pluralize(count, 'decision or guideline', 'decisions and guidelines');
+    const countText = pluralize(count, 'guideline');
     const question = `${project.name} already has ${countText}. Import and share ${count === 1 ? 'it' : 'them'} too?`;
     const importAction = createAction('Import…', 'ctxHub.importEntries', project.id);
     await queueNotification(() => showInfo(question, importAction, { ...DISMISS_ACTION, title: 'Not Now' }));

@@ -1,4 +1,4 @@
-/** Mirror This Repository: shows what `ctx hub mirror` would do for the project, asks, and runs it. */
+/** Mirror This Repository: shows what `ctx hub mirror` would do for the project, asks, runs it, and connects the clone. */
 import * as vscode from 'vscode';
 import { HOUR_MS, pluralize } from '../../core/base/units';
 import { toSingleLine } from '../../core/entry/untrusted-text';
@@ -7,6 +7,14 @@ import { readFolderPrefix } from '../../core/git/file-history';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { App } from './app';
+import { HubError } from '../../core/base/errors';
+import { shellCommand } from '../../core/base/shell-quote';
+import { readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { findRepositoryRoot } from '../../core/git/repository';
+import { requireGit } from '../../core/git/process';
+import { tryGit } from '../../core/git/stream';
+import { isLocalHubShared, registerWithLocalHub } from './connect';
+import { completeWalkthroughStep } from './walkthrough';
 
 const MAX_LISTED = 3;
 
@@ -36,8 +44,16 @@ function listSome(names: readonly string[]): string {
   return [...names.slice(0, MAX_LISTED).map((name) => toSingleLine(name, 60)), ...rest].join(', ');
 }
 
-function describePreview({ branch, found, retired, readers, replaces, left_out = [] }: Preview): string {
-  const contents = `${pluralize(found.records, 'decision record')}, ${pluralize(found.entries, 'entry', 'entries')} and ${pluralize(found.rules, 'rule')}`;
+function describePreview(
+  { branch, found, retired, readers, replaces, left_out = [] }: Preview,
+  isShared: boolean,
+): string {
+  const counts = [
+    pluralize(found.records, 'decision record'),
+    pluralize(found.entries, 'entry', 'entries'),
+    pluralize(found.rules, 'rule'),
+  ];
+  const contents = new Intl.ListFormat('en').format(counts.filter((count) => !count.startsWith('0 '))) || 'nothing';
   const retiredTitles = listSome(retired.map(({ title }) => title));
   return [
     `The hub publishes what is merged into ${branch}, which is now ${contents}. Everything else becomes a draft.`,
@@ -45,20 +61,59 @@ function describePreview({ branch, found, retired, readers, replaces, left_out =
     left_out.length > 0 &&
       `It leaves out ${listSome(left_out.map(({ file }) => file))}. To add a folder, run "ctx hub mirror".`,
     (replaces === 'token' || replaces === 'link') && `It revokes the ${replaces} of the project's CI job.`,
-    `Readers: ${listSome([...readers, 'anyone you invite'])}.`,
+    isShared
+      ? `Readers: ${listSome([...readers, 'anyone you invite'])}.`
+      : 'Only this machine can reach the hub until you invite someone.',
   ]
     .filter((sentence) => sentence !== false)
     .join(' ');
 }
 
-export async function mirrorRepository({ hub }: App, { paths: { root }, connection }: Project): Promise<void> {
-  if (connection?.isLocal === false)
-    return showInfo('This project\'s hub is on another machine. To mirror the repository, run "ctx hub mirror" there.');
+/** Whether the user's hub is one that this editor can't give a mirror. */
+async function usesRemoteHub({ hub }: App, { connection }: Project): Promise<boolean> {
+  if (connection !== undefined) return !connection.isLocal;
+  if ((await hub.localId()) !== undefined) return false;
+  return (await hub.findDeparted()) !== undefined || (await readJoinedHubs(process.env)).length > 0;
+}
+
+/** @throws HubError `config` if a hub would have nothing to fetch */
+async function requireRemoteUrl({ name, paths: { root } }: Project): Promise<string> {
+  const refuse = (problem: string, advice: string): HubError =>
+    new HubError('config', `${name} ${problem}, so there is nothing to mirror. ${advice}`);
+  if (findRepositoryRoot(root) === undefined)
+    throw refuse("isn't a Git repository", 'Create one, and push it to your code host.');
+  requireGit('Mirroring needs Git. Install it, and try again.');
+  if ((await tryGit(root, ['rev-parse', '--verify', 'HEAD'])) === undefined)
+    throw refuse('has no commits yet', 'Commit and push your files first.');
+  const url = await readMainRemoteUrl(root);
+  if (url === undefined) throw refuse('has no remote', 'Push it to your code host first.');
   // Other processes can see arguments, so a login stays out of them. Git's credential helper has to provide it.
-  const url = (await readMainRemoteUrl(root))?.replace(/^(https?:\/\/).*@/i, '$1');
-  if (url === undefined) return showInfo('This repository has no remote to mirror. Push it to your code host first.');
+  return url.replace(/^(https?:\/\/).*@/i, '$1');
+}
+
+function showRemoteCommand(url: string, folder: string): void {
+  const command = shellCommand`ctx hub mirror ${url}` + (folder === '' ? '' : shellCommand` --folder ${folder}`);
+  void showInfo(`Your hub is on another machine. To mirror this repository, run this there: ${command}`, {
+    title: 'Copy Command',
+    run: () => vscode.env.clipboard.writeText(command),
+  });
+}
+
+/** The button stays visible while the hub starts, so it can be clicked again. */
+const projectsInSetup = new Set<Project>();
+
+export async function mirrorRepository(app: App, project: Project): Promise<void> {
+  const [url, folder] = [await requireRemoteUrl(project), await readFolderPrefix(project.paths.root)];
+  if (await usesRemoteHub(app, project)) return showRemoteCommand(url, folder);
+  if (projectsInSetup.has(project)) return;
+  projectsInSetup.add(project);
+  await addMirror(app, project, url, folder).finally(() => projectsInSetup.delete(project));
+}
+
+async function addMirror(app: App, clone: Project, url: string, folder: string): Promise<void> {
+  const [{ hub }, { connection }, { root }] = [app, clone, clone.paths];
   await hub.start();
-  const target = [url, '--folder', await readFolderPrefix(root), '--data-dir', hub.dataDir];
+  const target = [url, '--folder', folder, '--data-dir', hub.dataDir];
   const run = <T>(title: string, args: readonly string[]): Thenable<T> =>
     vscode.window.withProgress({ location: vscode.ProgressLocation.Notification, title }, () =>
       hub.runJsonCommand<T>(root, ['hub', 'mirror', ...target, ...args], HOUR_MS, args.includes('--yes')),
@@ -66,11 +121,15 @@ export async function mirrorRepository({ hub }: App, { paths: { root }, connecti
   const knownProject = connection === undefined ? [] : ['--project', connection.project];
   const preview = await run<Preview>('Fetching the repository', [...knownProject, '--dry-run']);
   const { project } = preview;
-  if (!(await showConfirmation(`Mirror this repository as ${project}?`, describePreview(preview), 'Mirror'))) return;
+  const detail = describePreview(preview, await isLocalHubShared(app));
+  if (!(await showConfirmation(`Mirror this repository as ${project}?`, detail, 'Mirror'))) return;
   const [mirror] = (await run<Added>(`Mirroring ${project}`, ['--project', project, '--yes'])).mirrors;
+  if (connection === undefined) await registerWithLocalHub(app, clone, project);
+  completeWalkthroughStep(app, 'share');
   const { last_pass: pass, error } = mirror ?? {};
-  if (pass === undefined) return showWarning(`The first pass failed, and the hub will retry. ${error?.message ?? ''}`);
+  if (pass === undefined)
+    return void showWarning(`The first pass failed, and the hub will retry. ${error?.message ?? ''}`);
   const summary = `Mirrored ${project}, and published ${pluralize(pass.published, 'entry', 'entries')}`;
   if (pass.held.length + pass.problems.length === 0) showSuccess(summary);
-  else await showWarning(`${summary}. Some files were held back or can't be read. To list them, run "ctx hub mirror".`);
+  else void showWarning(`${summary}. Some files were held back or can't be read. To list them, run "ctx hub mirror".`);
 }

@@ -1,30 +1,30 @@
-/** Edit, Accept and Delete for a project's own entries. */
+/** Edit, Accept, Retire and Delete for a project's own entries. */
 import fs from 'node:fs';
-import path from 'node:path';
 import * as vscode from 'vscode';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { openEditorCheckout } from '../project/open-checkout';
-import { saveContextFiles } from '../share/local-entry';
+import { saveEntryFiles } from '../share/local-entry';
 import { showRestoreOffer } from '../share/follow-up-offers';
 import { foldOtherEntries } from '../share/writing-view';
 import { type App, requireTrust } from './app';
 import { ACCEPTANCE_LABELS, formatDraftNote } from '../../core/entry/stage-notes';
 import { toMessageText } from '../common/safe-text';
+import { confirmStep } from '../share/sharing';
+import type { Project } from '../project/project';
+import type { ChangeResult } from '../../core/client/operations/change';
 
 const GONE_MESSAGE = "This entry is no longer in the project's files.";
 
 export async function editEntry({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
-  const { local, shared, owner } = (await readEntry(projects, { ...entry, source })) ?? {};
-  const record = owner && shared?.entry.record;
-  const location = record === undefined ? local : { file: path.join(owner?.paths.root ?? '', record), line: 1 };
+  const { local: location } = (await readEntry(projects, { ...entry, source })) ?? {};
   if (location === undefined || !fs.existsSync(location.file)) return void showInfo(GONE_MESSAGE);
   const document = await vscode.workspace.openTextDocument(location.file);
   const { lineNumber, text } = document.lineAt(Math.min(location.line, document.lineCount) - 1);
   // A key that is typed in front of a heading would make its entry a part of the one above.
-  const title = record === undefined ? (local?.title ?? '') : '';
+  const { title } = location;
   const position = new vscode.Position(
     lineNumber,
     text.includes(title) ? text.indexOf(title) + title.length : text.length,
@@ -37,7 +37,7 @@ export async function editEntry({ projects }: App, { source, entry }: SelectedEn
 export async function acceptEntry({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
-  await saveContextFiles(project);
+  await saveEntryFiles(project);
   const checkout = await openEditorCheckout(project.paths);
   const plan = await checkout.plan({ kind: 'accept', id: entry.id });
   const [name, { id, was, note, steps }] = [`"${toPlainTitle(plan.title)}"`, plan];
@@ -55,7 +55,31 @@ export async function acceptEntry({ projects }: App, { source, entry }: Selected
   ];
   const verb = was === 'obsolete' ? 'Restore' : 'Accept';
   if (!(await showConfirmation(`${verb} ${name}?`, detail.join(' '), verb))) return;
-  const result = await checkout.apply(plan);
+  await reportChange(project, await checkout.apply(plan), `${ACCEPTANCE_LABELS[was]}: ${name}`);
+}
+
+/** Marks a decision record as obsolete. It changes only the status, and tells readers if they have the record. */
+export async function retireRecord({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
+  const project = projects.findOwner(source, entry.origin);
+  if (project === undefined || !(await requireTrust())) return;
+  const name = `"${toPlainTitle(entry.title, 60)}"`;
+  const reason = await vscode.window.showInputBox({
+    title: `Retire ${name}`,
+    prompt: 'Why does it no longer apply? This goes into its status. (optional)',
+    ignoreFocusOut: true,
+  });
+  if (reason === undefined) return;
+  await saveEntryFiles(project);
+  const checkout = await openEditorCheckout(project.paths);
+  const { id } = (await checkout.findItem(entry.id)) ?? entry;
+  const result = await checkout.change(
+    { kind: 'update', updates: [{ id, verdict: { kind: 'retire', reason: reason.trim() || undefined } }] },
+    { ask: (question, step) => confirmStep(project, question, step) },
+  );
+  await reportChange(project, result, `Retired: ${name}`);
+}
+
+async function reportChange(project: Project, result: ChangeResult, summary: string): Promise<void> {
   project.syncNow();
   await project.refreshShares();
   const problems = result.steps.flatMap(({ held, warning, outcome }) =>
@@ -65,7 +89,6 @@ export async function acceptEntry({ projects }: App, { source, entry }: Selected
         ? 'It will be shared when the hub is reachable.'
         : (held ?? warning ?? []),
   );
-  const summary = `${ACCEPTANCE_LABELS[was]}: ${name}`;
   if (problems.length === 0) showSuccess(summary);
   else void showInfo(toMessageText(`${summary}. ${[...new Set(problems)].join(' ')}`), DISMISS_ACTION);
 }
@@ -74,7 +97,7 @@ export async function acceptEntry({ projects }: App, { source, entry }: Selected
 export async function deleteEntry({ projects, sharing }: App, { source, entry }: SelectedEntry): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
-  await saveContextFiles(project);
+  await saveEntryFiles(project);
   const checkout = await openEditorCheckout(project.paths);
   const { id } = (await checkout.findItem(entry.id)) ?? {};
   // For a record, planning fails with the name of its file.

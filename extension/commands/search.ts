@@ -16,10 +16,12 @@ import type { App } from './app';
 import { MAX_SEARCH_HITS, searchAsTyped, toSearchText } from './search-batches';
 import { findProjectToOffer, findSimilar, toggleSemanticSearch } from './semantic-search';
 import { getRequestedVersion } from '../../core/client/catalog/find-entry';
-import { type EntryView, getShortName } from '../../core/view/entry-view';
+import type { EntryView } from '../../core/view/entry-view';
 import { describeHit } from '../../core/search/passage';
-import { describeWeakMatch } from '../../core/search/weak-match';
+import { findMissingWords } from '../../core/search/weak-match';
 import { toNamedHit } from '../../core/search/rank';
+import { formatLabeledTitle } from '../../core/code-links/link-text';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 
 /** Debounces the preview, so that typing or holding down an arrow key doesn't open every result. */
 const PREVIEW_DELAY_MS = 300;
@@ -48,27 +50,30 @@ interface HitItem extends vscode.QuickPickItem {
 function describeResults(items: readonly HitItem[]): string | undefined {
   const hits = items.flatMap(({ hit }) => hit ?? []);
   if (hits.length === 0) return 'No results. Try different keywords.';
-  return describeWeakMatch(hits) ?? (describeCorrections(hits) || undefined);
+  const missingWords = findMissingWords(hits);
+  // A title has room for about 80 characters.
+  if (missingWords !== undefined)
+    return `Only weak matches. The best one lacks: ${toSingleLine(missingWords.join(', '), 40)}`;
+  return describeCorrections(hits) || undefined;
 }
 
 function toHitItem({ project, hit }: ProjectHit, position: number): HitItem {
   const { entry, via } = hit;
-  const { kind, title, origin = project.origin, date } = entry;
+  const { kind, origin = project.origin, date } = entry;
   const warnings = getWarnings(entry);
   const labels = listLabels(entry, warnings);
   if (via === 'meaning') labels.unshift('related');
-  const excerpts = warnings.length === 0 ? describeHit(hit, position) : warnings.map(formatWarning);
+  const excerpts = warnings.length === 0 ? describeHit(hit, position).slice(-1) : warnings.map(formatWarning);
   const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
-  const name = entry.label === undefined ? origin : getShortName(entry, project.origin);
-  const details = [name, day, ...excerpts.map(withoutIcons)].filter((detail) => detail !== '');
   const uri = entryUri(project.id, { ...entry, origin });
   return {
     uri,
     hit,
     show: (preserveFocus) => showEntry(uri, preserveFocus),
-    label: toQuickPickText(title),
-    description: labels.join(' · '),
-    detail: details.join(' · '),
+    label: toQuickPickText(formatLabeledTitle(entry)),
+    description: [...labels, origin, day].filter((detail) => detail !== '').join(' · '),
+    // One line has room for one excerpt. The passage that matches comes last, and the preview has the decision.
+    detail: withoutIcons(excerpts.join(' · ')),
     iconPath: new vscode.ThemeIcon(warnings.length === 0 ? getKindInfo(kind).icon : 'warning'),
     // Without `alwaysShow`, VS Code hides items that don't contain the typed text.
     alwaysShow: true,
@@ -241,7 +246,7 @@ function readSelection(fallsBackToWord: boolean): string {
 }
 
 export async function showSearch(app: App, fallsBackToWord = false): Promise<void> {
-  const projects = app.projects.all.filter(({ status }) => status.kind !== 'noContext');
+  const projects = app.projects.all.filter(({ hasContent }) => hasContent);
   if (projects.length === 0) return showInfo('There are no entries yet.', ...CONNECT_ACTIONS);
   const uri = await app.pages.preview(() => pickResult(app, projects, readSelection(fallsBackToWord) || lastQuery));
   if (uri !== undefined) await app.pages.markRead(uri);

@@ -9,7 +9,7 @@ import { toExcerpt, toQuickPickText } from '../common/safe-text';
 import { showSuccess, showWarning } from '../common/vscode-helpers';
 import { showLocalEntry } from '../feed/entry-uri';
 import type { Project } from '../project/project';
-import { saveContextFiles } from '../share/local-entry';
+import { saveEntryFiles } from '../share/local-entry';
 import {
   type findUnsharedEntries,
   isEdit,
@@ -43,7 +43,7 @@ interface Checklist {
 
 /** Saves the project's entries first, so that the shared text is the text on the screen. */
 async function loadShareable({ rules }: App, project: Project): ReturnType<typeof findUnsharedEntries> {
-  await saveContextFiles(project);
+  await saveEntryFiles(project);
   const { entries, ...blockers } = await rules.findUnshared(project);
   return { entries: entries.filter(({ isUnfinished }) => !isUnfinished), ...blockers };
 }

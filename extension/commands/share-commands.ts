@@ -1,11 +1,8 @@
 /** Commands for creating entries, from scratch or from the selected text, and for sharing new and existing entries. */
 import path from 'node:path';
-import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
-import { prepareFileForDraft } from '../../core/client/project/context-file';
 import { getLocalId } from '../../core/client/project/local-entries';
 import type { Checkout } from '../../core/client/operations/checkout';
-import { checkDraftStructure, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
 import type { ContextEntry, Span, Splice } from '../../core/markdown/model';
 import { hasHeadingEntries, parseContext } from '../../core/markdown/parse';
@@ -14,15 +11,12 @@ import { getTypeInfo } from '../../core/entry/entry-types';
 import { HubError } from '../../core/base/errors';
 import { type EntryReference, findReplacedReferences, formatReference } from '../../core/lifecycle/references';
 import { belongsToProject, classifyContextFile } from '../language/context-file';
-import { createEmptyDraft } from '../language/snippets';
 import { openEditorCheckout } from '../project/open-checkout';
-import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
-import { addCodeSelection, type CodeSelection } from '../share/code-selection';
-import { addLocally, saveAndFindEntry, saveContextFiles } from '../share/local-entry';
+import type { CodeSelection } from '../share/code-selection';
+import { addLocally, saveAndFindEntry, saveEntryFiles } from '../share/local-entry';
 import type { Sharing } from '../share/sharing';
-import { catchEarlyTyping } from '../share/early-typing';
-import { insertTemplate, resumeTemplate } from '../share/insert-template';
+import { resumeTemplate } from '../share/insert-template';
 import { findGap, listTabStops, removeUnfilledFields } from '../share/unfinished-entry';
 import { pickMany } from '../common/pick-many';
 import { showPassingNotice } from '../common/passing-notice';
@@ -33,14 +27,14 @@ import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } fro
 import { type ConnectOptions, ensureConnected } from './connect';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import type { ProjectItem } from '../../core/client/share-states/project-item';
-import { addMetadataFields } from '../../core/markdown/metadata-fields';
 import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
 import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
 import { isContextPath } from '../../core/code-links/file-links';
-
-type FieldValues = Readonly<Record<string, string>>;
+import { type FieldValues, startDraft } from './drafts';
+import { addRecord, choosePlace } from '../records/new-record';
+import { findFileRecord } from '../records/record-lenses';
 
 /**
  * Creates an entry, and shares it if all required values are provided. If any are missing, prompts for them or inserts
@@ -51,32 +45,54 @@ export async function newEntry(app: App, type: EntryType, values: FieldValues): 
   if (project === undefined) return undefined;
   // The title says what was decided, so the Decision field is optional.
   const isComplete = FIELD_STEPS[type].every(([name]) => name === 'decision' || (values[name] ?? '') !== '');
-  if (!isComplete && hasHeadingEntries(type)) return insertDraft(project, type, values, readSelectedCode(project));
+  if (!isComplete && hasHeadingEntries(type))
+    return startDraft(project, type, { values, code: readSelectedCode(project), asksForTitle: true });
   const { workspaceState } = app.context;
   const saveDraft = (text?: string): void => void workspaceState.update(`title.${type}`, text);
   const title = isComplete ? values['title'] : await askTitle(type, workspaceState.get(`title.${type}`, ''), saveDraft);
   if (title === undefined) return undefined;
-  await ensureContextFolder(project);
-  const id = await addLocally(project, type, { ...values, title });
+  const id = await saveNewEntry(project, type, { ...values, title });
+  if (id === undefined) return undefined;
   saveDraft();
   // Skip the prompts when a keybinding or another extension provides every value.
   return shareLocalEntry(app.sharing, project, id, !isComplete);
 }
 
+/** @returns the new entry's ID, or undefined if the user canceled */
+async function saveNewEntry(project: Project, type: EntryType, values: FieldValues): Promise<string | undefined> {
+  if (type === 'decision') {
+    const [{ title = '', ...fields }, checkout] = [values, await openEditorCheckout(project.paths)];
+    const place = await choosePlace(checkout, { title });
+    if (place === undefined) return undefined;
+    if (place.folder !== undefined) return (await addRecord(project, checkout, place.folder, { title, fields })).id;
+  }
+  await ensureContextFolder(project);
+  return addLocally(project, type, values);
+}
+
 /** Opens a template for an entry that takes the place of one of the project's own. */
 export async function replaceEntry(app: App, { source, entry }: SelectedEntry): Promise<void> {
-  const { owner, local } = (await readEntry(app.projects, { ...entry, source })) ?? {};
+  const { owner, local, record } = (await readEntry(app.projects, { ...entry, source })) ?? {};
   if (owner === undefined || local === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
   const replaces = formatReference({ id: local.id, title: local.title });
-  if (await requireTrust()) await insertDraft(owner, local.type, { replaces });
+  if (await requireTrust())
+    await startDraft(owner, local.type, record ? { predecessor: record.entry } : { values: { replaces } });
 }
 
 /** Shares an entry that a teammate has edited too. The user is asked before it overwrites their version. */
 export async function shareConflict(app: App, { source, entry }: SelectedEntry): Promise<unknown> {
   const project = app.projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return undefined;
-  await saveContextFiles(project);
+  await saveEntryFiles(project);
   return shareLocalEntry(app.sharing, project, entry.id, false);
+}
+
+/** Shares one decision record, and connects the project first if needed. */
+export async function shareRecord(app: App, { source, entry }: SelectedEntry): Promise<unknown> {
+  const project = app.projects.findOwner(source, entry.origin);
+  if (project === undefined || !(await requireTrust())) return undefined;
+  await saveEntryFiles(project);
+  return (await ensureConnected(app, project)) ? shareLocalEntry(app.sharing, project, entry.id, false) : undefined;
 }
 
 const projectsInSetup = new Set<Project>();
@@ -87,7 +103,7 @@ export async function shareDecision(app: App, project: Project, options: Connect
   if (projectsInSetup.has(project)) return;
   projectsInSetup.add(project);
   try {
-    if (await ensureConnected(app, project, options)) await insertDraft(project, 'decision', {});
+    if (await ensureConnected(app, project, options)) await startDraft(project, 'decision');
   } finally {
     projectsInSetup.delete(project);
   }
@@ -118,28 +134,6 @@ function askTitle(type: EntryType, draft: string, saveDraft: (text: string) => v
     inputBox.show();
   });
   return title.finally(() => inputBox.dispose());
-}
-
-/** Inserts an entry template with tab stops for the missing values. The user then shares the entry via its CodeLens. */
-async function insertDraft(
-  project: Project,
-  type: EntryType,
-  values: FieldValues,
-  code?: CodeSelection,
-): Promise<void> {
-  const template = createEmptyDraft({ type, id: uuid(), date: formatLocalDate(new Date()) }, values);
-  const emptyDraft = addMetadataFields(template, { replaces: values['replaces'] ?? '' });
-  const draft = cleanDraft(code === undefined ? emptyDraft : addCodeSelection(emptyDraft, code));
-  checkDraftStructure(draft, (field) => field);
-  const stopCatching = catchEarlyTyping(FIELD_STEPS[type][0]?.[1] ?? '');
-  try {
-    await ensureContextFolder(project);
-    const file = await prepareFileForDraft(project.paths, { ...draft, title: values['title'] ?? '' });
-    void showIgnoredWarning(project.paths, [file]);
-    await insertTemplate(await vscode.workspace.openTextDocument(file), draft, stopCatching);
-  } finally {
-    await stopCatching();
-  }
 }
 
 /** Reads every selection. One that starts in or right after a line's indentation includes the whole indentation. */
@@ -193,7 +187,7 @@ export async function shareSelection(app: App, argument: unknown): Promise<void>
   const type = project && (ENTRY_TYPES.find((entryType) => entryType === argument) ?? (await pickEntryType()));
   if (project === undefined || type === undefined) return;
   const { languageId, uri } = editor.document;
-  await insertDraft(project, type, {}, { language: languageId, file: toProjectPath(project, uri), parts });
+  await startDraft(project, type, { code: { language: languageId, file: toProjectPath(project, uri), parts } });
 }
 
 /** Returns the location passed by the CodeLens, or the cursor position if no location was passed. */
@@ -220,6 +214,8 @@ export async function shareUnfinished(
 
 export async function shareExisting(app: App, argument: unknown): Promise<unknown> {
   const location = getLocation(argument);
+  const record = location && findFileRecord(app.projects, location.uri);
+  if (record !== undefined) return shareRecord(app, record);
   const file = location && classifyContextFile(location.uri.fsPath);
   const project = location && app.projects.findByUri(location.uri);
   if (location === undefined || file?.role !== 'own' || project === undefined)
@@ -284,7 +280,7 @@ async function askForPredecessors(project: Project, checkout: Checkout, item: Pr
     return false;
   }
   if (picked.length === 0) return true;
-  await saveContextFiles(project);
+  await saveEntryFiles(project);
   checkout.reload();
   const fields = { replaces: picked.map(formatReference).join('; ') };
   await checkout.change({ kind: 'update', updates: [{ id: item.id, fields }], isLocal: true });

@@ -19,7 +19,11 @@ export function provideRowBadges(): vscode.Disposable {
   return vscode.window.registerFileDecorationProvider({
     provideFileDecoration: ({ scheme, path, query }) =>
       scheme === SCHEME
-        ? new vscode.FileDecoration(path.slice(1), undefined, query === '' ? undefined : new vscode.ThemeColor(query))
+        ? new vscode.FileDecoration(
+            path.slice(1) || undefined,
+            undefined,
+            query === '' ? undefined : new vscode.ThemeColor(query),
+          )
         : undefined,
   });
 }

@@ -84,7 +84,7 @@ export const isContextFile = (document: vscode.TextDocument): boolean =>
   vscode.languages.match(CONTEXT_SELECTOR, document) > 0;
 
 /** Calls `onChange` when a matching file is created, changed or deleted. */
-export function watchFolder(dir: string, pattern: string, onChange: () => unknown): vscode.Disposable {
+export function watchFolder(dir: string, pattern: string, onChange: (uri: vscode.Uri) => unknown): vscode.Disposable {
   const watcher = vscode.workspace.createFileSystemWatcher(new vscode.RelativePattern(vscode.Uri.file(dir), pattern));
   const events = [watcher.onDidCreate, watcher.onDidChange, watcher.onDidDelete];
   return vscode.Disposable.from(watcher, ...events.map((subscribe) => subscribe(onChange)));

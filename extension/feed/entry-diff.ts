@@ -11,7 +11,7 @@ import type { WorkspaceProjects } from '../project/projects';
 import type { Comparison } from './entry-page';
 import { findReader, readEntry, type ReadEntry } from './entry-reader';
 import { type EntryAddress, parseEntryUri } from './entry-uri';
-import { putVersionInFile } from './version-in-file';
+import { putVersionInFile, toRecordFile } from './version-in-file';
 import { onHubError } from '../../core/base/errors';
 
 export const VERSION_SCHEME = 'ctx-hub-version';
@@ -35,7 +35,10 @@ export async function renderVersion(projects: WorkspaceProjects, uri: vscode.Uri
   const version = history?.versions.find(({ id }) => id === address?.id);
   if (address === undefined || version === undefined) return undefined;
   const { isInFile } = (tryParseJson(uri.query) ?? {}) as Partial<VersionAddress>;
-  const { local } = (isInFile === true ? await readEntry(projects, address) : undefined) ?? {};
+  const { local, record } = (isInFile === true ? await readEntry(projects, address) : undefined) ?? {};
+  const fileText = record && local && (await vscode.workspace.openTextDocument(local.file)).getText();
+  const recordText = toRecordFile(version.content, fileText);
+  if (recordText !== undefined) return (fileText === undefined ? escapeInvisible : removeInvisible)(recordText);
   const file = local && (await readContextFile(local.file, local.type));
   const entry = file?.document.entries.find((candidate) => getLocalId(candidate, address.origin) === local?.id);
   // This text can be copied into the file, where an escape code would become part of the entry.

@@ -1,12 +1,12 @@
 /** The hover on an entry's row. */
 import * as vscode from 'vscode';
-import { getPreviewText } from '../../core/entry/entry-kind';
+import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { WorkspaceProjects } from '../project/projects';
 import { readEntry } from './entry-reader';
 import { describeEntry } from './entry-renderer';
 import { toHoverMarkdown } from './page-markdown';
-import type { EntryRow } from './feed-model';
+import type { SelectedEntry } from './entry-actions';
 import { toSummaryContent } from '../../core/entry/record-content';
 
 const MAX_HOVER_LINES = 12;
@@ -22,14 +22,14 @@ function truncateForHover(content: string): string {
 export async function addHover(
   projects: WorkspaceProjects,
   item: vscode.TreeItem,
-  { source, entry }: EntryRow,
+  { source, entry }: SelectedEntry,
 ): Promise<vscode.TreeItem> {
   const page = await readEntry(projects, { ...entry, source });
   const parts =
     page &&
     (await describeEntry(
       page,
-      (content) => toSummaryContent(content) ?? truncateForHover(getPreviewText(entry.kind, content)),
+      (content) => toSummaryContent(content) ?? truncateForHover(getPreviewText(getEntryKind(entry), content)),
     ));
   // The fallback is a plain string, so Markdown in it isn't rendered.
   item.tooltip =

@@ -22,12 +22,14 @@ import { formatRelativeTime, formatShortAge } from './relative-time';
 import { hasDraftChange } from '../../core/entry/stage';
 import { getStageNotes } from '../../core/entry/stage-notes';
 import type { ReceivedView } from '../../core/view/entry-view';
+import { formatLabeledTitle } from '../../core/code-links/link-text';
+import { findRecord } from '../project/read-records';
 
 const UNREAD_COLOR = 'list.highlightForeground';
-const OBSOLETE_COLOR = 'descriptionForeground';
+export const OBSOLETE_COLOR = 'descriptionForeground';
 export const ATTENTION_COLOR = new vscode.ThemeColor('list.warningForeground');
 
-const STAGE_ICONS = {
+export const STAGE_ICONS = {
   draft: 'git-pull-request-draft',
   proposed: 'question',
   current: undefined,
@@ -68,10 +70,13 @@ function listCapabilities(
   share: SavedShare | undefined,
 ): string[] {
   const owner = projects.findOwner(source, entry.origin);
+  const record = owner && findRecord(owner.records, entry);
   const capabilities = {
     unread,
     flagged: needsAnswer === true,
-    editable: local !== undefined || (owner !== undefined && entry.record !== undefined),
+    editable: (local ?? record) !== undefined,
+    record: record !== undefined,
+    mirrored: entry.record !== undefined,
     copyable: listCopyTargets(projects, source, entry.origin).length > 0,
     clearable: canClearFlag(projects, source, entry, entry.flag),
     comparable: entry.supersedes !== undefined || entry.stage === 'proposed' || (share?.state ?? 'shared') !== 'shared',
@@ -81,7 +86,7 @@ function listCapabilities(
   };
   return [
     ...Object.entries(capabilities).flatMap(([name, isTrue]) => (isTrue ? name : [])),
-    ...(owner === undefined ? [] : listStageActions(entry, local !== undefined, share)),
+    ...(owner === undefined ? [] : (record?.actions ?? listStageActions(entry, local !== undefined, share))),
   ];
 }
 
@@ -91,7 +96,8 @@ function listCapabilities(
  */
 export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, initials?: string): vscode.TreeItem {
   const { source, entry, unread, needsUpdate = false, needsAnswer = false } = row;
-  const { kind, origin, stage, flag, title } = entry;
+  const { kind, origin, stage, flag } = entry;
+  const title = formatLabeledTitle(entry);
   const warnings = getWarnings({ flag, replaced_for: entry.replaced_for });
   const local = findLocalAddress(projects, source, entry);
   const share = local && projects.byId(local.source)?.shares.states[local.id];

@@ -1,4 +1,5 @@
 /** Loads what an entry's page shows: the team's reading of it, and its text in the files. Does not import `vscode`. */
+import path from 'node:path';
 import type { EntryName } from '../../core/entry/entry';
 import type { SavedShare } from '../language/share-states';
 import type { Project } from '../project/project';
@@ -7,11 +8,14 @@ import type { Catalog, EntryHistory } from '../../core/client/catalog/catalog';
 import type { FileEntry } from '../../core/view/entry-view';
 import type { Version } from '../../core/lifecycle/lifecycle';
 import { listBaseVersions } from '../../core/lifecycle/version-history';
+import { findRecord, type ProjectRecord } from '../project/read-records';
 
 /** At least one of `shared` and `local` is set. */
 export interface EntryPage {
   readonly shared: EntryHistory | undefined;
   readonly local: FileEntry | undefined;
+  /** Set if `local` is a decision record, and not an entry in `.context`. */
+  readonly record: ProjectRecord | undefined;
   readonly share: SavedShare | undefined;
 }
 
@@ -36,15 +40,20 @@ export async function findHistory(catalog: Catalog, name: EntryName): Promise<En
 export async function loadEntryPage(
   catalog: Catalog,
   name: EntryName,
-  owner?: Pick<Project, 'openCatalog' | 'shares'>,
+  owner?: Pick<Project, 'openCatalog' | 'shares' | 'records' | 'paths'>,
 ): Promise<EntryPage | undefined> {
   const fileId = owner?.shares.fileIds.get(name.id) ?? name.id;
-  const local = (await owner?.openCatalog().listFiles())?.find(({ id, type }) => id === fileId && type === name.type);
+  const history = await findHistory(catalog, name);
+  const record = owner && findRecord(owner.records, { id: fileId, first_id: history?.entry.first_id });
+  const local =
+    owner && record
+      ? { ...record.entry, file: path.join(owner.paths.root, record.path), line: 1 }
+      : (await owner?.openCatalog().listFiles())?.find(({ id, type }) => id === fileId && type === name.type);
   const share = local && owner?.shares.states[fileId];
   // The file keeps the ID of the first version, which may have been retracted.
-  const newestName = { ...name, id: share?.newest?.id ?? name.id };
-  const shared = (await findHistory(catalog, name)) ?? (await findHistory(catalog, newestName));
-  return (shared ?? local) && { shared, local, share };
+  const newestName = { ...name, id: share?.newest?.id ?? record?.entry.id ?? name.id };
+  const shared = history ?? (await findHistory(catalog, newestName));
+  return (shared ?? local) && { shared, local, record, share };
 }
 
 /** Whether the user's text is ahead of the team's. The page then shows it. */

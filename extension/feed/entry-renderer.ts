@@ -12,16 +12,10 @@ import { listStageActions } from './entry-actions';
 import type { EntryLinks, PathLink } from './entry-markdown';
 import { findOpenChange, hasUnsentText } from './entry-page';
 import type { ReadingProject, ReadEntry } from './entry-reader';
-import { buildActionHref, buildFileHref, type PageAction } from './page-links';
+import { buildActionHref, buildFileHref, ACTION_TITLES } from './page-links';
 import { layOutEntry, type PageExtras, type PageParts } from './page-markdown';
-
-const ACTION_TITLES = {
-  compare: 'Compare',
-  accept: 'Accept…',
-  restore: 'Restore…',
-  edit: 'Edit',
-  replace: 'Replace…',
-} as const satisfies Partial<Record<PageAction, string>>;
+import type { ProjectRecord } from '../project/read-records';
+import { getSourcePath } from '../../core/entry/record-source';
 
 /** Looks up the entries that an entry refers to, among those that the project can read. */
 async function loadReferences(
@@ -35,15 +29,19 @@ async function loadReferences(
   };
 }
 
-/** A path leads to a shared record, or else to the local file, or else to the code host. */
+/** A path leads to a record's page, or else to the local file, or else to the code host. */
 async function loadPathLinks(
   { id: source, paths, origin: project }: ReadingProject,
   entry: Pick<StoredEntry, 'origin' | 'id' | 'content'>,
   entryFile: string | undefined,
+  ownRecords: readonly ProjectRecord[] = [],
 ): Promise<ReadonlyMap<string, PathLink>> {
   const pathLinks = new Map<string, PathLink>();
   for (const [text, target] of await loadPathTargets({ paths, project, env: process.env }, entry, entryFile)) {
-    const { path, record, url } = target;
+    const { path, url } = target;
+    const [own, other] = ownRecords.filter((candidate) => candidate.path === path);
+    const isOtherRecord = own !== undefined && other === undefined && path !== getSourcePath(entry.content);
+    const record = isOtherRecord ? { ...own.entry, origin: entry.origin } : target.record;
     const fileHref = buildFileHref(source, entry.origin, target);
     if (record !== undefined) {
       const title = getTitle(record.content);
@@ -57,22 +55,25 @@ async function loadPathLinks(
 }
 
 function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
-  const { shared, local, owner } = entry;
+  const { shared, local, owner, record } = entry;
   const text = shared?.newest ?? local;
   if (text === undefined) return [];
   const facts = shared?.entry ?? { kind: getEntryKind(text), stage: getStage(text) };
   const stageActions = owner === undefined ? [] : listStageActions(facts, local !== undefined, entry.share);
   return [
     ...(findOpenChange(entry) === undefined ? [] : (['compare'] as const)),
-    ...((local ?? (owner && shared?.entry.record)) === undefined ? [] : (['edit'] as const)),
+    ...(local === undefined ? [] : (['edit'] as const)),
     // A draft is meant to be merged, so only its row's menu offers to accept it without that.
-    ...stageActions.filter((action) => action !== 'accept' || facts.stage === 'proposed'),
+    ...(record?.actions.filter((action) => action !== 'share') ??
+      stageActions.filter((action) => action !== 'accept' || facts.stage === 'proposed')),
   ];
 }
 
 /** Says why an entry isn't on the hub, which of two texts the page shows, or how a teammate's text will reach the files. */
 function explainText(entry: ReadEntry): string | undefined {
   const { shared, local, owner, share } = entry;
+  if (shared === undefined && entry.record?.entry.stage === 'draft')
+    return 'This record is a draft until it is merged.';
   if (shared === undefined)
     return share?.state === 'pending' || share?.state === 'rejected'
       ? toMessageText(describeShare(share), 400)
@@ -113,7 +114,12 @@ export async function describeEntry(
     : {
         resolve,
         getHref: (linked) => buildActionHref('open', { source: reader.id, entry: linked }),
-        paths: await loadPathLinks(reader, { ...shown, id }, owner?.id === reader.id ? local?.file : undefined),
+        paths: await loadPathLinks(
+          reader,
+          { ...shown, id },
+          owner?.id === reader.id ? local?.file : undefined,
+          owner?.records.all,
+        ),
       };
   const { number, first_id } = fields ?? {};
   const selected = {

@@ -14,6 +14,7 @@ export interface UnsharedRow extends Pick<UnsharedEntry, 'state' | 'isUnfinished
   readonly kind: 'unshared';
   readonly source: SourceId;
   readonly entry: EntryName & { readonly title: string; readonly kind: EntryKind };
+  readonly isRecord: boolean;
   /** Absent if no file has it. */
   readonly location: { readonly file: string; readonly line: number } | undefined;
   /** Who shared the version that the file doesn't have. */
@@ -39,6 +40,7 @@ export function toUnsharedRow(owner: Project, unshared: UnsharedEntry, namesProj
     entry: { id, type, kind, title, origin: owner.origin },
     state,
     isUnfinished,
+    isRecord: unshared.record !== undefined,
     location: location && { file: location.file, line: location.line },
     editor: newerVersion?.client && toSafeName(getPersonName(newerVersion.client)),
     project: namesProject ? owner.name : undefined,
@@ -83,8 +85,8 @@ const STATE_DISPLAY: Readonly<Partial<Record<ShareState, RowDisplay>>> = {
 };
 
 /** The first word names the row's inline action. */
-function getContextValue({ entry: { kind }, state, isUnfinished, location }: UnsharedRow): string {
-  const suffix = kind === 'rule' ? '.rule' : location === undefined ? '' : '.editable';
+function getContextValue({ entry: { kind }, state, isUnfinished, isRecord, location }: UnsharedRow): string {
+  const suffix = kind === 'rule' ? '.rule' : location === undefined ? '' : `.editable${isRecord ? '.record' : ''}`;
   if (state === 'unmerged' || (state === 'deleted' && kind !== 'rule')) return `undecided${suffix}`;
   if (state === 'diverged') return `conflict${suffix}`;
   if (state === 'pending') return `pending${suffix}`;

@@ -15,6 +15,7 @@ import {
   showEntry,
 } from './entry-uri';
 import type { FeedController } from './feed-controller';
+import { findRecord, NO_RECORDS } from '../project/read-records';
 
 const listPageUris = (tabs: readonly vscode.Tab[]): vscode.Uri[] =>
   tabs.flatMap(({ input }) =>
@@ -88,9 +89,17 @@ export class OpenPages implements vscode.Disposable {
     const uris = listPageUris(vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs));
     const listPaths = (isOffered: (address: EntryAddress) => boolean): string[] =>
       uris.filter((uri) => [parseEntryUri(uri) ?? []].flat().some(isOffered)).map(({ path }) => path);
+    const findOwnRecord = (address: EntryAddress) =>
+      findRecord(projects.findOwner(address.source, address.origin)?.records ?? NO_RECORDS, address);
+    setContext(
+      'ctxHub.unsharedPages',
+      listPaths((address) => findOwnRecord(address)?.entry.source === 'record'),
+    );
     setContext(
       'ctxHub.editablePages',
-      listPaths((address) => findLocalAddress(projects, address.source, address) !== undefined),
+      listPaths(
+        (address) => (findLocalAddress(projects, address.source, address) ?? findOwnRecord(address)) !== undefined,
+      ),
     );
     setContext(
       'ctxHub.copyablePages',

@@ -8,7 +8,7 @@ import type { WorkspaceProjects } from '../project/projects';
 import { type SelectedEntry, type SourceId, toSelectedEntry } from './entry-actions';
 import { findReader } from './entry-reader';
 
-const ACTION_COMMANDS = {
+export const ACTION_COMMANDS = {
   open: 'ctxHub.feed.openLink',
   edit: 'ctxHub.feed.editEntry',
   compare: 'ctxHub.feed.compare',
@@ -16,14 +16,28 @@ const ACTION_COMMANDS = {
   accept: 'ctxHub.feed.acceptEntry',
   restore: 'ctxHub.feed.restoreEntry',
   replace: 'ctxHub.feed.replaceEntry',
+  retire: 'ctxHub.feed.retireRecord',
+  share: 'ctxHub.feed.shareRecord',
+} as const;
+
+export const ACTION_TITLES = {
+  compare: 'Compare',
+  edit: 'Edit',
+  share: 'Share',
+  accept: 'Accept…',
+  restore: 'Restore…',
+  replace: 'Replace…',
+  retire: 'Retire…',
 } as const;
 
 const OPEN_FILE_COMMAND = 'ctxHub.feed.openFile';
 
 /** The only commands that a page can run. Each of them asks before it shares anything. */
-export const PAGE_COMMANDS = [OPEN_FILE_COMMAND, ...Object.values(ACTION_COMMANDS)];
+export const PAGE_COMMANDS = [OPEN_FILE_COMMAND, ...Object.values(ACTION_COMMANDS)].filter(
+  (name) => name !== ACTION_COMMANDS.share,
+);
 
-export type PageAction = keyof typeof ACTION_COMMANDS;
+type PageAction = keyof typeof ACTION_COMMANDS;
 
 /** @param versionId for `history`, the version whose change to show */
 export const buildActionHref = (action: PageAction, selected: SelectedEntry, versionId = ''): string =>

@@ -5,6 +5,7 @@ import { applySplice, detectLineEnding } from '../../core/markdown/insert';
 import { getBodyIndent } from '../../core/markdown/metadata-fields';
 import type { ContextEntry } from '../../core/markdown/model';
 import { hasHeadingEntries } from '../../core/markdown/parse';
+import { parseRecordContent } from '../../core/entry/record-content';
 
 /** Keeps what isn't shared, such as the date, the ID and the tags, so that only the texts differ. */
 export function putVersionInFile(fileText: string, entry: ContextEntry, content: string): string {
@@ -23,4 +24,16 @@ export function putVersionInFile(fileText: string, entry: ContextEntry, content:
     ...(body === undefined ? [] : [body.replaceAll(/^(?=.)/gm, getBodyIndent(type, fileText, entry))]),
   ];
   return applySplice(fileText, { span, text: paragraphs.join('\n\n').replaceAll('\n', detectLineEnding(fileText)) });
+}
+
+/**
+ * Lays a shared record out like its file, so that a diff shows what its author changed.
+ * @returns undefined for any other entry
+ */
+export function toRecordFile(content: string, fileText = ''): string | undefined {
+  const { title = '', document } = parseRecordContent(content) ?? {};
+  if (document === undefined) return undefined;
+  const [frontMatter = ''] = /^---\n[^]*?\n---\n+/.exec(document) ?? [];
+  const heading = fileText.split(/\r?\n/).find((line) => line.startsWith('#') && line.endsWith(title)) ?? `# ${title}`;
+  return `${frontMatter}${heading}\n\n${document.slice(frontMatter.length).trim()}\n`;
 }

@@ -1,4 +1,4 @@
-/** A workspace project: its `.context` folder, hub connection and share state. */
+/** A workspace project: its `.context` folder, decision records, hub connection and share state. */
 import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { assertNotTracked } from '../../core/client/project/hub-directory';
@@ -33,6 +33,8 @@ import { promoteDrafts } from '../../core/client/operations/promote-drafts';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { Catalog } from '../../core/client/catalog/catalog';
 import type { ReceivedView } from '../../core/view/entry-view';
+import { RecordWatcher } from './record-watcher';
+import type { ProjectRecords } from './read-records';
 
 const shownRenewalWarnings = new Set<string>();
 
@@ -45,7 +47,7 @@ function showRenewalWarning(projectId: string, warning: string): void {
 
 /** An event about entries received from other projects. */
 export type FeedEvent =
-  /** Anything in the cache may have changed. */
+  /** Anything in the cache or in the decision records may have changed. */
   | { readonly kind: 'loaded' }
   | { readonly kind: 'received'; readonly entries: readonly StoredEntry[] }
   /** Entries were hidden or retracted, or their flags or replacements may have changed. */
@@ -73,6 +75,7 @@ export class OpenProject {
   reported: readonly ReceivedView[] = [];
   readonly id: string;
   private readonly watchers: vscode.Disposable[];
+  private readonly recordWatcher: RecordWatcher;
   private readonly logInfo: (message: string) => void;
   private activeSync: { readonly client: SyncClient; readonly key: string } | undefined;
   private readonly warnings = new Set<string>();
@@ -97,7 +100,16 @@ export class OpenProject {
     this.id = paths.root;
     this.storedName = name;
     this.logInfo = (message) => services.log.info(`${name}: ${message}`);
+    this.recordWatcher = new RecordWatcher(paths.root, {
+      openCatalog: () => this.openCatalog(),
+      log: this.logInfo,
+      onChange: () => {
+        this.emit({ kind: 'loaded' });
+        void this.refreshShares();
+      },
+    });
     this.watchers = [
+      this.recordWatcher,
       watchFolder(paths.contextDir, '{*.md,entries/**,rules/**/*.md}', () => this.refresh()),
       watchFolder(paths.hubDir, '*/connection.jsonl', () => this.refresh()),
       watchFolder(paths.hubDir, '*/{outbox,shared,rejected}.jsonl', () => this.refreshShares()),
@@ -113,6 +125,15 @@ export class OpenProject {
 
   get connection(): ConnectionInfo | undefined {
     return this.status.kind === 'connected' ? this.status.connection : undefined;
+  }
+
+  get records(): ProjectRecords {
+    return this.recordWatcher.records;
+  }
+
+  /** Whether there is anything to read: a `.context` folder, or decision records. */
+  get hasContent(): boolean {
+    return this.status.kind !== 'noContext' || this.records.all.length > 0;
   }
 
   /** The project's name on the hub. */
@@ -136,7 +157,9 @@ export class OpenProject {
   refresh(reloadEntries = false): Promise<void> {
     return this.enqueue(async () => {
       await this.load();
-      if (reloadEntries) this.showReceived();
+      if (!reloadEntries) return;
+      this.showReceived();
+      void this.refreshRecords();
     });
   }
 
@@ -144,6 +167,11 @@ export class OpenProject {
   refreshShares(): Promise<void> {
     this.promoteMergedDrafts();
     return this.enqueue(() => this.readShares());
+  }
+
+  /** Reloads the decision records without waiting for the file watcher. */
+  refreshRecords(): Promise<void> {
+    return this.recordWatcher.reload();
   }
 
   /** Sends pending entries now, reconnecting immediately if necessary. */
@@ -257,6 +285,7 @@ export class OpenProject {
     if (this.reportQueue.size > 1) return;
     const reload = async (): Promise<void> => {
       if (this.isClosed) return;
+      this.recordWatcher.reloadIfAny();
       this.reported = await this.openCatalog()
         .listReported(this.origin)
         .catch(onHubError(() => []));
@@ -337,6 +366,7 @@ export class OpenProject {
     }
     this.ledgerStamp = folder === undefined ? '' : getFileStamp(folder.ledger.file);
     this.shares = folder === undefined ? NO_SHARES : await readShares(folder);
+    this.recordWatcher.reloadIfAny();
     if (!this.isClosed) this.services.changedProject(this);
   }
 }

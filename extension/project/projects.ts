@@ -101,7 +101,7 @@ export class WorkspaceProjects implements vscode.Disposable {
       addedProjects.push(project);
     }
     this.changeEmitter.fire(undefined);
-    await Promise.all(addedProjects.map((project) => project.refresh()));
+    await Promise.all(addedProjects.map((project) => project.refresh().then(() => project.refreshRecords())));
   }
 
   /**

@@ -1,20 +1,30 @@
 /** Chooses the welcome view's one button for a project that isn't connected. */
-import fs from 'node:fs';
-import path from 'node:path';
 import * as vscode from 'vscode';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
-import { PROJECT_FILE } from '../../core/git/project-settings';
 import { coalesce } from '../common/coalesce';
 import { setContext } from '../common/vscode-helpers';
 import type { HubService } from '../hub/hub-service';
 import type { WorkspaceProjects } from './projects';
+import { readProjectFile } from '../../core/client/project/project-file';
+import { readMainRemoteUrl } from '../../core/git/default-branch';
+import { findRepositoryRoot } from '../../core/git/repository';
+import type { Project } from './project';
 
-async function findSetupStep({ all }: WorkspaceProjects, hub: HubService): Promise<'connect' | 'join' | 'start'> {
-  const joinedHubs = await readJoinedHubs(process.env);
-  const ownHub = (await hub.localId()) ?? (await hub.findDeparted());
-  if (joinedHubs.length > 0 || ownHub !== undefined) return 'connect';
+/** The file may also hold only settings, such as the folder for new decisions. */
+const hasProjectName = ({ paths }: Project): Promise<boolean> => readProjectFile(paths).then(Boolean, () => true);
+
+async function hasRecordsToMirror({ records, paths: { root } }: Project): Promise<boolean> {
+  if (records.all.length === 0) return false;
+  return (vscode.workspace.isTrusted ? await readMainRemoteUrl(root) : findRepositoryRoot(root)) !== undefined;
+}
+
+async function findSetupStep({ all }: WorkspaceProjects, hub: HubService) {
+  if ((await readJoinedHubs(process.env)).length > 0 || (await hub.findDeparted()) !== undefined) return 'connect';
+  const hasHub = (await hub.localId()) !== undefined;
   // Someone has connected this repository to a hub that this machine doesn't know.
-  return all.some(({ paths }) => fs.existsSync(path.join(paths.root, PROJECT_FILE))) ? 'join' : 'start';
+  if (!hasHub && (await Promise.all(all.map(hasProjectName))).includes(true)) return 'join';
+  if ((await Promise.all(all.map(hasRecordsToMirror))).includes(true)) return hasHub ? 'mirror' : 'startMirror';
+  return hasHub ? 'connect' : 'start';
 }
 
 export function watchSetupStep(projects: WorkspaceProjects, hub: HubService): vscode.Disposable {

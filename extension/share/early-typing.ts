@@ -1,24 +1,55 @@
 /**
- * Catches what the user types between running a command and seeing its template. Those keys would otherwise be lost, or
- * end up in the file that was open before.
+ * Holds the keyboard between running a command and seeing its template. Those keys would otherwise be lost, or overwrite
+ * the code that is selected.
  */
 import * as vscode from 'vscode';
+import { isPlaceholder } from '../../core/markdown/fields';
 
-/** @returns a function that stops catching, and returns the text */
-export function catchEarlyTyping(placeholder: string): () => Promise<string> {
-  const inputBox = vscode.window.createInputBox();
-  inputBox.placeholder = placeholder;
-  inputBox.busy = true;
-  // The window reports the last keys before it reports that the box is closed.
-  const closed = new Promise((resolve) => inputBox.onDidHide(resolve));
-  inputBox.show();
-  let typedText: Promise<string> | undefined;
-  const stop = async (): Promise<string> => {
-    inputBox.hide();
-    await closed;
-    const { value } = inputBox;
-    inputBox.dispose();
-    return value;
-  };
-  return () => (typedText ??= stop());
+export class EarlyTyping {
+  private readonly inputBox = vscode.window.createInputBox();
+  private closed: Promise<unknown> | undefined;
+  private typedText: Promise<string> | undefined;
+  private titleLength = 0;
+
+  constructor(placeholder: string) {
+    Object.assign(this.inputBox, { placeholder, busy: true });
+    this.resume();
+  }
+
+  /** Call this after another prompt has taken the place of the box. */
+  resume(): void {
+    const { inputBox } = this;
+    // The window reports the last keys before it reports that the box is closed.
+    this.closed = new Promise((resolve) => inputBox.onDidHide(resolve));
+    inputBox.valueSelection = [inputBox.value.length, inputBox.value.length];
+    inputBox.show();
+  }
+
+  /** The box stays open afterward, since the user may type on. @returns undefined if the user canceled */
+  askTitle(heading: string): Promise<string | undefined> {
+    const { inputBox } = this;
+    Object.assign(inputBox, { title: heading, prompt: 'Enter a title', busy: false, ignoreFocusOut: true });
+    return new Promise((resolve) => {
+      inputBox.onDidHide(() => resolve(undefined));
+      inputBox.onDidChangeValue(() => (inputBox.validationMessage = undefined));
+      inputBox.onDidAccept(() => {
+        if (isPlaceholder(inputBox.value)) inputBox.validationMessage = 'Enter a descriptive title.';
+        else if (!inputBox.busy) {
+          [inputBox.busy, this.titleLength] = [true, inputBox.value.length];
+          resolve(inputBox.value.trim());
+        }
+      });
+    });
+  }
+
+  /** @returns what was typed, apart from the title */
+  readonly stop = (): Promise<string> => (this.typedText ??= this.close());
+
+  private async close(): Promise<string> {
+    this.inputBox.hide();
+    await this.closed;
+    const { value } = this.inputBox;
+    this.inputBox.dispose();
+    return value.slice(this.titleLength);
+  }
 }

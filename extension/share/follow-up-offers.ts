@@ -5,7 +5,7 @@ import { formatFlag, toPlainTitle } from '../../core/entry/untrusted-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
-import { saveContextFiles } from './local-entry';
+import { saveEntryFiles } from './local-entry';
 import { readVersionIds } from '../../core/client/outbox/outbox-view';
 
 async function showFlagOffers({ paths }: Project, outcomes: readonly ShareOutcome[]): Promise<void> {
@@ -30,7 +30,7 @@ export async function showRestoreOffer(
   if (replacedEntries.length === 0) return;
   const titles = replacedEntries.map(({ entry }) => `"${toPlainTitle(entry.title)}"`).join(', ');
   const restore = async (): Promise<void> => {
-    await saveContextFiles(project);
+    await saveEntryFiles(project);
     const restoredEntries = await (await openEditorCheckout(project.paths)).restore(replacementIds, !shouldShare);
     await project.refreshShares();
     showSuccess(restoredEntries.some(({ unshared }) => unshared) ? 'Restored, but not shared yet' : 'Restored');

@@ -13,7 +13,7 @@ const MAX_ATTEMPTS = 10;
 const SNIPPET_OPTIONS = { undoStopBefore: true, undoStopAfter: true, keepWhitespace: true };
 
 /** Lets the empty feed offer to share the draft instead of starting another one, until it is saved or left. */
-function trackDraft(document: vscode.TextDocument): void {
+export function trackDraft(document: vscode.TextDocument): void {
   const stop = (): void => {
     setContext('ctxHub.isDrafting', false);
     listeners.dispose();
@@ -26,12 +26,12 @@ function trackDraft(document: vscode.TextDocument): void {
 }
 
 /** Puts text at the start of the first tab stop, before anything that the user has typed there since. */
-async function typeAt(document: vscode.TextDocument, start: vscode.Position, prompt: string, text: string) {
+export async function typeAt(document: vscode.TextDocument, start: vscode.Position, prompt: string, text: string) {
   const promptRange = new vscode.Range(start, start.translate(0, prompt.length));
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     const edit = new vscode.WorkspaceEdit();
     // Replacing the prompt in one edit would leave the text selected, and the next key would overwrite it.
-    const hasPrompt = document.getText(promptRange) === prompt;
+    const hasPrompt = prompt !== '' && document.getText(promptRange) === prompt;
     if (hasPrompt) edit.delete(document.uri, promptRange);
     else edit.insert(document.uri, start, text);
     if ((await vscode.workspace.applyEdit(edit)) && !hasPrompt) return;

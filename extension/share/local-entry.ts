@@ -11,10 +11,13 @@ import { showIgnoredWarning } from '../project/ignored-warning';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 
-/** Saves the unsaved edits in a project's `.context` folder. */
-export async function saveContextFiles({ paths }: Project): Promise<void> {
+/** Saves the unsaved edits in a project's `.context` folder and in its decision records. */
+export async function saveEntryFiles({ paths, records }: Project): Promise<void> {
+  const isEntryFile = (file: string): boolean =>
+    file.startsWith(paths.contextDir + path.sep) ||
+    records.all.some((record) => path.join(paths.root, record.path) === file);
   for (const document of vscode.workspace.textDocuments) {
-    if (document.isDirty && document.uri.fsPath.startsWith(paths.contextDir + path.sep)) await saveDocument(document);
+    if (document.isDirty && isEntryFile(document.uri.fsPath)) await saveDocument(document);
   }
 }
 

@@ -14,7 +14,7 @@ import type { HubService } from '../hub/hub-service';
 import { openEditorCheckout } from '../project/open-checkout';
 import type { Project } from '../project/project';
 import { showFollowUpOffers } from './follow-up-offers';
-import { saveContextFiles } from './local-entry';
+import { saveEntryFiles } from './local-entry';
 import type { WorkspaceProjects } from '../project/projects';
 import type { ConnectionInfo } from '../project/connection-status';
 import {
@@ -52,7 +52,7 @@ function confirmSecret({ title, version }: Step, isOneOfMany: boolean): Promise<
   const { line = 1, kind = 'a secret' } = findSecret(version?.content ?? '') ?? {};
   return showConfirmation(
     `${isOneOfMany ? `"${toPlainTitle(title, 60)}"` : 'This entry'} appears to contain a secret. Share it anyway?`,
-    `Line ${line} looks like ${kind}. The entry is saved in .context. If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
+    `Line ${line} looks like ${kind}. The entry is saved in its file. If you share it, everyone on the hub can read it, and the hub will record that you allowed it.`,
     'Share Anyway',
   );
 }
@@ -141,7 +141,7 @@ export class Sharing {
     const isBulk = plan.steps.length > 1;
     const ask = (question: Question, step: Step): Promise<boolean> => confirmStep(project, question, step, isBulk);
     // Sharing a replacement marks its predecessor, whose file may have unsaved changes.
-    if (plan.steps.some(({ edit }) => edit !== undefined)) await saveContextFiles(project);
+    if (plan.steps.some(({ edit }) => edit !== undefined)) await saveEntryFiles(project);
     const checkout = await openEditorCheckout(project.paths);
     const result = await vscode.window.withProgress(
       { location: vscode.ProgressLocation.Window, title: 'Sharing' },
@@ -187,7 +187,7 @@ export class Sharing {
     for (const { id, error } of rejections) this.log.warn(`not shared: ${titles.get(id) ?? id}: ${error.message}`);
     const summary =
       outcomes.length === 1
-        ? 'Saved in .context, but not shared'
+        ? 'Saved, but not shared'
         : `${pluralize(rejections.length, 'entry was', 'entries were')} not shared. "${titles.get(firstRejection.id) ?? ''}"`;
     void showError(`${summary}: ${firstRejection.error.message}`, this.showLogAction);
   }
@@ -227,7 +227,7 @@ export class Sharing {
     // Show only the first sentence of the error. The full message is in the log.
     const [summary = ''] = reason.message.split(/(?<=\.)\s/);
     void showWarning(
-      `Saved in .context, not shared yet: ${summary} It will be sent when the hub is back online.`,
+      `Saved, but not shared yet: ${summary} It will be sent when the hub is back online.`,
       createAction(title, command),
       this.showLogAction,
       {

@@ -17,6 +17,7 @@ import { hubDataDir } from './support/hub';
 import { RESUME_DRAWING } from './support/lean-workbench';
 import type { UiSetup } from './support/ui-setup';
 import { openWorkbench } from './support/workbench';
+import { draftDecision } from './support/new-decision';
 
 const WINDOW_HEIGHT = 540;
 /** Wide enough for each row's age. */
@@ -194,9 +195,7 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   await window.clickWelcome('Connect This Project');
   await window.clickDialog('Connect to Your Local Hub');
   await window.connected();
-  await window.palette('New Decision');
-  await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
-  await window.fillIn('Store timestamps in UTC', 'Two services disagreed by an hour.');
+  await draftDecision(window, 'Store timestamps in UTC', 'Two services disagreed by an hour.');
   await window.lens('Share').waitFor();
   await window.capture({ name: 'write', frame: 'draft' });
 
@@ -273,7 +272,6 @@ async function captureCode(window: Camera, shop: CliProject): Promise<void> {
     const text = `# ${title}\n\n## Status\n\n${status}\n\n## Decision\n\nThe team agreed on this.\n`;
     writeProjectFile(shop, `docs/adr/${name}.md`, text);
   }
-  succeeded(await shop.ctx(['import', 'docs/adr', '--yes']));
   for (const [type, title, about] of [
     ['decision', 'Never cache in the data layer', 'db/'],
     ['learning', 'PgBouncer drops prepared statements', 'db/pool.js'],

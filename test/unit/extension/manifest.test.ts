@@ -58,7 +58,7 @@ const code = fs
 const inCode = (pattern: RegExp): string[] => sorted([...code.matchAll(pattern)].map(([, name = '']) => name));
 const MAX_PALETTE_COMMANDS = 20;
 const FEED_VIEW = 'ctxHub.feed';
-const VIEWS = [FEED_VIEW, 'ctxHub.projects', 'ctxHub.rules'];
+const VIEWS = [FEED_VIEW, 'ctxHub.records', 'ctxHub.projects', 'ctxHub.rules'];
 const STATUS_ITEMS = inCode(/createStatusBarItem\(\s*'(.+?)'/g);
 /** The keys of the command table. */
 const known = inCode(/^ {4}'(ctxHub\.[\w.]+)': /gm);
@@ -211,14 +211,20 @@ describe('manifest and code', () => {
     assert.deepEqual(sorted(used), conditionsInCode);
   });
 
-  it('activates only for a .context folder or invite link, runs in the workspace, and includes its images', () => {
-    assert.deepEqual(manifest.activationEvents, [
-      // A plain path needs no file search, which VS Code cancels after seven seconds in a large workspace.
-      'workspaceContains:.context',
-      'workspaceContains:**/.context/rules.yml',
-      'workspaceContains:**/.context/rules/**',
-      'onUri',
-    ]);
+  it('activates only for a .context folder, ADRs or an invite link, runs in the workspace, and includes its images', () => {
+    const isRecordPath = (event: string): boolean =>
+      /^workspaceContains:[\w./-]*(?:adr|decisions|rfcs|log4brains)[\w.-]*$/i.test(event);
+    assert.ok(manifest.activationEvents.includes('workspaceContains:docs/adr'));
+    assert.deepEqual(
+      manifest.activationEvents.filter((event) => !isRecordPath(event)),
+      [
+        // A plain path needs no file search, which VS Code cancels after seven seconds in a large workspace.
+        'workspaceContains:.context',
+        'workspaceContains:**/.context/rules.yml',
+        'workspaceContains:**/.context/rules/**',
+        'onUri',
+      ],
+    );
     assert.deepEqual(manifest.extensionKind, ['workspace']);
     const steps = contributes.walkthroughs.flatMap((walkthrough) => walkthrough.steps);
     const pictures = [

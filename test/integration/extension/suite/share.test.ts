@@ -348,8 +348,8 @@ story('sharing', () => {
     const away = vscode.window.onDidChangeActiveTextEditor((editor) => {
       if (editor?.document === document) void show(files.task);
     });
-    await run('newDecision').finally(() => void away.dispose());
-    assert.match(document.getText(), /\[What was decided\?\]/);
+    await run('newDecision', { title: 'Keep the template' }).finally(() => void away.dispose());
+    assert.match(document.getText(), /Keep the template[^]*\[Why\? One sentence/);
     await show(files.decision);
     await vscode.commands.executeCommand('workbench.action.files.revert');
   });

@@ -11,6 +11,7 @@ import { hubDataDir } from '../support/hub';
 import { shareAs } from '../support/team-hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
+import { draftDecision } from '../support/new-decision';
 
 interface Manifest {
   readonly contributes: { readonly walkthroughs: readonly { readonly steps: readonly { readonly title: string }[] }[] };
@@ -55,11 +56,7 @@ story('a default VS Code profile', function () {
 
   async function open(name: string): Promise<Driver> {
     const folder = path.join(bench.dir, name);
-    fs.mkdirSync(path.join(folder, 'docs/adr'), { recursive: true });
-    fs.writeFileSync(
-      path.join(folder, 'docs/adr/0001-utc.md'),
-      '# 1. Use UTC\n\nDate: 4 May 2020\n\n## Decision\n\nYes.\n',
-    );
+    fs.mkdirSync(folder);
     last = new Driver(await bench.openWindow({ open: folder }), shots);
     await last.ready();
     return last;
@@ -86,9 +83,7 @@ story('a default VS Code profile', function () {
     await window.dialog('Everyone on the hub can read').waitFor();
     await window.clickDialog('Connect to Your Local Hub');
     await window.row('first').waitFor();
-    await window.palette('New Decision');
-    await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
-    await window.fillIn(...FIELDS);
+    await draftDecision(window, ...FIELDS);
     await window.lens('Share').click();
     await window.status(/Shared as #\d/);
     const clicks = await page.evaluate<number>('clicks');
@@ -113,9 +108,7 @@ story('a default VS Code profile', function () {
     await window.dialog('Everyone on the hub can read').waitFor();
     await page.keyboard.press('Enter');
     await window.connected();
-    await window.palette('New Decision');
-    await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
-    await window.fillIn(...FIELDS);
+    await draftDecision(window, ...FIELDS);
     await window.palette('Share This Entry');
     await window.status(/Shared as #\d/);
     await window.palette('Focus on Feed View');

@@ -13,12 +13,10 @@ import { Driver, isIn } from '../support/driver';
 import { freePort, readHub } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
+import { draftDecision } from '../support/new-decision';
 
 const TITLE = 'Pin httpx below 1.0 until the transport rewrite lands';
-const SHOP = {
-  'AGENTS.md': '# Shop\n',
-  'docs/adr/0001-utc.md': '# 1. Use UTC\n\nDate: 4 May 2020\n\n## Decision\n\nYes.\n',
-};
+const SHOP = { 'AGENTS.md': '# Shop\n\n## Conventions\n\n- Always store timestamps in UTC.\n' };
 
 /** Runs in the window. A shortcut is any key that is pressed with Ctrl, Alt or Cmd. */
 const COUNT_INPUT = `{
@@ -82,7 +80,7 @@ story('the first share', function () {
     await shop.welcome('Share a Decision').waitFor();
     assert.equal(await shop.page.locator('.sidebar .monaco-button:visible').count(), 1);
     await shop.welcome('a hub that only this machine can reach').waitFor();
-    assert.deepEqual(fs.readdirSync(path.join(bench.dir, 'shop')).sort(), ['AGENTS.md', 'docs']);
+    assert.deepEqual(fs.readdirSync(path.join(bench.dir, 'shop')).sort(), ['AGENTS.md']);
     assert.equal(readHub(bench.home), undefined);
     await shop.screenshotThemes('first-share-welcome');
     await shop.clickWelcome('Share a Decision');
@@ -112,13 +110,11 @@ story('the first share', function () {
     await shop.toasts('shop already has').waitFor();
     assert.equal(await shop.toasts('').count(), 1);
     await shop.screenshot('first-share-offer');
-    await shop.clickToast('shop already has 1 decision or guideline', 'Not Now');
+    await shop.clickToast('shop already has 1 guideline', 'Not Now');
   });
 
   it('stops at every field, and puts the cursor where Share needs more', async () => {
-    await shop.palette('New Decision');
-    await line('What was decided?').waitFor();
-    await shop.fillIn('Weeks start on Monday', '', 'tbd', '', '', 'Proposed');
+    await draftDecision(shop, 'Weeks start on Monday', '', 'tbd', '', '', 'Proposed');
     await shop.page.keyboard.press('Shift+Alt+S');
     await shop.toasts('Fill in or delete the Decision field').waitFor();
     await shop.screenshot('first-share-refused');

@@ -13,6 +13,7 @@ import { Driver } from '../support/driver';
 import { freePort, killHub, readHub } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
+import { draftDecision } from '../support/new-decision';
 
 const START_DEADLINE_MS = 60_000;
 
@@ -136,9 +137,8 @@ story('inviting a teammate (skipped without a network address)', function () {
     await until('the window is closed', () => owner.page.isClosed());
     const { pid } = killHub(ownerBench.home);
     await until('the hub is dead', () => !isProcessAlive(pid));
-    await ada.palette('New Decision');
-    await ada.page.locator('.view-line', { hasText: 'What was decided?' }).waitFor();
-    await writeAndShare(ada, 'Round half to even');
+    await draftDecision(ada, 'Round half to even', 'We tried the alternative.');
+    await ada.lens('Share').click();
     await ada.toasts('queued until the hub is back').waitFor();
     owner = await open(ownerBench);
     await owner.row('Round half to even').waitFor({ timeout: 2 * START_DEADLINE_MS });

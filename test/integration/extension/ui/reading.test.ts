@@ -134,11 +134,11 @@ story('reading an entry', function () {
     await window.lens('Carts expire').waitFor({ state: 'detached' });
   });
 
-  it('keeps what is typed before the template appears, and lets Tab go on after a refused share', async () => {
+  it('asks for the title first, and lets Tab go on after a refused share', async () => {
     const { page } = window;
     await window.palette('New Decision');
     await page.locator('.quick-input-widget input[placeholder^="What was decided"]').waitFor({ state: 'attached' });
-    await page.keyboard.type('Keep carts for a day', { delay: 30 });
+    await page.keyboard.type('Keep carts for a day\n', { delay: 30 });
     await activeTab('DECISIONS.md').waitFor();
     await page.locator('.view-line', { hasText: /\]\sKeep\scarts\sfor\sa\sday/ }).waitFor();
     await page.keyboard.press('Escape');

@@ -13,6 +13,7 @@ import { makeProject } from '../support/fixture';
 import { freePort, killHub, readHub } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
+import { draftDecision } from '../support/new-decision';
 
 const STEP_DEADLINE_MS = 300_000;
 
@@ -89,10 +90,7 @@ story('two windows', function () {
   });
 
   it('shows a decision shared from its CodeLens in the other window', async () => {
-    await alpha.palette('New Decision');
-    await alpha.page.locator('.tab.active', { hasText: 'DECISIONS.md' }).waitFor();
-    await alpha.page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
-    await alpha.fillIn('Prefer boring technology', 'Three services run on three databases');
+    await draftDecision(alpha, 'Prefer boring technology', 'Three services run on three databases');
     await alpha.screenshot('03-new-decision');
     await alpha.page.keyboard.press('Tab');
     await alpha.fillIn('', 'One that we know well has fewer surprises', 'New services use PostgreSQL');
@@ -184,7 +182,7 @@ story('two windows', function () {
       '# 1. Use UTC\n\nDate: 4 May 2020\n\n## Decision\n\nWe do.\n',
     );
     fs.writeFileSync(path.join(dir, '.clinerules'), '- Ask before you delete\n');
-    await alpha.palette('Import Decisions and Guidelines');
+    await alpha.feedMenu('Import Decisions and Guidelines');
     await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'docs/adr/0001-utc.md' }).waitFor();
     await alpha.screenshot('11-import');
     await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: '.clinerules' }).click();

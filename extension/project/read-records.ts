@@ -1,0 +1,67 @@
+/** Reads a project's decision records, and decides what the user can do with each. Does not import `vscode`. */
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { checkRecords } from '../../core/client/records/load-records';
+import { classifyStatusText } from '../../core/entry/status';
+import { getParent } from '../../core/records/paths';
+import type { DecisionRecord } from '../../core/records/record';
+import type { EntryView } from '../../core/view/entry-view';
+
+export type RecordAction = 'share' | 'accept' | 'restore' | 'replace' | 'retire';
+
+export interface ProjectRecord {
+  /** The one entry that stands for it, which may be an imported copy or the hub's. */
+  readonly entry: EntryView;
+  readonly path: string;
+  /** The folder or log that it is listed under. */
+  readonly folder: string;
+  readonly actions: readonly RecordAction[];
+}
+
+export interface ProjectRecords {
+  /** By folder and number. */
+  readonly all: readonly ProjectRecord[];
+  /** About the files and folders that were skipped. */
+  readonly warnings: readonly string[];
+}
+
+export const NO_RECORDS: ProjectRecords = { all: [], warnings: [] };
+
+const ACTIONS_BY_STATUS = { proposed: ['accept', 'retire'], holds: ['replace', 'retire'], past: ['restore'] } as const;
+
+/** These edit the file, so they follow its status, even if the hub has another. */
+function listStatusActions({ path, key, status = '', replacedBy }: DecisionRecord): readonly RecordAction[] {
+  // ctx writes only Markdown, and doesn't edit a log.
+  if (key !== '' || !/\.(?:mdx?|markdown)$/i.test(path)) return [];
+  return ACTIONS_BY_STATUS[replacedBy.length > 0 ? 'past' : (classifyStatusText(status) ?? 'holds')];
+}
+
+function listActions({ isRecord, source, share_state: state }: EntryView, file: DecisionRecord): RecordAction[] {
+  if (isRecord !== true) return [];
+  const isUnshared = source === 'record' || ['edited', 'rejected', 'diverged', 'retracted'].includes(state ?? '');
+  return [...(isUnshared ? (['share'] as const) : []), ...listStatusActions(file)];
+}
+
+export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecords> {
+  const found = await checkRecords(catalog.paths, catalog.options.env);
+  const warnings = [...found.warnings, ...found.doubts];
+  warnings.forEach(catalog.warn);
+  if (found.count === 0) return NO_RECORDS;
+  const { records, folders } = (await found.read()).collection;
+  const files = new Map(records.map((record) => [record.path, record]));
+  const all = (await catalog.listRecords()).flatMap((entry) => {
+    const { path = '' } = entry;
+    const file = files.get(path);
+    // A record that was renamed on this branch still has the hub's path.
+    if (file === undefined && entry.isRecord !== true) return [];
+    const folder = folders.findLast((name) => `${path}/`.startsWith(`${name}/`)) ?? getParent(path);
+    return { entry, path, folder, actions: file === undefined ? [] : listActions(entry, file) };
+  });
+  return { all, warnings };
+}
+
+/** Finds the record that an entry is read from. An imported copy is an entry like any other. */
+export const findRecord = (
+  { all }: ProjectRecords,
+  { id, first_id: firstId = id }: Pick<EntryView, 'id' | 'first_id'>,
+): ProjectRecord | undefined =>
+  all.find(({ entry }) => entry.isRecord === true && (entry.id === id || (entry.first_id ?? entry.id) === firstId));

@@ -1,0 +1,95 @@
+/** Writes a decision as a project's next ADR, and opens it. */
+import fs from 'node:fs';
+import * as vscode from 'vscode';
+import { type AddedItem, type Change, requireAddedEntry } from '../../core/client/operations/change';
+import type { Checkout } from '../../core/client/operations/checkout';
+import { escapeLine } from '../../core/entry/untrusted-text';
+import { PROJECT_FILE } from '../../core/git/project-settings';
+import { holdsFields, outlineRecord } from '../../core/records/writing/outline';
+import { withoutIcons } from '../common/safe-text';
+import { DISMISS_ACTION, showInfo } from '../common/vscode-helpers';
+import type { Project } from '../project/project';
+import type { EarlyTyping } from '../share/early-typing';
+import { trackDraft, typeAt } from '../share/insert-template';
+import { saveEntryFiles } from '../share/local-entry';
+
+type NewRecord = Change<'add record'>['entry'];
+
+interface Place {
+  /** Undefined for `.context`. */
+  readonly folder?: string | undefined;
+  /** Whether this answers the question that is asked once. Save it last, so that a failure changes nothing. */
+  readonly isNewChoice?: boolean;
+}
+
+/** Connecting a clone of a mirrored project creates `.context` only for the connection. */
+const usesContext = async (checkout: Checkout): Promise<boolean> =>
+  fs.existsSync(checkout.paths.files.decision) || (await checkout.listEntries()).length > 0;
+
+/**
+ * @param typing absent if the user must not be asked whether to use `.context`
+ * @returns undefined if the user canceled
+ */
+export async function choosePlace(
+  checkout: Checkout,
+  entry: NewRecord,
+  typing?: EarlyTyping,
+): Promise<Place | undefined> {
+  const near = vscode.window.activeTextEditor?.document.uri.fsPath;
+  const place = await checkout.findDecisionPlace({ ...entry, near });
+  const usual = entry.replaces === undefined ? place.usual : 'adr';
+  if (usual === 'context' || (usual === 'undecided' && typing === undefined)) return {};
+  const isNewChoice = usual === 'undecided' && (await usesContext(checkout));
+  const items: (Place & vscode.QuickPickItem)[] = [
+    ...place.folders.map((folder) => ({
+      label: withoutIcons(escapeLine(folder)),
+      description: 'as the next ADR',
+      folder,
+    })),
+    ...(isNewChoice ? [{ label: '.context', description: 'as an entry' }] : []),
+  ];
+  if (items.length === 1) return items[0];
+  const item = await vscode.window.showQuickPick(items, {
+    title: isNewChoice ? 'Where do new decisions go?' : 'Which folder gets the ADR?',
+    placeHolder: isNewChoice ? `Your answer is saved in ${PROJECT_FILE}` : 'Select a folder',
+    ignoreFocusOut: true,
+  });
+  if (item !== undefined) typing?.resume();
+  return item && { folder: item.folder, isNewChoice };
+}
+
+export async function addRecord(
+  project: Project,
+  checkout: Checkout,
+  folder: string,
+  entry: NewRecord,
+): Promise<AddedItem> {
+  // A replacement changes its predecessor's status.
+  if (entry.replaces !== undefined) await saveEntryFiles(project);
+  checkout.reload();
+  const added = requireAddedEntry(await checkout.change({ kind: 'add record', folder, entry, isUnfinished: true }));
+  await project.refreshRecords();
+  for (const note of added.record?.notes ?? []) void showInfo(note, DISMISS_ACTION);
+  return added;
+}
+
+/** Finds the end of the first section that has nothing but the template's guidance. */
+function findFirstGap(text: string): number {
+  const { sections } = outlineRecord(text);
+  const index = sections.findIndex(
+    (section) => !holdsFields(section) && section.lines.every((line) => line.text.trim() === ''),
+  );
+  return text.slice(0, index === -1 ? undefined : sections[index + 1]?.heading.start).trimEnd().length;
+}
+
+/** Puts the cursor where the first sentence goes. */
+export async function openNewRecord(file: string, typing: EarlyTyping): Promise<void> {
+  const document = await vscode.workspace.openTextDocument(file);
+  // Inserting the snippet moves the focus, so no key can reach the file before that.
+  const editor = await vscode.window.showTextDocument(document, { preview: false, preserveFocus: true });
+  const gap = document.positionAt(findFirstGap(document.getText()));
+  await editor.insertSnippet(new vscode.SnippetString('\n\n$0'), gap);
+  trackDraft(document);
+  const earlyText = await typing.stop();
+  if (earlyText !== '') await typeAt(document, new vscode.Position(gap.line + 2, 0), '', earlyText);
+}

@@ -1,0 +1,106 @@
+/** Lists the decision records in the window's repositories by number. It needs no `.context` folder and no hub. */
+import * as vscode from 'vscode';
+import { groupBy } from '../../core/base/group-by';
+import { formatLabeledTitle } from '../../core/code-links/link-text';
+import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
+import { getBadgeUri } from '../common/row-badges';
+import type { SelectedEntry } from '../feed/entry-actions';
+import { addHover } from '../feed/entry-hover';
+import { createOpenCommand, OBSOLETE_COLOR, STAGE_ICONS, toRowLabel } from '../feed/entry-item';
+import type { FeedView } from '../feed/feed-view';
+import { TreeChanges } from '../feed/tree-changes';
+import type { Project } from '../project/project';
+import type { WorkspaceProjects } from '../project/projects';
+import type { ProjectRecord } from '../project/read-records';
+
+interface RecordRow extends SelectedEntry, Pick<ProjectRecord, 'actions'> {
+  readonly entry: ProjectRecord['entry'] & SelectedEntry['entry'];
+}
+
+interface FolderNode {
+  readonly id: string;
+  readonly name: string;
+  readonly rows: readonly RecordRow[];
+}
+
+type RecordsNode = FolderNode | RecordRow | { readonly warning: string };
+
+export const toRecordRow = ({ id, origin }: Project, { entry, actions }: ProjectRecord): RecordRow => ({
+  source: id,
+  entry: { ...entry, origin },
+  actions,
+});
+
+/** Most titles fill the side bar, so the icon and the color show the stage too. */
+function createRecordItem(row: RecordRow): vscode.TreeItem {
+  const { source, entry, actions } = row;
+  const { stage, flag, first_id: id = entry.id } = entry;
+  const [title, notes] = [formatLabeledTitle(entry), [stage === 'current' ? [] : stage, flag?.kind ?? []].flat()];
+  return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
+    id: `${source} ${id}`,
+    description: notes.join(' · '),
+    resourceUri: stage === 'obsolete' ? getBadgeUri('', OBSOLETE_COLOR) : undefined,
+    iconPath: new vscode.ThemeIcon(flag === undefined ? (STAGE_ICONS[stage] ?? 'law') : 'warning'),
+    contextValue: ['file.editable.record', ...actions].join('.'),
+    accessibilityInformation: { label: [toPlainTitle(title), ...notes].join(', ') },
+    command: createOpenCommand(row),
+  });
+}
+
+function createItem(node: RecordsNode): vscode.TreeItem {
+  if ('entry' in node) return createRecordItem(node);
+  if ('warning' in node) return { label: escapeLine(node.warning), iconPath: new vscode.ThemeIcon('info') };
+  const { id, name, rows } = node;
+  const collapsibleState = vscode.TreeItemCollapsibleState.Expanded;
+  return { id, label: name, description: String(rows.length), collapsibleState };
+}
+
+export class RecordsView implements vscode.Disposable {
+  private readonly changeEmitter = new vscode.EventEmitter<RecordsNode[] | undefined>();
+  private readonly treeChanges = new TreeChanges<RecordsNode>(this);
+  private readonly subscriptions: vscode.Disposable;
+  readonly getTreeItem = createItem;
+
+  constructor(
+    private readonly projects: WorkspaceProjects,
+    feedView: FeedView,
+  ) {
+    const tree = vscode.window.createTreeView<RecordsNode>('ctxHub.records', {
+      treeDataProvider: {
+        onDidChangeTreeData: this.changeEmitter.event,
+        getChildren: (node) => this.treeChanges.getChildren(node),
+        getTreeItem: createItem,
+        resolveTreeItem: (item, node) => ('entry' in node ? addHover(projects, item, node) : item),
+      },
+    });
+    this.subscriptions = vscode.Disposable.from(
+      ...[tree, this.changeEmitter],
+      tree.onDidChangeSelection(({ selection }) => feedView.select(selection)),
+      projects.onFeedEvent(([, { kind }]) => {
+        const changedNodes = kind === 'loaded' || kind === 'gone' ? this.treeChanges.findChanged() : [];
+        if (changedNodes?.length !== 0) this.changeEmitter.fire(changedNodes);
+      }),
+    );
+  }
+
+  getChildren(node?: RecordsNode): RecordsNode[] {
+    if (node !== undefined) return 'rows' in node ? [...node.rows] : [];
+    const { all } = this.projects;
+    const folders = all.flatMap((project) =>
+      Array.from(
+        groupBy(project.records.all, ({ folder }) => folder),
+        ([folder, records]): FolderNode => ({
+          id: `${project.id} ${folder}`,
+          name: escapeLine(all.length > 1 || folder === '' ? `${project.name}/${folder}` : folder),
+          rows: records.map((record) => toRecordRow(project, record)),
+        }),
+      ),
+    );
+    const warnings = all.flatMap(({ records }) => records.warnings.map((warning) => ({ warning })));
+    return [...(folders.length > 1 ? folders : folders.flatMap(({ rows }) => rows)), ...warnings];
+  }
+
+  dispose(): void {
+    this.subscriptions.dispose();
+  }
+}
