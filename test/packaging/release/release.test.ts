@@ -56,15 +56,12 @@ const ALLOWED = [
   'media/icon.png',
   'media/pictures/agents-dark.png',
   'media/pictures/agents-light.png',
-  'media/pictures/code-dark.png',
   'media/pictures/code-light.png',
   'media/pictures/entry-light.png',
   'media/pictures/feed-dark.png',
   'media/pictures/feed-light.png',
   'media/pictures/page.png',
-  'media/pictures/rules-dark.png',
   'media/pictures/rules-light.png',
-  'media/pictures/share-dark.png',
   'media/pictures/share-light.png',
   'media/pictures/violation-dark.png',
   'media/pictures/violation-light.png',
@@ -183,7 +180,7 @@ describe('a release', function () {
     const packed = namesIn(vsix).filter((name) => name.startsWith(folder));
     const files = packed.map((name) => name.slice(folder.length));
     assert.deepEqual(files.sort(), ALLOWED.map((name) => PACKED_AS[name] ?? name).sort());
-    assert.deepEqual(brokenLinks('README.md', ALLOWED), []);
+    assert.deepEqual(brokenLinks('extension/README.md', ALLOWED), []);
     const { size } = fs.statSync(vsix);
     assert.ok(size > 100_000 && size <= 10 * 1024 * 1024, `${size} bytes`);
   });
