@@ -9,7 +9,7 @@ import { type DocumentLinks, isShownInCode } from './document-links';
 
 /** The pause in typing after which a document is read again. */
 const DEBOUNCE_MS = 300;
-/** In a file with more citing lines, only the cursor's line gets its title. */
+/** In a file with more citing lines, only each entry's first citation and the cursor's line get a title. */
 const MAX_TITLED_LINES = 10;
 const MAX_TITLE_LENGTH = 70;
 
@@ -75,8 +75,10 @@ export class CitationDecorations implements vscode.Disposable {
     if (document.version !== version || (cited.length === 0 && !this.decoratedEditors.delete(editor))) return;
     if (cited.length > 0) this.decoratedEditors.add(editor);
     const linksByLine = [...groupBy(cited, ({ citation }) => citation.line - 1)];
+    const firstLines = new Map(cited.toReversed().map(({ entry, citation }) => [entry, citation.line - 1]));
+    const keyLines = new Set([...firstLines.values(), editor.selection.active.line]);
     const titles = linksByLine
-      .filter(([line]) => linksByLine.length <= MAX_TITLED_LINES || line === editor.selection.active.line)
+      .filter(([line]) => linksByLine.length <= MAX_TITLED_LINES || keyLines.has(line))
       .map(([line, lineLinks]) => {
         const { end } = document.lineAt(line).range;
         return {

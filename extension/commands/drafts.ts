@@ -56,6 +56,7 @@ async function draftDecision(project: Project, options: DraftOptions, typing: Ea
   if (place.folder === undefined) await insertDraft(project, 'decision', options, typing);
   else await openNewRecord((await addRecord(project, checkout, place.folder, entry)).file, typing);
   if (place.isNewChoice === true) await checkout.saveDecisionPlace(place.folder);
+  await project.refreshRecords();
 }
 
 /** Nothing is shared until the user selects Share above the draft. */

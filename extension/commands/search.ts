@@ -16,7 +16,7 @@ import type { App } from './app';
 import { MAX_SEARCH_HITS, searchAsTyped, toSearchText } from './search-batches';
 import { findProjectToOffer, findSimilar, toggleSemanticSearch } from './semantic-search';
 import { getRequestedVersion } from '../../core/client/catalog/find-entry';
-import type { EntryView } from '../../core/view/entry-view';
+import { type EntryView, getShortName } from '../../core/view/entry-view';
 import { describeHit } from '../../core/search/passage';
 import { findMissingWords } from '../../core/search/weak-match';
 import { toNamedHit } from '../../core/search/rank';
@@ -57,23 +57,29 @@ function describeResults(items: readonly HitItem[]): string | undefined {
   return describeCorrections(hits) || undefined;
 }
 
+/** A row has room for one excerpt: the passage that matches, or else the decision. */
+const getExcerpt = (hit: Hit<EntryView>, position: number): string =>
+  (describeHit(hit, position).at(-1) ?? '').replace(/^Decision(?: Outcome)? › |^Chosen option: /i, '');
+
 function toHitItem({ project, hit }: ProjectHit, position: number): HitItem {
   const { entry, via } = hit;
   const { kind, origin = project.origin, date } = entry;
   const warnings = getWarnings(entry);
   const labels = listLabels(entry, warnings);
   if (via === 'meaning') labels.unshift('related');
-  const excerpts = warnings.length === 0 ? describeHit(hit, position).slice(-1) : warnings.map(formatWarning);
+  const excerpts = warnings.length === 0 ? [getExcerpt(hit, position)] : warnings.map(formatWarning);
   const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
+  const label = entry.label && getShortName(entry, project.origin);
   const uri = entryUri(project.id, { ...entry, origin });
   return {
     uri,
     hit,
     show: (preserveFocus) => showEntry(uri, preserveFocus),
-    label: toQuickPickText(formatLabeledTitle(entry)),
-    description: [...labels, origin, day].filter((detail) => detail !== '').join(' · '),
-    // One line has room for one excerpt. The passage that matches comes last, and the preview has the decision.
-    detail: withoutIcons(excerpts.join(' · ')),
+    label: toQuickPickText(formatLabeledTitle({ ...entry, label })),
+    description: labels.join(' · '),
+    detail: withoutIcons(
+      [...(label === undefined ? [origin, day] : []), ...excerpts].filter((text) => text !== '').join(' · '),
+    ),
     iconPath: new vscode.ThemeIcon(warnings.length === 0 ? getKindInfo(kind).icon : 'warning'),
     // Without `alwaysShow`, VS Code hides items that don't contain the typed text.
     alwaysShow: true,

@@ -214,6 +214,9 @@ export async function shareUnfinished(
 
 export async function shareExisting(app: App, argument: unknown): Promise<unknown> {
   const location = getLocation(argument);
+  // A record that was just written may not be listed yet.
+  if (location !== undefined && !classifyContextFile(location.uri.fsPath))
+    await app.projects.findByUri(location.uri)?.refreshRecords();
   const record = location && findFileRecord(app.projects, location.uri);
   if (record !== undefined) return shareRecord(app, record);
   const file = location && classifyContextFile(location.uri.fsPath);

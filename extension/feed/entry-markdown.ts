@@ -43,6 +43,8 @@ interface Scope {
   readonly isInLink?: boolean;
   /** Whether the entry has headings, which are then ranked below the names of its fields. */
   readonly hasHeadings?: boolean;
+  /** A record keeps its own outline, and a bold label in it is only text. */
+  readonly isRecord?: boolean;
 }
 
 const nest = (scope: Scope): Scope => ({ ...scope, depth: scope.depth + 1 });
@@ -207,7 +209,8 @@ export function renderTitleLink(entry: LinkedEntry, { getHref }: EntryLinks): st
 }
 
 /** Puts a field's name on its own line above the value. */
-function renderField(name: string, value: string, { hasHeadings = false }: Scope): string {
+function renderField(name: string, value: string, { hasHeadings = false, isRecord = false }: Scope): string {
+  if (isRecord) return `**${name}**: ${value}`;
   if (hasHeadings) return `### ${name.replaceAll('\n', ' ')}\n\n${value}`.trimEnd();
   return `**${name}**${value === '' ? '' : `\\\n${value}`}`;
 }
@@ -250,7 +253,7 @@ function renderBlock(token: Token, scope: Scope): string {
     case 'checkbox':
       return '';
     case 'heading':
-      return `#### ${renderInline(tokens, nest(scope)).replaceAll('\n', ' ')}`;
+      return `${'#'.repeat(scope.isRecord === true ? Math.max(2, (token as Tokens.Heading).depth) : 4)} ${renderInline(tokens, nest(scope)).replaceAll('\n', ' ')}`;
     case 'paragraph':
       return renderParagraph(tokens, nest(scope));
     case 'code':
@@ -283,11 +286,16 @@ const renderBlocks = (tokens: readonly Token[], scope: Scope): string =>
 export const sanitizeInlineMarkdown = (line: string): string =>
   renderInline(Lexer.lexInline(line), { depth: 0, links: undefined }).replaceAll('\n', ' ');
 
-export function sanitizeMarkdown(text: string, links?: EntryLinks): string {
+export function sanitizeMarkdown(text: string, links?: EntryLinks, isRecord = false): string {
   if (text.length > MAX_RENDERED_LENGTH) return renderCodeBlock(text);
   try {
     const tokens = lexEntry(text);
-    return renderBlocks(tokens, { depth: 0, links, hasHeadings: tokens.some(({ type }) => type === 'heading') });
+    return renderBlocks(tokens, {
+      depth: 0,
+      links,
+      isRecord,
+      hasHeadings: tokens.some(({ type }) => type === 'heading'),
+    });
   } catch {
     // The lexer throws on some input, such as a thousand nested block quotes.
     return renderCodeBlock(text);

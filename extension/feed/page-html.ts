@@ -48,7 +48,8 @@ pre code { padding: 0; background: none; }
 .entry-actions p { display: flex; gap: 16px; margin: 12px 0; }
 .entry-text { margin-top: 20px; font-size: 1.08em; }
 .entry-text p { margin: 12px 0; }
-.entry-text h4 { margin: 16px 0 4px; }
+.entry-text h2 { font-size: 1.25em; margin-top: 24px; }
+.entry-text :is(h4, h5, h6) { font-size: 1em; margin: 16px 0 4px; }
 .entry-text li p { margin: 4px 0; }
 .entry-text blockquote { margin: 12px 0; padding: 0 12px; border-left: 3px solid; border-color: var(--vscode-textBlockQuote-border); background: none; }
 .entry-text table { display: block; overflow-x: auto; border-collapse: collapse; overflow-wrap: normal; }

@@ -180,8 +180,9 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
   const title = getTitle(entry.content);
   const { status, reason } = findRedundantStatus(entry, links) ?? {};
   const text = getDisplayedBody(entry.content, title);
+  const isRecord = parseRecordContent(entry.content) !== undefined;
   // A status in a record's document is the author's text.
-  const isOwnField = parseRecordContent(entry.content) === undefined || getStage(entry) === 'obsolete';
+  const isOwnField = !isRecord || getStage(entry) === 'obsolete';
   const body = status !== undefined && isOwnField ? removeStatus(text, status) : text;
   const history = renderHistory(entry, extras, links);
   return {
@@ -189,7 +190,7 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
     byline: renderByline(entry, history === ''),
     banner: renderBanner(entry, links, { reason: body === text ? undefined : reason, notice: extras.notice }),
     actions: (extras.actions ?? []).map(([label, href]) => toLink(label, href, label)).join(' '),
-    body: sanitizeMarkdown(escapeInvisible(body), links),
+    body: sanitizeMarkdown(escapeInvisible(body), links, isRecord),
     history,
   };
 }

@@ -2,7 +2,7 @@
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { checkRecords } from '../../core/client/records/load-records';
 import { classifyStatusText } from '../../core/entry/status';
-import { getParent } from '../../core/records/paths';
+import { getFolderStatus, getName, getParent } from '../../core/records/paths';
 import type { DecisionRecord } from '../../core/records/record';
 import type { EntryView } from '../../core/view/entry-view';
 
@@ -32,6 +32,9 @@ const ACTIONS_BY_STATUS = { proposed: ['accept', 'retire'], holds: ['replace', '
 function listStatusActions({ path, key, status = '', replacedBy }: DecisionRecord): readonly RecordAction[] {
   // ctx writes only Markdown, and doesn't edit a log.
   if (key !== '' || !/\.(?:mdx?|markdown)$/i.test(path)) return [];
+  // No status line can undo a folder such as `superseded`.
+  const folderStatus = getFolderStatus(getName(getParent(path))) ?? '';
+  if (!folderStatus.startsWith('archive') && classifyStatusText(folderStatus) === 'past') return [];
   return ACTIONS_BY_STATUS[replacedBy.length > 0 ? 'past' : (classifyStatusText(status) ?? 'holds')];
 }
 
@@ -56,6 +59,9 @@ export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecor
     const folder = folders.findLast((name) => `${path}/`.startsWith(`${name}/`)) ?? getParent(path);
     return { entry, path, folder, actions: file === undefined ? [] : listActions(entry, file) };
   });
+  const { compare } = new Intl.Collator('en', { numeric: true });
+  // A record keeps its place after it has moved to a subfolder such as `archived`.
+  all.sort((a, b) => compare(a.folder, b.folder) || compare(a.entry.label ?? a.path, b.entry.label ?? b.path));
   return { all, warnings };
 }
 

@@ -10,7 +10,7 @@ import { withoutIcons } from '../common/safe-text';
 import { DISMISS_ACTION, showInfo } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { EarlyTyping } from '../share/early-typing';
-import { trackDraft, typeAt } from '../share/insert-template';
+import { SNIPPET_OPTIONS, trackDraft, typeAt } from '../share/insert-template';
 import { saveEntryFiles } from '../share/local-entry';
 
 type NewRecord = Change<'add record'>['entry'];
@@ -68,7 +68,6 @@ export async function addRecord(
   if (entry.replaces !== undefined) await saveEntryFiles(project);
   checkout.reload();
   const added = requireAddedEntry(await checkout.change({ kind: 'add record', folder, entry, isUnfinished: true }));
-  await project.refreshRecords();
   for (const note of added.record?.notes ?? []) void showInfo(note, DISMISS_ACTION);
   return added;
 }
@@ -88,7 +87,7 @@ export async function openNewRecord(file: string, typing: EarlyTyping): Promise<
   // Inserting the snippet moves the focus, so no key can reach the file before that.
   const editor = await vscode.window.showTextDocument(document, { preview: false, preserveFocus: true });
   const gap = document.positionAt(findFirstGap(document.getText()));
-  await editor.insertSnippet(new vscode.SnippetString('\n\n$0'), gap);
+  await editor.insertSnippet(new vscode.SnippetString('\n\n$0'), gap, SNIPPET_OPTIONS);
   trackDraft(document);
   const earlyText = await typing.stop();
   if (earlyText !== '') await typeAt(document, new vscode.Position(gap.line + 2, 0), '', earlyText);

@@ -9,7 +9,7 @@ export class EarlyTyping {
   private readonly inputBox = vscode.window.createInputBox();
   private closed: Promise<unknown> | undefined;
   private typedText: Promise<string> | undefined;
-  private titleLength = 0;
+  private title = '';
 
   constructor(placeholder: string) {
     Object.assign(this.inputBox, { placeholder, busy: true });
@@ -35,7 +35,8 @@ export class EarlyTyping {
       inputBox.onDidAccept(() => {
         if (isPlaceholder(inputBox.value)) inputBox.validationMessage = 'Enter a descriptive title.';
         else if (!inputBox.busy) {
-          [inputBox.busy, this.titleLength] = [true, inputBox.value.length];
+          this.title = inputBox.value;
+          Object.assign(inputBox, { busy: true, prompt: 'Opening the file. You can keep typing.' });
           resolve(inputBox.value.trim());
         }
       });
@@ -50,6 +51,9 @@ export class EarlyTyping {
     await this.closed;
     const { value } = this.inputBox;
     this.inputBox.dispose();
-    return value.slice(this.titleLength);
+    // The cursor may have been inside the title.
+    let start = 0;
+    while (start < this.title.length && value[start] === this.title[start]) start++;
+    return value.slice(start, start + Math.max(0, value.length - this.title.length));
   }
 }

@@ -10,7 +10,7 @@ import { foldOtherEntries } from './writing-view';
 /** VS Code rejects an edit if the user has typed since it was computed. */
 const MAX_ATTEMPTS = 10;
 /** Without `keepWhitespace`, VS Code would reindent selected code in the draft. */
-const SNIPPET_OPTIONS = { undoStopBefore: true, undoStopAfter: true, keepWhitespace: true };
+export const SNIPPET_OPTIONS = { undoStopBefore: true, undoStopAfter: true, keepWhitespace: true };
 
 /** Lets the empty feed offer to share the draft instead of starting another one, until it is saved or left. */
 export function trackDraft(document: vscode.TextDocument): void {

@@ -20,6 +20,11 @@ const LINKS = { resolve: () => undefined, getHref: () => 'b' };
 const SUCCESSOR_LINK = '[Use UUIDs](<b> "Open this entry")';
 
 describe("an entry's page", () => {
+  it("keeps a record's outline and its bold labels", () => {
+    const text = '## Options\n\n### Queue\n\n**Good**: It retries.';
+    assert.equal(sanitizeMarkdown(text, LINKS, true), text);
+  });
+
   it('has one byline, with the number of the first version', () => {
     assert.equal(documentOf(), '### Keys are ULIDs\n\nDecision #7 · warehouse · ida · Dec 22, 2025');
     assert.match(layOutEntry(entryOf([], { number: 3 })).byline, /^Decision #3 ·[^#]*$/);

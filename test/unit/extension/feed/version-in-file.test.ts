@@ -1,7 +1,7 @@
 /** The left side of a conflict's diff is the user's file with the teammate's text in it. */
 import assert from 'node:assert/strict';
 import { parseContext } from '../../../../core/markdown/parse';
-import { putVersionInFile } from '../../../../extension/feed/version-in-file';
+import { toRecordFile, putVersionInFile } from '../../../../extension/feed/version-in-file';
 
 const FILES = {
   decision: '# D\n\n## [2026-01-02] Old\n\n<!-- ctx:id=a -->\n\n**Context**: Mine\n\n---\n\n## Next\n\nText\n',
@@ -11,6 +11,13 @@ const FILES = {
 } as const;
 
 describe('a version in its file', () => {
+  it("has a record's front matter and heading where the file has them", () => {
+    const content =
+      'Use UTC\n\n**Record**: ADR-1\n\n**Document**:\n\n> ---\n> a: b\n> ---\n>\n> Theirs\n\n**Source**: adr/1-utc.md';
+    const file = '---\na: b\n---\n\n# 1. Use UTC\n\nMine\n';
+    assert.equal(toRecordFile(content, file), file.replace('Mine', 'Theirs'));
+  });
+
   for (const [type, lfText] of Object.entries(FILES) as [keyof typeof FILES, string][])
     for (const text of [lfText, lfText.replaceAll('\n', '\r\n')])
       it(`changes only the text of a ${type}, with ${text === lfText ? 'LF' : 'CRLF'}`, () => {
