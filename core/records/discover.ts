@@ -69,7 +69,9 @@ function judgeFiles({ kind, home, name }: Candidate, files: readonly ReadCandida
         ((isDecision(file) || file.facts.sections.includes('drivers')) && file.facts.sections.length > 2);
       const isRfc: Test = (file) =>
         isCalledProposal(file) ? hasStatus(file) : kind === 'designs' && isNumbered(file) && isProposal(file);
-      const isLikely = most(isAdr) || (files.length > 1 && most(isRfc));
+      // A repository of proposals may keep them at its root, which has no name to go by.
+      const isRootRfc: Test = (file) => home === '' && isProposal(file) && hasStatus(file);
+      const isLikely = most(isAdr) || (files.length > 1 && most(isRfc, isRootRfc));
       const isNotes = isInNotes(home);
       return toVerdict(
         isLikely && !isNotes,

@@ -29,6 +29,8 @@ describe('discovering decision records', () => {
     [PROSE, 'adr/adr-002-printers.md', 'adr/0003-design-decisions.md'],
     [RFC, 'rfcs/0001-a/README.md', 'keps/sig-node/12-b/README.md', 'docs/proposals-done/202106-c.md'],
     [RFC, 'text/0001-a.md', 'text/0002-b.md', 'accepted/0003-c.md', 'withdrawn/0004-d.md'],
+    [`${RFC}\n## Status\n\nApproved\n`, '20220714-a.md', '20220831-b.md', '20231212-c.md'],
+    [`${RFC}\n## Status\n\nApproved\n`, '0001-a.md', '0002-b.md', '0003-c.md'],
     [LOG, 'adr/storage.md'],
   ] as const)
     it(`finds one record in each of ${paths.join(', ')}`, async () => {
