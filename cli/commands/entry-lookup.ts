@@ -27,6 +27,17 @@ export function createUnknownIdError(id: string): HubError {
   return new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". ${advice}`);
 }
 
+/** People also call a record by its bare number, which ctx takes for a number on the hub. */
+async function rejectRecordNumber(catalog: Catalog, reference: string): Promise<void> {
+  if (!/^\d+$/.test(reference)) return;
+  const { entries } = await catalog.list({});
+  const label = entries.find(
+    (entry) => entry.source === 'record' && entry.label?.endsWith(`-${Number(reference)}`),
+  )?.label;
+  if (label !== undefined)
+    throw new HubError('bad_data', `No entry has the ID "${reference}". For the decision record, use "${label}".`);
+}
+
 /**
  * Resolves any identifier that ctx prints: `12`, `#12`, an ID or part of one, `shop/019c`, `web/no-console` or
  * `rule:no-console`. Syncs first, and works outside a project.
@@ -37,6 +48,7 @@ export async function resolveEntry(reference: string, { io }: IoContext): Promis
   const catalog = await openCatalog(paths, io, { reader: await syncBeforeRead(paths, io), needsLineNumbers: true });
   const [found] = await catalog.get([reference]);
   if (found !== undefined) return { ...found, catalog };
+  await rejectRecordNumber(catalog, reference);
   await warnIfNeverConnected(paths, io);
   throw createUnknownIdError(reference);
 }

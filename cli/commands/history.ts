@@ -1,6 +1,7 @@
 /** `ctx history`: lists an entry's shared versions, what it replaced, and what replaced it. */
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
+import { shellQuote } from '../../core/base/shell-quote';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import type { RelatedEntry } from '../../core/entry/stage';
 import { listCredits } from '../../core/entry/stage-notes';
@@ -44,7 +45,8 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
   const { origin = catalog.project, id, first_id: firstId = id, kind } = entry;
   const result = await catalog.history({ origin, id: firstId });
   if (result === undefined) {
-    const advice = 'For the history of its file, run: git log -p -- .context';
+    const target = entry.source === 'record' ? `--follow -- ${shellQuote(entry.path ?? entry.file)}` : '-- .context';
+    const advice = `For the history of its file, run: git log -p ${sanitizeLine(target)}`;
     throw new HubError('bad_data', `This machine has no shared version of "${sanitizeLine(reference)}".`, { advice });
   }
   const { entry: fields, changes: history, shown } = result;

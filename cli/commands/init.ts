@@ -20,7 +20,7 @@ import {
 import { requireProjectName } from '../../core/client/project/project-name';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { formatEntryLines } from '../common/entry-output';
+import { formatEntryRows } from '../common/entry-output';
 import { addCommand, pluralize, printResult, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { warnAboutThemes } from '../import/unimported-themes';
@@ -54,9 +54,8 @@ async function printNewestEntries(io: ProgramIo): Promise<void> {
   const newestEntries = hubEntries
     .toSorted((a, b) => (b.sequence ?? 0) - (a.sequence ?? 0))
     .slice(0, MAX_SHOWN_ENTRIES);
-  io.stdout(
-    `\nLatest entries from other projects (find more with "ctx search"):\n${formatEntryLines(newestEntries, true).join('')}`,
-  );
+  const rows = await formatEntryRows(catalog, newestEntries, {}, io);
+  io.stdout(`\nLatest entries from other projects (find more with "ctx search"):\n${rows.join('')}`);
 }
 
 const ONE_FILE_NOTE =

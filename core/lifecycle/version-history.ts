@@ -6,7 +6,7 @@ import { getPersonName } from '../entry/entry';
 import { formatBranchSuffix } from '../entry/stage-notes';
 import { toSafeName } from '../entry/untrusted-text';
 import { repositoryClientName } from '../protocol/roles';
-import { toReadableText } from '../entry/record-content';
+import { parseRecordContent, renderRecordFields, toReadableText } from '../entry/record-content';
 
 type Change =
   | 'shared'
@@ -39,10 +39,7 @@ export interface VersionHistory {
   readonly replaced_by: readonly RelatedEntry[];
 }
 
-const splitLines = (text: string): string[] =>
-  toReadableText(text)
-    .split('\n')
-    .filter((line) => line.trim() !== '');
+const splitLines = (text: string): string[] => text.split('\n').filter((line) => line.trim() !== '');
 
 /** Lists the lines that the other text lacks. Unlike a diff, this ignores moved lines, and takes linear time. */
 function listExtraLines(text: string, otherText: string): string[] {
@@ -54,6 +51,24 @@ function listExtraLines(text: string, otherText: string): string[] {
     return count <= 0;
   });
 }
+
+/** Leaves out the facts that only repeat a record's document. */
+function toWrittenText(content: string): string {
+  const record = parseRecordContent(content);
+  if (record === undefined) return content;
+  const facts = renderRecordFields(record, ['Record', 'Confirmed', 'Not confirmed', 'Source']);
+  return [record.title, ...facts, record.document].join('\n');
+}
+
+function compareLines(base: string, content: string): Pick<VersionChange, 'removed' | 'added'> {
+  // A status can change without the document, such as when the file is deleted.
+  const isSameDocument = parseRecordContent(base)?.document === parseRecordContent(content)?.document;
+  const toText = isSameDocument ? toReadableText : toWrittenText;
+  const [before, after] = [toText(base), toText(content)];
+  return { removed: listExtraLines(before, after), added: listExtraLines(after, before) };
+}
+
+const isRepository = (client: string): boolean => client.startsWith(repositoryClientName(''));
 
 function classifyEdit(version: Version, base: Version): Change {
   const [status, baseStatus] = [getEntryStatus(version), getEntryStatus(base)];
@@ -84,16 +99,16 @@ function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
     const base = bases[index];
     const header = { sequence, id, client, received_at, branch: meta?.draft };
     if (base === undefined) {
-      const firstChange = fields.imported === true ? 'imported' : 'shared';
+      const isSharedRecord = !isRepository(client) && parseRecordContent(content) !== undefined;
+      const firstChange = fields.imported === true && !isSharedRecord ? 'imported' : 'shared';
       const change = version.supersedes === undefined ? firstChange : 'edited';
-      return { ...header, change, removed: [], added: splitLines(content) };
+      return { ...header, change, removed: [], added: splitLines(toWrittenText(content)) };
     }
     if (!isDraft(version) && findWritingVersion(versions, version) !== version) {
       const change = meta?.tool === ACCEPT_TOOL ? 'accepted' : isMerge(versions, version) ? 'merged' : 'repeated';
       return { ...header, change, removed: [], added: [] };
     }
-    const lines = { removed: listExtraLines(base.content, content), added: listExtraLines(content, base.content) };
-    return { ...header, change: classifyEdit(version, base), ...lines };
+    return { ...header, change: classifyEdit(version, base), ...compareLines(base.content, content) };
   });
 }
 
@@ -116,8 +131,7 @@ export function describeVersionChange({
 }: Pick<VersionChange, 'client' | 'change' | 'branch'>): string {
   // Whichever clone first sees a merge reports it, so its user is of no interest.
   if (change === 'merged') return change;
-  if (change === 'repeated' && client.startsWith(repositoryClientName('')))
-    return 'published by the repository, unchanged';
+  if (change === 'repeated' && isRepository(client)) return 'published by the repository, unchanged';
   const action = change === 'repeated' ? 'went back to the text that counts' : change;
   const draftNote = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
   return `${toSafeName(getPersonName(client))} ${action}${draftNote}`;

@@ -1,6 +1,7 @@
 /** Plans accepting, retiring and replacing decision records, which changes only their status lines. */
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import { shellQuote } from '../../base/shell-quote';
 import { classifyStatusText, type EntryStatus, getEntryStatus } from '../../entry/status';
 import type { EntryReference } from '../../lifecycle/references';
 import { toRelativePath } from '../../machine/files/relative-path';
@@ -157,6 +158,20 @@ export function assertReplaceable(record: DecisionRecord, successor: Target): vo
     );
 }
 
+/** If records superseded each other in a circle, none of them would apply. */
+async function assertNotPredecessor(loaded: LoadedProject, record: DecisionRecord, { id }: Target): Promise<void> {
+  const items = await loaded.readRecords();
+  const successor = id === undefined ? undefined : items.find(id);
+  if (successor === undefined) return;
+  const laterIds = new Set([items.getId(successor)]);
+  // The set grows during this loop.
+  for (const laterId of laterIds)
+    for (const next of items.find(laterId)?.replacedBy ?? []) laterIds.add(items.getId(next));
+  if (!laterIds.has(items.getId(record))) return;
+  const advice = `To go back to it: ctx accept ${shellQuote(formatPath(successor.path))}`;
+  throw createStatusError(successor, `is itself superseded by ${formatPath(record.path)}`, advice);
+}
+
 export async function planRecordRetirement(
   loaded: LoadedProject,
   item: ProjectItem,
@@ -165,7 +180,10 @@ export async function planRecordRetirement(
 ): Promise<Step> {
   const successor = by && (await findTarget(loaded, by));
   if (successor?.id === item.id) throw new HubError('bad_data', 'An entry cannot replace itself.');
-  if (successor !== undefined) assertReplaceable(record, successor);
+  if (successor !== undefined) {
+    assertReplaceable(record, successor);
+    await assertNotPredecessor(loaded, record, successor);
+  }
   const status = getRecordStatus(record);
   const kind = successor ? 'superseded' : status === 'proposed' ? 'rejected' : 'deprecated';
   const [step] = await planStatusChanges(

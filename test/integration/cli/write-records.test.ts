@@ -162,6 +162,40 @@ describe('writing ADRs (needs Git)', () => {
       assert.equal(listChanges(shop), changes);
     });
 
+  it('changes nothing in a read-only folder', async function () {
+    if (process.platform === 'win32') this.skip(); // A folder's mode has no effect there.
+    const shop = createShop();
+    const folder = path.join(shop.cwd, 'docs/adr');
+    fs.chmodSync(folder, 0o555);
+    const results = [await shop.run(...REPLACE), await shop.run('review', 'retire', 'ADR-7', 'No jobs are left')];
+    fs.chmodSync(folder, 0o755);
+    for (const { code, stderr } of results) {
+      assert.match(stderr, /docs\/adr.* read-only/);
+      assert.notEqual(code, 0);
+    }
+    assert.equal(listChanges(shop), '');
+  });
+
+  it("doesn't let records supersede each other in a circle", async () => {
+    const shop = createShop();
+    await shop.print(...REPLACE);
+    await shop.print('add', 'decision', 'Use a stream', '-m', 'Order matters.', '--replaces', 'ADR-8');
+    save(shop);
+    for (const predecessor of ['ADR-7', 'ADR-8']) {
+      const { code, stderr } = await shop.run('review', 'retire', 'ADR-9', '--by', predecessor);
+      assert.match(stderr, /ctx accept docs\/adr\/000[78]/);
+      assert.deepEqual([code, listChanges(shop)], [65, '']);
+    }
+  });
+
+  it("points to an unshared record's file for its history", async () => {
+    assert.match((await createShop().run('history', 'ADR-7')).stderr, /git log -p --follow -- docs\/adr\/0007-cron.md/);
+  });
+
+  it('points to a record when its bare number finds nothing', async () => {
+    assert.match((await createShop().run('show', '0007')).stderr, /use "ADR-7"/);
+  });
+
   it('lets an agent propose, accept and retire', async () => {
     const shop = createShop();
     const agent = await startAgent(projectAt(shop.cwd));
@@ -222,6 +256,25 @@ describe('writing ADRs (needs Git)', () => {
       repository.push(bob);
       await bob.print('share', '--merged');
       assert.equal(await readShared('edits'), 'ADR-7 obsolete');
+    });
+
+    describe('for a reader', () => {
+      before(async () => {
+        const ada = await (await createRepository('jobs')).connect(users[0]);
+        await ada.print('share', 'ADR-7');
+        await ada.print(...REPLACE, '--share');
+      });
+
+      it("shows the document's own lines in its history", async () => {
+        const history = await users[1].print('history', 'jobs/ADR-7');
+        assert.match(history, /ada shared\n[^]*ada retired\n +- Accepted\n +\+ Superseded by \[8/);
+        assert.doesNotMatch(history, /h1-|\*\*Status/);
+      });
+
+      it('names the records when a project connects', async () => {
+        const app = openFolder(path.join(tempDir(), 'app'), users[1].env);
+        assert.match(await app.print('init', '--share'), /^jobs\/ADR-8 .*Use a queue/m);
+      });
     });
 
     it('sends a status change without a private edit', async () => {
