@@ -33,6 +33,13 @@ function replaceFencedCode(text: string, replace: (code: string, block: OpaqueBl
 export const blankFencedCode = (text: string): string =>
   replaceFencedCode(text, (code) => code.replaceAll(/[^\r\n]+/g, (line) => ' '.repeat(line.length)));
 
+/** Overwrites a fence that is never closed with spaces, because it would hide the sections after it. */
+export function blankLooseFence(text: string): string {
+  const fence = findFencedCode(text).at(-1);
+  if (fence?.isClosed !== false) return text;
+  return text.slice(0, fence.start) + text.slice(fence.start).replace(/.*/, (line) => ' '.repeat(line.length));
+}
+
 export const getTextBeforeFence = (text: string): string => text.slice(0, findFencedCode(text)[0]?.start);
 
 /** Empties the lines that open and close code blocks, and keeps the code. */

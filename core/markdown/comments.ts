@@ -1,8 +1,9 @@
-/** Finds HTML comments in Markdown, including entry ID comments. Runs in linear time. */
+/** Finds comments in Markdown, including entry ID comments. Runs in linear time. */
 import { scanBlocks } from '../base/blocks';
 import { findCodeSpans } from './code-spans';
 import type { Span } from './model';
 import { isInside } from './outline';
+import { blankLooseFence } from '../base/code-fence';
 
 function findCodeRanges(text: string): readonly Span[] {
   return scanBlocks(text).flatMap((block): readonly Span[] => {
@@ -40,6 +41,27 @@ export function removeHtmlComments(
     comments.push(text.slice(commentStart, copiedOffset));
   }
   return { text: output + text.slice(copiedOffset), comments };
+}
+
+/** Matches the start of an HTML or MDX comment, or all of a link definition that serves as one: `[//]: # (…)`. */
+const DOCUMENT_COMMENT =
+  /(?<!\\)(?:<!(?=--)|\{\/\*)|^ {0,3}\[(?:\/{1,3}|_|comment|todo)\]:[ \t]*(?:#|<>)[ \t]+["'(].*/gim;
+
+/** Removes every kind of comment outside code, also below a fence that is never closed. An unclosed comment is text. */
+export function removeDocumentComments(text: string, isMdx: boolean): string {
+  const starts = [...text.matchAll(DOCUMENT_COMMENT)].filter(([start]) => isMdx || start !== '{/*');
+  if (starts.length === 0) return text;
+  const codeRanges = findCodeRanges(blankLooseFence(text));
+  const missingEnds = new Set<string>();
+  let [output, copiedOffset] = ['', 0];
+  for (const { 0: start, index } of starts) {
+    const end = { '<!': '-->', '{/*': '*/}' }[start] ?? '';
+    if (index < copiedOffset || missingEnds.has(end) || isInside(index + start.length - 1, codeRanges)) continue;
+    const endIndex = text.indexOf(end, index + start.length);
+    if (endIndex === -1) missingEnds.add(end);
+    else [output, copiedOffset] = [output + text.slice(copiedOffset, index), endIndex + end.length];
+  }
+  return output + text.slice(copiedOffset);
 }
 
 /**

@@ -1,8 +1,8 @@
 /** Reads one file's document, and the facts beside it. No I/O. */
-import { findFencedCode } from '../base/code-fence';
+import { blankLooseFence } from '../base/code-fence';
 import { HubError } from '../base/errors';
 import { classifyStatusText } from '../entry/status';
-import { removeHtmlComments } from '../markdown/comments';
+import { removeDocumentComments } from '../markdown/comments';
 import type { FoundDate } from '../markdown/dates';
 import { toLf } from '../markdown/fields';
 import { splitFrontMatter } from '../markdown/front-matter';
@@ -62,12 +62,6 @@ function splitSettings(text: string): ReturnType<typeof readFrontMatter> {
   }
 }
 
-/** A fence that is never closed would hide the sections after it. */
-function removeLooseFence(text: string): string {
-  const fence = findFencedCode(text).at(-1);
-  return fence?.isClosed === false ? text.slice(0, fence.start) + text.slice(fence.start).replace(/.*/, '') : text;
-}
-
 /** Removes the first heading, unless other text precedes it. */
 function removeTitleLine(markdown: string): string {
   const body = splitFrontMatter(markdown)?.body ?? markdown;
@@ -89,7 +83,7 @@ function listProperties({ parts, body }: RecordParts): readonly LabeledPart[] {
 function readRecord({ path, name }: Location, markdown: string, exists: Exists, logEntry?: ParsedEntry) {
   const { settings, text: body } = splitSettings(normalizeText(markdown));
   // Rust's RFCs have an anchor such as `[summary]: #summary` below each heading.
-  const text = addFieldHeadings(removeLooseFence(body).replaceAll(/^\[[\w -]+\]: #\S*$/gm, ''));
+  const text = addFieldHeadings(blankLooseFence(body).replaceAll(/^\[[\w -]+\]: #\S*$/gm, ''));
   const record = splitRecord(text, settings);
   const properties = listProperties(record);
   const entry = logEntry ?? convertRecordToDecision(record, [name, getName(getParent(path))]);
@@ -145,8 +139,8 @@ function splitLog(name: string, markdown: string): readonly ParsedEntry[] {
 export function readRecordFile(location: Location, fileText: string, exists: Exists): FileFacts {
   const { path, name, mayBeLog } = location;
   const text = toLf(fileText.replace(/^\uFEFF/, ''));
-  const converted = /\.mdx$/i.test(path) ? text : convertToMarkdown(path, text).markdown;
-  const markdown = removeHtmlComments(converted, true).text;
+  const isMdx = /\.mdx$/i.test(path);
+  const markdown = removeDocumentComments(isMdx ? text : convertToMarkdown(path, text).markdown, isMdx);
   const logEntries = mayBeLog ? makeKeysUnique(splitLog(name, markdown)) : [];
   if (logEntries.length > 0) {
     const results = logEntries.map((entry) => readRecord(location, entry.excerpt ?? entry.body ?? '', exists, entry));

@@ -19,6 +19,9 @@ import { parseEntryFields } from '../../../../core/search/excerpts';
 import { toEntryJson } from '../../../../core/view/entry-json';
 import { buildEntryView, getShortName } from '../../../../core/view/entry-view';
 import { recordContent } from '../../../support/record-content';
+import { adr, readFiles } from '../../../support/record-trees';
+import { secretSamples } from '../../../support/secret-samples';
+import { findSecret } from '../../../../core/protocol/secret-scanner';
 
 const NOW = '2026-03-01T10:00:00Z';
 
@@ -73,6 +76,44 @@ describe("a record's content", () => {
       );
     });
     fc.assert(property, RUNS);
+  });
+
+  const publish = async (text: string, extension = 'md'): Promise<string[]> =>
+    (await readFiles({ [`docs/adr/0011-a.${extension}`]: text })).records.map(recordContent);
+
+  it('brings any file to a reader as one entry that names no other', async () => {
+    const property = fc.asyncProperty(lines, fc.constantFrom('\n', '\r\n'), async (textLines, lineEnd) => {
+      const text = adr('Use a queue', 'Accepted', textLines.join('\n').replaceAll(/<!--|[^\P{Cc}\n\t]/gu, ' '));
+      const [content = '', ...others] = await publish(text.replaceAll('\n', lineEnd));
+      const { title, label, document } = toEntryJson(receive(content)) as Record<string, unknown>;
+      assert.deepEqual([title, label, document], ['Use a queue', 'ADR-11', text.slice(text.indexOf('##')).trimEnd()]);
+      assert.deepEqual([others, findReferences(content), isRemoval(content)], [[], findReferences(''), false]);
+    });
+    await fc.assert(property, RUNS);
+  });
+
+  for (const [comment, extension] of [
+    ['[//]: # (ask legal)', 'md'],
+    ['[comment]: <> "ask legal"', 'md'],
+    ['```\nloose\n\n## Notes\n\n<!-- ask legal -->', 'md'],
+    ['Yes. {/* ask\n\nlegal */}', 'mdx'],
+  ] as const)
+    it(`has no ${JSON.stringify(comment)}, except as code`, async () => {
+      const [content = ''] = await publish(adr('A', 'Accepted', `${comment}\n\nThe end.`), extension);
+      assert.deepEqual([content.includes('legal'), content.includes('> The end.')], [false, true]);
+      assert.match((await publish(adr('A', 'Accepted', `~~~\n${comment}\n~~~`), extension)).join(), /legal/);
+    });
+
+  it('loses nothing between an escaped comment marker and the next comment', async () => {
+    const [content = ''] = await publish(adr(String.raw`Ban \<!-- in pages`, 'Rejected', 'No. <!-- ask legal -->'));
+    assert.deepEqual([receive(content).stage, content.includes('legal')], ['obsolete', false]);
+  });
+
+  it('hides no secret from the scanner by quoting it', () => {
+    const missed = secretSamples(1).filter(
+      ({ text }) => findSecret(text) && !findSecret(recordContent({ document: text })),
+    );
+    assert.deepEqual(missed, []);
   });
 
   it('lets no title or status name another entry, or hide the fields', () => {
