@@ -100,8 +100,13 @@ export function removeSupersedes(text: string, { markdown, plain }: Mention): st
   const claim = lines.find(
     (line) =>
       /^\W*super[sc]edes\b/i.test(line.text) &&
-      !/[)\d], /.test(line.text) &&
-      names.some((name) => line.text.includes(name)),
+      !/[)\d](?:[,;]| and| &) /.test(line.text) &&
+      names.some((name) =>
+        line.text
+          .split(name)
+          .slice(1)
+          .some((rest) => !/^\d/.test(rest)),
+      ),
   );
   return claim === undefined ? text : text.slice(0, claim.start).replace(/(?:\r?\n){1,2}$/, '') + text.slice(claim.end);
 }

@@ -1,5 +1,6 @@
 /** Names a new record like the others in its folder. No I/O. */
 import { findMostCommon } from './status-style';
+import { getNameNumber } from '../number';
 
 interface NameParts {
   /** The text before the number or date, such as `ADR-`. */
@@ -16,20 +17,49 @@ interface NameParts {
 const MAX_SLUG_LENGTH = 60;
 /** The spelling of names drifts, so only the latest ones count. */
 const RECENT_COUNT = 7;
-const NAME =
-  /^(?:((?:[a-z]{1,12}[-_ ]){0,2}[a-z]{0,8})(?:((?:19|20)\d\d[-_]?[01]\d[-_]?[0-3]\d)|(\d{1,6})(?!\d))([-_. ]*?)(?![-_ ]|\. ))?([^/]*?)((?:\/[^/]+)?\.\w+)$/i;
+const YEAR = String.raw`(?:19|20)\d\d`;
+const DATE = String.raw`${YEAR}[-_.]?[01]\d[-_.]?[0-3]\d|(?:${YEAR}[-_.][01]\d|\d\d[-_.]\d\d[-_.]${YEAR}|[12]\d[01]\d[0-3]\d)(?!\d)`;
+/** The prefix includes the year of a number that starts again each year, as in `2024-007`. */
+const SERIAL = new RegExp(
+  String.raw`^(\[?(?:[a-z]{1,12}[-_. ]){0,2}[a-z]{0,8}(?:${YEAR}[-_](?=0\d\d))?)(?:(${DATE})|(\d{1,6})(?!\d))(\]?[-_. ]*)`,
+  'i',
+);
+/** A number this far above those of the folder's records is a year or a placeholder. */
+const MAX_NUMBER_GAP = 1_000;
 
+/** Splits a name into the parts that the next name copies. For the number that a record has, see `number.ts`. */
 export function parseName(name: string): NameParts {
-  const [, prefix = '', date, digits, separator = '', slug = '', ending = '.md'] = NAME.exec(name) ?? [];
+  const ending = /(?:\/[^/]+)?\.\w+$/.exec(name)?.[0] ?? '';
+  const stem = name.slice(0, name.length - ending.length);
+  const [start = '', prefix = '', date, digits, separator = ''] = SERIAL.exec(stem) ?? [];
   // The digit in `use-s3.md` numbers nothing.
-  if (
-    digits !== undefined &&
-    prefix !== '' &&
-    digits.length < 3 &&
-    !/^(?:[a-z]{0,2}dr|rfc|decision)|^[A-Z]{2}/.test(prefix)
-  )
-    return { prefix: '', date, digits: undefined, separator: '', slug: name.slice(0, -ending.length), ending };
-  return { prefix, date, digits, separator, slug, ending };
+  if (digits !== undefined && digits.length < 3 && getNameNumber(stem) === undefined && !/^[A-Z]{2}/.test(prefix))
+    return { prefix: '', date, digits: undefined, separator: '', slug: stem, ending };
+  return { prefix, date, digits, separator, slug: stem.slice(start.length), ending };
+}
+
+/** Writes a day like the first of the dates. Unless one of them shows otherwise, the day precedes the month. */
+function formatDate(day: string, dates: readonly string[]): string {
+  const [[year = '', month = '', dayOfMonth = ''], [model = '']] = [day.split('-'), dates];
+  const separator = /\D/.exec(model)?.[0] ?? '';
+  if (/^\d\d\D/.test(model)) {
+    const isMonthFirst = dates.some((date) => Number(date.split(separator)[1]) > 12);
+    return (isMonthFirst ? [month, dayOfMonth, year] : [dayOfMonth, month, year]).join(separator);
+  }
+  const text = [year, month, dayOfMonth].join(separator);
+  if (model.length === 'YYMMDD'.length) return text.slice(2);
+  return model.length === 'YYYY-MM'.length ? text.slice(0, model.length) : text;
+}
+
+function findNextNumber(prefix: string, records: readonly NameParts[], takenNames: readonly string[]): number {
+  const findHighest = (parts: readonly NameParts[]): number =>
+    parts.reduce((max, { digits = '0' }) => Math.max(max, Number(digits)), 0);
+  const limit = findHighest(records) + MAX_NUMBER_GAP;
+  const taken = takenNames
+    .flatMap((name) => [name, name.slice(name.indexOf('/') + 1)].map(parseName))
+    .filter((part) => /^(?:adr.?)?$/i.test(part.prefix) || part.prefix.toLowerCase() === prefix.toLowerCase())
+    .filter(({ slug, digits }) => !/^(?:adr.)?template$/i.test(slug) && Number(digits) < limit);
+  return findHighest(taken) + 1;
 }
 
 function toSlug(title: string, slugs: readonly string[]): string {
@@ -63,25 +93,23 @@ export function nameRecord(
     [prefix, !date, !digits, ending.includes('/')].join();
   const model = findMostCommon(parts, getShape) ?? parseName('0000-title.md');
   const siblings = parts.filter((part) => getShape(part) === getShape(model)).slice(0, RECENT_COUNT);
-  const highest = takenNames
-    .flatMap((name) => [name, name.slice(name.indexOf('/') + 1)].map(parseName))
-    .filter(
-      ({ prefix, slug }) =>
-        !/^(?:adr.)?template$/i.test(slug) &&
-        (/^(?:adr.?)?$/i.test(prefix) || prefix.toLowerCase() === model.prefix.toLowerCase()),
-    )
-    .reduce((max, { digits = '0' }) => Math.max(max, Number(digits)), 0);
-  const digits = model.digits && String(highest + 1).padStart(model.digits.length, '0');
-  const date = model.date && day.replaceAll('-', /[-_]/.exec(model.date)?.[0] ?? '');
+  const prefix = model.prefix.replace(/\d{4}/, day.slice(0, 4));
+  const digits = model.digits && String(findNextNumber(prefix, parts, takenNames)).padStart(model.digits.length, '0');
+  const date =
+    model.date &&
+    formatDate(
+      day,
+      siblings.flatMap((part) => part.date ?? []),
+    );
   const separator = findMostCommon(siblings.map((part) => part.separator)) ?? '-';
   const slug =
     model.slug === ''
-      ? ''
+      ? model.separator
       : separator +
         toSlug(
           title,
           siblings.map((part) => part.slug),
         );
-  const ending = /\.(?:mdx?|markdown)$/i.test(model.ending) ? model.ending : model.ending.replace(/\w+$/, 'md');
-  return { name: `${model.prefix}${digits ?? date ?? ''}${slug}${ending}`, digits };
+  const ending = /\.(?:mdx?|markdown)$/i.test(model.ending) ? model.ending : model.ending.replace(/\.\w+$/, '.md');
+  return { name: `${prefix}${digits ?? date ?? ''}${slug}${ending}`, digits };
 }

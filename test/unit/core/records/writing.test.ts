@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parse } from 'yaml';
-import { editStatus, omitStatus } from '../../../../core/records/writing/edit-status';
+import { editStatus, omitStatus, removeSupersedes } from '../../../../core/records/writing/edit-status';
 import { nameRecord } from '../../../../core/records/writing/file-name';
 import { outlineRecord } from '../../../../core/records/writing/outline';
 import { type NewRecord, renderRecord } from '../../../../core/records/writing/template';
@@ -54,6 +54,14 @@ describe("changing a record's status", () => {
   ];
   for (const text of UNCLEAR)
     it(`leaves ${JSON.stringify(text)} alone`, () => assert.equal(supersede(text + REST), undefined));
+
+  it('removes only the line that supersedes the restored record', () => {
+    const remove = (lines: string): string =>
+      removeSupersedes(`# T\n\n${lines}`, { markdown: '[A](1-a.md)', plain: 'ADR-1' }).slice('# T\n\n'.length);
+    assert.equal(remove('Supersedes: ADR-12\nSupersedes: ADR-1'), 'Supersedes: ADR-12');
+    for (const line of ['Supersedes ADR-1 and ADR-2', 'Supersedes [A](1-a.md); [B](2-b.md)'])
+      assert.equal(remove(line), line);
+  });
 });
 
 describe('naming a record', () => {
@@ -65,11 +73,29 @@ describe('naming a record', () => {
     ['20240105-a.md', '20260301-use-a-queue.md'],
     ['2024-01-05_a-b/README.md', '2026-03-01_use-a-queue/README.md'],
     ['003-a.rst', '004-use-a-queue.md'],
+    ['kep-7-a.md', 'kep-8-use-a-queue.md'],
+    ['Decision-7-a.md', 'Decision-8-use-a-queue.md'],
+    ['[ADR-001] a b.md', '[ADR-002] use a queue.md'],
+    ['adr.001.a.md', 'adr.002.use-a-queue.md'],
+    ['2024-01-a.md', '2026-03-use-a-queue.md'],
+    ['2024.01.05-a.md', '2026.03.01-use-a-queue.md'],
+    ['240105-a.md', '260301-use-a-queue.md'],
+    ['25-01-2024-a.md', '01-03-2026-use-a-queue.md'],
+    ['01-25-2024-a.md', '03-01-2026-use-a-queue.md'],
+    ['2024-007-a.md', '2026-001-use-a-queue.md'],
+    ['ADR-2026-007-a.md', 'ADR-2026-008-use-a-queue.md'],
+    ['2024-a.md', '2025-use-a-queue.md'],
+    ['2fa-login.md', 'use-a-queue.md'],
     ['use-s3.md', 'use-a-queue.md'],
   ] as const;
   for (const [neighbor, name] of NAMES)
     it(`follows ${neighbor}`, () =>
       assert.equal(nameRecord('Use a queue', '2026-03-01', [neighbor], [neighbor, '9999-template.md']).name, name));
+
+  it("doesn't take the year of a note or a subfolder for the highest number", () => {
+    const taken = ['0007-a.md', '2024-roadmap.md', '2024-03-notes.md', '2025/notes.md'];
+    assert.equal(nameRecord('B', '2026-03-01', ['0007-a.md'], taken).name, '0008-b.md');
+  });
 });
 
 describe('writing a record', () => {
