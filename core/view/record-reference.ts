@@ -1,6 +1,6 @@
 /** Tells which record a label or a path means. No I/O. */
 import { RECORD_EXTENSION } from '../entry/record-source';
-import { fitsLabel, parseLabel, type RecordNumber } from '../records/number';
+import { fitsLabel, parseLabel, type RecordNumber, formatLabel } from '../records/number';
 import { type EntryView, isInCheckout } from './entry-view';
 import { isRemoval } from '../lifecycle/verdicts';
 
@@ -82,3 +82,10 @@ export function rankPresence(entry: EntryView): number {
   if (isInCheckout(entry)) return 3;
   return isRemoval(entry.content) ? 0 : 1 + Number(entry.stage !== 'draft');
 }
+
+/** Of the records that fit a reference, keeps those that are in use, and then those that it names exactly. */
+export const keepMeant = <E extends EntryView>(
+  records: readonly E[],
+  { number, path }: RecordReference,
+): readonly E[] =>
+  keepBest(records, rankPresence, (entry) => (number ? entry.label === formatLabel(number) : entry.path === path));

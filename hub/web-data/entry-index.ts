@@ -78,7 +78,7 @@ import type { ReceivedView } from '../../core/view/entry-view';
 import { describeHit } from '../../core/search/passage';
 import { describeWeakMatch } from '../../core/search/weak-match';
 import { toNamedHit } from '../../core/search/rank';
-import { parseRecordReferences } from '../../core/view/record-reference';
+import { parseRecordReferences, keepMeant } from '../../core/view/record-reference';
 import { selectReferencedRecords } from '../../core/machine/cache-db/record-queries';
 
 const MAX_OTHER_ENTRIES = 3;
@@ -160,24 +160,26 @@ function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
 }
 
 /** Resolves an entry's number or ID, or else a record's label or path, optionally prefixed with a project. */
-function resolveReference(sql: Sqlite, reference: string, reader: ReadFilter): readonly CachedEntry[] {
+function resolveReference({ sql, reader, entries }: ReaderView, reference: string): readonly CachedEntry[] {
   const isReadable = ({ entry }: CachedEntry): boolean => canRead(reader, entry);
   const matches = selectEntriesByReference(sql, { localSequences: [], types: ENTRY_TYPES }, reference)
     .filter(({ entry }) => [entry.id, entryKey(entry), String(entry.sequence)].includes(reference))
     .filter(isReadable);
   if (matches.length > 0) return matches;
-  const records = parseRecordReferences(reference)
-    .flatMap((name) => selectReferencedRecords(sql, name))
-    .filter(isReadable);
+  const records = parseRecordReferences(reference).flatMap((name) => {
+    const rows = selectReferencedRecords(sql, name).filter(isReadable);
+    const candidates = rows.map((row) => ({ ...entries.describeVersion(row.entry), row }));
+    return keepMeant(candidates, name).map(({ row }) => row);
+  });
   if (records.length <= 1) return records;
   throw new HubError(
     'usage',
-    `"${toSingleLine(reference)}" fits ${records.length} records. Put a project before it, as in shop/ADR-41, or search for it.`,
+    `"${toSingleLine(reference)}" fits ${records.length} records. Put a project before it, as in shop/ADR-41, or use its path.`,
   );
 }
 
-function toAgentEntry({ sql, reader }: ReaderView, entry: ShownEntry): ShownEntry {
-  return { ...entry, name: resolveReference(sql, entry.id, reader).length > 1 ? entryKey(entry) : entry.id };
+function toAgentEntry(view: ReaderView, entry: ShownEntry): ShownEntry {
+  return { ...entry, name: resolveReference(view, entry.id).length > 1 ? entryKey(entry) : entry.id };
 }
 
 function createRowBuilder(
@@ -351,7 +353,7 @@ export class EntryIndex {
   readForAgent(ids: readonly string[], reader: ReadFilter): Promise<AgentResult> {
     return this.read((sql) => {
       const view = createReaderView(sql, reader);
-      const matchesById = ids.map((id) => resolveReference(sql, id, reader));
+      const matchesById = ids.map((id) => resolveReference(view, id));
       const entries = matchesById.flat().map(({ entry: version }) => {
         // An entry's number stands for the entry, and not for its first version.
         const { number } = toShownEntry(view, version);

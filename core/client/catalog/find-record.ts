@@ -4,7 +4,6 @@ import { HubError } from '../../base/errors';
 import { escapeLine } from '../../entry/untrusted-text';
 import { selectReferencedRecords } from '../../machine/cache-db/record-queries';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { formatLabel } from '../../records/number';
 import { createEntryTest } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
 import {
@@ -12,7 +11,7 @@ import {
   isReferenced,
   keepBest,
   parseRecordReferences,
-  rankPresence,
+  keepMeant,
   type RecordReference,
 } from '../../view/record-reference';
 import type { CatalogSource } from './catalog-source';
@@ -59,9 +58,7 @@ export async function findRecord(source: CatalogSource, text: string): Promise<E
   const readings: RecordReference[] =
     typedPath === undefined ? references : [{ path: toProjectPath(typedPath) }, ...references];
   for (const reference of readings) {
-    const matches = keepBest(await loadCandidates(source, reference), isOwn, rankPresence, (entry) =>
-      reference.number ? entry.label === formatLabel(reference.number) : entry.path === reference.path,
-    );
+    const matches = keepMeant(keepBest(await loadCandidates(source, reference), isOwn), reference);
     const candidates = matches.every(isOwn) ? keepNearest(matches, here) : matches;
     if (candidates.length > 1) throw createAmbiguityError(text, candidates, project);
     if (candidates.length === 1) return candidates[0];

@@ -4,6 +4,10 @@ import type { ReadFilter } from '../../../../core/protocol/read-access';
 import type { Mark, StoredEntry } from '../../../../core/entry/entry';
 import { EntryIndex } from '../../../../hub/web-data/entry-index';
 import { removeTempDirs, tempDir } from '../../../support/processes';
+import { recordContent } from '../../../support/record-content';
+import { NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../../core/lifecycle/verdicts';
+import { setStatusField } from '../../../../core/markdown/metadata-fields';
+import { formatMirrorTool } from '../../../../core/entry/mirror-meta';
 
 const AT = '2026-01-31T09:30:00.000Z';
 const digest = `1.${'A'.repeat(22)}`;
@@ -51,6 +55,52 @@ describe('web UI entry index', () => {
     for (const filter of [{ project: 'web' }, { kind: 'task' }]) assert.deepEqual(await find('#1', filter), [2]);
     for (const reader of [{ origins: new Set(['web']) }, { types: new Set(['task'] as const) }])
       assert.deepEqual(await find('#1', {}, reader), [2]);
+  });
+
+  describe('with decision records', () => {
+    const RECORD = recordContent({ document: 'Keep sessions in Redis.' });
+    const PART = 'Sessions expire\n\n**Decision**: After a day.\n\n**Source**: docs/adr/0011-sessions.md';
+    const MISTAKEN = setStatusField(PART, NOT_A_RECORD_STATUS);
+
+    it("gives an agent the record that a label means, and not a deleted one, a draft or another series'", async () => {
+      const index = await indexOf(
+        line(1, { content: RECORD }),
+        line(2, { content: MISTAKEN }),
+        line(3, { content: setStatusField(RECORD, REMOVED_STATUS) }),
+        line(4, { content: RECORD, meta: { draft: 'try' } }),
+        line(5, { content: recordContent({ label: 'RFC-11', path: 'rfcs/0011-a.md' }) }),
+      );
+      for (const name of ['shop/ADR-11', 'adr 011', 'shop/docs/adr/0011-sessions.md'])
+        assert.deepEqual(await index.readForAgent([name], {}), await index.readForAgent(['e-1'], {}), name);
+    });
+
+    it('tells an agent nothing about a record that is hidden or that it may not read', async () => {
+      const [web, shop] = [line(1, { content: RECORD, origin: 'web' }), line(2, { content: RECORD })];
+      const [index, without, hidden] = [
+        await indexOf(web, shop),
+        await indexOf(web),
+        await indexOf(web, shop, line(3, hiding('e-2'))),
+      ];
+      const ask = (from: EntryIndex, reader: ReadFilter) =>
+        from.readForAgent(['shop/ADR-11', 'ADR-11'], reader).catch(String);
+      assert.match(JSON.stringify(await ask(index, {})), /fits 2 records/);
+      assert.deepEqual(await ask(hidden, {}), await ask(without, {}));
+      for (const reader of [{ origins: new Set(['web']) }, { types: new Set(['task'] as const) }])
+        assert.deepEqual(await ask(index, reader), await ask(without, reader));
+    });
+
+    it('neither lists, counts nor finds what was never a record', async () => {
+      const mirrored = { client: 'repository@@shop', meta: { tool: formatMirrorTool({ isRecord: true }) } };
+      const index = await indexOf(
+        line(1, { ...mirrored, content: PART }),
+        line(2, { ...mirrored, content: MISTAKEN, supersedes: 'e-1' }),
+        line(3, { ...mirrored, content: recordContent({ document: MISTAKEN }) }),
+      );
+      for (const q of ['', 'sessions expire']) {
+        const { rows, total } = await index.list({ q, after: 0 }, {});
+        assert.deepEqual([rows.map(({ sequence }) => sequence), total], [[3], 1]);
+      }
+    });
   });
 
   it('lists only decisions as recent decisions', async () => {
