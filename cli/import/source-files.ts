@@ -14,7 +14,6 @@ import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { listDirectory } from '../../core/machine/files/regular-file';
-import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { PROJECT_FILE } from '../../core/git/project-settings';
 import { isDefaultLocation } from '../../core/import/default-locations';
 import { readRecords } from '../../core/records/read-records';
@@ -29,6 +28,7 @@ import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { listNewAdrs } from '../../core/client/project/new-records';
 import { listThemeFiles } from '../../core/client/project/theme-files';
+import { readOnDemand, readRecordBytes } from '../../core/client/records/record-bytes';
 
 interface FoundFile {
   readonly file: string;
@@ -110,16 +110,11 @@ async function findRecordFiles(
   root: string,
   paths: readonly string[],
 ): Promise<readonly Pick<SourceFile, 'source' | 'skipReason'>[]> {
-  const readBytes = (file: string, maxBytes: number): Uint8Array => {
-    const content = readWorkingTreeFile(root, file, maxBytes, true);
-    if (content === undefined || content.size > maxBytes) throw new HubError('bad_data', "It can't be read.");
-    return content.bytes;
-  };
   const { records, skipped, doubtful } = await readRecords({
     paths: [...new Set([...paths, PROJECT_FILE])].filter(
       (file) => file !== PROJECT_FILE || fs.existsSync(path.join(root, file)),
     ),
-    read: (files, maxBytes) => Promise.resolve(new Map(files.map((file) => [file, () => readBytes(file, maxBytes)]))),
+    read: (files, maxBytes) => readOnDemand(files, (file) => readRecordBytes(root, file, maxBytes)),
   });
   return [
     ...[...new Set(records.map((record) => record.path))].map((source) => ({ source })),

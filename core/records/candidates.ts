@@ -13,6 +13,7 @@ import {
   isSerialName,
   isTopicLogName,
   toNameWords,
+  listParents,
 } from './paths';
 
 export interface Candidate {
@@ -46,12 +47,9 @@ function findMainFile(folder: string, files: readonly string[]): string | undefi
   );
 }
 
-/** Lists a path and its parents, nearest first. */
-export function listAncestors(file: string): readonly string[] {
-  const ancestors = [file];
-  for (let folder = file; folder !== ''; ancestors.push(folder)) folder = getParent(folder);
-  return ancestors;
-}
+/** Lists a path, its parents and the root, nearest first. */
+export const listAncestors = (file: string): readonly string[] =>
+  file === '' ? [''] : [file, ...listParents(file), ''];
 
 const toNumberKey = (file: string): string => `${getParent(file)}/${getNameNumber(getName(file))?.value ?? file}`;
 const skipStatusFolder = (folder: string): string =>

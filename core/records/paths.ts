@@ -4,6 +4,18 @@ import { isImportable, isProjectFolder, isRuleFile, SAMPLE_FOLDER } from './form
 import { getNameNumber } from './number';
 
 export const getParent = (file: string): string => file.slice(0, Math.max(0, file.lastIndexOf('/')));
+
+/** Lists a path's folders, nearest first, without the root. */
+export function listParents(file: string): string[] {
+  const parents: string[] = [];
+  for (let folder = getParent(file); folder !== ''; folder = getParent(folder)) parents.push(folder);
+  return parents;
+}
+
+/** @param folder `''` or `.` for the root */
+export const isInFolder = (file: string, folder: string): boolean =>
+  folder === '' || folder === '.' || `${file}/`.startsWith(`${folder}/`);
+
 /** Leaves out the ID that Notion appends to each name. */
 export const getName = (file: string): string =>
   file.slice(file.lastIndexOf('/') + 1).replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, '');

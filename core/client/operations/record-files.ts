@@ -17,6 +17,7 @@ import { createPathTest, listDocuments } from '../records/list-documents';
 import type { RecordEdit } from './change';
 import { createChangedError } from './edit-files';
 import type { LoadedProject } from './loaded-project';
+import { readOnDemand, readRecordBytes } from '../records/record-bytes';
 
 const MAX_SHOWN_PATH = 300;
 export const formatPath = (file: string): string => toSingleLine(file, MAX_SHOWN_PATH);
@@ -61,11 +62,10 @@ export async function openTree(loaded: LoadedProject, edits: readonly RecordEdit
   const documents = await listDocuments(loaded.paths, loaded.options.env);
   const hasPath = createPathTest(root, documents);
   const edited = new Map(edits.map((edit) => [edit.path, Buffer.from(edit.text)]));
-  const readBytes = (file: string): Buffer => edited.get(file) ?? readSmallFileBytes(resolveInside(root, file));
   return {
     paths: [...new Set([...documents.files, ...edited.keys()])],
     exists: (file) => edited.has(file) || hasPath(file),
-    read: (files) => Promise.resolve(new Map(files.map((file) => [file, () => readBytes(file)]))),
+    read: (files, maxBytes) => readOnDemand(files, (file) => edited.get(file) ?? readRecordBytes(root, file, maxBytes)),
     findOrigins: () =>
       Promise.resolve(new Map(records.map((record) => [record.path, { day: record.date, author: record.authors[0] }]))),
   };

@@ -14,6 +14,8 @@ import type { LoadedProject } from './loaded-project';
 import { RECORD_EXTENSION } from '../../entry/record-source';
 import { listNamedFolders } from '../../records/named-folders';
 import { openTree } from './record-files';
+import { getFolderStatus, getName, isInFolder } from '../../records/paths';
+import { getScopeDepth, keepBest } from '../../view/record-reference';
 
 export interface DecisionPlace {
   /** `undecided` if the project has both ADRs and `.context`, and no setting. Ask then, or else use `.context`. */
@@ -28,25 +30,14 @@ export interface PlaceHints extends Pick<NewEntry, 'replaces' | 'about'> {
 }
 
 const DEFAULT_FOLDER = 'docs/adr';
-/** Some teams move a record into a folder that is named for its status. */
-export const STATUS_FOLDER =
-  /(?:^|\/)(?:archived?|superseded|deprecated|rejected|withdrawn|implemented|accepted|proposed|drafts?)$/i;
 
-export const isInFolder = (file: string, folder: string): boolean =>
-  folder === '.' || `${file}/`.startsWith(`${folder}/`);
-
-/** `services/pay/docs/adr` serves `services/pay`. @returns -1 if the folder serves another part of the project */
-function rateNearness(folder: string, file: string): number {
-  if (folder !== '.' && isInFolder(file, folder)) return folder.length;
-  const scope = path.posix.dirname(folder).replace(/(?:^|\/)(?:docs?|documentation|architecture)(?:\/.*)?$|^\.$/i, '');
-  return scope === '' || isInFolder(file, scope) ? scope.length : -1;
-}
-
-function selectNearest(folders: readonly string[], files: readonly string[]): readonly string[] {
-  const ratings = folders.map((folder) => Math.max(...files.map((file) => rateNearness(folder, file))));
-  const best = Math.max(...ratings);
-  return folders.filter((_, index) => ratings[index] === best);
-}
+/** Prefers a folder that has one of the files, and then one that serves them, as `pay/docs/adr` serves `pay`. */
+const selectNearest = (folders: readonly string[], files: readonly string[]): readonly string[] =>
+  keepBest(
+    folders,
+    (folder) => (folder !== '.' && files.some((file) => isInFolder(file, folder)) ? folder.length : 0),
+    (folder) => Math.max(...files.map((file) => getScopeDepth({ path: `${folder}/` }, `${file}/`))),
+  );
 
 async function readSetting({ paths, options }: LoadedProject): Promise<string | undefined> {
   const { bytes } = (await readRegularFile(path.join(paths.root, PROJECT_FILE))) ?? {};
@@ -75,7 +66,7 @@ async function listFolders(loaded: LoadedProject): Promise<readonly string[]> {
       const accepted = path.posix.join(folder, 'accepted');
       return files.some((file) => isInFolder(file, accepted)) ? accepted : folder;
     })
-    .filter((folder) => !STATUS_FOLDER.test(folder) || /accepted$/i.test(folder));
+    .filter((folder) => /^(?:accepted|approved|adopted|active|)$/.test(getFolderStatus(getName(folder)) ?? ''));
   return open.length > 0 ? open : found;
 }
 

@@ -11,7 +11,7 @@ import { outlineRecord } from '../../records/writing/outline';
 import type { Neighbor } from '../../records/writing/template-header';
 import type { LoadedProject } from './loaded-project';
 import { formatPath, isMarkdown, readRecordText } from './record-files';
-import { isInFolder, STATUS_FOLDER } from './record-folders';
+import { getFolderStatus, getName, isInFolder } from '../../records/paths';
 
 const { posix } = path;
 /** Older records may follow a style that the team has left. */
@@ -101,7 +101,7 @@ async function listBranchFiles(root: string, folder: string): Promise<string[]> 
 
 /** Lists the documents whose numbers a new record must avoid. */
 export async function listTakenNames({ paths: { root }, options }: LoadedProject, folder: string): Promise<string[]> {
-  const scope = STATUS_FOLDER.test(folder) ? posix.dirname(folder) : folder;
+  const scope = getFolderStatus(getName(folder)) === undefined ? folder : posix.dirname(folder);
   const localFiles = listDirectory(path.join(root, scope)).flatMap((name) => [
     name,
     ...listDirectory(path.join(root, scope, name)).map((child) => `${name}/${child}`),

@@ -4,14 +4,14 @@ import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
 import { findRecordPath } from '../../../core/entry/record-source';
 import { isImportable } from '../../../core/records/formats/source-locations';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
-import { isRecordSetting } from '../../../core/records/paths';
+import { isRecordSetting, isInFolder } from '../../../core/records/paths';
 import type { MirrorSettings } from '../../data-dir/mirror-list';
 import type { FileProblem } from '../messages';
 import type { PassInput } from './plan-pass';
 import type { TipEntries } from './read-entries';
 import { findRecordFolder, type TipRecords } from './read-records';
 import type { TipRules } from './read-rules';
-import { isInFolder, LINK_MESSAGE, type TipFiles } from './tip-files';
+import { LINK_MESSAGE, type TipFiles } from './tip-files';
 
 export interface Tip {
   readonly files: TipFiles;

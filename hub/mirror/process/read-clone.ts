@@ -28,7 +28,7 @@ import { readTipRecords } from './read-records';
 import { readTipRules } from './read-rules';
 import { readFormerIds } from './renames';
 import { formatLocation, type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from './tip';
-import { isInFolder, TipFiles, tryRead } from './tip-files';
+import { TipFiles, tryRead } from './tip-files';
 import { isRemoval } from '../../../core/lifecycle/verdicts';
 import { isReread } from '../../../core/entry/mirror-meta';
 import { formatRecordContent } from '../../../core/records/content';
@@ -38,6 +38,7 @@ import { readBaseline } from './baseline';
 import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
 import { findOrigins } from './origins';
 import { Upgrade } from './upgrade';
+import { isInFolder } from '../../../core/records/paths';
 
 const toPrefix = (folder: string): string => (folder === '' ? '' : `${folder}/`);
 

@@ -18,7 +18,8 @@ import { getSharedContent } from '../../../core/markdown/parse';
 import { MAX_TIP_BYTES } from '../limits';
 import type { FileProblem } from '../messages';
 import { type TipItem } from './tip';
-import { isInFolder, LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
+import { LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
+import { isInFolder } from '../../../core/records/paths';
 
 const ENTRIES_DIR = `${CONTEXT_DIR}/entries`;
 

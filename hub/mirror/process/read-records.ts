@@ -5,7 +5,8 @@ import type { DecisionRecord, FileTree, RecordNote } from '../../../core/records
 import { isDecisionsName, isIndexFile } from '../../../core/records/formats/source-locations';
 import type { FileProblem } from '../messages';
 import { requireItemCount } from './tip';
-import { isInFolder, LINK_MESSAGE, listParents, type TipFiles } from './tip-files';
+import { LINK_MESSAGE, type TipFiles } from './tip-files';
+import { isInFolder, listParents } from '../../../core/records/paths';
 
 export interface TipRecords {
   readonly all: readonly DecisionRecord[];

@@ -14,7 +14,8 @@ import { getRuleNameFromPath } from '../../../core/rules/formats/rule-file';
 import { parseRuleFolders, type RuleFolderFile } from '../../../core/rules/formats/rule-folder';
 import type { FileProblem } from '../messages';
 import type { TipItem } from './tip';
-import { isInFolder, LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
+import { LINK_MESSAGE, type TipFiles, tryRead } from './tip-files';
+import { isInFolder } from '../../../core/records/paths';
 
 const HIDDEN_PATH = /(?:^|\/)(?:\.|node_modules\/)/;
 

@@ -5,17 +5,9 @@ import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { readGitBlobs } from '../../../core/git/changes';
 import { listTreeEntries, type TreeEntry } from '../../../core/git/committed-tree';
 import { MAX_LISTING_BYTES, MAX_TIP_BYTES, MIB } from '../limits';
+import { listParents } from '../../../core/records/paths';
 
 export const LINK_MESSAGE = "It is a symbolic link, which a mirror doesn't follow. Commit the files themselves.";
-
-export const isInFolder = (file: string, folder: string): boolean =>
-  folder === '' || file === folder || file.startsWith(`${folder}/`);
-
-/** Lists a path's folders, nearest first, without the root. */
-export function listParents(file: string): string[] {
-  const parts = file.split('/');
-  return parts.slice(1).map((_, index) => parts.slice(0, -index - 1).join('/'));
-}
 
 export class TipFiles {
   /** The regular files and the links, relative to the project. Nested projects are left out. */

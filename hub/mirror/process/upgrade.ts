@@ -12,7 +12,7 @@ import { setStatusField } from '../../../core/markdown/metadata-fields';
 import { isDerivedId } from '../../../core/markdown/model';
 import type { BaselineFacts } from './baseline';
 import { type Chain, findLegacyPath, type ProjectChains, type TipItem } from './tip';
-import { listParents } from './tip-files';
+import { listParents } from '../../../core/records/paths';
 
 interface UpgradeInput extends BaselineFacts {
   readonly items: readonly TipItem[];
