@@ -10,8 +10,9 @@ import { readRegularFile } from '../../core/machine/files/regular-file';
 import { parseSettings } from '../../core/records/settings';
 import { pluralize, sanitizeLine } from '../common/output';
 import { type CheckResult, type CheckResults, okResult, warningResult } from './check-result';
+import { isUnsupportedFormat } from '../../core/records/formats/source-locations';
 
-const MAX_PROBLEMS = 10;
+const MAX_DUPLICATES = 10;
 
 export async function checkSettings({ root }: ProjectPaths): Promise<CheckResult> {
   const { bytes = Buffer.alloc(0) } = (await readRegularFile(path.join(root, PROJECT_FILE))) ?? {};
@@ -35,15 +36,21 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Check
   const duplicates = [...groups.values()]
     .filter((group) => group.length > 1)
     .map((group) => `duplicate number ${group[0]?.label ?? ''}: ${group.map((record) => record.path).join(', ')}`);
-  const [errors = [], doubts = []] = [skipped.filter(({ isError }) => isError), doubtful].map((notes) =>
-    notes.map((note) => `${note.path}: ${note.message}`),
+  const otherFormats = skipped.filter((file) => !file.isError && isUnsupportedFormat(file.path));
+  const [errors = [], doubts = []] = [skipped.filter(({ isError }) => isError), [...doubtful, ...otherFormats]].map(
+    (notes) => notes.map((note) => `${note.path}: ${note.message}`),
   );
-  const details = [...duplicates, ...errors, ...doubts];
+  // Other commands name only the first few skipped files, and refer to this list for the rest.
+  const details = [
+    ...duplicates.slice(0, MAX_DUPLICATES),
+    ...(duplicates.length > MAX_DUPLICATES ? [`and ${duplicates.length - MAX_DUPLICATES} more`] : []),
+    ...errors,
+    ...doubts,
+  ];
   if (records.length + details.length === 0) return {};
   const message = [
     `${pluralize(records.length, 'decision record')}${folders.length > 0 ? ` in ${folders.join(', ')}` : ''}`,
-    ...details.slice(0, MAX_PROBLEMS),
-    ...(details.length > MAX_PROBLEMS ? [`and ${details.length - MAX_PROBLEMS} more`] : []),
+    ...details,
   ]
     .map(sanitizeLine)
     .join('\n');
