@@ -27,6 +27,23 @@ export const mutants = [
   ...mirrorPassMutants,
   ...teamMutants,
   {
+    name: "records: a document isn't quoted",
+    tests: ['test/unit/core/records/content.test.ts'],
+    edits: [['formatRecordContent', '...quotedLines', 'record.document']],
+  },
+  {
+    name: 'records: a bulk share sends what was only read',
+    tests: ['test/integration/cli/write-records.test.ts'],
+    grep: 'only on request',
+    edits: [
+      [
+        'planEditShare',
+        '...additions, ...retirements',
+        '...additions, ...retirements, ...(await loaded.readRecords().then((all) => all.collection.records.map((record) => all.toFacts(record))))',
+      ],
+    ],
+  },
+  {
     name: 'shares the comments of an AsciiDoc record',
     tests: ['test/unit/core/import/markup.test.ts'],
     edits: [['Preprocessor.readText', 'this.hiddenLines.push(line)', 'this.lines.push(line)']],

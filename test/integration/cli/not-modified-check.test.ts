@@ -13,7 +13,7 @@ import { sendHttpRequest } from '../../../core/machine/local-hub/control-client'
 import { splitTrust } from '../../../core/protocol/token';
 import { hubCommand } from '../../support/hub-log';
 import { startHub, type HubProcess } from '../../support/hub-process';
-import { hasGit, removeTempDirs, until } from '../../support/processes';
+import { hasGit, removeTempDirs, until, start } from '../../support/processes';
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
 import { TcpProxy } from '../../support/tcp-proxy';
@@ -61,6 +61,27 @@ describe('after a search that found nothing new', () => {
   it('the next search finds a new entry', async () => {
     await share('Retries need jitter');
     assert.match((await search('jitter')).stdout, /Retries need jitter/);
+  });
+
+  it("a session that was slow only through the command's own work keeps the check on", async () => {
+    const preload = path.join(own.dir, 'busy.cjs');
+    fs.writeFileSync(
+      preload,
+      `const tls = require('node:tls'), { connect } = tls;
+      tls.connect = (...args) => {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);
+        return connect(...args);
+      };`,
+    );
+    const env = { ...own.env, NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
+    const skipsNextSession = async (): Promise<boolean> => {
+      const atStart = await requests();
+      succeeded(await start(['search', 'timestamps'], { cwd: own.dir, env }).finished);
+      const afterSlowSearch = await requests();
+      await search();
+      return afterSlowSearch !== atStart && (await requests()) === afterSlowSearch;
+    };
+    await until('a search after a slow one opens no session', skipsNextSession, 100_000);
   });
 
   it('the next search sends pending entries', async () => {

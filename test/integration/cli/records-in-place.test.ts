@@ -110,6 +110,40 @@ describe('decision records in place', () => {
     ]);
   });
 
+  it('finds an exact title and a successor among many better matches, in place and from the hub', async () => {
+    const rivals = Array.from({ length: 90 }, (_, index): [string, string] => [
+      `docs/adr/0${index + 100}-x.md`,
+      formatAdr(`Job queue ${index} feeds a job queue`, 'Accepted', 'The job queue is a job queue.'),
+    ]);
+    const hub = await startHub();
+    try {
+      const shop = createRepository({
+        ...Object.fromEntries(rivals),
+        'docs/adr/0001-old.md': formatAdr('Job queue', 'Rejected', 'It costs too much. '.repeat(200)),
+        [QUEUE]: formatAdr('Zebra queue', 'Superseded by [ADR-8](0008-rest.md)'),
+        [REST]: formatAdr('Use REST', 'Accepted', `No queue. ${'It is simple. '.repeat(200)}`),
+      });
+      succeeded(await hubCommand(hub.dataDir, 'mirror', pathToFileURL(shop.cwd).href, '--branch', 'main', '--yes'));
+      for (const folder of [shop, await joinTeam(hub, 'bob')]) {
+        const search = async (query: string) => {
+          const { entries, weak } = await folder.json<{ entries: Listed[]; weak?: true }>(
+            'search',
+            query,
+            '--limit',
+            '2',
+          );
+          return { labels: entries.map(({ label }) => label), weak };
+        };
+        const { labels, weak } = await search('job queue');
+        assert.deepEqual([labels[0], weak], ['ADR-1', undefined]);
+        assert.deepEqual((await search('queue zebra')).labels, ['ADR-8', 'ADR-7']);
+        assert.equal((await search('kubernetes ingress certificate queue')).weak, true);
+      }
+    } finally {
+      await hub.stop();
+    }
+  });
+
   it("names the records that it can't read, and keeps its exit codes without records", async () => {
     const shop = createRepository({
       ...FILES,

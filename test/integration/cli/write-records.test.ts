@@ -10,6 +10,8 @@ import { hasGit, removeTempDirs, tempDir, until, userEnv } from '../../support/p
 import { projectAt, succeeded } from '../../support/projects';
 import { type Folder, joinTeam, openFolder } from '../../support/team';
 import { hasTerminal, startOnTerminal } from '../../support/terminal';
+import { filesWith } from '../../support/files-with';
+import { ctxHome } from '../../../core/machine/files/platform';
 
 const [CRON, QUEUE] = ['docs/adr/0007-cron.md', 'docs/adr/0008-use-a-queue.md'];
 const CRON_TEXT =
@@ -82,6 +84,13 @@ describe('writing ADRs (needs Git)', () => {
     assert.match(await shop.print('doctor'), /duplicate number ADR-7: .*cron.md, .*twin.md/);
   });
 
+  it('has doctor name every file that was skipped', async () => {
+    const shop = createShop();
+    for (let number = 10; number < 22; number++) write(shop, `docs/adr/00${number}-a.md`, Buffer.from([0xc3, 0x28]));
+    write(shop, 'docs/adr/0022-a.docx', 'Word');
+    assert.equal((await shop.print('doctor')).match(/\d-a\.\w+:/g)?.length, 13);
+  });
+
   it('takes the nearest folder, and follows the setting if there is a .context too', async () => {
     const shop = createShop();
     const add = async (from: Folder, ...args: string[]) => (await from.json<{ path?: string }>(...ADD, ...args)).path;
@@ -96,6 +105,13 @@ describe('writing ADRs (needs Git)', () => {
       [await add(shop), await add(shop, '--id', 'a'), await add(shop, '--no-adr')],
       [QUEUE, undefined, undefined],
     );
+  });
+
+  it('writes no record into a folder that would make it obsolete, and avoids the numbers there', async () => {
+    const shop = createShop();
+    write(shop, 'docs/adr-obsolete/0003-old.md', CRON_TEXT);
+    write(shop, 'docs/adr/_retired/0009-old.md', CRON_TEXT);
+    assert.equal((await shop.json<{ path: string }>(...ADD)).path, 'docs/adr/0010-use-a-queue.md');
   });
 
   it("takes a file's own status, and retires an entry in .context only on acceptance", async () => {
@@ -295,6 +311,18 @@ describe('writing ADRs (needs Git)', () => {
       assert.match((await ada.run('share', 'ADR-8')).stderr, /was retracted/);
       await ada.print('share', '--merged');
       assert.equal(await readShared('retracted'), '');
+    });
+
+    it('keeps a retracted record out of the index, although its file stays', async () => {
+      const ada = await (await createRepository('indexed')).connect(users[0]);
+      await ada.print('add', 'decision', 'Switch vendors', '-m', 'We leave zanzibar.', '--adr', '--share');
+      const listCopies = async (): Promise<string[]> => {
+        assert.match(await ada.print('search', 'zanzibar'), /ADR-8/);
+        return filesWith(ctxHome(ada.env, 'index'), 'zanzibar');
+      };
+      assert.notDeepEqual(await listCopies(), []);
+      await ada.print('retract', 'ADR-8');
+      assert.deepEqual(await listCopies(), []);
     });
 
     it("makes a branch's replacement count once it is merged", async () => {
