@@ -105,7 +105,12 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   const hitEntries = hits.map(({ entry }) => entry);
   const lines = await formatEntryRows(catalog, hitEntries, query, io);
   const fitsScreen = io.stdoutIsTty && options.limit === undefined && options.allWords !== true;
-  const results = formatResults(hits, lines, getTerminalStyle(io), (fitsScreen && io.stdoutRows) || undefined);
+  const results = formatResults(
+    hits,
+    lines,
+    getTerminalStyle(io),
+    fitsScreen && io.stdoutRows !== 0 ? io.stdoutRows : undefined,
+  );
   for (const note of [describeWeakMatch(hits), describeCorrections(hits)])
     if (note) io.stderr(`${sanitizeLine(note)}\n`);
   io.stdout(results.join(''));

@@ -25,7 +25,7 @@ import { resolveCodeLocation } from '../../core/client/catalog/code-location';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { listShortIds } from '../../core/client/catalog/short-ids';
 import { groupBy } from '../../core/base/group-by';
-import { type EntryView, getShortName } from '../../core/view/entry-view';
+import type { EntryView } from '../../core/view/entry-view';
 
 /** Lists the citations that lead nowhere. An RFC is usually the IETF's, and a path may be any document. */
 function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileLink[]): string {
@@ -37,16 +37,14 @@ function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileL
   return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
 }
 
-/** A path tells apart the records that have one label. An entry with no short name gets its shortest ID. */
+/** Records with the same label get their paths, because a path is what resolves an ambiguous citation. */
 async function listNames(catalog: Catalog, entries: readonly EntryView[]): Promise<string[]> {
   const [shortIds, byLabel] = [await listShortIds(catalog, entries), groupBy(entries, ({ label }) => label)];
-  return entries.map((entry, index) => {
-    const { label, path: file } = entry;
-    if (label === undefined) return getAt(shortIds, index);
-    return byLabel.get(label)?.length === 1 || file === undefined
-      ? getShortName(entry, catalog.project)
-      : sanitizeLine(file);
-  });
+  return entries.map(({ label, path: file }, index) =>
+    label !== undefined && file !== undefined && byLabel.get(label)?.length !== 1
+      ? sanitizeLine(file)
+      : getAt(shortIds, index),
+  );
 }
 
 async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext): Promise<void> {

@@ -9,6 +9,7 @@ import { formatRow, getTerminalStyle, PIPED_STYLE, type RowPart } from './termin
 import type { Catalog } from '../../core/client/catalog/catalog';
 import type { EntryQuery } from '../../core/view/entry-query';
 import type { EntryView } from '../../core/view/entry-view';
+import { isDocument } from '../../core/entry/stage';
 
 const TASK_CHECKBOXES = { open: '[ ] ', done: '[x] ', skipped: '[-] ' } as const;
 
@@ -62,7 +63,7 @@ export async function formatEntryRows(
   io: ProgramIo,
 ): Promise<string[]> {
   const ids = io.stdoutIsTty ? await listShortIds(catalog, entries) : listPipedIds(catalog, entries);
-  const showsType = types === undefined && entries.some(({ authors }) => authors === undefined);
+  const showsType = types === undefined && !entries.every(isDocument);
   return formatEntryLines(entries, showsType, getTerminalStyle(io), ids);
 }
 

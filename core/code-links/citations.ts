@@ -4,8 +4,7 @@ import { type ParsedEntryLink, parseEntryLink } from '../protocol/entry-link';
 import type { RecordNumber } from '../records/number';
 
 export type CitationTarget =
-  /** `group` is the `pay` in `ADR-PAY-012`. */
-  | { readonly kind: 'number'; readonly number: RecordNumber; readonly group: string | undefined }
+  | { readonly kind: 'number'; readonly number: RecordNumber }
   | { readonly kind: 'path'; readonly name: string; readonly folder: string | undefined }
   | { readonly kind: 'link'; readonly link: ParsedEntryLink };
 
@@ -61,12 +60,11 @@ function findInLine(text: string, line: number): Citation[] {
     if (target !== undefined) citations.push({ text: word, line, column, target });
   }
   const paths = [...citations];
-  for (const { 0: match, 1: series = '', 2: group, 3: digits, index: column } of text.matchAll(NUMBER)) {
+  for (const { 0: match, 1: series = '', 2: area, 3: digits, index: column } of text.matchAll(NUMBER)) {
     if (paths.some((path) => path.column <= column && column < path.column + path.text.length)) continue;
     const toTarget = (value = ''): CitationTarget => ({
       kind: 'number',
-      number: { series: series.toLowerCase(), value: Number(value) },
-      group: group?.toLowerCase(),
+      number: { series: series.toLowerCase(), area: area?.toLowerCase(), value: Number(value) },
     });
     const closing = match.includes('(') && text[column + match.length] === ')' ? ')' : '';
     citations.push({ text: match + closing, line, column, target: toTarget(digits) });

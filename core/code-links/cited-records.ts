@@ -60,12 +60,12 @@ export class CitedRecords {
     return keepNearest(records, file).filter(({ path }) => path !== file);
   }
 
-  private findByNumber({ number: { series, value }, group }: CitationTarget & { kind: 'number' }): EntryView[] {
+  private findByNumber({ number: { series, area, value } }: CitationTarget & { kind: 'number' }): EntryView[] {
     // Code says "ADR" for a record of any series but an RFC.
     return (this.recordsByNumber.get(value) ?? []).filter(
       ({ label = '', path = '' }) =>
         label.startsWith('RFC-') === (series === 'rfc') &&
-        (group === undefined || `${label}/${path}`.toLowerCase().split(/[-_/]/).includes(group)),
+        (area === undefined || `${label}/${path}`.toLowerCase().split(/[-_/]/).includes(area)),
     );
   }
 

@@ -13,7 +13,7 @@ export function toLinkedJson({ entry, links }: LinkedEntry<FileLink & Partial<Ch
       file,
       line: lines?.start,
       end_line: lines?.end,
-      ambiguous: isAmbiguous || undefined,
+      ambiguous: isAmbiguous === true || undefined,
     })),
   };
 }

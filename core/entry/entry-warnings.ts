@@ -2,7 +2,7 @@
 import { CLOCK_SKEW_LABEL, describeFutureSkew } from './clock-skew';
 import type { EntryType, Flag } from './entry';
 import { getShareNote, type ShareFields } from './share-notes';
-import { getStageLabel, type LifecycleFields, type RelatedEntry, type StagedEntry } from './stage';
+import { getStageLabel, type LifecycleFields, type RelatedEntry, type StagedEntry, isDocument } from './stage';
 import { getStageNotes, listCredits, renderProposedText } from './stage-notes';
 import {
   formatFlag,
@@ -74,7 +74,7 @@ export function renderSharedEntry(entry: UntrustedEntry & StagedEntry & Lifecycl
   const notes = getStageNotes(entry);
   const isEarlier = entry.superseded_by !== undefined;
   const labels = [
-    ...(imported === true && entry.authors === undefined ? ['imported'] : []),
+    ...(imported === true && !isDocument(entry) ? ['imported'] : []),
     ...listCredits({ edited }),
     ...listLabels(entry, notes),
   ];

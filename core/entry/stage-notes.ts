@@ -1,7 +1,7 @@
 /** The wording of an entry's lifecycle, for the CLI, agents, the editor and the web UI. No I/O. */
 import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import { getPersonName } from './entry';
-import type { LifecycleFields, RelatedEntry, Stage } from './stage';
+import { type LifecycleFields, type RelatedEntry, type Stage, isDocument } from './stage';
 import { renderFencedEntry, toSafeName, toSingleLine, isRepositoryClient } from './untrusted-text';
 
 export interface StageNote {
@@ -71,10 +71,11 @@ export function formatTimeAgo(time: string, now: Date): string {
 
 const MAX_AUTHORS_LENGTH = 60;
 
-function listAuthors({ author, authors, imported }: LifecycleFields): string[] {
-  if (authors !== undefined && authors.length > 0) return [toSingleLine(authors.join(', '), MAX_AUTHORS_LENGTH)];
-  if (author === undefined || (authors !== undefined && isRepositoryClient(author))) return [];
-  return [(imported === true && authors === undefined ? 'imported by ' : '') + toName(author)];
+function listAuthors(entry: LifecycleFields): string[] {
+  const { author, authors = [], imported } = entry;
+  if (authors.length > 0) return [toSingleLine(authors.join(', '), MAX_AUTHORS_LENGTH)];
+  if (author === undefined || (isDocument(entry) && isRepositoryClient(author))) return [];
+  return [(imported === true && !isDocument(entry) ? 'imported by ' : '') + toName(author)];
 }
 
 /**

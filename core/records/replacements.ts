@@ -2,7 +2,7 @@
 import type { EntryStatus } from '../entry/status';
 import { toSingleLine } from '../entry/untrusted-text';
 import { compareStrings } from '../markdown/fields';
-import { type IndexedRecord, RecordIndex } from './record-index';
+import { type IndexedRecord, ReferenceIndex } from './reference-index';
 import type { ReplacementClaim } from './replacement-claims';
 
 export interface ClaimingRecord extends IndexedRecord {
@@ -53,7 +53,7 @@ export function describePendingSuccessor<R extends ClaimingRecord>(record: Linke
 class ReplacementLinker<R extends ClaimingRecord> {
   readonly notices: LinkNotice[] = [];
 
-  constructor(private readonly index: RecordIndex<LinkedRecord<R>>) {}
+  constructor(private readonly index: ReferenceIndex<LinkedRecord<R>>) {}
 
   resolve(record: LinkedRecord<R>, claim: ReplacementClaim): ResolvedClaim<R> {
     const targets = claim.references.map((reference) => {
@@ -155,7 +155,7 @@ export function linkRecords<R extends ClaimingRecord>(
   const sorted = records.toSorted(
     (a, b) => (a.number?.value ?? 0) - (b.number?.value ?? 0) || compareStrings(a.source, b.source),
   );
-  const linker = new ReplacementLinker<R>(new RecordIndex(sorted));
+  const linker = new ReplacementLinker<R>(new ReferenceIndex(sorted));
   for (const record of records) record.resolvedClaims = record.claims.map((claim) => linker.resolve(record, claim));
   for (const record of sorted) linker.addNamedSuccessors(record);
   for (const record of sorted) linker.addNamedPredecessors(record);

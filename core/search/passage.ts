@@ -7,7 +7,7 @@ import { isBookkeepingField } from '../markdown/field-table';
 import { removeQuestions } from '../markdown/metadata-fields';
 import { extractSentences } from './excerpts';
 import type { Hit, Match, Searchable } from './rank';
-import { type Sentence, splitSentences } from './sentences';
+import { type Sentence, readSentences } from './sentences';
 
 /** The first results get a passage of up to this many characters. The others get one line. */
 const PASSAGE_LENGTHS = [560, 320, 320];
@@ -74,7 +74,7 @@ function findBestPassage(sentences: readonly Sentence[], match: Match, maxLength
 
 /** The headings come first, so that a rejected option or an old state can't pass for the decision. */
 function formatPassage(sentences: readonly Sentence[], maxLength: number): string {
-  const [{ headings = [], leadIns = [] } = {}] = sentences;
+  const { headings = [], leadIns = [] } = sentences[0] ?? {};
   const names = [...headings, ...leadIns.map(({ text }) => text.replace(/[:.]$/, ''))];
   const heading = names.map((name) => toSingleLine(name, MAX_HEADING_LENGTH)).join(' › ');
   const isDangling = sentences.length > 1 && sentences.at(-1)?.text.endsWith(':') === true;
@@ -93,7 +93,7 @@ function listExcerpts({ entry, match }: Hit<Searchable>, position: number): stri
   if (summary !== '' && position >= DETAILED_RESULTS) return [summary];
   const body = toProse(removeQuestions(content)).slice(title.length);
   const shownText = toComparable(title + summary);
-  const sentences = splitSentences(body.slice(0, MAX_SCANNED_LENGTH)).filter(
+  const sentences = readSentences(body.slice(0, MAX_SCANNED_LENGTH)).filter(
     ({ text }) => !shownText.includes(toComparable(text)),
   );
   const maxLength = PASSAGE_LENGTHS[position] ?? LINE_LENGTH;

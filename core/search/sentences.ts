@@ -2,6 +2,7 @@
 import { type MarkdownBlock, scanBlocks } from '../base/blocks';
 import { removeFenceLines } from '../base/code-fence';
 import { stripInlineMarkup } from './plain-text';
+import { splitSentences } from '../records/plain-text';
 
 export interface Sentence {
   /** A list item, a table row and a line of code count as sentences too. */
@@ -16,13 +17,12 @@ export interface Sentence {
 /** A bold label or line is a heading below all real ones. */
 const LABEL_LEVEL = 7;
 const LABEL = /^\*\*([^*\n]{1,120}?)(?::\*\*|\*\*:|\*\*[ \t]*(?=\n|$))/;
-const SENTENCE_BREAK = /(?<=[.!?]["”)]?)(?<!\b(?:e\.g|i\.e|vs|cf)\.) (?=[^\p{Ll}])|(?<=。)/u;
 
 const toLine = (markdown: string): string => stripInlineMarkup(markdown.replaceAll(/\s+/g, ' ')).trim();
 
-function splitParagraph(markdown: string): string[] {
+function splitParagraph(markdown: string): readonly string[] {
   const text = markdown.replaceAll(/^[ \t]*>[ >]*|^\[[^\][\n]+\]: .*/gm, '');
-  if (!text.startsWith('|')) return toLine(text).split(SENTENCE_BREAK);
+  if (!text.startsWith('|')) return splitSentences(toLine(text));
   return text.split('\n').map((row) => row.split('|').map(toLine).filter(Boolean).join(' | '));
 }
 
@@ -69,7 +69,7 @@ class SentenceReader {
   }
 }
 
-export function splitSentences(markdown: string): readonly Sentence[] {
+export function readSentences(markdown: string): readonly Sentence[] {
   const reader = new SentenceReader();
   for (const block of scanBlocks(markdown)) reader.read(block, markdown);
   return reader.sentences;

@@ -58,6 +58,7 @@ import {
 } from './change-report';
 import { summarizeUnshared, type UnsharedSummary } from './unshared-summary';
 import { SUMMARIES } from '../summaries';
+import { parseRecordReferences } from '../../../core/view/record-reference';
 
 interface ShareFlags extends InputFlags {
   readonly pending?: boolean;
@@ -82,8 +83,8 @@ interface ShareContext {
 /** CI jobs start with an empty cache and must download the project's history. */
 const FULL_SYNC_TIMEOUT_MS = 60_000;
 
-/** Matches a label such as `ADR-7`, or a document's path. No type of entry looks like that. */
-const RECORD_NAME = /^(?![\da-f-]+$)(?:[^/]+\/)?\p{L}[\p{L}\s_#-]*\d+$|\.(?:mdx?|markdown|adoc|asciidoc|rst)$/iu;
+/** No type of entry looks like a label or a path, but the start of an ID such as `abc123` may. */
+const isRecordName = (text: string): boolean => !/^[\da-f]+$/.test(text) && parseRecordReferences(text).length > 0;
 
 /** @returns the exit code, like every function that it calls to share something */
 export async function runShare(
@@ -92,7 +93,7 @@ export async function runShare(
   flags: ShareFlags,
   commandContext: CommandContext,
 ): Promise<number> {
-  if (type !== undefined && content === undefined && flags.id === undefined && RECORD_NAME.test(type))
+  if (type !== undefined && content === undefined && flags.id === undefined && isRecordName(type))
     return runShare(undefined, undefined, { ...flags, id: type }, commandContext);
   const { io } = commandContext;
   checkFlags(type, flags);

@@ -3,6 +3,7 @@ import { getRuleKey } from '../../entry/rule-id';
 import { type EntryView, getEntryNumber, getShortName } from '../../view/entry-view';
 import type { Catalog } from './catalog';
 import { groupBy } from '../../base/group-by';
+import { isDocument } from '../../entry/stage';
 
 /** Shorter prefixes would soon stop being unique, because IDs start with the time. */
 export const MIN_PREFIX_LENGTH = 8;
@@ -19,7 +20,7 @@ function findUniquePrefix(id: string, ids: readonly string[]): string {
 
 /** Names the records in a list. If several have the same label, they get their number on the hub or their path. */
 function nameRecords({ project }: Catalog, entries: readonly EntryView[]): ReadonlyMap<EntryView, string> {
-  const records = entries.filter(({ label, authors }) => (label ?? authors) !== undefined);
+  const records = entries.filter((entry) => entry.label !== undefined || isDocument(entry));
   const groups = [...groupBy(records, (entry) => getShortName(entry, project))];
   return new Map(
     groups.flatMap(([name, group]) =>

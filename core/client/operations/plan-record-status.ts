@@ -66,7 +66,7 @@ export function toMention({ title, path: file, label }: Target, from: string): M
   const { digits } = parseName(name);
   return {
     markdown,
-    plain: label && digits && folder === splitRecordPath(from)[0] ? label.replace(/\d+$/, digits) : markdown,
+    plain: label && digits && folder === splitRecordPath(from)[0] ? label.replace(/(?<=-)\d+$/, digits) : markdown,
   };
 }
 

@@ -72,7 +72,7 @@ async function buildFile(
     );
   const header = {
     ...{ title, digits, day, status: status.replaceAll(/\s+/g, ' '), about: change.entry.about ?? [] },
-    author: (await tryGit(root, ['config', 'user.name']))?.trim() || undefined,
+    author: ((await tryGit(root, ['config', 'user.name'])) ?? '').trim() || undefined,
     replaces: targets.map((target) => toMention(target, file)),
   };
   const text = renderRecord({ ...header, fields, body }, readTemplate(root, folder), readNeighbors(root, neighbors));

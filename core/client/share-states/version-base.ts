@@ -287,7 +287,7 @@ export class VersionHistory {
   }
 
   readonly openRecords = lazy(
-    async () => new (await import('./record-history')).RecordHistory(this.folder.project.root),
+    async () => new (await import('./committed-records')).CommittedRecords(this.folder.project.root),
   );
 
   /** Lists the known texts of a decision record, and nothing for any other entry. */

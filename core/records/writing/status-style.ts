@@ -102,7 +102,8 @@ export function wordStatus(kind: StatusKind, neighbors: readonly Outline[], fiel
       /^(?:approved|adopted|active|angenommen|\P{Script=Latin}+)$/u.test(words) &&
       classifyStatusText(words) === 'holds');
   const phrase = findMostCommon(phrases.filter((candidate) => fits(getWords(candidate)))) ?? wording[kind];
-  const model = (field && readPhrase(field)) || (findMostCommon(phrases) ?? phrase);
+  const ownPhrase = (field && readPhrase(field)) ?? '';
+  const model = ownPhrase || (findMostCommon(phrases) ?? phrase);
   const text = /\p{Extended_Pictographic}/u.test(model) ? phrase : phrase.replaceAll(/[^\p{L} ]/gu, '').trim();
   if (/^\P{L}*\p{Ll}/u.test(model)) return text.toLowerCase();
   return /^\P{L}*\p{Lu}{4}/u.test(model)

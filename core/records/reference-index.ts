@@ -43,7 +43,7 @@ const listScopes = (source: string): readonly string[] => [
 const toNumberKey = ({ series, value }: RecordNumber): string =>
   `number ${isGeneralSeries(series) ? '' : series} ${value}`;
 
-export class RecordIndex<R extends IndexedRecord> {
+export class ReferenceIndex<R extends IndexedRecord> {
   private readonly recordsByKey = new Map<string, R[]>();
 
   constructor(records: readonly R[]) {

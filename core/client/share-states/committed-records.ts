@@ -20,7 +20,7 @@ const listPaths = (contents: readonly string[]): string[] => [
 ];
 
 /** Each method takes the texts that are known of one record. Use one instance per command. */
-export class RecordHistory {
+export class CommittedRecords {
   private readonly trees = new Map<string, Promise<readonly DecisionRecord[]>>();
 
   constructor(private readonly root: string) {}
