@@ -18,7 +18,7 @@ import {
   toRuleMode,
 } from '../common/entry-options';
 import { formatEntryRows } from '../common/entry-output';
-import { getTerminalStyle } from '../common/terminal-style';
+import { getTerminalStyle, wrapParts } from '../common/terminal-style';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
 import { addCommand, formatJsonOutput, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
@@ -112,7 +112,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     fitsScreen && io.stdoutRows !== 0 ? io.stdoutRows : undefined,
   );
   for (const note of [describeWeakMatch(hits), describeCorrections(hits)])
-    if (note) io.stderr(`${sanitizeLine(note)}\n`);
+    if (note) io.stderr(`${wrapParts([[sanitizeLine(note)]], getTerminalStyle(io)).join('\n')}\n`);
   io.stdout(results.join(''));
   const projectSuffix = projectFilter === undefined ? '' : ` in the project "${sanitizeLine(projectFilter)}"`;
   const advice = projectWarning === undefined ? ' Try synonyms or technology names.' : '';

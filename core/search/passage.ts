@@ -29,6 +29,9 @@ const SECTION_FACTORS: readonly (readonly [RegExp, number])[] = [
   [/\b(?:decisions?|outcome|solution|proposal|lesson)\b/i, 1.2],
 ];
 
+/** The lines of a record's header describe the record, and answer nothing. */
+const HEADER_FIELD = /^(?:status|date|deciders|authors?|supersedes|superseded by):/i;
+
 interface Passage {
   readonly sentences: readonly Sentence[];
   readonly score: number;
@@ -94,7 +97,7 @@ function listExcerpts({ entry, match }: Hit<Searchable>, position: number): stri
   const body = toProse(removeQuestions(content)).slice(title.length);
   const shownText = toComparable(title + summary);
   const sentences = readSentences(body.slice(0, MAX_SCANNED_LENGTH)).filter(
-    ({ text }) => !shownText.includes(toComparable(text)),
+    ({ text, isCode }) => (isCode || !HEADER_FIELD.test(text)) && !shownText.includes(toComparable(text)),
   );
   const maxLength = PASSAGE_LENGTHS[position] ?? LINE_LENGTH;
   const opening = sentences.findIndex(({ headings }) => !isBookkeepingField(headings.at(-1)?.toLowerCase() ?? ''));

@@ -20,10 +20,13 @@ const LABEL = /^\*\*([^*\n]{1,120}?)(?::\*\*|\*\*:|\*\*[ \t]*(?=\n|$))/;
 
 const toLine = (markdown: string): string => stripInlineMarkup(markdown.replaceAll(/\s+/g, ' ')).trim();
 
+const isTableRule = (line: string): boolean => line.includes('|') && /^[\s|:-]+$/.test(line);
+
 function splitParagraph(markdown: string): readonly string[] {
   const text = markdown.replaceAll(/^[ \t]*>[ >]*|^\[[^\][\n]+\]: .*/gm, '');
-  if (!text.startsWith('|')) return splitSentences(toLine(text));
-  return text.split('\n').map((row) => row.split('|').map(toLine).filter(Boolean).join(' | '));
+  const rows = text.split('\n');
+  if (!text.startsWith('|') && !rows.some(isTableRule)) return splitSentences(toLine(text));
+  return rows.map((row) => row.split('|').map(toLine).filter(Boolean).join(' | '));
 }
 
 class SentenceReader {

@@ -71,7 +71,7 @@ function digestIgnoreRules(root: string, ignoreFiles: readonly string[]): string
 }
 
 async function listOuterIgnoreFiles(root: string, repository: string, env: Env): Promise<string[]> {
-  const configDir = path.join(env['XDG_CONFIG_HOME'] || path.join(userHome(env), '.config'), 'git');
+  const configDir = path.join((env['XDG_CONFIG_HOME'] ?? '') || path.join(userHome(env), '.config'), 'git');
   const userFile = (await tryGit(root, ['config', '--path', '--get', 'core.excludesFile']))?.trim();
   const parents = [...walkUp(root)].slice(1).filter(({ length }) => length >= repository.length);
   return [

@@ -1,5 +1,5 @@
 /** Gives `readRecords` a working tree, and notes everything that its result depends on. */
-import { HubError, onHubError } from '../../base/errors';
+import { onHubError } from '../../base/errors';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { CachedFile, FactsCache } from '../../records/file-reader';
@@ -9,13 +9,14 @@ import type { FileTree, RecordCollection, RecordNote } from '../../records/recor
 import { readVersions } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import type { ProjectPaths } from '../project/project-directory';
-import { readWorkingTreeFile } from '../rules/working-tree';
 import { findHubFolder } from '../state/hub-folder';
 import { IndexPart } from '../state/index-folder';
 import { createPathTest, type DocumentList } from './list-documents';
 import { findOrigins, readHistoryHead } from './record-history';
 import { getRecordContent, getRecordId } from './record-text';
 import { digestProjectFile, readStamp, type WatchedPath } from './watched-paths';
+import { readOnDemand, readRecordBytes } from './record-bytes';
+import { getName } from '../../records/paths';
 
 export interface TreeSummary {
   readonly count: number;
@@ -64,15 +65,10 @@ class WorkingTree implements FileTree, FactsCache {
   }
 
   read(files: readonly string[], maxBytes: number) {
-    const readBytes = (file: string): Uint8Array => {
+    return readOnDemand(files, (file) => {
       this.watch(file);
-      const content = readWorkingTreeFile(this.project.root, file, maxBytes, true);
-      if (content === undefined)
-        throw new HubError('bad_data', "It isn't a regular file, and ctx doesn't follow links.");
-      if (content.size > maxBytes) throw new HubError('too_large', `It is larger than ${maxBytes / 1024} KiB.`);
-      return content.bytes;
-    };
-    return Promise.resolve(new Map(files.map((file) => [file, () => readBytes(file)])));
+      return readRecordBytes(this.project.root, file, maxBytes);
+    });
   }
 
   exists(file: string): boolean {
@@ -108,7 +104,7 @@ class WorkingTree implements FileTree, FactsCache {
 function formatNotes(notes: readonly RecordNote[]): string[] {
   const lines = notes.slice(0, MAX_NOTES).map(({ path, message }) => `Skipped ${path}. ${message}`);
   const moreCount = notes.length - lines.length;
-  return moreCount === 0 ? lines : [...lines, `Skipped ${moreCount} more. To see them, run "ctx import --dry-run".`];
+  return moreCount === 0 ? lines : [...lines, `Skipped ${moreCount} more. To see them, run "ctx doctor".`];
 }
 
 function listProblems({ skipped, doubtful }: RecordCollection, { unreadableFolders }: DocumentList) {
@@ -119,8 +115,10 @@ function listProblems({ skipped, doubtful }: RecordCollection, { unreadableFolde
       ...skipped.filter(({ isError }) => isError),
     ]),
     doubts: formatNotes([
-      ...doubtful.map(({ path }) => ({ path, message: advice })),
-      ...skipped.filter(({ path, isError }) => !isError && isUnsupportedFormat(path) && /\/[^/]*\d[^/]*$/.test(path)),
+      ...doubtful.map(({ path }) => ({ path: path === '.' ? 'the top folder (".")' : path, message: advice })),
+      ...skipped.filter(
+        ({ path, isError }) => !isError && isUnsupportedFormat(path) && path.includes('/') && /\d/.test(getName(path)),
+      ),
     ]),
   };
 }

@@ -70,6 +70,8 @@ describe('the text of a search result', () => {
     ['## Decision\n\nWe rejected:\n\n- Files\n- Use Redis.', 'Decision › We rejected: Use Redis.'],
     ['- Turned down\n  - Use Redis.', 'Turned down: Use Redis.'],
     ['## Options\n\n| Name | Cost |\n|---|---|\n| Redis | high |', 'Options: Redis | high'],
+    ['## Options\n\nName | Cost\n:--- | ---\nRedis | high', 'Options: Redis | high'],
+    ['* Supersedes: Sessions in Redis\n* Deciders: ops\n\n## Context\n\nRedis is full.', 'Context: Redis is full.'],
     ['## Options\n\n```sh\n# Decision\n```\n\nUse Redis.', 'Options: Use Redis.'],
   ] as const) {
     it(`says what was decided, and then "${passage}"`, () => {
