@@ -18,6 +18,7 @@ import { isRecordSetting, isRecordCandidate } from '../../records/paths';
 import { lazy } from '../../base/lazy';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { onHubError } from '../../base/errors';
+import { isGitEnabled } from '../../git/process';
 
 export interface DocumentList {
   /** Relative to the project, with `/` separators. Ignored files and nested projects are left out. */
@@ -67,7 +68,7 @@ const digestNames = (names: readonly string[] | undefined): string => JSON.strin
 function digestIgnoreRules(root: string, ignoreFiles: readonly string[]): string {
   const repository = findRepositoryRoot(root);
   const index = repository && fs.statSync(path.join(findGitDir(repository), 'index'), { throwIfNoEntry: false })?.size;
-  return sha256Hex([repository, index, ...ignoreFiles.map((file) => digestFile(file))].join());
+  return sha256Hex([repository, isGitEnabled(), index, ...ignoreFiles.map((file) => digestFile(file))].join());
 }
 
 async function listOuterIgnoreFiles(root: string, repository: string, env: Env): Promise<string[]> {

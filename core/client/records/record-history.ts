@@ -12,6 +12,7 @@ import type { FileOrigin } from '../../records/record';
 import type { ProjectPaths } from '../project/project-directory';
 import { IndexPart } from '../state/index-folder';
 import { readSmallFile } from '../../machine/files/regular-file';
+import { isGitEnabled } from '../../git/process';
 
 interface SavedOrigins {
   readonly head: string;
@@ -39,7 +40,7 @@ function readLooseHead(repository: string): string | undefined {
 /** Returns the commit that is checked out, or '' without a history. A shallow clone's first commit seems to add all. */
 export async function readHistoryHead(root: string): Promise<string> {
   const repository = findRepositoryRoot(root);
-  if (repository === undefined) return '';
+  if (repository === undefined || !isGitEnabled()) return '';
   return readLooseHead(repository) ?? (await tryGit(root, ['rev-parse', '--verify', 'HEAD']))?.trim() ?? '';
 }
 

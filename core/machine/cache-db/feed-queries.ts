@@ -6,6 +6,7 @@ import type { Sqlite } from '../database/sqlite';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';
 import { parseStoredEntry } from './stored-line';
 import { BACKLOG_TOOL_SUFFIX } from '../../entry/backlog';
+import { NOT_A_RECORD_STATUS } from '../../lifecycle/verdicts';
 
 const PAGE_SIZE = 100;
 const LAST = Number.MAX_SAFE_INTEGER - 1;
@@ -50,6 +51,9 @@ export function* scanNewestFirst(sql: Sqlite, range: FeedRange): Generator<Cache
 const HAS_BACKLOG_MARK = `(instr(line, '${BACKLOG_TOOL_SUFFIX}"')
   and json_extract(line, '$.meta.tool') glob '*${BACKLOG_TOOL_SUFFIX}')`;
 
+/** See `wasNeverRecord`. */
+export const WAS_NEVER_RECORD = `(standing = 'past' and instr(line, '\\n**Status**: ${NOT_A_RECORD_STATUS}'))`;
+
 /** The old or imported entries that one project shared on one day. The client and time are those of the last entry. */
 export interface Backlog {
   readonly origin: string;
@@ -77,7 +81,7 @@ export function selectBacklogs(
         ${HAS_BACKLOG_MARK} as marked from entries
       where sequence > ? and sequence <= ? and newest is null
         and ((+written < ? and supersedes is null) or ${HAS_BACKLOG_MARK})
-        and +type in (select value from json_each(?)) and +origin = coalesce(?, origin))
+        and +type in (select value from json_each(?)) and +origin = coalesce(?, origin) and not ${WAS_NEVER_RECORD})
     select origin, max(sequence) as last, json_group_array(sequence) as sequences from old
     where received >= ? and (marked or (julianday(received) - julianday(written)) * ${DAY_MS} > ${BACKLOG_AGE_MS})
     group by origin, substr(received, 1, 10) order by last desc`;

@@ -3,6 +3,7 @@ import type { EntryType } from '../../entry/entry';
 import type { EntryStatus } from '../../entry/status';
 import type { Sqlite } from '../database/sqlite';
 import { RULE_SEQUENCES } from './queries';
+import { WAS_NEVER_RECORD } from './feed-queries';
 
 export interface ProjectTotals {
   readonly name: string;
@@ -32,7 +33,10 @@ export function selectProjectTotals(sql: Sqlite): ProjectTotals[] {
 /** Counts each project's entries and rules of any stage. Reads only indexes. */
 export function selectEntryCounts(sql: Sqlite): ReadonlyMap<string, number> {
   const olderQuery = 'select count(*) from entries indexed by replaced where origin = name and newest is not null';
-  const query = `select name, versions - (${olderQuery}) n
+  // Each of these has an earlier version, so most entries needn't be read.
+  const omittedQuery = `select count(*) from entries indexed by changes
+    where origin = name and supersedes is not null and newest is null and ${WAS_NEVER_RECORD}`;
+  const query = `select name, versions - (${olderQuery}) - (${omittedQuery}) n
     from (select origin name, count(*) versions from entries indexed by by_origin group by origin)`;
   return new Map(sql.all(query).map(({ name, n }) => [String(name), Number(n)]));
 }
@@ -50,6 +54,7 @@ export interface EntrySummary {
 export function selectEntrySummaries(sql: Sqlite, origin: string, afterSequence: number, limit: number) {
   const isPlain = `supersedes is null and not instr(line, '"draft":') and not instr(line, 'Superseded by')`;
   const query = `select sequence, id, type, written, case when ${isPlain} then standing end status
-    from entries indexed by by_origin where origin = ? and sequence > ? and newest is null order by sequence limit ?`;
+    from entries indexed by by_origin where origin = ? and sequence > ? and newest is null and not ${WAS_NEVER_RECORD}
+    order by sequence limit ?`;
   return sql.all(query, origin, afterSequence, limit) as unknown as readonly EntrySummary[];
 }

@@ -14,6 +14,8 @@ import { type CliProject, connect, newProject } from '../../support/projects';
 import { story } from '../../support/story';
 import { json, output } from '../../support/two-clones';
 import { Catalog } from '../../../core/client/catalog/catalog';
+import { NOT_A_RECORD_STATUS } from '../../../core/lifecycle/verdicts';
+import { BACKLOG_TOOL_SUFFIX } from '../../../core/entry/backlog';
 
 const create = (id: string, more: Partial<PublishedEntry> = {}, text = ''): PublishedEntry => ({
   ...{ id, type: 'decision', content: `${id}\n\nSome reason.${text}`, timestamp: new Date().toISOString() },
@@ -115,5 +117,18 @@ story("the editor's feed and Projects view", () => {
     const { items, unread, hasMore } = await load();
     assert.deepEqual([items.length, unread.length, hasMore], [20, MAX_UNREAD_COUNT, true]);
     assert.deepEqual(listTitles(await load({}, { heldAfter: before.lastSequence })).slice(20), listTitles(before));
+  });
+
+  it('leaves out what an earlier mirror mistook for records', async () => {
+    const meta = { tool: `mirror${BACKLOG_TOOL_SUFFIX}` };
+    const retirement = create('gone', { supersedes: 'fragment', meta }, `\n\n**Status**: ${NOT_A_RECORD_STATUS}`);
+    await publishProjects(hub, [['split', [create('whole'), create('fragment'), retirement]]]);
+    await output(web, 'sync');
+    const page = await load({ projects: ['split'] });
+    assert.deepEqual([listTitles(page), page.counts.get('split')], [['whole'], 1]);
+    assert.deepEqual(
+      (await open().listContents('split')).map(([category]) => category),
+      ['decision'],
+    );
   });
 });

@@ -63,10 +63,6 @@ story('capturing and sharing entries', () => {
     await createContextFiles(paths);
     fs.writeFileSync(path.join(paths.root, 'pay.go'), `func pay() {\n${CODE.replaceAll(/^/gm, '\t')}\n}\n`);
     fs.writeFileSync(path.join(paths.root, '.clinerules'), '- Run make before you push\n');
-    for (const [index, title] of ['Book in cents', 'Close books monthly'].entries()) {
-      const record = `# ${index + 1}. ${title}\n\nDate: 4 May 2020\n\n## Decision\n\nWe do.\n`;
-      fs.writeFileSync(path.join(paths.root, `docs/adr/000${index + 1}-record.md`), record);
-    }
     await openProject(paths.root);
     await until('the project is known', async () =>
       (await extensionApi()).projects().some(({ root }) => root === paths.root),
@@ -96,6 +92,10 @@ story('capturing and sharing entries', () => {
   });
 
   it("ends an import by sharing the decisions but not the repository's guidelines", async () => {
+    for (const [index, title] of ['Book in cents', 'Close books monthly'].entries()) {
+      const record = `# ${index + 1}. ${title}\n\nDate: 4 May 2020\n\n## Decision\n\nWe do.\n`;
+      fs.writeFileSync(path.join(paths.root, `docs/adr/000${index + 1}-record.md`), record);
+    }
     await runAndAnswer('acceptSelectedQuickOpenItem', 'importEntries', paths.root);
     assert.deepEqual(sharedTitles().sort(), ['Book in cents', 'Close books monthly']);
     await unsharedRows('local: Run make before you push');
@@ -108,7 +108,7 @@ story('capturing and sharing entries', () => {
     const row = await until('it is in the feed', () => listRows().find(({ entry }) => entry.title === 'Book in cents'));
     assert.equal(row.unread, false);
     const { label, description } = feedTree.getTreeItem(row);
-    assert.equal(label, 'Book in cents');
+    assert.equal(label, 'ADR-1: Book in cents');
     assert.match(String(description), /^ledger · written \d+y$/);
   });
 
