@@ -16,7 +16,7 @@ export const MAX_PROJECT_FILE_BYTES = 16 * 1024;
 /** @returns a function that reads a setting, or undefined if the file isn't valid YAML */
 export const parseProjectFile = (bytes: Buffer): Settings['get'] | undefined => parseSettings(bytes)?.get;
 
-export const readProjectSetting = (bytes: Buffer | undefined, key: SettingKey): string | undefined =>
+const readProjectSetting = (bytes: Buffer | undefined, key: SettingKey): string | undefined =>
   bytes === undefined || bytes.length > MAX_PROJECT_FILE_BYTES ? undefined : parseProjectFile(bytes)?.(key);
 
 /** Lists the roots of the projects that contain `cwd`, nearest first, or else of the projects inside it. */
