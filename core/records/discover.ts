@@ -22,6 +22,8 @@ const isCalledProposal: Test = ({ facts }) => /^(?:rf[cd]|\w{1,2}[ei]p)$/.test(f
 /** Decisions about people and money must not reach a hub by accident. */
 const PRIVATE_WORD =
   /(?:^| )(?:hr|hiring|recruit\w+|personnel|people|staff\w*|salar\w+|compensation|promotions?|legal|board|private|confidential|personal|sales|grants?)(?: |$)/;
+/** These count at any depth. Other words, such as `sales`, often name a module. */
+const PRIVATE_FOLDER = /(?:^|\/)(?:hr|private|confidential)\//i;
 /** A website's translations and old versions, and an agent's memories, repeat the records. */
 const COPY_FOLDER = /\/(?:i18n|translations|versioned_docs|_site|_build|memories|backups?|worktrees)\//i;
 const NOTES_WORD =
@@ -91,7 +93,8 @@ export function judgeFolder(first: Candidate, files: readonly ReadCandidate[]): 
   const isPrivate =
     kind !== 'named' &&
     !/adr|archit/i.test(getName(home)) &&
-    [home, getParent(home)].some((path) => PRIVATE_WORD.test(toNameWords(getName(path))));
+    (PRIVATE_FOLDER.test(home) ||
+      [home, getParent(home)].some((path) => PRIVATE_WORD.test(toNameWords(getName(path)))));
   const isCopy = kind !== 'named' && COPY_FOLDER.test(`/${home}/`);
   return verdict === 'records' && (isPrivate || isCopy) ? 'doubtful' : verdict;
 }

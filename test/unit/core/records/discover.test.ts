@@ -78,7 +78,14 @@ describe('discovering decision records', () => {
       );
     });
 
-  for (const folder of ['hr/hiring-decisions', 'legal/decisions', 'notes/reviews', 'site/i18n/de/adr'])
+  for (const folder of [
+    'hr/hiring-decisions',
+    'legal/decisions',
+    'hr/docs/decisions',
+    'Confidential/2024/decisions',
+    'notes/reviews',
+    'site/i18n/de/adr',
+  ])
     it(`names ${folder} as doubtful, and reads it on request`, async () => {
       const files = { [`${folder}/0001-a.md`]: ADR, 'adr/0001-a.md': ADR };
       assert.deepEqual(
