@@ -30,10 +30,8 @@ export function createUnknownIdError(id: string): HubError {
 /** People also call a record by its bare number, which ctx takes for a number on the hub. */
 async function rejectRecordNumber(catalog: Catalog, reference: string): Promise<void> {
   if (!/^\d+$/.test(reference)) return;
-  const { entries } = await catalog.list({});
-  const label = entries.find(
-    (entry) => entry.source === 'record' && entry.label?.endsWith(`-${Number(reference)}`),
-  )?.label;
+  const { entries } = await catalog.list({ source: 'record' });
+  const label = entries.find((entry) => entry.label?.endsWith(`-${Number(reference)}`))?.label;
   if (label !== undefined)
     throw new HubError('bad_data', `No entry has the ID "${reference}". For the decision record, use "${label}".`);
 }
