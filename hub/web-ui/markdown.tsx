@@ -13,6 +13,8 @@ import { entryHref } from './state';
 interface Scope {
   readonly depth: number;
   readonly isInLink: boolean;
+  /** Only a record has sections of its own, and so subsections. */
+  readonly isRecord: boolean;
   readonly paths: ReadonlyMap<string, EntryLink | string>;
 }
 
@@ -110,6 +112,7 @@ function renderToken(token: Token, scope: Scope): ComponentChildren {
   const innerScope = { ...scope, depth: scope.depth + 1, isInLink: scope.isInLink || isLink };
   const paths = scope.isInLink ? NO_PATHS : scope.paths;
   const inner = renderTokens(tokens ?? [], innerScope);
+  if (type === 'heading' && scope.isRecord && (token as Tokens.Heading).depth > 2) return <h4>{inner}</h4>;
   const Tag = CONTAINER_TAGS[type];
   if (Tag !== undefined) return <Tag>{inner}</Tag>;
   switch (type) {
@@ -172,7 +175,12 @@ function lexField(text: string, { fields }: EntryDetail): readonly Token[] {
 
 export function Markdown({ text, entry }: { readonly text: string; readonly entry: EntryDetail }): JSX.Element {
   try {
-    return renderTokens(lexField(text, entry), { depth: 0, isInLink: false, paths: new Map(entry.paths) });
+    return renderTokens(lexField(text, entry), {
+      depth: 0,
+      isInLink: false,
+      isRecord: entry.authors !== undefined,
+      paths: new Map(entry.paths),
+    });
   } catch {
     // The lexer throws on some input, such as a thousand nested block quotes.
     return <pre tabIndex={0}>{text}</pre>;

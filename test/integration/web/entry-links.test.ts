@@ -1,5 +1,6 @@
 /** Links to an entry and links in an entry, for a second user, in a terminal and in a real browser. */
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { changeAccess, listedClients } from '../../support/access';
@@ -9,6 +10,7 @@ import { type HubProcess, startHub } from '../../support/hub-process';
 import { FILES_URL, shareEdit, shareLinkedRecords } from '../../support/linked-records';
 import { removeTempDirs } from '../../support/processes';
 import { type CliProject, connect, logOf, newProject, projectAt, succeeded } from '../../support/projects';
+import { formatAdr } from '../../support/record-repository';
 import { hasTerminal, onTerminal } from '../../support/terminal';
 
 describe('links to and in an entry', () => {
@@ -106,7 +108,7 @@ describe('links to and in an entry', () => {
     const text = await show(reader);
     assert.doesNotMatch(text, /```|\*\*|received/);
     for (const part of [
-      'Decision #2 from orders · imported by ',
+      'ADR-2 from orders · imported by ',
       '  Status: Accepted',
       'ctx show 1  # Queue every order',
       `${FILES_URL}docs/adr/flow.svg`,
@@ -150,6 +152,19 @@ describe('links to and in an entry', () => {
       await page.locator('.state .user').click();
       await page.getByRole('button', { name: 'Sign out' }).click();
       await page.getByRole('heading', { name: /^Sign in/ }).waitFor();
+    });
+
+    it("keeps a record's options below their section", async () => {
+      const text = `${formatAdr('1. Track errors')}\n## Rejected options\n\n### Email\n\nIt is noisy.\n`;
+      const owner = await newProject('alerts');
+      fs.mkdirSync(path.join(owner.dir, 'adr'));
+      fs.writeFileSync(path.join(owner.dir, 'adr/0001-errors.md'), text);
+      await connect(owner, hub);
+      await output(owner, 'share', 'ADR-1');
+      const page = await visit(reader, '/e/2?latest');
+      await page.getByRole('link', { name: /Track errors/ }).click();
+      await page.getByRole('heading', { name: 'Rejected options', level: 3 }).waitFor();
+      assert.deepEqual(await page.getByRole('heading', { level: 4 }).allTextContents(), ['Email']);
     });
 
     it('opens no entry whose ID differs from that in the link', async () => {
