@@ -70,8 +70,11 @@ export async function startDraft(project: Project, type: EntryType, options: Dra
     : `New ${getTypeInfo(type).name}`;
   const typing = new EarlyTyping(FIELD_STEPS[type][0]?.[1] ?? '');
   try {
-    if (!asksForTitle) return await insertDraft(project, type, options, typing);
-    const title = values['title'] || (await typing.askTitle(heading));
+    if (!asksForTitle) {
+      await insertDraft(project, type, options, typing);
+      return;
+    }
+    const title = (values['title'] ?? '') || (await typing.askTitle(heading));
     if (title === undefined) return;
     const titled = { ...options, values: { ...values, title } };
     await (mayBeRecord ? draftDecision(project, titled, typing) : insertDraft(project, type, titled, typing));

@@ -91,9 +91,9 @@ async function requireRemoteUrl({ name, paths: { root } }: Project): Promise<str
   return url.replace(/^(https?:\/\/).*@/i, '$1');
 }
 
-function showRemoteCommand(url: string, folder: string): void {
+function showRemoteCommand(url: string, folder: string): Promise<void> {
   const command = shellCommand`ctx hub mirror ${url}` + (folder === '' ? '' : shellCommand` --folder ${folder}`);
-  void showInfo(`Your hub is on another machine. To mirror this repository, run this there: ${command}`, {
+  return showInfo(`Your hub is on another machine. To mirror this repository, run this there: ${command}`, {
     title: 'Copy Command',
     run: () => vscode.env.clipboard.writeText(command),
   });
@@ -104,7 +104,7 @@ const projectsInSetup = new Set<Project>();
 
 export async function mirrorRepository(app: App, project: Project): Promise<void> {
   const [url, folder] = [await requireRemoteUrl(project), await readFolderPrefix(project.paths.root)];
-  if (await usesRemoteHub(app, project)) return showRemoteCommand(url, folder);
+  if (await usesRemoteHub(app, project)) return void showRemoteCommand(url, folder);
   if (projectsInSetup.has(project)) return;
   projectsInSetup.add(project);
   await addMirror(app, project, url, folder).finally(() => projectsInSetup.delete(project));

@@ -6,7 +6,7 @@ import { getFolderStatus, getName, getParent } from '../../core/records/paths';
 import type { DecisionRecord } from '../../core/records/record';
 import type { EntryView } from '../../core/view/entry-view';
 
-export type RecordAction = 'share' | 'accept' | 'restore' | 'replace' | 'retire';
+type RecordAction = 'share' | 'accept' | 'restore' | 'replace' | 'retire';
 
 export interface ProjectRecord {
   /** The one entry that stands for it, which may be an imported copy or the hub's. */

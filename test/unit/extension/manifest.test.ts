@@ -213,7 +213,7 @@ describe('manifest and code', () => {
 
   it('activates only for a .context folder, ADRs or an invite link, runs in the workspace, and includes its images', () => {
     const isRecordPath = (event: string): boolean =>
-      /^workspaceContains:[\w./-]*(?:adr|decisions|rfcs|log4brains)[\w.-]*$/i.test(event);
+      /^workspaceContains:[\w./-]*(?:adr|decision|rfcs|log4brains)[\w.-]*$/i.test(event);
     assert.ok(manifest.activationEvents.includes('workspaceContains:docs/adr'));
     assert.deepEqual(
       manifest.activationEvents.filter((event) => !isRecordPath(event)),

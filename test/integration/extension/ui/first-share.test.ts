@@ -33,7 +33,6 @@ story('the first share', function () {
   let billing: Driver;
 
   const readDecisions = (): string => fs.readFileSync(path.join(bench.dir, 'shop/.context/DECISIONS.md'), 'utf8');
-  const line = (text: string | RegExp): Locator => shop.page.locator('.view-line', { hasText: text }).first();
 
   const badge = ({ page }: Driver, count: number): Locator =>
     page

@@ -13,7 +13,7 @@ const FILES = {
 describe('a version in its file', () => {
   it("has a record's front matter and heading where the file has them", () => {
     const content =
-      'Use UTC\n\n**Record**: ADR-1\n\n**Document**:\n\n> ---\n> a: b\n> ---\n>\n> Theirs\n\n**Source**: adr/1-utc.md';
+      'Use UTC\n\n**Record**: ADR-1\n\n**Document**:\n> ---\n> a: b\n> ---\n>\n> Theirs\n\n**Source**: adr/1-utc.md';
     const file = '---\na: b\n---\n\n# 1. Use UTC\n\nMine\n';
     assert.equal(toRecordFile(content, file), file.replace('Mine', 'Theirs'));
   });
