@@ -52,14 +52,22 @@ export function removeDocumentComments(text: string, isMdx: boolean): string {
   const starts = [...text.matchAll(DOCUMENT_COMMENT)].filter(([start]) => isMdx || start !== '{/*');
   if (starts.length === 0) return text;
   const codeRanges = findCodeRanges(blankLooseFence(text));
-  const missingEnds = new Set<string>();
+  const nextEnds = new Map<string, number>();
   let [output, copiedOffset] = ['', 0];
-  for (const { 0: start, index } of starts) {
+  for (const [position, { 0: start, index }] of starts.entries()) {
+    if (index < copiedOffset || isInside(index + start.length - 1, codeRanges)) continue;
     const end = { '<!': '-->', '{/*': '*/}' }[start] ?? '';
-    if (index < copiedOffset || missingEnds.has(end) || isInside(index + start.length - 1, codeRanges)) continue;
-    const endIndex = text.indexOf(end, index + start.length);
-    if (endIndex === -1) missingEnds.add(end);
-    else [output, copiedOffset] = [output + text.slice(copiedOffset, index), endIndex + end.length];
+    let endIndex = nextEnds.get(end) ?? 0;
+    if (endIndex !== -1 && endIndex < index + start.length) endIndex = text.indexOf(end, index + start.length);
+    nextEnds.set(end, endIndex);
+    if (endIndex === -1) continue;
+    // A sentence may only mention the marker. The end then belongs to the next comment, or is an arrow in a diagram.
+    const nextStart = Math.min(endIndex, starts[position + 1]?.index ?? Infinity);
+    const isMention =
+      (nextStart < endIndex || isInside(endIndex, codeRanges)) &&
+      /\w[ "'(]+$/.test(text.slice(Math.max(0, index - 3), index)) &&
+      text.slice(index, nextStart).includes('\n\n');
+    if (!isMention) [output, copiedOffset] = [output + text.slice(copiedOffset, index), endIndex + end.length];
   }
   return output + text.slice(copiedOffset);
 }

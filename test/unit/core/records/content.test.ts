@@ -109,6 +109,13 @@ describe("a record's content", () => {
     assert.deepEqual([receive(content).stage, content.includes('legal')], ['obsolete', false]);
   });
 
+  it('loses nothing after a sentence that mentions a comment marker', async () => {
+    for (const end of ['<!-- ask legal -->', '```mermaid\nA --> B\n```']) {
+      const [content = ''] = await publish(adr('A', 'Accepted', `Ban <!-- in pages.\n\nIt hides text.\n\n${end}`));
+      assert.deepEqual([content.includes('It hides text.'), content.includes('legal')], [true, false]);
+    }
+  });
+
   it('hides no secret from the scanner by quoting it', () => {
     const missed = secretSamples(1).filter(
       ({ text }) => findSecret(text) && !findSecret(recordContent({ document: text })),
