@@ -141,7 +141,7 @@ export function addTo(program: Command, context: CommandContext): void {
   const command = addSourceOptions(addCommand(program, 'search', SUMMARIES.search, HELP));
   addFilterOptions(
     addStageOptions(command),
-    'Maximum number of results (default: 20, or one screen; unlimited with --all-words)',
+    'Maximum number of results (default: 20; one screen in a terminal; unlimited with --all-words)',
   )
     .argument('<words...>', 'Words or a question to search for')
     .option('--type <type>', `Only this type: ${ENTRY_KINDS.join(', ')}`)
