@@ -23,14 +23,14 @@ const REJECTS =
 const EMPTY_REASON = /,? because (?:it )?comes out best(?: \(see [^()]{1,60}\))?(?=\.|$)| \(see (?:below|above)\)/gi;
 const POINTS_AHEAD = /[:：]$|\b(?:as follows|the following(?: \w+){0,3}|below)\.?$/i;
 const BOILERPLATE =
-  /^(?:(?:status|date|authors?|deciders|tags|technical story|note)\b.{0,3}:|see\b|https?:\S+$|(?:accepted|approved|proposed|implemented)(?: (?:and|on|by|in) .{0,30})?\W{0,3}$|the key ?words\b|\[!|:::|\{[{%:]|import .* from )/i;
+  /^(?:(?:status|date|authors?|deciders|tags|technical story|note)\b.{0,3}:|(?:see|related to)\b|https?:\S+$|(?:accepted|approved|proposed|implemented)(?: (?:and|on|by|in) .{0,30})?\W{0,3}$|the key ?words\b|\[!|:::|\{[{%:]|import .* from )/i;
 
 const countWords = (text: string): number => text.split(' ').length + (text.match(/[\u3040-\u9FFF]/g)?.length ?? 0) / 3;
 const endSentence = (text: string): string =>
   /[.!?。…]["”)]?$/.test(text) ? text : `${text.replace(/ ?[,;:：]$/, '')}.`;
 
 interface Passage {
-  readonly kind: 'paragraph' | 'item' | 'other';
+  readonly kind: 'paragraph' | 'item' | 'heading' | 'other';
   readonly text: string;
 }
 
@@ -46,7 +46,7 @@ function listPassages(section: string): readonly Passage[] {
     if (skippedLevel !== Infinity || block.kind === 'item' || block.depth > 1) return [];
     const text = source.slice(block.start, block.end);
     if (block.kind !== 'paragraph' || /^\||-\s?\|\s?:?-|^\[[^[\]]+\]: /.test(text))
-      return block.depth > 0 ? [] : { kind: 'other', text: '' };
+      return block.depth > 0 ? [] : { kind: block.kind === 'heading' ? 'heading' : 'other', text: '' };
     // A bold line serves as a heading, so it doesn't continue in the next line.
     const marked = text.replace(/^\[[ x]\] /i, '').replace(/^(\*\*[^*\n]+[^*\n.:])\*\* *\n(?= *\p{Lu})/u, '$1**. ');
     return { kind: block.depth > 0 ? 'item' : 'paragraph', text: toPlainText(marked).replaceAll(EMPTY_REASON, '') };
@@ -89,6 +89,8 @@ function listSentences(section: string): readonly string[] {
   const sentences: string[] = [];
   for (let index = 0; index < passages.length; index++) {
     const { kind, text = '' } = passages[index] ?? {};
+    // Without its heading, a subsection's text could pass for more of the decision.
+    if (kind === 'heading' && sentences.some((sentence) => DECIDES.test(sentence))) break;
     const own = [...splitSentences(text)];
     const last = own.at(-1) ?? '';
     if (POINTS_AHEAD.test(last) || /\b(?:because|will|to|that|are|is)$/.test(last)) {

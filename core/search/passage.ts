@@ -63,13 +63,16 @@ function findBestPassage(sentences: readonly Sentence[], match: Match, maxLength
   for (const [start, first] of sentences.entries()) {
     const phraseCount = phrases.filter((phrase) => phrase.test(first.text)).length;
     const ownWeight = weigh(termsBySentence.get(first)) + PHRASE_WEIGHT * phraseCount;
-    if (ownWeight === 0 && first.headings === sentences[start - 1]?.headings) continue;
+    const startsSection = first.headings !== sentences[start - 1]?.headings;
+    if (ownWeight === 0 && !startsSection) continue;
     const taken = takeSentences(sentences, start, maxLength);
     // A standard heading such as "Context" says nothing about the topic, and the finder ignores it as a label.
     const headingTerms = findTerms(`\n**${first.headings.at(-1) ?? ''}**:`);
     const weight = weigh([...headingTerms, ...taken.flatMap((sentence) => termsBySentence.get(sentence) ?? [])]);
     const [, factor = 1] = SECTION_FACTORS.find(([pattern]) => first.headings.some((name) => pattern.test(name))) ?? [];
-    const score = (weight + ownWeight / 4) * factor * (first.isCode ? CODE_FACTOR : 1);
+    // A section that is named after the subject says more than a line that mentions it.
+    const leadWeight = Math.max(ownWeight / 4, startsSection ? weigh(headingTerms) / 3 : 0);
+    const score = (weight + leadWeight) * factor * (first.isCode ? CODE_FACTOR : 1);
     if (score > (best?.score ?? 0)) best = { sentences: taken, score };
   }
   return best;

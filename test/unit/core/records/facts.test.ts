@@ -140,6 +140,8 @@ describe("a record's summary", () => {
     ['We will use a queue.', ''],
     ['Jobs run as follows:\n\n- one at a time\n- in order', 'Jobs run: one at a time; in order.'],
     ['Jobs run in order. The steps are as follows:\n\n```\nrun\n```', 'Jobs run in order.'],
+    ['We chose SQS.\n\n### What goes away\n\nThe hourly cron job.', 'We chose SQS.'],
+    ['Related to ADR-1. Workers pull jobs.', 'Workers pull jobs.'],
     ['Cron was rejected. Workers pull jobs.', 'Workers pull jobs.'],
     ['### Option 1: Cron\n\nRun cron.\n\n### Option 2: SQS (chosen)\n\nRun SQS.', 'Run SQS.'],
     ['There are many ways. We chose SQS, e.g. for mail.', 'We chose SQS, e.g. for mail.'],

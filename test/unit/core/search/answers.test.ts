@@ -65,6 +65,7 @@ describe('the text of a search result', () => {
   for (const [document, passage] of [
     ['## Considered Options\n\n* Use Redis\n* Files', 'Considered Options: Use Redis; Files'],
     ['## Options\n\n### A cache\n\nIt is fast. We run\n[Redis](x) now.', 'Options › A cache: We run Redis now.'],
+    ['## Options\n\n* Redis\n\n### Redis\n\nIt costs too much.', 'Options › Redis: It costs too much.'],
     ['Rejected\n---\n\nUse Redis.', 'Rejected: Use Redis.'],
     ['## Decision\n\n**Not chosen**\n\n**Pros:** Redis is fast.', 'Decision › Not chosen › Pros: Redis is fast.'],
     ['## Decision\n\nWe rejected:\n\n- Files\n- Use Redis.', 'Decision › We rejected: Use Redis.'],
