@@ -33,7 +33,7 @@ const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
   ['is for a cluster', /^hub peer/],
   ['needs the machine of the hub or an invitation', /^connection register$/],
   ['needs a Git repository', /^(?:check --(?:base|staged)|review --diff)/],
-  ['needs a paused mirror', /^hub mirror --resume/],
+  ['needs a mirror', /^hub mirror --(?:resume|reread)/],
   ['needs a Git host or a CI runner', /^ci\b/],
   ['is prose', /^(?:cannot|can't|won't) /],
   ['ends the connection', /^(?:connection (?:unregister|move)|uninstall)/],
