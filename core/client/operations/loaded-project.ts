@@ -90,7 +90,11 @@ export class LoadedProject {
 
   readonly readRecords = lazy(async () => {
     const { RecordItems } = await import('../share-states/record-items');
-    return RecordItems.load(this.paths, this.options.env, await this.readVersions());
+    // A damaged outbox must not block a local write. Sharing reads the versions itself, and fails then.
+    const versions = await this.readVersions().catch(
+      onHubError(({ message }) => void this.options.onNotice?.(message)),
+    );
+    return RecordItems.load(this.paths, this.options.env, versions ?? new Map());
   });
 
   readonly readRuleStates = lazy(() => addRuleStates(this.getFolder(), NO_STATES));

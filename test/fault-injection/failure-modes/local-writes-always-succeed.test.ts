@@ -72,6 +72,8 @@ describe('FM-01: local files are the source of truth', () => {
     fs.rmSync(project.file('hub/outbox.jsonl'));
     fs.mkdirSync(project.file('hub/outbox.jsonl'));
     await addsAnyway('A folder in the place of the outbox', [75]);
+    const { code, stdout } = await project.ctx(['add', 'decision', 'A record', ...DECISION_FIELDS, '--adr', '--share']);
+    assert.deepEqual([code, stdout.startsWith('Added ADR-1')], [75, true]);
   });
 
   it("leaves local files unchanged if the hub sends entries with this project's name, IDs or file names", async () => {

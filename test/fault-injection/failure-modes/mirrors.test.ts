@@ -221,7 +221,7 @@ story('a hub with mirrors', () => {
   it('pauses if the log is older than its last pass, as after the restore of a database', async () => {
     await hub.stop();
     const file = path.join(hub.dataDir, 'mirrors.json');
-    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(/"sequence": \d+/, '"sequence": 999'));
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(/("position": \{[^}]*"sequence": )\d+/, '$1 999'));
     await restart();
     await mirror('--now');
     assert.deepEqual((await listMirrors()).map(({ state }) => state).sort(), ['ok', 'paused']);
