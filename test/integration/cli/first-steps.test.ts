@@ -56,6 +56,6 @@ describe("a new user's first commands", () => {
     const project = await newProject('shop');
     succeeded(await project.ctx(['add', 'decision', 'Store money as integer cents', ...DECISION_FIELDS]));
     const { stdout } = succeeded(await project.ctx(['search', 'money']));
-    assert.match(stdout, /^[^\n]*Store money as integer cents\n +\*\*Context\*\*: [^\n]*\n$/);
+    assert.match(stdout, /^[^\n]*Store money as integer cents\n +Context: [^\n]*\n$/);
   });
 });
