@@ -134,7 +134,9 @@ export function splitTitleNumber(title: string, nameNumber?: RecordNumber): { nu
   const isSeries = isKnownSeries(number.series) && (number.area === undefined || isCapitalized);
   // "RFC 7807 error bodies" is about someone else's RFC.
   const isOwnSeries =
-    isSeries && (isGeneralSeries(number.series) || (separator !== undefined && nameNumber === undefined));
+    isSeries &&
+    (isGeneralSeries(number.series) ||
+      (separator !== undefined && (nameNumber === undefined || number.area !== undefined)));
   const isNumber =
     words === ''
       ? isSure || (separator !== undefined && !/^(?:19|20)\d\d$/.test(digits))
