@@ -58,10 +58,7 @@ describe('searching entries from other projects', () => {
     assert.deepEqual([first?.title, first?.origin], ['Store timestamps in UTC', 'shop']);
     assert.equal(first?.match, 'Time zones are for display.');
     const { stdout } = succeeded(await own.ctx(['search', 'idempotency', 'of', 'callbacks']));
-    assert.match(
-      stdout,
-      /^\S+ +learning .* shop .*The payment provider repeats callbacks\n {4}\*\*Lesson\*\*: Give every /,
-    );
+    assert.match(stdout, /^\S+ +learning .* shop .*The payment provider repeats callbacks\n {4}Give every /);
   });
 
   it('requires a quoted phrase to match exactly, and every word with --all-words', async () => {
