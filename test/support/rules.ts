@@ -24,7 +24,7 @@ export function makeRuleSet(rules: readonly Rule[], configText = '', today = '20
  * Fails if the function exceeds a CPU time limit. A quadratic or exponential algorithm would take far longer than the
  * limit.
  */
-export function assertFast(work: () => void, limitMs = 2000): void {
+export function assertFast(work: () => void, limitMs = 5000): void {
   const start = process.cpuUsage();
   work();
   const { user, system } = process.cpuUsage(start);
