@@ -158,12 +158,12 @@ describe('ctx import', () => {
     const finished = await project.ctx(['import', 'docs/adr', '--json']);
     assert.equal(finished.code, 65);
     const { kind, entries, left } = answer(finished.stdout);
-    assert.deepEqual([kind, entries.length], ['imported', 2]);
+    assert.deepEqual([kind, entries.length], ['imported', 3]);
     const reasons = Object.fromEntries(left.map(({ source, reason }) => [path.basename(source), reason]));
     assert.match(reasons['0003-latin.md'] ?? '', /not UTF-8/);
-    assert.match(reasons['0004-open.md'] ?? '', /unclosed code fence/);
+    assert.match(project.read('DECISIONS.md'), /never closed/);
     assert.match(reasons['0005-yaml.md'] ?? '', /not valid YAML/);
-    assert.equal(titles().length, 2);
+    assert.equal(titles().length, 3);
     assert.match((await project.ctx(['import', 'docs/adr/README.md'])).stderr, /No decision records/);
     const missing = await project.ctx(['import', 'docs/nothing']);
     assert.deepEqual([missing.code, missing.stdout], [74, '']);

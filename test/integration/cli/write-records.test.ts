@@ -278,7 +278,8 @@ describe('writing ADRs (needs Git)', () => {
       before(async () => {
         const ada = await (await createRepository('jobs')).connect(users[0]);
         await ada.print('share', 'ADR-7');
-        await ada.print(...REPLACE, '--share');
+        // With the same text as in another test, the record would count as a fork's copy.
+        await ada.print(...REPLACE, '--context', 'Reports are late.', '--share');
       });
 
       it("shows the document's own lines in its history", async () => {

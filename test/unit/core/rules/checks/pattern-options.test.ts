@@ -134,7 +134,7 @@ describe('pattern options', () => {
   });
 
   it('takes linear time', () => {
-    const run = (settings: string, text: string): void => assertFast(() => void check(settings, 'a.ts', text), 4000);
+    const run = (settings: string, text: string): void => assertFast(() => void check(settings, 'a.ts', text));
     run(skipping('strings', 'a.*b|a'), '"a",'.repeat(10_000));
     run('forbid: { pattern: a, unless: b }', '// a\n'.repeat(20_000));
     run('require: { pattern: a, skip: comments }', '/* a */ b\n'.repeat(20_000));
