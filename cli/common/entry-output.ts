@@ -9,7 +9,7 @@ import { formatRow, getTerminalStyle, PIPED_STYLE, type RowPart } from './termin
 import type { Catalog } from '../../core/client/catalog/catalog';
 import type { EntryQuery } from '../../core/view/entry-query';
 import type { EntryView } from '../../core/view/entry-view';
-import { isDocument } from '../../core/entry/stage';
+import { isDocument } from '../../core/entry/stage-notes';
 
 const TASK_CHECKBOXES = { open: '[ ] ', done: '[x] ', skipped: '[-] ' } as const;
 

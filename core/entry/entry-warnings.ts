@@ -2,8 +2,8 @@
 import { CLOCK_SKEW_LABEL, describeFutureSkew } from './clock-skew';
 import type { EntryType, Flag } from './entry';
 import { getShareNote, type ShareFields } from './share-notes';
-import { getStageLabel, type LifecycleFields, type RelatedEntry, type StagedEntry, isDocument } from './stage';
-import { getStageNotes, listCredits, renderProposedText } from './stage-notes';
+import { getStageLabel, type LifecycleFields, type RelatedEntry, type StagedEntry } from './stage';
+import { getStageNotes, listCredits, renderProposedText, isDocument } from './stage-notes';
 import {
   formatFlag,
   formatReplacedBy,

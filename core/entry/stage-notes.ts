@@ -1,7 +1,7 @@
 /** The wording of an entry's lifecycle, for the CLI, agents, the editor and the web UI. No I/O. */
 import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import { getPersonName } from './entry';
-import { type LifecycleFields, type RelatedEntry, type Stage, isDocument } from './stage';
+import type { LifecycleFields, RelatedEntry, Stage } from './stage';
 import { renderFencedEntry, toSafeName, toSingleLine, isRepositoryClient } from './untrusted-text';
 
 export interface StageNote {
@@ -70,6 +70,9 @@ export function formatTimeAgo(time: string, now: Date): string {
 }
 
 const MAX_AUTHORS_LENGTH = 60;
+
+/** Whether an entry is a decision record as it was written. Only those have a list of authors, which may be empty. */
+export const isDocument = ({ authors }: Pick<LifecycleFields, 'authors'>): boolean => authors !== undefined;
 
 function listAuthors(entry: LifecycleFields): string[] {
   const { author, authors = [], imported } = entry;

@@ -84,6 +84,3 @@ export function getStageLabel(entry: StagedEntry): string | undefined {
 /** Whether a draft edit or retirement is waiting to be merged. */
 export const hasDraftChange = ({ draft, proposed }: LifecycleFields): boolean =>
   proposed !== undefined && draft?.branch !== undefined;
-
-/** Whether an entry is a decision record as it was written. Only those have a list of authors, which may be empty. */
-export const isDocument = ({ authors }: Pick<LifecycleFields, 'authors'>): boolean => authors !== undefined;

@@ -3,7 +3,7 @@ import { getRuleKey } from '../../entry/rule-id';
 import { type EntryView, getEntryNumber, getShortName } from '../../view/entry-view';
 import type { Catalog } from './catalog';
 import { groupBy } from '../../base/group-by';
-import { isDocument } from '../../entry/stage';
+import { isDocument } from '../../entry/stage-notes';
 
 /** Shorter prefixes would soon stop being unique, because IDs start with the time. */
 export const MIN_PREFIX_LENGTH = 8;
