@@ -364,6 +364,8 @@ story('two windows', function () {
   });
 
   it('unfollows a source', async () => {
+    // The source is the last row of Rules, which needs the room.
+    for (const view of ['Projects', 'Feed']) await beta.viewHeader(view).locator('.title').click();
     await beta.contextMenu(beta.page.locator('.sidebar .monaco-list-row:has(.codicon-broadcast)'), 'Unfollow Rules');
     await beta.clickDialog('Unfollow');
     await beta.status(/Stopped following alpha/);
