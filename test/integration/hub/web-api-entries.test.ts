@@ -120,8 +120,9 @@ describe('entries in the web UI', () => {
   it('keep globs and identifiers intact in excerpts', async () => {
     const content = 'Lint migrations\n\n**Context**: Check `**/*.sql`, src/**/*.ts and `__init__.py` **twice**';
     await publish('globs', [shared('globs', { content, timestamp: dayOf(0) })]);
-    for (const query of ['?project=globs', '?project=globs&q=check'])
-      assert.equal((await list(query)).rows[0]?.passage.join(''), 'Check **/*.sql, src/**/*.ts and __init__.py twice');
+    const text = 'Check **/*.sql, src/**/*.ts and __init__.py twice';
+    assert.equal((await list('?project=globs')).rows[0]?.passage.join(''), text);
+    assert.equal((await list('?project=globs&q=check')).rows[0]?.passage.join(''), `Context: ${text}`);
   });
 
   it('have a "not found" page for browsers, and a JSON error for other clients', async () => {
