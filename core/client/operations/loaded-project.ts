@@ -92,9 +92,12 @@ export class LoadedProject {
     const { RecordItems } = await import('../share-states/record-items');
     // A damaged outbox must not block a local write. Sharing reads the versions itself, and fails then.
     const versions = await this.readVersions().catch(
-      onHubError(({ message }) => void this.options.onNotice?.(message)),
+      onHubError(({ message }): VersionIndex => {
+        this.options.onNotice?.(message);
+        return new Map();
+      }),
     );
-    return RecordItems.load(this.paths, this.options.env, versions ?? new Map());
+    return RecordItems.load(this.paths, this.options.env, versions);
   });
 
   readonly readRuleStates = lazy(() => addRuleStates(this.getFolder(), NO_STATES));
