@@ -22,7 +22,7 @@ function findRepository(cwd: string, home: string): ProjectPaths | undefined {
 
 /**
  * Finds the nearest folder with `.context`, or else the repository's root if that has records.
- * @param onWarning is told if there is no project because all records were unreadable or left out
+ * @param onWarning called if no project is found because every record was unreadable or skipped
  */
 export async function findReadableProject(
   cwd: string,

@@ -43,7 +43,7 @@ const SKIPPED_FOLDERS = new Set([...PROJECT_MARKERS, 'node_modules']);
 /** Without Git, nothing says which folders hold dependencies or other projects. */
 const MAX_DEPTH_WITHOUT_GIT = 4;
 const MAX_DEPTH_IN_HOME = 2;
-/** A smaller tree is listed quickly, and is no reason to create the user's ctx folder. */
+/** A smaller tree is quick to list, so it isn't worth creating the user's ctx folder to cache it. */
 const MIN_SLOW_FOLDERS = 50;
 
 const isListed = (name: string): boolean => isImportable(name) || isUnsupportedFormat(name) || isRecordSetting(name);

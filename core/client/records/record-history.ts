@@ -53,7 +53,7 @@ async function keepValidOrigins(root: string, saved: SavedOrigins | undefined, h
   return new Map(output === undefined ? [] : saved.origins.filter(([file]) => !changedFiles.has(file)));
 }
 
-/** A record that is still being written is no reason to walk the history. */
+/** Avoids walking the history for a record that is still being written. */
 async function keepCommitted(root: string, files: readonly string[]): Promise<readonly string[]> {
   if (files.length === 0 || files.length > MAX_PATH_ARGUMENTS) return files;
   return splitNul((await tryGit(root, ['ls-tree', '--name-only', '-z', 'HEAD', '--', ...files])) ?? '');

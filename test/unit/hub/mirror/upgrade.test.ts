@@ -50,7 +50,7 @@ function upgradeMirror(files: Files = {}): Mirror {
 describe('a mirror after an upgrade', () => {
   after(removeTempDirs);
 
-  it('changes nothing until a reread, which keeps the numbers and is no news', async () => {
+  it('changes nothing until a reread, which keeps the numbers and marks nothing as unread', async () => {
     const mirror = upgradeMirror();
     const first = await mirror.pass({ 'src/a.ts': '' });
     assert.deepEqual([first.versions, first.problems, first.waiting], [[], [], [CRON, SPLIT, TEMPLATE, RFC]]);
