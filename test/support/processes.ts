@@ -65,6 +65,8 @@ export function removeTempDirs(): void {
 /** Returns the environment for an isolated user, without the real user's settings. */
 export function userEnv(home: string, more: Record<string, string> = {}): NodeJS.ProcessEnv {
   const env: NodeJS.ProcessEnv = { ...process.env, HOME: home, USERPROFILE: home, NO_COLOR: '1', ...more };
+  // ctx asks no questions in CI.
+  delete env['CI'];
   delete env['CTX_ADMIN_TOKEN'];
   delete env['CTX_HOME'];
   delete env['CODEX_HOME'];

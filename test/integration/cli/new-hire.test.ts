@@ -24,7 +24,7 @@ describe("ctx init --share in the team's clone", () => {
     fs.writeFileSync(path.join(cwd, '.context/project.yml'), 'name: shop\n');
     for (const args of [['init'], ['add', '.'], ['commit', '-m', 'Connect']])
       execFileSync('git', ['-c', 'user.name=Bo', '-c', 'user.email=bo@example.org', ...args], { cwd, stdio: 'pipe' });
-    const at = { cwd, env: userEnv(home, { CI: '', CTX_HUB_PORT: String(await freePort()) }) };
+    const at = { cwd, env: userEnv(home, { CTX_HUB_PORT: String(await freePort()) }) };
     const hasOwnHub = (): boolean => fs.existsSync(path.join(home, '.ctx/hub-data'));
     return { at, hasOwnHub, ctx: (...args: readonly string[]) => runCommand(args, at) };
   }
