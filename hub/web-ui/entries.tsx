@@ -1,17 +1,11 @@
 /** The Entries screen: recent entries or search results on the left, the selected entry on the right. */
-import { signal, useSignal } from '@preact/signals';
+import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { describeCorrections } from '../../core/entry/search-corrections';
 import { groupBy } from '../../core/base/group-by';
-import {
-  MAX_SEARCH_RESULTS,
-  type EntryLink,
-  type EntryRow,
-  type EntryDetail,
-  type EntryField,
-} from '../../core/protocol/web-api';
+import { MAX_SEARCH_RESULTS, type EntryLink, type EntryRow, type EntryDetail } from '../../core/protocol/web-api';
 import {
   buildEntryLink,
   describeRenumberedLink,
@@ -20,9 +14,9 @@ import {
 } from '../../core/protocol/entry-link';
 import { listCredits } from '../../core/entry/stage-notes';
 import { OperatorActions } from './dialogs';
+import { EntryBody } from './entry-body';
 import { FacetMenu } from './facets';
 import { History } from './history';
-import type { Markdown } from './markdown';
 import {
   EntryBrief,
   formatDayName,
@@ -35,8 +29,8 @@ import {
   formatTime,
   KindIcon,
   formatFullDay,
+  TitleLink,
 } from './components';
-import { RuleFields } from './rule-page';
 import * as state from './state';
 
 /* List. */
@@ -213,30 +207,6 @@ function List(): JSX.Element {
 
 /* Entry. */
 
-const markdownComponent = signal<typeof Markdown | undefined>(undefined);
-
-const MAX_COLLAPSED_LENGTH = 64 * 1024;
-
-function MarkdownText({ text, entry }: { readonly text: string; readonly entry: EntryDetail }): JSX.Element {
-  const isExpanded = useSignal(false);
-  const View = markdownComponent.value;
-  useEffect(() => {
-    if (markdownComponent.peek() === undefined)
-      void import('./markdown').then((loaded) => (markdownComponent.value = loaded.Markdown));
-  }, []);
-  const visibleText = isExpanded.value ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
-  return (
-    <div class="text">
-      {View === undefined ? <p>{visibleText}</p> : <View text={visibleText} entry={entry} />}
-      {visibleText.length < text.length ? (
-        <button type="button" onClick={() => (isExpanded.value = true)}>
-          Show all ({Math.ceil(text.length / 1024)} KiB)
-        </button>
-      ) : null}
-    </div>
-  );
-}
-
 /** The most recently clicked copy button, which briefly shows a confirmation. */
 const copiedButtonId = signal('');
 const COPIED_MS = 2_000;
@@ -307,12 +277,6 @@ function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   );
 }
 
-const TitleLink = ({ entry }: { readonly entry: EntryLink }): JSX.Element => (
-  <Link href={state.entryHref(entry.sequence)}>
-    <bdi>{entry.title}</bdi>
-  </Link>
-);
-
 function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { stage, successor, flags, warnings, replaced_by: newerVersion } = entry;
   const status = getShortStatus(entry) ?? 'Accepted';
@@ -345,39 +309,11 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   );
 }
 
-const FieldValue = ({
-  field: { text, parts },
-  entry,
-}: {
-  readonly field: EntryField;
-  readonly entry: EntryDetail;
-}): JSX.Element =>
-  parts === undefined ? (
-    <MarkdownText text={text} entry={entry} />
-  ) : (
-    <div class="text">
-      <p>{parts.map((part, index) => (typeof part === 'string' ? part : <TitleLink key={index} entry={part} />))}</p>
-    </div>
-  );
-
 const describeOther = ({ stage = 'current', written_at }: EntryLink): string =>
   `${stage === 'current' ? '' : `${stage} · `}${formatShortDate(written_at)}`;
 
-/** Of a status that names the same successor as the notice, only the reason is left. */
-function listFields({ fields, warnings }: EntryDetail): readonly EntryField[] {
-  const { link: successorLink } = warnings.find(({ label }) => label === 'obsolete') ?? {};
-  return fields.flatMap((field) => {
-    const [, link, rest = '', ...otherParts] = field.parts ?? [];
-    const isSuccessor = typeof link === 'object' && link.sequence === successorLink?.sequence;
-    if (field.name !== 'Status' || !isSuccessor || typeof rest !== 'string' || otherParts.length > 0) return field;
-    const text = rest.replace(/^(?: on [\d-]{10})?[\s:,.]*/, '');
-    return text === '' ? [] : { name: 'Note', text };
-  });
-}
-
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { sequence, title, origin, written_at, replaces, others, rule, stage } = entry;
-  const fields = listFields(entry);
+  const { sequence, title, origin, written_at, replaces, others, stage } = entry;
   const hasStageNotice = entry.replaced_by === undefined && (stage === 'draft' || stage === 'obsolete');
   const status = hasStageNotice ? undefined : getShortStatus(entry);
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
@@ -411,27 +347,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
           Replaces <TitleLink entry={replaces} />
         </p>
       )}
-      {rule === undefined ? null : (
-        <RuleFields entry={entry} rule={rule} renderMarkdown={(text) => <MarkdownText text={text} entry={entry} />} />
-      )}
-      {rule !== undefined || fields.length === 0 ? null : (
-        <div class="fields">
-          {fields.map((field, index) => (
-            <section key={index} class={field.name === '' ? 'unnamed' : undefined}>
-              {field.name === '' ? <h2 class="unseen">Text</h2> : <h2>{field.name}</h2>}
-              <FieldValue field={field} entry={entry} />
-            </section>
-          ))}
-        </div>
-      )}
-      {entry.proposed_text === undefined ? null : (
-        <div class="fields">
-          <section>
-            <h2>Proposed text</h2>
-            <MarkdownText text={entry.proposed_text} entry={entry} />
-          </section>
-        </div>
-      )}
+      <EntryBody entry={entry} />
       <Details entry={entry} />
       <History entry={entry} />
       {others.length === 0 ? null : (

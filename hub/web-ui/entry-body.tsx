@@ -1,0 +1,89 @@
+/** The text of an entry, below its title and byline. */
+import { signal, useSignal } from '@preact/signals';
+import type { JSX } from 'preact';
+import { useEffect } from 'preact/hooks';
+import type { EntryDetail, EntryField } from '../../core/protocol/web-api';
+import { TitleLink } from './components';
+import type { Markdown } from './markdown';
+import { RuleFields } from './rule-page';
+
+const markdownComponent = signal<typeof Markdown | undefined>(undefined);
+
+const MAX_COLLAPSED_LENGTH = 64 * 1024;
+
+function MarkdownText({ text, entry }: { readonly text: string; readonly entry: EntryDetail }): JSX.Element {
+  const isExpanded = useSignal(false);
+  const View = markdownComponent.value;
+  useEffect(() => {
+    if (markdownComponent.peek() === undefined)
+      void import('./markdown').then((loaded) => (markdownComponent.value = loaded.Markdown));
+  }, []);
+  const visibleText = isExpanded.value ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
+  return (
+    <div class="text">
+      {View === undefined ? <p>{visibleText}</p> : <View text={visibleText} entry={entry} />}
+      {visibleText.length < text.length ? (
+        <button type="button" onClick={() => (isExpanded.value = true)}>
+          Show all ({Math.ceil(text.length / 1024)} KiB)
+        </button>
+      ) : null}
+    </div>
+  );
+}
+
+const FieldValue = ({
+  field: { text, parts },
+  entry,
+}: {
+  readonly field: EntryField;
+  readonly entry: EntryDetail;
+}): JSX.Element =>
+  parts === undefined ? (
+    <MarkdownText text={text} entry={entry} />
+  ) : (
+    <div class="text">
+      <p>{parts.map((part, index) => (typeof part === 'string' ? part : <TitleLink key={index} entry={part} />))}</p>
+    </div>
+  );
+
+/** Of a status that names the same successor as the notice, only the reason is left. */
+function listFields({ fields, warnings }: EntryDetail): readonly EntryField[] {
+  const { link: successorLink } = warnings.find(({ label }) => label === 'obsolete') ?? {};
+  return fields.flatMap((field) => {
+    const [, link, rest = '', ...otherParts] = field.parts ?? [];
+    const isSuccessor = typeof link === 'object' && link.sequence === successorLink?.sequence;
+    if (field.name !== 'Status' || !isSuccessor || typeof rest !== 'string' || otherParts.length > 0) return field;
+    const text = rest.replace(/^(?: on [\d-]{10})?[\s:,.]*/, '');
+    return text === '' ? [] : { name: 'Note', text };
+  });
+}
+
+export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Element {
+  const { rule } = entry;
+  const fields = listFields(entry);
+  return (
+    <>
+      {rule === undefined ? null : (
+        <RuleFields entry={entry} rule={rule} renderMarkdown={(text) => <MarkdownText text={text} entry={entry} />} />
+      )}
+      {rule !== undefined || fields.length === 0 ? null : (
+        <div class="fields">
+          {fields.map((field, index) => (
+            <section key={index} class={field.name === '' ? 'unnamed' : undefined}>
+              {field.name === '' ? <h2 class="unseen">Text</h2> : <h2>{field.name}</h2>}
+              <FieldValue field={field} entry={entry} />
+            </section>
+          ))}
+        </div>
+      )}
+      {entry.proposed_text === undefined ? null : (
+        <div class="fields">
+          <section>
+            <h2>Proposed text</h2>
+            <MarkdownText text={entry.proposed_text} entry={entry} />
+          </section>
+        </div>
+      )}
+    </>
+  );
+}
