@@ -23,5 +23,7 @@ export const mirrorInfoSchema = mirrorSourceSchema.extend({
   checked_at: z.string().optional(),
   /** Whether readers may lack what was merged. */
   stale: z.boolean(),
+  /** Set if the hub no longer follows the repository. */
+  archived: z.literal(true).optional(),
 });
 export type MirrorInfo = Readonly<z.infer<typeof mirrorInfoSchema>>;

@@ -31,7 +31,7 @@ export const ACCESS_EVENTS: ReadonlySet<string> = new Set([
   ...['register', 'revoke', 'grant', 'approve'],
   ...['invite', 'join', 'role', 'remove', 'mark'],
   ...['link', 'identity', 'sign_in'],
-  ...['mirror', 'unmirror'],
+  ...['mirror', 'unmirror', 'archive'],
 ]);
 
 export const MAX_VALUE_LENGTH = 256;

@@ -1,4 +1,4 @@
-/** Starts and ends the mirroring of a project, and records its passes. Only the hub's machine can call this. */
+/** Starts, archives and ends the mirroring of a project, and records its passes. Only the hub's machine can call this. */
 import { randomBytes } from 'node:crypto';
 import type { MirrorSource } from '../../core/protocol/mirror';
 import { isRepositoryClient } from '../../core/protocol/roles';
@@ -59,6 +59,23 @@ export class MirrorAdmin {
     await executeCommand(engine, { kind: 'unmirror', clientId, at: new Date().toISOString() }, 'applied');
     audit.note('unmirror', { by: 'control', client_id: clientId, project });
     return { removed: true };
+  }
+
+  /**
+   * Labels the project's entries as archived for all readers. The project stays mirrored, so people's shares stay drafts.
+   * {@link set} and {@link remove} undo this.
+   * @returns `archived: false` if the project isn't mirrored
+   * @throws HubError `unsupported_version` if a node is too old
+   */
+  async archive(project: string): Promise<{ readonly archived: boolean }> {
+    const { engine, audit } = this.context;
+    await engine.catchUp();
+    const mirror = engine.clients.findMirror(project);
+    if (mirror === undefined) return { archived: false };
+    if (mirror.archived_at !== undefined) return { archived: true };
+    await executeCommand(engine, { kind: 'archive', clientId: mirror.id, at: new Date().toISOString() }, 'applied');
+    audit.note('archive', { by: 'control', client_id: mirror.id, project });
+    return { archived: true };
   }
 
   /** Call this after every check of the repository. It writes only what changes the answer that clients get. */

@@ -121,6 +121,7 @@ export const commandSchema = z.discriminatedUnion('kind', [
     at: timestampSchema,
   }),
   z.object({ kind: z.literal('unmirror'), clientId: z.string(), at: timestampSchema }),
+  z.object({ kind: z.literal('archive'), clientId: z.string(), at: timestampSchema }),
   z.object({
     kind: z.literal('mirror_pass'),
     project: projectSchema,
@@ -145,9 +146,9 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
 /**
  * The newest command version that this build supports. Version 2 adds the `unflagged` mark; agent, repository and guest
  * tokens; and grants that leave a user's other clients pending. Version 3 adds `maxNewProjects`, version 4 adds
- * sign-in, version 5 adds drafts, and version 6 adds mirrors.
+ * sign-in, version 5 adds drafts, version 6 adds mirrors, and version 7 archives them.
  */
-export const COMMAND_VERSION = 6;
+export const COMMAND_VERSION = 7;
 
 /** Version 1 accepts agent, repository and guest tokens, but ignores their restrictions. */
 export const RESTRICTED_TOKEN_VERSION = 2;
@@ -159,9 +160,12 @@ const SIGN_IN_VERSION = 4;
 export const DRAFT_VERSION = 5;
 /** Earlier versions would let anyone's version count in a mirrored project. */
 const MIRROR_VERSION = 6;
+/** Earlier versions would present an archived project's entries as current. */
+const ARCHIVE_VERSION = 7;
 
 /** Names the features that make a cluster require this version. */
 export function describeRestrictions(version: number): string {
+  if (version >= ARCHIVE_VERSION) return 'archived projects, which need ctx 0.8.0';
   if (version >= MIRROR_VERSION) return 'mirrored projects, which need ctx 0.7.0';
   return version >= SIGN_IN_VERSION
     ? 'linked repositories or company sign-in, which need ctx 0.3.0'
@@ -169,7 +173,7 @@ export function describeRestrictions(version: number): string {
 }
 
 function getClientMinVersion(record: ClientRecord): number {
-  if (record.mirror !== undefined) return MIRROR_VERSION;
+  if (record.mirror !== undefined) return record.archived_at === undefined ? MIRROR_VERSION : ARCHIVE_VERSION;
   if (record.link !== undefined) return SIGN_IN_VERSION;
   const isRepository = withCurrentName(record).client === repositoryClientName(record.project);
   return isRepository || record.is_guest === true ? RESTRICTED_TOKEN_VERSION : 1;
@@ -203,6 +207,8 @@ export function getCommandVersion(command: Command): number {
     case 'unmirror':
     case 'mirror_pass':
       return MIRROR_VERSION;
+    case 'archive':
+      return ARCHIVE_VERSION;
     case 'publish':
       return command.entries.some(({ meta }) => meta?.draft !== undefined) ? DRAFT_VERSION : 1;
     case 'revoke':

@@ -13,7 +13,7 @@ import type { AcceptedEntry, Command, CommandResult, EntryResult, StampedMark } 
 import { validateRegistration, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
 import { withEnrolled, withIdentity, withRenewed } from './identities';
 import { validateNotLinked, withJob, withLinked } from './links';
-import { isActiveMirror, validateNotMirrored, withMirror, withPass } from './mirrors';
+import { isActiveMirror, validateNotMirrored, withArchived, withMirror, withPass } from './mirrors';
 
 /** The entry metadata needed for deduplication. */
 export interface IndexedEntry {
@@ -121,6 +121,8 @@ class Draft {
         return this.applyChange(withMirror(clients, command));
       case 'unmirror':
         return this.applyChange(withRevoked(clients, command.clientId, command.at));
+      case 'archive':
+        return this.applyChange(withArchived(clients, command));
       case 'mirror_pass':
         return this.applyChange(withPass(clients, command));
     }

@@ -23,10 +23,12 @@ export const isActiveMirror = (record: ClientRecord): record is MirrorRecord =>
 const findMirror = ({ records }: ClientTable, project: string): MirrorRecord | undefined =>
   records.filter(isActiveMirror).find((record) => record.project === project);
 
-export function describeMirror({ project, mirror, last_pass, created_at }: MirrorRecord, nowMs: number): MirrorInfo {
+export function describeMirror(record: MirrorRecord, nowMs: number): MirrorInfo {
+  const { project, mirror, last_pass, created_at, archived_at } = record;
   const { commit, succeeded_at, has_failed } = last_pass ?? {};
   const stale = has_failed === true || nowMs - Date.parse(succeeded_at ?? created_at) > STALE_AFTER_MS;
-  return { project, ...mirror, commit, checked_at: succeeded_at, stale };
+  const state = archived_at === undefined ? { stale } : ({ stale: false, archived: true } as const);
+  return { project, ...mirror, commit, checked_at: succeeded_at, ...state };
 }
 
 /** Mirrors a project, and revokes its repository token, link or previous mirror. A mirror has no token. */
@@ -47,6 +49,14 @@ export function withMirror(table: ClientTable, command: CommandFields<'mirror'>)
     record.project === project && isRepositoryClient(record) && record.revoked_at === undefined;
   const records = table.records.map((record) => (isReplaced(record) ? { ...record, revoked_at: timestamp } : record));
   return { version: table.version + 1, records: [...records, mirrorRecord], people: table.people };
+}
+
+/** Archives a mirror. The command names the publisher, so a late duplicate can't archive a mirror that was added again. */
+export function withArchived(table: ClientTable, { clientId, at }: CommandFields<'archive'>): ClientTable {
+  const mirror = table.records.filter(isActiveMirror).find(({ id }) => id === clientId);
+  if (mirror === undefined || mirror.archived_at !== undefined) return table;
+  const records = table.records.map((record) => (record === mirror ? { ...record, archived_at: at } : record));
+  return { version: table.version + 1, records, people: table.people };
 }
 
 /** Records how a pass ended. A failure keeps the last success. */

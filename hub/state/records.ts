@@ -69,6 +69,8 @@ const storedRecordSchema = z.looseObject({
   jobs_after: z.string().exactOptional(),
   /** Set for the repository client of a mirrored project. */
   mirror: mirrorSourceSchema.exactOptional(),
+  /** When the hub stopped following the repository. The project stays mirrored. */
+  archived_at: z.string().exactOptional(),
   last_pass: z
     .object({
       commit: z.string().exactOptional(),

@@ -114,9 +114,9 @@ export async function planRestore(
   const isKeyReplaced =
     key !== undefined && access.key !== undefined && parseHubKey(key.toString()).trust !== access.key;
   const hasAdminToken = (await disk.stat(targetFiles.adminToken)) !== undefined;
-  const mirroredProjects = access.table.records.filter(isActiveMirror).map(({ project }) => project);
+  const mirrorRecords = access.table.records.filter(isActiveMirror);
   const mirrors = (await readPausedMirrors(disk, backupDir, ...(isSameHub ? [dataDir] : []))).filter(({ project }) =>
-    mirroredProjects.includes(project),
+    mirrorRecords.some((record) => record.project === project),
   );
   const accessSource = history.lastTime === '' ? 'the backup' : 'the backup and the audit log';
   return {
@@ -131,12 +131,15 @@ export async function planRestore(
     clientsSource: survivingClients === undefined ? accessSource : 'the replaced hub',
     redoItems: [
       ...access.redoItems,
-      ...mirroredProjects.map((name) =>
-        createMirrorRedoItem(
-          name,
-          mirrors.some(({ project }) => project === name),
+      // An archived mirror has nothing to resume, and adding it again would undo the archiving.
+      ...mirrorRecords
+        .filter(({ archived_at }) => archived_at === undefined)
+        .map(({ project: name }) =>
+          createMirrorRedoItem(
+            name,
+            mirrors.some(({ project }) => project === name),
+          ),
         ),
-      ),
       ...(isKeyReplaced ? [REPLACED_KEY] : []),
       ...(hasAdminToken ? [] : [NEW_ADMIN_TOKEN]),
     ],

@@ -12,7 +12,7 @@ import { MAX_VALUE_LENGTH } from '../../monitoring/audit-log';
 import { DISABLED_DIGEST } from '../../state/access-rows';
 import { type ClientTable, withGranted, withRegistered, withRevoked } from '../../state/client-table';
 import { commandSchema } from '../../state/commands';
-import { withMirror } from '../../state/mirrors';
+import { withArchived, withMirror } from '../../state/mirrors';
 import { withInvited, withoutPerson, withRole } from '../../state/people';
 import { accountSchema, invitationSchema, type PersonRecord, personSchema, recordSchema } from '../../state/records';
 import { restrictReads, withUnconfirmedIdentity } from '../../state/restrict-access';
@@ -50,6 +50,7 @@ export class EventReplay {
     if (line.event === 'grant' || line.event === 'approve') this.grant(id, line);
     if (line.event === 'register') this.register(id, line);
     if (line.event === 'mirror') this.mirror(id, line);
+    if (line.event === 'archive') this.table = withArchived(this.table, { clientId: id, at: line.at });
     if (line.event === 'invite') this.invite(name, line);
     if (line.event === 'join') this.join(line);
     if (line.event === 'link') this.redoItems.push(createLinkRedoItem(getTextField(line, 'project') ?? ''));
