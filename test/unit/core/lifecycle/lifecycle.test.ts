@@ -1,6 +1,7 @@
 /** The stage, successor, number and author that each log gives its entries. */
 import assert from 'node:assert/strict';
 import { Lifecycles, type Version, type Versions } from '../../../../core/lifecycle/lifecycle';
+import { listReplacementChain } from '../../../../core/lifecycle/replacement-chain';
 import { buildVersionHistory } from '../../../../core/lifecycle/version-history';
 
 const STATUSES: Record<string, string> = { ok: 'Accepted', proposed: 'Proposed', retired: 'Retired on 2026-01-02' };
@@ -13,7 +14,7 @@ function replay(log: string) {
     const find = (prefix: string) => words.find((word) => word.startsWith(prefix))?.slice(1);
     const chain = chains.get(name) ?? [];
     const statusText = STATUSES[status] ?? `Superseded by (${status.slice(1)}) on 2026-01-02`;
-    const replaces = find('<') === undefined ? '' : `\n\n**Replaces**: (${find('<')})`;
+    const replaces = find('<') === undefined ? '' : `\n\n**Replaces**: (${find('<')?.replaceAll('+', '); (')})`;
     chain.push({
       ...{ origin: 'shop', type: 'decision', sequence: index + 1, timestamp: '2026-01-01', received_at: '2026-01-01' },
       id: chain.length === 0 ? name : `${name}.${index}`,
@@ -27,7 +28,8 @@ function replay(log: string) {
   const all = [...chains.values()] as unknown as Versions[];
   const lifecycles = new Lifecycles({
     findVersions: ({ id }) => chains.get(id.split('.')[0] ?? '') as Versions | undefined,
-    listClaimants: ([{ id }]) => all.filter((chain) => chain.some(({ content }) => content.endsWith(`: (${id})`))),
+    listClaimants: ([{ id }]) =>
+      all.filter((chain) => chain.some(({ content }) => content.split('**Replaces')[1]?.includes(`(${id})`))),
   });
   const find = (id: string) => lifecycles.find({ origin: 'shop', id }) ?? assert.fail(id);
   return { names: [...chains.keys()], find, lifecycles };
@@ -121,4 +123,24 @@ describe('the lifecycle of entries', () => {
     assert.equal(versions.map(({ change }) => change).join(' '), 'shared accepted edited merged retired restored');
     assert.deepEqual([versions[2]?.removed, versions[2]?.added], [['text'], ['new']]);
   });
+});
+
+describe('a chain of replacements', () => {
+  const cases = [
+    ['an entry on its own', 'A ok, B proposed <A', 'A', ''],
+    ['a line, from its middle', 'C ok <B, A ok, D ok <C, B ok <A', 'B', 'A>B [B]>C C>D D'],
+    ['successors that only the status names', 'A ok, B ok, C ok, A >B, B >C', 'A', '[A]>B B>C C'],
+    ['a split that is joined again', 'A ok, B ok <A, C ok <A, D ok <B+C', 'A', '[A]>B+C B>D C>D D'],
+    ['the same, from its end', 'A ok, B ok <A, C ok <A, D ok <B+C', 'D', 'A>B+C B>D C>D [D]'],
+    ['one side of a split', 'A ok, B ok <A, C ok <A', 'B', 'A>B [B]'],
+    ['a cycle', 'A ok, B ok <A, C ok <B, A ok <C', 'B', '[B]>C C>A A'],
+  ] as const;
+  for (const [title, log, name, expected] of cases)
+    it(`lists ${title}`, () => {
+      const { find, lifecycles } = replay(log);
+      const links = listReplacementChain(lifecycles, find(name)).map(({ title: text, isSelf, successors }) =>
+        [isSelf ? `[${text}]` : text, successors.map((next) => next.title).join('+')].filter(Boolean).join('>'),
+      );
+      assert.equal(links.join(' '), expected);
+    });
 });
