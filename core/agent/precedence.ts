@@ -33,7 +33,8 @@ const MIN_SCORE_FRACTION = 0.4;
 export function orderByPrecedence<E extends RankedEntry>(hits: readonly Hit<E>[], limit: number): Hit<E>[] {
   const getHitPrecedence = ({ entry, isNamed }: Hit<E>): number => {
     if (isNamed === true && entry.type === 'decision') return LOCAL_PRECEDENCE;
-    return entry.flag === undefined && getStage(entry) === 'current' ? getPrecedence(entry) : OTHER_PRECEDENCE;
+    const applies = entry.flag === undefined && entry.archived !== true && getStage(entry) === 'current';
+    return applies ? getPrecedence(entry) : OTHER_PRECEDENCE;
   };
   const minScore = MIN_SCORE_FRACTION * (hits[0]?.score ?? 0);
   const preferredHits = hits.filter((hit) => getHitPrecedence(hit) !== OTHER_PRECEDENCE && hit.score >= minScore);

@@ -48,10 +48,13 @@ function describeDraft({ stage, draft, proposed }: LifecycleFields): StageNote |
   return { label: `draft ${change}`, text: `Draft ${change} ${source}. It counts once it is merged.` };
 }
 
-/** Lists what a reader needs to know about a draft or a successor before relying on an entry. */
+const ARCHIVED_NOTE: StageNote = { label: 'archived', text: 'Its project is archived, so this may no longer apply.' };
+
+/** Lists what a reader needs to know about an archived project, a draft or a successor before relying on an entry. */
 export function getStageNotes(entry: LifecycleFields): readonly StageNote[] {
   const { successor, conflicts_with: rival } = entry;
   const notes = [
+    entry.archived && ARCHIVED_NOTE,
     describeDraft(entry),
     successor && { label: 'obsolete', text: `Replaced by ${formatNumber(successor)}`, replacement: successor },
     rival && {

@@ -60,13 +60,15 @@ export interface LifecycleFields {
   readonly conflicts_with?: RelatedEntry | undefined;
   /** Set if a mirror publishes the entry's project, so that only a merge changes what counts. */
   readonly mirrored?: true | undefined;
+  /** Set if the entry's project is archived. The stage is then the last one that its team gave it. */
+  readonly archived?: true | undefined;
   /** The path of the decision record that a mirror has converted the entry from. Untrusted text. */
   readonly record?: string | undefined;
   /** Set for a mirrored draft that wasn't merged in time, or a mistaken record. It is listed only on request. */
   readonly dormant?: true | undefined;
 }
 
-export type StagedEntry = Parameters<typeof getEntryStatus>[0] & Pick<LifecycleFields, 'stage'>;
+export type StagedEntry = Parameters<typeof getEntryStatus>[0] & Pick<LifecycleFields, 'stage' | 'archived'>;
 
 export const STAGES_BY_STATUS = { holds: 'current', proposed: 'proposed', past: 'obsolete' } as const;
 
@@ -74,11 +76,12 @@ export const STAGES_BY_STATUS = { holds: 'current', proposed: 'proposed', past: 
 export const getStage = (entry: StagedEntry): Stage =>
   (entry.superseded_by === undefined ? entry.stage : undefined) ?? STAGES_BY_STATUS[getEntryStatus(entry)];
 
-/** Returns the words that people and agents read for a stage, or nothing for a current entry. */
+/** Returns the words that people and agents read for a stage, or nothing for an entry that applies. */
 export function getStageLabel(entry: StagedEntry): string | undefined {
   if (entry.superseded_by !== undefined) return 'earlier version';
   const stage = getStage(entry);
-  return stage === 'current' ? undefined : stage;
+  if (stage !== 'current') return stage;
+  return entry.archived === true ? 'archived' : undefined;
 }
 
 /** Whether a draft edit or retirement is waiting to be merged. */

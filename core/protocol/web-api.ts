@@ -60,6 +60,8 @@ export interface EntryLink {
   readonly kind: EntryKind;
   /** Absent in a reference from another entry. */
   readonly stage?: Stage | undefined;
+  /** Set if the entry's project is archived. Absent in a reference from another entry. */
+  readonly archived?: true | undefined;
   /** Whether the entry was edited. */
   readonly updated: boolean;
   readonly title: string;
@@ -203,7 +205,7 @@ export interface ProjectRow {
   /** When the project last shared an entry. An imported record can be years older than that. */
   readonly last_received_at: string;
   /** Set for a mirrored project. */
-  readonly mirror?: Pick<MirrorInfo, 'branch' | 'commit' | 'checked_at' | 'stale'> | undefined;
+  readonly mirror?: Pick<MirrorInfo, 'branch' | 'commit' | 'checked_at' | 'stale' | 'archived'> | undefined;
 }
 
 export const PROJECT_WEEKS = 26;

@@ -184,7 +184,11 @@ class Search<E extends Searchable> {
   private addHits(candidates: readonly Candidate[], alternativeScores: AlternativeScores): void {
     const { hits, typed } = this;
     const limit = (this.filter.limit ?? Infinity) - hits.length;
-    const ranked = rankCandidates(candidates, (entryIndex) => this.loadVisibleEntry(entryIndex), limit);
+    const placedCandidates = candidates.map((candidate) => {
+      const entry = this.entries[candidate.entryIndex];
+      return entry?.archived === true && this.scoreName(entry) === 0 ? { ...candidate, isLast: true } : candidate;
+    });
+    const ranked = rankCandidates(placedCandidates, (entryIndex) => this.loadVisibleEntry(entryIndex), limit);
     const scale = Math.min(1, (hits.at(-1)?.score ?? Infinity) / (ranked[0]?.score ?? 1));
     const { terms, phrases, keywords = [], isSynonymList } = this.query;
     const weights = new Map(terms.map((term, index) => [term, typed.termWeights[index] ?? 0]));

@@ -106,7 +106,7 @@ export function searchWithMeaning<E extends Numbered>(
   }
   const candidates = movableHits.map(({ entry, score }, entryIndex) => {
     const similarity = getSimilarity(entry) ?? Math.min(worst.similarity, MIN_RELATED_SIMILARITY);
-    return { entryIndex, score: score + SIMILARITY_WEIGHT * Math.max(0, similarity) };
+    return { entryIndex, score: score + SIMILARITY_WEIGHT * Math.max(0, similarity), isLast: entry.archived };
   });
   const ranked = rankCandidates(candidates, (index) => movableHits[index]?.entry, limit).flatMap(
     ({ entryIndex, score }) => {

@@ -99,6 +99,8 @@ export const toNamedHit = <E extends Searchable>(entry: E): Hit<E> => ({
 export interface Candidate {
   readonly entryIndex: number;
   readonly score: number;
+  /** Whether it comes after all other candidates, whatever its score. */
+  readonly isLast?: boolean | undefined;
 }
 
 /** The number of hits per round. */
@@ -111,11 +113,13 @@ const REPEAT_PROJECT_DISCOUNT = 0.999;
 /** Entries that aren't current are still useful, but rank lower. Many teams never mark a proposal as accepted. */
 const STAGE_DISCOUNTS = { current: 1, proposed: 0.9, obsolete: 0.7, draft: 0.5 } as const;
 export const OBSOLETE_DISCOUNT = STAGE_DISCOUNTS.obsolete;
-/** For an entry that is flagged, or whose file is behind. */
+/** For an entry that is flagged or archived, or whose file is behind. */
 const DOUBT_DISCOUNT = 0.5;
 
 const getDiscount = (entry: Searchable): number =>
-  entry.flag !== undefined || isLeftBehind(entry) ? DOUBT_DISCOUNT : STAGE_DISCOUNTS[getStage(entry)];
+  entry.flag !== undefined || entry.archived === true || isLeftBehind(entry)
+    ? DOUBT_DISCOUNT
+    : STAGE_DISCOUNTS[getStage(entry)];
 
 /** Returns the searchable text outside an entry's content: its project, section and tags. */
 export const getSearchLabels = ({
@@ -211,8 +215,14 @@ export function rankCandidates<E extends Searchable>(
   limit: number,
 ): LoadedEntry<E>[] {
   const rankedEntries: LoadedEntry<E>[] = [];
-  if (limit <= 0) return rankedEntries;
-  for (const rankedEntry of iterateByRank(candidates, loadEntry)) if (rankedEntries.push(rankedEntry) >= limit) break;
+  for (const isLastGroup of [false, true]) {
+    if (rankedEntries.length >= limit) break;
+    const group = candidates.filter(({ isLast = false }) => isLast === isLastGroup);
+    // Callers merge result lists by score, so scores must not rise again.
+    const maxScore = rankedEntries.at(-1)?.score ?? Infinity;
+    for (const rankedEntry of iterateByRank(group, loadEntry))
+      if (rankedEntries.push({ ...rankedEntry, score: Math.min(rankedEntry.score, maxScore) }) >= limit) break;
+  }
   return rankedEntries;
 }
 

@@ -22,7 +22,8 @@ export function putReplacementsFirst<E extends Searchable & EntryReports>(
         other.id === entry.id && other.project === (entry.origin ?? project);
       if (hit.isNamed === true && isNamed !== true) return false;
       if (successor !== undefined && isEntry(successor)) return true;
-      return otherReplacements.some(isEntry) && entry.flag === undefined && getStage(entry) === 'current';
+      const applies = entry.flag === undefined && entry.archived !== true && getStage(entry) === 'current';
+      return applies && otherReplacements.some(isEntry);
     };
     const replacement = (successor ?? otherReplacements[0]) && [...remainingHits].find(replacesHit);
     if (replacement !== undefined) {

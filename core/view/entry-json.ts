@@ -9,7 +9,8 @@ import { parseRecordContent } from '../entry/record-content';
 
 export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
   const { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with } = entry;
-  return { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with };
+  const { archived } = entry;
+  return { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with, archived };
 }
 
 /**

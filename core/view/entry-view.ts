@@ -111,6 +111,7 @@ interface CommonFacts {
   readonly flag?: Flag | undefined;
   readonly share?: ShareFacts | undefined;
   readonly name?: string | undefined;
+  readonly isProjectArchived?: boolean | undefined;
 }
 
 interface FileFacts extends CommonFacts {
@@ -221,12 +222,15 @@ export function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'cont
 export function buildEntryView(facts: VersionFacts): ReceivedView;
 export function buildEntryView(facts: FileFacts): EntryView;
 export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
-  const { lifecycle, predecessors = [], flag, share, name } = facts;
+  const { lifecycle, predecessors = [], flag, share, name, isProjectArchived } = facts;
   const otherReplacements = toProjectReplacements(lifecycle);
   const entry = 'file' in facts ? describeFile(facts) : describeReceived(facts);
+  // `ctx check` enforces a rule in the project's files, whatever has become of its source.
+  const isRuleInEffect = 'file' in facts && facts.file.rule !== undefined;
   return {
     ...entry,
     ...describeRecord(entry),
+    ...(isProjectArchived === true && !isRuleInEffect && { archived: true as const }),
     ...{ name, flag, share_state: share?.state, newer_version: share?.newerVersion },
     replacements: lifecycle.replacements,
     replaced_for: otherReplacements.length === 0 ? undefined : otherReplacements,
@@ -263,4 +267,4 @@ export const isInCheckout = ({ source, isRecord }: EntryView): boolean => source
 
 /** Whether an agent may act on the entry after reading only its title. */
 export const isReliable = (entry: EntryView): boolean =>
-  getStage(entry) === 'current' && entry.flag === undefined && !isLeftBehind(entry);
+  getStage(entry) === 'current' && entry.archived !== true && entry.flag === undefined && !isLeftBehind(entry);

@@ -156,6 +156,7 @@ export class RunningHub {
       log: engine,
       hiddenSequences: hiddenEntries.sequences,
       hiddenKeys: hiddenEntries.keys,
+      listArchivedProjects: engine.clients.listArchivedProjects,
       warn: (err) => log.error({ err }, 'the search index worker failed; it will restart on the next query'),
       report: (cause) => alerts.report('search index', cause),
     });

@@ -14,6 +14,7 @@ export class ClientDirectory {
   private invitations: ReadonlyMap<string, Owned<InvitationRecord>> = new Map();
   private jobs: ReadonlyMap<string, LinkedJob> = new Map();
   private mirrors: ReadonlyMap<string, MirrorRecord> = new Map();
+  private archivedProjects: readonly string[] = [];
   /** The users who can share entries on behalf of each project, by project name. */
   private usersByProject: ReadonlyMap<string, readonly string[]> = new Map();
 
@@ -36,6 +37,9 @@ export class ClientDirectory {
       workingLinks.flatMap((linkRecord) => (linkRecord.jobs ?? []).map((job) => [job.id, { ...job, linkRecord }])),
     );
     this.mirrors = new Map(table.records.filter(isActiveMirror).map((record) => [record.project, record]));
+    this.archivedProjects = [...this.mirrors.values()]
+      .flatMap(({ project, archived_at }) => (archived_at === undefined ? [] : project))
+      .sort();
     const usersByProject = new Map<string, Set<string>>();
     for (const { id, project, person, client } of table.records) {
       const isReader = person !== undefined && this.people.get(person)?.role === 'reader';
@@ -61,6 +65,9 @@ export class ClientDirectory {
   readonly findMirror = (project: string): MirrorRecord | undefined => this.mirrors.get(project);
 
   readonly listMirrors = (): readonly MirrorRecord[] => [...this.mirrors.values()];
+
+  /** Returns the names in alphabetical order. */
+  readonly listArchivedProjects = (): readonly string[] => this.archivedProjects;
 
   /** Returns all clients, including revoked clients. */
   readonly list = (): readonly ClientRecord[] => this.table.records;

@@ -109,6 +109,11 @@ export interface AgentResult {
   readonly sequences: readonly number[];
 }
 
+/** What a reader may see, and what the hub knows about projects besides its log. */
+export interface IndexReader extends ReadFilter {
+  readonly archivedProjects?: readonly string[];
+}
+
 /** One reader's view of the index during a query. */
 interface ReaderView {
   readonly sql: Sqlite;
@@ -117,8 +122,14 @@ interface ReaderView {
   readonly meaning: Meaning | undefined;
 }
 
-function createReaderView(sql: Sqlite, reader: ReadFilter, meaning?: Meaning): ReaderView {
-  return { sql, meaning, reader, entries: new EntryReader(sql, { canRead: (entry) => canRead(reader, entry) }) };
+function createReaderView(sql: Sqlite, reader: IndexReader, meaning?: Meaning): ReaderView {
+  const { archivedProjects } = reader;
+  return {
+    sql,
+    meaning,
+    reader,
+    entries: new EntryReader(sql, { canRead: (entry) => canRead(reader, entry), archivedProjects }),
+  };
 }
 
 /** An entry with the fields of its line in the log, such as the digest. */
@@ -143,7 +154,7 @@ function search(
   );
   if (types.length === 0 || reader.origins?.size === 0) return [];
   const filter = { types, kind, project, origins: reader.origins, since, until, limit };
-  const cacheView = { localSequences: [], types };
+  const cacheView = { localSequences: [], types, archivedProjects: view.entries.getArchivedProjects() };
   const { candidates, corpusStats } = selectSearchCandidates(sql, searchQuery, filter, cacheView);
   const entries = view.entries.shared
     .addRelated(addSimilarCandidates(sql, candidates, meaning?.similar, cacheView))
@@ -265,7 +276,7 @@ export class EntryIndex {
     return this.cache.backfill(skipWithheldVersions(parseLogLines(lines).receivedEntries, withheld));
   }
 
-  list(query: WebQuery, reader: ReadFilter, meaning?: Meaning): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
+  list(query: WebQuery, reader: IndexReader, meaning?: Meaning): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
     const { q, type, kind, project, after } = query;
     const searchQuery = parseQuery(q);
     const isSearch = searchQuery.terms.length > 0 || searchQuery.phrases.length > 0;
@@ -304,7 +315,7 @@ export class EntryIndex {
   }
 
   /** Returns an entry's details. @param entry the entry as stored in the log; the reader must be allowed to read it */
-  entry(entry: StoredEntry, isHidden: boolean, reader: ReadFilter): Promise<EntryDetail> {
+  entry(entry: StoredEntry, isHidden: boolean, reader: IndexReader): Promise<EntryDetail> {
     return this.read((sql) => this.buildEntryDetail(createReaderView(sql, reader), entry, isHidden));
   }
 
@@ -312,7 +323,7 @@ export class EntryIndex {
     return this.read((sql) => buildProjectRows(sql, this.getEntryCounts(sql, reader), nowMs, reader));
   }
 
-  overview(nowMs: number, reader: ReadFilter): Promise<Overview> {
+  overview(nowMs: number, reader: IndexReader): Promise<Overview> {
     return this.read((sql) => {
       const { entries } = createReaderView(sql, reader);
       return buildOverview(sql, this.getEntryCounts(sql, reader), nowMs, reader, entries);
@@ -322,7 +333,7 @@ export class EntryIndex {
   /** Runs an agent's search and returns the same text as `ctx mcp`. */
   searchForAgent(
     { query, since: from, limit, ...entryFilter }: AgentSearch,
-    reader: ReadFilter,
+    reader: IndexReader,
     meaning?: Meaning,
   ): Promise<AgentResult> {
     return this.read((sql) => {
@@ -350,7 +361,7 @@ export class EntryIndex {
    * @param ids entry IDs or numbers
    * @throws HubError `bad_data` if none of the entries is visible to the reader
    */
-  readForAgent(ids: readonly string[], reader: ReadFilter): Promise<AgentResult> {
+  readForAgent(ids: readonly string[], reader: IndexReader): Promise<AgentResult> {
     return this.read((sql) => {
       const view = createReaderView(sql, reader);
       const matchesById = ids.map((id) => resolveReference(view, id));

@@ -68,11 +68,12 @@ export const selectEntriesWhere = (
     .map(({ line }) => parseStoredEntry(line));
 
 export function toEntryLink(entry: (StoredEntry & LifecycleFields) | ReceivedView): EntryLink {
-  const { sequence, type, content, received_at, supersedes, stage, edited } = entry;
+  const { sequence, type, content, received_at, supersedes, stage, archived, edited } = entry;
   const record = parseRecordContent(content);
   return {
     sequence,
     stage,
+    archived,
     type,
     kind: getEntryKind(entry),
     updated: stage === undefined ? supersedes !== undefined : edited !== undefined,
@@ -238,7 +239,8 @@ export function buildOverview(
   const reviewRows = findEntriesToReview(sql, nowMs, reader, entries);
   const recentDecisions = selectRecentEntries(sql, { kind: 'decision', after: 0 }, reader)
     .map((entry) => entries.describeVersion(entry))
-    .filter((entry) => entry.stage === 'current' && !reviewRows.some(({ sequence }) => sequence === entry.sequence))
+    .filter(({ stage, archived }) => stage === 'current' && archived !== true)
+    .filter((entry) => !reviewRows.some(({ sequence }) => sequence === entry.sequence))
     .slice(0, MAX_RECENT_DECISIONS)
     .map((entry) => ({ ...toEntryLink(entry), origin: entry.origin, note: describeReplacedEntry(sql, entry, reader) }));
   return { projects: new Set(counts.map(getOrigin)).size, weeks, decided: recentDecisions, look: reviewRows };
@@ -300,7 +302,7 @@ function findEntriesToReview(
     .slice(0, MAX_SCANNED_ROWS);
   const candidates = new Map([...tasks, ...flagged].map((entry) => [entry.sequence, entry]));
   const findings = computeFindings(
-    [...candidates.values()].filter(({ stage }) => stage !== 'obsolete'),
+    [...candidates.values()].filter(({ stage, archived }) => stage !== 'obsolete' && archived !== true),
     {
       history: undefined,
       getConfirmedMs: (entry) => {

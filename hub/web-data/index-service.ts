@@ -16,7 +16,7 @@ import type { AlertCause } from '../monitoring/alerts';
 import { readFreeBytes } from '../data-dir/disk';
 import { findWithheldParents } from '../engine/withheld-parents';
 import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
-import type { AgentSearch } from './entry-index';
+import type { AgentSearch, IndexReader } from './entry-index';
 import { findMeaningForAgent, findMeaningForList } from './query-meaning';
 import type { SimilarFinder } from '../../core/protocol/semantic-search';
 import { IndexWorker } from './worker-client';
@@ -48,6 +48,7 @@ interface IndexServiceDeps {
   readonly log: LogReader;
   readonly hiddenSequences: ReadonlySet<number>;
   readonly hiddenKeys: ReadonlySet<string>;
+  readonly listArchivedProjects: () => readonly string[];
   /** Reports a non-fatal error that leaves the web UI's results incomplete. */
   readonly warn: (error: unknown) => void;
   /** Raises the health alert for an unusable index, or clears it. */
@@ -89,7 +90,7 @@ export class IndexService {
 
   async list(query: WebQuery, reader: ReadFilter, findSimilar?: SimilarFinder): Promise<EntryList> {
     const { meaning, notice } = await findMeaningForList(query, findSimilar);
-    const entryList = await this.runQuery(() => this.worker.call('list', query, reader, meaning));
+    const entryList = await this.runQuery(() => this.worker.call('list', query, this.toIndexReader(reader), meaning));
     const { log, hiddenSequences } = this.deps;
     const isIncomplete = this.firstSequence > 1 || (this.cursor?.sequence ?? 0) < log.head().sequence;
     const rows = entryList.rows.filter(({ sequence }) => !hiddenSequences.has(sequence));
@@ -106,7 +107,7 @@ export class IndexService {
     if (line?.sequence !== sequence) return undefined;
     const entry = JSON.parse(Buffer.from(line.bytes).toString('utf8')) as StoredEntry;
     if (!isValidEntry(entry) || !canRead(reader, entry)) return undefined;
-    return this.runQuery(() => this.worker.call('entry', entry, isHidden, reader));
+    return this.runQuery(() => this.worker.call('entry', entry, isHidden, this.toIndexReader(reader)));
   }
 
   projects(reader: ReadFilter): Promise<readonly Omit<ProjectRow, 'people'>[]> {
@@ -114,7 +115,7 @@ export class IndexService {
   }
 
   overview(reader: ReadFilter): Promise<Overview> {
-    return this.runQuery(() => this.worker.call('overview', Date.now(), reader));
+    return this.runQuery(() => this.worker.call('overview', Date.now(), this.toIndexReader(reader)));
   }
 
   /** Searches or fetches entries for an agent. @throws HubError see {@link EntryIndex.readForAgent} */
@@ -126,8 +127,8 @@ export class IndexService {
     const { meaning, notice } = 'query' in query ? await findMeaningForAgent(query, findSimilar) : {};
     const { text, sequences } = await this.runQuery(() =>
       'query' in query
-        ? this.worker.call('searchForAgent', query, reader, meaning)
-        : this.worker.call('readForAgent', query, reader),
+        ? this.worker.call('searchForAgent', query, this.toIndexReader(reader), meaning)
+        : this.worker.call('readForAgent', query, this.toIndexReader(reader)),
     );
     // An entry may have been hidden while the query was running.
     if (sequences.some((sequence) => this.deps.hiddenSequences.has(sequence)))
@@ -144,6 +145,10 @@ export class IndexService {
     // Let pending writes finish, because an interrupted transaction would need a rollback on the next start.
     await Promise.all([this.pendingUpdate, this.pendingBackfill]);
     await this.worker.close();
+  }
+
+  private toIndexReader(reader: ReadFilter): IndexReader {
+    return { ...reader, archivedProjects: this.deps.listArchivedProjects() };
   }
 
   /** Runs a query, rebuilding the index if it is corrupt or was deleted. */

@@ -44,7 +44,8 @@ export async function findCandidates(
   const filter = { ...toSearchFilter(query), limit: isIndexed ? limit : undefined };
   const mergeRules = await source.loadRuleMerger(query, rules);
   return source.read(query, (snapshot) => {
-    const { sql, view, reader } = snapshot;
+    const { sql, reader } = snapshot;
+    const view = { ...snapshot.view, archivedProjects: reader.getArchivedProjects() };
     const localEntries = project === (query.project ?? project) ? snapshot.localEntries : [];
     const local = selectLocalCandidates({ ...snapshot, localEntries }, paths, {
       queries: texts,

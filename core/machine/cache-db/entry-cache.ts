@@ -42,6 +42,8 @@ export interface SyncProgress {
   readonly seeded?: Cursor | undefined;
   /** How many of the retractions in this database were also applied to the user's other files. */
   readonly swept?: number | undefined;
+  /** The archived projects, as the hub last reported them. The log doesn't record them. */
+  readonly archived?: readonly string[] | undefined;
 }
 
 export const isSeeded = (progress: SyncProgress | undefined): boolean =>

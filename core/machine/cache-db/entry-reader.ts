@@ -23,6 +23,7 @@ import {
   type VersionFacts,
 } from '../../view/entry-view';
 import type { Sqlite } from '../database/sqlite';
+import { selectSyncProgress } from './entry-cache';
 import { selectVersion } from './feed-queries';
 import { selectFlags, type FlagAnswer, selectFlagAnswers } from './flag-queries';
 import type { CachedEntry } from './queries';
@@ -39,6 +40,8 @@ export interface CheckoutFacts extends CheckoutEntries {
 interface ReaderOptions {
   readonly canRead?: ((entry: StoredEntry) => boolean) | undefined;
   readonly checkout?: CheckoutFacts | undefined;
+  /** The hub knows these itself. A cache has those that the hub last reported. */
+  readonly archivedProjects?: readonly string[] | undefined;
   /** Finds an entry's place in the export. */
   readonly locate?: ((entry: StoredEntry) => Pick<FileEntry, 'file' | 'line'>) | undefined;
 }
@@ -61,6 +64,10 @@ export class EntryReader {
   /** The same, except that the checkout's files take the place of their shared versions. */
   readonly inCheckout: CachedVersions;
   readonly getFlags = lazy((): EntryFlags => (this.sql === undefined ? {} : selectFlags(this.sql)));
+  readonly getArchivedProjects = lazy(
+    (): ReadonlySet<string> =>
+      new Set(this.options.archivedProjects ?? (this.sql && selectSyncProgress(this.sql)?.archived)),
+  );
 
   /** @param sql undefined if the project has no cache */
   constructor(
@@ -89,6 +96,7 @@ export class EntryReader {
       share: version.origin === checkout?.project ? checkout.getVersionShare(version.id) : undefined,
       name: ambiguousIds.has(version.id) ? entryKey(version) : undefined,
       location: locate?.(version),
+      isProjectArchived: this.getArchivedProjects().has(version.origin),
       ...facts,
     });
   }
@@ -123,6 +131,7 @@ export class EntryReader {
         flag: this.getFlags()[entryKey({ origin, id: numberedVersions[index]?.at(-1)?.id ?? '' })],
         share,
         name: ambiguousIds.has(file.id) ? entryKey(name) : undefined,
+        isProjectArchived: this.getArchivedProjects().has(origin),
       });
     });
   }

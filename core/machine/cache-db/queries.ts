@@ -39,6 +39,8 @@ export interface CacheView {
   /** The part of `localSequences` that was sent from the project's folder, but is in none of its files or commits. */
   readonly unfiledSequences?: readonly number[];
   readonly types: readonly EntryType[];
+  /** The projects whose entries must not crowd others out of a search's candidates. */
+  readonly archivedProjects?: ReadonlySet<string>;
 }
 
 const toPlaceholders = (values: readonly unknown[]): string => values.map(() => '?').join(', ');
@@ -397,7 +399,10 @@ function rankMatches(
 const TOP_RANKED_QUERY = `select sequence, origin from json_each(?) cross join entries on sequence = value
   where origin not in (select value from json_each(?)) limit ?`;
 
-/** Adds the best matches. If most of them come from a few projects, also adds the best matches from other projects. */
+/**
+ * Adds the best matches. If most of them come from a few projects, or some from archived ones, also adds the best matches
+ * from other projects.
+ */
 function addBestMatches(
   sequences: Set<number>,
   sql: Sqlite,
@@ -409,7 +414,8 @@ function addBestMatches(
   const limit = Math.max(maxCandidates, RANKED_PER_QUERY);
   const excludedProjects: string[] = [];
   let ranking = rankMatches(sql, expression, filter, view, excludedProjects, limit);
-  for (let round = 0; round < MAX_ROUNDS; round++) {
+  const { archivedProjects = new Set() } = view;
+  for (let round = 0; round < MAX_ROUNDS;) {
     // Later rounds only fill the places that one project may not take.
     const count = round === 0 ? maxCandidates : Math.ceil((1 - MAX_PROJECT_SHARE) * maxCandidates);
     const selectTopRows = (): readonly SqlRow[] =>
@@ -427,8 +433,11 @@ function addBestMatches(
     const dominantProjects = [...countsByProject]
       .filter(([, projectCount]) => projectCount > MAX_PROJECT_SHARE * count)
       .map(([origin]) => origin);
-    if (topRows.length < count || dominantProjects.length === 0) break;
-    excludedProjects.push(...dominantProjects);
+    const hasArchived = [...countsByProject.keys()].some((origin) => archivedProjects.has(origin));
+    if (topRows.length < count || (dominantProjects.length === 0 && !hasArchived)) break;
+    // Archived entries rank last, so the round is repeated without them.
+    excludedProjects.push(...(hasArchived ? archivedProjects : dominantProjects));
+    if (!hasArchived) round++;
   }
 }
 

@@ -103,6 +103,40 @@ describe('web UI entry index', () => {
     });
   });
 
+  it('labels the entries of 500 archived projects, and ranks them below a current one that matches less well', async () => {
+    const archivedProjects = Array.from({ length: 500 }, (_, index) => `old-${index}`);
+    const index = await indexOf(
+      line(1, { content: `Use a queue\n\nIt replaces cron for jobs.${' Workers poll it.'.repeat(50)}` }),
+      ...archivedProjects.map((origin, offset) => line(offset + 2, { origin, content: 'Cron runs the cron jobs' })),
+    );
+    const reader = { archivedProjects };
+    const { rows } = await index.list({ q: 'cron jobs', after: 0 }, reader);
+    assert.deepEqual(
+      rows.slice(0, 2).map(({ archived, warnings }) => [archived, warnings[0]?.label]),
+      [
+        [undefined, undefined],
+        [true, 'archived'],
+      ],
+    );
+    const similar = {
+      indexing: false,
+      entries: [
+        { sequence: 2, id: 'e-2', similarity: 0.9 },
+        { sequence: 1, id: 'e-1', similarity: 0.4 },
+      ],
+    };
+    const query = { query: 'cron jobs nightly', limit: 2 };
+    for (const meaning of [undefined, { text: query.query, similar }]) {
+      const { text, sequences } = await index.searchForAgent(query, reader, meaning);
+      assert.equal(sequences[0], 1);
+      assert.match(text, /old-\d+ .* archived/);
+    }
+    assert.match((await index.readForAgent(['e-2'], reader)).text, /archived/);
+    const named = await index.list({ q: 'Cron runs the cron jobs', after: 0 }, reader);
+    assert.equal(named.rows[0]?.archived, true);
+    assert.deepEqual((await index.overview(Date.parse(AT), reader)).decided, []);
+  });
+
   it('lists only decisions as recent decisions', async () => {
     const index = await indexOf(line(1), line(2, { type: 'convention' }), line(3, { type: 'learning' }));
     assert.deepEqual(
