@@ -1,6 +1,7 @@
 // Bundles the products (dist/) and, with --tests, the test files (dist-test/). All bundles are CommonJS, because
 // several dependencies fail in ESM bundles with a "Dynamic require" error.
 import * as esbuild from 'esbuild';
+import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { lastModified, listTests, PRODUCT_SOURCES } from './scripts/build/sources.mjs';
@@ -49,9 +50,47 @@ function thirdPartyNotices(inputs) {
     const { name, version, license } = JSON.parse(fs.readFileSync(path.join(folder, 'package.json'), 'utf8'));
     const file = fs.readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry));
     if (license === undefined && file === undefined) throw new Error(`${name} has no license and must not be bundled`);
-    return `${name} ${version} (${license})\n\n${file === undefined ? '' : fs.readFileSync(path.join(folder, file), 'utf8').trim()}`;
+    // Mermaid's packages list the code that they adapted in a second file.
+    const texts = [file, 'THIRD_PARTY_NOTICES']
+      .filter((entry) => entry !== undefined && fs.existsSync(path.join(folder, entry)))
+      .map((entry) => fs.readFileSync(path.join(folder, entry), 'utf8').trim());
+    return `${name} ${version} (${license})\n\n${texts.join('\n\n')}`;
   });
   return `This product contains the following third-party software.\n\n${notices.join(`\n\n${'-'.repeat(80)}\n\n`)}\n`;
+}
+
+const BROWSERS = ['chrome120', 'firefox121', 'safari17'];
+
+/**
+ * Builds diagrams.js, which contains Mermaid. Started as a worker, it lays out diagrams. Loaded by a VS Code webview, it
+ * finds the page's diagrams and starts that worker from its own text.
+ */
+async function buildDiagrams(outdir, plugins) {
+  const [worker, webview] = await Promise.all(
+    ['worker-main.ts', 'webview-main.ts'].map((name) =>
+      esbuild.build({
+        entryPoints: [`core/diagrams/${name}`],
+        bundle: true,
+        format: 'iife',
+        target: BROWSERS,
+        supported: { 'template-literal': false },
+        minify: true,
+        metafile: true,
+        write: false,
+        plugins,
+        logLevel: 'warning',
+      }),
+    ),
+  );
+  const text =
+    `function runDiagramWorker(){\n${worker.outputFiles[0].text}}\n` +
+    `if(typeof document==="undefined")runDiagramWorker();else{\n${webview.outputFiles[0].text}}\n`;
+  fs.mkdirSync(outdir, { recursive: true });
+  fs.writeFileSync(path.join(outdir, 'diagrams.js'), text);
+  // A webview decodes the script in its page's encoding.
+  escapeNonAscii(path.join(outdir, 'diagrams.js'));
+  const url = `/page/diagrams-${createHash('sha256').update(text).digest('hex').slice(0, 16)}.js`;
+  return { define: { CTX_DIAGRAMS_URL: JSON.stringify(url) }, inputs: worker.metafile.inputs };
 }
 
 const PAGE = 'hub/web-ui';
@@ -61,17 +100,17 @@ const TYPES = { '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg
  * Builds the web UI for embedding in the hub, as a map from path to content and MIME type. File names include a hash,
  * so browsers can cache them forever.
  */
-async function buildPage() {
+async function buildPage(define) {
   const { outputFiles, metafile } = await esbuild.build({
     entryPoints: [`${PAGE}/main.tsx`, `${PAGE}/page.css`, 'media/icon.svg'],
     bundle: true,
     splitting: true,
     format: 'esm',
     platform: 'browser',
-    target: ['chrome120', 'firefox121', 'safari17'],
+    target: BROWSERS,
     jsx: 'automatic',
     jsxImportSource: 'preact',
-    define: shared.define,
+    define: { ...shared.define, ...define },
     minify: !process.argv.includes('--dev'),
     metafile: true,
     write: false,
@@ -106,7 +145,8 @@ function escapeNonAscii(file) {
  * @returns the paths of all bundled source files
  */
 export async function bundleProducts(outdir, plugins = [], define = {}) {
-  const page = await buildPage();
+  const diagrams = await buildDiagrams(outdir, plugins);
+  const page = await buildPage(diagrams.define);
   const options = {
     ...shared,
     outdir,
@@ -128,7 +168,7 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
     esbuild.build({
       ...minified,
       entryPoints: { hub: 'hub/main.ts' },
-      define: { ...options.define, CTX_PAGE: JSON.stringify(page.files) },
+      define: { ...options.define, ...diagrams.define, CTX_PAGE: JSON.stringify(page.files) },
       // Like commands.js, hub.js may run as a vm.Script.
       supported: { 'dynamic-import': false },
     }),
@@ -151,7 +191,7 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
   const wasm = SQLITE.replace(/js$/, 'wasm');
   fs.copyFileSync(wasm, path.join(outdir, path.basename(wasm)));
   fs.copyFileSync(ONNX_RUNTIME, path.join(outdir, 'onnxruntime.wasm'));
-  return [page, ...builds.map(({ metafile }) => metafile)].flatMap(({ inputs }) => Object.keys(inputs));
+  return [diagrams, page, ...builds.map(({ metafile }) => metafile)].flatMap(({ inputs }) => Object.keys(inputs));
 }
 
 /** The last file that a build writes. Its modification time is set to the time when the build started. */

@@ -2,7 +2,7 @@
  * Serves the web UI: public static files, and the entries that a signed-in user can read (PROTOCOL.md, section "Web
  * UI").
  */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { isEntryType, isProjectName } from '../../core/entry/entry';
 import { isEntryKind } from '../../core/entry/entry-kind';
@@ -30,6 +30,7 @@ import {
   sendReply,
   sendText,
 } from './http-responses';
+import { loadDiagramScript } from './diagram-script';
 import { isFromBrowser } from './guard-page';
 import { RateLimiter } from './rate-limiter';
 import type { SemanticService } from '../semantic/semantic-service';
@@ -62,6 +63,8 @@ const renderNotFoundPage = (shell: string): string =>
  * shell is served at `/`.
  */
 declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonly text: string }>>;
+/** The path of the diagram worker's script, which includes a hash. */
+declare const CTX_DIAGRAMS_URL: string;
 
 /** The paths that return the app shell. Routing within the app happens in the browser. */
 const SHELL_PATH = /^\/(?:e\/\d{1,16}|overview|projects|rules|hub|join)?$/;
@@ -80,8 +83,9 @@ const SIMILAR_REQUEST = similarRequestSchema();
 
 const SECURITY_HEADERS = {
   'content-security-policy':
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; " +
-    "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'",
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; " +
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; " +
+    'trusted-types diagram-worker',
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'no-referrer',
   'cross-origin-opener-policy': 'same-origin',
@@ -90,24 +94,52 @@ const SECURITY_HEADERS = {
 
 const gzipCache = new Map<string, Buffer>();
 
+const acceptsGzip = ({ headers }: IncomingMessage): boolean => /\bgzip\b/.test(String(headers['accept-encoding']));
+
+function sendFile(
+  request: IncomingMessage,
+  response: ServerResponse,
+  body: Buffer,
+  headers: OutgoingHttpHeaders,
+): void {
+  response.writeHead(200, {
+    ...SECURITY_HEADERS,
+    ...(acceptsGzip(request) ? { 'content-encoding': 'gzip' } : {}),
+    'content-length': String(body.length),
+    // Files other than the app shell can be cached indefinitely, because their names include a hash.
+    'cache-control': 'public, max-age=31536000, immutable',
+    vary: 'accept-encoding',
+    ...headers,
+  });
+  response.end(request.method === 'HEAD' ? undefined : body);
+}
+
 function serveFile(path: string, request: IncomingMessage, response: ServerResponse): void {
   if (request.method !== 'GET' && request.method !== 'HEAD')
     return rejectRequest(response, allowOnly(response, 'GET, HEAD'));
   const file = CTX_PAGE[path];
   if (file === undefined) return rejectUnknownUrl(request, response);
-  const acceptsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding']));
-  let body = acceptsGzip ? gzipCache.get(path) : Buffer.from(file.text);
+  let body = acceptsGzip(request) ? gzipCache.get(path) : Buffer.from(file.text);
   if (body === undefined) gzipCache.set(path, (body = gzipSync(file.text, { level: 9 })));
-  response.writeHead(200, {
-    ...SECURITY_HEADERS,
-    ...(acceptsGzip ? { 'content-encoding': 'gzip' } : {}),
+  sendFile(request, response, body, {
     'content-type': file.type,
-    'content-length': String(body.length),
-    // The other files can be cached indefinitely, because the app shell refers to them by names that include a hash.
-    'cache-control': path === '/' ? 'no-cache' : 'public, max-age=31536000, immutable',
-    vary: 'accept-encoding',
+    ...(path === '/' && { 'cache-control': 'no-cache' }),
   });
-  response.end(request.method === 'HEAD' ? undefined : body);
+}
+
+async function serveDiagramScript(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
+  if (request.method !== 'GET' && request.method !== 'HEAD') return allowOnly(response, 'GET, HEAD');
+  const script = await loadDiagramScript().catch(() => undefined);
+  if (script === undefined) {
+    rejectRequest(response, 404, 'The hub can’t read diagrams.js next to hub.js. Reinstall ctx.');
+    return undefined;
+  }
+  sendFile(request, response, acceptsGzip(request) ? script.gzipped : script.plain, {
+    'content-type': 'text/javascript; charset=utf-8',
+    // A worker has its own policy. This one can't send a request, not even to the hub.
+    'content-security-policy': "default-src 'none'",
+  });
+  return undefined;
 }
 
 /** Rejects an unknown URL with a page for a browser, and with JSON for any other client. */
@@ -152,6 +184,7 @@ export class WebUiRoutes {
     else if (path === SIMILAR_PATH) send(this.handleSimilar(request, response));
     else if (DATA_PATH.test(path)) send(this.handleData(path, new URLSearchParams(queryString), request, response));
     else if (SHELL_PATH.test(path)) this.serveShell(request, response);
+    else if (path === CTX_DIAGRAMS_URL) send(serveDiagramScript(request, response));
     else if (path.startsWith('/page/')) serveFile(path, request, response);
     else return false;
     return true;

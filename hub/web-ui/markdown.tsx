@@ -8,6 +8,7 @@ import { splitAtPaths } from '../../core/entry/path-words';
 import { decodeText, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import type { EntryDetail, EntryLink } from '../../core/protocol/web-api';
 import { Link } from './components';
+import { Diagram } from './diagram';
 import { entryHref } from './state';
 
 interface Scope {
@@ -15,6 +16,7 @@ interface Scope {
   readonly isInLink: boolean;
   /** Only a record has sections of its own, and so subsections. */
   readonly isRecord: boolean;
+  readonly counts: { diagrams: number };
   readonly paths: ReadonlyMap<string, EntryLink | string>;
 }
 
@@ -130,6 +132,7 @@ function renderToken(token: Token, scope: Scope): ComponentChildren {
     case 'codespan':
       return renderPath(<code>{text}</code>, paths.get(text));
     case 'code':
+      if (lang === 'mermaid') return <Diagram source={text} index={scope.counts.diagrams++} />;
       return (
         <pre tabIndex={0}>
           {lang ? <span class="host">{`${lang}\n`}</span> : null}
@@ -177,6 +180,7 @@ export function Markdown({ text, entry }: { readonly text: string; readonly entr
   try {
     return renderTokens(lexField(text, entry), {
       depth: 0,
+      counts: { diagrams: 0 },
       isInLink: false,
       isRecord: entry.authors !== undefined,
       paths: new Map(entry.paths),

@@ -22,6 +22,7 @@ const IMPURE =
 /** The layer rules. The first rule with a matching folder applies, so more specific rules come first. */
 const RULES: readonly Rule[] = [
   { folder: 'core/machine', packages: /^(node:|zod$|uuid$|pino$|openid-client$)/ },
+  { folder: 'core/diagrams', packages: /^mermaid$/, alone: true },
   { folder: 'core/git', packages: /^(node:|yaml$)/ },
   { folder: 'core/client/agent-files', packages: /^(node:|zod$|jsonc-parser$|smol-toml$)/ },
   { folder: 'core/client/project', packages: /^(node:|zod$|uuid$|yaml$)/ },
