@@ -7,19 +7,37 @@ import { describeCitedEntry, isAtCitation, findDefinition } from '../language/ci
 import type { Project } from '../project/project';
 import { toCitationRange } from './citation-decorations';
 import { type DocumentLinks, isShownInCode } from './document-links';
-import { toSingleLine } from '../../core/entry/untrusted-text';
+import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
+
+/** An entry that has no `origin` is the project's own. */
+export type OpenedEntry = Pick<EntryView, 'id' | 'type' | 'title' | 'origin' | 'number' | 'first_id'>;
 
 /** Returns a command without arguments that opens an entry's page. */
-type GetOpenCommand = (project: Project, entry: EntryView) => string;
+type GetOpenCommand = (project: Project, entry: OpenedEntry) => string;
 
-function formatHover(project: Project, entry: EntryView, command: string, showsPath: boolean): vscode.MarkdownString {
-  const { title, paragraphs, credits } = describeCitedEntry(entry, project.origin);
+function formatHover(
+  project: Project,
+  entry: EntryView,
+  getOpenCommand: GetOpenCommand,
+  showsPath: boolean,
+): vscode.MarkdownString {
+  const { title, warnings, summary, credits } = describeCitedEntry(entry, project.origin);
+  const enabledCommands: string[] = [];
+  const toOpenLink = (label: string, target: OpenedEntry): string => {
+    const command = getOpenCommand(project, target);
+    enabledCommands.push(command);
+    return `[${escapeMarkdown(label)}](command:${command})`;
+  };
+  const notes = warnings.map(({ text, replacement }) => {
+    if (replacement === undefined) return escapeMarkdown(text);
+    const link = toOpenLink(toPlainTitle(replacement.title), { ...replacement, origin: replacement.project });
+    return `${escapeMarkdown(text)}: ${link}`;
+  });
   const details = showsPath ? `${credits} · ${toSingleLine(entry.path ?? '')}` : credits;
-  const footer = `${escapeMarkdown(details)} · [Open](command:${command})`;
-  const hover = new vscode.MarkdownString(
-    [`**${escapeMarkdown(title)}**`, ...paragraphs.map(escapeMarkdown), footer].join('\n\n'),
-  );
-  hover.isTrusted = { enabledCommands: [command] };
+  const footer = `${escapeMarkdown(details)} · ${toOpenLink('Open', entry)}`;
+  const paragraphs = [`**${escapeMarkdown(title)}**`, ...notes, escapeMarkdown(summary), footer];
+  const hover = new vscode.MarkdownString(paragraphs.filter((text) => text !== '').join('\n\n'));
+  hover.isTrusted = { enabledCommands };
   return hover;
 }
 
@@ -45,9 +63,7 @@ export function registerCitationProviders(links: DocumentLinks, getOpenCommand: 
           if (cited === undefined) return undefined;
           const { project, entries, range } = cited;
           const isAmbiguous = entries.length > 1;
-          const contents = entries.map((entry) =>
-            formatHover(project, entry, getOpenCommand(project, entry), isAmbiguous),
-          );
+          const contents = entries.map((entry) => formatHover(project, entry, getOpenCommand, isAmbiguous));
           const notice = `${document.getText(range)} is ambiguous. Add the record's path beside it.`;
           if (isAmbiguous) contents.unshift(new vscode.MarkdownString(escapeMarkdown(notice)));
           return new vscode.Hover(contents, range);

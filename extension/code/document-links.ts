@@ -15,6 +15,8 @@ const REFRESH_MS = 500;
 
 export interface LinkedDocument {
   readonly project: Project;
+  /** Relative to the project, with forward slashes. */
+  readonly file: string;
   readonly links: readonly FileLink[];
 }
 
@@ -87,6 +89,6 @@ export class DocumentLinks implements vscode.Disposable {
     this.loadedProjects.set(project, loaded);
     const isHuge = document.offsetAt(new vscode.Position(document.lineCount, 0)) > MAX_CODE_BYTES;
     const lines = isHuge ? [] : splitLines(document.getText());
-    return { project, links: await (await loaded.codeLinks).find({ file, lines }) };
+    return { project, file, links: await (await loaded.codeLinks).find({ file, lines }) };
   }
 }

@@ -1,7 +1,6 @@
 /** Shows the titles of the entries that are about a file above its first line, or above the lines that they name. */
 import * as vscode from 'vscode';
-import { groupBy } from '../../core/base/group-by';
-import { groupByEntry, type LinkedEntry } from '../../core/code-links/file-links';
+import { groupByEntry } from '../../core/code-links/file-links';
 import { describeLinks, formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { getStageLabel } from '../../core/entry/stage';
@@ -16,19 +15,20 @@ import { entryUri, showEntry } from '../feed/entry-uri';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { CitationDecorations } from './citation-decorations';
-import { registerCitationProviders } from './citation-providers';
+import { type OpenedEntry, registerCitationProviders } from './citation-providers';
 import { DocumentLinks, isShownInCode } from './document-links';
+import { groupLensEntries } from './lens-entries';
 
 const MAX_TITLES_PER_LINE = 2;
 const MAX_TITLE_LENGTH = 60;
 const SHOW_ALL_COMMAND = 'ctxHub.showFileEntries';
 
-const toSelected = ({ id, origin }: Project, entry: EntryView): SelectedEntry => ({
+const toSelected = ({ id, origin }: Project, entry: OpenedEntry): SelectedEntry => ({
   source: id,
   entry: { ...entry, origin: entry.origin ?? origin },
 });
 
-const getOpenCommand = (project: Project, entry: EntryView): string =>
+const getOpenCommand = (project: Project, entry: OpenedEntry): string =>
   createOpenCommand(toSelected(project, entry)).command;
 
 export class FileEntries implements vscode.Disposable {
@@ -73,8 +73,9 @@ export class FileEntries implements vscode.Disposable {
   private async buildLenses(document: vscode.TextDocument): Promise<vscode.CodeLens[]> {
     const linked = isShownInCode() ? await this.links.get(document) : undefined;
     if (linked === undefined) return [];
-    const toCommand = ({ entry }: LinkedEntry): vscode.Command => {
-      const label = entry.flag === undefined ? '' : `${entry.flag.kind}: `;
+    const toCommand = (entry: EntryView): vscode.Command => {
+      const note = getStageLabel(entry) ?? entry.flag?.kind;
+      const label = note === undefined ? '' : `${note}: `;
       return {
         // A lens swallows a plain space after an icon.
         title: `$(${getTypeInfo(entry.type).icon})\u00A0${label}${withoutIcons(toPlainTitle(formatLabeledTitle(entry), MAX_TITLE_LENGTH))}`,
@@ -82,15 +83,13 @@ export class FileEntries implements vscode.Disposable {
         command: getOpenCommand(linked.project, entry),
       };
     };
-    const links = linked.links.filter(({ kind }) => kind !== 'citation');
-    return [...groupBy(links, ({ lines }) => (lines?.start ?? 1) - 1)].flatMap(([line, lineLinks]) => {
-      const entries = groupByEntry(lineLinks);
+    return [...groupLensEntries(linked.file, linked.links)].flatMap(([line, entries]) => {
       const moreCount = entries.length - MAX_TITLES_PER_LINE;
       const commands = [
         ...entries.slice(0, MAX_TITLES_PER_LINE).map(toCommand),
         ...(moreCount > 0 ? [{ title: `${moreCount} more`, command: SHOW_ALL_COMMAND }] : []),
       ];
-      return commands.map((command) => new vscode.CodeLens(new vscode.Range(line, 0, line, 0), command));
+      return commands.map((command) => new vscode.CodeLens(new vscode.Range(line - 1, 0, line - 1, 0), command));
     });
   }
 }

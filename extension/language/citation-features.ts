@@ -9,6 +9,7 @@ import { resolveReaderProject } from '../../core/client/setup/reader-project';
 import { readProjectName } from '../../core/client/state/connection-file';
 import { splitLines, findCitations } from '../../core/code-links/citations';
 import { createCandidateTest } from '../../core/code-links/file-links';
+import { formatWarning } from '../../core/entry/entry-warnings';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { isAtCitation, describeCitedEntry, findDefinition } from './citation-hints';
 import { getDocumentPath } from './rules/document-projects';
@@ -39,8 +40,9 @@ export async function getCitationHover(document: TextDocument | undefined, posit
   const { column, text } = cited.citation;
   const isAmbiguous = cited.entries.length > 1;
   const sections = cited.entries.map((entry) => {
-    const { title, paragraphs, credits } = describeCitedEntry(entry, cited.catalog.project);
-    return [title, ...paragraphs, credits, ...(isAmbiguous ? [toSingleLine(entry.path ?? '')] : [])].join('\n');
+    const { title, warnings, summary, credits } = describeCitedEntry(entry, cited.catalog.project);
+    const place = isAmbiguous ? toSingleLine(entry.path ?? '') : '';
+    return [title, ...warnings.map(formatWarning), summary, credits, place].filter((line) => line !== '').join('\n');
   });
   if (isAmbiguous) sections.unshift(`${text} is ambiguous. Add the record's path beside it.`);
   // Editors differ in how they escape Markdown, and the text is other people's.

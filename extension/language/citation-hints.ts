@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import type { Citation } from '../../core/code-links/citations';
 import { getKindInfo } from '../../core/entry/entry-kind';
-import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
+import { type EntryWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { listCredits } from '../../core/entry/stage-notes';
 import { toSafeName, toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { extractSentences } from '../../core/search/excerpts';
@@ -12,8 +12,10 @@ import type { EntryView } from '../../core/view/entry-view';
 
 export interface CitationHint {
   readonly title: string;
-  /** Plain text: the entry's sentence, and anything that the reader must know before relying on it. */
-  readonly paragraphs: readonly string[];
+  /** What the reader must know before relying on the entry. */
+  readonly warnings: readonly EntryWarning[];
+  /** The entry's sentence, as plain text. It may be empty. */
+  readonly summary: string;
   /** Such as `ADR-12 · ada · 2025-03-04`. */
   readonly credits: string;
 }
@@ -30,10 +32,8 @@ export function describeCitedEntry(entry: EntryView, project: string): CitationH
       : listCredits(entry).slice(0, 1)),
     ...(date === undefined ? [] : [toSingleLine(date.slice(0, 'YYYY-MM-DD'.length))]),
   ];
-  const paragraphs = [...getWarnings(entry).map(formatWarning), extractSentences(content)].filter(
-    (text) => text !== '',
-  );
-  return { title: toPlainTitle(entry.title), paragraphs, credits: credits.join(' · ') };
+  const [warnings, summary] = [getWarnings(entry), extractSentences(content)];
+  return { title: toPlainTitle(entry.title), warnings, summary, credits: credits.join(' · ') };
 }
 
 export const isAtCitation = (

@@ -1,0 +1,22 @@
+/** Decides which entries a file's lenses name, and in which order. Does not import `vscode`. */
+import { groupBy } from '../../core/base/group-by';
+import { type FileLink, groupByEntry, isCode } from '../../core/code-links/file-links';
+import type { EntryView } from '../../core/view/entry-view';
+
+const isCitation = ({ kind }: FileLink): boolean => kind === 'citation';
+
+/**
+ * A citation counts for the whole file, because its own line already shows the title. The record that the file cites
+ * most comes first.
+ * @returns the entries by 1-based line
+ */
+export function groupLensEntries(file: string, links: readonly FileLink[]): ReadonlyMap<number, readonly EntryView[]> {
+  const shownLinks = links.filter((link) => !isCitation(link) || (isCode(file) && link.isAmbiguous !== true));
+  const linksByLine = groupBy(shownLinks, (link) => (isCitation(link) ? 1 : (link.lines?.start ?? 1)));
+  return new Map(
+    Array.from(linksByLine, ([line, lineLinks]) => {
+      const mostCited = groupByEntry(lineLinks.filter(isCitation)).slice(0, 1);
+      return [line, [...new Set([...mostCited, ...groupByEntry(lineLinks)].map(({ entry }) => entry))]];
+    }),
+  );
+}
