@@ -4,6 +4,8 @@ import type { SavedShare } from '../language/share-states';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { hasDraftChange } from '../../core/entry/stage';
+import { isRepositoryClient } from '../../core/entry/untrusted-text';
+import { findReplacedReferences } from '../../core/lifecycle/references';
 import type { EntryView } from '../../core/view/entry-view';
 
 /** Identifies one project's connection, by the project's folder. */
@@ -63,6 +65,23 @@ export function canClearFlag(
   if (flag === undefined || client === undefined) return false;
   return projects.findOwner(source, origin) !== undefined || getPersonName(flag.client) === getPersonName(client);
 }
+
+/** Whether only a mirror has written the entry. Users can retract only what they have shared themselves. */
+export const isPublishedByMirror = ({
+  record,
+  author = '',
+  client = '',
+}: Pick<EntryView, 'record' | 'author' | 'client'>): boolean =>
+  record !== undefined || [author, client].every(isRepositoryClient);
+
+/** Whether there is anything to compare an entry with: an earlier version, its file, or what it proposes to replace. */
+export const hasOtherText = (
+  { supersedes, stage, content }: Pick<EntryView, 'supersedes' | 'stage' | 'content'>,
+  share: SavedShare | undefined,
+): boolean =>
+  supersedes !== undefined ||
+  (share?.state ?? 'shared') !== 'shared' ||
+  (stage === 'proposed' && findReplacedReferences(content).length > 0);
 
 /**
  * Lists the ways in which a project can change the stage of its own entry. Only a draft can be accepted without its file.

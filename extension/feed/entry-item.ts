@@ -11,6 +11,8 @@ import type { WorkspaceProjects } from '../project/projects';
 import {
   canClearFlag,
   findLocalAddress,
+  hasOtherText,
+  isPublishedByMirror,
   listCopyTargets,
   listStageActions,
   type SelectedEntry,
@@ -76,10 +78,10 @@ function listCapabilities(
     flagged: needsAnswer === true,
     editable: (local ?? record) !== undefined,
     record: record !== undefined,
-    mirrored: entry.record !== undefined,
+    mirrored: isPublishedByMirror(entry),
     copyable: listCopyTargets(projects, source, entry.origin).length > 0,
     clearable: canClearFlag(projects, source, entry, entry.flag),
-    comparable: entry.supersedes !== undefined || entry.stage === 'proposed' || (share?.state ?? 'shared') !== 'shared',
+    comparable: hasOtherText(entry, share),
     // A project can't follow itself.
     followable: entry.kind === 'rule' && (owner === undefined || projects.listPeers(source, entry.origin).length > 0),
     rule: entry.kind === 'rule',

@@ -214,11 +214,14 @@ export class FeedView implements vscode.Disposable {
     const periods = [...groupBy(model.rows, (row) => getPeriod(model.getArrival(row).received_at, now))];
     if (periods.length === 0)
       return model.isEmpty || describeFilter(model.filter) === '' ? [] : [{ kind: 'noMatches' }];
-    return periods.map(([name, rows], index): GroupNode => {
+    return periods.flatMap(([name, rows], index): FeedNode[] => {
       const newestUnread = rows.find((row) => row.kind === 'entry' && row.unread);
       const unreadTime = newestUnread && model.getArrival(newestUnread).received_at;
       const more = index === periods.length - 1 && model.hasMore ? [{ kind: 'more', group: name } as const] : [];
-      return { kind: 'group', name, nodes: [...rows, ...more], isOpen: name !== 'Earlier' || index === 0, unreadTime };
+      const nodes = [...rows, ...more];
+      // A single row shows its age, so a heading would only repeat it.
+      if (nodes.length === 1) return nodes;
+      return [{ kind: 'group', name, nodes, isOpen: name !== 'Earlier' || index === 0, unreadTime }];
     });
   }
 

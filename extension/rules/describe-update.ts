@@ -1,6 +1,6 @@
 /** Describes an update for review, in plain text. */
 import { pluralize } from '../../core/base/units';
-import { formatFlag, toSingleLine } from '../../core/entry/untrusted-text';
+import { formatAuthor, formatFlag, toSingleLine } from '../../core/entry/untrusted-text';
 import {
   isUnreviewedUpdate,
   listUpdateWarnings,
@@ -26,7 +26,7 @@ function toTextChange({ kind, oldRule, newRule, author, reason = 'deleted' }: Ru
   const shownOldRule = isWithdrawn(reason) ? undefined : oldRule;
   const name = (newRule ?? oldRule)?.name ?? '';
   const action = kind === 'renamed' ? `renamed from ${oldRule?.name ?? ''}` : kind;
-  const byAuthor = author === undefined ? '' : ` by ${toSingleLine(author)}`;
+  const byAuthor = author === undefined ? '' : ` by ${toSingleLine(formatAuthor(author))}`;
   return {
     title: (newRule ?? shownOldRule)?.title ?? name,
     description: `Rule ${name}, ${action}${byAuthor}${REMOVAL_NOTES[reason]}`,

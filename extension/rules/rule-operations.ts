@@ -21,6 +21,7 @@ import { buildRuleFile } from '../../core/client/rules/create-rule';
 import type { ProjectRules } from '../../core/client/rules/load-rules';
 import { ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import { toRuleEntryId } from '../../core/entry/rule-id';
+import { formatAuthor } from '../../core/entry/untrusted-text';
 import type { Env } from '../../core/machine/files/platform';
 import { listDirectory } from '../../core/machine/files/regular-file';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -202,7 +203,7 @@ export class RuleOperations {
     const update = this.getFetchedUpdate(root, source);
     const rules = update.nextSource.rules.map(({ rule }) => {
       const author = update.changes.find(({ newRule }) => newRule === rule)?.author;
-      return toRulePageData(rule, author === undefined ? source : `${source}, by ${author}`);
+      return toRulePageData(rule, author === undefined ? source : `${source}, by ${formatAuthor(author)}`);
     });
     return { rules, notes: listOfferNotes(update) };
   }

@@ -63,6 +63,7 @@ story('a repository with ADRs', function () {
     await window.screenshot('mirror-preview');
     await window.clickDialog('Mirror');
     await window.viewRow('Feed', `ADR-1: ${CRON}`).waitFor();
+    assert.equal(await window.viewRow('Feed', 'Today').count(), 0, 'a single row needs no heading');
     assert.equal(await window.page.evaluate('clicks'), 3);
     assert.equal(git(clone, 'status', '--short').trim(), '');
   });

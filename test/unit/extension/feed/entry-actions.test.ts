@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { hasOtherText, isPublishedByMirror } from '../../../../extension/feed/entry-actions';
+
+describe("a row's actions", () => {
+  it('leave out Retract if only a mirror has written the entry', () => {
+    const mirror = 'repository@@shop';
+    const entries = [
+      { author: mirror, client: mirror },
+      { author: mirror, client: 'ada@laptop' },
+      { record: 'adr/1.md' },
+    ];
+    assert.deepEqual(entries.map(isPublishedByMirror), [true, false, true]);
+  });
+
+  it('leave out Compare for a proposal that replaces nothing', () => {
+    const contents = ['Use cron', 'Use cron\n\n**Replaces**: (a1)'];
+    assert.deepEqual(
+      contents.map((content) => hasOtherText({ stage: 'proposed', content }, undefined)),
+      [false, true],
+    );
+  });
+});
