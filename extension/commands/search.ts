@@ -64,8 +64,9 @@ const getExcerpt = (hit: Hit<EntryView>, position: number): string =>
 function toHitItem({ project, hit }: ProjectHit, position: number): HitItem {
   const { entry, via } = hit;
   const { kind, origin = project.origin, date } = entry;
-  const warnings = getWarnings(entry);
-  const labels = listLabels(entry, warnings);
+  const labels = listLabels(entry, getWarnings(entry));
+  // The label says enough about an archived project, so its entries keep their excerpts.
+  const warnings = getWarnings({ ...entry, archived: undefined });
   if (via === 'meaning') labels.unshift('related');
   const excerpts = warnings.length === 0 ? [getExcerpt(hit, position)] : warnings.map(formatWarning);
   const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';

@@ -39,6 +39,7 @@ export interface FeedPage {
   readonly proposals: readonly ReceivedView[];
   /** The number of entries of each project. */
   readonly counts: ReadonlyMap<string, number>;
+  readonly archivedProjects: readonly string[];
   readonly lastSequence: number;
 }
 
@@ -50,6 +51,7 @@ export const EMPTY_PAGE: FeedPage = {
   flagged: [],
   proposals: [],
   counts: new Map(),
+  archivedProjects: [],
   lastSequence: 0,
 };
 
@@ -100,6 +102,7 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
     flagged: await catalog.listOpenFlags(),
     proposals: await catalog.listOpenProposals(),
     counts,
+    archivedProjects: summary.progress?.archived ?? [],
     lastSequence,
   };
 }

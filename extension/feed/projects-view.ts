@@ -37,6 +37,7 @@ interface ProjectNode {
   readonly origin: string;
   readonly count: number;
   readonly isOwn: boolean;
+  readonly isArchived: boolean;
 }
 
 interface CategoryNode {
@@ -154,13 +155,17 @@ export class ProjectsView implements vscode.Disposable {
 
   getTreeItem(node: ProjectsNode): vscode.TreeItem {
     switch (node.kind) {
-      case 'project':
-        return Object.assign(createParentItem(node.id, escapeLine(node.origin), node.count), {
-          description: `${node.isOwn ? 'this project · ' : ''}${node.count}`,
-          resourceUri: getBadgeUri(this.model.getInitials(node.origin)),
-          iconPath: new vscode.ThemeIcon('repo'),
-          contextValue: this.model.filter.hidden.includes(node.origin) ? 'hiddenProject' : 'project',
+      case 'project': {
+        const { id, origin, count, isOwn, isArchived } = node;
+        const [name, notes] = [escapeLine(origin), [isOwn ? 'this project' : [], isArchived ? 'archived' : []].flat()];
+        return Object.assign(createParentItem(id, [name, ...notes].join(', '), count), {
+          label: name,
+          description: [...notes, count].join(' · '),
+          resourceUri: getBadgeUri(this.model.getInitials(origin)),
+          iconPath: new vscode.ThemeIcon(isArchived ? 'archive' : 'repo'),
+          contextValue: this.model.filter.hidden.includes(origin) ? 'hiddenProject' : 'project',
         });
+      }
       case 'category': {
         const { id, category, sequences } = node;
         const name = isEntryKind(category) ? getKindInfo(category).plural : STAGE_NAMES[category];
@@ -202,16 +207,24 @@ export class ProjectsView implements vscode.Disposable {
     return `${this.projects.byId(source)?.connection?.hubId ?? ''} ${origin}`;
   }
 
-  /** Lists the window's own projects first. A project is read through the connection that has most of its entries. */
+  /** Lists the window's own projects first, and archived ones last. A project is read through the connection that has most of its entries. */
   private listProjects(): ProjectNode[] {
     const nodes = new Map<string, ProjectNode>();
     for (const { id: source } of this.projects.all) {
-      for (const [origin, count] of this.model.getPage(source).counts) {
+      const { counts, archivedProjects } = this.model.getPage(source);
+      for (const [origin, count] of counts) {
         const [id, isOwn] = [this.getProjectId(source, origin), this.projects.findOwner(source, origin) !== undefined];
-        if (count > (nodes.get(id)?.count ?? 0)) nodes.set(id, { kind: 'project', id, source, origin, count, isOwn });
+        const isArchived = archivedProjects.includes(origin);
+        if (count > (nodes.get(id)?.count ?? 0))
+          nodes.set(id, { kind: 'project', id, source, origin, count, isOwn, isArchived });
       }
     }
-    return [...nodes.values()].sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || a.origin.localeCompare(b.origin));
+    return [...nodes.values()].sort(
+      (a, b) =>
+        Number(b.isOwn) - Number(a.isOwn) ||
+        Number(a.isArchived) - Number(b.isArchived) ||
+        a.origin.localeCompare(b.origin),
+    );
   }
 
   private listChildren(node?: ProjectsNode): ProjectsNode[] {

@@ -38,10 +38,14 @@ function listStatusActions({ path, key, status = '', replacedBy }: DecisionRecor
   return ACTIONS_BY_STATUS[replacedBy.length > 0 ? 'past' : (classifyStatusText(status) ?? 'holds')];
 }
 
-function listActions({ isRecord, source, share_state: state }: EntryView, file: DecisionRecord): RecordAction[] {
+function listActions(
+  { isRecord, source, archived, share_state: state }: EntryView,
+  file: DecisionRecord,
+): RecordAction[] {
   if (isRecord !== true) return [];
   const isUnshared = source === 'record' || ['edited', 'rejected', 'diverged', 'retracted'].includes(state ?? '');
-  return [...(isUnshared ? (['share'] as const) : []), ...listStatusActions(file)];
+  // An archived project merges nothing, so a shared record would stay a draft.
+  return [...(isUnshared && archived !== true ? (['share'] as const) : []), ...listStatusActions(file)];
 }
 
 export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecords> {

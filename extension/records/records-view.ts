@@ -2,6 +2,7 @@
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
+import { getStageLabel } from '../../core/entry/stage';
 import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { getBadgeUri } from '../common/row-badges';
 import type { SelectedEntry } from '../feed/entry-actions';
@@ -35,7 +36,7 @@ export const toRecordRow = ({ id, origin }: Project, { entry, actions }: Project
 function createRecordItem(row: RecordRow): vscode.TreeItem {
   const { source, entry, actions } = row;
   const { stage, flag, first_id: id = entry.id } = entry;
-  const [title, notes] = [formatLabeledTitle(entry), [stage === 'current' ? [] : stage, flag?.kind ?? []].flat()];
+  const [title, notes] = [formatLabeledTitle(entry), [getStageLabel(entry) ?? [], flag?.kind ?? []].flat()];
   return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
     id: `${source} ${id}`,
     description: notes.join(' · '),
