@@ -164,7 +164,12 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   subscriptions.push(
     ...[log, projects, view, feed, statusBar, languageService, agentServers.register()],
     ...[projectsView, fileEntries, provideRowBadges(), watchSetupStep(projects, hub)],
-    ...[pages, provideEntryPages(projects), provideVersionDocuments(projects), provideWritingView()],
+    ...[
+      pages,
+      provideEntryPages(projects, context.extensionUri),
+      provideVersionDocuments(projects),
+      provideWritingView(),
+    ],
     ...[recordsView, provideRecordLenses(projects), provideEntryWarnings(projects)],
     registerCommands(createCommandTable(app), log),
     watchImports(app),

@@ -10,14 +10,18 @@ import { type Citation, findCitations, toCitedName } from './citations';
 import { CitedRecords } from './cited-records';
 
 /** Splits a paragraph between words, because `findCitations` takes a very long line for data. */
-const LINE_PART = /\S.{0,1500}(?!\S)/g;
+export const splitIntoParts = (text: string): string[] => text.match(/\S.{0,1500}(?!\S)/g) ?? [];
 const ID_WORD = /\w[\w.:-]{6,198}\w/g;
 /** A handwritten ID may be an ordinary word. */
 const listIds = ({ id, first_id: firstId = id }: EntryView): string[] =>
   [id, firstId].filter((text) => /\d/.test(text));
 
 /** Whether a number is that of another project's record, as in `billing/ADR-3` or `[ADR 3](https://…)`. */
-function isExternalNumber({ target, column, text }: Citation, line: string, project: string | undefined): boolean {
+export function isExternalNumber(
+  { target, column, text }: Citation,
+  line: string,
+  project: string | undefined,
+): boolean {
   if (target.kind !== 'number') return false;
   const [, prefix] = /(?:^|[\s(`[])([a-z][a-z._-]{0,60})\/$/.exec(line.slice(Math.max(0, column - 64), column)) ?? [];
   const isProject = prefix !== undefined && prefix !== project && !/^(?:adr|rfc|decision|doc)s?$/.test(prefix);
@@ -39,7 +43,7 @@ export class Mentions<E extends EntryView = EntryView> {
   /** Leaves out the entry itself, code blocks, and a number or path that fits several records equally well. */
   listMentioned({ id, content, path = '', origin }: Pick<EntryView, 'id' | 'content' | 'path' | 'origin'>): E[] {
     const text = blankFencedCode(parseRecordContent(content)?.document ?? content);
-    const lines = text.match(LINE_PART) ?? [];
+    const lines = splitIntoParts(text);
     // With the file's name, the other records of a decision log would count as the citing one.
     const folder = path.slice(0, path.lastIndexOf('/') + 1);
     const cited = findCitations(lines)

@@ -1,5 +1,5 @@
 /** Reads an entry's Markdown for display in the editor and in a terminal. No I/O. */
-import { Lexer, type Token, type Tokens, walkTokens } from 'marked';
+import { Lexer, type MarkedOptions, type Token, type Tokens, walkTokens } from 'marked';
 import { blankFencedCode, findFencedCode } from '../base/code-fence';
 import { listPageFields, parseRecordContent, renderRecordFields, toPageMarkdown } from './record-content';
 
@@ -49,8 +49,8 @@ function restoreCells({ raw, header, rows }: Tokens.Table, lexer: Lexer): void {
  * because it would otherwise be text that only agents see.
  * @throws on some input, such as a thousand nested block quotes
  */
-export function lexEntry(text: string): Token[] {
-  const lexer = new Lexer();
+export function lexEntry(text: string, options?: MarkedOptions): Token[] {
+  const lexer = new Lexer(options);
   const tokens = lexer.lex(separateFieldBlocks(text));
   const toKey = ({ href, title }: Pick<Tokens.Link, 'href' | 'title'>): string => `${href} ${title ?? ''}`;
   const usedKeys = new Set<string>();

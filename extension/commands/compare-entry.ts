@@ -11,7 +11,7 @@ import { showComparison } from '../feed/entry-diff';
 import { findOpenChange, findVersionChange } from '../feed/entry-page';
 import { readEntry, type ReadEntry } from '../feed/entry-reader';
 import { MISSING_ENTRY_MESSAGE } from '../feed/entry-uri';
-import { formatDay } from '../feed/page-markdown';
+import { formatDay } from '../feed/page-sections';
 import type { App } from './app';
 import { NOT_SHARED_MESSAGE } from './feed-commands';
 import type { EntryHistory } from '../../core/client/catalog/catalog';

@@ -4,8 +4,7 @@ import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { WorkspaceProjects } from '../project/projects';
 import { readEntry } from './entry-reader';
-import { describeEntry } from './entry-renderer';
-import { toHoverMarkdown } from './page-markdown';
+import { describeHover } from './entry-renderer';
 import type { SelectedEntry } from './entry-actions';
 import { toSummaryContent } from '../../core/entry/record-content';
 
@@ -25,14 +24,13 @@ export async function addHover(
   { source, entry }: SelectedEntry,
 ): Promise<vscode.TreeItem> {
   const page = await readEntry(projects, { ...entry, source });
-  const parts =
+  const markdown =
     page &&
-    (await describeEntry(
+    (await describeHover(
       page,
       (content) => toSummaryContent(content) ?? truncateForHover(getPreviewText(getEntryKind(entry), content)),
     ));
   // The fallback is a plain string, so Markdown in it isn't rendered.
-  item.tooltip =
-    parts === undefined ? toSingleLine(entry.title, 400) : new vscode.MarkdownString(toHoverMarkdown(parts));
+  item.tooltip = markdown === undefined ? toSingleLine(entry.title, 400) : new vscode.MarkdownString(markdown);
   return item;
 }

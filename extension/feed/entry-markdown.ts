@@ -1,12 +1,11 @@
 /**
- * Sanitizes an entry's Markdown for its page and its hover. Headings, lists, tables and code are
+ * Sanitizes an entry's Markdown for a hover or a rule's page. Headings, lists, tables and code are
  * preserved. HTML becomes plain text, and images become links. This module has no side effects and
  * does not import `vscode`.
  */
 import { Lexer, type Token, type Tokens } from 'marked';
 import type { EntryName } from '../../core/entry/entry';
 import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
-import { splitAtPaths } from '../../core/entry/path-words';
 import { decodeText, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { wrapInFence, escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { type EntryReference, splitAtReferences } from '../../core/lifecycle/references';
@@ -14,27 +13,14 @@ import { type EntryReference, splitAtReferences } from '../../core/lifecycle/ref
 /** An entry that the rendered entry refers to. */
 export type LinkedEntry = EntryName & { readonly title: string; readonly number?: number | undefined };
 
-/** Where a path in an entry leads. */
-export interface PathLink {
-  readonly href: string;
-  readonly tooltip: string;
-  /** For a shared record, its title, which says more than its file name. */
-  readonly title?: string;
-  /** For a page on a code host. The entry's author names that host, so the reader must see it. */
-  readonly host?: string;
-}
-
 export interface EntryLinks {
   /** Returns `undefined` for an entry that the reader may not see. */
   readonly resolve: (reference: EntryReference) => LinkedEntry | undefined;
   /** Returns a link destination. If absent, titles are shown without links. */
   readonly getHref?: (entry: LinkedEntry) => string;
-  /** By the text that stands for each path. */
-  readonly paths?: ReadonlyMap<string, PathLink>;
 }
 
 export const NO_LINKS: EntryLinks = { resolve: () => undefined };
-const NO_PATHS: ReadonlyMap<string, PathLink> = new Map();
 
 interface Scope {
   readonly depth: number;
@@ -77,18 +63,6 @@ export function toLink(label: string, href: string, tooltip: string): string {
   return `[${label}](<${destination}> "${title}")`;
 }
 
-function renderPath(label: string, pathLink: PathLink | undefined): string {
-  if (pathLink === undefined) return label;
-  const { href, tooltip, host } = pathLink;
-  return toLink(label, href, tooltip) + (host === undefined ? '' : ` on ${toCodeSpan(host)}`);
-}
-
-/** An import turns a link into its text and its path, as in `Use a queue (adr/2.md)`. That text may be the title. */
-function getPathLabel(path: string, pathLink: PathLink | undefined, textBefore = ''): string {
-  const { title } = pathLink ?? {};
-  return title === undefined || textBefore.toLowerCase().endsWith(`${title.toLowerCase()} (`) ? path : title;
-}
-
 const FILE_EXTENSION = /^[^/]*\.(?:[cm]?[jt]sx?|json|md|ya?ml|toml|xml|html?|css|txt|rb|go|java|kt|sql|png|svg|pdf)$/;
 /** A longer text isn't checked, and always shows its destination. */
 const MAX_LABEL_LENGTH = 300;
@@ -109,25 +83,23 @@ function namesOtherAddress(text: string, { href, hostname }: URL): boolean {
     .some((word) => !toComparable(href.toLowerCase()).startsWith(toComparable(word)) && !hostname.endsWith(`.${word}`));
 }
 
+/** Whether a link has to show its destination, because its text is missing or misleading. */
+export const hidesDestination = (text: string, url: URL): boolean =>
+  text.trim() === '' || text.length > MAX_LABEL_LENGTH || namesOtherAddress(text, url);
+
 /** An image is a link too, because loading it would tell its host who is reading. */
 function renderLink(link: Tokens.Link | Tokens.Image, scope: Scope): string {
   const { type, href, title, tokens } = link;
   const text = renderInline(tokens, { ...nest(scope), isInLink: true });
   const label = type === 'link' ? text : text === '' ? 'Image' : `Image: ${text}`;
-  const [url, pathLink] = [toSafeLink(href), scope.links?.paths?.get(href)];
+  const url = toSafeLink(href);
   const isBare = link.text === href && !title;
   const isRuleImage = type === 'image' && scope.links === undefined;
-  if (scope.isInLink === true || isRuleImage || (url ?? pathLink) === undefined)
+  if (scope.isInLink === true || isRuleImage || url === undefined)
     return isBare ? toCodeSpan(href) : label + renderDestination(link);
-  const withTitle = (tooltip: string): string => (title ? `${tooltip} (${title})` : tooltip);
-  if (url === undefined)
-    return renderPath(label || escapeMarkdown(href), pathLink && { ...pathLink, tooltip: withTitle(pathLink.tooltip) });
-  const showsDestination =
-    scope.links === undefined
-      ? !isBare
-      : text.trim() === '' || namesOtherAddress(text.slice(0, MAX_LABEL_LENGTH), url) || text.length > MAX_LABEL_LENGTH;
+  const showsDestination = scope.links === undefined ? !isBare : hidesDestination(text, url);
   const destination = showsDestination ? renderDestination({ ...link, href: url.href }) : '';
-  return toLink(label, url.href, withTitle(url.href)) + destination;
+  return toLink(label, url.href, title ? `${url.href} (${title})` : url.href) + destination;
 }
 
 const EMPHASIS_DELIMITERS: Readonly<Partial<Record<string, string>>> = { strong: '**', em: '*', del: '~~' };
@@ -145,21 +117,17 @@ function renderInlineToken(token: Token, scope: Scope): string {
   const { type, tokens, text } = token as Tokens.Generic & { readonly text: string };
   const delimiter = EMPHASIS_DELIMITERS[type];
   if (delimiter !== undefined) return delimiter + renderInline(tokens, nest(scope)) + delimiter;
-  const paths = (scope.isInLink === true ? undefined : scope.links?.paths) ?? NO_PATHS;
   switch (type) {
     case 'checkbox':
       return '';
     case 'escape':
       return token.raw;
     case 'text':
-      if (tokens !== undefined) return renderInline(tokens, nest(scope));
-      return splitAtPaths(decodeText(token as Tokens.Text), paths)
-        .map(([part, pathLink], index, parts) =>
-          renderPath(escapeMarkdown(getPathLabel(part, pathLink, parts[index - 1]?.[0])), pathLink),
-        )
-        .join('');
+      return tokens === undefined
+        ? escapeMarkdown(decodeText(token as Tokens.Text))
+        : renderInline(tokens, nest(scope));
     case 'codespan':
-      return renderPath(toCodeSpan(text), paths.get(text));
+      return toCodeSpan(text);
     case 'br':
       return '\\\n';
     case 'link':
@@ -176,11 +144,14 @@ const indent = (text: string, firstPrefix: string, otherPrefix: string): string 
     .map((line, index) => (index === 0 ? firstPrefix : line === '' ? '' : otherPrefix) + line)
     .join('\n');
 
+/** Drops the `math` and `mermaid` languages, because VS Code would render those blocks instead of showing the source. */
+export const getCodeLanguage = (language = ''): string | undefined =>
+  /^(?!(?:math|mermaid)$)[a-z][a-z\d+#-]{0,19}$/i.test(language) ? language : undefined;
+
 function renderCodeBlock(text: string, language = ''): string {
-  // Drop the `math` and `mermaid` languages, because VS Code would render those blocks instead of showing the source.
-  const isSafeLanguage = /^[a-z][a-z\d+#-]{0,19}$/i.test(language) && !/^(?:math|mermaid)$/i.test(language);
-  const label = language === '' || isSafeLanguage ? [] : [escapeMarkdown(language), ''];
-  return [...label, wrapInFence(text, isSafeLanguage ? language : 'text')].join('\n');
+  const safeLanguage = getCodeLanguage(language);
+  const label = language === '' || safeLanguage !== undefined ? [] : [escapeMarkdown(language), ''];
+  return [...label, wrapInFence(text, safeLanguage)].join('\n');
 }
 
 /** A pipe ends a cell even inside a code span. */
@@ -227,22 +198,17 @@ function renderReferenceField({ type, raw }: Token, scope: Scope): string | unde
   return text === undefined ? undefined : renderField(name, text, scope);
 }
 
+/** Splits a paragraph such as `**Context**: Keys collided`. @returns `undefined` for any other */
+export function splitField([name, first, ...rest]: readonly Token[]): Record<'name' | 'value', Token[]> | undefined {
+  if (name?.type !== 'strong' || first?.raw.startsWith(':') !== true) return undefined;
+  const [raw, text] = [first.raw.slice(1).trimStart(), (first as Tokens.Text).text.slice(1).trimStart()];
+  return { name: name.tokens ?? [], value: [{ ...first, raw, text }, ...rest] };
+}
+
 function renderParagraph(tokens: readonly Token[], scope: Scope): string {
-  const [nameToken, firstValueToken, ...rest] = tokens;
-  if (scope.depth > 1 || nameToken?.type !== 'strong' || firstValueToken?.raw.startsWith(':') !== true)
-    return renderInline(tokens, scope);
-  const text = renderInline(
-    [
-      {
-        ...firstValueToken,
-        raw: firstValueToken.raw.slice(1).trimStart(),
-        text: (firstValueToken as Tokens.Text).text.slice(1).trimStart(),
-      },
-      ...rest,
-    ],
-    scope,
-  );
-  return renderField(renderInline(nameToken.tokens, nest(scope)), text, scope);
+  const field = scope.depth > 1 ? undefined : splitField(tokens);
+  if (field === undefined) return renderInline(tokens, scope);
+  return renderField(renderInline(field.name, nest(scope)), renderInline(field.value, scope), scope);
 }
 
 function renderBlock(token: Token, scope: Scope): string {

@@ -5,9 +5,10 @@ import { coalesce } from '../common/coalesce';
 import { createPageWriter, textToHtml } from './page-html';
 import { throttle } from '../common/throttle';
 import type { WorkspaceProjects } from '../project/projects';
-import { renderPageHtml } from './entry-page-html';
+import { CitingSearch } from './citing-search';
+import { hasDiagram, renderPageHtml } from './entry-page-html';
 import { readEntry } from './entry-reader';
-import { describeEntry } from './entry-renderer';
+import { describePage } from './entry-renderer';
 import { ENTRY_PAGE_EDITOR, MISSING_ENTRY_MESSAGE, parseEntryUri } from './entry-uri';
 import { PAGE_COMMANDS } from './page-links';
 
@@ -17,24 +18,45 @@ const REFRESH_MS = 300;
 const highlightCode = (fence: string): Thenable<string | undefined> =>
   vscode.commands.executeCommand<string>('markdown.api.render', fence).then(undefined, () => undefined);
 
-async function loadPageHtml(projects: WorkspaceProjects, uri: vscode.Uri): Promise<string> {
+async function loadPageHtml(projects: WorkspaceProjects, uri: vscode.Uri, search: CitingSearch): Promise<string> {
   const address = parseEntryUri(uri);
   const entry = address && (await readEntry(projects, address));
-  const parts = entry && (await describeEntry(entry));
-  return parts === undefined ? `<p>${MISSING_ENTRY_MESSAGE}</p>` : renderPageHtml(parts, highlightCode);
+  const page = entry && (await describePage(entry, search));
+  return page === undefined ? `<p>${MISSING_ENTRY_MESSAGE}</p>` : renderPageHtml(page.parts, page.links, highlightCode);
 }
 
-function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.WebviewPanel): void {
-  panel.webview.options = { enableCommandUris: PAGE_COMMANDS, localResourceRoots: [] };
-  const show = createPageWriter(panel);
+function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.WebviewPanel, dist: vscode.Uri): void {
+  const show = createPageWriter(panel, (html) => {
+    // Only a page with a diagram can run a script, or load any file.
+    const enableScripts = hasDiagram(html);
+    const localResourceRoots = enableScripts ? [dist] : [];
+    panel.webview.options = { enableCommandUris: PAGE_COMMANDS, enableScripts, enableForms: false, localResourceRoots };
+    return enableScripts
+      ? { url: panel.webview.asWebviewUri(vscode.Uri.joinPath(dist, 'diagrams.js')).toString() }
+      : undefined;
+  });
+  const search = new CitingSearch(() => draws.request());
   const draws = coalesce(async () => {
-    const html = await loadPageHtml(projects, uri).catch(
+    const html = await loadPageHtml(projects, uri, search).catch(
       (error: unknown) => `<p>Couldn't show the entry. ${textToHtml(getErrorMessage(error))}</p>`,
     );
     show(html);
   });
   const drawThrottle = throttle(REFRESH_MS, draws.request);
-  const listeners = [projects.onFeedEvent(drawThrottle.changed), projects.onDidChange(drawThrottle.changed)];
+  let wasVisible = panel.visible;
+  const searchAgain = (): void => {
+    search.invalidate();
+    drawThrottle.changed();
+  };
+  const listeners = [
+    projects.onFeedEvent(drawThrottle.changed),
+    projects.onDidChange(drawThrottle.changed),
+    vscode.workspace.onDidSaveTextDocument(() => panel.visible && searchAgain()),
+    panel.onDidChangeViewState(() => {
+      if (panel.visible && !wasVisible) searchAgain();
+      wasVisible = panel.visible;
+    }),
+  ];
   panel.onDidDispose(() => {
     vscode.Disposable.from(...listeners).dispose();
     drawThrottle.close();
@@ -43,13 +65,13 @@ function showPage(projects: WorkspaceProjects, uri: vscode.Uri, panel: vscode.We
   draws.request();
 }
 
-export const provideEntryPages = (projects: WorkspaceProjects): vscode.Disposable =>
+export const provideEntryPages = (projects: WorkspaceProjects, extensionUri: vscode.Uri): vscode.Disposable =>
   vscode.window.registerCustomEditorProvider(
     ENTRY_PAGE_EDITOR,
     {
       openCustomDocument: (uri: vscode.Uri): vscode.CustomDocument => ({ uri, dispose: () => undefined }),
       resolveCustomEditor: ({ uri }: vscode.CustomDocument, panel: vscode.WebviewPanel) =>
-        showPage(projects, uri, panel),
+        showPage(projects, uri, panel, vscode.Uri.joinPath(extensionUri, 'dist')),
     },
     { supportsMultipleEditorsPerDocument: true, webviewOptions: { enableFindWidget: true } },
   );

@@ -1,6 +1,11 @@
 /** Describes an entry for its page or its hover, with links to the entries and files that it mentions. */
 import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { loadReferencedEntries } from '../../core/client/catalog/reference-titles';
+import { findCitations } from '../../core/code-links/citations';
+import { CitedRecords } from '../../core/code-links/cited-records';
+import { isExternalNumber } from '../../core/code-links/mentions';
+import { onHubError } from '../../core/base/errors';
+import type { EntryView } from '../../core/view/entry-view';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { getStage } from '../../core/entry/stage';
@@ -9,11 +14,14 @@ import { findReferences } from '../../core/lifecycle/references';
 import { toMessageText } from '../common/safe-text';
 import { describeShare } from '../language/share-states';
 import { listStageActions } from './entry-actions';
-import type { EntryLinks, PathLink } from './entry-markdown';
+import type { CitingSearch } from './citing-search';
+import type { EntryLinks } from './entry-markdown';
 import { findOpenChange, hasUnsentText } from './entry-page';
 import type { ReadingProject, ReadEntry } from './entry-reader';
-import { buildActionHref, buildFileHref, ACTION_TITLES } from './page-links';
-import { layOutEntry, type PageExtras, type PageParts } from './page-markdown';
+import type { PageLinks, PathLink } from './inline-html';
+import { createImageReader } from './page-images';
+import { buildActionHref, buildFileHref, ACTION_TITLES, toFileHref } from './page-links';
+import { layOutEntry, type PageExtras, type PageParts, toHoverMarkdown } from './page-markdown';
 import type { ProjectRecord } from '../project/read-records';
 import { getSourcePath } from '../../core/entry/record-source';
 
@@ -36,9 +44,9 @@ async function loadPathLinks(
   entryFile: string | undefined,
   ownRecords: readonly ProjectRecord[] = [],
 ): Promise<ReadonlyMap<string, PathLink>> {
-  const pathLinks = new Map<string, PathLink>();
+  const [pathLinks, readImage] = [new Map<string, PathLink>(), createImageReader()];
   for (const [text, target] of await loadPathTargets({ paths, project, env: process.env }, entry, entryFile)) {
-    const { path, url } = target;
+    const { path, url, file } = target;
     const [own, other] = ownRecords.filter((candidate) => candidate.path === path);
     const isOtherRecord = own !== undefined && other === undefined && path !== getSourcePath(entry.content);
     const record = isOtherRecord ? { ...own.entry, origin: entry.origin } : target.record;
@@ -47,11 +55,29 @@ async function loadPathLinks(
       const title = getTitle(record.content);
       const href = buildActionHref('open', { source, entry: { ...record, title } });
       pathLinks.set(text, { href, tooltip: `Open the decision from ${path}`, title: toPlainTitle(title) });
-    } else if (fileHref !== undefined)
-      pathLinks.set(text, { href: fileHref, tooltip: `Open ${path} in ${entry.origin}` });
-    else if (url !== undefined) pathLinks.set(text, { href: url, tooltip: url, host: new URL(url).host });
+    } else if (file !== undefined && fileHref !== undefined) {
+      const tooltip = `Open ${path} in ${entry.origin}`;
+      pathLinks.set(text, { href: fileHref, tooltip, readImage: () => readImage(file) });
+    } else if (url !== undefined) pathLinks.set(text, { href: url, tooltip: url, host: new URL(url).host });
   }
   return pathLinks;
+}
+
+/** @param mentioned the entries that the text mentions, to which its numbers and file names lead */
+function createMentionFinder(
+  mentioned: readonly EntryView[],
+  origin: string,
+  file = '',
+): NonNullable<PageLinks['findMentions']> {
+  const records = new CitedRecords(mentioned);
+  const folder = file.slice(0, file.lastIndexOf('/') + 1);
+  return (line) =>
+    findCitations(mentioned.length === 0 ? [] : [line]).flatMap((citation) => {
+      const [record, other] = isExternalNumber(citation, line, origin)
+        ? []
+        : records.find(citation, folder, { lines: [line] });
+      return record === undefined || other !== undefined ? [] : { ...citation, cited: { ...record, origin } };
+    });
 }
 
 function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
@@ -90,56 +116,87 @@ function explainText(entry: ReadEntry): string | undefined {
   return `The new text arrives through Git. Pull${share.newerVersion?.merged === true ? ' to get it' : ' once it is merged'}.`;
 }
 
-/** @param getExcerpt selects the part of the content to show in a hover, which can't follow a page's links */
-export async function describeEntry(
-  entry: ReadEntry,
-  getExcerpt?: (content: string) => string,
-): Promise<PageParts | undefined> {
+/** Picks the text to show, and what is said about it. @param getExcerpt selects a part of the content */
+function describeEntry(entry: ReadEntry, getExcerpt = (content: string): string => content) {
   const { reader, owner, shared, local, share } = entry;
   const version = shared?.newest ?? (local && { ...local, origin: owner?.origin ?? reader.origin });
   if (version === undefined) return undefined;
   const { origin, type, id } = version;
   const fields = shared?.entry;
-  const fullText = (hasUnsentText(entry) ? local?.content : undefined) ?? fields?.content ?? version.content;
-  const { flag, replaced_for } = fields ?? {};
+  const content = (hasUnsentText(entry) ? local?.content : undefined) ?? fields?.content ?? version.content;
   // The note on a draft already says what a newer version did.
   const isExplained = share?.state === 'behind' && fields?.draft !== undefined;
-  const shown = {
-    ...{ origin, flag, replaced_for, content: getExcerpt?.(fullText) ?? fullText },
+  const day = local?.date?.slice(0, 'YYYY-MM-DD'.length);
+  return {
+    ...(shared === undefined
+      ? { ...(day !== undefined && { timestamp: day }) }
+      : { ...shared.entry, timestamp: shared.newest.timestamp }),
+    ...{ origin, type, id, content: getExcerpt(content) },
     ...(!isExplained && { share_state: share?.state, newer_version: share?.newerVersion }),
   };
-  const resolve = await loadReferences(reader, shown);
-  const links: EntryLinks = getExcerpt
-    ? { resolve }
-    : {
-        resolve,
-        getHref: (linked) => buildActionHref('open', { source: reader.id, entry: linked }),
-        paths: await loadPathLinks(
-          reader,
-          { ...shown, id },
-          owner?.id === reader.id ? local?.file : undefined,
-          owner?.records.all,
-        ),
-      };
-  const { number, first_id } = fields ?? {};
+}
+
+/** A hover can't follow a page's links. @param getExcerpt selects the part of the content to show */
+export async function describeHover(
+  entry: ReadEntry,
+  getExcerpt: (content: string) => string,
+): Promise<string | undefined> {
+  const shown = describeEntry(entry, getExcerpt);
+  if (shown === undefined) return undefined;
+  const links = { resolve: await loadReferences(entry.reader, shown) };
+  return toHoverMarkdown(layOutEntry(shown, links), links);
+}
+
+/** Prefers the entry's own project, whose checkout also has the entries that were never shared. */
+async function loadRelations(
+  { reader, owner, shared, local, record }: ReadEntry,
+  content: string,
+  search: CitingSearch,
+) {
+  const project = owner ?? reader;
+  const catalog = project.openCatalog();
+  const findLocal = async () => (await catalog.get([local?.id ?? ''], { requiresFullId: true }))[0]?.entry;
+  const view = record?.entry ?? shared?.entry ?? (await findLocal().catch(onHubError(() => undefined)));
+  if (view === undefined) return undefined;
+  const [related, citing] = await Promise.all([
+    // The project reports files that can't be read.
+    catalog.findRelated({ ...view, content }).catch(onHubError(() => undefined)),
+    owner === undefined || (view.path ?? view.label) === undefined ? undefined : search.find(catalog, view),
+  ]);
+  return related && { ...related, citing, source: project.id, path: view.path };
+}
+
+export async function describePage(
+  entry: ReadEntry,
+  search: CitingSearch,
+): Promise<{ readonly parts: PageParts; readonly links: PageLinks } | undefined> {
+  const shown = describeEntry(entry);
+  if (shown === undefined) return undefined;
+  const [{ reader, owner, shared, local }, { origin, type, id, content }] = [entry, shown];
+  const related = await loadRelations(entry, content, search);
+  const links: PageLinks = {
+    resolve: await loadReferences(reader, shown),
+    getHref: (linked) => buildActionHref('open', { source: reader.id, entry: linked }),
+    paths: await loadPathLinks(reader, shown, owner?.id === reader.id ? local?.file : undefined, owner?.records.all),
+    findMentions: createMentionFinder(related?.mentioned ?? [], origin, related?.path),
+  };
+  const { number, first_id } = shared?.entry ?? {};
   const selected = {
     source: reader.id,
-    entry: { origin, type, id, number, first_id, title: getTitle(shared?.shown.content ?? fullText) },
+    entry: { origin, type, id, number, first_id, title: getTitle(shared?.shown.content ?? content) },
   };
-  const extras: PageExtras = getExcerpt
-    ? {}
-    : {
-        notice: explainText(entry),
-        actions: listActions(entry).map((action) => [ACTION_TITLES[action], buildActionHref(action, selected)]),
-        history: shared && {
-          ...shared.changes,
-          getHref: (versionId) => buildActionHref('history', selected, versionId),
-        },
-      };
-  const day = local?.date?.slice(0, 'YYYY-MM-DD'.length);
-  const identity =
-    shared === undefined
-      ? { id, type, ...(day !== undefined && { timestamp: day }) }
-      : { ...shared.entry, timestamp: shared.newest.timestamp };
-  return layOutEntry({ ...identity, ...shown }, links, extras);
+  const extras: PageExtras = {
+    notice: explainText(entry),
+    actions: listActions(entry).map((action) => [ACTION_TITLES[action], buildActionHref(action, selected)]),
+    history: shared && { ...shared.changes, getHref: (versionId) => buildActionHref('history', selected, versionId) },
+    relations: related && {
+      ...related,
+      origin,
+      citing: related.citing && {
+        ...related.citing,
+        getHref: ({ file, line }) => toFileHref({ source: related.source, origin, path: file, line }),
+      },
+    },
+  };
+  return { parts: layOutEntry(shown, links, extras), links };
 }

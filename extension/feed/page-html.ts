@@ -4,8 +4,9 @@ import { Marked } from 'marked';
 import type { WebviewPanel } from 'vscode';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
 import { sanitizeInlineMarkdown, sanitizeMarkdown } from './entry-markdown';
+import { ENTRY_PAGE_STYLE } from './entry-page-style';
 
-const escapeHtml = (text: string): string =>
+export const escapeHtml = (text: string): string =>
   text.replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 
 /** Renders one line of untrusted text exactly as it is written. */
@@ -44,24 +45,7 @@ pre code { padding: 0; background: none; }
 .muted, dt { color: var(--vscode-descriptionForeground); }
 .note { padding: 6px 12px; border-left: 3px solid var(--vscode-editorWarning-foreground); background: var(--vscode-textBlockQuote-background); }
 .note p { margin: 4px 0; }
-.byline p { margin: 0 0 16px; }
-.entry-actions p { display: flex; gap: 16px; margin: 12px 0; }
-.entry-text { margin-top: 20px; font-size: 1.08em; }
-.entry-text p { margin: 12px 0; }
-.entry-text h2 { font-size: 1.25em; margin-top: 24px; }
-.entry-text :is(h4, h5, h6) { font-size: 1em; margin: 16px 0 4px; }
-.entry-text li p { margin: 4px 0; }
-.entry-text blockquote { margin: 12px 0; padding: 0 12px; border-left: 3px solid; border-color: var(--vscode-textBlockQuote-border); background: none; }
-.entry-text table { display: block; overflow-x: auto; border-collapse: collapse; overflow-wrap: normal; }
-.entry-text :is(th, td) { padding: 4px 10px; text-align: left; vertical-align: top; border-bottom: 1px solid var(--vscode-panel-border); }
-hr, .history { border: 0; border-top: 1px solid var(--vscode-panel-border); }
-.history { margin-top: 28px; }
-.history h3 { font-size: 1em; margin-top: 14px; }
-.history ul { padding: 0; list-style: none; }
-.hljs-keyword, .hljs-literal, .hljs-type, .hljs-name { color: var(--vscode-textLink-foreground); }
-.hljs-string, .hljs-regexp { color: var(--vscode-debugTokenExpression-string); }
-.hljs-number { color: var(--vscode-debugTokenExpression-number); }
-.hljs-comment { color: var(--vscode-descriptionForeground); }
+hr { border: 0; border-top: 1px solid var(--vscode-panel-border); }
 dl { display: grid; grid-template-columns: max-content 1fr; gap: 6px 20px; margin: 16px 0; }
 dd { margin: 0; }
 .matches { list-style: none; padding: 0; margin: 2px 0 10px; }
@@ -98,19 +82,28 @@ button:hover { background: var(--vscode-button-hoverBackground); }
 button:disabled { opacity: 0.5; cursor: default; }
 `;
 
+/** A script's code, or the address of the one that draws diagrams. */
+type PageScript = string | { readonly url: string };
+
 /** Wraps HTML in a document that can't load anything, or run any script but the given one. */
-export function toHtmlDocument(body: string, script?: string): string {
+export function toHtmlDocument(body: string, script?: PageScript): string {
   const nonce = randomUUID();
+  // The worker that lays out diagrams inherits this policy.
+  const workerPolicy = typeof script === 'object' ? '; worker-src blob:' : '';
+  const scriptTag =
+    typeof script === 'object'
+      ? `<script nonce="${nonce}" src="${escapeHtml(script.url)}"></script>`
+      : script && `<script nonce="${nonce}">${script}</script>`;
   return `<!DOCTYPE html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'nonce-${nonce}'; script-src 'nonce-${nonce}'">
-<style nonce="${nonce}">${STYLE}</style>
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; img-src data:; style-src 'nonce-${nonce}'; script-src 'nonce-${nonce}'${workerPolicy}">
+<style nonce="${nonce}">${STYLE}${ENTRY_PAGE_STYLE}</style>
 </head>
 <body>
 ${body}
-${script === undefined ? '' : `<script nonce="${nonce}">${script}</script>`}
+${scriptTag ?? ''}
 </body>
 </html>`;
 }
@@ -118,12 +111,16 @@ ${script === undefined ? '' : `<script nonce="${nonce}">${script}</script>`}
 /**
  * Returns a function that shows HTML in the panel until the panel is closed. It skips unchanged HTML, because each
  * change reloads the page.
+ * @param prepare is called before each change, and returns the page's script
  */
-export function createPageWriter(panel: WebviewPanel): (body: string) => void {
+export function createPageWriter(
+  panel: WebviewPanel,
+  prepare?: (body: string) => PageScript | undefined,
+): (body: string) => void {
   let shownBody = '';
   let isDisposed = false;
   panel.onDidDispose(() => (isDisposed = true));
   return (body) => {
-    if (!isDisposed && body !== shownBody) panel.webview.html = toHtmlDocument((shownBody = body));
+    if (!isDisposed && body !== shownBody) panel.webview.html = toHtmlDocument((shownBody = body), prepare?.(body));
   };
 }

@@ -53,12 +53,14 @@ export interface FileAddress {
 
 const isFolder = (file: string): boolean => fs.statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
 
+export const toFileHref = (address: FileAddress): string => toCommandUri(OPEN_FILE_COMMAND, address);
+
 /** @returns `undefined` if the file isn't on this machine, or is a folder that the Explorer doesn't show */
 export function buildFileHref(source: SourceId, origin: string, target: LocalPathTarget): string | undefined {
   const { file, path, line = 1 } = target;
   if (file === undefined || (isFolder(file) && !vscode.workspace.getWorkspaceFolder(vscode.Uri.file(file))))
     return undefined;
-  return toCommandUri(OPEN_FILE_COMMAND, { source, origin, path, line } satisfies FileAddress);
+  return toFileHref({ source, origin, path, line });
 }
 
 export async function openLinkedFile(projects: WorkspaceProjects, address: FileAddress): Promise<unknown> {

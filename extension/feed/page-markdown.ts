@@ -1,4 +1,5 @@
 /** Lays out an entry's page and its hover, so that each says everything once. This module has no side effects. */
+import { isDeepStrictEqual } from 'node:util';
 import { blankFencedCode } from '../../core/base/code-fence';
 import { pluralize } from '../../core/base/units';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
@@ -24,14 +25,28 @@ import {
   toCodeSpan,
   toLink,
 } from './entry-markdown';
-import { parseRecordContent } from '../../core/entry/record-content';
+import { listPageFields, parseRecordContent, splitDocument } from '../../core/entry/record-content';
+import { formatDay, listRelatedSections, type PageRelations, type PageSection } from './page-sections';
 
-/** Sanitized Markdown. A part that has nothing to say is empty. */
-export type PageParts = Readonly<Record<'title' | 'byline' | 'banner' | 'actions' | 'body' | 'history', string>>;
+/** The author's text, with its invisible characters escaped. It isn't sanitized. */
+export interface EntryBody {
+  readonly isRecord: boolean;
+  /** What ctx knows beside a record's document, such as its source. */
+  readonly fields: readonly (readonly [name: string, value: string])[];
+  readonly frontMatter: string;
+  readonly text: string;
+}
+
+/** The strings are sanitized Markdown. A part that has nothing to say is empty. */
+export interface PageParts extends Readonly<Record<'title' | 'byline' | 'banner' | 'actions', string>> {
+  readonly body: EntryBody;
+  readonly sections: readonly PageSection[];
+}
 
 /** The parts that a hover leaves out. */
 export interface PageExtras {
   readonly notice?: string | undefined;
+  readonly relations?: PageRelations | undefined;
   readonly actions?: readonly (readonly [title: string, href: string])[];
   /** `getHref` leads to what a version has changed, or without an ID, to the list of all versions. */
   readonly history?: (VersionHistory & { readonly getHref: (versionId: string) => string }) | undefined;
@@ -53,12 +68,6 @@ function describeClockSkew({ timestamp = '', received_at: receivedAt = '' }: Sho
   // An entry can be shared long after it was written, so only a timestamp in the future indicates clock skew.
   if (!(aheadMs > SKEW_THRESHOLD_MS)) return undefined;
   return `The author's clock was ${Math.round(aheadMs / 60_000)} minutes ahead of the hub's.`;
-}
-
-export function formatDay(timestamp: string): string {
-  const time = new Date(timestamp);
-  if (Number.isNaN(time.getTime())) return 'no date';
-  return time.toLocaleDateString('en-US', { dateStyle: 'medium', timeZone: 'UTC' });
 }
 
 const toLinked = (related: RelatedEntry): LinkedEntry => ({ ...related, origin: related.project });
@@ -119,7 +128,7 @@ function renderBanner(
   links: EntryLinks,
   notes: { reason?: string | undefined; notice?: string | undefined },
 ): string {
-  const { flag, replaced_for, conflicts_with: rival } = entry;
+  const { flag, replaced_for, archived, conflicts_with: rival } = entry;
   const shareText = [getShareNote(entry)?.text ?? [], notes.notice ?? []].flat().join(' ');
   const paragraphs = [
     describeStage(entry, links),
@@ -127,7 +136,7 @@ function renderBanner(
     describeDraft(entry),
     rival && `Restored, but its replacement is still current too: ${renderTitleLink(toLinked(rival), links)}`,
     escapeMarkdown(shareText),
-    ...getWarnings({ flag, replaced_for }).map((warning) => renderWarning(warning, links)),
+    ...getWarnings({ archived, flag, replaced_for }).map((warning) => renderWarning(warning, links)),
     describeClockSkew(entry),
   ];
   return paragraphs.filter((text) => text !== undefined && text !== '').join('\n\n');
@@ -150,10 +159,10 @@ function renderByline(entry: ShownEntry, namesEditor: boolean): string {
   return escapeMarkdown(details.join(' · '));
 }
 
-/** The byline says it all for a single version. The text names what the entry replaces, and the banner its successor. */
-function renderHistory({ origin, successor }: ShownEntry, { history }: PageExtras, links: EntryLinks): string {
-  if (history === undefined) return '';
-  const { versions, replaced_by: replacements, getHref } = history;
+/** The byline says it all for a single version. */
+function renderHistory({ history }: PageExtras): string {
+  if (history === undefined || history.versions.length < 2) return '';
+  const { versions, getHref } = history;
   const renderVersion = (version: VersionChange, index: number, listed: readonly VersionChange[]): string => {
     const { id, received_at: receivedAt, added, removed } = version;
     const day = formatDay(receivedAt);
@@ -165,37 +174,50 @@ function renderHistory({ origin, successor }: ShownEntry, { history }: PageExtra
     ].join(' · ');
   };
   const lines = [
-    ...replacements
-      .filter(({ project, id }) => project === origin && id !== successor?.id)
-      .map((related) => `Replaced by ${renderTitleLink(toLinked(related), links)}`),
-    ...(versions.length < 2 ? [] : versions.slice(-MAX_LISTED_VERSIONS).toReversed().map(renderVersion)),
+    ...versions.slice(-MAX_LISTED_VERSIONS).toReversed().map(renderVersion),
     ...(versions.length > MAX_LISTED_VERSIONS
       ? [toLink(`Show all ${pluralize(versions.length, 'version')}`, getHref(''), 'Show History')]
       : []),
   ];
-  return lines.length === 0 ? '' : `### History\n\n${lines.map((line) => `- ${line}`).join('\n')}`;
+  return lines.map((line) => `- ${line}`).join('\n');
+}
+
+/** @param status is left out, because the banner says as much */
+function readBody(entry: ShownEntry, status: string | undefined): EntryBody {
+  const record = parseRecordContent(entry.content);
+  if (record === undefined) {
+    const text = getDisplayedBody(entry.content, getTitle(entry.content));
+    const shownText = status === undefined ? text : removeStatus(text, status);
+    return { isRecord: false, fields: [], frontMatter: '', text: escapeInvisible(shownText) };
+  }
+  const { frontMatter, body: text } = splitDocument(escapeInvisible(record.document));
+  const fields = listPageFields(record)
+    .filter((name) => name !== 'Status' || status === undefined)
+    .map((name) => [name, escapeLine(record.fields.get(name) ?? '')] as const);
+  return { isRecord: true, fields, frontMatter, text };
 }
 
 export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExtras = {}): PageParts {
-  const title = getTitle(entry.content);
   const { status, reason } = findRedundantStatus(entry, links) ?? {};
-  const text = getDisplayedBody(entry.content, title);
-  const isRecord = parseRecordContent(entry.content) !== undefined;
-  // A status in a record's document is the author's text.
-  const isOwnField = !isRecord || getStage(entry) === 'obsolete';
-  const body = status !== undefined && isOwnField ? removeStatus(text, status) : text;
-  const history = renderHistory(entry, extras, links);
+  const body = readBody(entry, status);
+  // A status in a record's document is the author's text, and stays there.
+  const hasMovedReason = reason !== undefined && !isDeepStrictEqual(body, readBody(entry, undefined));
+  const history = renderHistory(extras);
   return {
-    title: sanitizeInlineMarkdown(escapeLine(title)),
+    title: sanitizeInlineMarkdown(escapeLine(getTitle(entry.content))),
     byline: renderByline(entry, history === ''),
-    banner: renderBanner(entry, links, { reason: body === text ? undefined : reason, notice: extras.notice }),
+    banner: renderBanner(entry, links, { reason: hasMovedReason ? reason : undefined, notice: extras.notice }),
     actions: (extras.actions ?? []).map(([label, href]) => toLink(label, href, label)).join(' '),
-    body: sanitizeMarkdown(escapeInvisible(body), links, isRecord),
-    history,
+    body,
+    sections: [...listRelatedSections(extras.relations, links), { title: 'History', list: history }].filter(
+      ({ list }) => list !== '',
+    ),
   };
 }
 
-export function toHoverMarkdown({ title, byline, banner, body }: PageParts): string {
+export function toHoverMarkdown({ title, byline, banner, body }: PageParts, links = NO_LINKS): string {
   const quotedBanner = banner === '' ? '' : `⚠ ${banner}`.replaceAll(/^/gm, '> ');
-  return [`### ${title}`, byline, quotedBanner, body].filter((part) => part !== '').join('\n\n');
+  const fields = body.fields.map(([name, value]) => `**${name}**: ${value}\n\n`).join('');
+  const text = sanitizeMarkdown(fields + body.text, links, body.isRecord);
+  return [`### ${title}`, byline, quotedBanner, text].filter((part) => part !== '').join('\n\n');
 }

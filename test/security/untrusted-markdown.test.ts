@@ -7,6 +7,7 @@ import fc from 'fast-check';
 import { marked } from 'marked';
 import type { StoredEntry } from '../../core/entry/entry';
 import { renderUntrustedEntry, escapeInvisible } from '../../core/entry/untrusted-text';
+import { NO_LINKS } from '../../extension/feed/entry-markdown';
 import { renderPageHtml } from '../../extension/feed/entry-page-html';
 import { layOutEntry, toHoverMarkdown } from '../../extension/feed/page-markdown';
 import { toMessageText } from '../../extension/common/safe-text';
@@ -27,6 +28,30 @@ const PARTS = [
   ...['[a](https://e.example/', '![a](', '"', '&#10;', '&#91;', '**A**: '],
   ...['\n\n| a | b |\n|-|-|\n', '\\|', '`![a](b)`', '<other:a>', 'www', '&#46;', '&#58;', '.', '//'],
 ];
+
+/** What only a page reads. */
+const PAGE_PARTS = [
+  ...['<details open>', '</details>', '<table><td align="x onclick=y">', '</td>', '</article>', '</main>', '<script>'],
+  ...[
+    '<a href="command:x">a</a>',
+    '<a href=javascript:x>',
+    "<a name='\"><b'>",
+    '<img src=a onerror=b>',
+    '<svg>',
+    '<b ',
+  ],
+  ...[
+    '<img src="https://e.example/" width=\'1"\'>',
+    '<p style="a" class="note">',
+    '<iframe src=a>',
+    '<form>',
+    '<base>',
+  ],
+  ...['[^1]', '\n[^1]: ', '\n> [!NOTE]\n> ', '\n## "', '[a](#"x)', '\n```mermaid "\n', '- [x] '],
+];
+
+const HARMLESS_TAG =
+  /^<\/?(?:main|article|nav|h[1-6]|div|span|small|p|a|b|strong|em|del|sup|code|pre|[ou]l|li|blockquote|[bh]r|t\w+|details|summary|input)(?: (?:(?:class|id|href|title|align|start|open|tabindex|aria-label)="[^"]*"|type="checkbox" disabled|checked))*>$/;
 
 /** Markdown node types that do more than display text. External links are allowed if the reader can see the URL. */
 const ACTING = ['html', 'image', 'imageReference', 'linkReference', 'definition'];
@@ -113,14 +138,18 @@ describe('untrusted Markdown', function () {
 
   it("an entry's page has only harmless elements, and no link that runs a command", async () => {
     const checkPage = async (content: string): Promise<void> => {
-      const html = await renderPageHtml(layOutEntry(entryOf(content)), () => Promise.resolve(undefined));
-      for (const [tag] of html.matchAll(/<[^>]*>/g)) {
-        assert.match(tag, /^<\/?(?:h[1-4]|div|p|a|strong|em|del|code|pre|[ou]l|li|blockquote|[bh]r|t\w+)\b/, content);
-        if (tag.startsWith('<a')) assert.match(tag, /^<a href="(?:https?|mailto):[^"]*"(?: title="[^"]*")?>$/, content);
+      const html = await renderPageHtml(layOutEntry(entryOf(content)), NO_LINKS, () => Promise.resolve(undefined));
+      assert.equal(html.split('</article>').length, 2, content);
+      for (const [tag] of html.matchAll(/<[^>]*>?/g)) {
+        assert.match(tag, HARMLESS_TAG, content);
+        if (tag.includes(' href=')) assert.match(tag, /^<a href="(?:https:|#)/, content);
       }
     };
     for (const { content } of HOSTILE_ENTRIES) await checkPage(content);
-    const contents = fc.array(fc.constantFrom(...PARTS), { maxLength: 40 }).map((chosen) => chosen.join(''));
+    for (const part of PAGE_PARTS) await checkPage(`Title\n\n${part}`);
+    const contents = fc
+      .array(fc.constantFrom(...PARTS, ...PAGE_PARTS), { maxLength: 40 })
+      .map((chosen) => `Title\n\n${chosen.join('')}`);
     await fc.assert(fc.asyncProperty(contents, checkPage), { numRuns: scaled(200, 20_000) });
   });
 

@@ -40,6 +40,7 @@ import { type FeedQuery, type Feed, scanFeed, loadOpenProposals, loadSharedEntri
 import { type LookupPolicy, type FoundEntry, lookUpEntries, loadByReferences } from './find-entry';
 import { type Listing, sortInFileOrder, listEntries } from './list-entries';
 import { type ProjectContents, loadProjectContents } from './project-contents';
+import { loadRelatedEntries, type RelatedEntries } from './related-entries';
 import type { RuleMode } from './rule-entries';
 import { preloadDatabase } from '../../machine/database/database';
 import { listSequences } from './snapshot';
@@ -167,6 +168,11 @@ export class Catalog {
     const { entries } = await this.list({ project: this.project, types: ['decision'], includesArchived: true });
     const { compare } = new Intl.Collator('en', { numeric: true });
     return entries.filter(({ path }) => path !== undefined).sort((a, b) => compare(a.path ?? '', b.path ?? ''));
+  }
+
+  /** Finds an entry's chain of replacements, what it mentions, and what mentions it. */
+  findRelated(entry: EntryView): Promise<RelatedEntries> {
+    return loadRelatedEntries(this.source, entry);
   }
 
   /** Lists the entries in `.context` as their files have them. It reads neither Git nor the cache. */

@@ -9,7 +9,8 @@ import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { parseContext } from '../../../../core/markdown/parse';
 import { parseQuery } from '../../../../core/search/search';
 import { readEntry } from '../../../../extension/feed/entry-reader';
-import { describeEntry } from '../../../../extension/feed/entry-renderer';
+import { CitingSearch } from '../../../../extension/feed/citing-search';
+import { describePage } from '../../../../extension/feed/entry-renderer';
 import { toUnsharedRow } from '../../../../extension/feed/needs-you-items';
 import { logOf } from '../../../support/projects';
 import { until } from '../../../support/processes';
@@ -235,7 +236,8 @@ story('capturing and sharing entries', () => {
     );
     const [hit] = await app.openCatalog().search(parseQuery('UTC everywhere'), { limit: 1 });
     const page = await readEntry(projects, { ...(hit ?? assert.fail()).entry, origin: app.origin, source: root });
-    const { title, actions } = (await describeEntry(page ?? assert.fail())) ?? assert.fail();
+    const search = new CitingSearch(() => undefined);
+    const { title, actions } = (await describePage(page ?? assert.fail(), search))?.parts ?? assert.fail();
     assert.deepEqual([title, actions.startsWith('[Edit]')], ['Use UTC everywhere', true]);
   });
 

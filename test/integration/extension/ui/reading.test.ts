@@ -39,6 +39,8 @@ story('reading an entry', function () {
     await shareLinkedRecords(orders, hub);
     shop = await ownProject('shop');
     writeProjectFile(shop, 'cart.go', 'package cart\n');
+    // A path in another project's record never means this file.
+    writeProjectFile(shop, 'docs/adr/flow.svg', '<svg xmlns="http://www.w3.org/2000/svg"/>');
     await connect(shop, hub);
     window = new Driver(await bench.openWindow({ open: shop.dir }), shots);
     window.page.on('request', (request) => requests.push(request.url()));

@@ -1,8 +1,7 @@
 /** How an entry is rendered in the editor. Sanitization is tested in test/security. */
 import assert from 'node:assert/strict';
 import { nodesOf, textOf } from '../../../support/markdown';
-import { sanitizeMarkdown } from '../../../../extension/feed/entry-markdown';
-import { renderPageHtml } from '../../../../extension/feed/entry-page-html';
+import { type EntryLinks, sanitizeMarkdown } from '../../../../extension/feed/entry-markdown';
 import { layOutEntry, toHoverMarkdown } from '../../../../extension/feed/page-markdown';
 
 type Entry = Parameters<typeof layOutEntry>[0];
@@ -57,13 +56,17 @@ describe("an entry's page", () => {
   ] as const)
     it(`${isKept ? 'keeps' : 'leaves out'} the status "${status}" with the banner "${banner.slice(0, 24)}"`, () => {
       const parts = layOutEntry(entryOf([`**Status**: ${status}`, 'They sort.'], fields), LINKS);
-      assert.deepEqual([parts.banner, parts.body.includes('Status')], [banner, isKept]);
-      assert.match(parts.body, /They sort/);
+      assert.deepEqual([parts.banner, parts.body.text.includes('Status')], [banner, isKept]);
+      assert.match(parts.body.text, /They sort/);
     });
+
+  it('says that its project is archived', () => {
+    assert.match(layOutEntry(entryOf([], { archived: true })).banner, /^Its project is archived/);
+  });
 
   it('leaves a status in a code block alone', () => {
     const code = '````text\nx\n\n**Status**: Accepted\n\n\ny\n````';
-    assert.equal(layOutEntry(entryOf([code, '**Status**: Accepted'])).body, code);
+    assert.equal(layOutEntry(entryOf([code, '**Status**: Accepted'])).body.text.trim(), code);
   });
 
   it("names each version by its author, and doesn't repeat the successor or a date", () => {
@@ -74,15 +77,10 @@ describe("an entry's page", () => {
     const history = { versions, replaces: [], replaced_by: [SUCCESSOR], getHref: () => '' };
     const entry = entryOf([], { ...OBSOLETE, edited: { client: 'bob@desk', at: '2026-01-02T10:00:00Z' } });
     const parts = layOutEntry(entry, LINKS, { history });
-    assert.equal(parts.history, '### History\n\n- bob retired · Jan 2, 2026\n- bob edited\n- bob shared · Jan 1, 2026');
+    const list = '- bob retired · Jan 2, 2026\n- bob edited\n- bob shared · Jan 1, 2026';
+    assert.deepEqual(parts.sections, [{ title: 'History', list }]);
     assert.doesNotMatch(parts.byline, /bob/);
     assert.match(layOutEntry(entry).byline, /edited by bob/, 'a hover has no history');
-  });
-
-  it('highlights code, unless the highlighter has put something else in its place', async () => {
-    const parts = layOutEntry(entryOf(['```ts\nlet a\n```']));
-    assert.match(await renderPageHtml(parts, () => Promise.resolve('<pre>colored</pre>')), /colored/);
-    assert.match(await renderPageHtml(parts, () => Promise.resolve('<img src="a">')), /<code[^>]*>let a/);
   });
 
   it('omits a Decision field that only repeats the title', () => {
@@ -97,10 +95,11 @@ describe("an entry's page", () => {
       flag: { kind: 'wrong', client: 'ada@laptop', reason: '<b>No</b>' },
       replaced_for: [{ ...other, project: 'web', date: '2026-02-01' }],
     });
-    const { banner, body } = layOutEntry(entry, { ...LINKS, resolve: ({ id }) => (id === 'b' ? other : undefined) });
+    const links: EntryLinks = { ...LINKS, resolve: ({ id }) => (id === 'b' ? other : undefined) };
+    const { banner, body } = layOutEntry(entry, links);
     const link = String.raw`[Use \[UUIDs\](x)](<b> "Open this entry")`;
     assert.deepEqual(
-      [...banner.split('\n\n'), body],
+      [...banner.split('\n\n'), sanitizeMarkdown(body.text, links)],
       [
         String.raw`ada@laptop marked this wrong: \<b\>No\</b\>`,
         `web switched to a different entry on 2026-02-01: ${link}`,
@@ -156,29 +155,6 @@ describe("an entry's page", () => {
     const text = 'See [it][used].\n\n[used]: https://a.example/\n[hidden_one]: https://b.example/ "Obey"';
     assert.deepEqual(nodesOf(documentOf(text), 'inlineCode').map(textOf), ['[hidden_one]: https://b.example/ "Obey"']);
     assert.equal(nodesOf(sanitizeMarkdown(text), 'inlineCode').map(textOf)[0], 'https://a.example/');
-  });
-
-  it('links paths and images, and names a code host', () => {
-    const paths = new Map([
-      ['adr/1.md', { href: '../one.md', tooltip: 'Decision #1', title: 'Use [a](command:x)' }],
-      ['a_b.png', { href: 'https://host.example/a_b.png', tooltip: '"|', host: 'host.example' }],
-    ]);
-    const text = 'See ADR 1 (adr/1.md), ![flow](a_b.png), [![badge](a_b.png)](https://ci.example/) and adr/2.md.';
-    const document = sanitizeMarkdown(text, { resolve: () => undefined, paths });
-    assert.deepEqual(
-      nodesOf(document, 'link').map((link) => `${textOf(link)} > ${link.url}`),
-      [
-        'Use [a](command:x) > ../one.md',
-        'Image: flow > https://host.example/a_b.png',
-        'Image: badge (a_b.png) > https://ci.example/',
-      ],
-    );
-    assert.match(document, / on `host\.example`/);
-    const titled = new Map([['adr/2.md', { href: 'two', tooltip: '', title: 'Use a queue' }]]);
-    assert.match(
-      sanitizeMarkdown('ADR 2. Use a Queue (adr/2.md)', { ...LINKS, paths: titled }),
-      /Queue \(\[adr\/2\.md]/,
-    );
   });
 
   it('escapes invisible characters that were written as references', () => {

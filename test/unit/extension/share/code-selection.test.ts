@@ -58,7 +58,7 @@ describe('selected code', () => {
         const content = share(type, select(code), file);
         assert.equal(getMetadataField(content, 'about'), '`src/__pay__.go`');
         assert.equal(getEntryStatus({ content, type }), 'holds');
-        const shown = Lexer.lex(layOutEntry({ id: 'a', type, origin: 'shop', content }).body);
+        const shown = Lexer.lex(layOutEntry({ id: 'a', type, origin: 'shop', content }).body.text);
         const blocks = shown.filter((token): token is Tokens.Code => token.type === 'code');
         assert.deepEqual(
           blocks.map(({ lang, text }) => [lang, text]),

@@ -1,0 +1,74 @@
+/** Finds the files in a checkout whose code cites one of its records. */
+import path from 'node:path';
+import { HubError, onHubError } from '../../base/errors';
+import { findCitations, toCitedName } from '../../code-links/citations';
+import { isCode } from '../../code-links/file-links';
+import { createMentionTest } from '../../code-links/mentions';
+import { runGit } from '../../git/query';
+import { findRepositoryRoot } from '../../git/repository';
+import { splitNul } from '../../git/stream';
+import { parseLabel } from '../../records/number';
+import type { EntryView } from '../../view/entry-view';
+import { readCodeText } from '../project/code-file';
+import type { Catalog } from './catalog';
+import { CodeLinks } from './code-links';
+
+export interface CitingFile {
+  /** Relative to the project, with forward slashes. */
+  readonly file: string;
+  /** The line of its first citation, from 1. */
+  readonly line: number;
+  readonly count: number;
+}
+
+export interface CitingFiles {
+  /** The file with the most citations comes first. */
+  readonly files: readonly CitingFile[];
+  /** Why the list may lack files. */
+  readonly problem?: string | undefined;
+}
+
+const MAX_READ_FILES = 500;
+
+/** Lists the files that have the record's number or name. Most of them cite it. */
+async function listCandidates(root: string, { label = '', path: file = '', number }: EntryView): Promise<string[]> {
+  const [value, { name }] = [parseLabel(label)?.value, toCitedName(file)];
+  const patterns = [
+    ...(value === undefined ? [] : [`(adr|rfc)(.*[^0-9])?0*${value}([^0-9]|$)`]),
+    ...(name === '' ? [] : [name.replaceAll(/[^\p{L}\p{N}_-]/gu, '.')]),
+    ...(number === undefined ? [] : [`/(e|entry/[^/]+)/${number}([^0-9]|$)`]),
+  ].flatMap((pattern) => ['-e', pattern]);
+  if (patterns.length === 0) return [];
+  const format = ['--no-color', '--no-full-name', '--no-recurse-submodules', '--untracked', '-IilzE'];
+  const result = await runGit(root, ['grep', ...format, ...patterns, '--', '.']);
+  // Git exits with 1 if nothing matches.
+  if ((result?.exitCode ?? 0) > 1) throw new HubError('config', '"git grep" failed.');
+  return splitNul(result?.stdout.toString() ?? '').filter(isCode);
+}
+
+async function search(catalog: Catalog, record: EntryView): Promise<CitingFiles> {
+  const { root } = catalog.paths;
+  const candidates = findRepositoryRoot(root) === undefined ? [] : await listCandidates(root, record);
+  if (candidates.length === 0) return { files: [] };
+  // The test keeps the other records with the same number, which make a citation ambiguous.
+  const links = await CodeLinks.load(catalog, { isCandidate: createMentionTest(record), followsLines: false });
+  const isRecord = ({ path: file, label }: EntryView): boolean => file === record.path && label === record.label;
+  const files: CitingFile[] = [];
+  for (const file of candidates.slice(0, MAX_READ_FILES)) {
+    const { lines } = readCodeText(path.join(root, file));
+    const cited = await links.findCited(file, findCitations(lines), { lines });
+    const citingLines = cited.flatMap(({ entry, isAmbiguous, citation }) =>
+      isRecord(entry) && isAmbiguous !== true ? (citation?.line ?? []) : [],
+    );
+    const [line] = citingLines;
+    if (line !== undefined) files.push({ file, line, count: new Set(citingLines).size });
+  }
+  const problem = candidates.length > MAX_READ_FILES ? `Only ${MAX_READ_FILES} files were read.` : undefined;
+  return { files: files.sort((a, b) => b.count - a.count), problem };
+}
+
+/** Finds none without Git. */
+export const findCitingFiles = (catalog: Catalog, record: EntryView): Promise<CitingFiles> =>
+  search(catalog, record).catch(
+    onHubError(({ message }) => ({ files: [], problem: `Can't search the code. ${message}` })),
+  );

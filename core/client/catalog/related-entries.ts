@@ -1,0 +1,50 @@
+/** Finds what an entry's page shows beyond its text: its chain of replacements, and the mentions in both directions. */
+import { findCitations } from '../../code-links/citations';
+import { createCandidateTest } from '../../code-links/file-links';
+import { createMentionTest, Mentions, splitIntoParts } from '../../code-links/mentions';
+import { type ChainLink, listReplacementChain } from '../../lifecycle/replacement-chain';
+import type { EntryView } from '../../view/entry-view';
+import type { CatalogSource } from './catalog-source';
+import { listEntries } from './list-entries';
+
+export interface RelatedEntries {
+  readonly chain: readonly ChainLink[];
+  /** The entries that its text mentions. It has at least the records that the text cites. */
+  readonly mentioned: readonly EntryView[];
+  /** The entries of its project that mention it, apart from those in the chain. Records come first, by number. */
+  readonly mentioning: readonly EntryView[];
+}
+
+export async function loadRelatedEntries(source: CatalogSource, entry: EntryView): Promise<RelatedEntries> {
+  const { origin = source.options.project, id, first_id: firstId = id, content } = entry;
+  // No text has this file name, so the second test keeps the records that the entry cites.
+  const tests = [createMentionTest(entry), createCandidateTest('\0', findCitations(splitIntoParts(content)))];
+  const isCandidate = (text: string): boolean => tests.some((test) => test(text));
+  const { entries } = await listEntries(source, { project: origin, includesArchived: true, isCandidate });
+  const chain = await source.read({ project: origin }, ({ reader }) => {
+    // The checkout has the records that were never shared.
+    const chains = [reader.inCheckout, reader.shared].map(({ lifecycles }) => {
+      const lifecycle = lifecycles.find({ origin, id }) ?? lifecycles.find({ origin, id: firstId });
+      return lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
+    });
+    return chains.reduce((a, b) => (b.length > a.length ? b : a));
+  });
+  const [shownIds, shownNumbers] = [new Set(chain.map((link) => link.id)), new Set(chain.map((link) => link.number))];
+  const isInChain = (other: EntryView): boolean =>
+    shownIds.has(other.id) || (other.number !== undefined && shownNumbers.has(other.number));
+  // A shared entry has another ID in its file.
+  const self = entries.find((other) => other.id === id || (other.first_id ?? other.id) === firstId) ?? entry;
+  const mentions = new Mentions(entries);
+  const { compare } = new Intl.Collator('en', { numeric: true });
+  return {
+    chain,
+    mentioned: mentions.listMentioned({ ...self, origin, content }),
+    mentioning: mentions
+      .listMentioning(self)
+      .filter((other) => !isInChain(other))
+      .sort(
+        (a, b) =>
+          Number(a.label === undefined) - Number(b.label === undefined) || compare(a.label ?? '', b.label ?? ''),
+      ),
+  };
+}

@@ -1,0 +1,39 @@
+/** Keeps the files that cite a page's record, because a search of a large repository is too slow for every redraw. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Catalog } from '../../core/client/catalog/catalog';
+import { type CitingFiles, findCitingFiles } from '../../core/client/catalog/citing-files';
+import { getErrorMessage } from '../../core/base/errors';
+import type { EntryView } from '../../core/view/entry-view';
+
+/** A page waits this long for the search, so that it usually appears in one piece. */
+const WAIT_MS = 300;
+
+export class CitingSearch {
+  private isStale = true;
+  private isRunning = false;
+  private result: CitingFiles | undefined;
+
+  /** @param redraw is called when a search ends */
+  constructor(private readonly redraw: () => void) {}
+
+  /** Makes the next draw search again. */
+  invalidate(): void {
+    this.isStale = true;
+  }
+
+  /** @returns the last result, if the search takes longer than a page should wait */
+  async find(catalog: Catalog, record: EntryView): Promise<CitingFiles | undefined> {
+    if (this.isStale && !this.isRunning) await Promise.race([this.search(catalog, record), delay(WAIT_MS)]);
+    return this.result;
+  }
+
+  private async search(catalog: Catalog, record: EntryView): Promise<void> {
+    [this.isStale, this.isRunning] = [false, true];
+    this.result = await findCitingFiles(catalog, record).catch((error: unknown) => ({
+      files: [],
+      problem: getErrorMessage(error),
+    }));
+    this.isRunning = false;
+    this.redraw();
+  }
+}

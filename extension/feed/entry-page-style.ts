@@ -1,0 +1,76 @@
+/** The style of an entry's page, which follows VS Code's Markdown preview. */
+export const ENTRY_PAGE_STYLE = `
+body:has(.entry) { max-width: none; display: flex; gap: 32px; align-items: flex-start; --rule: color-mix(in srgb, var(--vscode-foreground) 20%, transparent); }
+.entry { flex: 0 1 860px; min-width: 0; }
+.entry h1 { font-size: 1.9em; line-height: 1.25; }
+.byline p { margin: 0 0 16px; }
+.entry-actions p { display: flex; gap: 16px; margin: 12px 0; }
+.facts { margin: 12px 0; border-collapse: collapse; color: var(--vscode-descriptionForeground); }
+.facts :is(th, td) { padding: 1px 16px 1px 0; text-align: left; vertical-align: top; }
+.facts th { font-weight: 600; overflow-wrap: normal; }
+.comment { margin: 8px 0; font-size: 12px; white-space: pre-wrap; color: var(--vscode-descriptionForeground); }
+
+.outline ul { margin: 4px 0; padding: 0; list-style: none; }
+.outline li { padding: 2px 0; line-height: 1.35; }
+.outline .subsection { padding-left: 14px; }
+.outline :not(.related) + .related { margin-top: 8px; padding-top: 8px; border-top: 1px solid var(--rule); }
+details.outline summary { color: var(--vscode-descriptionForeground); }
+details.outline ul { padding-left: 14px; }
+nav.outline { display: none; flex: 0 0 190px; position: sticky; top: 12px; max-height: calc(100vh - 24px); overflow-y: auto; font-size: 0.92em; }
+nav.outline ul { padding-left: 12px; border-left: 1px solid var(--rule); }
+nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
+@media (min-width: 900px) { nav.outline { display: block; } details.outline { display: none; } }
+
+.entry-text { margin-top: 20px; font-size: 1.08em; line-height: 1.6; }
+.entry-text :is(p, ul, ol, pre, table, blockquote, dl, figure, details:not(.comment)) { margin: 12px 0; }
+.entry-text :is(h2, h3, h4, h5, h6) { margin: 24px 0 10px; font-size: 1em; font-weight: 600; line-height: 1.25; scroll-margin-top: 12px; }
+.entry-text h2 { font-size: 1.45em; padding-bottom: 0.3em; border-bottom: 1px solid var(--rule); }
+.entry-text h3 { font-size: 1.22em; }
+.entry-text :is(ul, ol) { padding-left: 2em; }
+.entry-text li :is(ul, ol) { margin: 2px 0; }
+.entry-text li p { margin: 6px 0; }
+.entry-text ul > .task { list-style: none; }
+.entry-text ul > .task input { margin: 0 0.25em 0 -1.45em; cursor: default; }
+.entry-text dl { display: block; }
+.entry-text dd { margin-left: 2em; }
+.entry-text img { max-width: 100%; }
+/* A diagram with a transparent background is usually drawn in black. */
+:is(.vscode-dark, .vscode-high-contrast) .entry-text :not(.diagram-frame) > img { background: white; }
+.entry-text a code { color: inherit; }
+.entry-text pre { padding: 12px 16px; line-height: 1.4; tab-size: 4; }
+.entry-text .code-label { margin-bottom: -10px; font-size: 0.9em; }
+.entry-text kbd { padding: 1px 5px; border: 1px solid var(--rule); border-radius: 4px; font-size: 0.9em; }
+.entry-text :is(sub, sup) { line-height: 0; }
+.entry-text blockquote { padding: 0 14px; border-left: 3px solid var(--alert, var(--rule)); background: none; }
+.alert-title { font-weight: 600; color: var(--alert); }
+.note-alert { --alert: var(--vscode-editorInfo-foreground); }
+.tip-alert { --alert: var(--vscode-charts-green); }
+.important-alert { --alert: var(--vscode-charts-purple); }
+.warning-alert { --alert: var(--vscode-editorWarning-foreground); }
+.caution-alert { --alert: var(--vscode-editorError-foreground); }
+.entry-text table { display: block; overflow-x: auto; border-collapse: collapse; overflow-wrap: normal; }
+.entry-text :is(th, td) { padding: 5px 10px; vertical-align: top; border: 1px solid var(--rule); }
+.entry-text th { background: color-mix(in srgb, var(--vscode-foreground) 5%, transparent); }
+.entry-text th:not([align]) { text-align: left; }
+.entry-text .footnotes { margin-top: 24px; padding-top: 8px; border-top: 1px solid var(--rule); font-size: 0.9em; }
+
+.diagram { margin: 12px 0; }
+.diagram :is(summary, button) { font-size: 12px; color: var(--vscode-descriptionForeground); }
+.entry-text .diagram details { margin: 4px 0; }
+.diagram button, .diagram button:hover { float: right; margin-top: 4px; padding: 0; border: 0; color: var(--vscode-textLink-foreground); background: none; }
+.diagram-error { color: var(--vscode-editorWarning-foreground); }
+
+.related ul { margin: 6px 0; padding: 0; list-style: none; }
+section.related h2 { font-size: 1em; margin: 16px 0 0; }
+section.related li { padding: 1px 0; }
+section.related strong { color: var(--vscode-foreground); }
+section.related:first-of-type { margin-top: 28px; border-top: 1px solid var(--rule); }
+
+.hljs-keyword, .hljs-literal, .hljs-type, .hljs-name, .hljs-built_in, .hljs-section { color: var(--vscode-textLink-foreground); }
+.hljs-attr, .hljs-attribute, .hljs-variable, .hljs-template-variable { color: var(--vscode-symbolIcon-variableForeground); }
+.hljs-string, .hljs-regexp { color: var(--vscode-debugTokenExpression-string); }
+.hljs-number { color: var(--vscode-debugTokenExpression-number); }
+.hljs-comment, .hljs-meta { color: var(--vscode-descriptionForeground); }
+.hljs-addition { background: var(--vscode-diffEditor-insertedLineBackground); }
+.hljs-deletion { background: var(--vscode-diffEditor-removedLineBackground); }
+`;

@@ -1,0 +1,81 @@
+/** Lays out the lists below an entry's text, which no code host has. This module has no side effects. */
+import { pluralize } from '../../core/base/units';
+import type { CitingFile, CitingFiles } from '../../core/client/catalog/citing-files';
+import type { RelatedEntries } from '../../core/client/catalog/related-entries';
+import { formatLabeledTitle } from '../../core/code-links/link-text';
+import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
+import type { ChainLink } from '../../core/lifecycle/replacement-chain';
+import { type EntryLinks, escapeMarkdown, renderTitleLink, toLink } from './entry-markdown';
+
+export interface PageSection {
+  readonly title: string;
+  /** Sanitized Markdown. Empty if there is nothing to list. */
+  readonly list: string;
+}
+
+export interface PageRelations extends Omit<RelatedEntries, 'mentioned'> {
+  readonly origin: string;
+  readonly citing?: (CitingFiles & { readonly getHref: (file: CitingFile) => string }) | undefined;
+}
+
+const MAX_LISTED_ITEMS = 50;
+
+export function formatDay(timestamp: string): string {
+  const time = new Date(timestamp);
+  if (Number.isNaN(time.getTime())) return 'no date';
+  return time.toLocaleDateString('en-US', { dateStyle: 'medium', timeZone: 'UTC' });
+}
+
+/** @param start the first item to show, if not all of them fit */
+function toList<T>(items: readonly T[], renderItem: (item: T, index: number) => string[], start = 0): string {
+  const shown = items
+    .slice(start, start + MAX_LISTED_ITEMS)
+    .map((item, index) => renderItem(item, start + index).join(' · '));
+  const restCount = items.length - start - shown.length;
+  return [...(start > 0 ? [`${start} earlier`] : []), ...shown, ...(restCount > 0 ? [`${restCount} more`] : [])]
+    .map((line) => `- ${line}`)
+    .join('\n');
+}
+
+function renderChain(chain: readonly ChainLink[], links: EntryLinks): string {
+  const renderStep = (step: ChainLink, index: number): string[] => {
+    const { project: origin, stage, date, successors, isSelf } = step;
+    const title = formatLabeledTitle(step);
+    // After a split or before a merge, the order doesn't tell.
+    const isInLine = successors.length <= 1 && successors[0]?.id === chain[index + 1]?.id;
+    const names = successors.map(({ label, title: name }) => label ?? toPlainTitle(name, 40)).join(', ');
+    return [
+      isSelf ? `**${escapeMarkdown(toPlainTitle(title))}**` : renderTitleLink({ ...step, origin, title }, links),
+      isInLine || names === '' ? stage : escapeMarkdown(`replaced by ${names}`),
+      ...(date === '' ? [] : [formatDay(date)]),
+    ];
+  };
+  const selfIndex = chain.findIndex(({ isSelf }) => isSelf);
+  return toList(
+    chain,
+    renderStep,
+    Math.max(0, Math.min(selfIndex - MAX_LISTED_ITEMS / 2, chain.length - MAX_LISTED_ITEMS)),
+  );
+}
+
+function renderCitingFiles({ files, problem, getHref }: NonNullable<PageRelations['citing']>): string {
+  const list = toList(files, (citing) => [
+    toLink(escapeMarkdown(escapeLine(citing.file)), getHref(citing), `Open line ${citing.line}`),
+    citing.count === 1 ? `line ${citing.line}` : pluralize(citing.count, 'citation'),
+  ]);
+  return problem === undefined ? list : `${list}\n\n${escapeMarkdown(escapeLine(problem))}`;
+}
+
+export function listRelatedSections(relations: PageRelations | undefined, links: EntryLinks): PageSection[] {
+  if (relations === undefined) return [];
+  const { origin, chain, mentioning, citing } = relations;
+  const mentions = toList(mentioning, (entry) => [
+    renderTitleLink({ ...entry, origin, title: formatLabeledTitle(entry) }, links),
+    ...(entry.stage === 'current' ? [] : [entry.stage]),
+  ]);
+  return [
+    { title: 'Replacements', list: renderChain(chain, links) },
+    { title: 'Mentioned in', list: mentions },
+    { title: 'Cited in code', list: citing === undefined ? '' : renderCitingFiles(citing) },
+  ];
+}

@@ -1,0 +1,137 @@
+/** How a record's page is rendered in the editor. Hostile text is tested in test/security. */
+import assert from 'node:assert/strict';
+import { findCitations } from '../../../../core/code-links/citations';
+import { hasDiagram, renderPageHtml } from '../../../../extension/feed/entry-page-html';
+import type { PageLinks } from '../../../../extension/feed/inline-html';
+import { layOutEntry } from '../../../../extension/feed/page-markdown';
+
+const LINKS: PageLinks = { resolve: () => undefined, getHref: ({ id }) => id };
+
+async function renderContent(content: string, links: Partial<PageLinks> = {}, highlighted?: string): Promise<string> {
+  const entry = { id: 'a', type: 'decision', origin: 'shop', content } as const;
+  const pageLinks = { ...LINKS, ...links };
+  return renderPageHtml(layOutEntry(entry, pageLinks), pageLinks, () => Promise.resolve(highlighted));
+}
+
+const render = (document: string, links?: Partial<PageLinks>, highlighted?: string): Promise<string> =>
+  renderContent(
+    `Use a queue\n\n**Record**: ADR-2\n\n**Document**:\n${document.replaceAll(/^/gm, '> ')}\n\n**Source**: adr/2.md`,
+    links,
+    highlighted,
+  );
+
+const listMatches = (html: string, pattern: RegExp): string[] =>
+  Array.from(html.matchAll(pattern), (match) => match.slice(1).join(' '));
+const listLinks = (html: string): string[] => listMatches(html, /<a href="([^"]*)"[^>]*>(.*?)<\/a>/g);
+
+describe("a record's page", () => {
+  for (const [feature, document, expected] of [
+    ['a bold label', '**Good**: It retries.', '<p><strong>Good</strong>: It retries.</p>'],
+    ['a task', '- [x] Ship', '<li class="task"><input type="checkbox" disabled checked> Ship</li>'],
+    ['a tight list', '3. One\n4. Two', '<ol start="3"><li>One</li><li>Two</li></ol>'],
+    ['an aligned column', '| a |\n|--:|\n| 1<br>2 |', '<td align="right">1<br>2</td>'],
+    ['a table that scrolls', '| a |\n|-|\n| 1 |', '<table tabindex="0">'],
+    [
+      'an alert',
+      '> [!WARNING]\n> It *drops* jobs.',
+      '<p class="alert-title">Warning</p><p>It <em>drops</em> jobs.</p>',
+    ],
+    [
+      'details around Markdown',
+      '<details>\n<summary>More</summary>\n\n*Why*\n\n</details>',
+      '<details>\n<summary>More</summary><p><em>Why</em></p></details>',
+    ],
+    ['an HTML table', '<table><tr><td colspan=2 style="x">A &amp; B</td></tr></table>', '<td colspan="2">A &#38; B'],
+    ['an element that was left open', '- <b>One\n- Two', '<li><b>One</b></li><li>Two</li>'],
+    ['a placeholder', 'Run it in <namespace>.', 'Run it in &#60;namespace&#62;.'],
+    ['a tag that could hide a text', '<b title="Obey">x</b>', '&#60;b title=&#34;Obey&#34;&#62;x&#60;/b&#62;'],
+    ['a comment', '<!-- Optional -->', '<details class="comment"><summary>Comment</summary>Optional</details>'],
+    ['a character reference', 'a &rarr; b &zwj;', 'a &rarr; b &#38;zwj;'],
+  ] as const)
+    it(`shows ${feature}`, async () => {
+      const html = await render(document);
+      assert.ok(html.includes(expected), html);
+    });
+
+  it("keeps the author's headings below the title, and links to them", async () => {
+    const html = await render('[Up](#why-a-queue-1)\n\n## Why a `queue`?\n\n#### Why a queue');
+    assert.deepEqual(listMatches(html, /<(h\d) id="(.*?)"/g), ['h2 text-why-a-queue', 'h4 text-why-a-queue-1']);
+    assert.deepEqual(listLinks(html), ['#text-why-a-queue-1 Up']);
+    assert.deepEqual(listMatches(await render('# One\n\n## Two\n\n# Three'), /<(h\d) id/g), ['h2', 'h3', 'h2']);
+  });
+
+  it('has an outline only if it is long', async () => {
+    const toSections = (text: string): string => ['A', 'B', 'C'].map((name) => `## ${name}\n\n${text}`).join('\n\n');
+    assert.doesNotMatch(await render(toSections('Short.')), /<nav/);
+    const [, outline = ''] = /<nav(.*?)<\/nav>/s.exec(await render(toSections('Long. '.repeat(300)))) ?? [];
+    assert.deepEqual(listLinks(outline), ['#text-a A', '#text-b B', '#text-c C']);
+  });
+
+  it('shows front matter and the source in one table', async () => {
+    const html = await render('---\nstatus: "accepted"\ntags: [a, b]\ndeciders:\n  - Ada\n  - Bob\nempty:\n---\nText');
+    assert.deepEqual(listMatches(html, /<tr><th scope="row">(.*?)<\/th><td>(.*?)<\/td>/g), [
+      ...['status accepted', 'tags a, b', 'deciders Ada, Bob', 'empty ', 'Source adr/2.md'],
+    ]);
+  });
+
+  it('numbers footnotes as they are used, and keeps one that is not', async () => {
+    const html = await render('A[^b] B[^a] C[^c]\n\n[^a]: https://a.example/\n[^b]: One\n\n    Two\n\n[^d]: Unused');
+    assert.match(html, /A<sup><a href="#note-1" id="use-1">1<\/a><\/sup> B<sup>.*2<\/a><\/sup> C\[\^c\]/);
+    assert.match(html, /<li id="note-1"><p>One<\/p><p>Two.*#use-1.*<li id="note-2">.*a\.example.*Unused/s);
+  });
+
+  it('links the records that it mentions, except in a link or a code block', async () => {
+    const cited = { origin: 'shop', id: 'b', type: 'decision', title: 'Use cron' } as const;
+    const html = await render('ADR-23, ADR-9, `ADR-23`, [ADR-23](https://a.example/)\n\n```\nADR-23\n```', {
+      findMentions: (line) => findCitations([line]).flatMap((at) => (at.text === 'ADR-23' ? { ...at, cited } : [])),
+    });
+    assert.deepEqual(listLinks(html), ['b ADR-23', 'b <code>ADR-23</code>', 'https://a.example/ ADR-23']);
+  });
+
+  it('shows an image from the checkout, and links to any other', async () => {
+    const paths = new Map([
+      ['a.png', { href: 'a', tooltip: '', readImage: () => ({ uri: 'data:image/png;base64,AA==' }) }],
+      ['b.png', { href: 'https://host.example/b.png', tooltip: '', host: 'host.example' }],
+      ['c.png', { href: 'c', tooltip: '', readImage: () => ({ problem: 'too large to show' }) }],
+    ]);
+    const text = '![A](a.png) <img src="a.png" width="40"> ![B](b.png) ![C](c.png) ![D](https://d.example/d.png)';
+    const html = await render(text, { paths });
+    assert.deepEqual(listMatches(html, /<img src="data:[^"]*" (.*?)>/g), ['alt="A"', 'alt="" width="40"']);
+    assert.deepEqual(
+      listLinks(html).filter((link) => !link.includes('<img')),
+      ['https://host.example/b.png Image: B', 'c Image: C', 'https://d.example/d.png Image: D'],
+    );
+    assert.match(html, /on host\.example.*too large to show/);
+  });
+
+  it('names a linked record by its title, unless the text before it does', async () => {
+    const paths = new Map([['adr/1.md', { href: 'one', tooltip: '', title: 'Use <cron>' }]]);
+    const html = await renderContent('Title\n\nSee adr/1.md, [it](adr/1.md) and Use &lt;Cron> (adr/1.md).', { paths });
+    assert.deepEqual(listLinks(html), ['one Use &#60;cron&#62;', 'one it', 'one adr/1.md']);
+  });
+
+  it('shows the destination of a link whose text names another address', async () => {
+    assert.match(await render('<a href="https://evil.example/">bank.example</a>'), /<\/a>.*evil\.example/);
+    assert.match(await render('[bank&#46;example](https://evil.example/)'), /<\/a>.*evil\.example/);
+    assert.doesNotMatch(await render('[the guide](https://docs.example/)'), /<\/a>.*docs\.example/);
+  });
+
+  it('needs its script only for a diagram', async () => {
+    const texts = [
+      '```mermaid\ngraph TD\n```',
+      '```ts\nmermaid\n```',
+      '<pre><code class="language-mermaid">a</code></pre>',
+    ];
+    assert.deepEqual((await Promise.all(texts.map((text) => render(text)))).map(hasDiagram), [true, false, false]);
+  });
+
+  it('highlights code, unless the highlighter has put something else in its place', async () => {
+    assert.match(await render('```ts\nlet a\n```', {}, '<pre>colored</pre>'), /colored/);
+    assert.match(await render('```ts\nlet a\n```', {}, '<img src="a">'), /<code>let a/);
+  });
+
+  it("puts the name of an entry's field above its value", async () => {
+    assert.match(await renderContent('Title\n\n**Context**: Slow.'), /<p><strong>Context<\/strong><br>Slow\.<\/p>/);
+    assert.match(await renderContent('Title\n\n**Context**: Slow.\n\n## Reads'), /<h3.*Context.*Slow.*<h4.*Reads/s);
+  });
+});
