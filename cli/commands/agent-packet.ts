@@ -81,14 +81,14 @@ function packetToJson({
 
 /** Includes an entry that a teammate has made current again. */
 const isActiveForTeam = (entry: EntryView): boolean =>
-  getStage(entry) !== 'obsolete' || (entry.share_state === 'behind' && entry.newer_version?.standing === 'holds');
+  entry.archived !== true &&
+  (getStage(entry) !== 'obsolete' || (entry.share_state === 'behind' && entry.newer_version?.standing === 'holds'));
 
 type EntrySelection = Pick<PacketRequest, 'local' | 'matchingCount' | 'shared' | 'isForTask'>;
 
 /** Selects the newest entries of every type. Used when no task was specified. */
 async function selectNewestEntries(catalog: Catalog, includeHub: boolean): Promise<EntrySelection> {
-  // Skip the archive. It never holds any of the newest 1,000 entries, so an archived entry can supersede only other
-  // archived entries.
+  // Skip the entries that are too old for the export. They can supersede only each other.
   const entries = includeHub ? (await catalog.list({}, 'in effect')).entries : await catalog.listOwn();
   const activeEntries = entries.filter((entry) => entry.rule === undefined && isActiveForTeam(entry));
   const localEntries = activeEntries.filter(({ source }) => !includeHub || source !== 'hub').map(toPacketEntry);
@@ -123,7 +123,9 @@ async function selectRelevantEntries(catalog: Catalog, query: Query): Promise<En
   const matches = new Set([...guaranteedMatches, ...localMatches, ...ruleMatches]);
   const otherEntries = localEntries.filter((entry) => !matches.has(entry)).map(toPacketEntry);
   const hits = await catalog.search(query, { source: 'hub', limit: MAX_SHARED_CANDIDATES }, { rules: 'in effect' });
-  const sharedPacketEntries = hits.map(({ entry, score }) => ({ entry: toPacketEntry(entry), score }));
+  const sharedPacketEntries = hits
+    .filter(({ entry }) => entry.archived !== true)
+    .map(({ entry, score }) => ({ entry: toPacketEntry(entry), score }));
   const localPacketEntries = [...[...matches].map(toPacketEntry), ...rankLocalEntries(otherEntries)];
   return {
     local: localPacketEntries,

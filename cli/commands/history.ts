@@ -54,6 +54,7 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
   const heading = [
     `${fields.label ?? `${getKindInfo(kind).name} #${fields.number}`} from ${origin}`,
     fields.stage,
+    ...(fields.archived === true ? ['archived'] : []),
     ...listCredits(fields),
   ];
   const sections = [

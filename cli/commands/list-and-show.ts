@@ -88,11 +88,11 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
   const reader = isLocalOnly ? paths : await syncBeforeRead(paths, context.io);
   const catalog = await openCatalog(paths, context.io, { reader, needsLineNumbers: options.json === true });
   const isFiltered = listActiveFilters(query).some((name) => !['source', 'types', 'kind'].includes(name));
-  // The archive can be very large, so only `--all` or a filter reads all of it.
+  // The cache can be very large, so only `--all` or a filter reads all of it.
   const listQuery = {
     ...query,
     kind: toKindFilter(kind, options),
-    includesArchived: options.all === true || isFiltered,
+    includesOlder: options.all === true || isFiltered,
   };
   const { entries: matchingEntries, isPartial } = await catalog.list(listQuery, toRuleMode(query));
   if (options.hub === true) await warnIfNeverConnected(paths, context.io);

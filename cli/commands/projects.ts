@@ -22,13 +22,13 @@ function formatTable(projects: readonly ListedProject[], currentName: string): s
   const rows = [
     ['Project', 'Entries', 'Rules', 'Last activity', ''] as const,
     ...projects.map(
-      ({ name, entries, rules, last_activity: time, mirror }) =>
+      ({ name, entries, rules, last_activity: time, mirror, archived }) =>
         [
           `${sanitizeLine(name)}${name === currentName ? ' (this one)' : ''}`,
           String(entries),
           String(rules),
           time === null ? 'none' : formatLocalDate(new Date(time)).slice(0, 'YYYY-MM-DD'.length),
-          mirror === undefined ? '' : describeMirrorState(mirror),
+          mirror === undefined ? ((archived && 'archived') ?? '') : describeMirrorState(mirror),
         ] as const,
     ),
   ];
@@ -56,9 +56,16 @@ async function runProjects(flags: JsonFlag, { io }: CommandContext): Promise<voi
   // Outside a connected project, the name is empty.
   const knownNames = new Set(['', ...totals.map(({ name }) => name)]);
   const emptyNames = [...new Set([currentName, ...mirrors.keys()])].filter((name) => !knownNames.has(name));
-  const projects = [...totals, ...emptyNames.map((name) => ({ name, entries: 0, rules: 0, last_activity: null }))].map(
-    (project) => ({ ...project, current: project.name === currentName, mirror: mirrors.get(project.name) }),
-  );
+  const projects = [
+    ...totals,
+    ...emptyNames.map((name) => ({
+      name,
+      entries: 0,
+      rules: 0,
+      last_activity: null,
+      archived: mirrors.get(name)?.archived,
+    })),
+  ].map((project) => ({ ...project, current: project.name === currentName, mirror: mirrors.get(project.name) }));
   printResult(flags, io, 'projects', { projects }, projects.length === 0 ? '' : formatTable(projects, currentName));
   if (projects.length === 0) io.stderr('No project that you can read has shared anything yet.\n');
   if ((types ?? origins ?? days) !== undefined)

@@ -105,7 +105,7 @@ export const addSourceOptions = (command: Command): Command =>
     .option('--json', 'Print the result as JSON')
     .addOption(new Option('--local', 'Only entries from this project').conflicts('hub'))
     .option('--hub', 'Only entries from other projects')
-    .option('--all', 'Include archived entries and earlier versions');
+    .option('--all', 'Include older entries and earlier versions');
 
 /** Rules are in their own files, which are slow to read, so only a query for rules includes the unshared ones. */
 export const toRuleMode = ({ kind, source }: EntryQuery): RuleMode =>

@@ -127,7 +127,7 @@ const RECENT_INPUT = {
 /** About as many entries as fit in a result. */
 const MAX_CHECKED_SOURCES = 100;
 
-const ARCHIVE_NOTE = 'Older entries from other projects were not checked. Find them with search_team_knowledge.';
+const OLDER_ENTRIES_NOTE = 'Older entries from other projects were not checked. Find them with search_team_knowledge.';
 
 async function runRecentTool(
   { days, type, folder }: ToolArgs<typeof RECENT_INPUT>,
@@ -136,7 +136,10 @@ async function runRecentTool(
   const { catalog, freshnessNote: syncNote } = await knowledgeBase.open(folder);
   const query = { types: type && [type], since: new Date(Date.now() - days * DAY_MS) };
   const { entries, isPartial } = await catalog.list(query, 'in effect');
-  const [recentEntries, freshnessNote] = [sortNewestFirst(entries), syncNote + (isPartial ? ` ${ARCHIVE_NOTE}` : '')];
+  const [recentEntries, freshnessNote] = [
+    sortNewestFirst(entries),
+    syncNote + (isPartial ? ` ${OLDER_ENTRIES_NOTE}` : ''),
+  ];
   if (recentEntries.length === 0) return `Nothing new in ${days} days. ${freshnessNote}`;
   const mark = await catalog.checkSources(recentEntries.slice(0, MAX_CHECKED_SOURCES));
   const hits = recentEntries.map((entry) => ({ entry: mark(entry), line: '' }));

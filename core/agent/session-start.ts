@@ -91,6 +91,7 @@ function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): Received
         origin === entry.origin && Math.abs(Date.parse(receivedAt) - Date.parse(entry.received_at)) < BULK_WINDOW_MS,
     ).length >= MIN_BULK_IMPORT_ENTRIES;
   const newsEntries = receivedEntries.filter((entry) => {
+    if (entry.archived === true) return false;
     // An entry that has just become obsolete is news, because an earlier session may have relied on it.
     if (getStage(entry) === 'obsolete') return !isFirst && entry.supersedes !== undefined;
     // An agent may act on a title alone.

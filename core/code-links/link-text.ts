@@ -45,9 +45,10 @@ export const formatLabeledTitle = ({ label, title }: Pick<EntryView, 'label' | '
   label === undefined || title.startsWith(label) ? title : `${label}: ${title}`;
 
 /** Labels a citation with its entry's title. An obsolete entry gives way to its successor. */
-export function formatCitedTitle({ stage, title, successor }: EntryView, maxLength?: number): string {
+export function formatCitedTitle({ stage, title, successor, archived }: EntryView, maxLength?: number): string {
   if (stage === 'obsolete' && successor !== undefined) return `obsolete → ${toPlainTitle(successor.title, maxLength)}`;
-  return (stage === 'current' ? '' : `${stage}: `) + toPlainTitle(title, maxLength);
+  const label = stage === 'current' ? archived && 'archived' : stage;
+  return (label === undefined ? '' : `${label}: `) + toPlainTitle(title, maxLength);
 }
 
 const MAX_LISTED_PLACES = 3;

@@ -113,6 +113,8 @@ const requestSchemas = [
     ...readFields,
     /** Asks for `leader` messages, which older clients would reject. */
     watch_leader: z.boolean().optional(),
+    /** The same for `archived` messages. */
+    watch_archived: z.boolean().optional(),
   }),
   /** Returns one page of entries after `cursor`, stopping at `to`. */
   z.object({

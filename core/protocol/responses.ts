@@ -110,6 +110,8 @@ const helloSchema = () =>
     drafts: z.enum(['supported', 'unknown']).optional().catch(undefined),
     /** Set if the client's project is mirrored. `status` has the details. */
     mirrored: z.boolean().optional(),
+    /** The archived projects that the client may read. Absent if there are none. */
+    archived: z.array(z.string()).optional(),
     /** A value that changes whenever any of the fields above changes. Older hubs don't send this field. */
     etag: z
       .string()
@@ -377,6 +379,8 @@ const messageSchemas = {
     }),
   /** Updates `leaderless` of the `hello`. Sent only to listeners that asked for it. */
   leader: () => z.object({ kind: z.literal('leader'), leaderless: z.boolean() }),
+  /** Replaces `archived` of the `hello`. Sent only to listeners that asked for it. */
+  archived: () => z.object({ kind: z.literal('archived'), projects: z.array(z.string()) }),
   /**
    * Sent before the hub closes the session. `addresses` lists alternative nodes. If the list is empty, the client
    * should retry later.

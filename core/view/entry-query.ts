@@ -42,7 +42,7 @@ type Filters = { readonly [Name in FilterName]?: FilterValues[Name] | undefined 
 export interface EntryQuery extends Filters {
   readonly includesEarlierVersions?: boolean | undefined;
   /** Makes a list include the received entries that are too old for the export. A search always does. */
-  readonly includesArchived?: boolean | undefined;
+  readonly includesOlder?: boolean | undefined;
   /** Lets a list skip entries whose text fails this test, before the slow work of describing them. It may keep some. */
   readonly isCandidate?: ((text: string) => boolean) | undefined;
   /** Keeps the newest entries of a list, or the best of a search. */

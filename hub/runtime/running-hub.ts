@@ -40,7 +40,7 @@ import type { HubContext } from '../server/hub-context';
 import { HubServer } from '../server/hub-server';
 import type { Routes } from '../server/http-routes';
 import { MirrorAdmin } from '../server/mirror-admin';
-import { listReadableMirrors } from '../server/readable-mirrors';
+import { listReadableArchivedProjects, listReadableMirrors } from '../server/readable-mirrors';
 import { LastSeen } from '../server/last-seen';
 import type { SessionContext } from '../server/session';
 import { SessionTable } from '../server/session-table';
@@ -146,6 +146,7 @@ export class RunningHub {
     this.feed = new Feed(engine, hiddenEntries);
     const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
     engine.onClients(() => sessions.recheck());
+    engine.onClients(() => sessions.reportArchived());
     const stats = new HubStats(
       { nodes: () => this.getNodeSamples(), log: engine, listeners: () => this.feed.counts().listeners },
       crash,
@@ -404,6 +405,7 @@ export class RunningHub {
     const { engine } = this.deps.openedEngine;
     const { role, isLeaderless } = engine.status();
     const gaps = (engine.gaps?.() ?? []).slice(-MAX_REPORTED_GAPS).map(({ first, last }) => ({ first, last }));
+    const archived = listReadableArchivedProjects(engine.clients, this.auth, identity);
     const helloFields: Omit<Hello, 'time'> = {
       kind: 'hello',
       versions: [PROTOCOL_VERSION],
@@ -424,6 +426,7 @@ export class RunningHub {
       ...(this.semantic && { semantic_search: { machine: hashHostName() } }),
       drafts: getDraftSupport(engine.listRunningNodes?.() ?? []),
       ...(identity.kind === 'client' && engine.clients.findMirror(identity.project) && { mirrored: true }),
+      ...(archived.length > 0 && { archived }),
       identity: toPublicIdentity(identity),
       access: this.auth.access(identity),
       ...(identity.kind === 'client' ? { sharing: engine.clients.listProjectUsers(identity.project) } : {}),

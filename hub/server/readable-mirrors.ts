@@ -1,11 +1,24 @@
-/** Tells a client which of the projects that it may read are mirrored. */
+/** Tells a client which of the projects that it may read are mirrored or archived. */
 import type { MirrorInfo } from '../../core/protocol/mirror';
+import type { ReadFilter } from '../../core/protocol/read-access';
 import type { ClientDirectory } from '../state/client-directory';
 import { describeMirror } from '../state/mirrors';
 import type { Authenticator, Identity } from './authenticator';
 
 const getOwnProject = (identity: Identity): string | undefined =>
   identity.kind === 'client' ? identity.project : undefined;
+
+const canReadProject = ({ types, origins }: ReadFilter, project: string): boolean =>
+  types?.size !== 0 && origins?.has(project) !== false;
+
+export function listReadableArchivedProjects(
+  clients: ClientDirectory,
+  auth: Authenticator,
+  identity: Identity,
+): readonly string[] {
+  const filter = auth.getReadFilter(identity);
+  return clients.listArchivedProjects().filter((project) => canReadProject(filter, project));
+}
 
 /** @returns undefined if there are none */
 export function listReadableMirrors(
@@ -15,10 +28,10 @@ export function listReadableMirrors(
 ): readonly MirrorInfo[] | undefined {
   const allMirrors = clients.listMirrors();
   if (allMirrors.length === 0) return undefined;
-  const { types, origins } = auth.getReadFilter(identity);
+  const filter = auth.getReadFilter(identity);
   const mirrors = allMirrors.flatMap((record) => {
     const mirror = describeMirror(record, Date.now());
-    if (types?.size !== 0 && origins?.has(record.project) !== false) return mirror;
+    if (canReadProject(filter, record.project)) return mirror;
     // A guest or a pending client can publish to a project that it can't read.
     const { project, branch, stale } = mirror;
     return project === getOwnProject(identity) ? { project, branch, stale } : [];

@@ -77,6 +77,10 @@ export class SessionTable {
     for (const session of this.sessions) session.reportLeader(isLeaderless);
   }
 
+  reportArchived(): void {
+    for (const session of this.sessions) session.reportArchived();
+  }
+
   closeExpired(): void {
     for (const session of this.sessions) session.checkExpiry();
   }

@@ -21,6 +21,7 @@ import { createLineFilter, findLastBefore, type LineFilter } from './line-filter
 import type { WebUiSignIn } from './web-ui-sign-in';
 import { handlePublish } from './publish';
 import type { RateLimiter } from './rate-limiter';
+import { listReadableArchivedProjects } from './readable-mirrors';
 import { getRequestCost, requirePermission } from './permissions';
 import { encodeEntriesFrame, encodePageFrame, type SessionSocket, encodeTextFrame } from './session-socket';
 
@@ -93,6 +94,11 @@ export class Session {
   private watchesLeader = false;
   /** What the client was last told about this node. */
   private isLeaderless = false;
+  private watchesArchived = false;
+  /** The archived projects that the client was last told about. */
+  private reportedArchived: readonly string[] = [];
+  /** The hub's whole list at the last comparison. Most changes to the client table leave it as it is. */
+  private comparedArchived: readonly string[] | undefined;
 
   constructor(
     private readonly context: SessionContext,
@@ -107,6 +113,7 @@ export class Session {
     if (this.closeIfUnauthorized()) return;
     const hello = this.context.hello(this.identity);
     this.isLeaderless = hello.leaderless === true;
+    this.reportedArchived = hello.archived ?? [];
     this.socket.send(encodeTextFrame(JSON.stringify(hello)));
     this.recordSeen();
   }
@@ -148,6 +155,18 @@ export class Session {
     if (!this.watchesLeader || isLeaderless === this.isLeaderless || !this.socket.isOpen()) return;
     this.isLeaderless = isLeaderless;
     this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'leader', leaderless: isLeaderless })));
+  }
+
+  /** Tells a listener that a project was archived, or no longer is. No line in the log says so. */
+  reportArchived(): void {
+    const { engine, auth } = this.context;
+    const allArchived = engine.clients.listArchivedProjects();
+    if (!this.watchesArchived || allArchived === this.comparedArchived || !this.socket.isOpen()) return;
+    this.comparedArchived = allArchived;
+    const projects = listReadableArchivedProjects(engine.clients, auth, this.identity);
+    if (projects.join() === this.reportedArchived.join()) return;
+    this.reportedArchived = projects;
+    this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'archived', projects })));
   }
 
   private closeIfUnauthorized(): boolean {
@@ -345,6 +364,9 @@ export class Session {
     if (!this.socket.isOpen()) return;
     this.listener = listener;
     this.watchesLeader = request.watch_leader === true;
+    this.watchesArchived = request.watch_archived === true;
+    // The list may have changed since the `hello`.
+    this.reportArchived();
     this.respond({ kind: 'listening', request: request.request, head: engine.head() });
     // Send the starting cursor, because the client needs to know its position even if no entries follow.
     if (startCursor !== undefined && request.cursor === undefined)

@@ -37,9 +37,10 @@ export class ClientDirectory {
       workingLinks.flatMap((linkRecord) => (linkRecord.jobs ?? []).map((job) => [job.id, { ...job, linkRecord }])),
     );
     this.mirrors = new Map(table.records.filter(isActiveMirror).map((record) => [record.project, record]));
-    this.archivedProjects = [...this.mirrors.values()]
+    const archivedProjects = [...this.mirrors.values()]
       .flatMap(({ project, archived_at }) => (archived_at === undefined ? [] : project))
       .sort();
+    if (archivedProjects.join() !== this.archivedProjects.join()) this.archivedProjects = archivedProjects;
     const usersByProject = new Map<string, Set<string>>();
     for (const { id, project, person, client } of table.records) {
       const isReader = person !== undefined && this.people.get(person)?.role === 'reader';
@@ -66,7 +67,7 @@ export class ClientDirectory {
 
   readonly listMirrors = (): readonly MirrorRecord[] => [...this.mirrors.values()];
 
-  /** Returns the names in alphabetical order. */
+  /** Returns the names in alphabetical order, as the same array until they change. */
   readonly listArchivedProjects = (): readonly string[] => this.archivedProjects;
 
   /** Returns all clients, including revoked clients. */

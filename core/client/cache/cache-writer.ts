@@ -6,6 +6,7 @@
 import { DAY_MS, pluralize } from '../../base/units';
 import { ENTRY_TYPES, type StoredEntry } from '../../entry/entry';
 import {
+  hasSameArchived,
   isSyncTimeFresh,
   isSeeded,
   type SyncProgress,
@@ -49,7 +50,7 @@ export interface CacheListener {
   readonly onMarks?: ((marks: readonly SequencedMark[]) => void) | undefined;
   /** Called when the cache is cleared for a full resync. Entries that the hub still has will arrive again. */
   readonly onResync?: (() => void) | undefined;
-  /** Called when the project switches to another database, which means that displayed entries must be reloaded. */
+  /** Called when displayed entries must be reloaded: the project has another database, or the archived projects changed. */
   readonly onCacheReplaced?: (() => void) | undefined;
   readonly journal?: Journal | undefined;
   /** A fixed delay before each export. By default, the delay grows with the cost of the last export. */
@@ -180,7 +181,12 @@ export class CacheWriter {
   }
 
   /** Applies the client's read limits from the hub's `hello`. Called after each successful connection. */
-  async applyAccess({ access, time, head }: Pick<Hello, 'access' | 'time' | 'head'>): Promise<void> {
+  async applyAccess({
+    access,
+    time,
+    head,
+    archived = [],
+  }: Pick<Hello, 'access' | 'time' | 'head' | 'archived'>): Promise<void> {
     const { journal, env, log, folder } = this.options;
     const { connection } = this.cache;
     await unfreezeCache(env, connection);
@@ -203,7 +209,17 @@ export class CacheWriter {
     if (isFirstSync || (isCurrent && !isSyncTimeFresh(this.progress)))
       this.progress = await this.cache.entries.beginSync(since, isCurrent);
     this.saveAuthorizedPosition();
+    await this.applyArchived(archived);
     this.exporter.schedule(readExportPosition(folder.project) === this.exportPosition ? [] : ENTRY_TYPES);
+  }
+
+  /** Records which projects are archived, so that their entries are labeled offline too. */
+  async applyArchived(projects: readonly string[]): Promise<void> {
+    await this.cache.entries.saveArchived(projects);
+    if (this.progress === undefined || hasSameArchived(this.progress, projects)) return;
+    this.progress = { ...this.progress, archived: projects };
+    this.exporter.schedule(ENTRY_TYPES);
+    this.options.onCacheReplaced?.();
   }
 
   /**
@@ -323,6 +339,10 @@ export class CacheWriter {
     const { connection, entries } = this.cache;
     // `freeze` relies on this position, so advance it only after confirming that this token may read the entries.
     const isConfirmed = this.isAuthorized || entries.file === getFrozenCachePath(this.options.env, connection);
-    return formatExportPosition(this.progress?.epoch, isConfirmed ? this.appliedCursor : undefined);
+    return formatExportPosition(
+      this.progress?.epoch,
+      isConfirmed ? this.appliedCursor : undefined,
+      this.progress?.archived,
+    );
   }
 }

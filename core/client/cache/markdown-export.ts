@@ -47,8 +47,12 @@ function readExportState(paths: ProjectPaths) {
     : undefined;
 }
 
-export const formatExportPosition = (epoch = '', cursor?: Pick<Cursor, 'sequence'>): string =>
-  `${epoch} ${cursor?.sequence ?? 0}`;
+/** @param archived is part of the position, because it changes the export without moving the cursor */
+export const formatExportPosition = (
+  epoch = '',
+  cursor?: Pick<Cursor, 'sequence'>,
+  archived: readonly string[] = [],
+): string => `${epoch} ${cursor?.sequence ?? 0}${archived.length === 0 ? '' : ` ${sha256Hex(archived.join())}`}`;
 
 /** Returns the export's position, which may lag behind the cache if another project's process has synced since. */
 export const readExportPosition = (paths: ProjectPaths): string | undefined => readExportState(paths)?.position;
@@ -153,11 +157,11 @@ export async function writeExport(
 
 /** Loads the version that counts, as its JSON line and as the Markdown file shows it. */
 function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
-  const { number, author, stage, flag, successor, content, mirrored } = reader.describe(row);
+  const { number, author, stage, flag, successor, content, mirrored, archived } = reader.describe(row);
   const shown = row.entry.content === content ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
   const { entry } = (shown && selectVersion(sql, shown)) ?? row;
-  const notes = getStageNotes({ successor }).map(({ text }) => text);
-  const labels = stage === 'current' ? [] : [stage];
+  const notes = getStageNotes({ successor, archived }).map(({ text }) => text);
+  const labels = [...(stage === 'current' ? [] : [stage]), ...(archived === true ? ['archived'] : [])];
   const text = { ...entry, sequence: number, client: author ?? entry.client, flag, labels, notes };
   // Agents read the Markdown file, and a mirrored project's abandoned drafts are never withdrawn.
   return { line: serializeEntry(entry), text: mirrored === true && isDraft(entry) ? undefined : text };
@@ -177,7 +181,7 @@ async function exportType(
     const [exportedSequences, reader] = [sequences.filter((sequence) => sequence <= view.upTo), new EntryReader(sql)];
     // These change what is exported of an entry without adding a version to it.
     const claims = reader.shared.listClaimed().map((versions) => reader.shared.lifecycles.describe(versions).fields);
-    const reports = [selectSyncProgress(sql)?.epoch, reader.getFlags(), claims];
+    const reports = [selectSyncProgress(sql)?.epoch, reader.getFlags(), claims, ...reader.getArchivedProjects()];
     const hashSequences = (subset: readonly number[]): string => sha256Hex(JSON.stringify([reports, subset]));
     const unchangedCount =
       hashSequences(exportedSequences.slice(0, previousCount)) === previousHash ? previousCount : 0;

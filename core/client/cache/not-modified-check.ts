@@ -17,7 +17,7 @@ import type { Connection } from '../state/connection-file';
 import { getFileStamp } from '../../machine/files/file-watch';
 import type { HubFolder } from '../state/hub-folder';
 import { readExportPosition, formatExportPosition } from './markdown-export';
-import { createProjectCache } from './project-cache';
+import { createProjectCache, SESSION_FORMAT } from './project-cache';
 
 /**
  * The not-modified check runs only if the last session waited less than this for the hub. A slower hub, or a hub behind a
@@ -57,7 +57,12 @@ export async function loadLastSync(
   const exportPosition = readExportPosition(folder.project);
   const files = [folder.connection, folder.outbox, folder.ledger, folder.rejected, folder.mirrorState];
   const localFingerprint = sha256Hex(
-    JSON.stringify([{ ...progress, at: '' }, exportPosition, files.map(({ file }) => getFileStamp(file))]),
+    JSON.stringify([
+      SESSION_FORMAT,
+      { ...progress, at: '' },
+      exportPosition,
+      files.map(({ file }) => getFileStamp(file)),
+    ]),
   );
   const file = path.join(folder.backupDir, 'last-session');
   return {
@@ -80,7 +85,7 @@ export async function loadLastSync(
         finalSnapshot?.outbox === 0 &&
         finalSnapshot.isAwaitingApproval !== true &&
         finalSnapshot.isLeaderless !== true &&
-        exportPosition === formatExportPosition(progress?.epoch, progress?.cursor);
+        exportPosition === formatExportPosition(progress?.epoch, progress?.cursor, progress?.archived);
       // Record the sync only if it used the primary address, because a fallback node may be cut off from its cluster.
       const wasFastOnPrimary = waitMs < FAST_SESSION_MS && finalSnapshot?.address === connection.hub_addr;
       if (!isComplete || !wasFastOnPrimary || finalSnapshot.etag === undefined)

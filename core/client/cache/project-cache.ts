@@ -61,12 +61,18 @@ export function getCachePath(env: Env, connection: Connection): string {
 export const getBackoffPath = (env: Env, connection: Connection): string => `${getCachePath(env, connection)}-away`;
 
 /**
+ * Part of the records that let a command skip its own session. Versions before 0.8.0 share the cache, but don't store
+ * which projects are archived, so their sessions can't stand in for one of this version.
+ */
+export const SESSION_FORMAT = 2;
+
+/**
  * Returns the path of a heartbeat file that is written every few seconds while a process listens to the hub. Each token
  * has its own file, because another project's session doesn't prove that this project still has read access. So
  * does each worktree, because a session updates only its own folder's ledger.
  */
 export const getLiveMarkerPath = (env: Env, connection: Connection): string =>
-  `${getCachePath(env, connection)}-live-${computeShortHash(connection.token + (connection.borrowed?.by ?? ''))}`;
+  `${getCachePath(env, connection)}-live-${computeShortHash([SESSION_FORMAT, connection.token, connection.borrowed?.by])}`;
 export const LIVE_MARKER_INTERVAL_MS = 2_000;
 
 export interface ProjectCache {

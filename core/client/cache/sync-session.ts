@@ -139,6 +139,7 @@ export class SyncSession {
     const { cursor, filter } = writer;
     const isSendOnly = isAwaitingApproval || filter.types?.length === 0;
     status.update({ cursor: isSendOnly ? head : cursor });
+    session.onArchived = (projects) => (this.applyTask = writer.applyArchived(projects));
     return isSendOnly ? head : session.listen(cursor, filter, (batch) => (this.applyTask = this.applyBatch(batch)));
   }
 

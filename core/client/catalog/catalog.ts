@@ -165,7 +165,7 @@ export class Catalog {
 
   /** Lists the project's decision records by folder and number, each as the one entry that stands for it. */
   async listRecords(): Promise<EntryView[]> {
-    const { entries } = await this.list({ project: this.project, types: ['decision'], includesArchived: true });
+    const { entries } = await this.list({ project: this.project, types: ['decision'], includesOlder: true });
     const { compare } = new Intl.Collator('en', { numeric: true });
     return entries.filter(({ path }) => path !== undefined).sort((a, b) => compare(a.path ?? '', b.path ?? ''));
   }

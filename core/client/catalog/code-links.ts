@@ -52,7 +52,7 @@ export class CodeLinks {
    * @param followsLines whether to look in Git's history for lines that the entry doesn't quote
    */
   static async load(catalog: Catalog, { isCandidate, followsLines = true }: LoadOptions = {}): Promise<CodeLinks> {
-    const { entries } = await catalog.list({ project: catalog.project, includesArchived: true, isCandidate });
+    const { entries } = await catalog.list({ project: catalog.project, includesOlder: true, isCandidate });
     // A CI job reads the hub as another project, so it gets the hub's copies of its own entries too.
     const localIds = new Set(entries.flatMap(({ source, id }) => (source === 'local' ? id : [])));
     const isCopy = ({ source, first_id: firstId = '' }: EntryView): boolean =>

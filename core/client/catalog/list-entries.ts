@@ -1,7 +1,7 @@
 /** Lists a project's local entries and the entries that it has received. */
 import { compareNewestFirst, getIdTime, MAX_CREATION_DELAY_MS } from '../../entry/entry-time';
 import { ENTRY_TYPES } from '../../entry/entry-types';
-import { selectNewestEntries, hasArchivedEntries } from '../../machine/cache-db/queries';
+import { selectNewestEntries, hasOlderEntries } from '../../machine/cache-db/queries';
 import { hasHeadingEntries } from '../../markdown/parse';
 import type { SearchFilter } from '../../search/rank';
 import { type EntryQuery, createEntryTest, sortNewestFirst } from '../../view/entry-query';
@@ -15,7 +15,7 @@ import { isDraft } from '../../lifecycle/lifecycle';
 export interface Listing {
   /** With a limit, newest first. Otherwise, local entries come first, in file order, and then the others, in log order. */
   readonly entries: readonly EntryView[];
-  /** Whether archived entries were left out. */
+  /** Whether older entries were left out. */
   readonly isPartial: boolean;
 }
 
@@ -40,12 +40,12 @@ export const toSearchFilter = ({ types, kind, project, since, includesEarlierVer
 
 export async function listEntries(source: CatalogSource, query: EntryQuery, rules?: RuleMode): Promise<Listing> {
   const { paths, project } = source.options;
-  const { includesArchived = false, limit, isCandidate } = query;
+  const { includesOlder = false, limit, isCandidate } = query;
   const isMatch = createEntryTest(query, project);
   const mergeRules = await source.loadRuleMerger(query, rules);
   return source.read(query, ({ sql, view, localEntries, hasOtherText, describeLocal, describeReceived }) => {
     const hasReceived = sql !== undefined && query.source !== 'local';
-    const rows = hasReceived ? selectNewestEntries(sql, view, includesArchived, toSearchFilter(query)) : [];
+    const rows = hasReceived ? selectNewestEntries(sql, view, includesOlder, toSearchFilter(query)) : [];
     // A teammate's newer version has other text than the file, and a draft has other text than the one that counts.
     const mayMatch = (entry: IndexedEntry): boolean => isCandidate?.(entry.readText()) !== false || hasOtherText(entry);
     const keptRows = rows.filter(({ entry }) => isCandidate?.(entry.content) !== false || isDraft(entry));
@@ -54,7 +54,7 @@ export async function listEntries(source: CatalogSource, query: EntryQuery, rule
     const entries = mergeRules(views).filter(isMatch);
     return {
       entries: limit === undefined ? entries : sortNewestFirst(entries).slice(0, limit),
-      isPartial: hasReceived && !includesArchived && hasArchivedEntries(sql, view),
+      isPartial: hasReceived && !includesOlder && hasOlderEntries(sql, view),
     };
   });
 }

@@ -20,7 +20,7 @@ export async function loadRelatedEntries(source: CatalogSource, entry: EntryView
   // No text has this file name, so the second test keeps the records that the entry cites.
   const tests = [createMentionTest(entry), createCandidateTest('\0', findCitations(splitIntoParts(content)))];
   const isCandidate = (text: string): boolean => tests.some((test) => test(text));
-  const { entries } = await listEntries(source, { project: origin, includesArchived: true, isCandidate });
+  const { entries } = await listEntries(source, { project: origin, includesOlder: true, isCandidate });
   const chain = await source.read({ project: origin }, ({ reader }) => {
     // The checkout has the records that were never shared.
     const chains = [reader.inCheckout, reader.shared].map(({ lifecycles }) => {

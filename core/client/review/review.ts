@@ -56,7 +56,7 @@ export async function reviewProject(
 
 /** Finds the entries and rules that were never merged, and that no file here has. Also finds unmerged rule changes. */
 export async function findUnmergedFindings(catalog: Catalog): Promise<readonly ReviewFinding<EntryView>[]> {
-  const { entries } = await catalog.list({ source: 'hub', project: catalog.project, includesArchived: true });
+  const { entries } = await catalog.list({ source: 'hub', project: catalog.project, includesOlder: true });
   return entries
     .filter((entry) => entry.share_state === 'unmerged')
     .map((entry) => ({ entry, why: [getShareNote(entry)?.text ?? ''] }));
@@ -142,6 +142,7 @@ export async function reviewDiff(
       entry.origin !== catalog.project &&
       !ownSequences.has(entry.sequence) &&
       entry.flag === undefined &&
+      entry.archived !== true &&
       ['current', 'proposed'].includes(getStage(entry)),
   );
   const hits = findRelatedEntries(topic, otherProjectEntries, corpusStats).slice(0, MAX_FROM_OTHER_PROJECTS);

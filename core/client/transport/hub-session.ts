@@ -56,7 +56,7 @@ type WithoutRequestNumber<R> = R extends Request ? Omit<R, 'request'> : never;
 export type RequestBody = WithoutRequestNumber<Request>;
 type BodyOf<K extends Request['kind']> = Omit<Extract<Request, { kind: K }>, 'kind' | 'request'>;
 type ResponseOf<K extends HubResponse['kind']> = Extract<HubResponse, { kind: K }>;
-export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor' | 'watch_leader'>;
+export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor' | 'watch_leader' | 'watch_archived'>;
 
 /**
  * Handles pushed entries. If the handler returns a promise, the session pauses until the promise settles. If the
@@ -121,6 +121,8 @@ export class HubSession {
   /** Whether the node can't reach a leader. Updated after the `hello` only while the session is listening. */
   isLeaderless = false;
   onLeaderChange: () => void = () => undefined;
+  /** Called while the session is listening, when `archived` of the `hello` changes. Pauses it like an entries handler. */
+  onArchived: ((projects: readonly string[]) => Promise<void>) | undefined;
   private receivedHello: Hello | undefined;
   private onHello: (hello: Hello) => void = () => undefined;
   private readonly pendingRequests = new Map<number | null, PendingRequest>();
@@ -199,6 +201,8 @@ export class HubSession {
       case 'leader':
         this.isLeaderless = message.leaderless;
         return this.onLeaderChange();
+      case 'archived':
+        return this.onArchived?.(message.projects);
       case 'going_away':
         this.suggestedAddresses = message.addresses;
         this.closeReason ??= new HubError('going_away', escapeLine(message.message));
@@ -278,7 +282,8 @@ export class HubSession {
    */
   async listen(cursor: Cursor | undefined, filter: FeedFilter | undefined, onEntries: EntriesHandler): Promise<Cursor> {
     this.onEntries = onEntries;
-    return (await this.request({ kind: 'listen', ...filter, cursor, watch_leader: true }, 'listening')).head;
+    const watches = { watch_leader: true, ...(this.onArchived && { watch_archived: true }) };
+    return (await this.request({ kind: 'listen', ...filter, cursor, ...watches }, 'listening')).head;
   }
 
   /** @throws HubError `forbidden`, or `invalid` if no entry matches */

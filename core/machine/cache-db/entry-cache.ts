@@ -53,6 +53,9 @@ export const isSeeded = (progress: SyncProgress | undefined): boolean =>
 export const isSyncTimeFresh = (progress: SyncProgress | undefined): boolean =>
   Date.now() - Date.parse(progress?.at ?? '') < 30_000;
 
+export const hasSameArchived = ({ archived = [] }: SyncProgress, projects: readonly string[]): boolean =>
+  archived.join() === projects.join();
+
 /** The contents of one message from the hub. */
 export interface ReceivedBatch {
   /** The position just before this batch, or 0 for the start of the log. The entries follow it without a gap. */
@@ -329,6 +332,17 @@ export class EntryCache {
     });
   }
 
+  /** Sets {@link SyncProgress.archived}. Every session calls this, so it writes only if the list has changed. */
+  async saveArchived(projects: readonly string[]): Promise<void> {
+    const savedProgress = await this.progress();
+    if (savedProgress === undefined || hasSameArchived(savedProgress, projects)) return;
+    await this.write((sql) => {
+      const progress = selectSyncProgress(sql);
+      if (progress !== undefined)
+        saveProgress(sql, { ...progress, archived: projects.length === 0 ? undefined : projects });
+    });
+  }
+
   /**
    * Stores a batch, skipping entries that are already cached. The batch is safely on disk by the time the promise
    * resolves.
@@ -347,10 +361,8 @@ export class EntryCache {
         // Unhidden entries reappear at their original log positions, which are before the cursor, so start a full
         // resync.
         sql.exec(CLEAR_STATEMENTS);
-        saveProgress(
-          sql,
-          createProgress({ since: progress.since, adopted: progress.adopted, shown: unhideMark.sequence }),
-        );
+        const { since, adopted, archived } = progress;
+        saveProgress(sql, createProgress({ since, adopted, archived, shown: unhideMark.sequence }));
         return 'behind';
       }
       insertEntries(
@@ -422,7 +434,10 @@ export class EntryCache {
     if (seedCursor === undefined) return;
     await this.write((sql) => {
       if (selectSyncProgress(sql) === undefined)
-        saveProgress(sql, createProgress({ since, at: progress?.at, seeded: seedCursor }));
+        saveProgress(
+          sql,
+          createProgress({ since, at: progress?.at, seeded: seedCursor, archived: progress?.archived }),
+        );
     });
     await this.copyFrom(source, isIncluded);
   }
@@ -436,7 +451,8 @@ export class EntryCache {
     const { cursor, at: syncedAt } = isComplete
       ? progress
       : { cursor: lastEntry && { sequence: lastEntry.sequence, digest: lastEntry.digest }, at: lastEntry?.received_at };
-    await this.write((sql) => saveProgress(sql, createProgress({ cursor, at: syncedAt })));
+    const archived = lastEntry && progress?.archived;
+    await this.write((sql) => saveProgress(sql, createProgress({ cursor, at: syncedAt, archived })));
   }
 
   /** Copies entries with their flags. @returns the last entry that was included */
@@ -493,7 +509,8 @@ export class EntryCache {
       const progress = selectSyncProgress(sql);
       if (progress !== undefined && progress.epoch !== epoch) return;
       sql.exec(CLEAR_STATEMENTS);
-      saveProgress(sql, createProgress({ since: progress?.since, adopted: progress?.adopted, shown: progress?.shown }));
+      const { since, adopted, shown, archived } = progress ?? {};
+      saveProgress(sql, createProgress({ since, adopted, shown, archived }));
     });
   }
 

@@ -2,6 +2,7 @@
 import type { EntryType } from '../../entry/entry';
 import type { EntryStatus } from '../../entry/status';
 import type { Sqlite } from '../database/sqlite';
+import { selectSyncProgress } from './entry-cache';
 import { RULE_SEQUENCES } from './queries';
 import { WAS_NEVER_RECORD } from './feed-queries';
 
@@ -11,6 +12,7 @@ export interface ProjectTotals {
   readonly rules: number;
   /** When the hub received the project's latest entry or rule (RFC 3339), or null if there is none. */
   readonly last_activity: string | null;
+  readonly archived?: true | undefined;
 }
 
 /** Lists the most recently active project first. Older versions and deleted rules don't count. */
@@ -22,11 +24,13 @@ export function selectProjectTotals(sql: Sqlite): ProjectTotals[] {
     from entries group by origin`;
   const query = `select name, entry_count, rule_count, json_extract(line, '$.received_at') received_at
     from (${totalsQuery}) join entries on sequence = last order by last desc`;
+  const archivedProjects = new Set(selectSyncProgress(sql)?.archived);
   return sql.all(query).map((row) => ({
     name: String(row['name']),
     entries: Number(row['entry_count']),
     rules: Number(row['rule_count']),
     last_activity: String(row['received_at']),
+    ...(archivedProjects.has(String(row['name'])) && { archived: true as const }),
   }));
 }
 

@@ -75,24 +75,24 @@ const EXPORTED_ENTRIES = 'copied cross join entries using (sequence, type, origi
 
 /**
  * Selects entries in log order.
- * @param includesArchived whether to include older entries that aren't in the export (see
+ * @param includesOlder whether to include older entries that aren't in the export (see
  * {@link selectExportedSequences})
  */
 export function selectNewestEntries(
   sql: Sqlite,
   view: CacheView,
-  includesArchived = false,
+  includesOlder = false,
   { project, since }: Pick<SearchFilter, 'project' | 'since'> = {},
 ): CachedEntry[] {
   const condition = `${buildViewCondition(view)} and written >= ?${project === undefined ? '' : ' and origin = ?'}`;
-  const query = `select ${CACHED_ENTRY_COLUMNS} from ${includesArchived ? 'entries' : EXPORTED_ENTRIES} where ${condition} order by sequence`;
+  const query = `select ${CACHED_ENTRY_COLUMNS} from ${includesOlder ? 'entries' : EXPORTED_ENTRIES} where ${condition} order by sequence`;
   return sql
     .all(query, ...getViewValues(view), since ?? '', ...(project === undefined ? [] : [project]))
     .map(toCachedEntry);
 }
 
 /** Whether there are entries that {@link selectNewestEntries} leaves out by default, other than older versions. */
-export function hasArchivedEntries(sql: Sqlite, view: CacheView): boolean {
+export function hasOlderEntries(sql: Sqlite, view: CacheView): boolean {
   const exportedQuery = 'select 1 from copied where copied.type = entries.type and copied.sequence = entries.sequence';
   const query = `select 1 from entries where ${buildViewCondition(view)} and not exists (${exportedQuery}) and newest is null limit 1`;
   return sql.all(query, ...getViewValues(view)).length > 0;

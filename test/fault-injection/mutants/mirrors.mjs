@@ -3,6 +3,12 @@ const tests = ['test/unit/hub/mirror/pass.test.ts'];
 
 export const mirrorPassMutants = [
   {
+    name: 'archive: archived entries crowd a current one out of the candidates',
+    tests: ['test/unit/hub/web-data/entry-index.test.ts'],
+    grep: 'archived projects',
+    edits: [['addBestMatches', 'archivedProjects.has(origin)', 'false']],
+  },
+  {
     name: 'mirror: a pass follows a symbolic link as if it were text',
     tests,
     grep: 'symbolic link',

@@ -424,7 +424,7 @@ export const mutants = [
     name: 'does not find entries that are too old for the Markdown export',
     tests: ['test/integration/cli/warnings.test.ts'],
     grep: 'too old for the Markdown export',
-    edits: [['selectNewestEntries', "includesArchived ? 'entries' : EXPORTED_ENTRIES", 'EXPORTED_ENTRIES']],
+    edits: [['selectNewestEntries', "includesOlder ? 'entries' : EXPORTED_ENTRIES", 'EXPORTED_ENTRIES']],
   },
   {
     name: "accepts another user's signature",
