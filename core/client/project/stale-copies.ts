@@ -16,7 +16,7 @@ import type { ProjectPaths } from './project-directory';
 /** More than this many new records mean that nobody imports the folder any longer, or wants all of it. */
 const MAX_NEW_RECORDS = 50;
 
-function findRecord(historyText: string, id: string): ImportRecord | undefined {
+export function findImportRecord(historyText: string, id: string): ImportRecord | undefined {
   const start = historyText.lastIndexOf(`{"id":${JSON.stringify(id)},`);
   if (start === -1) return undefined;
   const end = historyText.indexOf('\n', start);
@@ -24,7 +24,7 @@ function findRecord(historyText: string, id: string): ImportRecord | undefined {
 }
 
 /** The history comes from the repository, so it must not make a search read files outside the project. */
-async function readSource(root: string, source: string): Promise<string | undefined> {
+export async function readImportSource(root: string, source: string): Promise<string | undefined> {
   const file = await fsp.realpath(path.join(root, source)).catch(() => '');
   if (!file.startsWith(path.join(await fsp.realpath(root), path.sep))) return undefined;
   const { bytes } = (await readRegularFile(file).catch(onHubError(() => undefined))) ?? {};
@@ -38,7 +38,7 @@ async function readNewRecords(root: string, folder: string, historyText: string)
     .map((json) => String(tryParseJson(json)));
   const texts = new Map<string, string>();
   for (const source of listNewAdrs(root, folder, importedSources).slice(-MAX_NEW_RECORDS)) {
-    const text = await readSource(root, source);
+    const text = await readImportSource(root, source);
     if (text !== undefined) texts.set(source, text);
   }
   return texts;
@@ -51,14 +51,14 @@ async function readNewRecords(root: string, folder: string, historyText: string)
 export async function findStaleCopies(paths: ProjectPaths, ids: readonly string[]): Promise<Map<string, string>> {
   const changedFiles = new Map<string, string>();
   const historyText = ids.length === 0 ? '' : await readImportHistoryText(paths).catch(onHubError(() => ''));
-  const allRecords = ids.flatMap((id) => findRecord(historyText, id) ?? []);
+  const allRecords = ids.flatMap((id) => findImportRecord(historyText, id) ?? []);
   for (const [folder, folderRecords] of groupBy(allRecords, ({ source }) => path.posix.dirname(source))) {
     const isInProject = !folder.startsWith('..');
     const newTexts = isInProject ? await readNewRecords(paths.root, folder, historyText) : new Map<string, string>();
     const sources = [];
     for (const [source, records] of groupBy(folderRecords, (record) => record.source)) {
       // A deleted source usually means that the team has switched to `.context`.
-      const text = await readSource(paths.root, source);
+      const text = await readImportSource(paths.root, source);
       if (text === undefined) continue;
       sources.push({ source, text, records, isChanged: !historyText.includes(formatSourceLine(source, text).trim()) });
     }

@@ -13,7 +13,7 @@ import type { DecisionRecord, FileTree } from '../../records/record';
 import type { CommittedText } from '../history/entry-history';
 import { toSharedForm } from './record-items';
 
-const MAX_COMMITS = 30;
+export const MAX_COMMITS = 30;
 
 const listPaths = (contents: readonly string[]): string[] => [
   ...new Set(contents.flatMap((content) => parseRecordContent(content)?.path ?? [])),

@@ -17,7 +17,8 @@ import { isWithheldRule, locateRule, readRuleVersions, type RuleVersions } from 
 import { SharedTexts } from './shared-texts';
 import { isUnchanged, type ItemComparer, StateResolver } from './state-resolver';
 import type { ProjectItem, ItemFacts } from './project-item';
-import { containsNewestVersion, containsReformatted, isFromOwnFile, listThroughUndoneVersion } from './version-base';
+import { containsNewestVersion } from './committed-version';
+import { containsReformatted, isFromOwnFile, listThroughUndoneVersion } from './version-base';
 
 const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);

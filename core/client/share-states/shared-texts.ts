@@ -1,4 +1,6 @@
 /** Looks up the text and author of a project's shared versions. The ledger has only a hash of a teammate's text. */
+import { parseRecordContent } from '../../entry/record-content';
+import { findMirroredRecord } from '../../entry/record-source';
 import { onHubError } from '../../base/errors';
 import type { PublishedEntry, StoredEntry } from '../../entry/entry';
 import { selectLines } from '../../machine/cache-db/queries';
@@ -58,5 +60,12 @@ export class SharedTexts {
 
   getContent(version: EntryVersion): string | undefined {
     return this.get(version)?.content;
+  }
+
+  /** Whether a version was published from a decision record's own file, by a mirror or by a user. */
+  isFromRecord(version: EntryVersion): boolean {
+    const stored = this.get(version);
+    if (stored !== undefined && findMirroredRecord(stored) !== undefined) return true;
+    return parseRecordContent(this.getContent(version) ?? '') !== undefined;
   }
 }

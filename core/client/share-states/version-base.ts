@@ -26,10 +26,12 @@ import type { EntryVersion } from '../outbox/entry-versions';
 import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
 import { readContextFiles } from '../project/context-file';
 import { getLocalId } from '../project/local-entries';
+import { containsNewestVersion } from './committed-version';
 import { SharedTexts } from './shared-texts';
 import { type ContextEntry, isDerivedId } from '../../markdown/model';
 import { lazy } from '../../base/lazy';
 import { parseRecordContent } from '../../entry/record-content';
+import { findRecordPath } from '../../entry/record-source';
 
 /** Which shared version the local text is based on. */
 type VersionBase = 'newest' | 'older';
@@ -78,19 +80,6 @@ export function listThroughUndoneVersion(
 export const listVersionIds = ({ id }: Pick<LocalText, 'id'>, chain: readonly EntryVersion[]): string[] => [
   ...new Set([id, ...chain.flatMap((version) => [version.id, version.supersedes ?? version.id])]),
 ];
-
-/** Whether any of the commits contains the newest version. @param commits the commits to search, newest first */
-export function containsNewestVersion(
-  commits: readonly Pick<CommittedText, 'sha256'>[],
-  chain: readonly EntryVersion[],
-): boolean {
-  const hashes = commits.map(({ sha256 }) => sha256);
-  const [newestHash = '', previousHash = '', ...olderHashes] = chain.map(({ sha256 }) => sha256).toReversed();
-  if (!hashes.includes(newestHash)) return false;
-  // If the newest version is a revert, an old branch has the same text too, so check the order of the commits.
-  const isRevert = olderHashes.includes(newestHash) && hashes.includes(previousHash);
-  return !isRevert || hashes.indexOf(newestHash) < hashes.lastIndexOf(previousHash);
-}
 
 /**
  * Like {@link containsNewestVersion}, for text that a formatter changed before it was committed.
@@ -162,6 +151,12 @@ export class VersionHistory {
     // Making a draft count doesn't revert the drafts that a stacked branch has written on top of it.
     const draftIndex = sharedTexts.findCountedDraft(chain);
     if (draftIndex !== undefined && containsNewestVersion(commits, chain.slice(0, draftIndex + 1))) return 'newest';
+    const isCopy = findRecordPath(localText) !== undefined && parseRecordContent(localText.content) === undefined;
+    if (isCopy && chain.some((version) => sharedTexts.isFromRecord(version))) {
+      // The parsers are slow to load.
+      const { isCopyBasedOnNewest } = await import('./copy-base');
+      if (await isCopyBasedOnNewest(this.folder.project, localText, chain, sharedTexts)) return 'newest';
+    }
     // No commit has the text of a deletion.
     const wasDeleted = !isFromOwnFile(newestVersion) && isRemoval(sharedTexts.getContent(newestVersion));
     if (wasDeleted && (await isRestoredAfter(this.folder, localText, newestVersion, 'HEAD'))) return 'newest';

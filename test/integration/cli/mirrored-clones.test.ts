@@ -11,6 +11,7 @@ import { succeeded } from '../../support/projects';
 import { secretSamples } from '../../support/secret-samples';
 import { type Folder, joinTeam, openFolder, readDecisions, startProject } from '../../support/team';
 import { replacingEditor } from '../../support/text-editor';
+import { formatAdr } from '../../support/upstream';
 
 const DECISIONS = '.context/DECISIONS.md';
 const RECORD = 'docs/adr/0001-cron.md';
@@ -236,6 +237,45 @@ describe('the clones of a mirrored project', () => {
     assert.match(stdout, /hide its drafts after 30 days[^]*ctx accept/);
     await ada.print('accept', 'air');
     assert.ok((await readDecisions(reader, 'ended')).includes('current: Use planes.'));
+  });
+
+  it("lets an imported copy follow a removed mirror's record, unless the copy lacks a merged edit", async () => {
+    const { repository, ada } = await mirror('copied');
+    const QUEUE = 'docs/adr/0002-queue.md';
+    fs.mkdirSync(path.join(ada.cwd, 'docs/adr'), { recursive: true });
+    fs.writeFileSync(path.join(ada.cwd, RECORD), formatAdr('1. Cron', 'Run jobs nightly.'));
+    fs.writeFileSync(path.join(ada.cwd, QUEUE), formatAdr('2. Queue', 'Retry twice.'));
+    await repository.merge(hub, ada);
+    const bob = await repository.connect(bobHome);
+    replaceText(ada, QUEUE, 'twice', 'forever');
+    await repository.merge(hub, ada);
+    succeeded(await hubCommand(hub.dataDir, 'mirror', '--remove', 'copied', '--yes'));
+    const share = (folder: Folder, file: string) => folder.run('import', file, '--share');
+    const readShared = async () => {
+      const { entries } = await reader.json<{ entries: { content: string }[] }>('list', '--project', 'copied');
+      return entries
+        .map(({ content }) => content)
+        .sort()
+        .join();
+    };
+
+    replaceText(ada, RECORD, 'nightly', 'hourly');
+    succeeded(await share(ada, RECORD));
+    assert.match(await readShared(), /hourly/);
+    runGit(ada, 'commit', '-qm', 'Run jobs hourly', RECORD);
+    runGit(ada, 'push', '-q', 'origin', 'HEAD:main');
+
+    await bob.print('sync');
+    assert.match((await share(bob, QUEUE)).stderr, /isn't based on it/);
+    runGit(bob, 'pull', '-q', '--ff-only');
+    assert.match((await bob.run('share', 'ADR-2')).stderr, /isn't based on it/, 'the copy is still the old one');
+    assert.match(await readShared(), /forever/);
+    replaceText(bob, QUEUE, 'forever', 'five times');
+    succeeded(await share(bob, QUEUE));
+    // Ada has committed only the record, and not the copy that she shared.
+    replaceText(bob, RECORD, 'hourly', 'weekly');
+    succeeded(await share(bob, RECORD));
+    assert.match(await readShared(), /weekly[^]*five times/);
   });
 
   it('says that a mirror is stale, without its address', async () => {

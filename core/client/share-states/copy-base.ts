@@ -1,0 +1,108 @@
+/**
+ * Determines whether the imported copy of a decision record is based on the newest shared version. That version may be
+ * the record as it was written, or a copy that was never committed, so only the record's own history can tell.
+ */
+import fs from 'node:fs';
+import path from 'node:path';
+import { onHubError } from '../../base/errors';
+import { MAX_CONTENT_BYTES } from '../../base/limits';
+import type { PublishedEntry } from '../../entry/entry';
+import { parseRecordContent } from '../../entry/record-content';
+import { getEntryStatus } from '../../entry/status';
+import { readGitBlobs } from '../../git/changes';
+import { listFileVersions } from '../../git/file-history';
+import { convertSources, parseSource } from '../../import/convert-sources';
+import { listContentVariants } from '../../import/match-entries';
+import { isRemoval } from '../../lifecycle/verdicts';
+import { sha256 } from '../../machine/files/sha256';
+import { formatLocalDate } from '../../markdown/draft';
+import { removeFormatting } from '../../markdown/formatting';
+import { getMetadataField, removeMetadataField } from '../../markdown/metadata-fields';
+import { formatRecordContent } from '../../records/content';
+import { readRecords } from '../../records/read-records';
+import type { FileTree } from '../../records/record';
+import { decodeTextFile } from '../../rules/base/decode';
+import type { EntryVersion } from '../outbox/entry-versions';
+import { formatSourceLine, matchesImportRecord, readImportHistoryText } from '../project/import-history';
+import type { ProjectPaths } from '../project/project-directory';
+import { findImportRecord, readImportSource } from '../project/stale-copies';
+import { MAX_COMMITS } from './committed-records';
+import type { SharedTexts } from './shared-texts';
+import { containsNewestVersion } from './committed-version';
+
+type Copy = Pick<PublishedEntry, 'id' | 'content'>;
+
+/** Other records can set these, so one file alone doesn't tell their values. */
+const LINKED_FIELDS = ['status', 'replaces'] as const;
+
+/** Lists a file's texts on this branch, newest first. */
+async function listCommittedTexts(root: string, source: string): Promise<string[]> {
+  const versions = await listFileVersions(root, `:(literal)${source}`, [`--max-count=${MAX_COMMITS}`]);
+  const texts: string[] = [];
+  for await (const { bytes } of readGitBlobs(
+    root,
+    versions.map(({ blob }) => blob),
+    MAX_CONTENT_BYTES,
+  ))
+    texts.push(decodeTextFile(bytes) ?? '');
+  return texts;
+}
+
+/** Creates a test for the shared texts that say what a source file says, as a record or as a copy. */
+async function createSourceTest(root: string, source: string, text: string, copy: Copy) {
+  const read: FileTree['read'] = () => Promise.resolve(new Map([[source, () => Buffer.from(text)]]));
+  const { records } = await readRecords({ paths: [source], read }, { folders: [source] });
+  const parsedSource = parseSource({ source, text }, (target) => fs.existsSync(path.join(root, target)));
+  const { drafts } = convertSources([parsedSource], {
+    now: formatLocalDate(new Date()),
+    commitDates: new Map(),
+    sha256,
+  });
+  const copies = drafts.flatMap((draft) => [draft, ...(draft.earlierCopies ?? [])]).flatMap(listContentVariants);
+  return (content: string): boolean => {
+    if (isRemoval(content)) return false;
+    const [shared, status] = [parseRecordContent(content), getEntryStatus({ content })];
+    if (shared !== undefined)
+      return records.some(
+        (record) =>
+          removeFormatting(record.document) === removeFormatting(shared.document) &&
+          [formatRecordContent(record, () => ''), copy.content].some(
+            (other) => getEntryStatus({ content: other }) === status,
+          ),
+      );
+    const keptFields = LINKED_FIELDS.filter(
+      (name) => getMetadataField(content, name) === getMetadataField(copy.content, name),
+    );
+    const strip = (fullText: string): string => removeFormatting(keptFields.reduce(removeMetadataField, fullText));
+    return copies.map(strip).includes(strip(content));
+  };
+}
+
+export async function isCopyBasedOnNewest(
+  paths: ProjectPaths,
+  copy: Copy,
+  chain: readonly EntryVersion[],
+  sharedTexts: SharedTexts,
+): Promise<boolean> {
+  const historyText = await readImportHistoryText(paths).catch(onHubError(() => ''));
+  const importRecord = findImportRecord(historyText, copy.id);
+  if (importRecord === undefined) return false;
+  // A teammate's copy may have undone an edit that was made in `.context`, which the record's history doesn't show.
+  const isNewestRecord = chain.slice(-1).some((version) => sharedTexts.isFromRecord(version));
+  if (!isNewestRecord && !matchesImportRecord(importRecord, copy.content)) return false;
+  const { source } = importRecord;
+  const containsNewest = async (texts: readonly string[]): Promise<boolean> => {
+    // The copy lacks whatever the record has gained since it was imported.
+    const importedIndex = texts.findIndex((text) => historyText.includes(formatSourceLine(source, text).trim()));
+    const matches: EntryVersion[] = [];
+    for (const text of importedIndex === -1 ? [] : texts.slice(importedIndex)) {
+      const isSameText = await createSourceTest(paths.root, source, text, copy);
+      matches.push(...chain.filter((version) => isSameText(sharedTexts.getContent(version) ?? '')).slice(-1));
+    }
+    return containsNewestVersion(matches, chain);
+  };
+  const fileTexts = [(await readImportSource(paths.root, source)) ?? []].flat();
+  // Most records are unchanged, and need no Git.
+  if (await containsNewest(fileTexts)) return true;
+  return containsNewest([...fileTexts, ...(await listCommittedTexts(paths.root, source).catch(onHubError(() => [])))]);
+}
