@@ -18,7 +18,7 @@ import { capitalize, isPlaceholder } from '../../core/markdown/fields';
 import { hasHeadingEntries } from '../../core/markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/errors';
-import { toSingleLine } from '../../core/entry/untrusted-text';
+import { toTitleLine } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
 import { getEntryStatus } from '../../core/entry/status';
 import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
@@ -78,7 +78,7 @@ function formatSimilarEntries(similarEntries: readonly EntryView[]): string {
   if (similarEntries.length === 0) return '';
   const lines = similarEntries.map(
     ({ id, name = id, label = name, title, origin = 'this project' }) =>
-      `  ${label}  ${origin}  ${toSingleLine(title)}\n`,
+      `  ${label}  ${origin}  ${toTitleLine(title)}\n`,
   );
   const hasCurrentLocalEntry = similarEntries.some(
     (entry) => entry.source !== 'hub' && getEntryStatus(entry) !== 'past',

@@ -46,7 +46,7 @@ import type { LinkedEntry, ChangeLink } from '../../core/code-links/file-links';
 import { toLinkedJson } from '../../core/code-links/link-json';
 import { describeChangeLinks, formatLabeledTitle } from '../../core/code-links/link-text';
 import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
-import { toSingleLine } from '../../core/entry/untrusted-text';
+import { toTitleLine } from '../../core/entry/untrusted-text';
 import { extractSentences } from '../../core/search/excerpts';
 import { findReadableProject } from '../../core/client/records/find-project';
 
@@ -148,7 +148,7 @@ function printDecisions({ decisions, isDiff }: Review, limit: number, context: C
   for (const { entry, links } of decisions.slice(0, limit)) {
     const label = entry.stage === 'obsolete' && isDiff ? '[obsolete] ' : '';
     const lines = [
-      `${entry.label ?? entry.id}  ${label}${toSingleLine(entry.title)}`,
+      `${entry.label ?? entry.id}  ${label}${toTitleLine(entry.title)}`,
       ...getWarnings(entry).map(formatWarning),
       entry.stage === 'obsolete' ? '' : extractSentences(entry.content),
       describeChangeLinks(links),

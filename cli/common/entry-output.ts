@@ -3,7 +3,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { listPipedIds, listShortIds } from '../../core/client/catalog/short-ids';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
-import { toSingleLine } from '../../core/entry/untrusted-text';
+import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
 import { getStaleNote } from '../../core/entry/stale-note';
 import { formatRow, getTerminalStyle, PIPED_STYLE, type RowPart } from './terminal-style';
 import type { Catalog } from '../../core/client/catalog/catalog';
@@ -48,7 +48,7 @@ export function formatEntryLines(
       [`${date.slice(0, 10).padEnd(10)}  `, 'dim'],
       [originWidth === 0 ? '' : `${(origins[index] ?? '').padEnd(originWidth)}  `, 'cyan'],
       [labels.map((label) => `[${label}] `).join(''), 'yellow'],
-      [`${state === undefined ? '' : TASK_CHECKBOXES[state]}${toSingleLine(title)}`],
+      [`${state === undefined ? '' : TASK_CHECKBOXES[state]}${toTitleLine(title)}`],
     ];
     const warningRows = warnings.map((warning): RowPart[] => [[`    ${formatWarning(warning)}`, 'dim']]);
     return [columns, ...warningRows].map((parts) => formatRow(parts, style)).join('');

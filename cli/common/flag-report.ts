@@ -1,6 +1,6 @@
 /** Shows flags to the owner of the flagged entries, with the commands that answer them. */
 import type { EntryKind } from '../../core/entry/entry-kind';
-import { formatFlag, toSingleLine } from '../../core/entry/untrusted-text';
+import { formatFlag, toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
 import type { FlaggedView } from '../../core/view/entry-view';
 
 /**
@@ -21,7 +21,7 @@ export function formatOpenFlags(flags: readonly FlaggedView[], project: string):
   const lines = flags
     .slice(0, MAX_LISTED_FLAGS)
     .flatMap(({ number, origin, kind, title, flag, record }) => [
-      `  #${number}  ${kind}  ${origin === project ? '' : `${origin}  `}${toSingleLine(title)}`,
+      `  #${number}  ${kind}  ${origin === project ? '' : `${origin}  `}${toTitleLine(title)}`,
       `    ${formatFlag(flag)}`,
       `    ${formatFlagAnswers(kind, number, record)}${origin === project ? '' : ` (in ${origin})`}`,
     ]);

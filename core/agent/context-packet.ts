@@ -5,7 +5,7 @@
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
 import { scanBlocks } from '../base/blocks';
 import { type EntryType, utf8Length } from '../entry/entry';
-import { wrapInFence, toSingleLine, escapeInvisible } from '../entry/untrusted-text';
+import { wrapInFence, toTitleLine, escapeInvisible } from '../entry/untrusted-text';
 import { addShareNote, formatShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';
 import { DAY_MS } from '../base/units';
 import type { Searchable } from '../search/search';
@@ -141,7 +141,7 @@ function formatTitleLine({ entry }: ScoredEntry): string {
     date.slice(0, 10),
     ...listLabels(entry, getStageNotes(entry)),
     ...[getShareNote(entry)?.label, flag?.kind].filter((label) => label !== undefined),
-    toSingleLine(title),
+    toTitleLine(title),
   ];
   return `${fields.join(' · ')}\n`;
 }

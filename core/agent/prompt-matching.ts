@@ -1,6 +1,6 @@
 /** Finds entries that clearly match a user's prompt and lists them briefly for the agent. No I/O. */
 import { type EntryType, getTitle, utf8Length } from '../entry/entry';
-import { wrapInFence, toSingleLine } from '../entry/untrusted-text';
+import { wrapInFence, toTitleLine } from '../entry/untrusted-text';
 import { type CorpusStats, extractQueryTerms, splitSearchFields, type Query } from '../search/search';
 import { createTermFinder } from '../search/query';
 import { getPrecedence, isOtherProjectConvention } from './precedence';
@@ -262,7 +262,7 @@ export function formatRelevantEntries(
   entries: readonly { readonly location: string; readonly title: string }[],
 ): string {
   for (let maxTitleLength = MAX_TITLE_LENGTH; ; maxTitleLength -= 5) {
-    const lines = entries.map(({ location, title }) => `${location}  ${toSingleLine(title, maxTitleLength)}`);
+    const lines = entries.map(({ location, title }) => `${location}  ${toTitleLine(title, maxTitleLength)}`);
     const text = `${LIST_HEADER}\n${wrapInFence(lines.join('\n'))}\n`;
     if (maxTitleLength <= 10 || utf8Length(text) <= MAX_LIST_BYTES) return text;
   }

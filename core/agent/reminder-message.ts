@@ -1,7 +1,7 @@
 /** Builds the message that tells an agent about the decisions that its change touches. No I/O. */
 import { type LinkedEntry, type ChangeLink, MAX_CHANGE_DECISIONS } from '../code-links/file-links';
 import { describeChangeLinks } from '../code-links/link-text';
-import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
+import { toTitleLine, wrapInFence } from '../entry/untrusted-text';
 import { extractSentences } from '../search/excerpts';
 
 export const REMINDER_OPENING = 'This project has decisions about code that you changed.';
@@ -13,7 +13,7 @@ const ADVICE = [
 export function formatReminder(decisions: readonly LinkedEntry<ChangeLink>[]): string {
   if (decisions.length === 0) return '';
   const items = decisions.slice(0, MAX_CHANGE_DECISIONS).map(({ entry: { id, label = id, title, content }, links }) => {
-    const lines = [`${toSingleLine(title)} (${label})`, extractSentences(content), describeChangeLinks(links)];
+    const lines = [`${toTitleLine(title)} (${label})`, extractSentences(content), describeChangeLinks(links)];
     return lines.filter((line) => line !== '').join('\n  ');
   });
   const omittedCount = decisions.length - items.length;

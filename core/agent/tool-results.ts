@@ -5,7 +5,14 @@
 import { utf8Length, entryKey } from '../entry/entry';
 import { HubError } from '../base/errors';
 import { removeQuestions } from '../markdown/metadata-fields';
-import { wrapInFence, renderFencedEntry, formatFlag, toSingleLine, formatReplacedBy } from '../entry/untrusted-text';
+import {
+  wrapInFence,
+  renderFencedEntry,
+  formatFlag,
+  toSingleLine,
+  toTitleLine,
+  formatReplacedBy,
+} from '../entry/untrusted-text';
 import { addShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';
 import { formatWarning, renderSharedEntry } from '../entry/entry-warnings';
 import { getStageLabel } from '../entry/stage';
@@ -102,7 +109,7 @@ function formatSummary(entry: ResultEntry, excerpts: readonly string[]): string 
     ...(flag === undefined ? [] : [formatFlag(flag)]),
     ...(replaced_for === undefined ? [] : [formatReplacedBy(replaced_for)]),
   ];
-  const lines = [(entry.label === undefined ? '' : `${entry.label}: `) + toSingleLine(title), ...excerpts].filter(
+  const lines = [(entry.label === undefined ? '' : `${entry.label}: `) + toTitleLine(title), ...excerpts].filter(
     Boolean,
   );
   const shareNote = getShareNote(entry);

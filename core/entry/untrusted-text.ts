@@ -116,9 +116,26 @@ const EMPHASIS = /(?<![\w*/])(\*{1,3})(?![\s*/])([^*\n]{0,200}[^\s*/])\1(?![\w*/
 export const stripInlineMarkdown = (text: string): string =>
   text.replaceAll(CODE_SPAN, '$1').replaceAll(EMPHASIS, '$2');
 
+/** A doubled backslash stays, because it is more often part of a Windows path than an escape. */
+const CODE_OR_ESCAPE = new RegExp(String.raw`${CODE_SPAN.source}|\\\\|\\([!-/:-@[\]-\x60{-~])`, 'g');
+const INLINE_MARKDOWN = new RegExp(`${EMPHASIS.source}|${CODE_OR_ESCAPE.source}`, 'g');
+
+/** Returns a title as one line that keeps its code spans and emphasis, but has `OFFER_CASE` for `OFFER\_CASE`. */
+export const toTitleLine = (title: string, maxLength?: number): string =>
+  toSingleLine(
+    title.replaceAll(CODE_OR_ESCAPE, (match, _, escaped?: string) => escaped ?? match),
+    maxLength,
+  );
+
+/** Returns the text that a reader sees, without code span markers, emphasis markers and escapes. */
+export const toVisibleText = (text: string): string =>
+  text.replaceAll(INLINE_MARKDOWN, (match, _, emphasized?: string, code?: string, escaped?: string) =>
+    emphasized === undefined ? (code ?? escaped ?? match) : toVisibleText(emphasized),
+  );
+
 /** Strips Markdown formatting from a title, for lists that show plain text. */
 export const toPlainTitle = (title: string, maxLength?: number): string =>
-  toSingleLine(stripInlineMarkdown(title), maxLength);
+  toSingleLine(toVisibleText(title), maxLength);
 
 export const isRepositoryClient = (client: string): boolean => client.startsWith('repository@@');
 

@@ -2,7 +2,7 @@
 import { formatLocalDay } from '../markdown/draft';
 import { getMetadataField } from '../markdown/metadata-fields';
 import type { EntryType, Flag } from '../entry/entry';
-import { formatFlag, formatReplacedBy, toSingleLine } from '../entry/untrusted-text';
+import { formatFlag, formatReplacedBy, toTitleLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
 import { getShareNote, isLeftBehind, type ShareFields } from '../entry/share-notes';
 import type { LifecycleFields } from '../entry/stage';
@@ -87,8 +87,8 @@ function listReasons<E extends ReviewedEntry>(
       .filter(({ origin, day }) => origin === undefined || day > confirmedDay)
       .map(({ origin, title, day }): readonly [number, string] =>
         origin === undefined
-          ? [0, `Replaced by "${toSingleLine(title)}" on ${day}.`]
-          : [2, `${formatReplacedBy([{ project: origin, date: day }])}: "${toSingleLine(title)}".`],
+          ? [0, `Replaced by "${toTitleLine(title)}" on ${day}.`]
+          : [2, `${formatReplacedBy([{ project: origin, date: day }])}: "${toTitleLine(title)}".`],
       ),
     ...(sinceMs === undefined || context.history === undefined
       ? []

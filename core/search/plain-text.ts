@@ -1,13 +1,13 @@
 /** Turns Markdown into the plain text of a list or a search result. No I/O. */
 import { removeFenceLines } from '../base/code-fence';
-import { stripInlineMarkdown } from '../entry/untrusted-text';
+import { toVisibleText } from '../entry/untrusted-text';
 
 /** The number of characters at the start of a text that are converted. */
 export const MAX_SCANNED_CHARS = 16 * 1024;
 
 /** Strips links, emphasis and code spans, and keeps their text. */
 export const stripInlineMarkup = (text: string): string =>
-  stripInlineMarkdown(
+  toVisibleText(
     text.replaceAll(/!?\[([^\][]*)\]\([^()]*\)/g, '$1').replaceAll(/(?<![\w\]`])!?\[([^\][]+)\]\[[^\][]*\]/g, '$1'),
   );
 

@@ -17,7 +17,7 @@ import { groupCommands } from '../../../core/command-line/program';
 import { type StoredEntry, getTitle } from '../../../core/entry/entry';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../../core/base/errors';
 import { getClockSkewMs } from '../../../core/entry/clock-skew';
-import { formatAuthor, toSingleLine } from '../../../core/entry/untrusted-text';
+import { formatAuthor, toTitleLine } from '../../../core/entry/untrusted-text';
 import { LEADERLESS_WARNING, type SyncSnapshot } from '../../../core/sync/sync-state';
 import { parseToken } from '../../../core/protocol/token';
 import { addCommand, printResult, formatJsonOutput, type JsonFlag, sanitizeLine } from '../../common/output';
@@ -151,7 +151,7 @@ function formatEntryLine(entry: StoredEntry): string {
   const skewMinutes = Math.round(Math.abs(skewMs) / 60_000);
   const skewNote =
     skewMs === 0 ? '' : ` [timestamp ${skewMinutes} min ${skewMs > 0 ? 'after' : 'before'} the hub's clock]`;
-  return `#${sequence} ${type} from ${origin} (${formatAuthor(client)})${skewNote}: ${toSingleLine(getTitle(content))}\n`;
+  return `#${sequence} ${type} from ${origin} (${formatAuthor(client)})${skewNote}: ${toTitleLine(getTitle(content))}\n`;
 }
 
 function formatEntryJson(entry: StoredEntry): string {

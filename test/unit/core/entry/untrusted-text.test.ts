@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { utf8Length } from '../../../../core/entry/entry';
-import { renderUntrustedEntry, toSingleLine, type UntrustedEntry } from '../../../../core/entry/untrusted-text';
+import {
+  renderUntrustedEntry,
+  toPlainTitle,
+  toSingleLine,
+  type UntrustedEntry,
+} from '../../../../core/entry/untrusted-text';
 
 const entryOf = (content: string): UntrustedEntry => ({
   ...{ type: 'decision', sequence: 12, origin: 'shop', client: 'ada@laptop', timestamp: '2026-12-17T09:00:00Z' },
@@ -8,6 +13,11 @@ const entryOf = (content: string): UntrustedEntry => ({
 });
 
 describe('untrusted text', () => {
+  it('loses its escapes in a title, except in code and in a Windows path', () => {
+    const title = 'OFFER\\_CASE, \\*not bold\\*, **`a\\_b` c\\_d**, C:\\temp and \\\\.\\pipe';
+    assert.equal(toPlainTitle(title), String.raw`OFFER_CASE, *not bold*, a\_b c_d, C:\temp and \\.\pipe`);
+  });
+
   it('is placed in a code fence under a generated heading', () => {
     assert.equal(
       renderUntrustedEntry(entryOf('Use UTC\n\n```js\nnow();\n```')),
