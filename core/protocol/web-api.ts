@@ -39,6 +39,8 @@ export interface WarningRow {
 
 export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly origin: string;
+  /** When the entry arrived, unless it came with an import or a backlog. The timeline is ordered by this time. */
+  readonly news_at?: string | undefined;
   /** The status derived from the entry's text. */
   readonly standing: EntryStatus;
   readonly title: HighlightedText;
@@ -123,11 +125,39 @@ interface EntryHistory {
   readonly replaced_by: readonly RelatedEntry[];
 }
 
+/** An entry in a compact list. */
+export interface ChainRow extends Pick<EntryLink, 'sequence' | 'title' | 'label'> {
+  readonly number: number;
+  readonly stage: Stage;
+  /** `YYYY-MM-DD` */
+  readonly date: string;
+  /** The label or number of what has replaced it, such as `ADR-7` or `#12`. */
+  readonly successor?: string | undefined;
+}
+
+export interface IndexRow extends ChainRow {
+  readonly kind: EntryKind;
+  /** Where a numbered record is in its project. */
+  readonly folder?: string | undefined;
+}
+
+export interface IndexRows {
+  /** Numbered records come first, by number. The other entries follow, newest first. */
+  readonly rows: readonly IndexRow[];
+  /** The number of the project's entries that weren't read, because it has too many. */
+  readonly omitted: number;
+}
+
+export type IndexList = IndexRows & Pick<EntryList, 'incomplete'>;
+export type ProjectHome = IndexList & Pick<ProjectRow, 'mirror'>;
+
 /** A full entry. Invisible characters in untrusted text are escaped. */
 export interface EntryDetail extends EntryLink, LifecycleFields {
   /** The text of a draft edit. All other fields have the text that counts. */
   readonly proposed_text?: string | undefined;
   readonly history: EntryHistory;
+  /** The entry among those that it has replaced and that have replaced it, oldest first. Empty if there are none. */
+  readonly chain: readonly ChainRow[];
   readonly id: string;
   readonly origin: string;
   readonly client: string;
@@ -211,7 +241,7 @@ export interface ProjectRow {
 export const PROJECT_WEEKS = 26;
 
 /** An entry in one of the overview's lists. */
-export interface OverviewRow extends EntryLink {
+export interface OverviewRow extends EntryLink, Pick<EntryRow, 'news_at'> {
   readonly origin: string;
   /** What the entry replaced, or why it needs review. */
   readonly note?: string | undefined;
@@ -229,6 +259,9 @@ export interface Overview {
     readonly counts: readonly number[];
     readonly kinds: readonly number[];
   }[];
+  /** The newest proposals and drafts of decisions, except those of archived projects. */
+  readonly proposals: readonly OverviewRow[];
+  readonly more_proposals: boolean;
   /** The most recent decisions and conventions that are still current. */
   readonly decided: readonly OverviewRow[];
   /** Entries that need review, most urgent first. */
@@ -295,4 +328,6 @@ export interface HubOverview {
   readonly shared: readonly number[];
   readonly listening: readonly number[];
   readonly people: readonly PersonRow[];
+  /** Whether users must sign in with an account, so that they can't be invited. */
+  readonly sso_required?: boolean | undefined;
 }

@@ -270,6 +270,7 @@ export class RunningHub {
       ...(await stats.overview()),
       database: engine.status().database,
       problems: this.deps.alerts.list().map(formatAlert),
+      sso_required: this.deps.config.sso?.isRequired,
       people: toPersonRows(peopleAdmin.listPeople(), (name) => engine.clients.person(name) !== undefined),
     };
   }

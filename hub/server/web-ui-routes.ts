@@ -10,10 +10,11 @@ import {
   type WebQuery,
   type HubOverview,
   WEB_UI_HOST,
+  type ProjectHome,
   type ProjectRow,
   type SignedIn,
 } from '../../core/protocol/web-api';
-import { getPersonName } from '../../core/protocol/roles';
+import { getPersonName, isRepositoryClient } from '../../core/protocol/roles';
 import { parseRequest } from '../../core/protocol/requests';
 import { isSharedHostName, getRemoteAddress, needsTabSession } from '../network/origin-guard';
 import { AdoptionIndex } from '../web-data/adoption-index';
@@ -67,8 +68,9 @@ declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonl
 declare const CTX_DIAGRAMS_URL: string;
 
 /** The paths that return the app shell. Routing within the app happens in the browser. */
-const SHELL_PATH = /^\/(?:e\/\d{1,16}|overview|projects|rules|hub|join)?$/;
-const DATA_PATH = /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16})?|overview|projects|rules|hub)$/;
+const SHELL_PATH = /^\/(?:e\/\d{1,16}|overview|projects(?:\/[\w.-]+)?|rules|hub|join)?$/;
+const DATA_PATH =
+  /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16}(?:\/mentions)?)?|overview|projects(?:\/[\w.-]+)?|rules|hub)$/;
 const WEB_SIGN_IN_PATH = '/v1/page/sign-in';
 const MAX_QUERY_LENGTH = 400;
 const MAX_BODY_BYTES = 16 * 1024;
@@ -317,7 +319,10 @@ export class WebUiRoutes {
       return this.adoptionIndex.report({ source, rule, project }, reader);
     }
     if (path === '/v1/overview') return this.searchIndex.overview(reader);
-    if (path !== '/v1/entries') return (await this.searchIndex.entry(Number(path.slice(12)), reader)) ?? 404;
+    const [, , collection, name, part] = path.split('/');
+    if (name !== undefined && collection === 'projects') return this.describeProject(name, reader);
+    if (part === 'mentions') return (await this.searchIndex.mentions(Number(name), reader)) ?? 404;
+    if (name !== undefined) return (await this.searchIndex.entry(Number(name), reader)) ?? 404;
     const entryQuery = parseQuery(query);
     return entryQuery === undefined ? 400 : this.searchIndex.list(entryQuery, reader, findSimilar);
   }
@@ -325,16 +330,26 @@ export class WebUiRoutes {
   private async listProjects(reader: WebReader): Promise<readonly ProjectRow[]> {
     const rows = await this.searchIndex.projects(reader);
     const listUsers = (project: string): readonly string[] =>
-      this.context.engine.clients.listProjectUsers(project).map(getPersonName);
-    const getMirror = (project: string): ProjectRow['mirror'] => {
-      const record = this.context.engine.clients.findMirror(project);
-      return record && describeMirror(record, Date.now());
-    };
+      this.context.engine.clients
+        .listProjectUsers(project)
+        .filter((client) => !isRepositoryClient({ client, project }))
+        .map(getPersonName);
     return rows.map((row) => ({
       ...row,
       people: [...new Set(listUsers(row.project))],
-      mirror: getMirror(row.project),
+      mirror: this.findMirror(row.project),
     }));
+  }
+
+  /** A project that the reader can't read looks like one that doesn't exist. */
+  private async describeProject(project: string, reader: WebReader): Promise<ProjectHome> {
+    const list = await this.searchIndex.project(project, reader);
+    return { ...list, mirror: list.rows.length === 0 ? undefined : this.findMirror(project) };
+  }
+
+  private findMirror(project: string): ProjectRow['mirror'] {
+    const record = this.context.engine.clients.findMirror(project);
+    return record && describeMirror(record, Date.now());
   }
 
   private toSignedIn(identity: SessionIdentity): SignedIn {

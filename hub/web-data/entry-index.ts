@@ -16,7 +16,7 @@ import {
 import { ENTRY_TYPES, entryKey, type StoredEntry, getTitle } from '../../core/entry/entry';
 import { getEntryKind, getPreviewText, toEntryType } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
-import { toSingleLine, escapeInvisible } from '../../core/entry/untrusted-text';
+import { toSingleLine, toTitleLine, escapeInvisible } from '../../core/entry/untrusted-text';
 import type { Cursor } from '../../core/protocol/log-line';
 import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
 import {
@@ -32,6 +32,7 @@ import {
   type EntryList,
   type WebQuery,
   type EntryRow,
+  type IndexRows,
   type Overview,
   type ProjectRow,
   type EntryDetail,
@@ -68,6 +69,8 @@ import {
   sumByKey,
   addReferenceTitles,
 } from './index-queries';
+import { selectNewsTime } from './news-time';
+import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
 import { orderResults } from '../../core/search/order-results';
 import { getStage } from '../../core/entry/stage';
@@ -217,6 +220,7 @@ function createRowBuilder(
     return {
       ...link,
       origin,
+      news_at: selectNewsTime(view.sql, version),
       standing: status,
       stage: getStage(entry),
       warnings,
@@ -231,6 +235,7 @@ function createRowBuilder(
 
 export class EntryIndex {
   private readonly cache: EntryCache;
+  private readonly projectIndex = new ProjectIndex();
   /** Cached counts per reader. Recounting after every new entry would take longer than any search. */
   private readonly countsByReader = new Map<
     string,
@@ -254,6 +259,7 @@ export class EntryIndex {
 
   /** Clears all entries from the index. @param lines all marks up to the cursor */
   async reset(cursor: Cursor, lines: Uint8Array): Promise<void> {
+    this.projectIndex.clear();
     await this.cache.remove();
     await this.open();
     const marks = parseLogLines(lines).marks.filter(({ kind }) => kind !== 'shown');
@@ -269,7 +275,8 @@ export class EntryIndex {
   ): Promise<'taken' | 'behind'> {
     const { receivedEntries, marks } = parseLogLines(lines);
     const entries = skipWithheldVersions(receivedEntries, withheld);
-    return this.cache.applyBatch({ afterSequence, entries, marks, cursor });
+    const applying = this.cache.applyBatch({ afterSequence, entries, marks, cursor });
+    return marks.length === 0 ? applying : applying.finally(() => this.projectIndex.clear());
   }
 
   backfill(lines: Uint8Array, withheld: readonly WithheldVersion[] = []): Promise<void> {
@@ -317,6 +324,14 @@ export class EntryIndex {
   /** Returns an entry's details. @param entry the entry as stored in the log; the reader must be allowed to read it */
   entry(entry: StoredEntry, isHidden: boolean, reader: IndexReader): Promise<EntryDetail> {
     return this.read((sql) => this.buildEntryDetail(createReaderView(sql, reader), entry, isHidden));
+  }
+
+  mentions(entry: StoredEntry, reader: IndexReader): Promise<IndexRows> {
+    return this.read((sql) => this.projectIndex.listMentioning(createReaderView(sql, reader), entry));
+  }
+
+  project(name: string, reader: IndexReader): Promise<IndexRows> {
+    return this.read((sql) => this.projectIndex.list(createReaderView(sql, reader), name));
   }
 
   projects(nowMs: number, reader: ReadFilter): Promise<readonly Omit<ProjectRow, 'people'>[]> {
@@ -415,7 +430,7 @@ export class EntryIndex {
     return {
       ...link,
       rule: link.kind === 'rule' ? readSharedRule(content) : undefined,
-      title: toSingleLine(getTitle(content)),
+      title: toTitleLine(getTitle(content)),
       id,
       origin,
       client,
@@ -437,6 +452,7 @@ export class EntryIndex {
       authors: entry.authors?.map((name) => toSingleLine(name)),
       proposed_text: entry.draft && entry.proposed && escapeInvisible(entry.proposed.content),
       history: toPageHistory(view.entries.listChanges(version)),
+      chain: listChainRows(view.entries, version),
       flags: [...(isHidden ? (['hidden'] as const) : []), ...flags],
       replaces: supersedes === undefined ? undefined : selectLinks(`id = ? and ${READABLE_CONDITION}`, supersedes)[0],
       replaced_by: newestVersion && toEntryLink(newestVersion),

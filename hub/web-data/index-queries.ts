@@ -5,7 +5,7 @@ import type { ReadFilter } from '../../core/protocol/read-access';
 import { getMetadataField } from '../../core/markdown/metadata-fields';
 import { ENTRY_TYPES, type EntryType, type StoredEntry, getTitle } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind, getEntryKind, toEntryType } from '../../core/entry/entry-kind';
-import { toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
+import { toTitleLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
 import { buildKindCondition, RULE_SEQUENCES } from '../../core/machine/cache-db/queries';
 import {
@@ -28,18 +28,24 @@ import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { parseRecordContent } from '../../core/entry/record-content';
 import { NOT_A_RECORD_STATUS } from '../../core/lifecycle/verdicts';
+import { LISTED_TIME, selectNewsTime } from './news-time';
 
 /** Matches the entries that an earlier version of ctx took for records. They aren't listed. */
 const MISTAKEN_CONDITION = `instr(line, '\\n**Status**: ${NOT_A_RECORD_STATUS}')`;
 
+/** Matches every entry that may be an open proposal. Only its other versions tell whether it is one. */
+const PROPOSAL_CONDITION = `(standing = 'proposed' or (type = 'decision' and instr(line, '"draft":')))`;
+
 /** Covering indexes, so that lists and counts never read entry text. */
 export const INDEX_STATEMENTS = `
-  create index if not exists by_time on entries (written, sequence, type, origin, newest);
+  drop index if exists by_time;
+  create index if not exists by_news on entries (${LISTED_TIME}, sequence, written, type, origin, newest);
+  create index if not exists proposals on entries (${LISTED_TIME}, sequence) where ${PROPOSAL_CONDITION};
   create index if not exists by_kind on entries (origin, type, written, newest);
   create index if not exists mistaken on entries (sequence) where ${MISTAKEN_CONDITION};`;
 
 /** The prefix for every query. Its parameters come from {@link toLimitParams}. */
-const READER_CTE = 'with recursive reader (types, origins) as (values (?, ?))';
+export const READER_CTE = 'with recursive reader (types, origins) as (values (?, ?))';
 const buildLimitCondition = (column: string, limit: 'types' | 'origins'): string =>
   `((select ${limit} from reader) is null or ${column} in (select value from json_each((select ${limit} from reader))))`;
 export const READABLE_CONDITION = `${buildLimitCondition('type', 'types')} and ${buildLimitCondition('origin', 'origins')}`;
@@ -136,11 +142,11 @@ export const sumByKind = (counts: readonly EntryCount[]): (readonly [EntryKind, 
 
 export const OVERVIEW_ROWS = 24;
 
-/** Selects the {@link OVERVIEW_ROWS} most recently written entries, newest first. */
+/** Selects the {@link OVERVIEW_ROWS} entries at the top of the timeline. */
 export function selectRecentEntries(sql: Sqlite, filter: Omit<WebQuery, 'q'>, reader: ReadFilter): StoredEntry[] {
   const { type = null, kind, project = null, from: fromDay = '', to: toDay = '9', after: offset } = filter;
-  const order = 'order by written desc, sequence desc';
-  const subquery = `select sequence from entries indexed by by_time where ${CURRENT_CONDITION} and written between ? and ? || 'U'
+  const order = `order by ${LISTED_TIME} desc, sequence desc`;
+  const subquery = `select sequence from entries indexed by by_news where ${CURRENT_CONDITION} and written between ? and ? || 'U'
     and type = coalesce(?, type) and type = coalesce(?, type) and ${buildKindCondition(kind)}
     and origin = coalesce(?, origin) ${order} limit ${OVERVIEW_ROWS} offset ?`;
   const values = [fromDay, toDay, type, kind === undefined ? null : toEntryType(kind), project, offset];
@@ -177,7 +183,7 @@ export function selectNumberedEntry(sql: Sqlite, searchText: string, reader: Rea
 /* Totals by project and by week. */
 
 const MAX_RECENT_DECISIONS = 5;
-/** The maximum number of rows to scan. The limit applies separately to flagged entries and to old tasks. */
+/** The maximum number of rows to scan. The limit applies separately to proposals, to flagged entries and to old tasks. */
 const MAX_SCANNED_ROWS = 200;
 
 const WEEK_MS = 7 * DAY_MS;
@@ -215,6 +221,29 @@ export function buildProjectRows(
   return rows.sort((a, b) => (a.last_at < b.last_at ? 1 : -1));
 }
 
+const toOverviewRow = (sql: Sqlite, entry: ReceivedView): OverviewRow => ({
+  ...toEntryLink(entry),
+  origin: entry.origin,
+  news_at: selectNewsTime(sql, entry),
+});
+
+function findOpenProposals(
+  sql: Sqlite,
+  reader: ReadFilter,
+  entries: EntryReader,
+): Pick<Overview, 'proposals' | 'more_proposals'> {
+  const subquery = `select sequence from entries indexed by proposals where ${PROPOSAL_CONDITION} and ${CURRENT_CONDITION}
+    and origin not in (select value from json_each(?)) order by ${LISTED_TIME} desc, sequence desc limit ${MAX_SCANNED_ROWS + 1}`;
+  const condition = `sequence in (${subquery}) order by ${LISTED_TIME} desc, sequence desc`;
+  const candidates = selectEntriesWhere(sql, reader, condition, JSON.stringify([...entries.getArchivedProjects()]));
+  const proposals = candidates
+    .slice(0, MAX_SCANNED_ROWS)
+    .map((entry) => entries.describeVersion(entry))
+    .filter(({ stage, dormant }) => (stage === 'proposed' || stage === 'draft') && dormant !== true)
+    .map((entry) => toOverviewRow(sql, entry));
+  return { proposals, more_proposals: candidates.length > MAX_SCANNED_ROWS };
+}
+
 export function buildOverview(
   sql: Sqlite,
   allCounts: readonly EntryCount[],
@@ -242,8 +271,14 @@ export function buildOverview(
     .filter(({ stage, archived }) => stage === 'current' && archived !== true)
     .filter((entry) => !reviewRows.some(({ sequence }) => sequence === entry.sequence))
     .slice(0, MAX_RECENT_DECISIONS)
-    .map((entry) => ({ ...toEntryLink(entry), origin: entry.origin, note: describeReplacedEntry(sql, entry, reader) }));
-  return { projects: new Set(counts.map(getOrigin)).size, weeks, decided: recentDecisions, look: reviewRows };
+    .map((entry) => ({ ...toOverviewRow(sql, entry), note: describeReplacedEntry(sql, entry, reader) }));
+  return {
+    projects: new Set(counts.map(getOrigin)).size,
+    weeks,
+    ...findOpenProposals(sql, reader, entries),
+    decided: recentDecisions,
+    look: reviewRows,
+  };
 }
 
 /** Selects the newest version of a referenced entry, if the entry is visible to the reader. */
@@ -284,7 +319,7 @@ function describeReplacedEntry(sql: Sqlite, entry: ReceivedView, reader: ReadFil
   const [previousVersion] =
     supersedes === undefined ? [] : selectEntriesWhere(sql, reader, condition, origin, supersedes);
   const title = replacedTitle ?? (previousVersion === undefined ? '' : getTitle(previousVersion.content));
-  return title === '' || title === getTitle(content) ? undefined : `replaces “${toSingleLine(title)}”`;
+  return title === '' || title === getTitle(content) ? undefined : `replaces “${toTitleLine(title)}”`;
 }
 
 /** Finds entries that need review, using the `ctx review` rules that don't depend on project files. */

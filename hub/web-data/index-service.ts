@@ -10,7 +10,15 @@ import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { StoredEntry } from '../../core/entry/entry';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
-import type { EntryList, WebQuery, Overview, ProjectRow, EntryDetail } from '../../core/protocol/web-api';
+import type {
+  EntryList,
+  IndexList,
+  IndexRows,
+  WebQuery,
+  Overview,
+  ProjectRow,
+  EntryDetail,
+} from '../../core/protocol/web-api';
 import { isValidEntry } from '../../core/sync/validate-incoming';
 import type { AlertCause } from '../monitoring/alerts';
 import { readFreeBytes } from '../data-dir/disk';
@@ -91,23 +99,34 @@ export class IndexService {
   async list(query: WebQuery, reader: ReadFilter, findSimilar?: SimilarFinder): Promise<EntryList> {
     const { meaning, notice } = await findMeaningForList(query, findSimilar);
     const entryList = await this.runQuery(() => this.worker.call('list', query, this.toIndexReader(reader), meaning));
-    const { log, hiddenSequences } = this.deps;
-    const isIncomplete = this.firstSequence > 1 || (this.cursor?.sequence ?? 0) < log.head().sequence;
+    const { hiddenSequences } = this.deps;
+    const isIncomplete = this.isIncomplete();
     const rows = entryList.rows.filter(({ sequence }) => !hiddenSequences.has(sequence));
-    const firstEntry = rows[0]?.sequence === entryList.first?.sequence ? entryList.first : undefined;
+    const firstEntry =
+      rows[0]?.sequence === entryList.first?.sequence
+        ? entryList.first && this.omitHiddenChain(entryList.first)
+        : undefined;
     return { ...entryList, rows, notice, first: firstEntry, incomplete: isIncomplete, partial: isIncomplete };
   }
 
   /** Returns an entry's details, or `undefined` if it doesn't exist or the reader can't read it. */
   async entry(sequence: number, reader: WebReader): Promise<EntryDetail | undefined> {
-    const { log, hiddenSequences } = this.deps;
-    const isHidden = hiddenSequences.has(sequence);
-    if (sequence < 1 || sequence > log.head().sequence || (isHidden && !reader.isOperator)) return undefined;
-    const [line] = await log.readAfter(sequence - 1, 1);
-    if (line?.sequence !== sequence) return undefined;
-    const entry = JSON.parse(Buffer.from(line.bytes).toString('utf8')) as StoredEntry;
-    if (!isValidEntry(entry) || !canRead(reader, entry)) return undefined;
-    return this.runQuery(() => this.worker.call('entry', entry, isHidden, this.toIndexReader(reader)));
+    const entry = await this.readEntry(sequence, reader);
+    if (entry === undefined) return undefined;
+    const isHidden = this.deps.hiddenSequences.has(sequence);
+    return this.omitHiddenChain(
+      await this.runQuery(() => this.worker.call('entry', entry, isHidden, this.toIndexReader(reader))),
+    );
+  }
+
+  /** Lists the entries that mention an entry, or returns `undefined` as {@link entry} does. */
+  async mentions(sequence: number, reader: WebReader): Promise<IndexList | undefined> {
+    const entry = await this.readEntry(sequence, reader);
+    return entry && this.toIndexList(await this.runQuery(() => this.worker.call('mentions', entry, reader)));
+  }
+
+  async project(name: string, reader: ReadFilter): Promise<IndexList> {
+    return this.toIndexList(await this.runQuery(() => this.worker.call('project', name, reader)));
   }
 
   projects(reader: ReadFilter): Promise<readonly Omit<ProjectRow, 'people'>[]> {
@@ -149,6 +168,33 @@ export class IndexService {
 
   private toIndexReader(reader: ReadFilter): IndexReader {
     return { ...reader, archivedProjects: this.deps.listArchivedProjects() };
+  }
+
+  private async readEntry(sequence: number, reader: WebReader): Promise<StoredEntry | undefined> {
+    const { log, hiddenSequences } = this.deps;
+    const isHidden = hiddenSequences.has(sequence);
+    if (sequence < 1 || sequence > log.head().sequence || (isHidden && !reader.isOperator)) return undefined;
+    const [line] = await log.readAfter(sequence - 1, 1);
+    if (line?.sequence !== sequence) return undefined;
+    const entry = JSON.parse(Buffer.from(line.bytes).toString('utf8')) as StoredEntry;
+    return isValidEntry(entry) && canRead(reader, entry) ? entry : undefined;
+  }
+
+  private isIncomplete(): boolean {
+    return this.firstSequence > 1 || (this.cursor?.sequence ?? 0) < this.deps.log.head().sequence;
+  }
+
+  /** An entry may have been hidden while the query was running. */
+  private toIndexList({ rows, omitted }: IndexRows): IndexList {
+    const visibleRows = rows.filter(({ sequence }) => !this.deps.hiddenSequences.has(sequence));
+    return { rows: visibleRows, omitted, incomplete: this.isIncomplete() };
+  }
+
+  /** Drops a chain with a link that was hidden while the query was running, because the rest would show a gap. */
+  private omitHiddenChain(entry: EntryDetail): EntryDetail {
+    return entry.chain.some(({ sequence }) => this.deps.hiddenSequences.has(sequence))
+      ? { ...entry, chain: [] }
+      : entry;
   }
 
   /** Runs a query, rebuilding the index if it is corrupt or was deleted. */

@@ -13,6 +13,8 @@ type IndexMethod =
   | 'backfill'
   | 'list'
   | 'entry'
+  | 'mentions'
+  | 'project'
   | 'projects'
   | 'overview'
   | 'searchForAgent'

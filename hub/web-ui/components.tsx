@@ -50,7 +50,6 @@ interface LinkProps {
   readonly current?: boolean;
   readonly label?: string;
   readonly title?: string;
-  readonly tabIndex?: number;
 }
 
 /** An internal link. Clicking it while holding a modifier key opens a new tab, as with any other link. */
@@ -98,10 +97,8 @@ const createFormat = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat 
   new Intl.DateTimeFormat('en-US', options);
 const timeFormat = createFormat({ hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
 const shortDayFormat = createFormat({ day: 'numeric', month: 'short' });
-const monthFormat = createFormat({ month: 'short' });
 const monthAndYearFormat = createFormat({ month: 'short', year: 'numeric' });
 const fullDayFormat = createFormat({ day: 'numeric', month: 'short', year: 'numeric' });
-const weekdayFormat = createFormat({ weekday: 'long', day: 'numeric', month: 'long' });
 
 /** Six months. Dates older than this are shown with the year instead of the day. */
 const RECENT_MS = 182 * DAY_MS;
@@ -118,17 +115,16 @@ export function formatShortDate(text: string): string {
   return Date.now() - date.getTime() < RECENT_MS ? shortDayFormat.format(date) : monthAndYearFormat.format(date);
 }
 
-export const formatMonth = (text: string): string => monthFormat.format(parseLocalDate(text));
 export const formatFullDay = (text: string): string => fullDayFormat.format(parseLocalDate(text));
-export const formatLongDate = (text: string): string => `${formatFullDay(text)}, ${formatTime(text)}`;
+export const formatLongDate = (text: string): string =>
+  text.includes('T') ? `${formatFullDay(text)}, ${formatTime(text)}` : formatFullDay(text);
 
-export function formatDayName(text: string): string {
-  const date = new Date(text);
-  const getDayBefore = (days: number): string => new Date(Date.now() - days * DAY_MS).toDateString();
-  if (date.toDateString() === getDayBefore(0)) return 'Today';
-  if (date.toDateString() === getDayBefore(1)) return 'Yesterday';
-  return Date.now() - date.getTime() < RECENT_MS ? weekdayFormat.format(date) : formatFullDay(text);
-}
+/** Drops the time if it only stands for a date: an entry without one is shared as written at noon UTC. */
+export const omitInventedTime = (timestamp: string): string => timestamp.replace(/T12:00:00(?:\.000)?Z$/, '');
+
+/** Returns when an entry was written, which for a record is the day that it states. */
+export const getWrittenTime = ({ date, written_at }: Pick<EntryLink, 'date' | 'written_at'>): string =>
+  date ?? omitInventedTime(written_at);
 
 export const formatNumber = (value: number): string => value.toLocaleString('en-US');
 export const formatCount = (count: number, singular: string, plural = `${singular}s`): string =>

@@ -4,7 +4,6 @@ import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { describeCorrections } from '../../core/entry/search-corrections';
-import { groupBy } from '../../core/base/group-by';
 import { MAX_SEARCH_RESULTS, type EntryLink, type EntryRow, type EntryDetail } from '../../core/protocol/web-api';
 import {
   buildEntryLink,
@@ -13,24 +12,26 @@ import {
   type LinkedHub,
 } from '../../core/protocol/entry-link';
 import { listCredits } from '../../core/entry/stage-notes';
+import { formatAuthor } from '../../core/entry/untrusted-text';
 import { OperatorActions } from './dialogs';
 import { EntryBody } from './entry-body';
 import { FacetMenu } from './facets';
 import { History } from './history';
 import {
   EntryBrief,
-  formatDayName,
+  getWrittenTime,
+  omitInventedTime,
   formatEntryCount,
   Icon,
   Link,
   formatLongDate,
   Highlighted,
   formatShortDate,
-  formatTime,
   KindIcon,
   formatFullDay,
   TitleLink,
 } from './components';
+import { MentionedBy, ReplacementChain } from './related-entries';
 import * as state from './state';
 
 /* List. */
@@ -58,16 +59,11 @@ function SearchField(): JSX.Element {
   );
 }
 
-/** Noon in the browser's time zone keeps a record's day the same everywhere. */
-const getWrittenTime = ({ date, written_at }: Pick<EntryLink, 'date' | 'written_at'>): string =>
-  date === undefined ? written_at : `${date}T12:00`;
-
 function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
-  const { sequence, kind, origin, written_at, received_at, updated, stage = 'current', title, passage, warnings } = row;
+  const { sequence, kind, origin, received_at, updated, stage = 'current', title, passage, warnings } = row;
   const emphasis = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
-  const time = formatTime(written_at);
-  // Omit the time for date-only entries, such as imported ones.
-  const dateLabel = isSearch ? formatShortDate(getWrittenTime(row)) : time === '00:00' ? '' : time;
+  const newsTime = isSearch ? undefined : row.news_at;
+  const time = newsTime ?? getWrittenTime(row);
   return (
     <li>
       <Link
@@ -79,11 +75,12 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
         <span class="title">
           <Highlighted text={title} />
         </span>
-        <time dateTime={written_at}>{dateLabel}</time>
+        <time dateTime={time}>{formatShortDate(time)}</time>
         <span class="passage">
           <b>{row.label === undefined ? origin : `${origin}/${row.label}`}</b>{' '}
           {stage === 'current' ? null : <i>{stage}</i>} {row.via === 'meaning' ? <i>related</i> : null}{' '}
-          {updated ? <i>updated {formatShortDate(received_at)}</i> : null} <Highlighted text={row.summary ?? passage} />
+          {updated ? <i>updated{newsTime === undefined ? ` ${formatShortDate(received_at)}` : ''}</i> : null}{' '}
+          <Highlighted text={row.summary ?? passage} />
         </span>
         {row.summary === undefined ? null : (
           <span class="passage quoted">
@@ -119,14 +116,13 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
   );
 }
 
-/** Search results, or the newest entries grouped by day. */
+/** Search results, or the newest entries. */
 function Results(): JSX.Element {
   const list = state.entryList.value;
   if (!list) return <></>;
   const { total, rows, incomplete, all } = list;
   if (total === 0 && !incomplete) return <EmptyState all={all} />;
   const isSearch = state.filters.value.q !== '';
-  const groups = isSearch ? [['Results', rows] as const] : groupBy(rows, (row) => formatDayName(row.written_at));
   const newCount = rows.filter(state.isNew).length;
   const hasMore = rows.length < total;
   const correctionNote = [list.weak_notice, describeCorrections(rows)].join(' ').trim();
@@ -146,24 +142,19 @@ function Results(): JSX.Element {
   );
   return (
     <>
-      {[...groups].map(([name, groupRows], index) => (
-        <section key={name} aria-label={name}>
-          <div class="above">
-            {isSearch ? null : <h2>{name}</h2>}
-            {index === 0 ? listSummary : null}
-          </div>
-          {correctionNote === '' ? null : (
-            <p class="corrections" role="status">
-              {correctionNote}
-            </p>
-          )}
-          <ul>
-            {groupRows.map((row) => (
-              <Row key={row.sequence} row={row} isSearch={isSearch} />
-            ))}
-          </ul>
-        </section>
-      ))}
+      <section class="rows" aria-label={isSearch ? 'Results' : 'Newest entries'}>
+        {listSummary === null ? null : <div class="above">{listSummary}</div>}
+        {correctionNote === '' ? null : (
+          <p class="corrections" role="status">
+            {correctionNote}
+          </p>
+        )}
+        <ul>
+          {rows.map((row) => (
+            <Row key={row.sequence} row={row} isSearch={isSearch} />
+          ))}
+        </ul>
+      </section>
       {hasMore ? (
         <button type="button" class="more" onClick={() => void state.loadMore()}>
           Show more
@@ -173,7 +164,18 @@ function Results(): JSX.Element {
   );
 }
 
-/** The date range filter, set by clicking a week in the overview. */
+function ProjectFilter(): JSX.Element {
+  const { project } = state.filters.value;
+  if (project === undefined) return <></>;
+  return (
+    <p class="above">
+      <Link href={state.projectHref(project)}>Index of {project}</Link>
+      <Link href={state.listHref({ project: undefined })}>All projects</Link>
+    </p>
+  );
+}
+
+/** The date range filter, which only an address can set. */
 function DateRange(): JSX.Element {
   const { from, to } = state.filters.value;
   if (from === undefined && to === undefined) return <></>;
@@ -199,6 +201,7 @@ function List(): JSX.Element {
       <h1 class="unseen">Entries</h1>
       <SearchField />
       <FacetMenu />
+      <ProjectFilter />
       <DateRange />
       <Results />
     </section>
@@ -255,11 +258,11 @@ function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
       <dl>
         <dt>Shared by</dt>
         <dd>
-          {client} for {origin} <small>Verified by token</small>
+          {formatAuthor(client)} for {origin} <small>Verified by token</small>
         </dd>
         <dt>Received</dt>
         <dd>
-          {formatLongDate(received_at)} <small>written {formatLongDate(timestamp)}</small>
+          {formatLongDate(received_at)} <small>written {formatLongDate(omitInventedTime(timestamp))}</small>
         </dd>
         <dt>Log position</dt>
         <dd>
@@ -309,8 +312,10 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   );
 }
 
-const describeOther = ({ stage = 'current', written_at }: EntryLink): string =>
-  `${stage === 'current' ? '' : `${stage} · `}${formatShortDate(written_at)}`;
+function describeOther(entry: EntryLink): string {
+  const { stage = 'current' } = entry;
+  return `${stage === 'current' ? '' : `${stage} · `}${formatShortDate(getWrittenTime(entry))}`;
+}
 
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { sequence, title, origin, written_at, replaces, others, stage } = entry;
@@ -326,7 +331,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         </bdi>
       </h1>
       <p class="facts">
-        <Link href={state.listHref({ q: '', type: undefined, project: origin })}>{origin}</Link>
+        <Link href={state.projectHref(origin)}>{origin}</Link>
         {listCredits({ ...entry, edited: undefined }).map((author) => (
           <span key={author}>{author}</span>
         ))}
@@ -347,7 +352,9 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
           Replaces <TitleLink entry={replaces} />
         </p>
       )}
+      <ReplacementChain entry={entry} />
       <EntryBody entry={entry} />
+      <MentionedBy entry={entry} />
       <Details entry={entry} />
       <History entry={entry} />
       {others.length === 0 ? null : (

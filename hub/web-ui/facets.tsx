@@ -15,12 +15,15 @@ export function Facets(): JSX.Element {
   const activeFilters = state.filters.value;
   if (!list || state.screen.value !== 'entries') return <></>;
   const visibleProjects = list.projects.slice(0, isExpanded.value ? undefined : MAX_COLLAPSED_PROJECTS);
+  // A project narrows a search or another filter. On its own, it leads to its home page.
+  const isBrowsing = Object.values({ ...activeFilters, project: '' }).every((value = '') => value === '');
+  const getHref = (key: Facet, value: string): string => {
+    if (value === activeFilters[key]) return state.listHref({ [key]: undefined });
+    return key === 'project' && isBrowsing ? state.projectHref(value) : state.listHref({ [key]: value });
+  };
   const renderFacet = (key: Facet, value: string, count: number, name: string, icon?: EntryKind): JSX.Element => (
     <li key={value}>
-      <Link
-        href={state.listHref({ [key]: value === activeFilters[key] ? undefined : value })}
-        current={value === activeFilters[key]}
-      >
+      <Link href={getHref(key, value)} current={value === activeFilters[key]}>
         {icon && <Icon name={icon} />}
         <span>{name}</span>
         <small>{formatNumber(count)}</small>

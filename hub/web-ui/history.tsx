@@ -1,4 +1,4 @@
-/** An entry's versions, what it replaced, and what replaced it. */
+/** An entry's versions, and its replacements across projects, which its chain doesn't have. */
 import type { JSX } from 'preact';
 import type { RelatedEntry } from '../../core/entry/stage';
 import { toLatestVersionPath } from '../../core/protocol/entry-link';
@@ -25,10 +25,12 @@ const Related = ({
   </>
 );
 
-export function History({ entry: { history, successor } }: { readonly entry: EntryDetail }): JSX.Element {
-  const { versions, omitted, replaces } = history;
+export function History({ entry: { history, successor, chain } }: { readonly entry: EntryDetail }): JSX.Element {
+  const { versions, omitted } = history;
+  const isOutsideChain = ({ number }: RelatedEntry): boolean => chain.every((link) => link.number !== number);
+  const replaces = history.replaces.filter(isOutsideChain);
   // A notice above the title names the successor that counts.
-  const successors = history.replaced_by.filter(({ number }) => number !== successor?.number);
+  const successors = history.replaced_by.filter(isOutsideChain).filter(({ number }) => number !== successor?.number);
   if (versions.length + replaces.length + successors.length < 2) return <></>;
   return (
     <details class="history">

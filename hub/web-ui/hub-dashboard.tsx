@@ -254,7 +254,14 @@ export function HubScreen(): JSX.Element {
     const timer = setInterval(() => document.hidden || void state.loadResource('/v1/hub'), REFRESH_MS);
     return () => clearInterval(timer);
   }, []);
-  if (!overview) return <main class="wide-screen" />;
+  if (overview === null)
+    return (
+      <main class="wide-screen">
+        <h1>Hub</h1>
+        <p class="summary">Only operators can see this page.</p>
+      </main>
+    );
+  if (overview === undefined) return <main class="wide-screen" />;
   const [heading, details] = summarizeHealth(overview);
   return (
     <main class="wide-screen hub-screen">
@@ -268,7 +275,7 @@ export function HubScreen(): JSX.Element {
         </p>
       ))}
       <Charts overview={overview} />
-      <PeopleSection people={overview.people} />
+      <PeopleSection {...overview} />
     </main>
   );
 }

@@ -11,6 +11,7 @@ import { Facets } from './facets';
 import { HubScreen } from './hub-dashboard';
 import { OverviewScreen } from './overview';
 import { Icon, Link, formatTime } from './components';
+import { ProjectHomeScreen } from './project-home';
 import { ProjectsScreen } from './projects';
 import { RulesScreen } from './rules';
 import { InvitationScreen, SignIn, AwaitingApproval } from './sign-in';
@@ -27,6 +28,9 @@ const SCREENS = [
   { name: 'Hub', href: '/hub', screen: 'hub', View: HubScreen },
 ] as const;
 
+const listScreens = (): readonly (typeof SCREENS)[number][] =>
+  SCREENS.filter(({ screen }) => screen !== 'hub' || state.currentUser.value?.operator === true);
+
 function Sidebar(): JSX.Element {
   const user = state.currentUser.value;
   const offlineSince = state.offlineSince.value;
@@ -37,7 +41,7 @@ function Sidebar(): JSX.Element {
         <strong>{location.hostname}</strong>
       </p>
       <ul class="screens">
-        {SCREENS.filter(({ screen }) => screen !== 'hub' || user?.operator === true).map(({ name, href, screen }) => (
+        {listScreens().map(({ name, href, screen }) => (
           <li key={name}>
             <Link href={href} current={state.screen.value === screen}>
               <Icon name={screen} />
@@ -79,7 +83,8 @@ const SHORTCUTS = [
   ['Esc', 'Back'],
   ['c', 'Copy the link'],
   ['g e, g o, g p', 'Entries, overview, projects'],
-  ['g r, g h', 'Rules, hub'],
+  ['g r', 'Rules'],
+  ['g h', 'Hub'],
   ['?', 'Show keyboard shortcuts'],
 ] as const;
 
@@ -99,14 +104,16 @@ function ShortcutsDialog(): JSX.Element {
   return (
     <Dialog title="Keyboard shortcuts">
       <dl>
-        {SHORTCUTS.map(([key, description]) => (
-          <div key={key}>
-            <dt>
-              <kbd>{key}</kbd>
-            </dt>
-            <dd>{description}</dd>
-          </div>
-        ))}
+        {SHORTCUTS.filter(([key]) => key !== 'g h' || state.currentUser.value?.operator === true).map(
+          ([key, description]) => (
+            <div key={key}>
+              <dt>
+                <kbd>{key}</kbd>
+              </dt>
+              <dd>{description}</dd>
+            </div>
+          ),
+        )}
       </dl>
       <label>
         <input type="checkbox" checked={!areShortcutsOff.value} onChange={toggle} /> Enable single-key shortcuts
@@ -116,7 +123,18 @@ function ShortcutsDialog(): JSX.Element {
   );
 }
 
+/** Moves the focus through the entries of a screen that has no selection. */
+function moveFocus(offset: number): void {
+  const links = [...document.querySelectorAll<HTMLElement>('main :is(.index, .brief) a')];
+  links[Math.max(0, links.indexOf(document.activeElement as HTMLElement) + offset)]?.focus();
+}
+
 function moveSelection(offset: number): void {
+  if (state.screen.peek() === 'entries') state.whenListed(() => selectRow(offset));
+  else moveFocus(offset);
+}
+
+function selectRow(offset: number): void {
   const rows = state.entryList.peek()?.rows ?? [];
   const index = rows.findIndex(({ sequence }) => sequence === state.selectedEntry.peek()?.sequence);
   const nextRow = rows[Math.max(0, index + offset)];
@@ -128,10 +146,16 @@ function moveSelection(offset: number): void {
 
 const focusOn = (selector: string): void => document.querySelector<HTMLElement>(selector)?.focus();
 
+function openSelectedEntry(): void {
+  const entry = state.selectedEntry.peek();
+  if (entry) state.navigate(state.entryHref(entry.sequence));
+  requestAnimationFrame(() => focusOn('#title'));
+}
+
 let isAfterGoKey = false;
 
 function runShortcut(key: string): boolean {
-  const screen = isAfterGoKey ? SCREENS.find(({ name }) => name.toLowerCase().startsWith(key)) : undefined;
+  const screen = isAfterGoKey ? listScreens().find(({ name }) => name.toLowerCase().startsWith(key)) : undefined;
   const actions: Readonly<Record<string, () => void>> = {
     j: () => moveSelection(1),
     k: () => moveSelection(-1),
@@ -162,14 +186,13 @@ addEventListener('keydown', (event) => {
   if (inField && key === 'ArrowDown') moveSelection(1);
   else if (inField && key === 'ArrowUp') moveSelection(-1);
   else if (key === 'Enter' && !isOnLink && state.screen.peek() === 'entries') {
-    const entry = state.selectedEntry.peek();
-    if (inField && entry) state.navigate(state.entryHref(entry.sequence));
-    requestAnimationFrame(() => focusOn('#title'));
+    if (inField) state.whenListed(openSelectedEntry);
+    else requestAnimationFrame(() => focusOn('#title'));
   } else if (key === 'Escape') {
     if (!inField) {
       if (state.selectedSequence.peek() > 0) state.navigate(state.listHref());
       requestAnimationFrame(() => focusOn('#search'));
-    } else if (target.value === '') target.blur();
+    } else if (target.value === '' || state.screen.peek() !== 'entries') target.blur();
     else state.navigate(state.listHref({ q: '' }), true);
   } else isHandled = !inField && !areShortcutsOff.peek() && runShortcut(key);
   if (isHandled) event.preventDefault();
@@ -196,8 +219,9 @@ const invitation = isInvitationTo(hubNames, linkCode.peek()) ? linkCode.peek() :
 
 function Page(): JSX.Element {
   const currentScreen = SCREENS.find(({ screen }) => screen === state.screen.value);
+  const project = state.openProject.value;
   useEffect(() => {
-    const title = currentScreen?.screen === 'entries' ? state.selectedEntry.value?.title : undefined;
+    const title = currentScreen?.screen === 'entries' ? state.selectedEntry.value?.title : project;
     document.title = `${title ?? currentScreen?.name ?? 'Sign in'} · ctx Hub`;
   });
   if (invitation !== undefined) return <InvitationScreen line={invitation} />;
@@ -207,7 +231,7 @@ function Page(): JSX.Element {
   return (
     <div class={state.selectedSequence.value > 0 ? 'frame open' : 'frame'}>
       <Sidebar />
-      <View />
+      {project === undefined ? <View /> : <ProjectHomeScreen key={project} project={project} />}
       {state.dialog.value}
     </div>
   );

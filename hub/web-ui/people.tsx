@@ -6,7 +6,7 @@ import type { HubOverview, PersonRow } from '../../core/protocol/web-api';
 import { DAY_MS, HOUR_MS } from '../../core/base/units';
 import { getErrorMessage } from '../../core/base/errors';
 import { ConfirmDialog } from './dialogs';
-import { formatEntryCount, Icon, formatLongDate, formatNumber, formatCount, formatShortDate } from './components';
+import { formatEntryCount, Icon, Link, formatLongDate, formatNumber, formatCount, formatShortDate } from './components';
 import * as state from './state';
 import { shellCommand } from '../../core/base/shell-quote';
 
@@ -131,7 +131,14 @@ function Row({ person: { name, projects, role, last_seen, invited } }: { readonl
   return (
     <tr class={invited === undefined ? '' : 'accent'}>
       <th scope="row">{name}</th>
-      <td class="people">{projects.join(', ')}</td>
+      <td class="people">
+        {projects.map((project, index) => [
+          index === 0 ? '' : ', ',
+          <Link key={project} href={state.projectHref(project)}>
+            {project}
+          </Link>,
+        ])}
+      </td>
       <td class="role">
         {role ?? 'writer'}
         {invited === undefined ? '' : `, invited${inviter}, expires in ${formatTimeLeft(invited.expires_at)}`}
@@ -150,7 +157,10 @@ function Row({ person: { name, projects, role, last_seen, invited } }: { readonl
 
 const COLUMNS = { Person: '', Projects: 'people', Role: '', 'Last seen': 'last' };
 
-export function PeopleSection({ people }: Pick<HubOverview, 'people'>): JSX.Element {
+export function PeopleSection({
+  people,
+  sso_required: isSignInRequired,
+}: Pick<HubOverview, 'people' | 'sso_required'>): JSX.Element {
   const projects = new Set(people.flatMap((person) => person.projects));
   const pendingCount = people.filter(({ invited }) => invited !== undefined).length;
   const inactivePeople = people.filter(isInactive);
@@ -172,9 +182,11 @@ export function PeopleSection({ people }: Pick<HubOverview, 'people'>): JSX.Elem
             {formatNumber(inactivePeople.length)} inactive for {INACTIVE_DAYS} days
           </label>
         )}
-        <button type="button" class="main" onClick={() => (state.dialog.value = <InviteDialog />)}>
-          Invite…
-        </button>
+        {isSignInRequired === true ? null : (
+          <button type="button" class="main" onClick={() => (state.dialog.value = <InviteDialog />)}>
+            Invite…
+          </button>
+        )}
       </div>
       <table class="blocks persons">
         <thead>

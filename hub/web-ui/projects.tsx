@@ -6,7 +6,7 @@ import { getKindInfo } from '../../core/entry/entry-kind';
 import { describeMirrorState } from '../../core/entry/mirror-notes';
 import type { ProjectRow } from '../../core/protocol/web-api';
 import { formatEntryCount, Link, formatNumber, formatCount, formatShortDate, sumCounts } from './components';
-import { projects } from './state';
+import { projectHref, projects } from './state';
 
 const ACTIVE_DAYS = 7;
 const INACTIVE_DAYS = 61;
@@ -49,7 +49,7 @@ const Row = ({
 }): JSX.Element => (
   <tr>
     <th scope="row">
-      <Link href={`/?project=${project}`}>{project}</Link>
+      <Link href={projectHref(project)}>{project}</Link>
       {mirror && <small class={mirror.stale ? 'mirror stale' : 'mirror'}>{describeMirrorState(mirror)}</small>}
     </th>
     <td class="bars">

@@ -9,7 +9,7 @@ import {
 } from '../../core/rules/adoption/adoption-wording';
 import { formatCount, formatFullDay, formatNumber, Icon, Link } from './components';
 import { Exceptions, FilteredList, type ListRow, StateBar, StateCounts, StateLabel } from './rule-lists';
-import { adoptionReport, rulesHref, rulesView } from './state';
+import { adoptionReport, projectHref, rulesHref, rulesView } from './state';
 
 interface SourceProps {
   readonly source: SourceAdoption;
@@ -177,7 +177,8 @@ function ProjectView({ source, project }: SourceProps & { readonly project: stri
         <>
           <p class="summary">
             <StateLabel state={follower.state} text={describeFollowerState(follower)} /> · {describeReport(follower)} ·{' '}
-            <Link href={`/e/${follower.sequence}`}>Read the report</Link>
+            <Link href={`/e/${follower.sequence}`}>Read the report</Link> ·{' '}
+            <Link href={projectHref(project)}>Entries</Link>
           </p>
           <GitNote source={source} />
           <FilteredList rows={listStatuses(source, 'rule')} noun="rules" />

@@ -2,6 +2,7 @@
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
+import type { Stage } from '../../core/entry/stage';
 import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoption-api';
 import type * as page from '../../core/protocol/web-api';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
@@ -27,6 +28,12 @@ export const screen = computed(
 );
 /** The sequence number of the entry in the URL, or 0 if there is none. */
 export const selectedSequence = computed(() => Number(/^\/e\/(\d+)$/.exec(currentUrl.value.pathname)?.[1] ?? 0));
+
+/** The project whose home page is open. */
+export const openProject = computed(() => /^\/projects\/([^/]+)$/.exec(currentUrl.value.pathname)?.[1]);
+export const stageFilter = computed(() => currentUrl.value.searchParams.get('stage'));
+export const projectHref = (project: string, stage?: Stage): string =>
+  `/projects/${project}${toQueryString({ stage })}`;
 
 /** To a user, a rule is a type like any other, so `type` in the page's URL is the API's `kind`. */
 type Filters = Omit<page.WebQuery, 'after' | 'type' | 'kind'> & { readonly type?: EntryKind | undefined };
@@ -79,6 +86,10 @@ const getEntryPath = (sequence: number | ''): string => `${ENTRIES_PATH}/${seque
 export const currentUser = responseFor<page.SignedIn>(SIGN_IN_PATH);
 export const entryList = responseFor<page.EntryList>(ENTRIES_PATH);
 export const projects = responseFor<readonly page.ProjectRow[]>('/v1/projects');
+const getProjectPath = (project = ''): string => `/v1/projects/${project}`;
+export const projectHome = computed(
+  () => responses.value.get(getProjectPath(openProject.value)) as page.ProjectHome | null | undefined,
+);
 export const overview = responseFor<page.Overview>('/v1/overview');
 export const hubOverview = responseFor<page.HubOverview>('/v1/hub');
 const RULES_PATH = '/v1/rules';
@@ -97,6 +108,8 @@ export const isLinkRenumbered = computed(() => {
   return linkedId !== null && id !== undefined && id !== linkedId;
 });
 export const selectedEntry = computed(() => (isLinkRenumbered.value ? null : requestedEntry.value));
+const mentionsPath = computed(() => `${getEntryPath(selectedEntry.value?.sequence ?? 0)}/mentions`);
+export const mentions = computed(() => responses.value.get(mentionsPath.value) as page.IndexList | null | undefined);
 /** Whether the hub needs an operator's attention. */
 export const hasProblems = computed(
   () =>
@@ -169,11 +182,33 @@ export async function loadResource(path: string): Promise<void> {
   if (body !== undefined) storeResponse(path, body);
 }
 
+const RETRY_MS = 400;
+let indexRetryTimer: ReturnType<typeof setTimeout> | undefined;
+
+/** Loads a list, and repeats that while the hub is indexing and the list is still on screen. */
+async function loadIndexList(getPath: () => string): Promise<void> {
+  const path = getPath();
+  await loadResource(path);
+  if ((responses.peek().get(path) as page.IndexList | null | undefined)?.incomplete !== true) return;
+  clearTimeout(indexRetryTimer);
+  indexRetryTimer = setTimeout(() => path === getPath() && void loadIndexList(getPath), RETRY_MS);
+}
+
+export const loadMentions = (): Promise<void> => loadIndexList(() => mentionsPath.peek());
+
 /** Aborts the current list request when a new one starts. */
 let listRequest = new AbortController();
-const RETRY_MS = 400;
 /** The query that produced the current list. This value is cleared when the list's rows may be stale. */
 let listedQuery: string | undefined;
+
+let pendingAction: { readonly query: string; readonly run: () => void } | undefined;
+
+/** Runs an action on the list once that matches the search box, which it doesn't while the user types. */
+export function whenListed(run: () => void): void {
+  const query = toApiQuery(filters.peek());
+  if (query === listedQuery) run();
+  else pendingAction = { query, run };
+}
 
 async function loadList(): Promise<void> {
   listRequest.abort();
@@ -192,6 +227,8 @@ async function loadList(): Promise<void> {
     rows: [...list.rows, ...(overlapIndex === -1 ? [] : previousRows.slice(overlapIndex + 1))],
   });
   listedQuery = query;
+  if (pendingAction?.query === query && screen.peek() === 'entries') pendingAction.run();
+  pendingAction = undefined;
   if (incomplete) setTimeout(() => signal.aborted || void loadList(), RETRY_MS);
 }
 
@@ -230,13 +267,16 @@ export async function fetchRuleAdoption(
 
 export function refresh(): void {
   if (screen.peek() === 'rules') void loadAdoption();
+  else if (openProject.peek() !== undefined) void loadIndexList(() => getProjectPath(openProject.peek()));
   else if (screen.peek() !== 'join')
     void (screen.peek() === 'entries' ? loadList() : loadResource(`/v1/${screen.peek()}`));
 }
 
 export async function startApp(): Promise<void> {
   computed(() =>
-    screen.value === 'entries' ? toQueryString(filters.value) : screen.value + adoptionQuery.value,
+    screen.value === 'entries'
+      ? toQueryString(filters.value)
+      : `${screen.value}/${openProject.value ?? adoptionQuery.value}`,
   ).subscribe(refresh);
   selectedSequence.subscribe((sequence) => {
     if (sequence > 0 && !responses.peek().has(getEntryPath(sequence))) void loadResource(getEntryPath(sequence));
@@ -320,7 +360,7 @@ let refreshTimer: ReturnType<typeof setTimeout> | undefined;
 interface ServerMessage {
   readonly kind: string;
   readonly head?: unknown;
-  readonly entries?: readonly { readonly mark?: unknown }[];
+  readonly entries?: readonly { readonly mark?: unknown; readonly origin?: string }[];
 }
 
 function receive({ kind, head, entries = [] }: ServerMessage): void {
@@ -332,13 +372,15 @@ function receive({ kind, head, entries = [] }: ServerMessage): void {
   // Drop redacted or hidden entries immediately, including any that changed while the tab was disconnected.
   if (kind === 'hello' || entries.some(({ mark }) => mark !== undefined)) {
     const openEntryPath = kind === 'hello' ? getEntryPath(selectedEntry.peek()?.sequence ?? 0) : undefined;
-    responses.value = new Map(
-      [...responses.value].filter(([path]) => path === openEntryPath || !path.startsWith(getEntryPath(''))),
-    );
+    // The open project stays until it is reloaded, so that the reader keeps their place.
+    const isOpen = (path: string): boolean => path === openEntryPath || path === getProjectPath(openProject.peek());
+    const mayBeStale = (path: string): boolean =>
+      path.startsWith(getEntryPath('')) || path.startsWith(getProjectPath());
+    responses.value = new Map([...responses.value].filter(([path]) => isOpen(path) || !mayBeStale(path)));
     if (selectedSequence.peek() > 0) void loadResource(getEntryPath(selectedSequence.peek()));
     listedQuery = undefined;
     if (screen.peek() !== 'rules') storeResponse(RULES_PATH, undefined);
-  }
+  } else if (openProject.peek() !== undefined && entries.every(({ origin }) => origin !== openProject.peek())) return;
   refreshTimer ??= setTimeout(() => {
     refreshTimer = undefined;
     refresh();

@@ -15,6 +15,7 @@ import { memoryGroup } from './groups/memory';
 import { mirrorGroup } from './groups/mirror';
 import { pageGroup } from './groups/page';
 import { postgresGroup } from './groups/postgres';
+import { projectHomeGroup } from './groups/project-home';
 import { promptsGroup } from './groups/prompts';
 import { publishGroup } from './groups/publish';
 import { recallGroup } from './groups/recall';
@@ -47,6 +48,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   idle: idleGroup,
   mirror: mirrorGroup,
   page: pageGroup,
+  'project-home': projectHomeGroup,
   adoption: adoptionGroup,
   'share-to-seen': shareToSeenGroup,
   cluster: clusterGroup,

@@ -151,6 +151,16 @@ const READING: Readonly<Record<string, (folder: Folder) => Promise<readonly stri
     }
     return found;
   },
+  "page: each project's index": async (folder) => {
+    const page = await browser(folder);
+    const projects = new Set(ENTRIES.map(({ id }) => id.split('.')[0] ?? ''));
+    return idsIn(await Promise.all([...projects].map((project) => page.get(`/v1/projects/${project}`))));
+  },
+  'page: the mentions of each entry': async (folder) => {
+    const page = await browser(folder);
+    const responses = await Promise.all(ENTRIES.map((_, at) => page.get(`/v1/entries/${at + 1}/mentions`)));
+    return ENTRIES.filter((_, at) => responses[at]?.status === 200).map(({ id }) => id);
+  },
   'the hub: MCP': async ({ person, token }) => {
     const agent = await connectAgent(person.hub.address, token);
     const found = await until('the index is complete', async () => {

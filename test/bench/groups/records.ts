@@ -15,7 +15,7 @@ const FILES_PER_FOLDER = 20;
 const [FEW_RECORDS, MANY_RECORDS] = [300, 3_000];
 const COMMANDS = { search: ['search', 'database', 'migration'], why: ['why', 'cited.ts'] } as const;
 
-function loadTexts(): readonly string[] {
+export function loadTexts(): readonly string[] {
   const folder = process.env['CTX_BENCH_RECORDS'];
   if (folder === undefined) {
     const paragraphs = fs

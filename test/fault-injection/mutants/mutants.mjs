@@ -1196,6 +1196,18 @@ export const mutants = [
     edits: [['findInCheckouts', 'isInside && ', '']],
   },
   {
+    name: "web UI: a restricted reader gets another reader's index of a project",
+    tests: ['test/integration/web/project-pages.test.ts'],
+    grep: 'shows no trace',
+    edits: [['ProjectIndex.load', '[project, toLimitParams(view.reader)]', '[project]']],
+  },
+  {
+    name: "web UI: Enter opens the previous list's entry",
+    tests: ['test/integration/web/project-pages.test.ts'],
+    grep: 'before the results arrive',
+    edits: [['whenListed', 'query === listedQuery', 'true']],
+  },
+  {
     name: 'failover: a client stays on a node that has no leader',
     tests: ['test/integration/cluster/partitioned-clients.test.ts'],
     edits: [['openFirstReachable', '!session.isLeaderless', 'true']],

@@ -121,7 +121,9 @@ describe('a mirrored project on the hub', () => {
     assert.equal(await readPay(limited), undefined);
     await own.publish(published('listed'));
     const { body } = await (await visitPage(hub.address, reader.token)).get('/v1/projects');
-    assert.equal((body as ProjectRow[]).find(({ project }) => project === 'pay')?.mirror?.stale, true);
+    const row = (body as ProjectRow[]).find(({ project }) => project === 'pay');
+    assert.equal(row?.mirror?.stale, true);
+    assert.doesNotMatch(row.people.join(), /repository/);
     fs.renameSync(`${upstream.dir}.gone`, upstream.dir);
     await hubCommand(hub.dataDir, 'mirror', '--now');
     assert.equal((await readPay(reader))?.stale, false);

@@ -12,6 +12,7 @@ import { hubCommand } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { type PageVisitor, visitPage } from '../../support/web-ui-client';
 import { removeTempDirs, until } from '../../support/processes';
+import { addBacklogMark } from '../../../core/entry/backlog';
 import { succeeded } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
 
@@ -51,7 +52,9 @@ describe('entries in the web UI', () => {
     await start();
     // Share the entries in reverse order of their creation dates, as can happen in an import.
     const entries = Array.from({ length: COUNT }, (_, at) =>
-      shared(`e-${at}`, { content: `Number ${at}\n\nAbout subject${at}`, timestamp: dayOf(1 + at / 10) }),
+      addBacklogMark(
+        shared(`e-${at}`, { content: `Number ${at}\n\nAbout subject${at}`, timestamp: dayOf(1 + at / 10) }),
+      ),
     );
     await publish('shop', entries);
     await visit();

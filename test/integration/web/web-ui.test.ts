@@ -526,19 +526,8 @@ describe('the web UI', () => {
     assert.deepEqual(complaints, []);
   });
 
-  it('groups entries by the date written, and shows the digest only on request', async () => {
-    const day = (ago: number): string => new Date(Date.now() - ago * 24 * 60 * 60 * 1_000).toISOString();
-    await share('archive', [
-      shared('old-1', { content: 'Imported, of yesterday', timestamp: day(1) }),
-      shared('old-2', { content: 'Imported, of last year', timestamp: '2025-03-05T11:00:00Z' }),
-    ]);
+  it('shows the digest only on request', async () => {
     const { page } = await signedIn('shop');
-    await open(page, '/?project=archive');
-    const groups = page.getByRole('region', { name: 'Entries' }).locator('section');
-    await page.locator('.side .facets a[aria-current]', { hasText: 'archive' }).waitFor();
-    await until('the list has only this project', async () => (await page.locator('.row').count()) === 2);
-    assert.deepEqual(await groups.locator('h2').allInnerTexts(), ['Yesterday', 'Mar 5, 2025']);
-    assert.match(await groups.last().innerText(), /of last year/);
     const digest = page.locator('.digest');
     assert.equal(await digest.isVisible(), false);
     await page.getByText('Details').click();
@@ -555,7 +544,7 @@ describe('the web UI', () => {
       await open(page, '/');
       if (width < 800) await page.getByText('All types, all projects').click();
       await page.locator('.facets a:visible', { hasText: 'wide' }).click();
-      await page.getByRole('link', { name: /Wide/ }).click();
+      await page.locator('.index').getByRole('link', { name: /Wide/ }).click();
       await page.locator('article table').waitFor();
       const frames = await page.evaluate(() =>
         ['article', 'article pre', 'article .wide'].map((name) => {
@@ -576,9 +565,9 @@ describe('the web UI', () => {
   it('keeps charts and the current screen visible in forced colors mode', async () => {
     const { page } = await signedIn('shop');
     await page.emulateMedia({ forcedColors: 'active' });
-    await page.getByRole('link', { name: 'Overview' }).click();
-    const bar = page.locator('.year .swatch.decision').last();
-    await bar.waitFor();
+    await page.getByRole('link', { name: 'Projects' }).click();
+    const bar = page.locator('.weeks i').last();
+    await bar.waitFor({ state: 'attached' });
     const colors = await bar.evaluate((element) =>
       [element, document.documentElement].map((part) => getComputedStyle(part).backgroundColor),
     );
@@ -586,7 +575,7 @@ describe('the web UI', () => {
     const outlineOf = (name: string): Promise<string> =>
       page.getByRole('link', { name }).evaluate((element) => getComputedStyle(element).outlineStyle);
     await page.locator('body').click();
-    assert.deepEqual([await outlineOf('Overview'), await outlineOf('Projects')], ['solid', 'none']);
+    assert.deepEqual([await outlineOf('Overview'), await outlineOf('Projects')], ['none', 'solid']);
   });
 
   it("shows a flag's author and reason in the list and on an edited entry, which doesn't replace itself", async () => {
@@ -629,7 +618,7 @@ describe('the web UI', () => {
       await page.getByRole('heading', { level: 1, name: title }).waitFor();
       for (const summary of await page.locator('article summary').all()) await summary.click();
       // The changed lines are the entry's own text.
-      const parts = page.locator('.entry > header, article > :not(.others, .history), .history p');
+      const parts = page.locator('.entry > header, article > :not(.others, .history, .chain), .history p');
       return (await parts.allInnerTexts()).join('\n');
     };
     const findStages = (text: string) =>
@@ -647,7 +636,7 @@ describe('the web UI', () => {
     assert.match(await page.locator('.entry > header').innerText(), new RegExp(`#${number}\\b`));
   });
 
-  it('shows a yearly overview that links to the entries', async () => {
+  it('shows an overview of recent decisions and of entries that need review', async () => {
     const now = new Date().toISOString();
     const task = { type: 'task', timestamp: new Date(Date.now() - 400 * 24 * 60 * 60 * 1_000).toISOString() } as const;
     await share('warehouse', [
@@ -673,25 +662,6 @@ describe('the web UI', () => {
       /ULIDs[\s\S]*ada@laptop marked this outdated: use UUIDs[\s\S]*signing key[\s\S]*Open since/,
     );
     assert.doesNotMatch(await look.innerText(), /other key/);
-    await page.emulateMedia({ colorScheme: 'dark' });
-    const taskColor = await page
-      .locator('.year .swatch.task')
-      .last()
-      .evaluate((swatch) => getComputedStyle(swatch).backgroundColor);
-    assert.ok(Number(/^rgb\((\d+)/.exec(taskColor)?.[1]) > 100, `tasks stand out on a dark background: ${taskColor}`);
-    const [line, top] = await page.evaluate(() => {
-      const level = [...document.querySelectorAll('.year .level')].at(-1) ?? document.body;
-      const edge = getComputedStyle(level).borderTopStyle === 'none' ? 'bottom' : 'top';
-      return [level.getBoundingClientRect()[edge], document.querySelector('.year ol')?.getBoundingClientRect().top];
-    });
-    assert.equal(line, top, 'the top gridline aligns with the top of the chart');
-    await page
-      .getByRole('link', { name: /^Week of .*: \d+ entr/ })
-      .last()
-      .click();
-    await page.getByText(/^Written from/).waitFor();
-    await page.getByRole('link', { name: /Primary keys are ULIDs/ }).waitFor();
-    assert.equal(await page.getByRole('link', { name: /Rotate the signing key/ }).count(), 0);
   });
 
   it('counts a project that imported old records as active, opens one by number, and marks the obsolete ones', async () => {
@@ -768,7 +738,8 @@ describe('the web UI', () => {
       ['/', '.row:not(.hit)'],
       ['/?q=store+timestamps', '.hit'],
       [`/e/${entry?.sequence}`, 'article table'],
-      ['/overview', '.year'],
+      ['/overview', '.halves'],
+      ['/projects/billing', '.index'],
       ['/projects', '.weeks'],
       ['/hub', '.charts'],
       ['/hub', '.charts', 'Invite…'],

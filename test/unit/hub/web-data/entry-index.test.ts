@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { ReadFilter } from '../../../../core/protocol/read-access';
 import type { Mark, StoredEntry } from '../../../../core/entry/entry';
+import { BACKLOG_TOOL_SUFFIX } from '../../../../core/entry/backlog';
 import { EntryIndex } from '../../../../hub/web-data/entry-index';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 import { recordContent } from '../../../support/record-content';
@@ -135,6 +136,36 @@ describe('web UI entry index', () => {
     const named = await index.list({ q: 'Cron runs the cron jobs', after: 0 }, reader);
     assert.equal(named.rows[0]?.archived, true);
     assert.deepEqual((await index.overview(Date.parse(AT), reader)).decided, []);
+  });
+
+  it('lists proposals and drafts as open, however many newer ones archived projects have', async () => {
+    const archivedProjects = Array.from({ length: 250 }, (_, index) => `old-${index}`);
+    const content = 'A\n\n**Status**: Proposed';
+    const index = await indexOf(
+      line(1, { content }),
+      line(2, { meta: { draft: 'try' } }),
+      line(3, { content }),
+      line(4, { supersedes: 'e-3' }),
+      line(5, { supersedes: 'e-4', content: 'An edit', meta: { draft: 'try' } }),
+      ...archivedProjects.map((origin, offset) => line(offset + 6, { origin, content })),
+    );
+    const { proposals, more_proposals: hasMore } = await index.overview(Date.parse(AT), { archivedProjects });
+    assert.deepEqual([proposals.map(({ sequence }) => sequence), hasMore], [[2, 1], false]);
+    assert.equal((await index.overview(Date.parse(AT), {})).more_proposals, true);
+  });
+
+  it('lists a merged record as news whatever its date, but not a backlog', async () => {
+    const [timestamp, tool] = ['2019-03-01T12:00:00.000Z', formatMirrorTool({ isRecord: true })];
+    const index = await indexOf(
+      line(1, { timestamp, meta: { tool } }),
+      line(2, { timestamp, meta: { tool: tool + BACKLOG_TOOL_SUFFIX } }),
+      line(3, { timestamp }),
+    );
+    const { rows } = await index.list({ q: '', after: 0 }, {});
+    assert.deepEqual(
+      rows.map(({ sequence, news_at = '' }) => `${sequence} ${news_at}`),
+      [`1 ${AT}`, '3 ', '2 '],
+    );
   });
 
   it('lists only decisions as recent decisions', async () => {

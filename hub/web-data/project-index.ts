@@ -1,0 +1,138 @@
+/** Lists a project's entries for its home page, and finds those that mention one of them. */
+import { Mentions } from '../../core/code-links/mentions';
+import type { StoredEntry } from '../../core/entry/entry';
+import type { RelatedEntry } from '../../core/entry/stage';
+import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
+import { listReplacementChain } from '../../core/lifecycle/replacement-chain';
+import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
+import { toCachedEntry, CACHED_ENTRY_COLUMNS } from '../../core/machine/cache-db/queries';
+import type { Sqlite } from '../../core/machine/database/sqlite';
+import type { ReadFilter } from '../../core/protocol/read-access';
+import type { ChainRow, IndexRow, IndexRows } from '../../core/protocol/web-api';
+import type { ReceivedView } from '../../core/view/entry-view';
+import { CURRENT_CONDITION, READER_CTE, toLimitParams } from './index-queries';
+
+/** The index answers one query at a time, so a huge project must not hold up other readers. */
+const MAX_INDEXED_ENTRIES = 10_000;
+const MAX_INDEXED_CHARS = 64 * 1024 * 1024;
+/** How much text stays in memory, apart from that of the project that was read last. */
+const MAX_CACHED_CHARS = 16 * 1024 * 1024;
+const LOAD_BATCH_SIZE = 100;
+
+interface IndexedProject {
+  readonly stateKey: string;
+  /** In the order of {@link sortForIndex}. */
+  readonly entries: readonly ReceivedView[];
+  readonly omitted: number;
+  readonly length: number;
+}
+
+interface ProjectReader {
+  readonly sql: Sqlite;
+  readonly reader: ReadFilter;
+  readonly entries: EntryReader;
+}
+
+const { compare } = new Intl.Collator('en', { numeric: true });
+
+/** Puts numbered records first, by number, and then the other entries, newest first. */
+const sortForIndex = (entries: readonly ReceivedView[]): ReceivedView[] => [
+  ...entries.filter(({ label }) => label !== undefined).sort((a, b) => compare(a.label ?? '', b.label ?? '')),
+  ...entries
+    .filter(({ label }) => label === undefined)
+    .sort((a, b) => compare(b.date ?? '', a.date ?? '') || b.number - a.number),
+];
+
+const getShortName = ({ label, number }: Pick<RelatedEntry, 'label' | 'number'>): string => label ?? `#${number ?? ''}`;
+
+/** Some teams give each record a folder of its own, which doesn't count. */
+const getFolder = (path = ''): string =>
+  path
+    .split('/')
+    .slice(0, /\/(?:readme|index)\.\w+$/i.test(path) ? -2 : -1)
+    .join('/');
+
+function toIndexRow(entry: ReceivedView): IndexRow {
+  const { sequence, number, kind, stage, label, path, title, date = '', successor } = entry;
+  return {
+    ...{ sequence, number, kind, stage, label, date, title: toPlainTitle(title) },
+    folder: label === undefined ? undefined : toSingleLine(getFolder(path)),
+    successor: successor?.project === entry.origin ? getShortName(successor) : undefined,
+  };
+}
+
+function loadProject({ sql, reader, entries }: ProjectReader, project: string, stateKey: string): IndexedProject {
+  const query = `${READER_CTE} select sequence from entries indexed by by_kind
+    where origin = ? and ${CURRENT_CONDITION} order by type = 'decision' desc, sequence desc`;
+  const sequences = sql.all(query, ...toLimitParams(reader), project).map(({ sequence }) => sequence);
+  const views: ReceivedView[] = [];
+  let length = 0;
+  while (views.length < Math.min(sequences.length, MAX_INDEXED_ENTRIES) && length < MAX_INDEXED_CHARS) {
+    const batch = JSON.stringify(sequences.slice(views.length, views.length + LOAD_BATCH_SIZE));
+    const rowsQuery = `select ${CACHED_ENTRY_COLUMNS} from entries where sequence in (select value from json_each(?))`;
+    for (const row of sql.all(rowsQuery, batch)) {
+      const view = entries.describe(toCachedEntry(row));
+      views.push(view);
+      length += view.content.length;
+    }
+  }
+  const listed = sortForIndex(views.filter(({ dormant }) => dormant !== true));
+  return { stateKey, entries: listed, omitted: sequences.length - views.length, length };
+}
+
+/** Caches each project as a reader sees it, because a visitor opens many of its records in a row. */
+export class ProjectIndex {
+  /** The least recently used comes first. */
+  private readonly projects = new Map<string, IndexedProject>();
+
+  /** Call this for every mark, so that no retracted text stays in memory. */
+  clear(): void {
+    this.projects.clear();
+  }
+
+  list(view: ProjectReader, project: string): IndexRows {
+    const { entries, omitted } = this.load(view, project);
+    return { rows: entries.map(toIndexRow), omitted };
+  }
+
+  /** Lists the entries of the same project that mention an entry, except those in its chain of replacements. */
+  listMentioning(view: ProjectReader, version: StoredEntry): IndexRows {
+    const { entries, omitted } = this.load(view, version.origin);
+    const { number } = view.entries.describeVersion(version);
+    const target = entries.find((entry) => entry.number === number);
+    const chain = new Set(listChainRows(view.entries, version).map((link) => link.number));
+    const mentioning = target === undefined ? [] : new Mentions(entries).listMentioning(target);
+    return { rows: mentioning.filter((entry) => !chain.has(entry.number)).map(toIndexRow), omitted };
+  }
+
+  private load(view: ProjectReader, project: string): IndexedProject {
+    const key = JSON.stringify([project, toLimitParams(view.reader)]);
+    // The day is part of the state, because a draft expires.
+    const stateQuery = `select count(*), max(sequence), date() from entries indexed by by_origin where origin = ?`;
+    const stateKey = JSON.stringify(view.sql.all(stateQuery, project));
+    const cached = this.projects.get(key);
+    const indexed = cached?.stateKey === stateKey ? cached : loadProject(view, project, stateKey);
+    this.projects.delete(key);
+    let cachedLength = [...this.projects.values()].reduce((sum, { length }) => sum + length, 0);
+    for (const [oldKey, { length }] of this.projects) {
+      if (cachedLength <= MAX_CACHED_CHARS) break;
+      this.projects.delete(oldKey);
+      cachedLength -= length;
+    }
+    // A reader can ask for any name.
+    if (indexed.length > 0) this.projects.set(key, indexed);
+    return indexed;
+  }
+}
+
+/** Lists an entry's chain of replacements, oldest first. A link names its successors only where the chain forks. */
+export function listChainRows({ shared: { lifecycles } }: EntryReader, version: StoredEntry): readonly ChainRow[] {
+  const lifecycle = lifecycles.find(version);
+  const chain = lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
+  const isLine = chain.every(({ successors }, index) => successors.every(({ id }) => id === chain[index + 1]?.id));
+  return chain.map(({ project: origin, id, number = 0, label, title, stage, date, successors }) => ({
+    ...{ number, label, stage, date, title: toPlainTitle(title) },
+    sequence: lifecycles.find({ origin, id })?.versions.at(-1)?.sequence ?? number,
+    successor: isLine || successors.length === 0 ? undefined : successors.map(getShortName).join(', '),
+  }));
+}

@@ -1,0 +1,49 @@
+/** A compact list of entries, each with its number, title, stage and date. */
+import type { JSX } from 'preact';
+import type { Stage } from '../../core/entry/stage';
+import type { ChainRow } from '../../core/protocol/web-api';
+import { formatFullDay, Link } from './components';
+
+export const STAGE_NAMES: Readonly<Record<Stage, string>> = {
+  current: 'Current',
+  proposed: 'Proposed',
+  draft: 'Draft',
+  obsolete: 'Obsolete',
+};
+
+interface EntryIndexProps {
+  readonly title: string;
+  readonly rows: readonly ChainRow[];
+  readonly getHref: (sequence: number) => string;
+  /** The number of the entry that is open. */
+  readonly openNumber?: number | undefined;
+  readonly isArchived?: boolean;
+  readonly class?: string;
+}
+
+export function EntryIndex({ title, rows, getHref, openNumber, isArchived, ...props }: EntryIndexProps): JSX.Element {
+  if (rows.length === 0) return <></>;
+  return (
+    <section class={`index ${props.class ?? ''}`} aria-label={title}>
+      <h2>{title}</h2>
+      <ul>
+        {rows.map(({ sequence, number, label = `#${number}`, title: name, stage, date, successor }) => (
+          <li key={sequence}>
+            <Link href={getHref(sequence)} class={stage} current={number === openNumber}>
+              <span>{label}</span>
+              <bdi>{name}</bdi>
+              <small>
+                {successor === undefined
+                  ? stage === 'current' && isArchived === true
+                    ? 'Archived'
+                    : STAGE_NAMES[stage]
+                  : `Replaced by ${successor}`}
+              </small>
+              <time dateTime={date}>{formatFullDay(date)}</time>
+            </Link>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

@@ -1,0 +1,142 @@
+/** A project's home page: an index of its entries, with the open proposals set apart. */
+import type { JSX, TargetedSubmitEvent } from 'preact';
+import { useLayoutEffect } from 'preact/hooks';
+import { groupBy } from '../../core/base/group-by';
+import { ENTRY_KINDS, getKindInfo } from '../../core/entry/entry-kind';
+import { describeMirrorState } from '../../core/entry/mirror-notes';
+import type { Stage } from '../../core/entry/stage';
+import type { IndexRow, ProjectHome } from '../../core/protocol/web-api';
+import { formatEntryCount, formatNumber, Icon, Link } from './components';
+import { EntryIndex, STAGE_NAMES } from './entry-index';
+import * as state from './state';
+
+type Section = readonly [title: string, rows: readonly IndexRow[]];
+
+const STAGES = Object.keys(STAGE_NAMES) as Stage[];
+const getStageFilter = (): Stage | undefined => STAGES.find((stage) => stage === state.stageFilter.value);
+
+/** A draft of a decision is a proposal that is still on its branch. */
+const isProposal = ({ stage, kind }: IndexRow): boolean =>
+  stage === 'proposed' || (stage === 'draft' && kind === 'decision');
+
+/** Whether folders count their records separately, as the services in one repository may. */
+function hasNumbersPerFolder(records: readonly IndexRow[]): boolean {
+  const merged = records.filter(({ stage }) => stage !== 'draft');
+  return [...groupBy(merged, ({ label }) => label).values()].some((same) =>
+    same.some(({ folder }) => folder !== same[0]?.folder),
+  );
+}
+
+function listSections(rows: readonly IndexRow[], isByFolder: boolean): Section[] {
+  const records = rows.filter(({ label }) => label !== undefined);
+  const getTitle = ({ folder = '' }: IndexRow): string =>
+    isByFolder && folder !== '' ? `Decision records in ${folder}` : 'Decision records';
+  return [
+    ...[...groupBy(records, getTitle)].sort(([a], [b]) => a.localeCompare(b)),
+    ...ENTRY_KINDS.map((kind): Section => {
+      const title = kind === 'decision' && records.length > 0 ? 'Other decisions' : getKindInfo(kind).plural;
+      return [title, rows.filter((row) => row.label === undefined && row.kind === kind)];
+    }),
+  ];
+}
+
+function StageFilter({ project, rows }: { readonly project: string } & Pick<ProjectHome, 'rows'>): JSX.Element {
+  const rowsByStage = groupBy(rows, ({ stage }) => stage);
+  const stages = STAGES.filter((stage) => rowsByStage.has(stage));
+  return (
+    <nav class="stages" aria-label="Stage">
+      {[undefined, ...stages].map((stage) => (
+        <Link key={stage} href={state.projectHref(project, stage)} current={stage === getStageFilter()}>
+          {stage === undefined ? 'All' : STAGE_NAMES[stage]}{' '}
+          <small>{formatNumber((stage === undefined ? rows : (rowsByStage.get(stage) ?? [])).length)}</small>
+        </Link>
+      ))}
+    </nav>
+  );
+}
+
+function ProjectSearch({ project }: { readonly project: string }): JSX.Element {
+  const search = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    state.navigate(state.listHref({ project, q: event.currentTarget.querySelector('input')?.value ?? '' }));
+    requestAnimationFrame(() => document.getElementById('search')?.focus());
+  };
+  return (
+    <form class="search" role="search" onSubmit={search}>
+      <Icon name="search" />
+      <input
+        id="search"
+        type="search"
+        placeholder="Search this project"
+        aria-label="Search this project"
+        maxLength={400}
+      />
+    </form>
+  );
+}
+
+/** The link that was followed last, so that a reader who comes back continues from there. */
+let lastOpenedHref: string | undefined;
+
+function Sections({ project, home }: { readonly project: string; readonly home: ProjectHome }): JSX.Element {
+  const [stage, isArchived] = [getStageFilter(), home.mirror?.archived === true];
+  const rows = home.rows.filter((row) => row.stage === (stage ?? row.stage));
+  // An archived project decides nothing anymore.
+  const isOpen = (row: IndexRow): boolean => !isArchived && isProposal(row);
+  const getHref = (sequence: number): string => `/e/${sequence}?project=${project}`;
+  const isByFolder = hasNumbersPerFolder(home.rows.filter(({ label }) => label !== undefined));
+  useLayoutEffect(() => {
+    document.querySelector<HTMLElement>(`.index a[href="${lastOpenedHref ?? ''}"]`)?.focus();
+    lastOpenedHref = undefined;
+  }, []);
+  const remember = ({ target }: Event): void =>
+    void (lastOpenedHref = (target as Element).closest('a')?.getAttribute('href') ?? undefined);
+  return (
+    <div onClickCapture={remember}>
+      {rows.length === 0 ? <p class="summary">No entries match the filter.</p> : null}
+      <EntryIndex title="Open proposals" class="proposals" rows={rows.filter(isOpen)} getHref={getHref} />
+      {listSections(
+        rows.filter((row) => !isOpen(row)),
+        isByFolder,
+      ).map(([title, sectionRows]) => (
+        <EntryIndex key={title} title={title} rows={sectionRows} getHref={getHref} isArchived={isArchived} />
+      ))}
+    </div>
+  );
+}
+
+export function ProjectHomeScreen({ project }: { readonly project: string }): JSX.Element {
+  const home = state.projectHome.value;
+  if (home === undefined) return <main class="wide-screen" />;
+  if (home === null || home.rows.length === 0)
+    return (
+      <main class="wide-screen">
+        <h1>{project}</h1>
+        <p class="summary">
+          This project doesn’t exist, or has no entries that you can read.{' '}
+          <Link href="/projects">Show all projects</Link>
+        </p>
+      </main>
+    );
+  const { rows, omitted, mirror, incomplete } = home;
+  return (
+    <main class="wide-screen home">
+      <h1>{project}</h1>
+      <p class="summary">
+        {formatEntryCount(rows.length + omitted)}
+        {mirror && <span class={mirror.stale ? 'stale' : ''}>, {describeMirrorState(mirror)}</span>} ·{' '}
+        <Link href={`/?project=${project}`}>Recent activity</Link>
+      </p>
+      {mirror?.archived && <p class="notice">This project is archived, so its entries may no longer apply.</p>}
+      {incomplete ? <p class="notice">The hub is still indexing, so some entries are missing.</p> : null}
+      {omitted === 0 ? null : (
+        <p class="notice">This index leaves out {formatNumber(omitted)} older entries. Search to find them.</p>
+      )}
+      <div class="tools">
+        <StageFilter project={project} rows={rows} />
+        <ProjectSearch project={project} />
+      </div>
+      <Sections project={project} home={home} />
+    </main>
+  );
+}
