@@ -54,6 +54,8 @@ async function shareImportedEntries(
   isChangedOnly: boolean,
   io: ProgramIo,
 ) {
+  // In a mirrored project, a record is shared in place of its copy, and the mirror may be gone since the last sync.
+  if (await checkout.isMirrored()) await checkout.receive();
   const sourcesById = new Map(entries.map(({ addedEntry, source }) => [addedEntry.id, source]));
   // The user hasn't named a linked record, so it stays private if it was never shared.
   for (const { addedEntry } of entries.filter(({ isLinked }) => isLinked === true))

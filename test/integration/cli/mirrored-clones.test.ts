@@ -265,7 +265,6 @@ describe('the clones of a mirrored project', () => {
     runGit(ada, 'commit', '-qm', 'Run jobs hourly', RECORD);
     runGit(ada, 'push', '-q', 'origin', 'HEAD:main');
 
-    await bob.print('sync');
     assert.match((await share(bob, QUEUE)).stderr, /isn't based on it/);
     runGit(bob, 'pull', '-q', '--ff-only');
     assert.match((await bob.run('share', 'ADR-2')).stderr, /isn't based on it/, 'the copy is still the old one');
