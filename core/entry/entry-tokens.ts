@@ -1,6 +1,7 @@
 /** Reads an entry's Markdown for display in the editor and in a terminal. No I/O. */
-import { Lexer, type MarkedOptions, type Token, type Tokens, walkTokens } from 'marked';
+import { type Lexer, type MarkedOptions, type Token, type Tokens, walkTokens } from 'marked';
 import { blankFencedCode, findFencedCode } from '../base/code-fence';
+import { BoundedLexer } from './bounded-lexer';
 import { listPageFields, parseRecordContent, renderRecordFields, toPageMarkdown } from './record-content';
 
 /** Rendering a longer entry would take seconds, so it is shown verbatim. */
@@ -50,7 +51,7 @@ function restoreCells({ raw, header, rows }: Tokens.Table, lexer: Lexer): void {
  * @throws on some input, such as a thousand nested block quotes
  */
 export function lexEntry(text: string, options?: MarkedOptions): Token[] {
-  const lexer = new Lexer(options);
+  const lexer = new BoundedLexer(options);
   const tokens = lexer.lex(separateFieldBlocks(text));
   const toKey = ({ href, title }: Pick<Tokens.Link, 'href' | 'title'>): string => `${href} ${title ?? ''}`;
   const usedKeys = new Set<string>();
