@@ -91,3 +91,15 @@ export const splitLines = (text: string): string[] => text.split(/\r\n?|\n/);
 /** @param firstLine the number of the first of these lines */
 export const findCitations = (lines: readonly string[], firstLine = 1): Citation[] =>
   lines.flatMap((text, index) => (mayHaveCitation(text) ? findInLine(text, firstLine + index) : []));
+
+/** Whether a number is that of another project's record, as in `billing/ADR-3` or `[ADR 3](https://…)`. */
+export function isExternalNumber(
+  { target, column, text }: Citation,
+  line: string,
+  project: string | undefined,
+): boolean {
+  if (target.kind !== 'number') return false;
+  const [, prefix] = /(?:^|[\s(`[])([a-z][a-z._-]{0,60})\/$/.exec(line.slice(Math.max(0, column - 64), column)) ?? [];
+  const isProject = prefix !== undefined && prefix !== project && !/^(?:adr|rfc|decision|doc)s?$/.test(prefix);
+  return isProject || /^[^[\]]{0,200}\]\(<?https?:/.test(line.slice(column + text.length));
+}

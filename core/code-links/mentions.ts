@@ -6,7 +6,7 @@ import { findLinkedPaths } from '../markdown/linked-paths';
 import { parseLabel } from '../records/number';
 import type { EntryView } from '../view/entry-view';
 import { keepBest, rankPresence } from '../view/record-reference';
-import { type Citation, findCitations, toCitedName } from './citations';
+import { findCitations, isExternalNumber, toCitedName } from './citations';
 import { CitedRecords } from './cited-records';
 
 /** Splits a paragraph between words, because `findCitations` takes a very long line for data. */
@@ -16,17 +16,7 @@ const ID_WORD = /\w[\w.:-]{6,198}\w/g;
 const listIds = ({ id, first_id: firstId = id }: EntryView): string[] =>
   [id, firstId].filter((text) => /\d/.test(text));
 
-/** Whether a number is that of another project's record, as in `billing/ADR-3` or `[ADR 3](https://…)`. */
-export function isExternalNumber(
-  { target, column, text }: Citation,
-  line: string,
-  project: string | undefined,
-): boolean {
-  if (target.kind !== 'number') return false;
-  const [, prefix] = /(?:^|[\s(`[])([a-z][a-z._-]{0,60})\/$/.exec(line.slice(Math.max(0, column - 64), column)) ?? [];
-  const isProject = prefix !== undefined && prefix !== project && !/^(?:adr|rfc|decision|doc)s?$/.test(prefix);
-  return isProject || /^[^[\]]{0,200}\]\(<?https?:/.test(line.slice(column + text.length));
-}
+export { isExternalNumber };
 
 export class Mentions<E extends EntryView = EntryView> {
   private readonly records: CitedRecords;

@@ -55,7 +55,7 @@ function showDrawing(container: HTMLElement, source: string, { svg, width, heigh
   new ResizeObserver(() => (zoomButton.hidden = frame.clientWidth >= width * MIN_SCALE)).observe(frame);
   // Agents read the source, including comments that the drawing leaves out, so users must be able to read it too.
   const details = create('details', {}, create('summary', {}, 'Diagram source'), createSource(source));
-  container.replaceChildren(frame, zoomButton, details);
+  container.replaceChildren(zoomButton, frame, details);
 }
 
 /** Fills the container with the drawing, or with the source and the reason why it can't be drawn. */

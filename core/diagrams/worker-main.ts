@@ -9,6 +9,9 @@ import { MAX_DIAGRAM_EDGES, MAX_DIAGRAM_LENGTH, MAX_SVG_LENGTH } from './limits'
 /** Mermaid's messages quote the source, which may be one long line. */
 const MAX_REASON_LENGTH = 400;
 
+/** No icon font is bundled, and Mermaid would print the name of each icon. */
+const ICON_NAME = /\bfa[bklrs]?:fa-[\w-]+/g;
+
 mermaid.initialize({
   securityLevel: 'strict',
   linkSchemes: [],
@@ -25,7 +28,7 @@ function describeError(error: unknown): string {
 async function render({ source, isDark }: DiagramRequest): Promise<DiagramResult> {
   try {
     const config = { theme: isDark ? 'dark' : 'default' } as const;
-    const { svg, width, height } = await mermaid.render('diagram', source, { config });
+    const { svg, width, height } = await mermaid.render('diagram', source.replaceAll(ICON_NAME, ' '), { config });
     return { svg, width, height };
   } catch (error) {
     return { reason: describeError(error) };

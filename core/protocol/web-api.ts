@@ -172,6 +172,10 @@ export interface EntryDetail extends EntryLink, LifecycleFields {
   readonly fields: readonly EntryField[];
   /** Where the paths in the text lead: to another entry, or to a page on the project's code host. */
   readonly paths: readonly (readonly [text: string, target: EntryLink | string])[];
+  /** The project's records that the text cites, by each citation as written, such as `ADR-23`. */
+  readonly citations: readonly (readonly [text: string, target: EntryLink])[];
+  /** A record's front matter. Its first field starts with the same lines, as a code block. */
+  readonly front_matter?: string | undefined;
   /** Present for a rule whose settings are valid. */
   readonly rule?: SharedRule | undefined;
   /** The marks that users have set on the entry. */

@@ -72,6 +72,7 @@ import {
 import { selectNewsTime } from './news-time';
 import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
+import { buildTextDetails } from './text-details';
 import { orderResults } from '../../core/search/order-results';
 import { getStage } from '../../core/entry/stage';
 import { getUtcTimestamp } from '../../core/entry/entry-time';
@@ -445,6 +446,7 @@ export class EntryIndex {
           : field;
       }),
       paths: toPathLinks(sql, entry, reader),
+      ...buildTextDetails(view, entry),
       warnings: toWarningRows(sql, entry, reader),
       last: selectSyncProgress(sql)?.cursor?.sequence ?? sequence,
       standing: toReleasedText(entry).standing,

@@ -4,23 +4,26 @@ import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import type { EntryDetail, EntryField } from '../../core/protocol/web-api';
 import { TitleLink } from './components';
-import type { Markdown } from './markdown';
+import type * as EntryText from './entry-text';
 import { RuleFields } from './rule-page';
 
-const markdownComponent = signal<typeof Markdown | undefined>(undefined);
+const textModule = signal<typeof EntryText | undefined>(undefined);
 
 const MAX_COLLAPSED_LENGTH = 64 * 1024;
 
-function MarkdownText({ text, entry }: { readonly text: string; readonly entry: EntryDetail }): JSX.Element {
+function MarkdownText({
+  text,
+  entry,
+  isRecord = false,
+}: EntryText.TextProps & { readonly isRecord?: boolean }): JSX.Element {
   const isExpanded = useSignal(false);
-  const View = markdownComponent.value;
+  const View = textModule.value?.[isRecord ? 'RecordText' : 'FieldText'];
   useEffect(() => {
-    if (markdownComponent.peek() === undefined)
-      void import('./markdown').then((loaded) => (markdownComponent.value = loaded.Markdown));
+    if (textModule.peek() === undefined) void import('./entry-text').then((loaded) => (textModule.value = loaded));
   }, []);
   const visibleText = isExpanded.value ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
   return (
-    <div class="text">
+    <div class={isRecord ? 'text record' : 'text'}>
       {View === undefined ? <p>{visibleText}</p> : <View text={visibleText} entry={entry} />}
       {visibleText.length < text.length ? (
         <button type="button" onClick={() => (isExpanded.value = true)}>
@@ -61,6 +64,8 @@ function listFields({ fields, warnings }: EntryDetail): readonly EntryField[] {
 export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { rule } = entry;
   const fields = listFields(entry);
+  // Only a record has authors. Its first field is its document.
+  const isRecord = entry.authors !== undefined;
   return (
     <>
       {rule === undefined ? null : (
@@ -68,7 +73,8 @@ export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Eleme
       )}
       {rule !== undefined || fields.length === 0 ? null : (
         <div class="fields">
-          {fields.map((field, index) => (
+          {isRecord ? <MarkdownText text={fields[0]?.text ?? ''} entry={entry} isRecord /> : null}
+          {fields.slice(isRecord ? 1 : 0).map((field, index) => (
             <section key={index} class={field.name === '' ? 'unnamed' : undefined}>
               {field.name === '' ? <h2 class="unseen">Text</h2> : <h2>{field.name}</h2>}
               <FieldValue field={field} entry={entry} />

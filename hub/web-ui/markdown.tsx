@@ -1,192 +1,252 @@
 /**
  * Renders untrusted Markdown by mapping tokens to elements. Raw HTML is never inserted, so an entry can create only the
- * elements listed in this file. This module is loaded lazily when the first entry is displayed.
+ * elements and attributes listed in this file.
  */
-import { Lexer, type Token, type Tokens } from 'marked';
-import type { ComponentChildren, JSX } from 'preact';
-import { splitAtPaths } from '../../core/entry/path-words';
-import { decodeText, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
-import type { EntryDetail, EntryLink } from '../../core/protocol/web-api';
-import { Link } from './components';
+import type { Token, Tokens } from 'marked';
+import { type ComponentChildren, h, type JSX } from 'preact';
+import { type ElementToken, nestElements } from '../../core/entry/html-tokens';
+import type { FootnoteToken } from '../../core/entry/page-tokens';
+import { MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
+import { colorCode } from './code-colors';
 import { Diagram } from './diagram';
-import { entryHref } from './state';
+import { SectionLink, toAnchorId } from './text-anchors';
+import { type Destination, linkText, renderDestination, renderLink, renderPath, type TextLinks } from './text-links';
+import type { TextStructure } from './text-structure';
+import { decodeProse } from './text-symbols';
 
-interface Scope {
+export interface Scope {
   readonly depth: number;
   readonly isInLink: boolean;
-  /** Only a record has sections of its own, and so subsections. */
-  readonly isRecord: boolean;
-  readonly counts: { diagrams: number };
-  readonly paths: ReadonlyMap<string, EntryLink | string>;
+  readonly links: TextLinks;
+  readonly structure: TextStructure;
 }
 
-const NO_PATHS: Scope['paths'] = new Map();
+/** A cell with more text gets a minimum width, so that a wide table scrolls instead of becoming very tall. */
+const LONG_CELL_LENGTH = 30;
 
-/** Shows the URL and title of a link or image, which would otherwise be visible only in the Markdown source. */
-const renderDestination = ({ href, title }: Tokens.Link | Tokens.Image, suffix = ''): JSX.Element => (
-  <span class="host"> ({[href + suffix, ...(title ? [`"${title}"`] : [])].join(' ')})</span>
-);
-
-const renderExternalLink = (href: string, children: ComponentChildren): JSX.Element => (
-  <a href={href} target="_blank" rel="noopener noreferrer">
-    {children}
-  </a>
-);
-
-/** Links a path. The entry's author names the code host, so the reader must see which one it is. */
-function renderPath(
-  children: ComponentChildren,
-  target: EntryLink | string | undefined,
-  link?: Tokens.Link | Tokens.Image,
-): JSX.Element {
-  const host = typeof target === 'string' ? ` on ${new URL(target).host}` : '';
-  return (
-    <>
-      {target === undefined ? (
-        children
-      ) : typeof target === 'string' ? (
-        renderExternalLink(target, children)
-      ) : (
-        <Link href={entryHref(target.sequence)} title={target.title}>
-          {children}
-        </Link>
-      )}
-      {link ? renderDestination(link, host) : host && <span class="host">{host}</span>}
-    </>
-  );
+function toPlainText(tokens: readonly Token[], depth = 0): string {
+  const texts = tokens.map((token) => {
+    const { type, tokens: children, text = '' } = token as Tokens.Generic & { readonly text?: string };
+    if (children !== undefined) return depth > MAX_MARKDOWN_DEPTH ? token.raw : toPlainText(children, depth + 1);
+    return type === 'html' ? '' : type === 'text' ? decodeProse({ raw: token.raw, text }) : text;
+  });
+  return texts.join('');
 }
 
-/** An image is a link too, because loading it would tell its host who is reading. */
-function renderLink(link: Tokens.Link | Tokens.Image, children: ComponentChildren, { paths }: Scope): JSX.Element {
-  const url = toSafeLink(link.href);
-  const isBare = link.text === link.href && !link.title;
-  if (url === undefined) return renderPath(children, paths.get(link.href), isBare ? undefined : link);
-  return (
-    <>
-      {renderExternalLink(url.href, children)}
-      {isBare ? <span class="host"> ({url.host})</span> : renderDestination(link)}
-    </>
-  );
+function renderHeading(depth: number, tokens: readonly Token[], scope: Scope): JSX.Element {
+  const children = renderTokens(tokens, scope);
+  if (!scope.links.isRecord) return <h3>{children}</h3>;
+  const { level, section } = scope.structure.addHeading(depth, toPlainText(tokens));
+  return h(`h${Math.min(level + 2, 6)}`, { id: toAnchorId(section) }, children);
 }
 
 function renderList({ ordered, start, items }: Tokens.List, scope: Scope): JSX.Element {
-  const children = items.map((item, index) => (
-    <li key={index} class={item.task ? 'task' : undefined}>
-      {item.task ? <span class="box">{item.checked === true ? '☑ ' : '☐ '}</span> : null}
-      {renderTokens(item.tokens, scope)}
+  const children = items.map(({ task, checked = false, tokens }, index) => (
+    <li key={index} class={task ? 'task' : undefined}>
+      {task ? (
+        <span class="box" role="checkbox" aria-checked={checked} aria-disabled aria-label="Done">
+          {checked ? '✓' : ''}
+        </span>
+      ) : null}
+      {renderTokens(tokens, scope)}
     </li>
   ));
   return ordered ? <ol start={start === '' ? 1 : start}>{children}</ol> : <ul>{children}</ul>;
 }
 
+const renderScrollingTable = (children: ComponentChildren): JSX.Element => (
+  <div class="wide" tabIndex={0} role="group" aria-label="Table">
+    <table>{children}</table>
+  </div>
+);
+
 function renderTable({ header, rows }: Tokens.Table, scope: Scope): JSX.Element {
   const renderRow = (cells: readonly Tokens.TableCell[], Cell: 'th' | 'td', key?: number): JSX.Element => (
     <tr key={key}>
-      {cells.map((cell, index) => (
-        <Cell key={index}>{renderTokens(cell.tokens, scope)}</Cell>
+      {cells.map(({ tokens, align }, index) => (
+        <Cell key={index} data-align={align} class={toPlainText(tokens).length > LONG_CELL_LENGTH ? 'long' : undefined}>
+          {renderTokens(tokens, scope)}
+        </Cell>
       ))}
     </tr>
   );
+  return renderScrollingTable(
+    <>
+      {header.every(({ text }) => text === '') ? null : <thead>{renderRow(header, 'th')}</thead>}
+      <tbody>{rows.map((row, index) => renderRow(row, 'td', index))}</tbody>
+    </>,
+  );
+}
+
+function renderCode({ text, lang = '' }: Tokens.Code, { links, structure }: Scope): JSX.Element {
+  const [language = ''] = lang.toLowerCase().split(/[\s{]/, 1);
+  const label = lang === '' || links.isRecord ? null : <span class="host">{`${lang}\n`}</span>;
+  if (language === 'mermaid')
+    return (
+      <>
+        {lang === language ? null : label}
+        <Diagram source={text} index={structure.addDiagram()} />
+      </>
+    );
   return (
-    <div class="wide" tabIndex={0} role="group" aria-label="Table">
-      <table>
-        <thead>{renderRow(header, 'th')}</thead>
-        <tbody>{rows.map((row, index) => renderRow(row, 'td', index))}</tbody>
-      </table>
+    <pre tabIndex={0}>
+      {label}
+      <code>{colorCode(text, language)}</code>
+    </pre>
+  );
+}
+
+const ALERT_MARKER = /^\[!(note|tip|important|warning|caution)\][ \t]*(?:\n|$)/i;
+
+/** Renders a quote, or one of GitHub's alerts, which is a quote that starts with a line such as `[!NOTE]`. */
+function renderQuote({ tokens }: Tokens.Blockquote, scope: Scope): JSX.Element {
+  const [paragraph, ...blocks] = tokens;
+  const [first, ...inline] = paragraph?.type === 'paragraph' ? (paragraph.tokens ?? []) : [];
+  const [marker = '', kind] = ALERT_MARKER.exec(first?.type === 'text' ? first.raw : '') ?? [];
+  if (kind === undefined) return <blockquote>{renderTokens(tokens, scope)}</blockquote>;
+  const { raw, text } = first as Tokens.Text;
+  const rest = [
+    { type: 'text', raw, text: text.slice(marker.length) },
+    ...inline.slice(inline[0]?.type === 'br' && raw === marker ? 1 : 0),
+  ];
+  return (
+    <div class={`callout callout-${kind.toLowerCase()}`} role="note">
+      <p class="callout-title">{kind.toLowerCase()}</p>
+      {raw === marker && inline.length === 0 ? null : <p>{renderTokens(rest, scope)}</p>}
+      {renderTokens(blocks, scope)}
     </div>
   );
 }
 
+function renderAnchor(link: Omit<Destination, 'text'>, tokens: readonly Token[], scope: Scope): ComponentChildren {
+  const children = renderTokens(tokens, { ...scope, isInLink: true });
+  return scope.isInLink ? children : renderLink({ ...link, text: toPlainText(tokens) }, children, scope.links);
+}
+
+function renderImage(image: Destination, { isInLink, links }: Scope): ComponentChildren {
+  const name = image.text || (links.isRecord ? (image.href.split(/[?#]/, 1)[0]?.split('/').at(-1) ?? '') : '');
+  const label = name === '' ? 'Image' : `Image: ${name}`;
+  if (isInLink) return [label, !links.isRecord && renderDestination(image)];
+  return renderLink({ ...image, text: 'Image:' }, label, links);
+}
+
+/** The HTML elements that a record may create as they are. Any other that `nestElements` accepts shows its content. */
+const PLAIN_ELEMENT =
+  /^(?:[bipsu]|blockquote|caption|code|d[dlt]|del|div|em|fig(?:ure|caption)|ins|kbd|li|mark|[ou]l|samp|small|strong|su[bp]|summary|t(?:body|foot|head|r)|var)$/;
+const RENAMED_ELEMENTS = new Map([
+  ['tt', 'code'],
+  ['strike', 's'],
+  ['center', 'div'],
+]);
+
+const MAX_CELL_SPAN = 50;
+
+function renderElement({ name, attributes, tokens }: ElementToken, scope: Scope): ComponentChildren {
+  const [href, title] = [attributes.get('href'), attributes.get('title')];
+  if (href !== undefined) return renderAnchor({ href, title }, tokens, scope);
+  if (name === 'img')
+    return renderImage({ href: attributes.get('src') ?? '', text: attributes.get('alt') ?? '' }, scope);
+  if (name === 'br' || name === 'hr') return h(name, {});
+  if (/^h\d$/.test(name)) return renderHeading(Number(name[1]), tokens, scope);
+  const children = renderTokens(tokens, scope);
+  const getNumber = (key: string): number | undefined =>
+    Number(/^\d{1,6}$/.exec(attributes.get(key) ?? '')?.[0]) || undefined;
+  const getSpan = (key: string): number => Math.min(getNumber(key) ?? 1, MAX_CELL_SPAN);
+  if (name === 'td' || name === 'th')
+    return h(name, { colSpan: getSpan('colspan'), rowSpan: getSpan('rowspan') }, children);
+  if (name === 'table') return renderScrollingTable(children);
+  if (name === 'details') return <details open={attributes.has('open')}>{children}</details>;
+  if (name === 'pre') return <pre tabIndex={0}>{children}</pre>;
+  const tag = RENAMED_ELEMENTS.get(name) ?? name;
+  return PLAIN_ELEMENT.test(tag) ? h(tag, tag === 'ol' ? { start: getNumber('start') } : {}, children) : children;
+}
+
+function renderFootnoteUse({ label, raw }: FootnoteToken, { structure, links, isInLink }: Scope): ComponentChildren {
+  const use = structure.addFootnoteUse(label);
+  if (use === undefined) return raw;
+  const { number, isFirst } = use;
+  const id = isFirst ? toAnchorId(`fnref-${number}`) : undefined;
+  return (
+    <sup>
+      {isInLink ? (
+        number
+      ) : (
+        <SectionLink sequence={links.entry.sequence} section={`fn-${number}`} id={id} label={`Footnote ${number}`}>
+          {number}
+        </SectionLink>
+      )}
+    </sup>
+  );
+}
+
 /** Tokens that map directly to a container element. */
-const CONTAINER_TAGS: Readonly<Partial<Record<string, 'p' | 'h3' | 'strong' | 'em' | 'del' | 'blockquote'>>> = {
+const CONTAINER_TAGS: Readonly<Partial<Record<string, 'p' | 'strong' | 'em' | 'del'>>> = {
   paragraph: 'p',
-  heading: 'h3',
   strong: 'strong',
   em: 'em',
   del: 'del',
-  blockquote: 'blockquote',
 };
 
-function renderToken(token: Token, scope: Scope): ComponentChildren {
-  if (scope.depth > MAX_MARKDOWN_DEPTH) return token.raw;
-  const { type, tokens, text, lang } = token as Tokens.Generic & { readonly text: string; readonly lang?: string };
-  const isLink = type === 'link' || type === 'image';
-  const innerScope = { ...scope, depth: scope.depth + 1, isInLink: scope.isInLink || isLink };
-  const paths = scope.isInLink ? NO_PATHS : scope.paths;
-  const inner = renderTokens(tokens ?? [], innerScope);
-  if (type === 'heading' && scope.isRecord && (token as Tokens.Heading).depth > 2) return <h4>{inner}</h4>;
+function renderToken(token: Token, outerScope: Scope): ComponentChildren {
+  if (outerScope.depth > MAX_MARKDOWN_DEPTH) return token.raw;
+  const { type, tokens, text } = token as Tokens.Generic & { readonly text: string };
+  const scope = { ...outerScope, depth: outerScope.depth + 1 };
+  const { links, isInLink, structure } = scope;
   const Tag = CONTAINER_TAGS[type];
-  if (Tag !== undefined) return <Tag>{inner}</Tag>;
+  if (Tag !== undefined) return <Tag>{renderTokens(tokens ?? [], scope)}</Tag>;
   switch (type) {
     case 'space':
     case 'checkbox':
       return null;
     // Agents read the raw Markdown, so users must also see the parts that rendering would normally hide.
     case 'def':
-      return <p class="host">{token.raw.trim()}</p>;
+      return links.isRecord ? null : <p class="host">{token.raw.trim()}</p>;
+    case 'comment':
+      return <span class="host">{token.raw}</span>;
     case 'text':
-    case 'escape':
-      return tokens === undefined
-        ? splitAtPaths(decodeText(token as Tokens.Text), paths).map(([part, target]) => renderPath(part, target))
-        : inner;
+    case 'escape': {
+      if (tokens !== undefined) return renderTokens(tokens, scope);
+      const prose = decodeProse(token as Tokens.Text);
+      return isInLink ? prose : linkText(prose, links);
+    }
     case 'codespan':
-      return renderPath(<code>{text}</code>, paths.get(text));
-    case 'code':
-      if (lang === 'mermaid') return <Diagram source={text} index={scope.counts.diagrams++} />;
-      return (
-        <pre tabIndex={0}>
-          {lang ? <span class="host">{`${lang}\n`}</span> : null}
-          <code>{text}</code>
-        </pre>
+      return renderPath(
+        <code>{text}</code>,
+        isInLink ? undefined : (links.paths.get(text) ?? links.citations.get(text)),
       );
+    case 'code':
+      return renderCode(token as Tokens.Code, scope);
     case 'br':
       return <br />;
     case 'hr':
       return <hr />;
+    case 'heading':
+      return renderHeading((token as Tokens.Heading).depth, tokens ?? [], scope);
+    case 'blockquote':
+      return renderQuote(token as Tokens.Blockquote, scope);
     case 'list':
-      return renderList(token as Tokens.List, innerScope);
+      return renderList(token as Tokens.List, scope);
     case 'table':
-      return renderTable(token as Tokens.Table, innerScope);
+      return renderTable(token as Tokens.Table, scope);
     case 'link':
-      return renderLink(token as Tokens.Link, inner, scope);
-    case 'image': {
-      const label = text === '' ? 'Image' : ['Image: ', inner];
-      const image = token as Tokens.Image;
-      return scope.isInLink ? [label, renderDestination(image)] : renderLink(image, label, scope);
+      return renderAnchor(token as Tokens.Link, tokens ?? [], scope);
+    case 'image':
+      return renderImage(token as Tokens.Image, scope);
+    case 'element': {
+      const { attributes } = token as ElementToken;
+      const anchor = attributes.get('id') ?? attributes.get('name');
+      return [anchor !== undefined && <span id={toAnchorId(anchor)} />, renderElement(token as ElementToken, scope)];
     }
+    case 'footnoteUse':
+      return renderFootnoteUse(token as FootnoteToken, scope);
+    case 'footnote':
+      return structure.hasFootnote(token) ? null : <p>{token.raw}</p>;
     default:
       return token.raw;
   }
 }
 
-const renderTokens = (tokens: readonly Token[], scope: Scope): JSX.Element => (
-  <>{tokens.map((token) => renderToken(token, scope))}</>
+/** Only a record's HTML becomes elements. Any other entry shows it as text. */
+export const renderTokens = (tokens: readonly Token[], scope: Scope): JSX.Element => (
+  <>{(scope.links.isRecord ? nestElements(tokens) : tokens).map((token) => renderToken(token, scope))}</>
 );
-
-const DEFINITION = /^ {0,3}\[[^[\]\n]+\]:\s*\S.*/gm;
-const MAX_DEFINITIONS = 500;
-
-/** Reads one field. Its links may be defined in another, usually the last. */
-function lexField(text: string, { fields }: EntryDetail): readonly Token[] {
-  const lexer = new Lexer();
-  const tokens = lexer.blockTokens(text, []);
-  const definitions = text.includes('[') ? fields.flatMap((field) => field.text.match(DEFINITION) ?? []) : [];
-  // This also reads the inline text of the blocks above.
-  lexer.lex(definitions.slice(0, MAX_DEFINITIONS).join('\n\n'));
-  return tokens;
-}
-
-export function Markdown({ text, entry }: { readonly text: string; readonly entry: EntryDetail }): JSX.Element {
-  try {
-    return renderTokens(lexField(text, entry), {
-      depth: 0,
-      counts: { diagrams: 0 },
-      isInLink: false,
-      isRecord: entry.authors !== undefined,
-      paths: new Map(entry.paths),
-    });
-  } catch {
-    // The lexer throws on some input, such as a thousand nested block quotes.
-    return <pre tabIndex={0}>{text}</pre>;
-  }
-}

@@ -1190,6 +1190,12 @@ export const mutants = [
     edits: [['identifyServer', 'proof?.addresses.includes(address) === true', 'proof !== undefined']],
   },
   {
+    name: 'diagrams: the worker can send requests',
+    tests: ['test/integration/web/record-text.test.ts'],
+    grep: 'hostile diagram',
+    edits: [['serveDiagramScript', `"default-src 'none'"`, `'default-src *'`]],
+  },
+  {
     name: "links: a symbolic link leads out of an entry's project",
     tests: ['test/integration/web/entry-links.test.ts'],
     grep: 'lists where its paths lead',

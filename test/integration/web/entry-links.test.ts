@@ -163,8 +163,8 @@ describe('links to and in an entry', () => {
       await output(owner, 'share', 'ADR-1');
       const page = await visit(reader, '/e/2?latest');
       await page.getByRole('link', { name: /Track errors/ }).click();
-      await page.getByRole('heading', { name: 'Rejected options', level: 3 }).waitFor();
-      assert.deepEqual(await page.getByRole('heading', { level: 4 }).allTextContents(), ['Email']);
+      await page.getByRole('heading', { name: 'Rejected options', level: 2 }).waitFor();
+      assert.deepEqual(await page.getByRole('heading', { level: 3 }).allTextContents(), ['Email']);
     });
 
     it('opens no entry whose ID differs from that in the link', async () => {

@@ -4,13 +4,16 @@ import fs from 'node:fs';
 import http from 'node:http';
 import type { Browser, Page } from 'playwright-core';
 import { openSession } from '../../../core/client/transport/hub-session';
+import { DIAGRAM_TIMEOUT_MS } from '../../../core/diagrams/limits';
 import type { DecisionRecord } from '../../../core/records/record';
+import { changeAccess } from '../../support/access';
 import { CHROME, launchChrome } from '../../support/chrome';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { freePort } from '../../support/ports';
 import { removeTempDirs } from '../../support/processes';
 import { recordContent } from '../../support/record-content';
 import { shared } from '../../support/shared-entry';
+import { visitPage } from '../../support/web-ui-client';
 
 const fence = (source: string): string => `\`\`\`mermaid\n${source}\n\`\`\``;
 const FLOWCHART = 'flowchart LR\n  Cart --> Queue';
@@ -23,8 +26,8 @@ describe("a record's text in the web UI", () => {
   let canaryRequests: string[];
   let projectCount = 0;
 
-  /** Shares the records from a new project, and opens the last one. */
-  async function openRecord(...records: readonly Partial<DecisionRecord>[]) {
+  /** Shares the records from a new project. @returns their numbers, and a sign-in code */
+  async function shareRecords(...records: readonly Partial<DecisionRecord>[]) {
     const { token } = await registerClient(hub, `project-${++projectCount}`, 'ada@laptop');
     const session = await openSession({ address: hub.address, token });
     const results = await session.publish(
@@ -35,6 +38,12 @@ describe("a record's text in the web UI", () => {
     const sequences = results.map((result) =>
       'sequence' in result ? result.sequence : assert.fail(JSON.stringify(result)),
     );
+    return { sequences, code };
+  }
+
+  /** Shares the records, and opens the last one. */
+  async function openRecord(...records: readonly Partial<DecisionRecord>[]) {
+    const { sequences, code } = await shareRecords(...records);
     const page = await browser.newPage();
     const requests: string[] = [];
     page.on('request', (request) => requests.push(request.url()));
@@ -75,6 +84,94 @@ describe("a record's text in the web UI", () => {
     removeTempDirs();
   });
 
+  it("shows a record's front matter, outline, HTML, alerts and footnotes, and loads no diagram renderer", async () => {
+    const filler = 'Orders wait in line. '.repeat(150);
+    const document = `---
+deciders: [Ada, Bob]
+---
+
+## Context
+
+> [!WARNING]
+> Orders get lost.[^loss] See [the options](#whats-left).
+
+${filler}
+
+### Load
+
+| Day | Orders |
+| --- | -----: |
+| Mon<br>Tue | 12 &mdash; 14 |
+
+## Decision
+
+- [x] Queue
+- [ ] Retry
+
+<details><summary>Benchmark</summary>
+
+It is **fast**.
+
+</details>
+
+## What's left?
+
+${filler}
+
+[^loss]: Twice in May.`;
+    const { page, requests } = await openRecord({ document });
+    const record = page.locator('.record');
+    await record.getByRole('row', { name: 'deciders Ada, Bob' }).waitFor();
+    const sections = ['Context', 'Decision', "What's left?"];
+    assert.deepEqual(await record.getByRole('heading', { level: 2 }).allTextContents(), sections);
+    assert.deepEqual(await record.getByRole('navigation').getByRole('link').allTextContents(), sections);
+    assert.deepEqual(await record.getByRole('cell').allInnerTexts(), ['Ada, Bob', 'Mon\nTue', '12 — 14']);
+    assert.match(await record.getByRole('note').innerText(), /^Warning\s+Orders get lost\.1 See the options\.$/);
+    assert.equal(await record.getByRole('checkbox', { checked: true }).count(), 1);
+    assert.equal(await record.getByText('fast', { exact: true }).isVisible(), false);
+    await record.getByText('Benchmark').click();
+    await record.getByText('fast', { exact: true }).waitFor();
+
+    const waitForView = (id: string): Promise<unknown> =>
+      page.waitForFunction((selector) => {
+        const { top = -1 } = window.document.querySelector(selector)?.getBoundingClientRect() ?? {};
+        return top >= 0 && top < innerHeight;
+      }, `#${id}`);
+    await record.getByRole('link', { name: 'Footnote 1' }).click();
+    await waitForView('text-fn-1');
+    await record.getByRole('link', { name: 'the options' }).click();
+    await waitForView('text-whats-left');
+    await page.reload();
+    await waitForView('text-whats-left');
+
+    await page.getByText('Markdown source').click();
+    await page.getByText('[the options](#whats-left)').waitFor();
+    assert.deepEqual(
+      requests.filter((url) => url.includes('diagrams')),
+      [],
+    );
+  });
+
+  it("links numbers and relative links to the project's records, and shows where a misleading link leads", async () => {
+    const { page, sequences } = await openRecord(
+      { path: 'docs/adr/0023-queue.md', label: 'ADR-23', title: 'Use a queue', document: 'Yes.' },
+      {
+        document: `See ADR-23, [the queue](0023-queue.md#load) and [its page](0023-queue.html), but not ADR-99,
+billing/ADR-23 or ADR-11. Read [the manual](https://docs.example/a) at [docs.example](https://evil.example/).`,
+      },
+    );
+    await page.getByRole('link', { name: 'the manual' }).waitFor();
+    const queue = `/e/${sequences[0] ?? 0}`;
+    assert.deepEqual(
+      await page.locator('.record a').evaluateAll((links) => links.map((link) => link.getAttribute('href'))),
+      [queue, `${queue}?section=load`, queue, 'https://docs.example/a', 'https://evil.example/'],
+    );
+    assert.match(
+      await page.locator('.record p').innerText(),
+      /the manual at docs.example \(https:..evil.example.\)\.$/,
+    );
+  });
+
   it('draws a diagram in the current theme, and shows the source and the reason if it is invalid or too large', async () => {
     const tooLarge = `flowchart LR\n${Array.from({ length: 501 }, (_, index) => `a --> n${index}`).join('\n')}`;
     const { page } = await openRecord({
@@ -89,6 +186,41 @@ describe("a record's text in the web UI", () => {
     await page.emulateMedia({ colorScheme: 'dark' });
     await lightImage.waitForElementState('hidden');
     assert.notEqual(await readDiagram(page), light);
+  });
+
+  it('stops a diagram that takes too long, and draws the next one', async () => {
+    const { page } = await openRecord({ document: 'No diagram yet.' });
+    await page.getByText('No diagram yet.').last().waitFor();
+    const { sequences } = await shareRecords({ document: [FLOWCHART, FLOWCHART].map(fence).join('\n\n') });
+    await page.clock.install();
+    // The first worker gets its diagram and never responds.
+    const body = "onmessage = () => console.log('stuck'); postMessage('ready')";
+    await page
+      .context()
+      .route('**/diagrams-*.js', (route) => route.fulfill({ contentType: 'text/javascript', body }), { times: 1 });
+    const isStuck = page.waitForEvent('console', (message) => message.text() === 'stuck');
+    await page.goto(`http://ctx-hub.localhost:${hub.port}/e/${sequences[0] ?? 0}`);
+    await isStuck;
+    await page.clock.fastForward(DIAGRAM_TIMEOUT_MS);
+    await page.getByText('It took more than 10 seconds.').waitFor();
+    assert.match(await readDiagram(page), />Queue</);
+  });
+
+  it("resolves no citation for a reader who can't read decisions", async () => {
+    const { token, clientId } = await registerClient(hub, 'limited', 'bob@laptop');
+    const session = await openSession({ address: hub.address, token });
+    const [, result] = await session.publish([
+      shared('queue', { content: recordContent({ label: 'ADR-23', title: 'Secret plan' }) }),
+      shared('note', { type: 'learning', content: 'Queues fill up\n\nSee ADR-23.' }),
+    ]);
+    await session.close();
+    const url = `/v1/entries/${result && 'sequence' in result ? result.sequence : 0}`;
+    const read = async (): Promise<string> => JSON.stringify(await (await visitPage(hub.address, token)).get(url));
+    assert.match(await read(), /"citations":\[\["ADR-23",[^\]]*Secret plan/);
+    await changeAccess(hub, 'grant', clientId, '--types', 'learning');
+    const limited = await read();
+    assert.match(limited, /"citations":\[\]/);
+    assert.doesNotMatch(limited, /Secret plan/);
   });
 
   it('runs and loads nothing for a hostile diagram, link or HTML block', async () => {

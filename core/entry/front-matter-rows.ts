@@ -1,0 +1,30 @@
+/** Splits front matter into the rows of a table. It goes by lines, so that invalid YAML or TOML loses no text. */
+
+/** A comment, or any other line without a name, has an empty name. */
+export type FrontMatterRow = readonly [name: string, value: string];
+
+const PROPERTY = /^([^\s#:=-][^:=]{0,100}?) ?(?::(?=\s|$)|=)(.*)$/;
+
+const unquote = (text: string): string => text.trim().replace(/^(["'])(.*)\1$/, '$2');
+
+function formatValue(first: string, otherLines: readonly string[]): string {
+  const value = first.trim();
+  const lines = otherLines.map((line) => line.trim()).filter((line) => line !== '');
+  if (/^\[[^[\]]*\]$/.test(value) && lines.length === 0) return value.slice(1, -1).split(',').map(unquote).join(', ');
+  if (value === '' && lines.every((line) => line.startsWith('- ')))
+    return lines.map((line) => unquote(line.slice(2))).join(', ');
+  // Nested properties keep their lines, and a text is wrapped anew.
+  return value === '' ? lines.join('<br>') : unquote([value.replace(/^[>|][-+]?$/, ''), ...lines].join(' '));
+}
+
+/** @returns each value as Markdown */
+export function listFrontMatterRows(frontMatter: string): FrontMatterRow[] {
+  const properties: { readonly name: string; readonly first: string; readonly lines: string[] }[] = [];
+  for (const line of frontMatter.split('\n').filter((text) => text.trim() !== '')) {
+    const [, name = '', first = line] = PROPERTY.exec(line) ?? [];
+    const last = properties.at(-1);
+    if (name === '' && last !== undefined && (last.name === '' || !line.startsWith('#'))) last.lines.push(line);
+    else properties.push({ name: unquote(name), first, lines: [] });
+  }
+  return properties.map(({ name, first, lines }) => [name, formatValue(first, lines)]);
+}

@@ -1,0 +1,86 @@
+/**
+ * Turns the HTML in an entry into tokens for a few harmless elements. The author's markup is never passed on, and any
+ * other tag becomes text. This module has no side effects.
+ */
+import type { Token } from 'marked';
+import { decodeText, MAX_MARKDOWN_DEPTH } from './untrusted-markdown';
+
+export interface ElementToken {
+  readonly type: 'element';
+  readonly raw: string;
+  readonly name: string;
+  /** Untrusted text. */
+  readonly attributes: ReadonlyMap<string, string>;
+  readonly tokens: Token[];
+}
+
+const EMPTY_ELEMENT = /^(?:br|hr|img|source|col|wbr)$/;
+const ELEMENTS = new Set(
+  `a b blockquote br caption center code col colgroup dd del details div dl dt em figcaption figure h1 h2 h3 h4 h5 h6 hr i
+  img ins kbd li mark ol p picture pre s samp small source span strike strong sub summary sup table tbody td tfoot th
+  thead tr tt u ul var wbr`.split(/\s+/),
+);
+
+/** The page shows these, as it does for a Markdown link or image. */
+const SHOWN_ATTRIBUTES: Readonly<Record<string, RegExp>> = { a: /^(?:href|title)$/, img: /^(?:src|alt|title)$/ };
+/** Agents read the raw text, so a tag is hidden only if its other attributes are too plain to say anything. */
+const LAYOUT_ATTRIBUTE =
+  /^(?:v?align|(?:col|row)?span|cell\w+|width|height|border|style|class|id|name|open|start|scope|target|rel|markdown|media|srcset)$/;
+const MAX_LAYOUT_VALUE_LENGTH = 100;
+
+/** An unclosed comment runs to the end, as it does in a browser. */
+const MARKUP = /<!--([^]*?)(?:-->|$)|<(\/?)([a-z][a-z\d]{0,11})(?=[\s/>])([^<>]*)>/gi;
+const ATTRIBUTE = /([^\s=/]+)(?:\s{0,9}=\s{0,9}(?:"([^"]*)"|'([^']*)'|(\S*)))?/g;
+
+/** @returns `undefined` if the tag has to be shown as text */
+function parseAttributes(name: string, text: string): ElementToken['attributes'] | undefined {
+  const attributes = Array.from(text.matchAll(ATTRIBUTE), ([, key = '', double, single, bare]) => {
+    const value = double ?? single ?? bare ?? '';
+    return [key.toLowerCase(), decodeText({ raw: value, text: value })] as const;
+  });
+  const isPlain = attributes.every(
+    ([key, value]) =>
+      SHOWN_ATTRIBUTES[name]?.test(key) === true ||
+      (LAYOUT_ATTRIBUTE.test(key) && value.length <= MAX_LAYOUT_VALUE_LENGTH),
+  );
+  return ELEMENTS.has(name) && isPlain ? new Map(attributes) : undefined;
+}
+
+/** Nests siblings in the elements around them. An element ends with its list, so it can't swallow the rest of the page. */
+export function nestElements(siblings: readonly Token[]): Token[] {
+  const roots: Token[] = [];
+  const openElements: ElementToken[] = [];
+  const add = (token: Token): unknown => (openElements.at(-1)?.tokens ?? roots).push(token);
+  const addText = (text: string): unknown => text !== '' && add({ type: 'text', raw: text, text });
+  const addTag = (raw: string, name: string, attributeText: string): unknown => {
+    // These need no end tag.
+    if (/^(?:li|p|t[dh]|d[dt])$/.test(name) && openElements.at(-1)?.name === name) openElements.pop();
+    const attributes = parseAttributes(name, attributeText);
+    if (attributes === undefined || openElements.length >= MAX_MARKDOWN_DEPTH) return addText(raw);
+    const element: ElementToken = { type: 'element', raw, name, attributes, tokens: [] };
+    add(element);
+    return EMPTY_ELEMENT.test(name) || attributeText.endsWith('/') || openElements.push(element);
+  };
+  const addEndTag = (raw: string, name: string): unknown => {
+    const index = openElements.findLastIndex((element) => element.name === name);
+    if (index !== -1) return openElements.splice(index);
+    return name === 'br' ? addTag(raw, name, '') : addText(raw);
+  };
+  for (const token of siblings) {
+    if (token.type !== 'html') {
+      add(token);
+      continue;
+    }
+    let offset = 0;
+    for (const { 0: raw, 1: comment, 2: slash, 3: name = '', 4: rest = '', index } of token.raw.matchAll(MARKUP)) {
+      addText(token.raw.slice(offset, index));
+      offset = index + raw.length;
+      if (comment !== undefined) add({ type: 'comment', raw, text: comment.trim(), block: token.block === true });
+      else if (slash === '') addTag(raw, name.toLowerCase(), rest);
+      else if (rest.trim() === '') addEndTag(raw, name.toLowerCase());
+      else addText(raw);
+    }
+    addText(token.raw.slice(offset).trimEnd());
+  }
+  return roots;
+}

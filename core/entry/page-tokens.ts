@@ -1,0 +1,49 @@
+/** Reads an entry's Markdown for its page, including GitHub's footnotes. This module has no side effects. */
+import { Marked, type Token, type TokenizerExtension } from 'marked';
+import { lexEntry, MAX_RENDERED_LENGTH } from './entry-tokens';
+
+export interface FootnoteToken {
+  readonly type: 'footnote' | 'footnoteUse';
+  readonly raw: string;
+  /** In lowercase. */
+  readonly label: string;
+  readonly tokens?: Token[];
+}
+
+const LABEL = String.raw`\[\^([^\s[\]]{1,100})\]`;
+/** A footnote goes on with the lines right below it, and with indented paragraphs. */
+const FOOTNOTE = new RegExp(
+  String.raw`^ {0,3}${LABEL}:[ \t]*(.*(?:\n(?! {0,3}\[\^|[#>\x60]|[-*+] )[ \t]*\S.*|\n{2,9}(?: {4}|\t).*)*)`,
+);
+const FOOTNOTE_USE = new RegExp(`^${LABEL}`);
+
+const extensions: TokenizerExtension[] = [
+  {
+    name: 'footnote',
+    level: 'block',
+    tokenizer(source) {
+      const [raw, label = '', text = ''] = FOOTNOTE.exec(source) ?? [];
+      if (raw === undefined) return undefined;
+      const tokens = this.lexer.blockTokens(text.replaceAll(/^(?: {1,4}|\t)/gm, ''), []);
+      return { type: 'footnote', raw, label: label.toLowerCase(), tokens } satisfies FootnoteToken;
+    },
+  },
+  {
+    name: 'footnoteUse',
+    level: 'inline',
+    tokenizer(source) {
+      const [raw, label = ''] = FOOTNOTE_USE.exec(source) ?? [];
+      return raw === undefined ? undefined : { type: 'footnoteUse', raw, label: label.toLowerCase() };
+    },
+  },
+];
+
+export function lexPage(text: string): Token[] {
+  const verbatim = [{ type: 'code', raw: text, text }];
+  try {
+    return text.length > MAX_RENDERED_LENGTH ? verbatim : lexEntry(text, new Marked({ extensions }).defaults);
+  } catch {
+    // The lexer throws on some input, such as a thousand nested block quotes.
+    return verbatim;
+  }
+}

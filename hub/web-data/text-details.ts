@@ -1,0 +1,90 @@
+/** Finds what the web UI needs to render an entry's text: a record's front matter, and the records that it cites. */
+import { blankFencedCode } from '../../core/base/code-fence';
+import { type Citation, findCitations } from '../../core/code-links/citations';
+import { CitedRecords } from '../../core/code-links/cited-records';
+import { splitIntoParts } from '../../core/code-links/mentions';
+import type { StoredEntry } from '../../core/entry/entry';
+import { parseRecordContent, splitDocument } from '../../core/entry/record-content';
+import { getSourcePath, SOURCE_LABEL } from '../../core/entry/record-source';
+import { escapeInvisible } from '../../core/entry/untrusted-text';
+import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
+import type { Sqlite } from '../../core/machine/database/sqlite';
+import type { ReadFilter } from '../../core/protocol/read-access';
+import type { EntryDetail } from '../../core/protocol/web-api';
+import type { ReceivedView } from '../../core/view/entry-view';
+import { CURRENT_CONDITION, READER_CTE, selectEntriesWhere, toEntryLink, toLimitParams } from './index-queries';
+
+/** Each citation costs a lookup, and the entry's text is untrusted. */
+const MAX_CITATIONS = 200;
+const MAX_CANDIDATES = 1_000;
+const MAX_SCANNED_LENGTH = 200_000;
+
+interface Reader {
+  readonly sql: Sqlite;
+  readonly reader: ReadFilter;
+  readonly entries: EntryReader;
+}
+
+const listNumbers = (text: string): number[] => (text.match(/\d+/g) ?? []).map(Number);
+
+/** Selects the project's decisions whose label or path has a cited number, without reading the others' text. */
+function selectCandidates(
+  { sql, reader, entries }: Reader,
+  origin: string,
+  cited: readonly Citation[],
+): ReceivedView[] {
+  const numbers = new Set(
+    cited.flatMap(({ target }) =>
+      target.kind === 'number'
+        ? target.number.value
+        : target.kind === 'path'
+          ? listNumbers(target.name).slice(0, 1)
+          : [],
+    ),
+  );
+  if (numbers.size === 0) return [];
+  // The stored line is JSON. A label starts a line, which it doesn't in a record's quoted document.
+  const sequences = sql
+    .all(
+      `${READER_CTE} select sequence, substr(line, instr(line, '\\n**Record**: '), 60) label,
+         substr(line, instr(line, '\\n${SOURCE_LABEL}'), 300) source
+       from entries where origin = ? and +type = 'decision' and ${CURRENT_CONDITION}`,
+      ...toLimitParams(reader),
+      origin,
+    )
+    .filter(({ label, source }) =>
+      [label, source].some((field) =>
+        listNumbers(/^\\n\*\*\w+\*\*: [^\\"]*/.exec(String(field))?.[0] ?? '').some((number) => numbers.has(number)),
+      ),
+    )
+    .map(({ sequence }) => sequence);
+  const batch = JSON.stringify(sequences.slice(-MAX_CANDIDATES));
+  return selectEntriesWhere(sql, reader, 'sequence in (select value from json_each(?))', batch)
+    .map((version) => entries.describeVersion(version))
+    .filter(({ dormant }) => dormant !== true);
+}
+
+/** Leaves out the entry itself, and a citation that fits several records equally well. */
+function listCitations(view: Reader, { id, origin, content }: StoredEntry, text: string): EntryDetail['citations'] {
+  const lines = splitIntoParts(blankFencedCode(text.slice(0, MAX_SCANNED_LENGTH)));
+  const distinct = new Map(findCitations(lines).map((citation) => [citation.text, citation]));
+  const citations = [...distinct.values()].slice(0, MAX_CITATIONS);
+  const records = new CitedRecords(selectCandidates(view, origin, citations));
+  const [path, label] = [getSourcePath(content) ?? '', parseRecordContent(content)?.label];
+  // With the file's name, the other records of a decision log would count as the citing one.
+  const folder = path.slice(0, path.lastIndexOf('/') + 1);
+  return citations.flatMap((citation) => {
+    const [record, ...others] = records.find(citation, folder, { lines }) as ReceivedView[];
+    // An earlier version has another ID.
+    const isSelf = record?.id === id || (record?.path === path && record.label === label);
+    return record === undefined || isSelf || others.length > 0 ? [] : [[citation.text, toEntryLink(record)] as const];
+  });
+}
+
+export function buildTextDetails(view: Reader, entry: StoredEntry): Pick<EntryDetail, 'citations' | 'front_matter'> {
+  const document = parseRecordContent(entry.content)?.document;
+  return {
+    citations: listCitations(view, entry, document ?? entry.content),
+    front_matter: splitDocument(escapeInvisible(document ?? '')).frontMatter || undefined,
+  };
+}

@@ -1,0 +1,74 @@
+/** Links to a place in a record. The URL names the place in its query, because a fragment is read as a sign-in code. */
+import type { JSX, RenderableProps } from 'preact';
+import { useEffect } from 'preact/hooks';
+import { entryHref, navigate } from './state';
+
+const SECTION_PARAM = 'section';
+
+/** The prefix keeps an author's anchor from taking the place of one of the page's own. */
+export const toAnchorId = (name: string): string => `text-${name.toLowerCase().replace(/^user-content-/, '')}`;
+
+/** Returns the anchor that GitHub gives a heading, because authors write their links for that. */
+export const toSlug = (heading: string): string =>
+  heading
+    .trim()
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{M}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-');
+
+/** @param section a link's fragment, without the `#` */
+export function sectionHref(sequence: number, section: string): string {
+  const url = new URL(entryHref(sequence), location.href);
+  if (section !== '') url.searchParams.set(SECTION_PARAM, new URLSearchParams(`s=${section}`).get('s') ?? '');
+  return url.pathname + url.search;
+}
+
+function scrollToSection(): void {
+  const section = new URLSearchParams(location.search).get(SECTION_PARAM);
+  if (section === null) return;
+  // The hub doesn't send the title as a heading, so a link to it has no anchor.
+  const target = document.getElementById(toAnchorId(section)) ?? document.getElementById('title');
+  if (target === null) return;
+  for (let details = target.closest('details'); details; details = details.parentElement?.closest('details') ?? null)
+    details.open = true;
+  if (!target.matches('a[href]')) target.tabIndex = -1;
+  target.focus({ preventScroll: true });
+  target.scrollIntoView();
+}
+
+const getPane = (): Element | null => document.querySelector('.entry');
+
+/** Scrolls to the URL's section when the record appears, and back to the reader's place on Back. */
+export function useSectionScrolling(sequence: number): void {
+  useEffect(() => {
+    // The pane scrolls to its top in an effect that runs after this one.
+    const frame = requestAnimationFrame(scrollToSection);
+    const onPopState = ({ state }: PopStateEvent): void =>
+      typeof state === 'number' ? getPane()?.scrollTo(0, state) : scrollToSection();
+    addEventListener('popstate', onPopState);
+    return () => {
+      cancelAnimationFrame(frame);
+      removeEventListener('popstate', onPopState);
+    };
+  }, [sequence]);
+}
+
+interface SectionLinkProps {
+  readonly sequence: number;
+  readonly section: string;
+  readonly id?: string | undefined;
+  readonly label?: string;
+}
+
+/** A link within the open record. */
+export function SectionLink({ sequence, section, label, ...props }: RenderableProps<SectionLinkProps>): JSX.Element {
+  const href = sectionHref(sequence, section || 'top');
+  const onClick = (event: MouseEvent): void => {
+    if (event.metaKey || event.ctrlKey || event.shiftKey || event.button !== 0) return;
+    event.preventDefault();
+    history.replaceState(getPane()?.scrollTop, '');
+    navigate(href);
+    scrollToSection();
+  };
+  return <a {...props} href={href} aria-label={label} onClick={onClick} />;
+}
