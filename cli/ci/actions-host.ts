@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ActionsRun } from './actions-runner';
-import type { ApiClient } from './api-client';
+import type { ApiClient } from '../../core/machine/api-client';
 import type { CodeHost, PullRequest } from './code-host';
 
 const commentSchema = z.object({

@@ -9,34 +9,12 @@ import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { Env } from '../../core/machine/files/platform';
 import type { CodeHost } from './code-host';
 import { buildGitEnvironment } from '../../core/git/environment';
+import { addGitSettings, getGitAuthSettings } from '../../core/git/token-settings';
 
 const TIMEOUT_MS = 15 * 60_000;
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 /** The depths at which to look for a merge base, before fetching the full history. */
 const MERGE_BASE_DEPTHS = [20, 200, 2000];
-
-type GitSetting = readonly [key: string, value: string];
-
-/** Adds Git settings to an environment, after any that it already has. */
-export function addGitSettings(env: Env, settings: readonly GitSetting[]): Env {
-  const existingCount = Number(env['GIT_CONFIG_COUNT'] ?? 0);
-  const variables = settings.flatMap(([key, value], index): GitSetting[] => [
-    [`GIT_CONFIG_KEY_${existingCount + index}`, key],
-    [`GIT_CONFIG_VALUE_${existingCount + index}`, value],
-  ]);
-  return { ...env, ...Object.fromEntries(variables), GIT_CONFIG_COUNT: String(existingCount + settings.length) };
-}
-
-/** Returns the settings that send a token to the host's server, and to no other server. */
-export function getGitAuthSettings({ gitUser, serverUrl }: CodeHost, token: string): GitSetting[] {
-  if (token === '') return [];
-  const key = `http.${serverUrl}/.extraheader`;
-  // The empty value removes the header that the checkout step may have saved. Two headers would be rejected.
-  return [
-    [key, ''],
-    [key, `Authorization: Basic ${Buffer.from(`${gitUser}:${token}`).toString('base64')}`],
-  ];
-}
 
 export class Checkout {
   constructor(

@@ -12,7 +12,7 @@ import {
   restPullSchema,
 } from './actions-host';
 import { readActionsRun } from './actions-runner';
-import { ApiClient } from './api-client';
+import { ApiClient } from '../../core/machine/api-client';
 import type { CodeHost } from './code-host';
 
 /** Gitea can't filter pull requests by source branch, so the search of the closed ones needs a limit. */

@@ -5,7 +5,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { createActionsHost, convertRestPull, isPullBetween, readRestLogin, restPullSchema } from './actions-host';
 import { readActionsRun } from './actions-runner';
-import { ApiClient } from './api-client';
+import { ApiClient } from '../../core/machine/api-client';
 import { readCiVariable, requireCiVariable } from './ci-variables';
 import { type CodeHost, pickPullRequest } from './code-host';
 import { requestGitHubIdToken } from './id-token';

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { ApiClient } from './api-client';
+import { ApiClient } from '../../core/machine/api-client';
 import { readCiVariable, requireCiVariable } from './ci-variables';
 import { type CodeHost, pickPullRequest, type PullRequest } from './code-host';
 import { readGitLabIdToken } from './id-token';

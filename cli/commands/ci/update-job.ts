@@ -6,7 +6,7 @@ import { requireValidConfig } from '../../../core/client/follow/update-sources';
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
 import type { Env } from '../../../core/machine/files/platform';
 import { isInstructionFile } from '../../../core/rules/base/agent-block';
-import { addGitSettings, getGitAuthSettings } from '../../ci/checkout';
+import { addGitSettings, getGitAuthSettings } from '../../../core/git/token-settings';
 import { readCiVariable } from '../../ci/ci-variables';
 import { commitUpdate, fetchUpdateBranch, fingerprintUpdate } from '../../ci/update-commit';
 import { sanitizeLine } from '../../common/output';

@@ -8,7 +8,7 @@ import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { mock } from 'node:test';
-import { ApiClient } from '../../../../cli/ci/api-client';
+import { ApiClient } from '../../../../core/machine/api-client';
 import { discoverProvider } from '../../../../core/machine/openid-provider';
 import { findProxy, setEditorProxy } from '../../../../core/machine/proxy-settings';
 import { parseUrlWithLogin } from '../../../../core/machine/url-with-login';

@@ -1,12 +1,12 @@
 /** A JSON client for the APIs of GitHub, Gitea and GitLab, with paging and retries. */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
-import { type ErrorCode, getErrorMessage, HubError } from '../../core/base/errors';
-import { tryParseJson } from '../../core/base/try-parse-json';
-import { pluralize } from '../../core/base/units';
-import { toSingleLine } from '../../core/entry/untrusted-text';
-import { hasUnknownCa, UNKNOWN_CA_ADVICE } from '../../core/machine/tls-pinning';
-import { fetchUrl } from '../../core/machine/web-request';
+import { type ErrorCode, getErrorMessage, HubError } from '../base/errors';
+import { tryParseJson } from '../base/try-parse-json';
+import { pluralize } from '../base/units';
+import { toSingleLine } from '../entry/untrusted-text';
+import { hasUnknownCa, UNKNOWN_CA_ADVICE } from './tls-pinning';
+import { fetchUrl } from './web-request';
 
 const TIMEOUT_MS = 30_000;
 const MAX_ATTEMPTS = 4;
@@ -15,7 +15,9 @@ const RETRY_DELAY_MS = 500;
 const RATE_LIMIT_DELAY_MS = 60_000;
 const MAX_DELAY_MS = 120_000;
 const PAGE_SIZE = 100;
-const MAX_UNLINKED_PAGES = 200;
+const MAX_PAGES = 200;
+/** GitHub responds with 451 for a repository that it has taken down. */
+const MISSING_STATUSES: readonly number[] = [404, 410, 451];
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
@@ -34,6 +36,8 @@ export interface ApiOptions {
   readonly signal: AbortSignal;
   /** What to do if the token is rejected. */
   readonly permissionAdvice: string;
+  /** What to do after a rate limit, without the time. Defaults to the advice for a CI job. */
+  readonly retryAdvice?: string;
   /** The query parameter that sets the page size. Defaults to `per_page`. */
   readonly pageSizeParameter?: string;
 }
@@ -71,6 +75,9 @@ function getErrorCode(response: ApiResponse): ErrorCode {
   return [401, 403, 404].includes(response.status) ? 'forbidden' : 'invalid';
 }
 
+const createPagesError = (path: string): HubError =>
+  new HubError('bad_data', `${path} has more than ${MAX_PAGES} pages.`);
+
 export class ApiClient {
   constructor(private readonly options: ApiOptions) {}
 
@@ -79,28 +86,42 @@ export class ApiClient {
     return this.parse(path, schema, await this.send(method, path, body));
   }
 
+  /** Like {@link request}, but returns undefined if there is no such resource, or the token can't see it. */
+  async find<T>(path: string, schema: z.ZodType<T>): Promise<T | undefined> {
+    const response = await this.send('GET', path, undefined, MISSING_STATUSES);
+    return MISSING_STATUSES.includes(response.status) ? undefined : this.parse(path, schema, response);
+  }
+
   /** Sends a request whose response isn't needed. */
   async call(method: Method, path: string, body?: object): Promise<void> {
     await this.send(method, path, body);
   }
 
+  /** Yields each page, with the number of all items if the host states it. */
+  async *listPages<T>(path: string, schema: z.ZodType<T>): AsyncGenerator<{ items: T[]; total: number }, void> {
+    for (let page = 1; page <= MAX_PAGES; page++) {
+      const response = await this.getPage(path, page);
+      const { headers } = response;
+      const total = Number(headers.get('x-total-count') ?? headers.get('x-total') ?? NaN);
+      yield { items: this.parse(path, z.array(schema), response), total };
+      if (headers.get('link')?.includes('rel="next"') !== true) return;
+    }
+    throw createPagesError(path);
+  }
+
   /** Yields the items of every page. */
   async *list<T>(path: string, schema: z.ZodType<T>): AsyncGenerator<T, void> {
-    for (let page = 1; ; page++) {
-      const response = await this.getPage(path, page);
-      yield* this.parse(path, z.array(schema), response);
-      if (response.headers.get('link')?.includes('rel="next"') !== true) return;
-    }
+    for await (const { items } of this.listPages(path, schema)) yield* items;
   }
 
   /** Like {@link list}, for an endpoint that doesn't link to its next page. */
   async *listUntilEmpty<T>(path: string, schema: z.ZodType<T>): AsyncGenerator<T, void> {
-    for (let page = 1; page <= MAX_UNLINKED_PAGES; page++) {
+    for (let page = 1; page <= MAX_PAGES; page++) {
       const items = this.parse(path, z.array(schema).nullable(), await this.getPage(path, page)) ?? [];
       if (items.length === 0) return;
       yield* items;
     }
-    throw new HubError('bad_data', `${path} has more than ${MAX_UNLINKED_PAGES} pages.`);
+    throw createPagesError(path);
   }
 
   /** Builds the URL instead of following the server's link, so that the token never goes to another address. */
@@ -112,23 +133,38 @@ export class ApiClient {
   private parse<T>(path: string, schema: z.ZodType<T>, { text }: ApiResponse): T {
     const result = schema.safeParse(tryParseJson(text));
     if (result.success) return result.data;
-    throw new HubError('bad_data', `Unexpected response for ${path}: ${toSingleLine(text)}`);
+    throw new HubError('bad_data', `Unexpected response for ${path}: ${toSingleLine(this.hideToken(text))}`);
   }
 
-  private async send(method: Method, path: string, body?: object): Promise<ApiResponse> {
-    const { baseUrl, signal, permissionAdvice } = this.options;
+  /** Some servers quote a token that they reject. */
+  private hideToken(text: string): string {
+    return this.options.token === '' ? text : text.replaceAll(this.options.token, '***');
+  }
+
+  private async send(
+    method: Method,
+    path: string,
+    body?: object,
+    allowedStatuses: readonly number[] = [],
+  ): Promise<ApiResponse> {
+    const { baseUrl, signal, permissionAdvice, retryAdvice = 'Run the job again' } = this.options;
     const url = path === '' || path.startsWith('/') ? baseUrl + path : path;
     for (let attempt = 1; ; attempt++) {
       const response = await this.sendOnce(method, url, body);
-      if (response.status >= 200 && response.status < 300) return response;
+      if ((response.status >= 200 && response.status < 300) || allowedStatuses.includes(response.status))
+        return response;
       const delayMs = getRetryDelayMs(method, response, attempt);
       if (delayMs === undefined || delayMs > MAX_DELAY_MS || attempt === MAX_ATTEMPTS) {
         const code = getErrorCode(response);
         const statusNote = response.status === 0 ? '' : ` with status ${response.status}`;
-        const message = `${method} ${url} failed${statusNote}: ${toSingleLine(response.text, 300)}`;
+        const message = `${method} ${url} failed${statusNote}: ${toSingleLine(this.hideToken(response.text), 300)}`;
         if (code === 'rate_limited') {
-          const minutes = Math.max(1, Math.ceil(getRateLimitDelayMs(response) / 60_000));
-          throw new HubError(code, message, { advice: `Run the job again in ${pluralize(minutes, 'minute')}.` });
+          const retryAfterMs = getRateLimitDelayMs(response);
+          const minutes = Math.max(1, Math.ceil(retryAfterMs / 60_000));
+          throw new HubError(code, message, {
+            advice: `${retryAdvice} in ${pluralize(minutes, 'minute')}.`,
+            retryAfterMs,
+          });
         }
         const advice = code === 'forbidden' ? permissionAdvice : response.advice;
         throw new HubError(code, message, advice === undefined ? {} : { advice });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ApiClient } from '../../../../cli/ci/api-client';
+import { ApiClient } from '../../../../core/machine/api-client';
 import { type ApiReply, FakeHost } from '../../../support/code-host/fake-host';
 import { removeTempDirs } from '../../../support/processes';
 
