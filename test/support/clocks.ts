@@ -36,6 +36,11 @@ export class RemoteClock {
     return this.send('advance', ms);
   }
 
+  /** Moves the clock forward in one step, runs the timers that are due, and lets it run on. */
+  jump(ms: number): Promise<void> {
+    return this.send('jump', ms);
+  }
+
   resume(): Promise<void> {
     return this.send('resume');
   }

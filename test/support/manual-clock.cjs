@@ -57,6 +57,14 @@ exports.ManualClock = class ManualClock {
     this.#stoppedAt = end;
   }
 
+  /** Moves the clock forward in one step, as after a suspend, so that no new timeout expires in between. */
+  jump(ms) {
+    this.stop();
+    this.#stoppedAt += ms;
+    this.resume();
+    for (const { run } of [...this.#timers.values()].filter(({ due }) => due <= performance.now())) run();
+  }
+
   resume() {
     this.#offset = performance.now() - this.#realNow();
     this.#stoppedAt = undefined;
