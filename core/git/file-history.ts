@@ -171,20 +171,24 @@ export async function listFileVersions(
   });
 }
 
+/** Lists the IDs that a repository has had, one for each root commit. A shallow clone has none. */
+export async function listRepositoryIds(root: string, folderPrefix?: string): Promise<readonly string[]> {
+  try {
+    const [isShallow, prefix] = await Promise.all([hasShallowHistory(root), folderPrefix ?? readFolderPrefix(root)]);
+    if (isShallow) return [];
+    const rootCommits = (await queryGit(root, ['rev-list', '--max-parents=0', 'HEAD'])).trim().split('\n');
+    return rootCommits.map((commit) => sha256Hex(`${commit} ${prefix}`).slice(0, 16));
+  } catch {
+    return [];
+  }
+}
+
 /**
  * Returns an ID that is the same in every clone, so that the hub can detect when two different repositories use the
  * same project name.
  */
-export async function readRepositoryId(root: string, folderPrefix?: string): Promise<string | undefined> {
-  try {
-    const [isShallow, prefix] = await Promise.all([hasShallowHistory(root), folderPrefix ?? readFolderPrefix(root)]);
-    if (isShallow) return undefined;
-    const rootCommit = (await queryGit(root, ['rev-list', '--max-parents=0', 'HEAD'])).trim().split('\n').at(-1);
-    return sha256Hex(`${rootCommit} ${prefix}`).slice(0, 16);
-  } catch {
-    return undefined;
-  }
-}
+export const readRepositoryId = async (root: string, folderPrefix?: string): Promise<string | undefined> =>
+  (await listRepositoryIds(root, folderPrefix)).at(-1);
 
 /** Returns a commit's time in epoch milliseconds, or NaN if Git fails. */
 export const readCommitTime = async (cwd: string, commit: string): Promise<number> =>

@@ -8,6 +8,7 @@
  * | `stream.ts`            | the user's      | none          | none                              |
  * | `*merge-driver*.ts`    | the user's      | not used      | none                              |
  * | `follow/source-git.ts` | a rule source   | HTTPS and SSH | time, output, stops Git's helpers |
+ * | `process/git.ts` (hub) | a mirror's      | any           | output, stops Git's helpers       |
  * | `cli/ci/checkout.ts`   | a CI job's copy | the code host | time, output                      |
  */
 import { type ChildProcess, execFileSync, type ExecFileSyncOptions, spawn } from 'node:child_process';
@@ -43,6 +44,8 @@ export interface GitCommand {
   readonly input?: string | undefined;
   /** Runs Git in its own session, so that ssh has no terminal to prompt on, and stops along with Git. */
   readonly isDetached?: boolean;
+  /** Gets Git's process ID, which is also its session's if it is detached. */
+  readonly onStart?: (pid: number) => void;
 }
 
 export interface GitLimits {
@@ -110,10 +113,11 @@ export function requireGit(message: string): string {
 }
 
 /** Starts Git. The caller must read its output or stop it. */
-export function startGit({ program, cwd, args, env, input, isDetached = false }: GitCommand): RunningGit {
+export function startGit({ program, cwd, args, env, input, isDetached = false, onStart }: GitCommand): RunningGit {
   const options = { cwd, env, detached: isDetached && !isWindows, windowsHide: true };
   // The streams are missing if this process has run out of file descriptors.
   const child: ChildProcess = spawn(program, [...FIXED_SETTINGS, ...args], options);
+  if (child.pid !== undefined) onStart?.(child.pid);
   let stderr = '';
   child.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(-MAX_STDERR_LENGTH)));
   // Git may exit before it has read all of its input.

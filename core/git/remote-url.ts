@@ -36,6 +36,15 @@ export function parseRemoteUrl(url: string): RemoteUrl | undefined {
   };
 }
 
+/** Removes the login from each HTTP address in a text, because some hosts take a token as the user name. */
+export const hideLogins = (text: string): string => text.replaceAll(/\b(https?:\/\/)[^\s/]*@/gi, '$1');
+
+/** Whether an HTTP address has a user name that may be a token. Azure DevOps repeats the organization there. */
+export function hasLogin(address: string): boolean {
+  const [, login, owner] = /^https?:\/\/([^\s/]*)@[^/]*\/?([^/]*)/.exec(address) ?? [];
+  return login !== undefined && login !== owner;
+}
+
 /** Reduces a remote's URL to `host/path`. Released versions compare this form with the one in `project.yml`. */
 export function normalizeRemoteUrl(url: string): string {
   const remote = parseRemoteUrl(url);

@@ -2,8 +2,8 @@
 import { formatUtcTime, pluralize, shortenCommit } from '../../core/base/units';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { shellCommand } from '../../core/base/shell-quote';
-import { hideLogins } from '../mirror/address';
-import type { FileProblem, PassReport } from '../mirror/messages';
+import { hasLogin, hideLogins } from '../../core/git/remote-url';
+import type { CallFailure, FileProblem, PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorPreview } from '../mirror/preview';
 import type { MirrorSettings } from '../data-dir/mirror-list';
@@ -12,24 +12,23 @@ const MAX_LISTED = 10;
 
 const countEntries = (count: number): string => pluralize(count, 'entry', 'entries');
 
-function formatList(heading: string, items: readonly string[]): string[] {
-  const rest = items.length > MAX_LISTED ? [`and ${items.length - MAX_LISTED} more (--json lists all)`] : [];
-  return items.length === 0 ? [] : [heading, ...[...items.slice(0, MAX_LISTED), ...rest].map((item) => `  ${item}`)];
+export function formatList(heading: string, items: readonly string[], limit = MAX_LISTED): string[] {
+  const rest = items.length > limit ? [`and ${items.length - limit} more (--json lists all)`] : [];
+  return items.length === 0 ? [] : [heading, ...[...items.slice(0, limit), ...rest].map((item) => `  ${item}`)];
 }
 
 const formatProblem = ({ file, message }: FileProblem): string => `${file}: ${message}`;
 
 /** `--records` replaces the folders that a mirror reads, so the command repeats them. */
 function formatAddCommand(settings: MirrorSettings, { recordFolders }: PassReport, added: readonly string[]): string {
-  const { url, project, branch, folder, records } = settings;
+  const { url, project, branch, followsDefault, folder, records } = settings;
   const paths = new Set([...(records.length > 0 ? records : recordFolders), ...added]);
   const options = [
+    ...(followsDefault === false ? ['--branch', branch] : []),
     ...(folder === '' ? [] : ['--folder', folder]),
     ...[...paths].flatMap((file) => ['--records', file || '.']),
   ];
-  // A login must not be shown, and the address may not work without it.
-  const address = hideLogins(url) === url ? url : '<url>';
-  return shellCommand`ctx hub mirror ${address} --project ${project} --branch ${branch} ${options}`;
+  return shellCommand`ctx hub mirror ${hideLogins(url)} --project ${project} ${options}`;
 }
 
 function formatOmissions(report: PassReport, settings: MirrorSettings): string[] {
@@ -53,7 +52,7 @@ const formatFindings = ({ held, problems }: PassReport): string[] => [
   ...formatList('Problems (readers keep what they had):', problems.map(formatProblem)),
 ];
 
-const formatLines = (heading: string, lines: readonly string[]): string =>
+export const formatLines = (heading: string, lines: readonly string[]): string =>
   [heading, ...lines.map((line) => `  ${line}`)].map((line) => `${escapeLine(line)}\n`).join('');
 
 const formatSource = ({ url, folder }: MirrorSettings): string =>
@@ -83,6 +82,11 @@ function formatChanges({ publishedIds, rereadCount = 0, retired }: PassReport): 
   ];
 }
 
+export const formatReaders = (readers: readonly string[]): string =>
+  `Readers: ${readers.length === 0 ? '' : `${toSingleLine(readers.join(', '), 300)}, and `}anyone invited later without read limits`;
+
+export const MERGE_NOTICE = 'Anyone who can merge can publish. Everything else becomes a draft.';
+
 export function formatPreview(preview: MirrorPreview, isReread: boolean): string {
   const { settings, commit, found, recordFolders, notes, readers, replaces } = preview;
   const folders = recordFolders.length === 0 ? '' : ` (in ${toSingleLine(recordFolders.join(', '), 300)})`;
@@ -93,15 +97,36 @@ export function formatPreview(preview: MirrorPreview, isReread: boolean): string
     ...formatChanges(preview),
     ...formatFindings(preview),
     ...formatList('Notes:', notes.map(formatProblem)),
-    `Readers: ${readers.length === 0 ? '' : `${toSingleLine(readers.join(', '), 300)}, and `}anyone invited later without read limits`,
+    formatReaders(readers),
     ...(replaces === undefined || isReread ? [] : [REPLACED_PUBLISHERS[replaces]]),
-    'Anyone who can merge can publish. Everything else becomes a draft.',
+    ...(preview.isUnrelated === true ? ['Warning: the branch has no commit in common with what was mirrored.'] : []),
+    ...(preview.wasArchived === true ? ['The project is then no longer archived.'] : []),
+    MERGE_NOTICE,
   ]);
 }
 
 function describeState({ state, stale }: MirrorStatus): string {
   if (state === 'elsewhere') return stale ? 'stale, and not run by this hub process' : 'run by another node';
   return state === 'ok' ? 'up to date' : state;
+}
+
+function formatNotices({ project, settings, otherDefaultBranch }: MirrorStatus): string[] {
+  if (settings === undefined) return [];
+  const command = shellCommand`ctx hub mirror ${hideLogins(settings.url)} --project ${project}`;
+  const branchNotice = `The repository's default branch is ${otherDefaultBranch}. To follow it: ${command} --branch HEAD. To stay, name the present branch instead.`;
+  return [
+    ...(otherDefaultBranch === undefined ? [] : [branchNotice]),
+    ...(hasLogin(settings.url)
+      ? [`Its stored address has a user name, which may be a token. To drop it: ${command}`]
+      : []),
+  ];
+}
+
+/** Whether one line says all there is to say about a mirror. */
+export function isUneventful(status: MirrorStatus): boolean {
+  const { held = [], problems = [], leftOut = [], waiting = [] } = status.lastPass ?? {};
+  const findingCount = held.length + problems.length + leftOut.length + waiting.length + formatNotices(status).length;
+  return findingCount === 0 && status.failure === undefined && !status.stale;
 }
 
 /** @param isUpdate whether to say what the last pass has changed */
@@ -117,22 +142,39 @@ export function formatMirror(status: MirrorStatus, isUpdate: boolean): string {
     ...[failure?.problem, failure?.advice, isUpdate && state === 'ok' ? changes : undefined].flatMap(
       (line) => line ?? [],
     ),
+    ...formatNotices(status),
     ...(lastPass && settings ? formatOmissions(lastPass, settings) : []),
     ...(lastPass === undefined ? [] : formatFindings(lastPass)),
   ]);
 }
 
 /** Summarizes a mirror in one line, for `ctx hub status`. */
-export function summarizeMirror({ project, branch, commit, checked_at, stale, lastPass }: Omit<MirrorStatus, 'state'>) {
+export function summarizeMirror(status: Omit<MirrorStatus, 'state'>): string {
+  const { project, branch, commit, checked_at, stale, archived, lastPass } = status;
   const { held = [], problems = [] } = lastPass ?? {};
   const since = checked_at === undefined ? '' : ` since ${formatUtcTime(checked_at)}`;
   const findings = [
+    ...(archived ? ['archived'] : []),
     ...(stale ? [`stale${since}`] : []),
     ...(held.length > 0 ? [`${countEntries(held.length)} held back`] : []),
     ...(problems.length > 0 ? [pluralize(problems.length, 'problem')] : []),
   ];
   return escapeLine([project, formatBranch(branch, commit), ...findings].join(', '));
 }
+
+/** With many mirrors, only those that need attention get a line. */
+export function summarizeMirrors(mirrors: readonly Omit<MirrorStatus, 'state'>[]): readonly string[] {
+  if (mirrors.length <= MAX_LISTED) return mirrors.map(summarizeMirror);
+  const listed = mirrors
+    .filter(({ stale, lastPass }) => stale || (lastPass && lastPass.held.length + lastPass.problems.length > 0))
+    .slice(0, MAX_LISTED);
+  return [...listed.map(summarizeMirror), `${mirrors.length} in all. To list them: ctx hub mirror`];
+}
+
+export const toErrorJson = ({ code, problem, advice = '' }: CallFailure): object => ({
+  code,
+  message: `${problem} ${advice}`.trim(),
+});
 
 function toReportJson(report: PassReport) {
   const { found, recordFolders, leftOut, publishedIds, waiting, retired, held, problems, notes } = report;
@@ -162,7 +204,9 @@ export function toMirrorJson(status: MirrorStatus): object {
     records: settings?.records,
     commit,
     checked_at,
-    error: failure && { code: failure.code, message: [failure.problem, failure.advice ?? ''].join(' ').trim() },
+    error: failure && toErrorJson(failure),
+    organization: settings?.member?.organization,
+    other_default_branch: status.otherDefaultBranch,
     last_pass: lastPass && toReportJson(lastPass),
   };
 }
@@ -179,6 +223,7 @@ export function toPreviewJson(preview: MirrorPreview): object {
     commit,
     replaces,
     readers,
+    unrelated: preview.isUnrelated,
     converted: preview.rereadCount,
     ...toReportJson(preview),
   };

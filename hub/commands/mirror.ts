@@ -1,31 +1,21 @@
 /** `ctx hub mirror`: adds, lists, updates and removes the repositories that the hub publishes itself. */
 import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
-import { HOUR_MS } from '../../core/base/units';
 import { requireProjectName } from '../../core/client/project/project-name';
 import { escapeLine } from '../../core/entry/untrusted-text';
-import { requestLocalHub } from '../../core/machine/local-hub/control-client';
-import { promptConfirm } from '../../core/machine/terminal/process-io';
+import { hasLogin, hideLogins } from '../../core/git/remote-url';
+import type { MirrorSettings } from '../data-dir/mirror-list';
 import { parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../mirror/address';
 import type { MirrorStatus } from '../mirror/mirror-service';
+import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { MirrorPreview, PreviewRequest } from '../mirror/preview';
-import { addHubCommand, type CommandFlags, type CommandRun, type HubCommandContext } from './command-helpers';
-import { formatMirror, formatPreview, toMirrorJson, toPreviewJson } from './mirror-text';
-
-type MirrorFlags = CommandFlags<
-  'project' | 'branch' | 'folder' | 'allow' | 'remove',
-  'now' | 'resume' | 'reread' | 'yes' | 'dryRun' | 'findRecords'
-> & { readonly records?: readonly string[] };
-type MirrorRun = CommandRun<MirrorFlags>;
-
-/** The hub limits each step of a pass, so this only ends the wait for a hub that is hung. */
-const TIMEOUT_MS = HOUR_MS;
-
-const request = async <T>({ dataDir, io }: MirrorRun, action: string, parameters: object = {}): Promise<T> =>
-  (await requestLocalHub(dataDir, `mirror_${action}`, parameters, TIMEOUT_MS, io.signal)) as T;
+import { addHubCommand, type HubCommandContext } from './command-helpers';
+import { addOrganization, runOrganization, runRemoveOrganization } from './mirror-organization';
+import { confirm, type MirrorFlags, type MirrorRun, NO_MIRRORS, printMirrors, request } from './mirror-run';
+import { formatPreview, toPreviewJson } from './mirror-text';
 
 const requestMirrors = async (run: MirrorRun, action: string, parameters?: object): Promise<readonly MirrorStatus[]> =>
-  (await request<{ readonly mirrors: readonly MirrorStatus[] }>(run, action, parameters)).mirrors;
+  (await request<MirrorList>(run, action, parameters)).mirrors;
 
 async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<MirrorPreview> {
   const preview = await request<MirrorPreview>(run, 'preview', source);
@@ -33,14 +23,16 @@ async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<M
   throw new HubError('config', 'The hub still runs an older version of ctx. Restart it, and try again.');
 }
 
-const NO_MIRRORS = 'No repository is mirrored. To add one: ctx hub mirror <url>';
+/** The hub keeps the mirror's other options. */
+const toRepeatRequest = ({ url, folder, project }: MirrorSettings): PreviewRequest => ({
+  url,
+  folder,
+  project,
+  continues: true,
+});
 
-function printMirrors(run: MirrorRun, mirrors: readonly MirrorStatus[], isUpdate: boolean): void {
-  const text = mirrors.map((mirror) => formatMirror(mirror, isUpdate)).join('\n');
-  run.printResult('hub_mirrors', { mirrors: mirrors.map(toMirrorJson) }, text || `${NO_MIRRORS}\n`);
-  const { failure } = mirrors.find((mirror) => mirror.failure !== undefined) ?? {};
-  if (isUpdate && failure !== undefined) run.exit.code = ERROR_CODE_INFO[failure.code].exit;
-}
+const createNotMirroredError = (project: string): HubError =>
+  new HubError('usage', `${project} isn't mirrored. To list the mirrors: ctx hub mirror`);
 
 /** Shows what a mirror would do, asks, and adds it. @returns nothing in a dry run */
 async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readonly MirrorStatus[]> {
@@ -53,7 +45,7 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
     return [];
   }
   const giveUp = async (error: HubError): Promise<never> => {
-    await request(run, 'discard', source);
+    await request(run, 'discard', preview.settings);
     throw error;
   };
   // A mistyped folder would look like a repository without records.
@@ -61,54 +53,87 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   if (missing !== undefined)
     return giveUp(new HubError('bad_data', escapeLine(`${missing.file}: ${missing.message} Nothing was changed.`)));
   io.stderr(formatPreview(preview, isReread));
-  if (flags.yes !== true && !io.stdinIsTty)
-    throw new HubError(
-      'usage',
-      `Nothing was changed. To ${isReread ? 'reread' : 'add'} the mirror without a prompt, pass --yes.`,
-    );
-  if (flags.yes !== true && !(await promptConfirm(`${isReread ? 'Publish this' : 'Mirror it'}? [y/N] `, io.signal)))
+  const [question, verb] = isReread ? ['Publish this?', 'reread'] : ['Mirror it?', 'add'];
+  if (!(await confirm(run, question, `${verb} the mirror`)))
     return giveUp(new HubError('usage', 'Nothing was changed.'));
   return requestMirrors(run, 'add', preview.settings);
 }
 
+/** Some hosts take a token as the user name, and an address is stored. */
+function parseAddress({ io }: MirrorRun, text: string): string {
+  const url = parseMirrorAddress(text, io.cwd);
+  if (!hasLogin(url)) return url;
+  io.stderr(
+    "ctx: warning: left out the user name in the address, because it may be a token. Git's credential helper must provide it.\n",
+  );
+  return hideLogins(url);
+}
+
+/** A project that is already mirrored, on any node, keeps its folder. */
+async function chooseFolder(run: MirrorRun, project: string | undefined): Promise<string> {
+  const { folder } = run.flags;
+  if (folder !== undefined || project === undefined) return parseRepositoryPath(folder ?? '', '--folder');
+  const mirror = (await requestMirrors(run, 'list')).find((status) => status.project === project);
+  return mirror?.settings?.folder ?? mirror?.folder ?? '';
+}
+
 async function runAdd(run: MirrorRun, address: string): Promise<void> {
-  const { project, branch, folder = '', dryRun, findRecords, reread } = run.flags;
+  const { branch, dryRun, findRecords, reread } = run.flags;
   const records = findRecords === true ? [] : run.flags.records;
-  const root = parseRepositoryPath(folder, '--folder');
+  const url = parseAddress(run, address);
+  const project = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
+  const root = await chooseFolder(run, project);
   const mirrors = await addMirror(run, {
-    url: parseMirrorAddress(address, run.io.cwd),
+    url,
     folder: root,
     reread,
-    project: project === undefined ? undefined : requireProjectName(project),
+    project,
     branch: branch === undefined ? undefined : parseBranchName(branch),
     // People also give the path from the repository's root.
     records: records
       ?.map((text) => parseRepositoryPath(text, '--records'))
       .map((file) => (root !== '' && file.startsWith(`${root}/`) ? file.slice(root.length + 1) : file)),
   });
-  if (dryRun !== true) printMirrors(run, mirrors, true);
+  if (dryRun !== true) printMirrors(run, { mirrors }, true);
+}
+
+/** Reports a failure that doesn't stop the command. */
+function skip({ io, exit }: MirrorRun, name: string, { code, message }: HubError): [] {
+  io.stderr(`ctx: ${name}: ${escapeLine(message)}\n`);
+  exit.code = ERROR_CODE_INFO[code].exit;
+  return [];
 }
 
 async function runResume(run: MirrorRun): Promise<void> {
-  const paused = (await requestMirrors(run, 'list')).filter(({ state }) => state === 'paused');
-  if (paused.length === 0) throw new HubError('usage', 'No mirror is paused.');
+  const list = await request<MirrorList>(run, 'list');
+  const pausedUrls = (list.organizations ?? []).flatMap(({ state, organization }) =>
+    state === 'paused' ? organization.url : [],
+  );
+  // An organization resumes its own mirrors, with one preview.
+  const paused = list.mirrors.filter(({ state, settings }) => {
+    const { organization = '', pause } = settings?.member ?? {};
+    return state === 'paused' && pause === undefined && !pausedUrls.includes(organization);
+  });
+  if (paused.length + pausedUrls.length === 0) throw new HubError('usage', 'No mirror is paused by a restore.');
+  // One repository or organization that is gone must not keep the others paused.
   const mirrors: MirrorStatus[] = [];
-  for (const mirror of paused) {
-    // One repository that is gone must not keep the others paused.
-    const keepPaused = ({ code, problem, advice }: HubError) => [{ ...mirror, failure: { code, problem, advice } }];
-    if (mirror.settings) mirrors.push(...(await addMirror(run, mirror.settings).catch(onHubError(keepPaused))));
+  for (const url of pausedUrls) {
+    const resuming = addOrganization(run, { url }).then((added) => added?.mirrors ?? []);
+    mirrors.push(...(await resuming.catch(onHubError((error) => skip(run, url, error)))));
   }
-  printMirrors(run, mirrors, true);
+  for (const mirror of paused) {
+    const keepPaused = ({ code, problem, advice }: HubError) => [{ ...mirror, failure: { code, problem, advice } }];
+    if (mirror.settings)
+      mirrors.push(...(await addMirror(run, toRepeatRequest(mirror.settings)).catch(onHubError(keepPaused))));
+  }
+  const { organizations = [] } = await request<MirrorList>(run, 'list');
+  printMirrors(run, { mirrors, organizations }, true);
 }
 
 async function listMirrorsToReread(run: MirrorRun): Promise<readonly MirrorStatus[]> {
   const name = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
   const mirrors = (await requestMirrors(run, 'list')).filter(({ project }) => project === (name ?? project));
-  if (mirrors.length === 0)
-    throw new HubError(
-      'usage',
-      name === undefined ? NO_MIRRORS : `${name} isn't mirrored. To list the mirrors: ctx hub mirror`,
-    );
+  if (mirrors.length === 0) throw name === undefined ? new HubError('usage', NO_MIRRORS) : createNotMirroredError(name);
   if (mirrors.every(({ state }) => state === 'elsewhere'))
     throw new HubError('config', 'Nothing was changed. Run this command on the node where the mirror was added.');
   return mirrors;
@@ -119,24 +144,21 @@ async function runReread(run: MirrorRun): Promise<void> {
   const previews: MirrorPreview[] = [];
   for (const { project, state, settings, lastPass } of await listMirrorsToReread(run)) {
     // One repository that is gone, or one preview that is declined, must not stop the others.
-    const skip = ({ code, message }: HubError): [] => {
-      run.io.stderr(`ctx: ${project}: ${escapeLine(message)}\n`);
-      run.exit.code = ERROR_CODE_INFO[code].exit;
-      return [];
-    };
-    const source = settings && { ...settings, reread: true };
-    if (source === undefined) run.io.stderr(`${project} is mirrored by another node. Reread it there.\n`);
+    const skipMirror = (error: HubError): [] => skip(run, project, error);
+    const source = settings && { ...toRepeatRequest(settings), reread: true };
+    if (state === 'archived') run.io.stderr(`${project} is archived, so it isn't reread.\n`);
+    else if (source === undefined) run.io.stderr(`${project} is mirrored by another node. Reread it there.\n`);
     else if (state === 'paused')
-      skip(new HubError('config', 'The mirror is paused. First run: ctx hub mirror --resume'));
+      skipMirror(new HubError('config', 'The mirror is paused. First run: ctx hub mirror --resume'));
     else if (lastPass?.baseline?.keepsText === false) run.io.stderr(`${project} has nothing to reread.\n`);
     else if (run.flags.dryRun === true)
-      previews.push(...[await requestPreview(run, source).catch(onHubError(skip))].flat());
-    else mirrors.push(...(await addMirror(run, source).catch(onHubError(skip))));
+      previews.push(...[await requestPreview(run, source).catch(onHubError(skipMirror))].flat());
+    else mirrors.push(...(await addMirror(run, source).catch(onHubError(skipMirror))));
   }
   if (run.flags.dryRun === true) {
     const text = previews.map((preview) => formatPreview(preview, true)).join('\n');
     run.printResult('hub_mirror_previews', { previews: previews.map(toPreviewJson) }, text);
-  } else if (mirrors.length > 0) printMirrors(run, mirrors, true);
+  } else if (mirrors.length > 0) printMirrors(run, { mirrors }, true);
   else run.printResult('hub_mirrors', { mirrors: [] }, '');
 }
 
@@ -159,16 +181,25 @@ async function runAllow(run: MirrorRun, name: string): Promise<void> {
     throw new HubError('usage', `"${escapeLine(name)}" matches several entries. Use one of: ${names}`);
   }
   const mirrors = await requestMirrors(run, 'allow', held);
-  printMirrors(run, mirrors, true);
+  printMirrors(run, { mirrors }, true);
   if (!mirrors.some(({ lastPass, failure }) => !failure && lastPass?.held.some(({ id }) => id === held.id))) return;
   run.io.stderr(`ctx: ${held.id} has changed since it was held back. Check the new text, and allow it again.\n`);
   run.exit.code = ERROR_CODE_INFO.bad_data.exit;
 }
 
+async function runArchive(run: MirrorRun, name: string): Promise<void> {
+  const project = requireProjectName(name);
+  const { archived } = await request<{ readonly archived: boolean }>(run, 'archive', { project });
+  if (!archived) throw createNotMirroredError(project);
+  const text = `Archived ${project}. Its entries stay, labeled as archived, and the hub no longer fetches it. To undo this, add the mirror again.\n`;
+  run.printResult('hub_mirror_archived', { project }, text);
+}
+
 async function runRemove(run: MirrorRun, name: string): Promise<void> {
+  if (name.includes('/')) return runRemoveOrganization(run, name);
   const project = requireProjectName(name);
   const { removed } = await request<{ readonly removed: boolean }>(run, 'remove', { project });
-  if (!removed) throw new HubError('usage', `${project} isn't mirrored. To list the mirrors: ctx hub mirror`);
+  if (!removed) throw createNotMirroredError(project);
   // The log doesn't record the removal, so readers can't tell.
   const text = `Stopped mirroring ${project}. Its entries stay, drafts stay drafts, and people share as before.
 Readers still hide its drafts after 30 days, and VS Code doesn't offer Accept for them. Use "ctx accept" instead.\n`;
@@ -176,33 +207,39 @@ Readers still hide its drafts after 30 days, and VS Code doesn't offer Accept fo
 }
 
 async function runList(run: MirrorRun): Promise<void> {
-  printMirrors(run, await requestMirrors(run, 'list'), false);
+  printMirrors(run, await request<MirrorList>(run, 'list'), false);
 }
 
 async function runNow(run: MirrorRun): Promise<void> {
-  const mirrors = await requestMirrors(run, 'update');
-  if (mirrors.length === 0) throw new HubError('usage', NO_MIRRORS);
-  printMirrors(run, mirrors, true);
-  if (mirrors.some(({ state }) => state !== 'elsewhere')) return;
+  const { mirrors, organizations = [] } = await request<MirrorList>(run, 'update');
+  if (mirrors.length + organizations.length === 0) throw new HubError('usage', NO_MIRRORS);
+  printMirrors(run, { mirrors, organizations }, true);
+  if (organizations.length > 0 || mirrors.some(({ state }) => state !== 'elsewhere')) return;
   run.io.stderr('ctx: Nothing was updated. Run this command on the node where the mirrors were added.\n');
   run.exit.code = ERROR_CODE_INFO.config.exit;
 }
 
 function checkFlags(flags: MirrorFlags, address: string | undefined): void {
-  const { now, resume, reread, allow, remove, project, branch, folder, records, findRecords, dryRun } = flags;
-  if (records !== undefined && findRecords === true)
-    throw new HubError('usage', 'Use only one of --records and --find-records.');
-  if ([address ?? reread, now, resume, allow, remove].filter((value) => value !== undefined).length > 1)
-    throw new HubError('usage', 'Use only one of an address, --now, --allow, --remove, --reread and --resume.');
+  const { org, now, resume, reread, allow, archive, remove, project, branch, folder, records, findRecords, dryRun } =
+    flags;
+  const count = (...values: readonly unknown[]): number => values.filter((value) => value !== undefined).length;
+  if (count(records, findRecords) > 1) throw new HubError('usage', 'Use only one of --records and --find-records.');
+  if (count(address ?? reread, org, now, resume, allow, archive, remove) > 1)
+    throw new HubError(
+      'usage',
+      'Use only one of an address, --org, --now, --allow, --archive, --remove, --reread and --resume.',
+    );
+  if (org === undefined && count(flags.tokenFile, flags.include, flags.exclude, flags.private) > 0)
+    throw new HubError('usage', '--token-file, --include, --exclude and --private need --org.');
   const settings = [
     (allow ?? reread) === undefined ? project : undefined,
-    reread === undefined ? dryRun : undefined,
+    (org ?? reread) === undefined ? dryRun : undefined,
     branch,
     folder,
     records,
     findRecords,
   ];
-  if (address === undefined && settings.some((value) => value !== undefined))
+  if (address === undefined && count(...settings) > 0)
     throw new HubError(
       'usage',
       "--project, --branch, --folder, --records, --find-records and --dry-run need the repository's address.",
@@ -210,8 +247,10 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
 }
 
 async function runMirror(run: MirrorRun, address?: string): Promise<void> {
-  const { now, resume, reread, allow, remove } = run.flags;
+  const { org, now, resume, reread, allow, archive, remove } = run.flags;
   checkFlags(run.flags, address);
+  if (org !== undefined) return runOrganization(run, org);
+  if (archive !== undefined) return runArchive(run, archive);
   if (address !== undefined) return runAdd(run, address);
   if (allow !== undefined) return runAllow(run, allow);
   if (remove !== undefined) return runRemove(run, remove);
@@ -229,27 +268,33 @@ the mirrors. To change a mirror's options, add it again.
 Examples:
   $ ctx hub mirror git@github.com:acme/shop.git
   $ ctx hub mirror git@github.com:acme/mono.git --folder services/api
+  $ ctx hub mirror --org https://github.com/acme --token-file token.txt
   $ ctx hub mirror --now
-  $ ctx hub mirror --remove shop
+  $ ctx hub mirror --archive shop
 `;
+
+const collect = (value: string, values: readonly string[] = []): readonly string[] => [...values, value];
 
 export function addMirrorCommand(hub: Command, context: HubCommandContext): void {
   addHubCommand<MirrorFlags>(hub, context, 'mirror', 'Publish what is merged in a repository', HELP, runMirror)
     .argument('[url]', 'Address of the Git repository to mirror')
     .option('--project <name>', 'Project name (default: the one its clones use)')
-    .option('--branch <name>', 'Branch to follow (default: the default branch)')
+    .option('--branch <name>', 'Branch to follow (default: HEAD, the default branch)')
     .option('--folder <path>', "The project's folder in a monorepo")
-    .option(
-      '--records <path>',
-      'ADR folder to read instead of the usual ones (repeatable)',
-      (file: string, files: readonly string[] | undefined) => [...(files ?? []), file],
-    )
+    .option('--records <path>', 'ADR folder to read instead of the usual ones (repeatable)', collect)
     .option('--find-records', 'Read the usual ADR folders again, after --records')
+    .option('--org <url>', 'Mirror a GitHub or Gitea organization, or a GitLab group')
+    .option('--token-file <file>', 'File with a read-only token for --org')
+    .option('--include <glob>', 'With --org, only these repositories (repeatable)', collect)
+    .option('--exclude <glob>', 'With --org, not these repositories (repeatable)', collect)
+    .option('--private', 'With --org, also private repositories')
+    .option('--no-private', 'Undo --private')
     .option('--dry-run', 'Only show what the mirror would do')
     .option('--yes', "Don't ask for confirmation")
     .option('--now', 'Update all mirrors, wait, and fail if one fails')
     .option('--allow <id>', 'Publish an entry that is held back')
-    .option('--remove <project>', 'Stop mirroring a project. Its entries stay')
+    .option('--archive <project>', 'Label its entries as archived, and stop fetching')
+    .option('--remove <project>', 'Stop mirroring a project or organization. Entries stay')
     .option('--reread', 'Convert the ADRs that an older ctx published')
     .option('--resume', 'Resume the mirrors that a restore has paused');
 }

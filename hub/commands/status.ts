@@ -28,7 +28,7 @@ import type { PeerRow } from '../cluster/member-status';
 import { findAddressedDepartedHub, type HubFlags, openRemoteSession, readToken, addRemoteFlags } from './hub-request';
 import { addHubCommand, type HubCommandContext, type CommandRun } from './command-helpers';
 import type { MirrorStatus } from '../mirror/mirror-service';
-import { summarizeMirror } from './mirror-text';
+import { summarizeMirrors } from './mirror-text';
 import { describeSemanticStatus } from './model-progress';
 import { requestPeers, formatPeerTable } from './peer';
 import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
@@ -160,7 +160,7 @@ function formatReport({ status, waitReason, location, state, peers, mirrors }: R
     ['Sessions', `${status.sessions} (${status.listeners} listening)`],
     ['Clients', `${status.clients} registered`],
     ['Search', status.semantic_search && describeSemanticStatus(status.semantic_search)],
-    ...(mirrors ?? status.mirrors ?? []).map((mirror) => ['Mirror', summarizeMirror(mirror)] as const),
+    ...summarizeMirrors(mirrors ?? status.mirrors ?? []).map((line) => ['Mirror', line] as const),
     ['Data', data_dir],
     ['Process', `${status.pid}, since ${status.started_at}`],
     ...(troubles?.map(({ what, next, since }) => `${what} ${next} (since ${since})`) ?? problems).map(

@@ -3,6 +3,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
+import { hasLogin, hideLogins } from '../../core/git/remote-url';
 import { projectSchema } from '../../core/protocol/schemas';
 import { commitSchema } from '../../core/protocol/mirror';
 import type { Disk } from './disk';
@@ -19,10 +20,27 @@ const baselineSchema = z.object({
 });
 export type Baseline = Readonly<z.infer<typeof baselineSchema>>;
 
+const pauseSchema = z.enum(['missing', 'private', 'excluded']);
+export type Pause = z.infer<typeof pauseSchema>;
+
+/** A mirror's repository in an organization that the hub follows. */
+const membershipSchema = z.object({
+  /** The organization's address. */
+  organization: z.string(),
+  /** The code host's ID, which a rename keeps. */
+  id: z.number(),
+  /** Whether the host had archived it when the hub last acted. An operator's choice stands until that changes. */
+  archived: z.boolean().optional(),
+  pause: pauseSchema.optional(),
+});
+export type Membership = Readonly<z.infer<typeof membershipSchema>>;
+
 export const mirrorSettingsSchema = z.object({
   project: projectSchema,
   url: z.string(),
   branch: z.string(),
+  /** Whether `branch` changes along with the host's default branch. If that isn't known, a change is only reported. */
+  followsDefault: z.boolean().optional(),
   /** The project's folder in the repository, or '' for the root. */
   folder: z.string(),
   /** Where the decision records are, relative to the project. If empty, each pass looks for them. */
@@ -31,6 +49,7 @@ export const mirrorSettingsSchema = z.object({
   repository: z.string().optional(),
   /** Version 0.7.0 stores none. */
   baseline: baselineSchema.optional(),
+  member: membershipSchema.optional(),
 });
 export type MirrorSettings = Readonly<z.infer<typeof mirrorSettingsSchema>>;
 
@@ -80,7 +99,10 @@ export async function readPausedMirrors(disk: Disk, ...dataDirs: readonly string
   const mirrors = new Map<string, StoredMirror>();
   for (const dataDir of dataDirs) {
     for (const mirror of await readMirrorList(disk, dataDir).catch(onHubError(() => [], 'bad_data')))
-      mirrors.set(mirror.project, pauseMirror(mirror));
+      mirrors.set(mirror.project, {
+        ...pauseMirror(mirror),
+        url: hasLogin(mirror.url) ? hideLogins(mirror.url) : mirror.url,
+      });
   }
   return [...mirrors.values()];
 }

@@ -1,8 +1,11 @@
 /** Validates what an operator types for a mirror, and keeps credentials out of what is shown. No I/O. */
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
+import { shellCommand } from '../../core/base/shell-quote';
 import { toSingleLine } from '../../core/entry/untrusted-text';
+import { hideLogins } from '../../core/git/remote-url';
 import { findSecret } from '../../core/protocol/secret-scanner';
+import type { MirrorSettings } from '../data-dir/mirror-list';
 
 const MAX_ADDRESS_LENGTH = 1_000;
 const URL_ADDRESS = /^(?:(?:https?|ssh|git):\/\/[^\s/-][^\s?#]*|file:\/\/.+)$/i;
@@ -29,8 +32,17 @@ export function parseMirrorAddress(text: string, cwd: string): string {
   });
 }
 
-/** Removes the login from each HTTP address in a text, because some hosts take a token as the user name. */
-export const hideLogins = (text: string): string => text.replaceAll(/\b(https?:\/\/)[^\s/]*@/gi, '$1');
+export function createUnrelatedError({ url, project, folder }: MirrorSettings): HubError {
+  const options = folder === '' ? [] : ['--folder', folder];
+  const command = shellCommand`ctx hub mirror ${hideLogins(url)} --project ${project} ${options}`;
+  return new HubError(
+    'bad_data',
+    'The branch has no commit in common with what was mirrored, so nothing was changed.',
+    {
+      advice: `If it should replace the project's entries, confirm that: ${command}`,
+    },
+  );
+}
 
 /** Normalizes a path in the repository, such as `./services\api/`. The root is ''. */
 export function parseRepositoryPath(text: string, flag: string): string {

@@ -2,8 +2,16 @@
 
 export const MIB = 1024 * 1024;
 
-export const MAX_MIRRORS = 200;
+export const MAX_MIRRORS = 1_000;
 export const CHECK_INTERVAL_MS = 60_000;
+
+const CHECKS_PER_INTERVAL = 100;
+/** Well below the time after which a silent mirror counts as stale. */
+const MAX_QUIET_INTERVAL_MS = 5 * CHECK_INTERVAL_MS;
+
+/** With many mirrors, those that have had no commit for an hour take turns. */
+export const getQuietIntervalMs = (mirrorCount: number): number =>
+  Math.min(MAX_QUIET_INTERVAL_MS, CHECK_INTERVAL_MS * Math.max(1, mirrorCount / CHECKS_PER_INTERVAL));
 
 export const CHECK_TIMEOUT_MS = 30_000;
 export const FETCH_TIMEOUT_MS = 10 * 60_000;

@@ -8,9 +8,16 @@ export interface BranchTip {
   readonly commit: string;
 }
 
+export interface Remote {
+  readonly url: string;
+  /** An organization's token, or '' if it has none. Otherwise, Git uses the credentials of the hub's user. */
+  readonly token?: string | undefined;
+}
+
 /** What a commit says about the project in one of its folders. */
 export interface ProjectInfo {
-  readonly repository: string | undefined;
+  /** The IDs that the repository's clones may have registered with. The last one is the present one. */
+  readonly repositories: readonly string[];
   /** The name that a fresh clone would get. */
   readonly defaultName: string;
   /** The name in `.context/project.yml`. */
@@ -80,13 +87,27 @@ export interface PlanRequest extends InClone {
   /** The last commit that any mirror of the project has published in full. */
   readonly lastCommit?: string | undefined;
   readonly reread?: boolean | undefined;
+  /** Whether the project's mirror may have had `--records`, which only the node that ran it knows. */
+  readonly mayLackRecords?: boolean | undefined;
+}
+
+/** Whether a commit has anything to publish. */
+export interface Survey {
+  readonly isProject: boolean;
+  /** Why an operator may still want to mirror it. */
+  readonly hint?: string | undefined;
+  /** The blobs that decide it. If there are any, the survey must be repeated with them. */
+  readonly missingBlobs?: readonly string[];
 }
 
 interface MirrorCalls {
   /** Asks the server for a branch's commit. Without a branch, asks for the default one. */
-  readonly check: (request: InClone & { url: string; branch: string | undefined }) => Promise<BranchTip>;
+  readonly check: (request: InClone & Remote & { branch: string | undefined }) => Promise<BranchTip>;
   /** Makes the branch's tip the clone's `HEAD`. It may be newer than `commit`. */
-  readonly fetch: (request: InClone & BranchTip & { url: string }) => Promise<BranchTip>;
+  readonly fetch: (request: InClone & Remote & BranchTip) => Promise<BranchTip>;
+  /** Makes a new clone of the tip's list of files, without their content or history. With `blobs`, adds those to it. */
+  readonly peek: (request: InClone & Remote & { branch: string; blobs?: readonly string[] }) => Promise<void>;
+  readonly survey: (request: InClone & { hasBlobs: boolean }) => Promise<Survey>;
   readonly inspect: (request: InClone & Pick<MirrorSettings, 'url' | 'folder'>) => Promise<ProjectInfo>;
   readonly plan: (request: PlanRequest) => Promise<PassPlan>;
 }
@@ -110,4 +131,7 @@ export interface HubMessage {
   readonly call?: Call;
 }
 
-export type ProcessMessage = CallOutcome & { readonly callId: number };
+export type ProcessMessage =
+  | (CallOutcome & { readonly callId: number })
+  /** The sessions of Git that are running, which the hub must stop if the process is killed. */
+  | { readonly gitPids: readonly number[] };

@@ -3,13 +3,14 @@ import * as z from 'zod';
 import { parseWithSchema, projectSchema } from '../../core/protocol/schemas';
 import { mirrorSettingsSchema } from '../data-dir/mirror-list';
 import type { ControlAction } from '../server/http-routes';
-import { type MirrorService, toHubError } from './mirror-service';
+import type { MirrorService } from './mirror-service';
+import { toHubError } from './pass-context';
 import { previewRequestSchema } from './preview';
 
 const inProjectSchema = z.object({ project: projectSchema });
 
 /** Any other kind of error would stop the hub. */
-const createAction =
+export const createAction =
   <T>(schema: z.ZodType<T>, handle: (parameters: T) => Promise<object>): ControlAction =>
   (parameters) =>
     handle(parseWithSchema(schema, parameters, 'invalid', 'Invalid request')).catch((error: unknown) => {
@@ -17,13 +18,12 @@ const createAction =
     });
 
 export const createMirrorActions = (service: MirrorService): Readonly<Record<string, ControlAction>> => ({
-  mirror_list: createAction(z.object({}), async () => ({ mirrors: await service.list() })),
-  mirror_update: createAction(z.object({}), async () => ({ mirrors: await service.update() })),
   mirror_preview: createAction(previewRequestSchema, (request) => service.preview(request)),
   mirror_discard: createAction(previewRequestSchema, (request) => service.discard(request).then(() => ({}))),
   mirror_add: createAction(mirrorSettingsSchema, async (settings) => ({ mirrors: await service.add(settings) })),
   mirror_allow: createAction(inProjectSchema.extend({ id: z.string(), key: z.string() }), async (held) => ({
     mirrors: await service.allow(held.project, held),
   })),
+  mirror_archive: createAction(inProjectSchema, async ({ project }) => ({ archived: await service.archive(project) })),
   mirror_remove: createAction(inProjectSchema, async ({ project }) => ({ removed: await service.remove(project) })),
 });

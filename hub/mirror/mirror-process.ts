@@ -4,7 +4,7 @@ import path from 'node:path';
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import { formatSeconds } from '../../core/base/program-io';
 import { withTimeout } from '../../core/machine/deadline';
-import type { Env } from '../../core/machine/files/platform';
+import { type Env, isWindows } from '../../core/machine/files/platform';
 import { CHECK_TIMEOUT_MS, FETCH_TIMEOUT_MS, READ_TIMEOUT_MS } from './limits';
 import type { Call, CallName, CallOutcome, CallRequest, CallResult, HubMessage, ProcessMessage } from './messages';
 import { Slots } from './slots';
@@ -28,9 +28,12 @@ export const selectGitVariables = (env: Env): Env =>
   Object.fromEntries(Object.entries(env).filter(([name]) => PASSED_VARIABLE.test(name)));
 
 const READ_LIMIT = { timeoutMs: READ_TIMEOUT_MS, problem: 'Reading the repository took longer than' };
+const FETCH_LIMIT = { timeoutMs: FETCH_TIMEOUT_MS, problem: 'Fetching the repository took longer than' };
 const TIME_LIMITS: Readonly<Record<CallName, typeof READ_LIMIT>> = {
   check: { timeoutMs: CHECK_TIMEOUT_MS, problem: "The repository's server didn't respond within" },
-  fetch: { timeoutMs: FETCH_TIMEOUT_MS, problem: 'Fetching the repository took longer than' },
+  fetch: FETCH_LIMIT,
+  peek: FETCH_LIMIT,
+  survey: READ_LIMIT,
   inspect: READ_LIMIT,
   plan: READ_LIMIT,
 };
@@ -56,7 +59,7 @@ export class MirrorProcess {
     const { timeoutMs, problem } = TIME_LIMITS[name];
     const createTimeoutError = (): HubError => new HubError('timeout', `${problem} ${formatSeconds(timeoutMs)}.`);
     const send = (limitedSignal: AbortSignal): Promise<unknown> => this.send({ name, request } as Call, limitedSignal);
-    const slots = name === 'check' || name === 'fetch' ? this.networkSlots : this.readSlots;
+    const slots = TIME_LIMITS[name] === READ_LIMIT ? this.readSlots : this.networkSlots;
     return slots.run(() => withTimeout(timeoutMs, createTimeoutError, signal, send)) as Promise<CallResult<Name>>;
   }
 
@@ -104,11 +107,17 @@ export class MirrorProcess {
     childProcess.stderr
       ?.setEncoding('utf8')
       .on('data', (text: string) => (output = (output + text).slice(-MAX_ERROR_LENGTH)));
-    childProcess.on('message', (message: ProcessMessage) => pendingCalls.get(message.callId)?.(message));
+    let gitPids: readonly number[] = [];
+    childProcess.on('message', (message: ProcessMessage) => {
+      if ('gitPids' in message) gitPids = message.gitPids;
+      else pendingCalls.get(message.callId)?.(message);
+    });
     const exited = new Promise<string>((resolve) => {
       childProcess.on('error', (error) => resolve(error.message));
       childProcess.once('exit', (code, signal) => resolve(signal ?? `exit code ${code ?? '?'}`));
     }).then((reason) => {
+      // A process that exits by itself has stopped Git.
+      if (childProcess.exitCode !== 0) gitPids.forEach(killSession);
       if (this.child?.process === childProcess) {
         this.child = undefined;
         this.onCrash(output || reason);
@@ -118,6 +127,14 @@ export class MirrorProcess {
         settle({ failure: { code: 'going_away', problem, advice: 'The hub starts it again for the next pass.' } });
     });
     return { process: childProcess, pendingCalls, exited };
+  }
+}
+
+function killSession(pid: number): void {
+  try {
+    process.kill(isWindows ? pid : -pid, 'SIGKILL');
+  } catch {
+    // Git has already exited.
   }
 }
 

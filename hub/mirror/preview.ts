@@ -1,21 +1,27 @@
 /** Works out a new mirror's settings, and what its first pass would do. It changes nothing but the private clone. */
 import * as z from 'zod';
-import { HubError } from '../../core/base/errors';
+import { onHubError } from '../../core/base/errors';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { projectSchema } from '../../core/protocol/schemas';
-import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
+import type { Membership, MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { ClientDirectory } from '../state/client-directory';
-import { parseBranchName } from './address';
-import type { PassReport, ProjectInfo } from './messages';
-import { findBaseline, findLastCommit, type PassContext } from './run-pass';
+import { createUnrelatedError, parseBranchName } from './address';
+import { chooseProject, type Newcomer } from './choose-project';
+import { type CloneSource, removeClone } from './clones';
+import type { BranchTip, PassPlan, PassReport, ProjectInfo, Remote } from './messages';
+import { getRemote, isArchived, type PassContext, retryWithNewClone } from './pass-context';
+import { findBaseline, findLastCommit } from './run-pass';
 
 export const previewRequestSchema = z.object({
   url: z.string(),
   folder: z.string(),
   project: projectSchema.optional(),
+  /** `HEAD` is the default branch. */
   branch: z.string().optional(),
   records: z.array(z.string()).readonly().optional(),
   reread: z.boolean().optional(),
+  /** Whether the mirror only continues. An operator hasn't named the address, and so hasn't confirmed a new history. */
+  continues: z.boolean().optional(),
 });
 export type PreviewRequest = Readonly<z.infer<typeof previewRequestSchema>>;
 
@@ -24,29 +30,11 @@ export interface MirrorPreview extends PassReport {
   readonly commit: string;
   /** What publishes for the repository now, and will be revoked. */
   readonly replaces: 'token' | 'link' | 'mirror' | undefined;
+  /** Whether the project's mirror had another history. */
+  readonly isUnrelated?: boolean;
+  readonly wasArchived?: boolean;
   /** The users, and the clients without a user, who may read the project. */
   readonly readers: readonly string[];
-}
-
-const askForProject = (reason: string): HubError =>
-  new HubError('config', `Which project is this? ${reason}`, { advice: 'Name it with --project <name>.' });
-
-/** Takes the project that the repository's clones use. */
-function chooseProject(info: ProjectInfo, clients: ClientDirectory): string {
-  const { repository, recordedName, defaultName, isCopy } = info;
-  if (recordedName !== undefined && isCopy)
-    throw askForProject(`Its .context/project.yml records ${recordedName}, but for another repository or folder.`);
-  const records = clients.list().filter(({ id }) => clients.findActive(id) !== undefined);
-  const clones = records.filter((record) => repository !== undefined && record.repository === repository);
-  const usedNames = [...new Set(clones.map(({ project }) => project))];
-  if (recordedName === undefined && usedNames.length > 1 && !usedNames.includes(defaultName))
-    throw askForProject(`Its clones are connected as ${usedNames.join(' and ')}.`);
-  const project = recordedName ?? (usedNames.length === 1 ? usedNames[0] : undefined) ?? defaultName;
-  if (clients.findMirror(project) !== undefined) throw askForProject(`${project} already has another mirror.`);
-  const isTaken = records.some((record) => record.project === project && record.repository !== undefined);
-  if (recordedName === undefined && isTaken && !usedNames.includes(project))
-    throw askForProject(`Another repository shares as ${project}.`);
-  return project;
 }
 
 function listReaders(clients: ClientDirectory, project: string): readonly string[] {
@@ -62,46 +50,102 @@ function listReaders(clients: ClientDirectory, project: string): readonly string
   ].sort();
 }
 
-/** @param existing the mirror of the same address and folder, whose settings apply unless the request has others */
+interface Origin {
+  /** The mirror whose settings apply unless the request has others. */
+  readonly existing: StoredMirror | undefined;
+  readonly newcomer: Newcomer | undefined;
+}
+
+type BranchChoice = Partial<Pick<MirrorSettings, 'branch' | 'followsDefault'>>;
+type BranchInfo = ProjectInfo & BranchTip & Pick<MirrorSettings, 'followsDefault'>;
+
+/** @param previous the project's mirror, of which the hub knows only the branch if it runs on another node */
+function chooseBranch({ branch }: PreviewRequest, previous: BranchChoice | undefined): BranchChoice {
+  if (branch !== undefined) return branch === 'HEAD' ? { followsDefault: true } : { branch, followsDefault: false };
+  return previous?.followsDefault === true ? { followsDefault: true } : (previous ?? {});
+}
+
+async function fetchBranch(
+  context: PassContext,
+  source: CloneSource & Remote,
+  choice: BranchChoice,
+  signal: AbortSignal,
+): Promise<BranchInfo> {
+  const { process } = context;
+  const clone = context.clones.getPath(source);
+  const read = async (branch: string | undefined): Promise<ProjectInfo & BranchTip> => {
+    const remoteTip = await process.call('check', { ...source, clone, branch }, signal);
+    const tip = await process.call('fetch', { ...remoteTip, ...source, clone }, signal);
+    return { ...(await process.call('inspect', { clone, url: source.url, folder: source.folder }, signal)), ...tip };
+  };
+  const info = await retryWithNewClone(clone, () => read(choice.branch));
+  if (choice.branch !== undefined || choice.followsDefault === true)
+    return { ...info, followsDefault: choice.followsDefault };
+  if (info.defaultBranch === undefined) return { ...info, followsDefault: true };
+  if (info.defaultBranch === info.branch) return info;
+  return { ...(await read(parseBranchName(info.defaultBranch))), followsDefault: false };
+}
+
+/** An operator who adds a paused mirror again takes it out of its organization. */
+function findMembership(
+  { organizations }: PassContext,
+  url: string,
+  { existing, newcomer }: Origin,
+): Membership | undefined {
+  const kept = existing?.url === url && existing.member?.pause === undefined ? existing.member : undefined;
+  return newcomer?.member ?? kept ?? organizations.findMember(url)?.member;
+}
+
 export async function previewMirror(
   context: PassContext,
   request: PreviewRequest,
-  existing: StoredMirror | undefined,
+  origin: Origin,
   signal: AbortSignal,
 ): Promise<MirrorPreview> {
   const { hub, process, lines } = context;
+  const { clients } = hub.engine;
+  const { existing, newcomer } = origin;
   const { url, folder, records = existing?.records ?? [] } = request;
-  const clone = context.getClone(request);
-  const readBranch = async (name: string | undefined) => {
-    const remoteTip = await process.call('check', { clone, url, branch: name }, signal);
-    const tip = await process.call('fetch', { ...remoteTip, clone, url }, signal);
-    return {
-      ...(await process.call('inspect', { clone, url, folder }, signal)),
-      branch: tip.branch,
-      commit: tip.commit,
-    };
-  };
-  const namedBranch = request.branch ?? existing?.branch;
-  let info = await readBranch(namedBranch);
-  if (namedBranch === undefined && info.defaultBranch !== undefined && info.defaultBranch !== info.branch)
-    info = await readBranch(parseBranchName(info.defaultBranch));
-
   await hub.engine.catchUp();
-  const project = request.project ?? existing?.project ?? chooseProject(info, hub.engine.clients);
+  const namedProject = request.project ?? existing?.project;
+  const known = clients.findMirror(namedProject ?? '')?.mirror;
+  const previous = existing ?? ((known?.folder ?? '') === folder ? known : undefined);
+  const source = { url, folder, member: findMembership(context, url, origin) };
+  const remote = { url, folder, token: newcomer?.token ?? (await getRemote(context, source)).token };
+  const choice = chooseBranch(request, previous);
+  const info = await fetchBranch(context, remote, choice, signal);
+  const { branch, followsDefault, commit, repositories } = info;
+
+  const hasEntries = async (name: string): Promise<boolean> => (await lines.count(name)).versions > 0;
+  const project = namedProject ?? (await chooseProject(info, clients, hasEntries, newcomer));
   const baseline = existing && findBaseline(context, existing);
-  const settings = { project, url, branch: info.branch, folder, records, repository: info.repository, baseline };
-  // Other folders would have no effect while their files wait.
-  const reread = request.reread === true || records.join('\n') !== (existing?.records ?? records).join('\n');
-  const log = await lines.read(project, await lines.count(project));
-  const allowed = existing?.allowed ?? [];
-  const planRequest = { clone, settings, log, allowed, reread, lastCommit: findLastCommit(context, project) };
-  const { versions: _, ...report } = await process.call('plan', planRequest, signal);
-  const replaces = hub.mirrorAdmin.findPublisherKind(project);
+  const settings = { ...source, project, branch, followsDefault, records, repository: repositories.at(-1), baseline };
+  const isUnrelated =
+    previous?.repository !== undefined && repositories.length > 0 && !repositories.includes(previous.repository);
+  if (isUnrelated && request.continues === true) throw createUnrelatedError(settings);
+  const planRequest = {
+    clone: context.clones.getPath(source),
+    settings,
+    log: await lines.read(project, await lines.count(project)),
+    allowed: existing?.allowed ?? [],
+    lastCommit: findLastCommit(context, project),
+    // Other folders would have no effect while their files wait.
+    reread: request.reread === true || records.join('\n') !== (existing?.records ?? records).join('\n'),
+    mayLackRecords: previous !== undefined && existing === undefined && request.records === undefined && !isUnrelated,
+  };
+  const plan = (): Promise<PassPlan> => process.call('plan', planRequest, signal);
+  const planWithNewClone = (): Promise<PassPlan> =>
+    removeClone(planRequest.clone)
+      .then(() => fetchBranch(context, remote, choice, signal))
+      .then(plan);
+  const { versions: _, ...report } = await plan().catch(onHubError(planWithNewClone, 'config'));
   return {
     ...report,
     settings: { ...settings, baseline: report.baseline },
-    commit: info.commit,
-    replaces,
-    readers: listReaders(hub.engine.clients, project),
+    commit,
+    replaces: hub.mirrorAdmin.findPublisherKind(project),
+    isUnrelated,
+    wasArchived: isArchived(context, project),
+    readers: listReaders(clients, project),
   };
 }

@@ -4,22 +4,13 @@ import { MAX_BATCH_ENTRIES, MAX_CONTENT_BYTES } from '../../core/base/limits';
 import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
 import type { PublishedEntry } from '../../core/entry/entry';
 import type { Baseline, StoredMirror } from '../data-dir/mirror-list';
-import type { HubContext } from '../server/hub-context';
-import type { MirrorAdmin } from '../server/mirror-admin';
 import { handlePublish } from '../server/publish';
-import type { PassReport } from './messages';
-import type { MirrorProcess } from './mirror-process';
-import type { LineCounts, ProjectLines } from './project-lines';
+import type { BranchTip, PassReport } from './messages';
+import { getRemote, type PassContext, retryWithNewClone } from './pass-context';
+import type { LineCounts } from './project-lines';
 
 /** A user can take a version's ID, or retract an entry, between planning and publishing. */
 const MAX_ATTEMPTS = 4;
-
-export interface PassContext {
-  readonly hub: HubContext & { readonly mirrorAdmin: MirrorAdmin };
-  readonly process: MirrorProcess;
-  readonly lines: ProjectLines;
-  readonly getClone: (source: Pick<StoredMirror, 'url' | 'folder'>) => string;
-}
 
 export interface PassResult extends PassReport {
   readonly commit: string;
@@ -81,21 +72,56 @@ function delayNextFetch(error: HubError): never {
   throw new HubError(code, problem, { advice, retryAfterMs: code === 'too_large' ? DAY_MS : HOUR_MS });
 }
 
+/** Asks the server which commit to publish. Its branch differs from the mirror's if the default branch has changed. */
+export async function findTip(
+  context: PassContext,
+  mirror: StoredMirror,
+  asksForDefault: boolean,
+  signal: AbortSignal,
+): Promise<BranchTip & { readonly otherDefaultBranch?: string | undefined }> {
+  const { branch, followsDefault } = mirror;
+  const source = { ...(await getRemote(context, mirror)), clone: context.clones.getPath(mirror) };
+  const check = (name?: string): Promise<BranchTip> =>
+    context.process.call('check', { ...source, branch: name }, signal);
+  if (followsDefault === true && !asksForDefault) return check(branch).catch(onHubError(() => check(), 'bad_data'));
+  if (followsDefault === false || !asksForDefault) return check(branch);
+  const head = await check().catch(onHubError(() => undefined, 'bad_data'));
+  if (head !== undefined && (followsDefault === true || head.branch === branch)) return head;
+  return { ...(await check(branch)), otherDefaultBranch: head?.branch };
+}
+
 /** @param previous is returned as it is if neither the tip nor the log has changed since */
 export async function runPass(
   context: PassContext,
   mirror: StoredMirror,
+  tip: BranchTip,
   previous: PassResult | undefined,
   signal: AbortSignal,
 ): Promise<PassResult> {
-  const { hub, process, lines } = context;
-  const { project, url, branch, allowed } = mirror;
-  const clone = context.getClone(mirror);
-  const tip = await process.call('check', { clone, url, branch }, signal);
-  const { versions: versionCount, marks } = await lines.count(project);
-  if (previous?.commit === tip.commit && previous.counts.versions === versionCount && previous.counts.marks === marks)
+  const { process, lines, organizations } = context;
+  const { project, url, member } = mirror;
+  const { versions, marks } = await lines.count(project);
+  if (previous?.commit === tip.commit && previous.counts.versions === versions && previous.counts.marks === marks)
     return previous;
-  const { commit } = await process.call('fetch', { ...tip, clone, url }, signal).catch(onHubError(delayNextFetch));
+  const clone = context.clones.getPath(mirror);
+  const request = { ...tip, ...(await getRemote(context, mirror)), clone };
+  return retryWithNewClone(clone, async () => {
+    const { commit } = await process.call('fetch', request, signal).catch(onHubError(delayNextFetch));
+    if (member !== undefined && commit !== findLastCommit(context, project))
+      await organizations.verify(url, member, signal);
+    return publishClone(context, mirror, commit, signal);
+  });
+}
+
+async function publishClone(
+  context: PassContext,
+  mirror: StoredMirror,
+  commit: string,
+  signal: AbortSignal,
+): Promise<PassResult> {
+  const { hub, process, lines } = context;
+  const { project, allowed } = mirror;
+  const clone = context.clones.getPath(mirror);
   const [retired, publishedIds] = [new Map<string, PassReport['retired'][number]>(), new Set<string>()];
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
     await hub.engine.catchUp();

@@ -12,6 +12,8 @@ import { ADMIN_REQUESTS, type AdminContext, handleAdminRequest, type HubAdminReq
 import { LOCAL_OPERATOR } from '../server/authenticator';
 import { createMirrorActions } from '../mirror/mirror-actions';
 import type { MirrorService } from '../mirror/mirror-service';
+import { createOrganizationActions } from '../mirror/organization/organization-actions';
+import type { OrganizationService } from '../mirror/organization/organization-service';
 import type { AccessChange } from '../state/commands';
 import type { OpenedEngine } from './open-engine';
 
@@ -21,6 +23,7 @@ const auditQuerySchema = z.object({ since: z.string().optional(), person: z.stri
 export interface ControlDeps extends AdminContext {
   readonly openedEngine: OpenedEngine;
   readonly mirrors: MirrorService;
+  readonly organizations: OrganizationService;
   /** Begins shutdown. The response is sent before the hub exits. */
   readonly stop: () => void;
   readonly rotateAdminToken: () => Promise<{ readonly token: string; readonly file: string }>;
@@ -78,6 +81,7 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
       results: await importEntries(deps.openedEngine.engine, entries as readonly StampedEntry[]),
     })),
     ...createMirrorActions(deps.mirrors),
+    ...createOrganizationActions(deps.organizations, deps.mirrors),
     token_rotate: () => deps.rotateAdminToken(),
     page_code: () => Promise.resolve(deps.createSignInCode()),
     peer_list: async () => ({ cluster: requireCluster().identity.cluster, peers: await requireCluster().members() }),

@@ -1,12 +1,19 @@
 /** The alert and the metrics for mirrors. Neither names a project, because users with read limits see alerts too. */
 import { pluralize } from '../../core/base/units';
 import type { MirrorService } from '../mirror/mirror-service';
+import type { OrganizationService } from '../mirror/organization/organization-service';
 import type { Alerts } from '../monitoring/alerts';
 import type { ClientDirectory } from '../state/client-directory';
 import { describeMirror } from '../state/mirrors';
 import type { Metrics } from './metrics';
 
-export function watchMirrors(clients: ClientDirectory, service: MirrorService, alerts: Alerts, metrics: Metrics): void {
+export function watchMirrors(
+  clients: ClientDirectory,
+  service: MirrorService,
+  organizations: OrganizationService,
+  alerts: Alerts,
+  metrics: Metrics,
+): void {
   // This comes from the replicated state, so any node reports a mirror whose own node is down.
   const countStale = (): number =>
     clients.listMirrors().filter((record) => describeMirror(record, Date.now()).stale).length;
@@ -15,8 +22,13 @@ export function watchMirrors(clients: ClientDirectory, service: MirrorService, a
     const what = `${pluralize(count, 'mirror is', 'mirrors are')} stale, so readers may lack what was merged.`;
     return count === 0 ? [] : [{ name: 'mirror', what }];
   });
+  alerts.addSource(() => {
+    const count = organizations.describe().filter(({ failure }) => failure !== undefined).length;
+    const what = `${pluralize(count, "organization isn't", "organizations aren't")} being followed, so readers may lack new repositories.`;
+    return count === 0 ? [] : [{ name: 'mirror', what }];
+  });
   const countFindings = (kind: 'held' | 'problems'): number =>
-    service.listPasses().reduce((count, pass) => count + pass[kind].length, 0);
+    service.passes.listPasses().reduce((count, pass) => count + pass[kind].length, 0);
   metrics.addMetric('mirrors', 'Mirrored projects.', () => clients.listMirrors().length);
   metrics.addMetric('mirrors_stale', 'Mirrors that have failed, are paused or have stopped.', countStale);
   metrics.addMetric('mirror_held_entries', "Entries that this node's mirrors hold back.", () => countFindings('held'));

@@ -49,6 +49,8 @@ import { WebUiRoutes } from '../server/web-ui-routes';
 import { WebUiSignIn } from '../server/web-ui-sign-in';
 import { RateLimiter } from '../server/rate-limiter';
 import { MirrorService } from '../mirror/mirror-service';
+import { Organizations } from '../mirror/organization/organizations';
+import { OrganizationService } from '../mirror/organization/organization-service';
 import { watchMirrors } from './mirror-health';
 import { SemanticService } from '../semantic/semantic-service';
 import { removeVectors } from '../semantic/vector-file';
@@ -114,6 +116,7 @@ export class RunningHub {
   private readonly server: HubServer;
   private readonly semantic: SemanticService | undefined;
   private readonly mirrors: MirrorService;
+  private readonly organizations: OrganizationService;
   private readonly trustCheckTimer = setInterval(() => {
     if (this.deps.openedEngine.engine.getTokenTrustError() !== undefined) this.sessions.recheck();
     else this.sessions.closeExpired();
@@ -162,7 +165,9 @@ export class RunningHub {
       report: (cause) => alerts.report('search index', cause),
     });
     const semantic = (this.semantic = this.startSemanticSearch());
-    this.mirrors = new MirrorService(context, config.dataDir, log);
+    const organizations = new Organizations(config.dataDir);
+    this.mirrors = new MirrorService(context, organizations, config.dataDir, log);
+    this.organizations = new OrganizationService(organizations, this.mirrors, log);
     const webUi = new WebUiRoutes(context, searchIndex, semantic, () => this.getOverview(context, stats));
     this.server = new HubServer({
       sessions,
@@ -177,7 +182,7 @@ export class RunningHub {
     const { gate, lastSeen, quota } = context;
     this.components = [gate, lastSeen, quota, searchIndex, semantic, stats, this.feed];
     this.registerMetrics(gate);
-    watchMirrors(engine.clients, this.mirrors, alerts, this.metrics);
+    watchMirrors(engine.clients, this.mirrors, this.organizations, alerts, this.metrics);
     alerts.addSource(() => this.getSessionAlerts());
   }
 
@@ -304,6 +309,7 @@ export class RunningHub {
         ...context,
         openedEngine,
         mirrors: this.mirrors,
+        organizations: this.organizations,
         stop,
         createSignInCode,
         rotateAdminToken: () => this.rotateAdminToken(),
@@ -329,6 +335,7 @@ export class RunningHub {
     const boundPort = await this.server.listen(host, port);
     this.address = createHubAddress(host, boundPort);
     this.mirrors.start();
+    this.organizations.start();
     return boundPort;
   }
 
@@ -381,7 +388,7 @@ export class RunningHub {
   /** Finishes in-flight requests, then closes the sessions and the log. */
   async close(): Promise<void> {
     const { engine } = this.deps.openedEngine;
-    await this.mirrors.close();
+    await Promise.all([this.organizations.close(), this.mirrors.close()]);
     await engine.handOver();
     this.isStopping = true;
     clearInterval(this.trustCheckTimer);

@@ -10,6 +10,7 @@ import { dataFiles, type DataFiles, writeHubId } from '../data-dir/data-director
 import { type Disk, type DiskFile, isDiskFull } from '../data-dir/disk';
 import { DATA_FORMAT, type Gap, type Meta, requireMeta, type Watermark, writeMeta } from '../data-dir/meta-file';
 import { readPausedMirrors, writeMirrorList } from '../data-dir/mirror-list';
+import { readPausedOrganizations, writeOrganizationList } from '../data-dir/organization-list';
 import { closeAfter, copyRange, createFile, readWholeFile, writeFully, writeNewFile } from '../data-dir/durable-file';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
 import { emptyLogEnd, toWatermark } from './integrity/hash-chain';
@@ -62,8 +63,10 @@ async function copyAudit(disk: Disk, sourceDir: string, targetDir: string): Prom
 }
 
 /** The mirrors are paused, because a hub can also be started in the backup's folder, without a restore. */
-const copyMirrors = async (disk: Disk, sourceDir: string, targetDir: string): Promise<void> =>
-  writeMirrorList(disk, targetDir, await readPausedMirrors(disk, sourceDir));
+async function copyMirrors(disk: Disk, sourceDir: string, targetDir: string): Promise<void> {
+  await writeMirrorList(disk, targetDir, await readPausedMirrors(disk, sourceDir));
+  await writeOrganizationList(disk, targetDir, await readPausedOrganizations(disk, sourceDir));
+}
 
 /** @param writeFiles writes everything except meta.json @throws HubError `bad_data` if the log is corrupt */
 async function backUp(

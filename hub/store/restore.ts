@@ -17,6 +17,7 @@ import {
   replaceWholeFile,
 } from '../data-dir/durable-file';
 import { readPausedMirrors, writeMirrorList } from '../data-dir/mirror-list';
+import { readPausedOrganizations, writeOrganizationList } from '../data-dir/organization-list';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
 import { isActiveMirror } from '../state/mirrors';
 import { requireIntact } from './integrity/diagnose';
@@ -128,6 +129,7 @@ export async function planRestore(
     key: isKeyReplaced ? undefined : key,
     clients: access.table,
     mirrors,
+    organizations: await readPausedOrganizations(disk, backupDir, ...(isSameHub ? [dataDir] : [])),
     clientsSource: survivingClients === undefined ? accessSource : 'the replaced hub',
     redoItems: [
       ...access.redoItems,
@@ -160,6 +162,7 @@ export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Pr
   if (key !== undefined) await replaceWholeFile(disk, targetFiles.hubKey, key);
   await writeClients(disk, targetFiles, clients);
   await writeMirrorList(disk, targetFiles.folder, mirrors);
+  await writeOrganizationList(disk, targetFiles.folder, plan.organizations);
   const log_inode = (await disk.stat(targetFiles.entries))?.inode;
   const changes = { raft: undefined, closed: true, watermark: end, log_inode, clients: clients.version };
   await writeMeta(disk, targetFiles, { ...meta, ...changes });

@@ -70,6 +70,7 @@ LEVEL = Warn
 
 export class GiteaServer {
   readonly tokens: Record<GiteaUser, string> = { operator: '', developer: '', bot: '' };
+  private readonly password = randomBytes(12).toString('hex');
 
   private constructor(
     readonly url: string,
@@ -101,14 +102,7 @@ export class GiteaServer {
     await until('Gitea to start', isUp, GITEA_WAIT_MS);
 
     for (const user of ['operator', 'developer', 'bot'] as const) {
-      const account = [
-        '--username',
-        user,
-        '--email',
-        `${user}@example.org`,
-        '--password',
-        randomBytes(12).toString('hex'),
-      ];
+      const account = ['--username', user, '--email', `${user}@example.org`, '--password', gitea.password];
       if (isProvider && user === 'operator') account.push('--admin');
       const command = [program, '-c', settings, 'admin', 'user', 'create', ...account];
       const { stdout } = succeeded(
@@ -145,6 +139,23 @@ export class GiteaServer {
     const text = await response.text();
     assert.ok(response.ok, `${route}: ${response.status} ${text}\n${this.log()}`);
     return JSON.parse(text || 'null') as T;
+  }
+
+  /** Only a password can manage tokens. */
+  private async requestTokens(user: GiteaUser, method: string, name: string, body?: object): Promise<Response> {
+    const headers = { authorization: `Basic ${btoa(`${user}:${this.password}`)}`, 'content-type': 'application/json' };
+    const url = `${this.url}/api/v1/users/${user}/tokens${name && `/${name}`}`;
+    const response = await fetch(url, { method, headers, body: body ? JSON.stringify(body) : null });
+    assert.ok(response.ok, `${method} ${url}: ${response.status}`);
+    return response;
+  }
+
+  async createToken(user: GiteaUser, name: string, scopes: readonly string[]): Promise<string> {
+    return ((await (await this.requestTokens(user, 'POST', '', { name, scopes })).json()) as { sha1: string }).sha1;
+  }
+
+  async deleteToken(user: GiteaUser, name: string): Promise<void> {
+    await this.requestTokens(user, 'DELETE', name);
   }
 
   /** Returns a Git URL that includes the user's token. */

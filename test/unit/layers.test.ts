@@ -42,6 +42,7 @@ const RULES: readonly Rule[] = [
   { folder: 'hub/sign-in', packages: /^(node:|jose$)/ },
   { folder: 'hub/semantic', packages: /^(node:|pino$|onnxruntime-web\/wasm$|@huggingface\/tokenizers$)/ },
   { folder: 'hub/mcp', packages: /^(node:|@modelcontextprotocol\/server$)/ },
+  { folder: 'hub/mirror/organization', packages: /^(node:|zod$|pino$|picomatch$)/ },
   { folder: 'hub', packages: /^(node:|ws$|zod$|pino$|uuid$|commander$|selfsigned$|prom-client$)/ },
   { folder: 'cli/doctor', packages: /^(node:|commander$|zod$|openid-client$)/ },
   { folder: 'cli/mcp', packages: /^(node:|@modelcontextprotocol\/server|uuid$|zod$)/ },

@@ -7,109 +7,25 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
-import { requireGit, runGitWithLimits } from '../../../core/git/process';
 import { createPrivateDir } from '../../../core/machine/files/platform';
-import { hideLogins } from '../address';
+import { removeClone } from '../clones';
 import { MAX_CLONE_BYTES, MIB, MIN_FREE_BYTES } from '../limits';
 import type { BranchTip, CallRequest } from '../messages';
+import { runGit, runRemoteGit } from './git';
 
-/** The hub cancels a call long before this. */
-const TIMEOUT_MS = 60 * 60_000;
-const MAX_OUTPUT_BYTES = 16 * MIB;
 const SIZE_CHECK_MS = 1_000;
 const SHA1_LENGTH = 40;
 const TIP_REF = 'refs/mirror/tip';
+const FETCH_OPTIONS = ['--quiet', '--no-tags', '--no-recurse-submodules'];
 
-const SETTINGS = [
-  'gc.autoDetach=false',
-  'gc.pruneExpire=now',
-  'maintenance.auto=false',
-  'core.logAllRefUpdates=false',
-  // A fetch then writes one file instead of one for each object, which keeps measuring the clone cheap.
-  'fetch.unpackLimit=1',
-  'pack.threads=1',
-  'pack.windowMemory=64m',
-  'core.bigFileThreshold=16m',
-  'http.lowSpeedLimit=1',
-  'http.lowSpeedTime=120',
-].flatMap((setting) => ['-c', setting]);
-
-const GIT_VARIABLES = {
-  GIT_TERMINAL_PROMPT: '0',
-  GIT_ASKPASS: '',
-  GCM_INTERACTIVE: 'never',
-  SSH_ASKPASS_REQUIRE: 'never',
-  // This also applies to redirects and to `insteadOf` rewrites.
-  GIT_ALLOW_PROTOCOL: 'https:http:ssh:git:file',
-  // `ADVICE` recognizes Git's messages.
-  LANGUAGE: 'en',
-};
-
-const ADVICE: readonly (readonly [RegExp, string])[] = [
-  [/host key/i, "Add the server's host key to ~/.ssh/known_hosts of the hub's user."],
-  [/cannot run ssh|ssh: (?:command )?not found/i, "Install an SSH client on the hub's machine."],
-  [
-    /permission denied \(|could not read (?:username|password)|authentication failed|error: 40[13]/i,
-    "Give the hub's user read access, with a deploy key that has no passphrase or with a Git credential helper.",
-  ],
-  [/certificate/i, "Make Git on the hub's machine trust the server's certificate authority (http.sslCAInfo)."],
-  [/not found|not appear to be a git repository/i, "Check the address, and that the hub's user can read it."],
-  [/resolve|connect/i, "Check the address, and that the hub's machine can reach it."],
-];
-
-function createGitError(stderr: string): HubError {
-  const lines = stderr
-    .split('\n')
-    .filter((line) => !/^(?:Please make sure|and the repository exists|hint:)/.test(line));
-  const reason = toSingleLine(hideLogins(lines.join(' ')), 400).replace(/\.?$/, '.');
-  const advice = ADVICE.find(([pattern]) => pattern.test(stderr))?.[1];
-  return new HubError('unreachable', `Git failed: ${reason}`, advice === undefined ? {} : { advice });
-}
-
-async function runGit(cwd: string, args: readonly string[], signal: AbortSignal, variables = {}): Promise<string> {
-  const program = requireGit("Mirrors need Git. Install it on the hub's machine, and restart the hub.");
-  // The data directory may be inside another repository, whose settings must not apply.
-  const env = { ...process.env, ...GIT_VARIABLES, GIT_CEILING_DIRECTORIES: path.dirname(cwd), ...variables };
-  const { stopReason, exitCode, description, stdout, stderr } = await runGitWithLimits(
-    { program, cwd, args: [...SETTINGS, ...args], env, isDetached: true },
-    { timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES, signal },
-  );
-  signal.throwIfAborted();
-  if (stopReason === 'too_large') throw new HubError('too_large', 'The repository has too many branches.');
-  if (exitCode !== 0) throw createGitError(stderr.trim() || description);
-  return stdout.toString();
-}
-
-/** The addresses whose certificate authority is only in the system's folder of certificates. */
-const urlsNeedingCaFolder = new Set<string>();
-
-/**
- * On Debian, Git loads the root certificates both from a bundle and from a folder, which is half of what a check over
- * HTTPS costs. So this first tries without the folder, which can only make Git trust fewer servers.
- */
-async function runCheck(cwd: string, url: string, args: readonly string[], signal: AbortSignal): Promise<string> {
-  if (!url.startsWith('https:') || urlsNeedingCaFolder.has(url)) return runGit(cwd, args, signal);
-  try {
-    // This folder has only clones, and no files.
-    return await runGit(cwd, args, signal, { GIT_SSL_CAPATH: cwd });
-  } catch (error) {
-    if (!(error instanceof HubError) || !/certificate|ssl|tls|\bCA\b/i.test(error.problem)) throw error;
-    const output = await runGit(cwd, args, signal);
-    urlsNeedingCaFolder.add(url);
-    return output;
-  }
-}
-
-export async function checkBranch(
-  { clone, url, branch }: CallRequest<'check'>,
-  signal: AbortSignal,
-): Promise<BranchTip> {
+export async function checkBranch(request: CallRequest<'check'>, signal: AbortSignal): Promise<BranchTip> {
+  const { clone, url, branch } = request;
   const folder = path.dirname(clone);
   await createPrivateDir(folder);
   const ref = branch === undefined ? 'HEAD' : `refs/heads/${branch}`;
-  const output = await runCheck(
+  const output = await runRemoteGit(
     folder,
-    url,
+    request,
     ['ls-remote', branch === undefined ? '--symref' : '--heads', '--', url, ref],
     signal,
   );
@@ -132,7 +48,7 @@ async function measureFolder(folder: string): Promise<number> {
 }
 
 async function requireSpace(clone: string, maxBytes: number): Promise<void> {
-  if ((await measureFolder(clone)) > maxBytes) {
+  if (maxBytes < Infinity && (await measureFolder(clone)) > maxBytes) {
     throw new HubError('too_large', `The branch and its history are larger than ${maxBytes / MIB} MiB.`, {
       advice: 'The hub tries again once a day. To share this repository from CI instead: ctx ci setup',
     });
@@ -147,42 +63,54 @@ async function requireSpace(clone: string, maxBytes: number): Promise<void> {
 const resolveCommit = async (clone: string, ref: string, signal: AbortSignal): Promise<string> =>
   (await runGit(clone, ['rev-parse', '--verify', `${ref}^{commit}`], signal)).trim();
 
-async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxBytes: number): Promise<BranchTip> {
-  const { clone, url, branch } = request;
-  if (!fs.existsSync(clone)) {
-    await createPrivateDir(clone);
-    const GIT_DEFAULT_HASH = request.commit.length === SHA1_LENGTH ? 'sha1' : 'sha256';
-    await runGit(clone, ['init', '--quiet', '--template='], signal, { GIT_DEFAULT_HASH });
-  } else if ((await resolveCommit(clone, 'HEAD', signal)) === request.commit) return request;
+/** Stops `work` if the clone grows too large, or the disk too full. */
+async function watchSpace(
+  clone: string,
+  maxBytes: number,
+  signal: AbortSignal,
+  work: (limitedSignal: AbortSignal) => Promise<unknown>,
+): Promise<void> {
   await requireSpace(clone, maxBytes);
   const limit = new AbortController();
   const onLimit = (error: unknown): void => limit.abort(error);
   const timer = setInterval(() => void requireSpace(clone, maxBytes).catch(onLimit), SIZE_CHECK_MS);
-  try {
-    const limitedSignal = AbortSignal.any([signal, limit.signal]);
-    const options = ['--quiet', '--no-tags', '--no-recurse-submodules', '--update-shallow'];
-    await runGit(clone, ['fetch', ...options, '--', url, `+refs/heads/${branch}:${TIP_REF}`], limitedSignal);
-    await runGit(clone, ['update-ref', '--no-deref', 'HEAD', TIP_REF], limitedSignal);
-    await runGit(clone, ['gc', '--auto', '--quiet'], limitedSignal);
-  } finally {
-    clearInterval(timer);
-  }
+  await work(AbortSignal.any([signal, limit.signal])).finally(() => clearInterval(timer));
+}
+
+/** Deletes what an interrupted fetch or repack has left. */
+async function removePartialPacks(clone: string): Promise<void> {
+  const folder = path.join(clone, '.git/objects/pack');
+  for (const name of await fsp.readdir(folder).catch(() => []))
+    if (/^\.?tmp[_-]/.test(name)) await fsp.rm(path.join(folder, name), { force: true });
+}
+
+async function download(request: CallRequest<'fetch'>, signal: AbortSignal, maxBytes: number): Promise<BranchTip> {
+  const { clone, url, branch, commit } = request;
+  await removePartialPacks(clone);
+  if (!fs.existsSync(clone)) {
+    await createPrivateDir(clone);
+    const env = { ...process.env, GIT_DEFAULT_HASH: commit.length === SHA1_LENGTH ? 'sha1' : 'sha256' };
+    await runGit(clone, ['init', '--quiet', '--template='], signal, { env });
+  } else if ((await resolveCommit(clone, 'HEAD', signal)) === commit) return { branch, commit };
+  const args = ['fetch', ...FETCH_OPTIONS, '--update-shallow', '--', url, `+refs/heads/${branch}:${TIP_REF}`];
+  await watchSpace(clone, maxBytes, signal, (limitedSignal) => runRemoteGit(clone, request, args, limitedSignal));
+  await runGit(clone, ['update-ref', '--no-deref', 'HEAD', TIP_REF], signal);
+  // A repack briefly doubles the clone.
+  await watchSpace(clone, Infinity, signal, (limitedSignal) =>
+    runGit(clone, ['gc', '--auto', '--quiet'], limitedSignal),
+  );
   await requireSpace(clone, maxBytes);
   return { branch, commit: await resolveCommit(clone, 'HEAD', signal) };
 }
 
-const removeClone = (clone: string): Promise<void> => fsp.rm(clone, { recursive: true, force: true, maxRetries: 3 });
-
 /** Git's messages for a connection that failed, which says nothing about the clone. */
-const CONNECTION_FAILURE = /unable to access|could not read from remote|RPC failed|early EOF|hung up/i;
+const CONNECTION_FAILURE =
+  /unable to access|could not read (?:from remote|username|password)|authentication failed|RPC failed|early EOF|hung up/i;
 
-async function removePartialPacks(clone: string): Promise<void> {
-  const folder = path.join(clone, '.git/objects/pack');
-  for (const name of await fsp.readdir(folder))
-    if (name.startsWith('tmp_')) await fsp.rm(path.join(folder, name), { force: true });
-}
-
-/** A clone is only a cache. Any other failure than the connection's may have left a lock in it, so it is replaced. */
+/**
+ * A clone is only a cache. Any other failure than the connection's may have left a lock in it, so it is replaced. So is
+ * one that is too large, because it may hold history that the branch no longer has.
+ */
 export async function fetchBranch(
   request: CallRequest<'fetch'>,
   signal: AbortSignal,
@@ -193,10 +121,26 @@ export async function fetchBranch(
   try {
     return await download(request, signal, maxBytes);
   } catch (error) {
-    const mayRetry = hadClone && error instanceof HubError && error.code === 'unreachable';
+    const mayRetry = hadClone && error instanceof HubError && ['unreachable', 'too_large'].includes(error.code);
     const isIntact = mayRetry && CONNECTION_FAILURE.test(error.problem);
     await (isIntact ? removePartialPacks(clone) : removeClone(clone));
     if (isIntact || !mayRetry) throw error;
     return fetchBranch(request, signal, maxBytes);
   }
+}
+
+export async function peekAtBranch(request: CallRequest<'peek'>, signal: AbortSignal): Promise<void> {
+  const { clone, url, branch, blobs } = request;
+  const options = [...FETCH_OPTIONS, '--filter=blob:none'];
+  const cloneOptions = ['--depth=1', '--no-checkout', '--template=', '--origin=origin', `--branch=${branch}`];
+  const args =
+    blobs === undefined
+      ? ['clone', ...options, ...cloneOptions, '--', url, '.']
+      : // Otherwise, the server would assume that the clone has the tip's blobs.
+        ['-c', 'fetch.negotiationAlgorithm=noop', 'fetch', ...options, '--stdin', 'origin'];
+  const input = blobs?.map((blob) => `${blob}\n`).join('');
+  await createPrivateDir(clone);
+  await watchSpace(clone, MAX_CLONE_BYTES, signal, (limitedSignal) =>
+    runRemoteGit(clone, request, args, limitedSignal, input),
+  );
 }

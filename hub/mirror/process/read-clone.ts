@@ -8,7 +8,7 @@ import { findRecordPath } from '../../../core/entry/record-source';
 import { findLinkFolder } from '../../../core/markdown/linked-paths';
 import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
 import { createHistoryReader, type HistoryReader } from '../../../core/git/document-history';
-import { readRepositoryId } from '../../../core/git/file-history';
+import { listRepositoryIds } from '../../../core/git/file-history';
 import {
   MAX_PROJECT_FILE_BYTES,
   parseProjectFile,
@@ -16,6 +16,8 @@ import {
   toBranchName,
 } from '../../../core/git/project-settings';
 import { isSameRepository, normalizeRemoteUrl } from '../../../core/git/remote-url';
+import { listCandidates } from '../../../core/records/candidates';
+import { isImportable } from '../../../core/records/formats/source-locations';
 import { decodeSource } from '../../../core/records/formats/source-text';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { isDerivedId } from '../../../core/markdown/model';
@@ -27,6 +29,7 @@ import { readTipEntries } from './read-entries';
 import { readTipRecords } from './read-records';
 import { readTipRules } from './read-rules';
 import { readFormerIds } from './renames';
+import { requireRelatedHistory, requireSameFolders } from './same-source';
 import { formatLocation, type LoggedVersion, ProjectChains, requireItemCount, type TipItem } from './tip';
 import { TipFiles, tryRead } from './tip-files';
 import { isRemoval } from '../../../core/lifecycle/verdicts';
@@ -51,7 +54,7 @@ export async function inspectProject({ clone, url, folder }: CallRequest<'inspec
   // The address of a local repository says nothing about where its clones push to.
   const isOtherRepository = origin !== undefined && !/^file:|^\/|^\w:[\\/]/.test(url) && !isSameRepository(origin, url);
   return {
-    repository: await readRepositoryId(clone, toPrefix(folder)),
+    repositories: await listRepositoryIds(clone, toPrefix(folder)),
     defaultName: toProjectName(transliterate(path.posix.basename(folder || normalizeRemoteUrl(url)))),
     recordedName: isProjectName(name) ? name : undefined,
     isCopy: isOtherRepository || (readSetting?.('folder') ?? '') !== folder,
@@ -151,6 +154,17 @@ const omitRepeats = (problems: readonly FileProblem[]): FileProblem[] => [
   ...new Map(problems.map((problem) => [`${problem.file}\n${problem.message}`, problem])).values(),
 ];
 
+/** A control character can hide a file's extension, or the name of its folder. */
+function listBadNames({ files, records }: Tip): readonly FileProblem[] {
+  const folders = [CONTEXT_DIR, ...records.folders];
+  const isDocument = (file: string): boolean =>
+    isImportable(file) &&
+    (folders.some((folder) => isInFolder(file, folder)) || listCandidates([file], new Set()).length > 0);
+  return files.paths
+    .filter((file) => /\p{Cc}/u.test(file) && !files.loaded.has(file) && isDocument(file.replaceAll(/\p{Cc}/gu, '')))
+    .map((file) => ({ file, message: "It isn't read, because its path has a control character. Rename it." }));
+}
+
 async function readTip({ clone, settings }: PlanRequest, readHistory: HistoryReader): Promise<Tip> {
   const { project, folder, records: namedPaths } = settings;
   const files = await TipFiles.open(clone, folder);
@@ -187,10 +201,12 @@ function describeTip({ files, records }: Tip, items: readonly TipItem[], chains:
 export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
   const { clone, settings } = request;
   const { project, folder, url, repository } = settings;
+  await requireRelatedHistory(request, toPrefix(folder));
   const readHistory = createHistoryReader(clone, toPrefix(folder));
   const tip = await readTip(request, readHistory);
   const { files, entries, records, rules, isReadable } = tip;
   const chains = parseLog(request.log);
+  if (request.mayLackRecords === true) requireSameFolders(tip, listKnownPaths(chains));
   const { formerPaths, formerIds } = await readRenames(request, tip, chains, readHistory);
   const items = identifyItems(tip, chains, formerPaths, formerIds);
   const facts = await readBaseline(
@@ -224,7 +240,14 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     baseline: facts.baseline,
     rereadCount: plan.versions.filter(isReread).length,
     problems: omitRepeats(
-      [entries.problems, rules.ruleProblems, rules.adoptionProblems, records.problems, plan.problems].flat(),
+      [
+        entries.problems,
+        rules.ruleProblems,
+        rules.adoptionProblems,
+        records.problems,
+        listBadNames(tip),
+        plan.problems,
+      ].flat(),
     ),
   };
 }

@@ -74,7 +74,7 @@ story('a hub with mirrors', () => {
     const attempts: readonly (readonly [readonly string[], number, RegExp])[] = [
       [[`${shop.dir}-typo`], 69, /not appear to be a git repository.*Check the address/],
       [[`${serverUrl}/billing`], 69, /could not read Username.*deploy key/],
-      [[`${serverUrl.replace('//', '//hunter2@')}/billing`], 69, /^(?!.*hunter2).*could not read Password/s],
+      [[`${serverUrl.replace('//', '//hunter2@')}/billing`], 69, /^(?!.*hunter2).*could not read Username/s],
       [[`${serverUrl.replace('//', '//ada:hunter2@')}/billing`], 64, /^(?!.*hunter2).*contains a password/s],
       [[shop.dir, '--branch', 'trunk'], 65, /no branch named "trunk"/],
       [[shop.dir, '--folder', 'api'], 65, /no folder "api"/],

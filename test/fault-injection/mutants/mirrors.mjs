@@ -44,6 +44,24 @@ export const mirrorPassMutants = [
     edits: [['pauseMirror', 'paused: true', 'paused: false']],
   },
   {
+    name: 'mirror: an unrelated history replaces the entries',
+    tests: ['test/fault-injection/failure-modes/mirror-changes.test.ts'],
+    grep: 'stops at an unrelated history',
+    edits: [['requireRelatedHistory', 'repositories.length > 0', 'false']],
+  },
+  {
+    name: 'mirror: a repository that has turned private is published until the next listing',
+    tests: ['test/fault-injection/failure-modes/mirrored-organizations.test.ts'],
+    grep: 'FM-77',
+    edits: [['Organizations.verify', 'repository?.isPrivate === false', 'true']],
+  },
+  {
+    name: 'mirror: an incomplete list pauses the repositories that it lacks',
+    tests: ['test/fault-injection/failure-modes/mirrored-organizations.test.ts'],
+    grep: 'FM-78',
+    edits: [['HostClient.listRepositories', '!listed.has(id)', 'false']],
+  },
+  {
     name: "mirror: the hub lets a person's version count",
     tests: ['test/fault-injection/mirror/mirror.test.ts'],
     edits: [['markAsDraft', '!lacksMark(entry)', 'true']],

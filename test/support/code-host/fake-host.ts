@@ -131,6 +131,8 @@ export class FakeHost {
   apiUrl = '';
   /** The variables that Git needs to trust the server. */
   gitEnv: Record<string, string> = {};
+  /** The server that Git's requests are redirected to. */
+  gitRedirect: string | undefined;
   private readonly servers: http.Server[] = [];
   private lastId = 0;
 
@@ -226,6 +228,8 @@ export class FakeHost {
     body: Buffer,
     response: http.ServerResponse,
   ): void {
+    if (this.gitRedirect !== undefined)
+      return void response.writeHead(301, { location: this.gitRedirect + url.pathname + url.search }).end();
     const [name = '', action = ''] = url.pathname.slice(1).split('.git/');
     const service = url.searchParams.get('service') ?? action;
     const isPush = service === 'git-receive-pack';

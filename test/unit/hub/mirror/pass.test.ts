@@ -270,6 +270,22 @@ describe("a mirror's pass", () => {
       });
     }
 
+    it("reports a file whose name isn't recognized because of a control character", async function () {
+      if (process.platform === 'win32') return;
+      const files = ['.context/entries/decisions/a.md\r', 'docs/adr/0002-queue.md\r', 'docs/adr/0003-utc.m\u001bd'];
+      const mirror = new Mirror({
+        [CRON]: formatAdr('Cron'),
+        'docs/adr/0004-a\nb.md': formatAdr('Logs'),
+        'Icon\r': '',
+      });
+      const { versions, problems } = await mirror.pass(Object.fromEntries(files.map((file) => [file, rest])));
+      assert.deepEqual(listTitles(versions), ['Cron', 'Logs']);
+      assert.deepEqual(
+        problems.map(({ file }) => file),
+        files,
+      );
+    });
+
     it('retires the records of a folder that has only a README left', async () => {
       const mirror = new Mirror({ [CRON]: formatAdr('Cron') });
       await mirror.pass();

@@ -1,0 +1,58 @@
+/** What the forms of `ctx hub mirror` share: their options, their requests to the hub, and the list that they print. */
+import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
+import { DAY_MS } from '../../core/base/units';
+import { requestLocalHub } from '../../core/machine/local-hub/control-client';
+import { promptConfirm } from '../../core/machine/terminal/process-io';
+import type { MirrorList } from '../mirror/organization/organization-actions';
+import type { CommandFlags, CommandRun } from './command-helpers';
+import { formatMirror, isUneventful, toMirrorJson } from './mirror-text';
+import { formatOrganization, toOrganizationJson } from './organization-text';
+
+export type MirrorFlags = CommandFlags<
+  'project' | 'branch' | 'folder' | 'allow' | 'remove' | 'archive' | 'org' | 'tokenFile',
+  'now' | 'resume' | 'reread' | 'yes' | 'dryRun' | 'findRecords' | 'private'
+> &
+  Readonly<Partial<Record<'records' | 'include' | 'exclude', readonly string[]>>>;
+export type MirrorRun = CommandRun<MirrorFlags>;
+
+/** The hub limits each step of a pass, so this only ends the wait for a hub that is hung. */
+const TIMEOUT_MS = DAY_MS;
+
+export const NO_MIRRORS = 'No repository is mirrored. To add one: ctx hub mirror <url>';
+
+export const request = async <T>({ dataDir, io }: MirrorRun, action: string, parameters: object = {}): Promise<T> =>
+  (await requestLocalHub(dataDir, `mirror_${action}`, parameters, TIMEOUT_MS, io.signal)) as T;
+
+/** @param isUpdate whether the command has run passes, and fails if one has */
+export function printMirrors(run: MirrorRun, { mirrors, organizations = [] }: MirrorList, isUpdate: boolean): void {
+  const followedUrls = new Set(organizations.map(({ organization }) => organization.url));
+  const isFolded = (mirror: MirrorList['mirrors'][number]): boolean =>
+    followedUrls.has(mirror.settings?.member?.organization ?? '') && isUneventful(mirror);
+  const blocks = [
+    ...organizations.map((status) => {
+      const members = mirrors.filter(({ settings }) => settings?.member?.organization === status.organization.url);
+      return formatOrganization(status, members.filter(isFolded), isUpdate);
+    }),
+    ...mirrors.filter((mirror) => !isFolded(mirror)).map((mirror) => formatMirror(mirror, isUpdate)),
+  ];
+  const json = {
+    mirrors: mirrors.map(toMirrorJson),
+    ...(organizations.length > 0 && { organizations: organizations.map(toOrganizationJson) }),
+  };
+  run.printResult('hub_mirrors', json, blocks.join('\n') || `${NO_MIRRORS}\n`);
+  const [code] = [
+    ...[...organizations, ...mirrors].flatMap(({ failure }) => failure?.code ?? []),
+    ...organizations.flatMap(({ outcome }) => outcome?.problems.flatMap((problem) => problem.code ?? []) ?? []),
+  ];
+  if (isUpdate && code !== undefined) run.exit.code = ERROR_CODE_INFO[code].exit;
+}
+
+/**
+ * @param action what `--yes` would do, such as "add the mirror"
+ * @throws HubError `usage` if there is nobody to ask
+ */
+export async function confirm({ io, flags }: MirrorRun, question: string, action: string): Promise<boolean> {
+  if (flags.yes === true) return true;
+  if (io.stdinIsTty) return promptConfirm(`${question} [y/N] `, io.signal);
+  throw new HubError('usage', `Nothing was changed. To ${action} without a prompt, pass --yes.`);
+}

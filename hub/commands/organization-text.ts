@@ -1,0 +1,167 @@
+/** What `ctx hub mirror` prints about an organization. */
+import { formatUtcTime, pluralize } from '../../core/base/units';
+import type { Organization } from '../data-dir/organization-list';
+import type { MirrorStatus } from '../mirror/mirror-service';
+import type { ChangeKind, MemberChange } from '../mirror/organization/compare';
+import type { OrganizationPreview, OrganizationStatus } from '../mirror/organization/organization-service';
+import type { Addition, OrganizationPlan } from '../mirror/organization/plan';
+import { PAUSE_REASONS } from '../mirror/pauses';
+import {
+  formatLines,
+  formatList,
+  formatReaders,
+  MERGE_NOTICE,
+  summarizeMirror,
+  toErrorJson,
+  toPreviewJson,
+} from './mirror-text';
+
+type Findings = Pick<OrganizationPlan, 'leftOut' | 'problems'>;
+
+/** Pairs a text with whether it applies. */
+const select = (...items: readonly (readonly [applies: boolean, text: string])[]): string[] =>
+  items.flatMap(([applies, text]) => (applies ? text : []));
+
+function formatSettings({ include, exclude, includesPrivate }: Organization): string {
+  return [
+    includesPrivate ? 'public and private repositories' : 'public repositories',
+    ...select(
+      [include.length > 0, `matching ${include.join(', ')}`],
+      [exclude.length > 0, `except ${exclude.join(', ')}`],
+    ),
+  ].join(', ');
+}
+
+function formatFindings({ leftOut, problems }: Findings): string[] {
+  const reasons: readonly (readonly [readonly string[], string])[] = [
+    [leftOut.empty, 'without records or .context'],
+    [leftOut.private, 'private (--private includes them)'],
+    [leftOut.fork, leftOut.fork.length === 1 ? 'fork' : 'forks'],
+    [leftOut.excluded, 'by --include or --exclude'],
+    [leftOut.removed, 'removed by an operator (add each by its address)'],
+  ];
+  const counts = reasons.flatMap(([names, reason]) => (names.length === 0 ? [] : `${names.length} ${reason}`));
+  return [
+    ...select([counts.length > 0, `Left out: ${counts.join(', ')}`]),
+    ...formatList(
+      'Not mirrored:',
+      problems.map(({ name, message }) => `${name}: ${message}`),
+    ),
+  ];
+}
+
+function formatAddition({ repository: { name, isArchived, isPrivate }, preview }: Addition): string {
+  const { settings, found, retired, held, problems, leftOut = [], replaces } = preview;
+  const facts = select(
+    [found.records > 0 || found.entries + found.rules === 0, pluralize(found.records, 'decision record')],
+    [found.entries > 0, pluralize(found.entries, 'entry', 'entries')],
+    [found.rules > 0, pluralize(found.rules, 'rule')],
+    [isPrivate, 'private'],
+    [isArchived, 'archived'],
+    [retired.length > 0, `retires ${retired.length} that the branch doesn't have`],
+    [held.length > 0, `${held.length} held back`],
+    [problems.length > 0, pluralize(problems.length, 'problem')],
+    [leftOut.length > 0, `${pluralize(leftOut.length, 'folder')} left out`],
+    [replaces === 'mirror', "takes over another node's stale mirror"],
+    [replaces === 'token' || replaces === 'link', `revokes the ${replaces} of its share job`],
+  );
+  return `${name}${settings.project === name ? '' : ` as ${settings.project}`}: ${facts.join(', ')}`;
+}
+
+function formatChange({ project, kinds, name, member }: MemberChange): string {
+  const reason = member.pause && PAUSE_REASONS[member.pause];
+  const texts: Readonly<Record<ChangeKind, string>> = {
+    adopt: 'already mirrored, and now kept up to date with the organization',
+    rename: `renamed to ${name}`,
+    archive: 'to be archived',
+    unarchive: 'no longer archived',
+    pause: `to be paused, because its repository ${reason}`,
+    resume: 'to be resumed',
+    remove: `to be removed, because it ${reason}. Its entries stay`,
+  };
+  return `${project}: ${kinds.map((kind) => texts[kind]).join(', ')}`;
+}
+
+/** Lists every repository, because the operator decides about all of them at once. */
+export function formatOrganizationPreview(preview: OrganizationPreview): string {
+  const { organization, repositoryCount, additions, changes } = preview;
+  const readers = [...new Set(additions.flatMap((addition) => addition.preview.readers))].sort();
+  const isUnencrypted = organization.tokenFile !== undefined && organization.url.startsWith('http:');
+  return formatLines(`Mirror ${organization.url}: ${formatSettings(organization)}`, [
+    `Found: ${pluralize(repositoryCount, 'repository', 'repositories')}`,
+    `To mirror: ${additions.length}`,
+    ...additions.map((addition) => `  ${formatAddition(addition)}`),
+    ...formatList(`To change: ${changes.length}`, changes.map(formatChange), Infinity),
+    ...formatFindings(preview),
+    ...select(
+      [additions.length > 0, formatReaders(readers)],
+      [organization.includesPrivate, 'Readers get private repositories too, even without access to them.'],
+      [organization.tokenFile === undefined, "Without --token-file, the host doesn't list private repositories."],
+      [isUnencrypted, 'The address starts with http:, so the token travels unencrypted.'],
+    ),
+    'The hub checks the list about hourly, and adds new repositories without asking.',
+    MERGE_NOTICE,
+  ]);
+}
+
+/** @param members the mirrors that need only a line each */
+export function formatOrganization(
+  status: OrganizationStatus,
+  members: readonly MirrorStatus[],
+  isUpdate: boolean,
+): string {
+  const { organization, state, failure, outcome } = status;
+  const formatMember = (mirror: MirrorStatus): string => {
+    const { publishedIds = [], retired = [] } = isUpdate ? (mirror.lastPass ?? {}) : {};
+    const changes = select(
+      [publishedIds.length > 0, `published ${publishedIds.length}`],
+      [retired.length > 0, `retired ${retired.length}`],
+    );
+    return `  ${[summarizeMirror(mirror), ...changes].join(', ')}`;
+  };
+  return formatLines(`${organization.url}: ${state === 'ok' ? 'up to date' : state}`, [
+    `Follows ${formatSettings(organization)}`,
+    ...(outcome
+      ? [
+          `${pluralize(outcome.repositoryCount, 'repository', 'repositories')}, last listed ${formatUtcTime(outcome.checkedAt)}`,
+        ]
+      : []),
+    ...[failure?.problem, failure?.advice].flatMap((line) => line ?? []),
+    ...(members.length > 0 ? ['Mirrors:', ...members.map(formatMember)] : []),
+    ...(outcome ? formatFindings(outcome) : []),
+  ]);
+}
+
+const toSettingsJson = ({ url, host, tokenFile, include, exclude, includesPrivate }: Organization) => ({
+  url,
+  host,
+  token_file: tokenFile,
+  include,
+  exclude,
+  private: includesPrivate,
+});
+
+const toFindingsJson = ({
+  repositoryCount,
+  leftOut,
+  problems,
+}: Findings & Pick<OrganizationPlan, 'repositoryCount'>) => ({
+  repositories: repositoryCount,
+  left_out: leftOut,
+  problems,
+});
+
+export const toOrganizationJson = ({ organization, state, failure, outcome }: OrganizationStatus): object => ({
+  ...toSettingsJson(organization),
+  state,
+  checked_at: outcome?.checkedAt,
+  error: failure && toErrorJson(failure),
+  ...(outcome && toFindingsJson(outcome)),
+});
+
+export const toOrganizationPreviewJson = (preview: OrganizationPreview): object => ({
+  ...toSettingsJson(preview.organization),
+  ...toFindingsJson(preview),
+  previews: preview.additions.map((addition) => toPreviewJson(addition.preview)),
+  changes: preview.changes.map(({ project, name, kinds }) => ({ project, name, kinds })),
+});

@@ -1,0 +1,57 @@
+/** Chooses the project of a new mirror: the one that the repository's clones use, and never another repository's. */
+import { HubError } from '../../core/base/errors';
+import type { Membership } from '../data-dir/mirror-list';
+import type { ClientDirectory } from '../state/client-directory';
+import type { ClientRecord } from '../state/records';
+import type { ProjectInfo } from './messages';
+
+/** What an organization knows about one of its repositories. */
+export interface Newcomer {
+  readonly member: Membership;
+  /** The organization may not be stored yet, or with another token. */
+  readonly token: string;
+  /** Whether a name is another repository's. Copies of a template have the same history, but aren't the same. */
+  readonly isReserved: (project: string) => boolean;
+}
+
+const askForProject = (reason: string, advice = 'Name it with --project <name>.'): HubError =>
+  new HubError('config', `Which project is this? ${reason}`, { advice, subcode: 'project_taken' });
+
+const getRepository = ({ repository, mirror }: ClientRecord): string | undefined => repository ?? mirror?.repository;
+
+/** @param hasEntries whether a project has ever shared anything */
+export async function chooseProject(
+  { repositories, recordedName, defaultName, isCopy }: ProjectInfo,
+  clients: ClientDirectory,
+  hasEntries: (project: string) => Promise<boolean>,
+  newcomer: Newcomer | undefined,
+): Promise<string> {
+  if (recordedName !== undefined && isCopy)
+    throw askForProject(`Its .context/project.yml records ${recordedName}, but for another repository or folder.`);
+  const isRelated = (record: ClientRecord): boolean => repositories.includes(getRepository(record) ?? '');
+  const isFree = (name: string): boolean => name === defaultName || newcomer?.isReserved(name) !== true;
+  const records = clients.list().filter(({ id }) => clients.findActive(id) !== undefined);
+  const usedNames = [...new Set(records.filter(isRelated).map(({ project }) => project))].filter(isFree);
+  if (recordedName === undefined && usedNames.length > 1 && !usedNames.includes(defaultName))
+    throw askForProject(`Its clones are connected as ${usedNames.join(' and ')}.`);
+  // A removed mirror's entries are still there.
+  const pastMirror = clients.list().findLast((record) => record.mirror && isRelated(record) && isFree(record.project));
+  const usedName = usedNames.length === 0 ? pastMirror?.project : usedNames.length === 1 ? usedNames[0] : undefined;
+  const project = recordedName ?? usedName ?? defaultName;
+
+  const mirror = clients.findMirror(project);
+  if (mirror !== undefined && isRelated(mirror)) {
+    const advice = `If it has moved, pass --project ${project}. If it is a fork, pass another name.`;
+    throw askForProject(`It has the same history as ${project}, which is already mirrored.`, advice);
+  }
+  if (mirror !== undefined) throw askForProject(`${project} already has another mirror.`);
+  if (!isFree(project)) throw askForProject(`${project} is the name of another repository.`);
+  if (usedNames.includes(project)) return project;
+  if (records.some((record) => record.project === project && record.repository !== undefined))
+    throw askForProject(`Another repository shares as ${project}.`);
+  // Nobody looks at what an organization adds later, so any sign of use is enough.
+  const isUsed = records.some((record) => record.project === project) || (await hasEntries(project));
+  if (newcomer !== undefined && isUsed && project !== pastMirror?.project)
+    throw askForProject(`The hub already has a project named ${project}.`);
+  return project;
+}

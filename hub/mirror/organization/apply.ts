@@ -1,0 +1,70 @@
+/** Carries out an organization's plan. One repository that fails doesn't stop the others. */
+import type { MirrorService } from '../mirror-service';
+import { changeMirror, findMirror, isArchived } from '../pass-context';
+import type { MemberChange } from './compare';
+import {
+  type Addition,
+  createTakenError,
+  describeFailure,
+  type OrganizationPlan,
+  type RepositoryProblem,
+} from './plan';
+import type { Progress } from './progress';
+
+const recordArchived = ({ context }: MirrorService, project: string, archived: boolean): Promise<void> =>
+  changeMirror(context, project, (mirror) => ({ ...mirror, member: mirror.member && { ...mirror.member, archived } }));
+
+/** A mirror that has published nothing yet keeps trying, and the next listing archives it. */
+async function archive(mirrors: MirrorService, project: string): Promise<void> {
+  if (mirrors.context.hub.engine.clients.findMirror(project)?.last_pass?.commit === undefined) return;
+  await mirrors.archive(project);
+  await recordArchived(mirrors, project, true);
+}
+
+async function add(mirrors: MirrorService, { repository, preview: { settings, replaces } }: Addition): Promise<void> {
+  // The name may have been taken since the preview.
+  const isMirrored = mirrors.context.hub.engine.clients.findMirror(settings.project) !== undefined;
+  if (isMirrored && replaces !== 'mirror') throw createTakenError(settings.project);
+  await mirrors.add(settings);
+  if (repository.isArchived) await archive(mirrors, settings.project);
+}
+
+async function change(mirrors: MirrorService, { kinds, project, url, folder, member }: MemberChange): Promise<void> {
+  const mirror = findMirror(mirrors.context, project);
+  if (mirror === undefined) return;
+  if (kinds.includes('remove')) {
+    await mirrors.remove(project);
+    return;
+  }
+  await mirrors.relink(project, url, member);
+  const restarts = isArchived(mirrors.context, project)
+    ? kinds.includes('unarchive')
+    : mirror.paused && kinds.includes('resume');
+  if (restarts) await mirrors.add((await mirrors.preview({ url, folder, project, continues: true })).settings);
+  else await mirrors.update([project]);
+  if (kinds.includes('unarchive')) await recordArchived(mirrors, project, false);
+  if (kinds.includes('archive')) await archive(mirrors, project);
+}
+
+/** @returns the repositories that failed */
+export async function applyPlan(
+  mirrors: MirrorService,
+  { organization, changes, additions }: OrganizationPlan,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<readonly RepositoryProblem[]> {
+  const steps = [
+    ...changes.map((item) => ({ name: item.name, run: () => change(mirrors, item) })),
+    ...additions.map((item) => ({ name: item.repository.name, run: () => add(mirrors, item) })),
+  ];
+  const problems = await progress.map(steps, async ({ name, run }) => {
+    try {
+      signal.throwIfAborted();
+      await run();
+      return [];
+    } catch (error) {
+      return [describeFailure(organization, name, error)];
+    }
+  });
+  return problems.flat();
+}

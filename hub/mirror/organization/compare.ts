@@ -1,0 +1,97 @@
+/** Compares an organization's list of repositories with the mirrors that the hub has. No I/O. */
+import path from 'node:path';
+import picomatch from 'picomatch';
+import { groupBy } from '../../../core/base/group-by';
+import { isSameRepository, normalizeRemoteUrl } from '../../../core/git/remote-url';
+import type { Membership, Pause, StoredMirror } from '../../data-dir/mirror-list';
+import type { Organization } from '../../data-dir/organization-list';
+import { getCloneUrl, getRepositoryName } from './address';
+import type { Repository } from './host-client';
+
+export type ChangeKind = 'adopt' | 'rename' | 'archive' | 'unarchive' | 'pause' | 'resume' | 'remove';
+
+/** What happens to a mirror that the hub already has. */
+export interface MemberChange extends Pick<StoredMirror, 'project' | 'url' | 'folder'> {
+  readonly kinds: readonly ChangeKind[];
+  /** The repository's name in the organization. */
+  readonly name: string;
+  readonly member: Membership;
+}
+
+export type Omission = Exclude<Pause, 'missing'> | 'fork';
+
+/** As in `.gitignore`, a glob without a slash matches at any depth, and one that matches a subgroup matches all in it. */
+function compileGlobs(globs: readonly string[]): (repository: Repository) => boolean {
+  const patterns = globs.flatMap((glob) => {
+    const pattern = glob.includes('/') ? glob : `**/${glob}`;
+    return [pattern, `${pattern}/**`];
+  });
+  const isMatch = picomatch(patterns, { nocase: true, dot: true, nonegate: true, windows: false });
+  return ({ name }) => isMatch(name);
+}
+
+/** Returns a function that says why the organization's settings leave a repository out. */
+export function createFilter(organization: Organization): (repository: Repository) => Omission | undefined {
+  const { include, exclude, includesPrivate } = organization;
+  const [isIncluded, isExcluded] = [compileGlobs(include.length === 0 ? ['*'] : include), compileGlobs(exclude)];
+  return (repository) => {
+    if (!isIncluded(repository) || isExcluded(repository)) return 'excluded';
+    if (repository.isFork) return 'fork';
+    return repository.isPrivate && !includesPrivate ? 'private' : undefined;
+  };
+}
+
+/** Returns a function that finds a mirror's repository: by its ID, or by its address if it was added on its own. */
+export function createRepositoryFinder(
+  organization: Organization,
+  repositories: readonly Repository[],
+): (mirror: Pick<StoredMirror, 'url' | 'member'>) => Repository | undefined {
+  const getKey = (url: string): string => path.posix.basename(normalizeRemoteUrl(url));
+  const byId = new Map(repositories.map((repository) => [repository.id, repository]));
+  const byName = groupBy(repositories, ({ name }) => getKey(getCloneUrl(organization, name)));
+  return ({ url, member }) => {
+    // A repository keeps its ID when it moves to another organization on the same server.
+    if (member !== undefined)
+      return member.organization.startsWith(`${organization.serverUrl}/`) ? byId.get(member.id) : undefined;
+    return byName
+      .get(getKey(url))
+      ?.find(({ name }) => isSameRepository(normalizeRemoteUrl(getCloneUrl(organization, name)), url));
+  };
+}
+
+/**
+ * @param omission why the settings leave the repository out
+ * @param isRequested whether an operator confirms the change
+ */
+export function planMemberChange(
+  organization: Organization,
+  mirror: Pick<StoredMirror, 'project' | 'url' | 'folder' | 'member' | 'paused'>,
+  repository: Repository | undefined,
+  omission: Omission | undefined,
+  isRequested: boolean,
+): MemberChange | undefined {
+  const { project, folder } = mirror;
+  const previous = mirror.member?.organization === organization.url ? mirror.member : undefined;
+  if (repository === undefined || omission !== undefined) {
+    if (previous === undefined) return undefined;
+    const pause = omission === 'fork' ? 'excluded' : (omission ?? 'missing');
+    const kind = pause === 'excluded' && isRequested ? 'remove' : 'pause';
+    if (kind === 'pause' && previous.pause === pause) return undefined;
+    const name = repository?.name ?? getRepositoryName(organization, mirror.url);
+    return { kinds: [kind], project, name, url: mirror.url, folder, member: { ...previous, pause } };
+  }
+  const { id, name, isArchived } = repository;
+  const url = getCloneUrl(organization, name);
+  const wasArchived = mirror.member?.archived === true;
+  const conditions: readonly (readonly [ChangeKind, boolean])[] = [
+    ['adopt', previous === undefined],
+    ['rename', previous !== undefined && url !== mirror.url],
+    ['resume', previous?.pause !== undefined || (mirror.paused && isRequested)],
+    ['archive', isArchived && !wasArchived],
+    // That would publish, which after a restore only an operator may start.
+    ['unarchive', !isArchived && wasArchived && (isRequested || !mirror.paused)],
+  ];
+  const kinds = conditions.flatMap(([kind, applies]) => (applies ? kind : []));
+  const member = { organization: organization.url, id, archived: wasArchived };
+  return kinds.length === 0 ? undefined : { kinds, project, name, url, folder, member };
+}

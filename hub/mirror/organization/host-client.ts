@@ -1,0 +1,129 @@
+/** Asks a code host about an organization. */
+import { HubError, onHubError } from '../../../core/base/errors';
+import { ApiClient } from '../../../core/machine/api-client';
+import type { Organization } from '../../data-dir/organization-list';
+import { isBelow } from './address';
+import { type HostedRepository, HOSTS, isGitHubCloud } from './hosts';
+
+export type Location = Pick<Organization, 'url' | 'host' | 'serverUrl'>;
+
+export interface Repository extends HostedRepository {
+  /** Its path within the organization. */
+  readonly name: string;
+}
+
+const createPartialError = (detail: string): HubError =>
+  new HubError('unreachable', `The list of repositories is incomplete (${detail}), so nothing was changed.`);
+
+export class HostClient {
+  private readonly api: ApiClient;
+  private readonly name: string;
+
+  constructor(
+    private readonly location: Location,
+    private readonly token: string,
+    signal: AbortSignal,
+  ) {
+    const { url, host, serverUrl } = location;
+    const { getApiUrl, pageSizeParameter } = HOSTS[host];
+    this.name = url.slice(serverUrl.length + 1);
+    this.api = new ApiClient({
+      baseUrl: getApiUrl(serverUrl),
+      token,
+      signal,
+      pageSizeParameter,
+      permissionAdvice:
+        token === ''
+          ? 'Pass a read-only token with --token-file.'
+          : "Put a token that can read the organization and its repositories in the token's file.",
+      retryAdvice: token === '' ? 'Pass a token with --token-file, or try again' : 'Try again',
+    });
+  }
+
+  /** Returns the organization's name as the host spells it, or undefined if it doesn't have one. */
+  findName(): Promise<string | undefined> {
+    const { getOrganizationRoute, nameSchema } = HOSTS[this.location.host];
+    return this.api.find(getOrganizationRoute(this.name), nameSchema);
+  }
+
+  /** @returns undefined if the organization no longer has the repository, as far as the token can see */
+  async findRepository(id: number, name: string): Promise<Repository | undefined> {
+    const { getRepositoryRoute, repositorySchema } = HOSTS[this.location.host];
+    const repository = await this.api.find(getRepositoryRoute({ id, path: `${this.name}/${name}` }), repositorySchema);
+    return repository?.id === id ? this.addName(repository)[0] : undefined;
+  }
+
+  /**
+   * Lists all repositories, oldest first.
+   * @param known the names of the mirrored repositories by ID. If one is missing, the host must confirm that.
+   * @throws HubError if the list is empty or incomplete
+   */
+  async listRepositories(known: ReadonlyMap<number, string>): Promise<readonly Repository[]> {
+    // Gitea lists the last changed repository first, so a push between two pages is enough to miss one.
+    const listed = (await this.readList()) ?? (await this.readList());
+    if (listed === undefined) throw createPartialError('it has fewer than the host has counted');
+    const repositories = [...listed.values()].flatMap((repository) => this.addName(repository));
+    if (repositories.length === 0) {
+      throw new HubError('bad_data', `${this.location.url} lists no repositories, so nothing was changed.`, {
+        advice:
+          this.token === ''
+            ? 'To see private ones, pass --token-file.'
+            : 'Check which repositories the token can read.',
+      });
+    }
+    for (const [id, name] of known)
+      if (!listed.has(id) && (await this.findRepository(id, name)) !== undefined)
+        throw createPartialError(`it lacks ${name}`);
+    return repositories.sort((a, b) => a.id - b.id);
+  }
+
+  /** @returns undefined if the host has counted more repositories than it has listed */
+  private async readList(): Promise<ReadonlyMap<number, HostedRepository> | undefined> {
+    const { getOrganizationRoute, listRoute, repositorySchema } = HOSTS[this.location.host];
+    const route = getOrganizationRoute(this.name) + listRoute;
+    const repositories = new Map<number, HostedRepository>();
+    let expectedCount = NaN;
+    for await (const { items, total } of this.api.listPages(route, repositorySchema)) {
+      for (const repository of items) repositories.set(repository.id, repository);
+      expectedCount = total;
+    }
+    return repositories.size < expectedCount ? undefined : repositories;
+  }
+
+  private addName(repository: HostedRepository): readonly Repository[] {
+    return isBelow(repository.path, this.name)
+      ? [{ ...repository, name: repository.path.slice(this.name.length + 1) }]
+      : [];
+  }
+}
+
+/** A server may be installed under a path, and a GitLab group may be inside another. */
+function listLocations(url: string): readonly Location[] {
+  const { origin, pathname } = new URL(url);
+  if (isGitHubCloud(origin)) return [{ url, host: 'github', serverUrl: origin }];
+  const parts = pathname.split('/').slice(1);
+  const getServerUrl = (depth: number): string => [origin, ...parts.slice(0, depth)].join('/');
+  return [
+    ...parts.slice(0, 3).map((_, depth): Location => ({ url, host: 'gitlab', serverUrl: getServerUrl(depth) })),
+    { url, host: 'gitea', serverUrl: getServerUrl(parts.length - 1) },
+    ...(parts.length === 1 ? [{ url, host: 'github', serverUrl: origin } as const] : []),
+  ];
+}
+
+/** Finds out which kind of host has an organization, by asking the same server in each kind's way. */
+export async function locateOrganization(url: string, token: string, signal: AbortSignal): Promise<Location> {
+  let denial: HubError | undefined;
+  for (const location of listLocations(url)) {
+    // A server responds to another kind's route with a page, or a demand to sign in.
+    const skip = (error: HubError): undefined => void (denial ??= error.code === 'forbidden' ? error : undefined);
+    const client = new HostClient(location, token, signal);
+    const name = await client.findName().catch(onHubError(skip, 'forbidden', 'bad_data', 'invalid'));
+    if (name !== undefined) return { ...location, url: `${location.serverUrl}/${name}` };
+  }
+  throw (
+    denial ??
+    new HubError('config', `${url} isn't a GitHub organization, a GitLab group or a Gitea organization.`, {
+      advice: `Check the address. If it is private, ${token === '' ? 'pass --token-file' : 'check that the token can read it'}. For one repository, leave out --org.`,
+    })
+  );
+}

@@ -1,0 +1,219 @@
+/** Adds and removes organizations, and keeps their mirrors in step with their lists of repositories. */
+import { randomUUID } from 'node:crypto';
+import type { Logger } from 'pino';
+import { HubError } from '../../../core/base/errors';
+import { SerialQueue } from '../../../core/base/serial-queue';
+import { HOUR_MS } from '../../../core/base/units';
+import type { StoredMirror } from '../../data-dir/mirror-list';
+import type { Organization } from '../../data-dir/organization-list';
+import { CHECK_INTERVAL_MS } from '../limits';
+import type { CallFailure } from '../messages';
+import type { MirrorService } from '../mirror-service';
+import { isArchived, toCallFailure, toHubError } from '../pass-context';
+import { describeRestore } from '../pauses';
+import { applyPlan } from './apply';
+import type { Organizations } from './organizations';
+import { type Finding, type OrganizationPlan, planOrganization } from './plan';
+import { Progress } from './progress';
+import { type OrganizationRequest, resolveSettings } from './settings';
+
+/** The pause before a listing that comes early, because one has failed or a mirror has. */
+const RETRY_MS = 5 * CHECK_INTERVAL_MS;
+
+type Outcome = Pick<OrganizationPlan, 'repositoryCount' | 'leftOut' | 'problems'> & { readonly checkedAt: string };
+
+export interface OrganizationStatus {
+  readonly organization: Organization;
+  readonly state: 'ok' | 'starting' | 'failing' | 'paused';
+  readonly failure?: CallFailure | undefined;
+  /** What the last complete listing has found. */
+  readonly outcome?: Outcome | undefined;
+}
+
+export interface OrganizationPreview extends Omit<OrganizationPlan, 'selection'> {
+  readonly planId: string;
+}
+
+/** What has happened to an organization since the hub started. */
+interface Activity extends Pick<OrganizationStatus, 'failure' | 'outcome'> {
+  readonly dueAtMs: number;
+  readonly retryAtMs: number;
+  /** The projects that were failing after the last listing. */
+  readonly failingProjects: ReadonlySet<string>;
+}
+
+export class OrganizationService {
+  readonly progress = new Progress();
+  private readonly activities = new Map<string, Activity>();
+  private readonly findings = new Map<string, Finding>();
+  private readonly queue = new SerialQueue();
+  private readonly closing = new AbortController();
+  private timer: NodeJS.Timeout | undefined;
+  /** The plan that waits for an operator's answer. */
+  private pending: (OrganizationPlan & { readonly planId: string }) | undefined;
+
+  constructor(
+    private readonly organizations: Organizations,
+    private readonly mirrors: MirrorService,
+    private readonly log: Logger,
+  ) {}
+
+  start(): void {
+    this.update((url) => this.isDue(url)).catch((error: unknown) => this.log.error(toHubError(error).message));
+    this.timer = setInterval(() => {
+      // The error was logged at the start, and `ctx hub mirror` repeats it.
+      if (this.queue.size === 0) this.update((url) => this.isDue(url)).catch(() => undefined);
+    }, CHECK_INTERVAL_MS).unref();
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.timer);
+    this.closing.abort(new HubError('going_away', 'The hub is stopping.'));
+    await this.queue.settled();
+  }
+
+  describe(): readonly OrganizationStatus[] {
+    return this.organizations.all.map((organization) => {
+      if (organization.paused) return { organization, state: 'paused', failure: describeRestore('organization') };
+      const { failure, outcome } = this.activities.get(organization.url) ?? {};
+      return { organization, state: failure ? 'failing' : outcome ? 'ok' : 'starting', failure, outcome };
+    });
+  }
+
+  async list(): Promise<readonly OrganizationStatus[]> {
+    await this.organizations.load();
+    return this.describe();
+  }
+
+  preview(request: OrganizationRequest): Promise<OrganizationPreview> {
+    return this.enqueue(async () => {
+      const organization = await resolveSettings(this.organizations, request, this.closing.signal);
+      this.pending = { ...(await this.plan(organization, true)), planId: randomUUID() };
+      const { selection: _, ...preview } = this.pending;
+      return preview;
+    });
+  }
+
+  /** Does what a preview has shown. @returns the projects that it has added or changed */
+  add(planId: string): Promise<readonly string[]> {
+    return this.enqueue(async () => {
+      const plan = this.pending;
+      if (plan?.planId !== planId)
+        throw new HubError('config', 'Nothing was changed, because the preview is outdated. Run the command again.');
+      this.pending = undefined;
+      await this.organizations.save(plan.organization);
+      const visibility = plan.organization.includesPrivate ? 'private' : 'public';
+      this.mirrors.context.hub.audit.note('mirror_organization', { by: 'control', visibility });
+      await this.apply(plan);
+      return [...plan.changes, ...plan.additions.map(({ preview }) => preview.settings)].map(({ project }) => project);
+    });
+  }
+
+  /** Deletes the clones of a preview that wasn't accepted. */
+  discard(planId: string): Promise<void> {
+    return this.enqueue(async () => {
+      if (this.pending?.planId !== planId) return;
+      const { additions } = this.pending;
+      this.pending = undefined;
+      for (const { preview } of additions) await this.mirrors.discard(preview.settings);
+    });
+  }
+
+  /** Lists the organizations' repositories, and makes the changes. Each organization's failure goes into its status. */
+  update(isSelected: (url: string) => boolean = () => true): Promise<void> {
+    return this.enqueue(async () => {
+      for (const organization of this.organizations.all) {
+        if (organization.paused || !isSelected(organization.url)) continue;
+        await this.plan(organization, false)
+          .then((plan) => this.apply(plan))
+          .catch((error: unknown) => this.recordFailure(organization, toHubError(error)));
+      }
+    });
+  }
+
+  /** Removing an archived mirror would make its entries look current, so it stays. @returns the removed projects */
+  remove(address: string): Promise<readonly string[] | undefined> {
+    return this.enqueue(async () => {
+      const { url } = this.organizations.find(address) ?? {};
+      if (url === undefined) return undefined;
+      await this.mirrors.load();
+      const projects = this.listMembers(url).flatMap(({ project }) =>
+        isArchived(this.mirrors.context, project) ? [] : project,
+      );
+      for (const project of projects) await this.mirrors.remove(project);
+      await this.mirrors.context.mirrors.update((mirrors) =>
+        mirrors.map((mirror) => (mirror.member?.organization === url ? { ...mirror, member: undefined } : mirror)),
+      );
+      await this.organizations.remove(url);
+      this.activities.delete(url);
+      this.pending = undefined;
+      return projects;
+    });
+  }
+
+  private enqueue<T>(work: () => Promise<T>): Promise<T> {
+    return this.queue.run(() => this.organizations.load().then(work));
+  }
+
+  private listMembers(url: string): readonly StoredMirror[] {
+    return this.mirrors.context.mirrors.all.filter(({ member }) => member?.organization === url);
+  }
+
+  private listFailingProjects(url: string): readonly string[] {
+    return this.listMembers(url).flatMap(({ project }) => (this.mirrors.passes.find(project)?.failure ? project : []));
+  }
+
+  /** A mirror that starts to fail may have been renamed, deleted or made private. */
+  private isDue(url: string): boolean {
+    const activity = this.activities.get(url);
+    if (activity === undefined || performance.now() >= activity.dueAtMs) return true;
+    const isNew = (project: string): boolean => !activity.failingProjects.has(project);
+    return performance.now() >= activity.retryAtMs && this.listFailingProjects(url).some(isNew);
+  }
+
+  private plan(organization: Organization, isRequested: boolean): Promise<OrganizationPlan> {
+    const { findings, progress, closing } = this;
+    return planOrganization(this.mirrors, organization, { isRequested, findings, progress, signal: closing.signal });
+  }
+
+  private async apply(plan: OrganizationPlan): Promise<void> {
+    const { organization, selection, repositoryCount, leftOut, changes, additions } = plan;
+    const { url } = organization;
+    // A waiting preview would repeat or undo these changes.
+    if (changes.length + additions.length > 0 && this.pending?.organization.url === url) this.pending = undefined;
+    this.organizations.selections.set(url, selection);
+    const listIds = (): number[] => this.listMembers(url).flatMap(({ member }) => member?.id ?? []);
+    const previousIds = [...organization.mirroredIds, ...listIds()];
+    const problems = [...plan.problems, ...(await applyPlan(this.mirrors, plan, this.progress, this.closing.signal))];
+    const excludedIds = new Set(changes.flatMap(({ kinds, member }) => (kinds.includes('remove') ? member.id : [])));
+    const mirroredIds = [...new Set([...previousIds, ...listIds()])].filter((id) => !excludedIds.has(id));
+    if (mirroredIds.join() !== organization.mirroredIds.join())
+      await this.organizations.save({ ...organization, mirroredIds });
+
+    for (const { project, kinds, member } of changes)
+      this.log.info({ project, changes: kinds, pause: member.pause }, "a mirror's repository has changed");
+    const knownProblems = new Set(this.activities.get(url)?.outcome?.problems.map(({ name }) => name));
+    for (const { name, message } of problems)
+      if (!knownProblems.has(name)) this.log.warn({ repository: name }, `repository not mirrored: ${message}`);
+    this.activities.set(url, {
+      outcome: { repositoryCount, leftOut, problems, checkedAt: new Date().toISOString() },
+      dueAtMs: performance.now() + HOUR_MS,
+      retryAtMs: performance.now() + RETRY_MS,
+      failingProjects: new Set(this.listFailingProjects(url)),
+    });
+  }
+
+  private recordFailure({ url }: Organization, error: HubError): void {
+    if (this.closing.signal.aborted) return;
+    const { failure, outcome } = this.activities.get(url) ?? {};
+    if (failure?.problem !== error.problem) this.log.warn(`listing an organization failed: ${error.problem}`);
+    const dueAtMs = performance.now() + Math.max(RETRY_MS, error.retryAfterMs ?? 0);
+    this.activities.set(url, {
+      outcome,
+      failure: toCallFailure(error),
+      dueAtMs,
+      retryAtMs: dueAtMs,
+      failingProjects: new Set(),
+    });
+  }
+}

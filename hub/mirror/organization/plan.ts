@@ -1,0 +1,208 @@
+/** Works out what following an organization would change. It changes nothing but private clones. */
+import path from 'node:path';
+import { type ErrorCode, HubError } from '../../../core/base/errors';
+import { shellCommand } from '../../../core/base/shell-quote';
+import { toProjectName } from '../../../core/entry/entry';
+import type { Organization } from '../../data-dir/organization-list';
+import type { MirrorService } from '../mirror-service';
+import { toHubError } from '../pass-context';
+import type { MirrorPreview } from '../preview';
+import { getCloneUrl, getRepositoryName, isSameAddress } from './address';
+import { createFilter, createRepositoryFinder, type MemberChange, type Omission, planMemberChange } from './compare';
+import { HostClient, type Repository } from './host-client';
+import type { Progress } from './progress';
+import { surveyRepository, type SurveyResult } from './survey';
+import { readTokenFile } from './token-file';
+
+/** A repository that isn't mirrored, although an operator may expect it to be. */
+export interface RepositoryProblem {
+  readonly name: string;
+  readonly message: string;
+  /** Set if something failed, which is tried again. */
+  readonly code?: ErrorCode | undefined;
+}
+
+export interface Addition {
+  readonly repository: Repository;
+  readonly preview: MirrorPreview;
+}
+
+export interface OrganizationPlan {
+  readonly organization: Organization;
+  readonly repositoryCount: number;
+  /** The repositories that its settings allow. */
+  readonly selection: readonly Repository[];
+  readonly additions: readonly Addition[];
+  readonly changes: readonly MemberChange[];
+  /** The names of the repositories that are left out, for each reason. */
+  readonly leftOut: Readonly<Record<Omission | 'empty' | 'removed', readonly string[]>>;
+  readonly problems: readonly RepositoryProblem[];
+}
+
+/** What the last look at a repository has found. It holds until the repository has another commit. */
+export interface Finding {
+  readonly survey: SurveyResult;
+  readonly problem?: RepositoryProblem;
+}
+
+export interface PlanOptions {
+  /** Whether an operator confirms the plan. */
+  readonly isRequested: boolean;
+  /** By clone address. Planning updates them. */
+  readonly findings: Map<string, Finding>;
+  readonly progress: Progress;
+  readonly signal: AbortSignal;
+}
+
+const getDefaultProject = ({ name }: Repository): string => toProjectName(path.posix.basename(name));
+
+export function describeFailure(organization: Organization, name: string, error: unknown): RepositoryProblem {
+  const { code, subcode, problem, message } = toHubError(error);
+  if (subcode !== 'project_taken') return { name, message, code };
+  const command = shellCommand`ctx hub mirror ${getCloneUrl(organization, name)}`;
+  return {
+    name,
+    message: `${problem.replace('Which project is this? ', '')} To name its project: ${command} --project <name>`,
+  };
+}
+
+export const createTakenError = (project: string): HubError =>
+  new HubError('config', `${project} already has another mirror.`, { subcode: 'project_taken' });
+
+class Planner {
+  constructor(
+    private readonly mirrors: MirrorService,
+    private readonly organization: Organization,
+    private readonly token: string,
+    private readonly options: PlanOptions,
+  ) {}
+
+  async plan(): Promise<OrganizationPlan> {
+    const { organization, options } = this;
+    const repositories = await this.listRepositories();
+    const [findOmission, findRepository] = [
+      createFilter(organization),
+      createRepositoryFinder(organization, repositories),
+    ];
+    const pairs = this.mirrors.context.mirrors.all.map((mirror) => ({ mirror, repository: findRepository(mirror) }));
+    const changes = pairs.flatMap(
+      ({ mirror, repository }) =>
+        planMemberChange(
+          organization,
+          mirror,
+          repository,
+          repository && findOmission(repository),
+          options.isRequested,
+        ) ?? [],
+    );
+    const mirrored = new Set(pairs.map(({ repository }) => repository));
+    const leftOut: Record<keyof OrganizationPlan['leftOut'], string[]> = {
+      private: [],
+      fork: [],
+      excluded: [],
+      empty: [],
+      removed: [],
+    };
+    const orphans = await this.listOrphans();
+    const newcomers = repositories.filter((repository) => {
+      if (mirrored.has(repository)) return false;
+      const isRemoved = organization.mirroredIds.includes(repository.id) && !orphans.has(getDefaultProject(repository));
+      const reason = findOmission(repository) ?? (isRemoved ? 'removed' : undefined);
+      if (reason !== undefined) leftOut[reason].push(repository.name);
+      return reason === undefined;
+    });
+    const reservedNames = new Set([
+      ...repositories.map(getDefaultProject),
+      ...pairs.flatMap(({ mirror, repository }) => (repository === undefined ? [] : mirror.project)),
+    ]);
+    const outcomes = await options.progress.map(newcomers, (repository) =>
+      this.examine(repository, reservedNames, orphans).catch((error: unknown) =>
+        describeFailure(organization, repository.name, error),
+      ),
+    );
+    options.signal.throwIfAborted();
+
+    const additions = new Map<string, Addition>();
+    const problems: RepositoryProblem[] = [];
+    for (const [index, repository] of newcomers.entries()) {
+      const outcome = outcomes[index];
+      if (outcome === undefined) leftOut.empty.push(repository.name);
+      else if (!('settings' in outcome)) problems.push(outcome);
+      else if (!additions.has(outcome.settings.project))
+        additions.set(outcome.settings.project, { repository, preview: outcome });
+      else problems.push(describeFailure(organization, repository.name, createTakenError(outcome.settings.project)));
+    }
+    const selection = repositories.filter((repository) => findOmission(repository) === undefined);
+    return {
+      organization,
+      repositoryCount: repositories.length,
+      selection,
+      additions: [...additions.values()],
+      changes,
+      leftOut,
+      problems,
+    };
+  }
+
+  private listRepositories(): Promise<readonly Repository[]> {
+    const { organization } = this;
+    const known = this.mirrors.context.mirrors.all.flatMap(({ url, member }) =>
+      member?.organization === organization.url && member.pause !== 'missing'
+        ? [[member.id, getRepositoryName(organization, url)] as const]
+        : [],
+    );
+    return new HostClient(organization, this.token, this.options.signal).listRepositories(new Map(known));
+  }
+
+  /** The mirrors that an operator may take over, because their node seems to be gone. */
+  private async listOrphans(): Promise<ReadonlySet<string>> {
+    const statuses = this.options.isRequested ? await this.mirrors.list() : [];
+    return new Set(
+      statuses.flatMap(({ project, state, stale, folder }) =>
+        state === 'elsewhere' && stale && !folder ? project : [],
+      ),
+    );
+  }
+
+  /** @returns undefined if the repository has nothing to publish */
+  private async examine(
+    repository: Repository,
+    reservedNames: ReadonlySet<string>,
+    orphans: ReadonlySet<string>,
+  ): Promise<MirrorPreview | RepositoryProblem | undefined> {
+    const { mirrors, organization, token } = this;
+    const { findings, isRequested, signal } = this.options;
+    const { id, name, defaultBranch } = repository;
+    if (defaultBranch === undefined) return undefined;
+    const url = getCloneUrl(organization, name);
+    const previous = findings.get(url);
+    const survey = await surveyRepository(mirrors.context, { url, token }, defaultBranch, previous?.survey, signal);
+    // A preview downloads the history, so it isn't repeated every hour.
+    if (survey === previous?.survey && previous.problem !== undefined && !isRequested) return previous.problem;
+    findings.set(url, { survey });
+    if (!survey.isProject) return survey.hint === undefined ? undefined : { name, message: survey.hint };
+    try {
+      // The address was another repository's until that was renamed or deleted.
+      const namesake = mirrors.context.mirrors.all.find((mirror) => isSameAddress(mirror.url, url));
+      if (namesake !== undefined) throw createTakenError(namesake.project);
+      const project = getDefaultProject(repository);
+      const request = { url, folder: '', ...(orphans.has(project) && { project, continues: true }) };
+      const member = { organization: organization.url, id };
+      return await mirrors.preview(request, { member, token, isReserved: (other) => reservedNames.has(other) });
+    } catch (error) {
+      const problem = describeFailure(organization, name, error);
+      if (problem.code === undefined || problem.code === 'too_large') findings.set(url, { survey, problem });
+      return problem;
+    }
+  }
+}
+
+/** @throws HubError if the list of repositories can't be read in full */
+export async function planOrganization(
+  mirrors: MirrorService,
+  organization: Organization,
+  options: PlanOptions,
+): Promise<OrganizationPlan> {
+  await mirrors.load();
+  return new Planner(mirrors, organization, await readTokenFile(organization.tokenFile), options).plan();
+}

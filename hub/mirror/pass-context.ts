@@ -1,0 +1,66 @@
+/** What previews and passes work with. */
+import { getErrorMessage, HubError, onHubError } from '../../core/base/errors';
+import type { Membership, MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
+import type { HubContext } from '../server/hub-context';
+import type { MirrorAdmin } from '../server/mirror-admin';
+import { type Clones, removeClone } from './clones';
+import type { CallFailure, Remote } from './messages';
+import type { MirrorProcess } from './mirror-process';
+import type { ProjectLines } from './project-lines';
+import type { StoredList } from './stored-list';
+
+/** What a mirror needs from the organization that its repository belongs to. */
+export interface OrganizationAccess {
+  /** Returns '' for an organization without a token. */
+  readonly readToken: (member: Membership) => Promise<string>;
+  /** @throws HubError if the repository's commits must not be published */
+  readonly verify: (url: string, member: Membership, signal: AbortSignal) => Promise<void>;
+  /** Finds an address among the repositories that an organization may mirror, and spells it as the organization does. */
+  readonly findMember: (url: string) => Pick<MirrorSettings, 'url' | 'member'> | undefined;
+}
+
+export interface PassContext {
+  readonly hub: HubContext & { readonly mirrorAdmin: MirrorAdmin };
+  readonly process: MirrorProcess;
+  readonly lines: ProjectLines;
+  readonly clones: Clones;
+  readonly mirrors: StoredList<StoredMirror>;
+  readonly organizations: OrganizationAccess;
+}
+
+export const toHubError = (error: unknown): HubError =>
+  error instanceof HubError ? error : new HubError('io_failed', `${getErrorMessage(error)}.`, { cause: error });
+
+export const toCallFailure = ({ code, problem, advice }: HubError): CallFailure => ({ code, problem, advice });
+
+export const findMirror = ({ mirrors }: PassContext, project: string): StoredMirror | undefined =>
+  mirrors.all.find((mirror) => mirror.project === project);
+
+export const changeMirror = (
+  { mirrors }: PassContext,
+  project: string,
+  change: (mirror: StoredMirror) => StoredMirror,
+): Promise<void> =>
+  mirrors.update((all) => all.map((mirror) => (mirror.project === project ? change(mirror) : mirror)));
+
+export const isPublisher = ({ hub }: PassContext, { project, publisher }: StoredMirror): boolean =>
+  hub.mirrorAdmin.findPublisher(project, publisher) !== undefined;
+
+export const isArchived = ({ hub }: PassContext, project: string): boolean =>
+  hub.engine.clients.findMirror(project)?.archived_at !== undefined;
+
+/** Makes a mirror the project's only publisher. @returns the publisher's ID */
+export async function setPublisher({ hub }: PassContext, settings: MirrorSettings): Promise<string> {
+  const { project, branch, folder, repository } = settings;
+  const source = { project, branch, ...(repository && { repository }), ...(folder && { folder }) };
+  return (await hub.mirrorAdmin.set(source)).client_id;
+}
+
+export const getRemote = async (
+  { organizations }: PassContext,
+  { url, member }: Pick<MirrorSettings, 'url' | 'member'>,
+): Promise<Remote> => ({ url, token: member && (await organizations.readToken(member)) });
+
+/** A clone is only a cache. If Git can't read it, which has the code `config`, `work` runs again with a new one. */
+export const retryWithNewClone = <T>(clone: string, work: () => Promise<T>): Promise<T> =>
+  work().catch(onHubError(() => removeClone(clone).then(work), 'config'));

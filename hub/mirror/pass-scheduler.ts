@@ -1,0 +1,203 @@
+/** Runs each mirror's passes on its own timer, and records how they end. */
+import type { Logger } from 'pino';
+import { HubError } from '../../core/base/errors';
+import { HOUR_MS } from '../../core/base/units';
+import { pauseMirror, type StoredMirror } from '../data-dir/mirror-list';
+import { describeMirror } from '../state/mirrors';
+import { removeClone } from './clones';
+import { CHECK_INTERVAL_MS, getQuietIntervalMs } from './limits';
+import type { CallFailure } from './messages';
+import {
+  changeMirror,
+  findMirror,
+  isArchived,
+  isPublisher,
+  type PassContext,
+  setPublisher,
+  toCallFailure,
+  toHubError,
+} from './pass-context';
+import { findBaseline, findTip, type PassResult, runPass } from './run-pass';
+
+/** After a failure, a mirror rests this many times as long as it took, so that a huge repository isn't always loading. */
+const REST_FACTOR = 4;
+
+/** What a mirror has done since the hub started. It is replaced when the mirror's settings are. */
+interface Activity {
+  readonly stopping: AbortController;
+  timer?: NodeJS.Timeout;
+  lastPass?: PassResult | undefined;
+  /** Whether the next pass is needed even if nothing seems to have changed. */
+  isOutdated?: boolean;
+  succeededAt?: string;
+  failure?: CallFailure | undefined;
+  /** The host's default branch, if the mirror may have been meant to follow it. */
+  otherDefaultBranch?: string | undefined;
+  /** When the host was last asked for its default branch. */
+  askedAtMs: number;
+  /** When a pass last found a new commit. */
+  changedAtMs: number;
+  /** Whether a success waits for the next batch of reports. */
+  isUnreported?: boolean;
+}
+
+export class PassScheduler {
+  private readonly activities = new Map<string, Activity>();
+  private readonly reportTimer = setInterval(() => void this.reportSuccesses(), CHECK_INTERVAL_MS).unref();
+  private isClosed = false;
+
+  constructor(
+    private readonly context: PassContext,
+    private readonly log: Logger,
+  ) {}
+
+  readonly find = (project: string): Readonly<Activity> | undefined => this.activities.get(project);
+
+  /** The last passes of this process's mirrors. */
+  listPasses(): readonly PassResult[] {
+    return [...this.activities.values()].flatMap(({ lastPass }) => lastPass ?? []);
+  }
+
+  /** Starts a mirror afresh. */
+  start(project: string, delayMs = CHECK_INTERVAL_MS): void {
+    this.stop(project);
+    this.activities.set(project, { stopping: new AbortController(), askedAtMs: -Infinity, changedAtMs: -Infinity });
+    this.schedule(project, delayMs);
+  }
+
+  stop(project: string): void {
+    const activity = this.activities.get(project);
+    this.activities.delete(project);
+    clearTimeout(activity?.timer);
+    activity?.stopping.abort(new HubError('going_away', 'The mirror has stopped.'));
+  }
+
+  close(): void {
+    this.isClosed = true;
+    clearInterval(this.reportTimer);
+    for (const project of this.activities.keys()) this.stop(project);
+  }
+
+  markOutdated(project: string): void {
+    const activity = this.activities.get(project);
+    if (activity !== undefined) activity.isOutdated = true;
+  }
+
+  /** Removes a mirror from the list, unless it has been replaced. */
+  forget({ project, publisher }: StoredMirror): Promise<void> {
+    return this.context.mirrors.update((mirrors) => {
+      if (findMirror(this.context, project)?.publisher !== publisher) return mirrors;
+      this.stop(project);
+      return mirrors.filter((mirror) => mirror.project !== project);
+    });
+  }
+
+  /**
+   * Runs a pass, and schedules the next one. Never rejects, because no mirror may harm the hub.
+   * @param isRequested whether an operator is waiting for it
+   */
+  async runNow(project: string, isRequested = true): Promise<void> {
+    const [source, activity] = [findMirror(this.context, project), this.activities.get(project)];
+    if (source === undefined || activity === undefined) return;
+    clearTimeout(activity.timer);
+    await this.context.clones.use(source, async () => {
+      const startedAtMs = performance.now();
+      if (isRequested) activity.askedAtMs = -Infinity;
+      const error = await this.run(project, activity).then(() => undefined, toHubError);
+      if (activity.stopping.signal.aborted) return;
+      if (error !== undefined) await this.recordFailure(project, activity, error);
+      const nowMs = performance.now();
+      const restMs = error === undefined ? 0 : (error.retryAfterMs ?? REST_FACTOR * (nowMs - startedAtMs));
+      const isQuiet = nowMs - activity.changedAtMs > HOUR_MS;
+      this.schedule(project, Math.max(isQuiet ? getQuietIntervalMs(this.activities.size) : CHECK_INTERVAL_MS, restMs));
+    });
+  }
+
+  private schedule(project: string, delayMs: number): void {
+    const activity = this.activities.get(project);
+    if (activity === undefined || this.isClosed) return;
+    clearTimeout(activity.timer);
+    activity.timer = setTimeout(() => void this.runNow(project, false), delayMs).unref();
+  }
+
+  private async run(project: string, activity: Activity): Promise<void> {
+    const { context } = this;
+    const { engine, mirrorAdmin } = context.hub;
+    await engine.catchUp();
+    const mirror = findMirror(context, project);
+    if (mirror === undefined || activity.stopping.signal.aborted) return;
+    if (!mirror.paused && !(await engine.hasCursor(mirror.position))) await changeMirror(context, project, pauseMirror);
+    if (!isPublisher(context, mirror)) {
+      if (findMirror(context, project)?.paused === true) return;
+      this.log.warn({ project }, 'mirror stopped, because it was removed or replaced on another node');
+      await this.forget(mirror);
+    } else if (!isArchived(context, project)) {
+      const isPaused = findMirror(context, project)?.paused === true || mirror.member?.pause !== undefined;
+      return isPaused ? mirrorAdmin.report({ project, ok: false }) : this.publish(mirror, activity);
+    }
+    return removeClone(context.clones.getPath(mirror));
+  }
+
+  private async publish(mirror: StoredMirror, activity: Activity): Promise<void> {
+    const [{ context }, { project }, { signal }] = [this, mirror, activity.stopping];
+    // The answer lists all of a repository's pull requests, so it costs more than a check of one branch.
+    const asksForDefault = performance.now() - activity.askedAtMs >= HOUR_MS;
+    const tip = await findTip(context, mirror, asksForDefault, signal);
+    if (asksForDefault && tip.branch === mirror.branch) activity.askedAtMs = performance.now();
+    if (asksForDefault) activity.otherDefaultBranch = tip.otherDefaultBranch;
+    const { lastPass } = activity;
+    const previous = activity.isOutdated === true ? undefined : lastPass;
+    activity.isOutdated = false;
+    const pass = await runPass(context, { ...mirror, baseline: findBaseline(context, mirror) }, tip, previous, signal);
+    if (pass !== previous) await this.savePass(mirror, pass, previous);
+    if (tip.branch !== mirror.branch) await this.switchBranch(mirror, tip.branch);
+    if (lastPass !== undefined && pass.commit !== lastPass.commit) activity.changedAtMs = performance.now();
+    const record = context.hub.engine.clients.findMirror(project);
+    activity.isUnreported = record?.last_pass?.commit === pass.commit && !describeMirror(record, Date.now()).stale;
+    if (!activity.isUnreported) await context.hub.mirrorAdmin.report({ project, ok: true, commit: pass.commit });
+    Object.assign(activity, { lastPass: pass, failure: undefined, succeededAt: new Date().toISOString() });
+  }
+
+  private async savePass(mirror: StoredMirror, pass: PassResult, previous: PassResult | undefined): Promise<void> {
+    const { project } = mirror;
+    // A reread may have replaced the mirror during the pass.
+    await changeMirror(this.context, project, (stored) => ({
+      ...stored,
+      position: this.context.hub.engine.head(),
+      ...(stored.publisher === mirror.publisher && { baseline: pass.baseline }),
+    }));
+    const { commit, publishedIds, retired, held, problems } = pass;
+    const counts = { published: publishedIds.length, retired: retired.length, held: held.length };
+    if (commit !== previous?.commit || counts.published + counts.retired > 0)
+      this.log.info({ project, commit, ...counts, problems: problems.length }, 'mirror updated');
+  }
+
+  /** Readers and other nodes learn the branch from the project's publisher, so a new branch needs a new one. */
+  private switchBranch(mirror: StoredMirror, branch: string): Promise<void> {
+    const [{ context }, { project }] = [this, mirror];
+    return context.mirrors.update(async (mirrors) => {
+      if (!isPublisher(context, mirror) || isArchived(context, project)) return mirrors;
+      const publisher = await setPublisher(context, { ...mirror, branch });
+      this.log.info({ project, branch }, "mirror follows the repository's new default branch");
+      return mirrors.map((stored) => (stored.project === project ? { ...stored, branch, publisher } : stored));
+    });
+  }
+
+  private async recordFailure(project: string, activity: Activity, error: HubError): Promise<void> {
+    if (activity.failure?.problem !== error.problem) this.log.warn({ project }, `mirror failed: ${error.problem}`);
+    // A pass may have published only a part.
+    Object.assign(activity, { failure: toCallFailure(error), isOutdated: true, isUnreported: false });
+    // If the hub can't write, the mirror becomes stale through its silence.
+    await this.context.hub.mirrorAdmin.report({ project, ok: false }).catch(() => undefined);
+  }
+
+  /** Each write replaces the whole client table, and the engine makes one write of commands that arrive together. */
+  private async reportSuccesses(): Promise<void> {
+    const reports = [...this.activities].flatMap(([project, activity]) => {
+      if (activity.isUnreported !== true) return [];
+      activity.isUnreported = false;
+      return this.context.hub.mirrorAdmin.report({ project, ok: true });
+    });
+    await Promise.allSettled(reports);
+  }
+}

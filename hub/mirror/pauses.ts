@@ -1,0 +1,25 @@
+/** Why a mirror is paused, and what an operator can do about it. */
+import type { Pause, StoredMirror } from '../data-dir/mirror-list';
+import type { CallFailure } from './messages';
+
+export const describeRestore = (subject: string): CallFailure => ({
+  code: 'config',
+  problem: `The ${subject} is paused, because the hub was restored from a backup.`,
+  advice: 'Repeat any redactions made after the backup, then run: ctx hub mirror --resume',
+});
+
+export const PAUSE_REASONS: Readonly<Record<Pause, string>> = {
+  missing: "was deleted or moved, or the token can't see it",
+  private: 'is private now',
+  excluded: 'no longer matches --include and --exclude',
+};
+
+export function describePause({ project, paused, member }: StoredMirror): CallFailure | undefined {
+  if (member?.pause === undefined) return paused ? describeRestore('mirror') : undefined;
+  const remedy = member.pause === 'private' ? 'add the organization with --private' : 'wait until it is back';
+  return {
+    code: 'config',
+    problem: `The mirror is paused, because its repository ${PAUSE_REASONS[member.pause]}.`,
+    advice: `Readers keep what they had. To continue, ${remedy}. Otherwise: ctx hub mirror --archive ${project}`,
+  };
+}

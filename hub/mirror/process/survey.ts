@@ -1,0 +1,41 @@
+/** Decides whether a repository has records or a `.context` folder, from as little of its tip as possible. */
+import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
+import { listCandidates } from '../../../core/records/candidates';
+import { isImportable } from '../../../core/records/formats/source-locations';
+import { isRecordSetting } from '../../../core/records/paths';
+import { readRecords } from '../../../core/records/read-records';
+import type { FileTree } from '../../../core/records/record';
+import type { CallRequest, Survey } from '../messages';
+import { TipFiles } from './tip-files';
+
+/** A setting can name any folder. */
+function listNeededFiles(paths: readonly string[]): ReadonlySet<string> {
+  const settings = paths.filter(isRecordSetting);
+  const documents =
+    settings.length > 0 ? paths.filter(isImportable) : listCandidates(paths, new Set()).map(({ path }) => path);
+  return new Set([...settings, ...documents]);
+}
+
+export async function surveyTip({ clone, hasBlobs }: CallRequest<'survey'>): Promise<Survey> {
+  const files = await TipFiles.open(clone, '');
+  if (files.hasFolder(CONTEXT_DIR)) return { isProject: true };
+  const neededFiles = listNeededFiles(files.paths);
+  if (!hasBlobs && neededFiles.size > 0)
+    return {
+      isProject: false,
+      missingBlobs: [...new Set([...neededFiles].flatMap((file) => files.getBlob(file) ?? []))],
+    };
+  const read: FileTree['read'] = (paths, maxBytes) =>
+    files.read(
+      paths.filter((file) => neededFiles.has(file)),
+      maxBytes,
+    );
+  const { records, doubtful, skipped } = await readRecords({ paths: files.paths, exists: files.exists, read });
+  if (records.length > 0) return { isProject: true };
+  const [hint] = [
+    ...files.nestedProjects.map((folder) => `${folder} is a nested project. Mirror it with --folder.`),
+    ...skipped.filter(({ isError }) => isError).map(({ path, message }) => `${path}: ${message}`),
+    ...doubtful.map(({ path }) => `${path} may hold decision records. Mirror it with --records.`),
+  ];
+  return { isProject: false, hint };
+}

@@ -1,0 +1,267 @@
+/** FM-77 and FM-78: `ctx hub mirror --org`, against stand-ins for GitHub and GitLab. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import http from 'node:http';
+import type { AddressInfo } from 'node:net';
+import path from 'node:path';
+import { RemoteClock } from '../../support/clocks';
+import type { ApiReply } from '../../support/code-host/fake-host';
+import { FakeOrganization } from '../../support/code-host/fake-organization';
+import { filesWith } from '../../support/files-with';
+import { expectHealth, expectHealthy } from '../../support/hub-health';
+import { backupTarget, hubCommand } from '../../support/hub-log';
+import { type HubProcess, startHub } from '../../support/hub-process';
+import { operate } from '../../support/people';
+import { type Finished, removeTempDirs, tempDir, until } from '../../support/processes';
+import { connect, logOf, succeeded } from '../../support/projects';
+import { story } from '../../support/story';
+import { formatAdr, type MirrorList, newUpstream } from '../../support/upstream';
+
+const HOUR_MS = 3_600_000;
+const withRecord = (title: string, number = 1) => ({ [`docs/adr/000${number}-record.md`]: formatAdr(title) });
+
+function setUp(kind: 'github' | 'gitlab') {
+  const acme = new FakeOrganization(kind);
+  const tokenFile = path.join(tempDir('ctx-token'), 'token');
+  const world = {
+    acme,
+    tokenFile,
+    token: acme.createToken(),
+    hub: undefined as unknown as HubProcess,
+    clock: undefined as unknown as RemoteClock,
+    mirror: (...args: readonly string[]): Promise<Finished> => hubCommand(world.hub.dataDir, 'mirror', ...args),
+    follow: async (...args: readonly string[]) =>
+      succeeded(await world.mirror('--org', acme.url, '--token-file', tokenFile, '--yes', ...args)),
+    isPublished: (title: string): boolean => logOf(world.hub).some(({ content }) => content.startsWith(title)),
+    readStates: async (): Promise<string> =>
+      (await operate<MirrorList>(world.hub, 'mirror')).mirrors
+        .map(({ project, state }) => `${project} ${state}`)
+        .join(', '),
+    async start(dataDir = path.join(tempDir('ctx-hub'), 'data')): Promise<void> {
+      world.clock = new RemoteClock();
+      world.hub = await startHub({ dataDir, env: world.clock.env });
+    },
+  };
+  // As Windows PowerShell saves it.
+  fs.writeFileSync(tokenFile, `\uFEFF${world.token}\r\n`, 'utf16le');
+  return world;
+}
+
+function useWorld(kind: 'github' | 'gitlab'): () => ReturnType<typeof setUp> {
+  let world: ReturnType<typeof setUp>;
+  before(async () => {
+    world = setUp(kind);
+    await Promise.all([world.acme.host.start(false), world.start()]);
+  });
+  after(async () => {
+    await world.hub.kill9();
+    world.acme.host.stop();
+    removeTempDirs();
+  });
+  return () => world;
+}
+
+story('a GitHub organization', () => {
+  const getWorld = useWorld('github');
+
+  it('shows one preview, and mirrors only the public repositories that have records or .context', async () => {
+    const { acme, hub, mirror, follow, readStates, tokenFile } = getWorld();
+    acme.create('shop', withRecord('Run jobs with cron'));
+    acme.create('legacy', withRecord('Use Perl'), { isArchived: true });
+    acme.create('notes', { '.context/DECISIONS.md': '# Decisions\n' });
+    acme.create('payroll', withRecord('Pay monthly'), { visibility: 'internal' });
+    acme.create('react', withRecord('Use hooks'), { isFork: true });
+    acme.create('Sandbox-1', withRecord('Try things'));
+    acme.create('search', withRecord('Use Lucene'));
+    const stranger = newUpstream('search');
+    succeeded(await stranger.ctx(['init']));
+    await connect(stranger, hub);
+    // Git can't send this repository's history.
+    const { upstream } = acme.create('site', { 'old.js': 'code', 'blog/0001-hello.md': '# Hello\n' });
+    const blob = upstream.git('rev-parse', 'HEAD:old.js').trim();
+    upstream.merge({ 'old.js': undefined });
+    fs.rmSync(path.join(upstream.dir, '.git/objects', blob.slice(0, 2), blob.slice(2)));
+
+    const typedUrl = `${acme.host.serverUrl}/orgs/Acme/repositories?type=all`;
+    const { code, stderr } = await mirror(
+      '--org',
+      typedUrl,
+      '--token-file',
+      tokenFile,
+      '--exclude',
+      'x, acme/sandbox-*',
+    );
+    assert.deepEqual([code, logOf(hub), await readStates()], [64, [], '']);
+    assert.match(stderr, /To mirror: 3\n +shop: 1 decision record\n +legacy: 1 decision record, archived\n +notes/);
+    assert.match(stderr, /Left out: 101 without records or .context, 1 private .*, 1 fork, 1 by --include/);
+    assert.match(stderr, /Not mirrored:\n +search: Another repository shares as search.*--project <name>\n +Readers/);
+
+    await follow('--exclude', 'sandbox-*');
+    assert.equal(await readStates(), 'legacy archived, notes ok, shop ok');
+    assert.equal(logOf(hub).length, 2);
+    await expectHealthy(hub);
+  });
+
+  it("lends its token to a repository that an operator names, and doesn't bring back a removed one", async () => {
+    const { acme, mirror, readStates } = getWorld();
+    succeeded(await mirror(`${acme.url}/search`, '--project', 'lucene', '--yes'));
+    succeeded(await mirror('--remove', 'notes'));
+    assert.match(succeeded(await mirror('--now')).stdout, /1 removed by an operator/);
+    assert.equal(await readStates(), 'legacy archived, lucene ok, shop ok');
+    succeeded(await mirror('--remove', 'lucene'));
+  });
+
+  it('follows a creation, a first record, a rename and an unarchiving within the hour', async () => {
+    const { acme, hub, clock, readStates, isPublished } = getWorld();
+    acme.create('billing', withRecord('Round half to even'));
+    acme.create('docs', {});
+    succeeded(await getWorld().mirror('--now'));
+    acme.get('docs').upstream.merge(withRecord('Write in Markdown'));
+    acme.serve(acme.remove('shop'), 'store');
+    acme.get('store').upstream.merge(withRecord('Use a queue', 2));
+    acme.get('legacy').isArchived = false;
+    await clock.jump(HOUR_MS);
+    await until('the hub follows', async () => (await readStates()) === 'billing ok, docs ok, legacy ok, shop ok');
+    assert.ok(isPublished('Write in Markdown'));
+    assert.equal(logOf(hub).find(({ content }) => content.startsWith('Use a queue'))?.origin, 'shop');
+  });
+
+  it("FM-77: publishes nothing from a repository that has turned private, and pauses it or one that's gone", async () => {
+    const { acme, hub, clock, mirror, follow, readStates, isPublished } = getWorld();
+    acme.get('billing').visibility = 'private';
+    acme.get('billing').upstream.merge(withRecord('Overcharge Initech', 2));
+    await clock.jump(60_000);
+    await until('the pass stops', async () => /billing (?:failing|paused)/.test(await readStates()));
+    const docs = acme.remove('docs');
+    acme.create('docs', withRecord('Take over the docs'));
+    const { code, stdout } = await mirror('--now');
+    assert.deepEqual([code, await readStates()], [78, 'billing paused, docs paused, legacy ok, shop ok']);
+    assert.match(stdout, /docs: docs already has another mirror[^]*is private now[^]*was deleted or moved/);
+    assert.deepEqual([isPublished('Overcharge'), isPublished('Take over')], [false, false]);
+    await expectHealth(hub, { alerts: ['mirror'], ready: true, metrics: { mirrors_stale: 2 } });
+
+    acme.serve(docs);
+    assert.match((await follow('--private')).stderr, /payroll: 1 decision record, private[^]*billing: to be resumed/);
+    assert.equal(await readStates(), 'billing ok, docs ok, legacy ok, payroll ok, shop ok');
+    await expectHealthy(hub);
+  });
+
+  it('FM-78: a failed, partial or empty listing changes nothing, and is reported', async () => {
+    const { acme, hub, token, mirror, readStates } = getWorld();
+    const states = await readStates();
+    acme.get('docs').isArchived = true;
+    const limited = { 'x-ratelimit-remaining': '0', 'x-ratelimit-reset': String(Math.ceil(Date.now() / 1000) + 1800) };
+    const faults: readonly (readonly [(page: number) => ApiReply | undefined, RegExp])[] = [
+      [
+        (page) => (page === 2 ? [403, { message: 'API rate limit exceeded' }, limited] : undefined),
+        /Try again in 3\d minutes/,
+      ],
+      [(page) => (page === 2 ? [200, []] : undefined), /incomplete \(it lacks/],
+      [() => [200, []], /lists no repositories/],
+      [() => [200, { message: 'Sign in' }], /Unexpected response/],
+      [() => [401, { message: `Bad credentials: ${token}` }], /status 401.*\n.*Put a token/],
+    ];
+    for (const [intercept, message] of faults) {
+      acme.intercept = intercept;
+      const { code, stdout } = await mirror('--now');
+      assert.match(stdout, message);
+      assert.deepEqual([code !== 0, stdout.includes(token), await readStates()], [true, false, states]);
+    }
+    await expectHealth(hub, { alerts: ['mirror'], ready: true, metrics: { mirrors_stale: 0 } });
+    acme.intercept = undefined;
+    succeeded(await mirror('--now'));
+    assert.match(await readStates(), /docs archived/);
+    await expectHealthy(hub);
+  });
+
+  it('keeps its token out of logs and backups, and waits for one confirmation after a restore', async () => {
+    const world = getWorld();
+    const { acme, hub, token, mirror, readStates, isPublished } = world;
+    const backup = backupTarget();
+    succeeded(await hubCommand(hub.dataDir, 'backup', backup));
+    await hub.stop();
+    for (const secret of [token, btoa(`x-access-token:${token}`)]) {
+      assert.deepEqual([...filesWith(hub.dataDir, secret), ...filesWith(backup, secret)], []);
+      assert.ok(!(hub.process.stdout() + hub.process.stderr()).includes(secret));
+    }
+    const dataDir = path.join(tempDir('ctx-hub'), 'data');
+    succeeded(await hubCommand(dataDir, 'restore', backup, '--yes'));
+    acme.create('mobile', withRecord('Use Swift'));
+    await world.start(dataDir);
+    assert.deepEqual([(await mirror('--now')).code, isPublished('Use Swift')], [78, false]);
+    assert.equal(succeeded(await mirror('--resume', '--yes')).stderr.match(/^Mirror /gm)?.length, 1);
+    assert.equal(await readStates(), 'billing ok, docs archived, legacy ok, mobile ok, payroll ok, shop ok');
+  });
+
+  it('removes what an operator excludes, and finally everything that is not archived', async () => {
+    const { acme, hub, mirror, follow, readStates } = getWorld();
+    await follow('--include', '{store,docs}');
+    assert.equal(await readStates(), 'docs archived, shop ok');
+    assert.match(succeeded(await mirror('--remove', `${acme.url}/`)).stdout, /removed 1 mirror/);
+    assert.equal(await readStates(), 'docs archived');
+    await expectHealthy(hub);
+  });
+});
+
+story('a GitLab group', () => {
+  const getWorld = useWorld('gitlab');
+
+  it('says what is wrong with the address, the token or the options', async () => {
+    const { acme, mirror, tokenFile } = getWorld();
+    const attempts: readonly (readonly [readonly string[], RegExp])[] = [
+      [['--org', acme.url], /status 401.*--token-file/],
+      [['--org', `${acme.url}e`, '--token-file', tokenFile], /isn't a GitHub organization/],
+      [['--org', acme.url.replace('//', '//hunter2@')], /^(?!.*hunter2).*contains a login/],
+      [['--org', acme.url, '--token-file', 'hunter2'], /^(?!.*hunter2).*must name a file/],
+      [['--org', acme.url, '--token-file', __filename], /contains one token/],
+      [['--org', acme.url, '--private'], /--private needs --token-file/],
+      [['--private'], /need --org/],
+    ];
+    for (const [args, message] of attempts) {
+      const { code, stderr } = await mirror(...args, '--yes');
+      assert.match(stderr, message);
+      assert.notEqual(code, 0);
+    }
+  });
+
+  it('reads subgroups, gives a name to only one of two repositories, and tells copies of a template apart', async () => {
+    const { acme, follow, readStates } = getWorld();
+    const template = acme.create('web/api', withRecord('Page with cursors')).upstream;
+    acme.create('data/api', withRecord('Use Parquet'));
+    acme.create('fork', withRecord('Use hooks'), { isFork: true });
+    acme.create('hr/payroll', withRecord('Pay monthly'), { visibility: 'private' });
+    assert.match((await follow()).stderr, /web\/api as api[^]*1 private.*1 fork[^]*data\/api: api already has another/);
+    const copy = acme.create('web/orders', {}).upstream;
+    copy.git('fetch', '-q', template.dir, 'main');
+    copy.git('reset', '-q', '--hard', 'FETCH_HEAD');
+    await follow('--exclude', 'data');
+    assert.equal(await readStates(), 'api ok, orders ok');
+  });
+
+  it('notices a list that is shorter than its count', async () => {
+    const { acme, mirror } = getWorld();
+    acme.intercept = (page) => (page === 2 ? [200, [], { 'x-total': '105' }] : undefined);
+    assert.match((await mirror('--now')).stdout, /incomplete \(it has fewer/);
+    acme.intercept = undefined;
+  });
+
+  it("doesn't send the token after a redirect, and takes over the stale mirrors of a node that is gone", async () => {
+    const world = getWorld();
+    const { acme, mirror, follow, readStates } = world;
+    let visitCount = 0;
+    const elsewhere = http.createServer((_, response) => response.writeHead(500).end(String(visitCount++)));
+    await once(elsewhere.listen(0, '127.0.0.1'), 'listening');
+    acme.host.gitRedirect = `http://127.0.0.1:${(elsewhere.address() as AddressInfo).port}`;
+    const { stdout } = await mirror('--now').finally(() => elsewhere.close());
+    assert.match(stdout, /api: failing[^]*error: 301/);
+    assert.equal(visitCount, 0);
+
+    acme.host.gitRedirect = undefined;
+    await world.hub.stop();
+    for (const name of ['mirrors.json', 'organizations.json']) fs.rmSync(path.join(world.hub.dataDir, name));
+    await world.start(world.hub.dataDir);
+    assert.match((await follow('--include', 'web')).stderr, /takes over another node's stale mirror/);
+    assert.equal(await readStates(), 'api ok, orders ok');
+  });
+});
