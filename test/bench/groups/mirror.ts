@@ -2,13 +2,16 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
+import type { ServerResponse } from 'node:http';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { requestLocalHub } from '../../../core/machine/local-hub/control-client';
-import { CHECK_INTERVAL_MS } from '../../../hub/mirror/limits';
+import { CHECK_INTERVAL_MS, getQuietIntervalMs } from '../../../hub/mirror/limits';
+import type { MirrorList } from '../../../hub/mirror/organization/organization-actions';
+import type { OrganizationPreview } from '../../../hub/mirror/organization/organization-service';
 import type { MirrorPreview } from '../../../hub/mirror/preview';
 import { makeAuthority, makePair } from '../../support/certificates';
 import { listChildProcesses, peakMib } from '../../support/process-stats';
@@ -22,13 +25,31 @@ import { median } from '../statistics';
 const GROUP = 'mirror';
 const FACTS = { group: GROUP, durability: '' };
 const MIB = 1024 * 1024;
-const IDLE_MIRRORS = 50;
-const TIMEOUT_MS = 600_000;
+const [FIRST_MIRRORS, ALL_MIRRORS] = [100, 500];
+const PAGE_SIZE = 100;
+const TIMEOUT_MS = 1_800_000;
 
 const formatRecord = (number: number): string =>
   `# ${number}. Use option ${number}\n\nDate: 2025-01-05\n\n## Status\n\nAccepted\n\n## Context\n\n` +
   `${`Service ${number} is too slow when the queue is full, and its users have noticed. `.repeat(15)}\n\n` +
   `## Decision\n\n${`We move job ${number} to a worker, and retry it three times. `.repeat(15)}\n`;
+
+/** Responds as GitHub Enterprise Server would, for an organization with one repository for each folder in `acme`. */
+function respondFromApi(folder: string, url: URL, response: ServerResponse): void {
+  const repositories = fs.readdirSync(path.join(folder, 'acme')).map((file) => {
+    const name = path.basename(file, '.git');
+    const id = Number(name.split('-')[1]);
+    return { id, full_name: `acme/${name}`, private: false, fork: false, owner: {}, default_branch: 'main' };
+  });
+  const end = PAGE_SIZE * Number(url.searchParams.get('page'));
+  const body =
+    {
+      '/api/v3/orgs/acme': { login: 'acme' },
+      '/api/v3/orgs/acme/repos': repositories.slice(end - PAGE_SIZE, end),
+    }[url.pathname] ?? repositories.find(({ full_name }) => url.pathname === `/api/v3/repos/${full_name}`);
+  const headers = end < repositories.length ? { link: '<next>; rel="next"' } : {};
+  response.writeHead(body === undefined ? 404 : 200, headers).end(JSON.stringify(body));
+}
 
 /** A code host with Git's smart protocol. Its own work isn't counted. */
 class CodeHost {
@@ -46,16 +67,24 @@ class CodeHost {
     fs.writeFileSync(caFile, [...rootCertificates, authority.pem].join('\n'));
     const credentials = { cert: fs.readFileSync(certFile), key: fs.readFileSync(keyFile) };
     const server = https.createServer(credentials, (request, response) => {
+      const url = new URL(request.url ?? '', 'https://127.0.0.1');
+      if (url.pathname.startsWith('/api/')) return respondFromApi(folder, url, response);
       const isListing = request.method === 'GET';
-      const repository = path.join(folder, request.url?.split('/')[1] ?? '');
+      const repository = path.join(folder, url.pathname.replace(/\/(?:info\/refs|git-upload-pack)$/, ''));
       const args = ['upload-pack', '--stateless-rpc', ...(isListing ? ['--advertise-refs'] : []), repository];
-      const git = spawn('git', args, { env: { ...process.env, GIT_PROTOCOL: 'version=2' } });
+      const git = spawn('git', ['-c', 'uploadpack.allowFilter=true', ...args], {
+        env: { ...process.env, GIT_PROTOCOL: 'version=2' },
+      });
       response.setHeader('content-type', `application/x-git-upload-pack-${isListing ? 'advertisement' : 'result'}`);
       (request.headers['content-encoding'] === 'gzip' ? request.pipe(createGunzip()) : request).pipe(git.stdin);
       git.stdout.pipe(response);
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
     return new CodeHost(folder, server, caFile);
+  }
+
+  get url(): string {
+    return `https://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
   /** Commits records to a repository, which is created if needed. @returns its address */
@@ -71,7 +100,7 @@ class CodeHost {
       ['commit', '-m', name],
     ])
       execFileSync('git', [...settings, ...args], { cwd, stdio: 'ignore' });
-    return `https://127.0.0.1:${(this.server.address() as AddressInfo).port}/${name}`;
+    return `${this.url}/${name}`;
   }
 
   close(): void {
@@ -90,6 +119,7 @@ class MirroringHub {
     const home = bench.place.dir('home');
     // This variable would win over any setting.
     process.env['GIT_SSL_CAINFO'] = caFile;
+    process.env['NODE_EXTRA_CA_CERTS'] = caFile;
     const dataDir = path.join(home, 'data');
     return new MirroringHub(await startHub(dataDir), dataDir);
   }
@@ -115,6 +145,17 @@ class MirroringHub {
   async add(url: string): Promise<void> {
     const preview = await requestLocalHub(this.dataDir, 'mirror_preview', { url, folder: '' }, TIMEOUT_MS);
     await requestLocalHub(this.dataDir, 'mirror_add', (preview as MirrorPreview).settings, TIMEOUT_MS);
+  }
+
+  /** Does what `ctx hub mirror --org <url> --token-file <file> --yes` does. */
+  async addOrganization(url: string, expectedCount: number): Promise<void> {
+    const tokenFile = path.join(path.dirname(this.dataDir), 'token');
+    fs.writeFileSync(tokenFile, 'made-up');
+    const preview = await requestLocalHub(this.dataDir, 'mirror_org_preview', { url, tokenFile }, TIMEOUT_MS);
+    const { planId } = preview as OrganizationPreview;
+    const { mirrors } = (await requestLocalHub(this.dataDir, 'mirror_org_add', { planId }, TIMEOUT_MS)) as MirrorList;
+    const count = mirrors.filter(({ state }) => state === 'ok').length;
+    if (count !== expectedCount) throw new Error(`${count} of ${expectedCount} repositories were mirrored`);
   }
 
   /** Starts `ctx listen` in a new project. @returns a function that waits until it has printed a text */
@@ -166,30 +207,46 @@ async function measureFirstPass(bench: Bench, host: CodeHost, count: number): Pr
 async function measureManyMirrors(bench: Bench, host: CodeHost, closer: Closer): Promise<readonly Row[]> {
   const hub = closer.add(await MirroringHub.start(bench, host));
   const waitForText = await hub.listen(closer);
-  const count = bench.quick ? 5 : IDLE_MIRRORS;
-  bench.say(`mirror, ${count} idle mirrors`);
-  for (let index = 0; index < count; index++) await hub.add(host.merge(`service-${index}`, 1, 10));
-  const [cpuBefore, startedAt] = [hub.readCpuSeconds(), performance.now()];
-  await pause((bench.quick ? 1 : 3) * CHECK_INTERVAL_MS);
-  const percent = ((hub.readCpuSeconds() - cpuBefore) / ((performance.now() - startedAt) / 1000)) * 100;
-  const memory = hub.pids.reduce((bytes, pid) => bytes + residentBytes(pid), 0) / MIB;
+  const [firstCount, count] = bench.quick ? [5, 10] : [FIRST_MIRRORS, ALL_MIRRORS];
+  const addRepositories = async (from: number, to: number): Promise<number> => {
+    bench.say(`mirror, adding ${to - from} repositories`);
+    for (let index = from; index < to; index++) host.merge(`acme/service-${index}.git`, 1, 10);
+    const cpuBefore = hub.readCpuSeconds();
+    await hub.addOrganization(`${host.url}/acme`, to - from);
+    return hub.readCpuSeconds() - cpuBefore;
+  };
+  const addingSeconds = await addRepositories(0, firstCount);
 
   bench.say('mirror, merges without --now');
   // The merges are spread over one interval, so that one of them just misses its mirror's check.
-  const mergeCount = Math.min(count, 20);
+  const mergeCount = Math.min(firstCount, 20);
   const delays = await Promise.all(
     Array.from({ length: mergeCount }, async (_, index) => {
       await pause((index * CHECK_INTERVAL_MS) / mergeCount);
-      host.merge('service-0', 100 + index, 1);
+      host.merge('acme/service-0.git', 100 + index, 1);
       const mergedAt = performance.now();
       await waitForText(`Use option ${100 + index}`);
       return (performance.now() - mergedAt) / 1000;
     }),
   );
+  await addRepositories(firstCount, count);
+  bench.say(`mirror, ${count} idle mirrors`);
+  // Each mirror is checked once in this time.
+  const [cpuBefore, startedAt] = [hub.readCpuSeconds(), performance.now()];
+  await pause(getQuietIntervalMs(count));
+  const percent = ((hub.readCpuSeconds() - cpuBefore) / ((performance.now() - startedAt) / 1000)) * 100;
+  const memory = hub.pids.reduce((bytes, pid) => bytes + residentBytes(pid), 0) / MIB;
   const idle = `${count} idle mirrors, with the hub and Git`;
   return [
-    figureRow({ ...FACTS, name: `${idle}: CPU usage`, unit: '% of a core', ours: percent, goal: atMost(5) }),
-    figureRow({ ...FACTS, name: `${idle}: memory`, unit: 'MiB', ours: memory, goal: atMost(200) }),
+    figureRow({
+      ...FACTS,
+      name: `adding ${firstCount} repositories of 10 records: CPU time`,
+      unit: 's',
+      ours: addingSeconds,
+      goal: atMost(60),
+    }),
+    figureRow({ ...FACTS, name: `${idle}: CPU usage`, unit: '% of a core', ours: percent, goal: atMost(10) }),
+    figureRow({ ...FACTS, name: `${idle}: memory`, unit: 'MiB', ours: memory, goal: atMost(300) }),
     figureRow({ ...FACTS, name: 'merge to reader, median', unit: 's', ours: median(delays) }),
     figureRow({ ...FACTS, name: 'merge to reader, slowest', unit: 's', ours: Math.max(...delays), goal: atMost(90) }),
   ];
