@@ -17,6 +17,7 @@ interface Listed {
   readonly stage: string;
   readonly number: number;
   readonly first_id: string;
+  readonly archived?: true;
   readonly flag?: object;
   readonly edited?: object;
   readonly successor?: { readonly title: string };
@@ -108,5 +109,16 @@ story('a mirror that is upgraded from 0.7.0', () => {
     const [, options = ''] =
       /To add it: ctx hub mirror .* (--project .*)/.exec(await operate('mirror', '--now')) ?? assert.fail();
     assert.match(await operate('mirror', upstream.dir, ...options.split(' '), '--yes'), /Published 1, retired 0/);
+  });
+
+  it('labels an archived project for a new client, although a client of 0.7.0 has synced their cache first', async () => {
+    const listArchived = async (folder: Folder) =>
+      new Set((await folder.json<{ entries: Listed[] }>('list')).entries.map(({ archived }) => archived));
+    const oldReader = openFolder(reader.cwd, reader.env, unpackReleasedProgram('ca7918b'));
+    await operate('mirror', '--archive', 'shop', '--yes');
+    // The second command records that the cache is up to date.
+    for (let round = 0; round < 2; round++) assert.deepEqual(await listArchived(oldReader), new Set([undefined]));
+    assert.deepEqual(await listArchived(reader), new Set([true]));
+    assert.deepEqual(await listArchived(oldReader), new Set([undefined]));
   });
 });

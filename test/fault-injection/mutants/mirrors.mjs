@@ -3,6 +3,17 @@ const tests = ['test/unit/hub/mirror/pass.test.ts'];
 
 export const mirrorPassMutants = [
   {
+    name: 'archive: a restricted reader learns the names of all archived projects',
+    tests: ['test/integration/cli/archived-projects.test.ts'],
+    edits: [['listReadableArchivedProjects', 'canReadProject(filter, project)', 'true']],
+  },
+  {
+    name: 'archive: hooks offer an archived entry',
+    tests: ['test/integration/cli/archived-projects.test.ts'],
+    grep: 'ranks last',
+    edits: [['isReliable', 'entry.archived !== true', 'true']],
+  },
+  {
     name: 'archive: archived entries crowd a current one out of the candidates',
     tests: ['test/unit/hub/web-data/entry-index.test.ts'],
     grep: 'archived projects',
