@@ -62,6 +62,8 @@ function SearchField(): JSX.Element {
 function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
   const { sequence, kind, origin, received_at, updated, stage = 'current', title, passage, warnings } = row;
   const emphasis = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
+  // One word is enough for what every row of a project has in common.
+  const rowWarnings = warnings.filter(({ label }) => label !== 'archived');
   const newsTime = isSearch ? undefined : row.news_at;
   const time = newsTime ?? getWrittenTime(row);
   return (
@@ -78,7 +80,8 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
         <time dateTime={time}>{formatShortDate(time)}</time>
         <span class="passage">
           <b>{row.label === undefined ? origin : `${origin}/${row.label}`}</b>{' '}
-          {stage === 'current' ? null : <i>{stage}</i>} {row.via === 'meaning' ? <i>related</i> : null}{' '}
+          {stage === 'current' ? null : <i>{stage}</i>} {row.archived ? <i>archived</i> : null}{' '}
+          {row.via === 'meaning' ? <i>related</i> : null}{' '}
           {updated ? <i>updated{newsTime === undefined ? ` ${formatShortDate(received_at)}` : ''}</i> : null}{' '}
           <Highlighted text={row.summary ?? passage} />
         </span>
@@ -87,7 +90,7 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
             <Highlighted text={passage} />
           </span>
         )}
-        {warnings.map(({ text }) => (
+        {rowWarnings.map(({ text }) => (
           <span key={text} class="warning">
             <Icon name="warning" />
             <bdi>{text}</bdi>

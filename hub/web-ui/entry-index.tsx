@@ -11,6 +11,9 @@ export const STAGE_NAMES: Readonly<Record<Stage, string>> = {
   obsolete: 'Obsolete',
 };
 
+export const getStageName = (stage: Stage, isArchived = false): string =>
+  stage === 'current' && isArchived ? 'Archived' : STAGE_NAMES[stage];
+
 interface EntryIndexProps {
   readonly title: string;
   readonly rows: readonly ChainRow[];
@@ -29,16 +32,14 @@ export function EntryIndex({ title, rows, getHref, openNumber, isArchived, ...pr
       <ul>
         {rows.map(({ sequence, number, label = `#${number}`, title: name, stage, date, successor }) => (
           <li key={sequence}>
-            <Link href={getHref(sequence)} class={stage} current={number === openNumber}>
+            <Link
+              href={getHref(sequence)}
+              class={stage === 'current' && isArchived === true ? '' : stage}
+              current={number === openNumber}
+            >
               <span>{label}</span>
               <bdi>{name}</bdi>
-              <small>
-                {successor === undefined
-                  ? stage === 'current' && isArchived === true
-                    ? 'Archived'
-                    : STAGE_NAMES[stage]
-                  : `Replaced by ${successor}`}
-              </small>
+              <small>{successor === undefined ? getStageName(stage, isArchived) : `Replaced by ${successor}`}</small>
               <time dateTime={date}>{formatFullDay(date)}</time>
             </Link>
           </li>

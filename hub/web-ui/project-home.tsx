@@ -7,8 +7,13 @@ import { describeMirrorState } from '../../core/entry/mirror-notes';
 import type { Stage } from '../../core/entry/stage';
 import type { IndexRow, ProjectHome } from '../../core/protocol/web-api';
 import { formatEntryCount, formatNumber, Icon, Link } from './components';
-import { EntryIndex, STAGE_NAMES } from './entry-index';
+import { EntryIndex, getStageName, STAGE_NAMES } from './entry-index';
 import * as state from './state';
+
+interface HomeProps {
+  readonly project: string;
+  readonly home: ProjectHome;
+}
 
 type Section = readonly [title: string, rows: readonly IndexRow[]];
 
@@ -40,14 +45,14 @@ function listSections(rows: readonly IndexRow[], isByFolder: boolean): Section[]
   ];
 }
 
-function StageFilter({ project, rows }: { readonly project: string } & Pick<ProjectHome, 'rows'>): JSX.Element {
+function StageFilter({ project, home: { rows, mirror } }: HomeProps): JSX.Element {
   const rowsByStage = groupBy(rows, ({ stage }) => stage);
   const stages = STAGES.filter((stage) => rowsByStage.has(stage));
   return (
     <nav class="stages" aria-label="Stage">
       {[undefined, ...stages].map((stage) => (
         <Link key={stage} href={state.projectHref(project, stage)} current={stage === getStageFilter()}>
-          {stage === undefined ? 'All' : STAGE_NAMES[stage]}{' '}
+          {stage === undefined ? 'All' : getStageName(stage, mirror?.archived)}{' '}
           <small>{formatNumber((stage === undefined ? rows : (rowsByStage.get(stage) ?? [])).length)}</small>
         </Link>
       ))}
@@ -78,7 +83,7 @@ function ProjectSearch({ project }: { readonly project: string }): JSX.Element {
 /** The link that was followed last, so that a reader who comes back continues from there. */
 let lastOpenedHref: string | undefined;
 
-function Sections({ project, home }: { readonly project: string; readonly home: ProjectHome }): JSX.Element {
+function Sections({ project, home }: HomeProps): JSX.Element {
   const [stage, isArchived] = [getStageFilter(), home.mirror?.archived === true];
   const rows = home.rows.filter((row) => row.stage === (stage ?? row.stage));
   // An archived project decides nothing anymore.
@@ -133,7 +138,7 @@ export function ProjectHomeScreen({ project }: { readonly project: string }): JS
         <p class="notice">This index leaves out {formatNumber(omitted)} older entries. Search to find them.</p>
       )}
       <div class="tools">
-        <StageFilter project={project} rows={rows} />
+        <StageFilter project={project} home={home} />
         <ProjectSearch project={project} />
       </div>
       <Sections project={project} home={home} />

@@ -34,12 +34,14 @@ const COLUMNS: readonly (readonly [name: string, kind: string, order?: (a: Proje
 const sortedBy = signal('Last shared');
 
 function summarizeActivity(rows: readonly ProjectRow[]): string {
+  const maintained = rows.filter(({ mirror }) => mirror?.archived !== true);
+  const archivedNote = maintained.length === rows.length ? '' : `, ${rows.length - maintained.length} archived`;
   const countActive = (days: number): number =>
-    rows.filter(({ last_received_at }) => Date.now() - Date.parse(last_received_at) < days * DAY_MS).length;
-  const inactiveCount = rows.length - countActive(INACTIVE_DAYS);
+    maintained.filter(({ last_received_at }) => Date.now() - Date.parse(last_received_at) < days * DAY_MS).length;
+  const inactiveCount = maintained.length - countActive(INACTIVE_DAYS);
   const sharedSummary = `${formatCount(rows.length, 'project has shared', 'projects have shared')} ${formatEntryCount(sumCounts(rows.map(({ total }) => total)))}`;
   const inactiveNote = inactiveCount === 0 ? '' : `, ${inactiveCount} inactive for two months`;
-  return `${sharedSummary}. ${countActive(ACTIVE_DAYS)} active in the past week${inactiveNote}.`;
+  return `${sharedSummary}. ${countActive(ACTIVE_DAYS)} active in the past week${inactiveNote}${archivedNote}.`;
 }
 
 const Row = ({

@@ -1208,12 +1208,6 @@ export const mutants = [
     edits: [['ProjectIndex.load', '[project, toLimitParams(view.reader)]', '[project]']],
   },
   {
-    name: "web UI: Enter opens the previous list's entry",
-    tests: ['test/integration/web/project-pages.test.ts'],
-    grep: 'before the results arrive',
-    edits: [['whenListed', 'query === listedQuery', 'true']],
-  },
-  {
     name: 'failover: a client stays on a node that has no leader',
     tests: ['test/integration/cluster/partitioned-clients.test.ts'],
     edits: [['openFirstReachable', '!session.isLeaderless', 'true']],

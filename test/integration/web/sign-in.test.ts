@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { DAY_MS } from '../../../core/base/units';
 import { CHROME, launchChrome } from '../../support/chrome';
+import { hubCommand } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { type Machine, newMachine, projectSession } from '../../support/people';
 import { removeTempDirs, type Running, tempDir, until } from '../../support/processes';
@@ -65,6 +66,17 @@ describe('signing in with a browser', () => {
     const { code, stderr } = await joining.finished;
     assert.match(stderr, /access_denied: This account is disabled/);
     assert.equal(code, 77);
+  });
+
+  it('offers no invitation in the web UI if sign-in is required', async () => {
+    const strictHub = await startHub({ args: [...provider.hubFlags, '--sso-required'] });
+    const { stderr } = await hubCommand(strictHub.dataDir, 'open', '--no-browser');
+    const page = await browser.newPage();
+    await page.goto(`http://ctx-hub.localhost:${strictHub.port}/hub#${/\w{5}-\w{5}/.exec(stderr)?.[0] ?? ''}`);
+    await page.getByRole('heading', { name: 'People' }).waitFor();
+    const count = await page.getByRole('button', { name: 'Invite' }).count();
+    await Promise.all([page.close(), strictHub.stop()]);
+    assert.equal(count, 0);
   });
 
   it('says in the web UI why a session has ended', async () => {
