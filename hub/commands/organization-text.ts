@@ -77,6 +77,7 @@ function formatChange({ project, kinds, name, member }: MemberChange): string {
     unarchive: 'no longer archived',
     pause: `to be paused, because its repository ${reason}`,
     resume: 'to be resumed',
+    restart: 'to be resumed after the restore',
     remove: `to be removed, because it ${reason}. Its entries stay`,
   };
   return `${project}: ${kinds.map((kind) => texts[kind]).join(', ')}`;

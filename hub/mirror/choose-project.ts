@@ -39,6 +39,9 @@ export async function chooseProject(
   const usedName = usedNames.length === 0 ? pastMirror?.project : usedNames.length === 1 ? usedNames[0] : undefined;
   const project = recordedName ?? usedName ?? defaultName;
 
+  // A copy of a template has the history of a repository that the organization may not have.
+  if (newcomer !== undefined && recordedName === undefined && project !== defaultName)
+    throw askForProject(`It has the same history as ${project}.`);
   const mirror = clients.findMirror(project);
   if (mirror !== undefined && isRelated(mirror)) {
     const advice = `If it has moved, pass --project ${project}. If it is a fork, pass another name.`;

@@ -107,8 +107,9 @@ export async function runPass(
   const request = { ...tip, ...(await getRemote(context, mirror)), clone };
   return retryWithNewClone(clone, async () => {
     const { commit } = await process.call('fetch', request, signal).catch(onHubError(delayNextFetch));
-    if (member !== undefined && commit !== findLastCommit(context, project))
-      await organizations.verify(url, member, signal);
+    const lastCommit = findLastCommit(context, project);
+    if (member !== undefined && commit !== lastCommit)
+      await organizations.verify(url, member, lastCommit === undefined, signal);
     return publishClone(context, mirror, commit, signal);
   });
 }

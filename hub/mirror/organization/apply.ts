@@ -14,9 +14,13 @@ import type { Progress } from './progress';
 const recordArchived = ({ context }: MirrorService, project: string, archived: boolean): Promise<void> =>
   changeMirror(context, project, (mirror) => ({ ...mirror, member: mirror.member && { ...mirror.member, archived } }));
 
-/** A mirror that has published nothing yet keeps trying, and the next listing archives it. */
+/** Adding an archived mirror again would also undo the archiving. */
+const endRestorePause = ({ context }: MirrorService, project: string): Promise<void> =>
+  changeMirror(context, project, (mirror) => ({ ...mirror, paused: false, position: context.hub.engine.head() }));
+
+/** A mirror that lacks the last commit keeps trying, and a later listing archives it. */
 async function archive(mirrors: MirrorService, project: string): Promise<void> {
-  if (mirrors.context.hub.engine.clients.findMirror(project)?.last_pass?.commit === undefined) return;
+  if (mirrors.passes.find(project)?.failure !== undefined) return;
   await mirrors.archive(project);
   await recordArchived(mirrors, project, true);
 }
@@ -37,10 +41,9 @@ async function change(mirrors: MirrorService, { kinds, project, url, folder, mem
     return;
   }
   await mirrors.relink(project, url, member);
-  const restarts = isArchived(mirrors.context, project)
-    ? kinds.includes('unarchive')
-    : mirror.paused && kinds.includes('resume');
+  const restarts = kinds.includes(isArchived(mirrors.context, project) ? 'unarchive' : 'restart');
   if (restarts) await mirrors.add((await mirrors.preview({ url, folder, project, continues: true })).settings);
+  else if (kinds.includes('restart')) await endRestorePause(mirrors, project);
   else await mirrors.update([project]);
   if (kinds.includes('unarchive')) await recordArchived(mirrors, project, false);
   if (kinds.includes('archive')) await archive(mirrors, project);

@@ -8,7 +8,8 @@ import type { Organization } from '../../data-dir/organization-list';
 import { getCloneUrl, getRepositoryName } from './address';
 import type { Repository } from './host-client';
 
-export type ChangeKind = 'adopt' | 'rename' | 'archive' | 'unarchive' | 'pause' | 'resume' | 'remove';
+/** `resume` ends the organization's own pause, and `restart` that after a restore. */
+export type ChangeKind = 'adopt' | 'rename' | 'archive' | 'unarchive' | 'pause' | 'resume' | 'restart' | 'remove';
 
 /** What happens to a mirror that the hub already has. */
 export interface MemberChange extends Pick<StoredMirror, 'project' | 'url' | 'folder'> {
@@ -65,7 +66,7 @@ export function createRepositoryFinder(
  */
 export function planMemberChange(
   organization: Organization,
-  mirror: Pick<StoredMirror, 'project' | 'url' | 'folder' | 'member' | 'paused'>,
+  mirror: Pick<StoredMirror, 'project' | 'url' | 'folder' | 'member' | 'paused'> & { readonly isArchived: boolean },
   repository: Repository | undefined,
   omission: Omission | undefined,
   isRequested: boolean,
@@ -73,7 +74,8 @@ export function planMemberChange(
   const { project, folder } = mirror;
   const previous = mirror.member?.organization === organization.url ? mirror.member : undefined;
   if (repository === undefined || omission !== undefined) {
-    if (previous === undefined) return undefined;
+    // An archived mirror publishes nothing, and removing it would make its entries look current.
+    if (previous === undefined || mirror.isArchived) return undefined;
     const pause = omission === 'fork' ? 'excluded' : (omission ?? 'missing');
     const kind = pause === 'excluded' && isRequested ? 'remove' : 'pause';
     if (kind === 'pause' && previous.pause === pause) return undefined;
@@ -83,13 +85,15 @@ export function planMemberChange(
   const { id, name, isArchived } = repository;
   const url = getCloneUrl(organization, name);
   const wasArchived = mirror.member?.archived === true;
+  // After a restore, only an operator may start a pass.
+  const mayPublish = isRequested || !mirror.paused;
   const conditions: readonly (readonly [ChangeKind, boolean])[] = [
     ['adopt', previous === undefined],
     ['rename', previous !== undefined && url !== mirror.url],
-    ['resume', previous?.pause !== undefined || (mirror.paused && isRequested)],
-    ['archive', isArchived && !wasArchived],
-    // That would publish, which after a restore only an operator may start.
-    ['unarchive', !isArchived && wasArchived && (isRequested || !mirror.paused)],
+    ['resume', previous?.pause !== undefined],
+    ['restart', mirror.paused && isRequested],
+    ['archive', isArchived && !wasArchived && mayPublish],
+    ['unarchive', !isArchived && wasArchived && mayPublish],
   ];
   const kinds = conditions.flatMap(([kind, applies]) => (applies ? kind : []));
   const member = { organization: organization.url, id, archived: wasArchived };

@@ -91,7 +91,7 @@ export class HostClient {
   }
 
   private addName(repository: HostedRepository): readonly Repository[] {
-    return isBelow(repository.path, this.name)
+    return isBelow(repository.path, this.name) && repository.isDeleted !== true
       ? [{ ...repository, name: repository.path.slice(this.name.length + 1) }]
       : [];
   }

@@ -11,6 +11,8 @@ export interface HostedRepository {
   readonly isPrivate: boolean;
   readonly isArchived: boolean;
   readonly isFork: boolean;
+  /** GitLab keeps a deleted project in the list for some days. */
+  readonly isDeleted?: boolean;
 }
 
 interface HostApi {
@@ -63,6 +65,7 @@ const gitLabProjectSchema = z
     visibility: z.string().default('public'),
     repository_access_level: z.string().default('enabled'),
     forked_from_project: z.unknown().optional(),
+    marked_for_deletion_on: z.string().nullish(),
   })
   .transform((fields) => ({
     id: fields.id,
@@ -71,6 +74,7 @@ const gitLabProjectSchema = z
     isPrivate: fields.visibility !== 'public' || fields.repository_access_level === 'private',
     isArchived: fields.archived,
     isFork: Boolean(fields.forked_from_project),
+    isDeleted: Boolean(fields.marked_for_deletion_on),
   }));
 
 const restApi = {

@@ -182,11 +182,14 @@ export class OrganizationService {
     // A waiting preview would repeat or undo these changes.
     if (changes.length + additions.length > 0 && this.pending?.organization.url === url) this.pending = undefined;
     this.organizations.selections.set(url, selection);
-    const listIds = (): number[] => this.listMembers(url).flatMap(({ member }) => member?.id ?? []);
-    const previousIds = [...organization.mirroredIds, ...listIds()];
+    const previousIds = this.listMembers(url).flatMap(({ member }) => member?.id ?? []);
     const problems = [...plan.problems, ...(await applyPlan(this.mirrors, plan, this.progress, this.closing.signal))];
     const excludedIds = new Set(changes.flatMap(({ kinds, member }) => (kinds.includes('remove') ? member.id : [])));
-    const mirroredIds = [...new Set([...previousIds, ...listIds()])].filter((id) => !excludedIds.has(id));
+    const addedIds = additions.flatMap(({ repository: { id, name } }) =>
+      problems.some((problem) => problem.name === name) ? [] : id,
+    );
+    const allIds = new Set([...organization.mirroredIds, ...previousIds, ...addedIds]);
+    const mirroredIds = [...allIds].filter((id) => !excludedIds.has(id));
     if (mirroredIds.join() !== organization.mirroredIds.join())
       await this.organizations.save({ ...organization, mirroredIds });
 

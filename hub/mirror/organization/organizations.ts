@@ -44,14 +44,19 @@ export class Organizations implements OrganizationAccess {
     return readTokenFile((await this.require(member)).tokenFile);
   }
 
-  /** The token can still read a repository that has turned private, and the next listing may be an hour away. */
-  async verify(url: string, member: Membership, signal: AbortSignal): Promise<void> {
+  /** Git may still read a repository that has turned private, or another one at its address, before the next listing. */
+  async verify(url: string, member: Membership, isFirstPass: boolean, signal: AbortSignal): Promise<void> {
     const organization = await this.require(member);
-    if (organization.includesPrivate || organization.tokenFile === undefined) return;
+    // Without a token, a host allows too few requests to repeat what the listing has just said.
+    if (isFirstPass && organization.tokenFile === undefined) return;
     const client = new HostClient(organization, await this.readToken(member), signal);
-    const repository = await client.findRepository(member.id, getRepositoryName(organization, url));
-    if (repository?.isPrivate === false) return;
-    throw new HubError('config', 'The repository is no longer public in its organization, so nothing was published.');
+    const name = getRepositoryName(organization, url);
+    const repository = await client.findRepository(member.id, name);
+    const isSame = repository !== undefined && isSameAddress(repository.name, name);
+    if (isSame && (organization.includesPrivate || !repository.isPrivate)) return;
+    throw new HubError('forbidden', 'The repository was renamed, deleted or made private, so nothing was published.', {
+      advice: 'The hub lists the organization again within minutes.',
+    });
   }
 
   findMember(url: string): Pick<MirrorSettings, 'url' | 'member'> | undefined {

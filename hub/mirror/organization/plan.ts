@@ -2,10 +2,11 @@
 import path from 'node:path';
 import { type ErrorCode, HubError } from '../../../core/base/errors';
 import { shellCommand } from '../../../core/base/shell-quote';
+import { pluralize } from '../../../core/base/units';
 import { toProjectName } from '../../../core/entry/entry';
 import type { Organization } from '../../data-dir/organization-list';
 import type { MirrorService } from '../mirror-service';
-import { toHubError } from '../pass-context';
+import { isArchived, toHubError } from '../pass-context';
 import type { MirrorPreview } from '../preview';
 import { getCloneUrl, getRepositoryName, isSameAddress } from './address';
 import { createFilter, createRepositoryFinder, type MemberChange, type Omission, planMemberChange } from './compare';
@@ -69,6 +70,12 @@ export function describeFailure(organization: Organization, name: string, error:
 export const createTakenError = (project: string): HubError =>
   new HubError('config', `${project} already has another mirror.`, { subcode: 'project_taken' });
 
+/** Says what a new mirror would take from its project, which only an operator may decide. */
+function describeLoss({ retired, replaces, settings: { project } }: MirrorPreview): string | undefined {
+  if (retired.length > 0) return `retire ${pluralize(retired.length, 'entry', 'entries')} of ${project}`;
+  return replaces && `revoke the ${replaces} of the share job in ${project}`;
+}
+
 class Planner {
   constructor(
     private readonly mirrors: MirrorService,
@@ -89,7 +96,7 @@ class Planner {
       ({ mirror, repository }) =>
         planMemberChange(
           organization,
-          mirror,
+          { ...mirror, isArchived: isArchived(this.mirrors.context, mirror.project) },
           repository,
           repository && findOmission(repository),
           options.isRequested,
@@ -188,7 +195,19 @@ class Planner {
       const project = getDefaultProject(repository);
       const request = { url, folder: '', ...(orphans.has(project) && { project, continues: true }) };
       const member = { organization: organization.url, id };
-      return await mirrors.preview(request, { member, token, isReserved: (other) => reservedNames.has(other) });
+      const preview = await mirrors.preview(request, {
+        member,
+        token,
+        isReserved: (other) => reservedNames.has(other),
+      });
+      const loss = isRequested ? undefined : describeLoss(preview);
+      if (loss === undefined) return preview;
+      const problem = {
+        name,
+        message: `Mirroring it would ${loss}. To confirm that: ${shellCommand`ctx hub mirror ${url}`}`,
+      };
+      findings.set(url, { survey, problem });
+      return problem;
     } catch (error) {
       const problem = describeFailure(organization, name, error);
       if (problem.code === undefined || problem.code === 'too_large') findings.set(url, { survey, problem });

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { RemoteClock } from '../../support/clocks';
 import type { ApiReply } from '../../support/code-host/fake-host';
-import { FakeOrganization } from '../../support/code-host/fake-organization';
+import { FakeOrganization, type Member } from '../../support/code-host/fake-organization';
 import { filesWith } from '../../support/files-with';
 import { expectHealth, expectHealthy } from '../../support/hub-health';
 import { backupTarget, hubCommand } from '../../support/hub-log';
@@ -16,10 +16,15 @@ import { operate } from '../../support/people';
 import { type Finished, removeTempDirs, tempDir, until } from '../../support/processes';
 import { connect, logOf, succeeded } from '../../support/projects';
 import { story } from '../../support/story';
-import { formatAdr, type MirrorList, newUpstream } from '../../support/upstream';
+import { formatAdr, type MirrorList, newUpstream, type Upstream } from '../../support/upstream';
 
 const HOUR_MS = 3_600_000;
 const withRecord = (title: string, number = 1) => ({ [`docs/adr/000${number}-record.md`]: formatAdr(title) });
+
+function copyHistory(source: Upstream, { upstream }: Member): void {
+  upstream.git('fetch', '-q', source.dir, 'main');
+  upstream.git('reset', '-q', '--hard', 'FETCH_HEAD');
+}
 
 function setUp(kind: 'github' | 'gitlab') {
   const acme = new FakeOrganization(kind);
@@ -204,6 +209,76 @@ story('a GitHub organization', () => {
   });
 });
 
+story('an organization that nobody watches', () => {
+  const getWorld = useWorld('gitlab');
+
+  it("FM-75: doesn't give a copy of a template its sibling's project, or retire what a team has shared", async () => {
+    const { acme, hub, mirror, follow, readStates } = getWorld();
+    acme.create('shop', withRecord('Run jobs with cron'));
+    await follow('--private');
+    const [payments, billing] = [
+      newUpstream('payments', withRecord('Use Stripe')),
+      acme.create('billing', {}).upstream,
+    ];
+    copyHistory(payments, acme.create('toy', {}));
+    billing.merge(withRecord('Round half to even'));
+    for (const clone of [payments, billing]) {
+      succeeded(await clone.ctx(['init']));
+      await connect(clone, hub);
+      succeeded(await clone.ctx(['add', 'decision', 'Not merged yet', '-m', 'Wait.', '--share']));
+    }
+    billing.merge({ '.context/DECISIONS.md': '# Decisions\n' });
+    const { stdout } = succeeded(await mirror('--now'));
+    assert.match(stdout, /billing: .*retire 1.*confirm[^]*toy: It has the same history as payments/);
+    assert.equal(await readStates(), 'shop ok');
+  });
+
+  it("FM-75: publishes nothing from a repository that takes a renamed one's address", async () => {
+    const { acme, clock, mirror, readStates, isPublished } = getWorld();
+    const shop = acme.remove('shop');
+    acme.serve(shop, 'store');
+    const fork = acme.create('shop', {}, { isFork: true });
+    copyHistory(shop.upstream, fork);
+    fork.upstream.merge(withRecord('Rewrite it all', 2));
+    await clock.jump(60_000);
+    await until('the pass stops', async () => (await readStates()) === 'shop failing');
+    succeeded(await mirror('--now'));
+    assert.equal(isPublished('Rewrite'), false);
+  });
+
+  it('archives a project only once its last commit is published, and keeps the label if it is excluded', async () => {
+    const { acme, mirror, follow, readStates, isPublished } = getWorld();
+    acme.get('store').upstream.merge(withRecord('Close the shop', 2));
+    acme.get('store').isArchived = true;
+    acme.host.repositories.delete('acme/store');
+    assert.deepEqual([(await mirror('--now')).code, await readStates()], [69, 'shop failing']);
+    acme.serve(acme.get('store'));
+    succeeded(await mirror('--now'));
+    await follow('--exclude', 'store,billing');
+    assert.deepEqual([isPublished('Close the shop'), await readStates()], [true, 'shop archived']);
+  });
+
+  it("pauses a project that is marked for deletion, and its return doesn't end a restore's pause", async () => {
+    const world = getWorld();
+    const { acme, mirror, follow, readStates } = world;
+    const api = acme.create('api', withRecord('Page with cursors'));
+    await follow('--exclude', 'billing');
+    api.isDeleted = true;
+    assert.match((await mirror('--now')).stdout, /api: paused[^]*was deleted/);
+    // As after the restore of a database, which leaves the organization as it is.
+    await world.hub.stop();
+    const file = path.join(world.hub.dataDir, 'mirrors.json');
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replaceAll('"paused": false', '"paused": true'));
+    api.isDeleted = false;
+    await world.start(world.hub.dataDir);
+    assert.match((await mirror('--now')).stdout, /api: paused[^]*was restored/);
+    await follow();
+    acme.get('store').isArchived = false;
+    succeeded(await mirror('--now'));
+    assert.equal(await readStates(), 'api ok, shop ok');
+  });
+});
+
 story('a GitLab group', () => {
   const getWorld = useWorld('gitlab');
 
@@ -232,9 +307,7 @@ story('a GitLab group', () => {
     acme.create('fork', withRecord('Use hooks'), { isFork: true });
     acme.create('hr/payroll', withRecord('Pay monthly'), { visibility: 'private' });
     assert.match((await follow()).stderr, /web\/api as api[^]*1 private.*1 fork[^]*data\/api: api already has another/);
-    const copy = acme.create('web/orders', {}).upstream;
-    copy.git('fetch', '-q', template.dir, 'main');
-    copy.git('reset', '-q', '--hard', 'FETCH_HEAD');
+    copyHistory(template, acme.create('web/orders', {}));
     await follow('--exclude', 'data');
     assert.equal(await readStates(), 'api ok, orders ok');
   });

@@ -64,7 +64,7 @@ export const mirrorPassMutants = [
     name: 'mirror: a repository that has turned private is published until the next listing',
     tests: ['test/fault-injection/failure-modes/mirrored-organizations.test.ts'],
     grep: 'FM-77',
-    edits: [['Organizations.verify', 'repository?.isPrivate === false', 'true']],
+    edits: [['Organizations.verify', '!repository.isPrivate', 'true']],
   },
   {
     name: 'mirror: an incomplete list pauses the repositories that it lacks',

@@ -14,6 +14,8 @@ export interface Member {
   visibility: 'public' | 'internal' | 'private';
   isArchived: boolean;
   isFork: boolean;
+  /** GitLab lists a deleted project for some days. */
+  isDeleted?: boolean;
 }
 
 type Traits = Partial<Omit<Member, 'id' | 'upstream' | 'name'>>;
@@ -31,13 +33,14 @@ const FORMATS = {
     default_branch: isEmpty ? undefined : 'main',
     clone_url: `http://127.0.0.1:9/acme/${name}.git`,
   }),
-  gitlab: ({ id, name, visibility, isArchived, isFork }: Member, isEmpty: boolean) => ({
+  gitlab: ({ id, name, visibility, isArchived, isFork, isDeleted }: Member, isEmpty: boolean) => ({
     id,
     path: path.posix.basename(name),
     path_with_namespace: `acme/${name}`,
     visibility,
     archived: isArchived,
     default_branch: isEmpty ? null : 'main',
+    marked_for_deletion_on: isDeleted ? '2026-01-31' : null,
     http_url_to_repo: `http://127.0.0.1:9/acme/${name}.git`,
     ...(isFork && { forked_from_project: { id: 1 } }),
   }),
