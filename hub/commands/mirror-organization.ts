@@ -65,7 +65,7 @@ export async function runOrganization(run: MirrorRun, address: string): Promise<
   const { tokenFile, include, exclude } = run.flags;
   const list = await addOrganization(run, {
     url: parseOrganizationAddress(address),
-    tokenFile: tokenFile === undefined ? undefined : resolveTokenFile(run, tokenFile),
+    tokenFile: tokenFile && resolveTokenFile(run, tokenFile),
     include: include && parseGlobs(include),
     exclude: exclude && parseGlobs(exclude),
     includesPrivate: run.flags.private,

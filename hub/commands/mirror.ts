@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
 import { requireProjectName } from '../../core/client/project/project-name';
 import { escapeLine } from '../../core/entry/untrusted-text';
-import { hasLogin, hideLogins } from '../../core/git/remote-url';
+import { hasLogin, hideLogins, normalizeRemoteUrl } from '../../core/git/remote-url';
 import type { MirrorSettings } from '../data-dir/mirror-list';
 import { parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../mirror/address';
 import type { MirrorStatus } from '../mirror/mirror-service';
@@ -32,7 +32,7 @@ const toRepeatRequest = ({ url, folder, project }: MirrorSettings): PreviewReque
 });
 
 const createNotMirroredError = (project: string): HubError =>
-  new HubError('usage', `${project} isn't mirrored. To list the mirrors: ctx hub mirror`);
+  new HubError('usage', `${project} isn't mirrored. To list the projects and organizations: ctx hub mirror`);
 
 /** Shows what a mirror would do, asks, and adds it. @returns nothing in a dry run */
 async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readonly MirrorStatus[]> {
@@ -187,8 +187,19 @@ async function runAllow(run: MirrorRun, name: string): Promise<void> {
   run.exit.code = ERROR_CODE_INFO.bad_data.exit;
 }
 
+/** People also give a mirror's address. @returns undefined for another address */
+async function findProject(run: MirrorRun, name: string): Promise<string | undefined> {
+  if (!name.includes('/')) return requireProjectName(name);
+  const projects = (await requestMirrors(run, 'list')).flatMap(({ project, settings }) =>
+    settings !== undefined && normalizeRemoteUrl(settings.url) === normalizeRemoteUrl(name) ? project : [],
+  );
+  if (projects.length <= 1) return projects[0];
+  throw new HubError('usage', `That repository has several projects. Name one of them: ${projects.join(', ')}`);
+}
+
 async function runArchive(run: MirrorRun, name: string): Promise<void> {
-  const project = requireProjectName(name);
+  const project = await findProject(run, name);
+  if (project === undefined) throw createNotMirroredError('That address');
   const { archived } = await request<{ readonly archived: boolean }>(run, 'archive', { project });
   if (!archived) throw createNotMirroredError(project);
   const text = `Archived ${project}. Its entries stay, labeled as archived, and the hub no longer fetches it. To undo this, add the mirror again.\n`;
@@ -196,8 +207,8 @@ async function runArchive(run: MirrorRun, name: string): Promise<void> {
 }
 
 async function runRemove(run: MirrorRun, name: string): Promise<void> {
-  if (name.includes('/')) return runRemoveOrganization(run, name);
-  const project = requireProjectName(name);
+  const project = await findProject(run, name);
+  if (project === undefined) return runRemoveOrganization(run, name);
   const { removed } = await request<{ readonly removed: boolean }>(run, 'remove', { project });
   if (!removed) throw createNotMirroredError(project);
   // The log doesn't record the removal, so readers can't tell.
@@ -231,18 +242,13 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
     );
   if (org === undefined && count(flags.tokenFile, flags.include, flags.exclude, flags.private) > 0)
     throw new HubError('usage', '--token-file, --include, --exclude and --private need --org.');
-  const settings = [
-    (allow ?? reread) === undefined ? project : undefined,
-    (org ?? reread) === undefined ? dryRun : undefined,
-    branch,
-    folder,
-    records,
-    findRecords,
-  ];
+  if (dryRun === true && count(address, org, reread) === 0)
+    throw new HubError('usage', '--dry-run works only with an address, --org or --reread. Nothing was changed.');
+  const settings = [(allow ?? reread) === undefined ? project : undefined, branch, folder, records, findRecords];
   if (address === undefined && count(...settings) > 0)
     throw new HubError(
       'usage',
-      "--project, --branch, --folder, --records, --find-records and --dry-run need the repository's address.",
+      "--project, --branch, --folder, --records and --find-records need the repository's address.",
     );
 }
 

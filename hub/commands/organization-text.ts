@@ -1,5 +1,6 @@
 /** What `ctx hub mirror` prints about an organization. */
 import { formatUtcTime, pluralize } from '../../core/base/units';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { Organization } from '../data-dir/organization-list';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { ChangeKind, MemberChange } from '../mirror/organization/compare';
@@ -16,7 +17,9 @@ import {
   toPreviewJson,
 } from './mirror-text';
 
-type Findings = Pick<OrganizationPlan, 'leftOut' | 'problems'>;
+const MAX_DETAILS = 3;
+
+type Findings = Pick<OrganizationPlan, 'leftOut' | 'problems' | 'unusedGlobs'>;
 
 /** Pairs a text with whether it applies. */
 const select = (...items: readonly (readonly [applies: boolean, text: string])[]): string[] =>
@@ -32,7 +35,7 @@ function formatSettings({ include, exclude, includesPrivate }: Organization): st
   ].join(', ');
 }
 
-function formatFindings({ leftOut, problems }: Findings): string[] {
+function formatFindings({ leftOut, problems, unusedGlobs }: Findings): string[] {
   const reasons: readonly (readonly [readonly string[], string])[] = [
     [leftOut.empty, 'without records or .context'],
     [leftOut.private, 'private (--private includes them)'],
@@ -43,6 +46,8 @@ function formatFindings({ leftOut, problems }: Findings): string[] {
   const counts = reasons.flatMap(([names, reason]) => (names.length === 0 ? [] : `${names.length} ${reason}`));
   return [
     ...select([counts.length > 0, `Left out: ${counts.join(', ')}`]),
+    ...select([leftOut.empty.length > 0, `  Without records: ${toSingleLine(leftOut.empty.join(', '), 300)}`]),
+    ...unusedGlobs.map((glob) => `Warning: no repository matches ${glob}.`),
     ...formatList(
       'Not mirrored:',
       problems.map(({ name, message }) => `${name}: ${message}`),
@@ -68,6 +73,9 @@ function formatAddition({ repository: { name, isArchived, isPrivate }, preview }
   return `${name}${settings.project === name ? '' : ` as ${settings.project}`}: ${facts.join(', ')}`;
 }
 
+const listDetails = ({ preview: { held, problems, leftOut = [] } }: Addition): string[] =>
+  [...held, ...problems, ...leftOut].slice(0, MAX_DETAILS).map(({ file, message }) => `  ${file}: ${message}`);
+
 function formatChange({ project, kinds, name, member }: MemberChange): string {
   const reason = member.pause && PAUSE_REASONS[member.pause];
   const texts: Readonly<Record<ChangeKind, string>> = {
@@ -91,7 +99,7 @@ export function formatOrganizationPreview(preview: OrganizationPreview): string 
   return formatLines(`Mirror ${organization.url}: ${formatSettings(organization)}`, [
     `Found: ${pluralize(repositoryCount, 'repository', 'repositories')}`,
     `To mirror: ${additions.length}`,
-    ...additions.map((addition) => `  ${formatAddition(addition)}`),
+    ...additions.flatMap((addition) => [formatAddition(addition), ...listDetails(addition)]).map((line) => `  ${line}`),
     ...formatList(`To change: ${changes.length}`, changes.map(formatChange), Infinity),
     ...formatFindings(preview),
     ...select(
@@ -122,6 +130,7 @@ export function formatOrganization(
   };
   return formatLines(`${organization.url}: ${state === 'ok' ? 'up to date' : state}`, [
     `Follows ${formatSettings(organization)}`,
+    ...select([organization.tokenFile !== undefined, `Token file: ${organization.tokenFile}`]),
     ...(outcome
       ? [
           `${pluralize(outcome.repositoryCount, 'repository', 'repositories')}, last listed ${formatUtcTime(outcome.checkedAt)}`,
@@ -146,9 +155,11 @@ const toFindingsJson = ({
   repositoryCount,
   leftOut,
   problems,
+  unusedGlobs,
 }: Findings & Pick<OrganizationPlan, 'repositoryCount'>) => ({
   repositories: repositoryCount,
   left_out: leftOut,
+  unused_globs: unusedGlobs,
   problems,
 });
 

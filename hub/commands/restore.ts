@@ -28,7 +28,7 @@ type RestoreRun = CommandRun<CommandFlags<never, 'force' | 'yes'> & { readonly a
 const formatRedo = (redoItems: readonly RedoItem[]): string =>
   redoItems.length === 0
     ? ''
-    : `To finish the restore:\n${redoItems.map(({ message }) => `  - ${message}\n`).join('')}`;
+    : `To finish the restore:\n${[...new Set(redoItems.map(({ message }) => `  - ${message}\n`))].join('')}`;
 
 async function requireConsent(
   { end, clients, clientsSource, targetFiles, redoItems }: RestorePlan,

@@ -35,7 +35,10 @@ export async function chooseProject(
   if (recordedName === undefined && usedNames.length > 1 && !usedNames.includes(defaultName))
     throw askForProject(`Its clones are connected as ${usedNames.join(' and ')}.`);
   // A removed mirror's entries are still there.
-  const pastMirror = clients.list().findLast((record) => record.mirror && isRelated(record) && isFree(record.project));
+  const pastMirrors = clients
+    .list()
+    .filter((record) => record.mirror && isRelated(record) && !clients.findMirror(record.project));
+  const pastMirror = pastMirrors.find(({ project }) => project === defaultName) ?? pastMirrors.at(-1);
   const usedName = usedNames.length === 0 ? pastMirror?.project : usedNames.length === 1 ? usedNames[0] : undefined;
   const project = recordedName ?? usedName ?? defaultName;
 

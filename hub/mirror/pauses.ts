@@ -10,7 +10,7 @@ export const describeRestore = (subject: string): CallFailure => ({
 
 export const PAUSE_REASONS: Readonly<Record<Pause, string>> = {
   missing: "was deleted or moved, or the token can't see it",
-  private: 'is private now',
+  private: 'is private',
   excluded: 'no longer matches --include and --exclude',
 };
 
@@ -20,6 +20,6 @@ export function describePause({ project, paused, member }: StoredMirror): CallFa
   return {
     code: 'config',
     problem: `The mirror is paused, because its repository ${PAUSE_REASONS[member.pause]}.`,
-    advice: `Readers keep what they had. To continue, ${remedy}. Otherwise: ctx hub mirror --archive ${project}`,
+    advice: `To continue, ${remedy}. To stop, run "ctx hub mirror --archive ${project}". Readers keep what they had, unless you run "ctx hub hide --project ${project}".`,
   };
 }

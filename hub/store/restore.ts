@@ -16,7 +16,7 @@ import {
   removeIfExists,
   replaceWholeFile,
 } from '../data-dir/durable-file';
-import { readPausedMirrors, writeMirrorList } from '../data-dir/mirror-list';
+import { readPausedMirrors, type StoredMirror, writeMirrorList } from '../data-dir/mirror-list';
 import { readPausedOrganizations, writeOrganizationList } from '../data-dir/organization-list';
 import { type ClientTable, NO_CLIENTS } from '../state/client-table';
 import { isActiveMirror } from '../state/mirrors';
@@ -57,13 +57,14 @@ const REPLACED_KEY: RedoItem = {
     'The hub key was replaced after the backup, so the old one was not restored. Copy the current hub.key into the data directory, or start the hub with --new-key.',
 };
 
-const createMirrorRedoItem = (project: string, isListed: boolean): RedoItem => ({
-  code: 'mirror',
-  subject: project,
-  message: isListed
-    ? `The mirror of ${project} is paused, because it would publish again what was redacted after the backup. Repeat those redactions, start the hub, and run: ctx hub mirror --resume`
-    : `${project} is still mirrored, but the backup lacks its mirror. Repeat any later redactions, and add it again: ctx hub mirror <url> --project ${project}`,
-});
+function createMirrorRedoItem(project: string, mirror: StoredMirror | undefined): RedoItem {
+  const name = mirror?.member?.organization ?? project;
+  const message =
+    mirror === undefined
+      ? `${project} is still mirrored, but the backup lacks its mirror. Repeat any later redactions, and add it again: ctx hub mirror <url> --project ${project}`
+      : `The mirror of ${name} is paused, because it would publish again what was redacted after the backup. Repeat those redactions, start the hub, and run: ctx hub mirror --resume`;
+  return { code: 'mirror', subject: project, message };
+}
 
 export type RestorePlan = Awaited<ReturnType<typeof planRestore>>;
 
@@ -139,7 +140,7 @@ export async function planRestore(
         .map(({ project: name }) =>
           createMirrorRedoItem(
             name,
-            mirrors.some(({ project }) => project === name),
+            mirrors.find(({ project }) => project === name),
           ),
         ),
       ...(isKeyReplaced ? [REPLACED_KEY] : []),

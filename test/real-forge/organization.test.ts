@@ -102,10 +102,10 @@ story(`a Gitea organization${FORGE_HINT}`, function () {
   it('pauses a repository while it or the whole organization is private', async () => {
     await edit('billing', { private: true });
     await push('billing', withRecord('Round half to even', 2));
-    assert.match((await mirror('--now')).stdout, /billing: paused[^]*is private now/);
+    assert.match((await mirror('--now')).stdout, /billing: paused[^]*repository is private/);
     await gitea.api('operator', 'PATCH /orgs/acme', { visibility: 'limited' });
     await edit('billing', { private: false });
-    assert.equal((await mirror('--now')).stdout.match(/is private now/g)?.length, 4);
+    assert.equal((await mirror('--now')).stdout.match(/repository is private/g)?.length, 4);
     assert.doesNotMatch((await read()).join(), /Round half/);
     await gitea.api('operator', 'PATCH /orgs/acme', { visibility: 'public' });
     succeeded(await mirror('--now'));

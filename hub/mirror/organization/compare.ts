@@ -31,6 +31,12 @@ function compileGlobs(globs: readonly string[]): (repository: Repository) => boo
   return ({ name }) => isMatch(name);
 }
 
+/** A typo in `--exclude` would publish what was meant to stay out. */
+export const listUnusedGlobs = (
+  { include, exclude }: Organization,
+  repositories: readonly Repository[],
+): readonly string[] => [...include, ...exclude].filter((glob) => !repositories.some(compileGlobs([glob])));
+
 /** Returns a function that says why the organization's settings leave a repository out. */
 export function createFilter(organization: Organization): (repository: Repository) => Omission | undefined {
   const { include, exclude, includesPrivate } = organization;

@@ -110,6 +110,13 @@ function listLocations(url: string): readonly Location[] {
   ];
 }
 
+function suggestHttp(error: HubError): never {
+  if (!error.problem.includes('wrong version number')) throw error;
+  throw new HubError(error.code, "The server doesn't use HTTPS.", {
+    advice: 'If that is intended, start the address with http://.',
+  });
+}
+
 /** Finds out which kind of host has an organization, by asking the same server in each kind's way. */
 export async function locateOrganization(url: string, token: string, signal: AbortSignal): Promise<Location> {
   let denial: HubError | undefined;
@@ -117,13 +124,16 @@ export async function locateOrganization(url: string, token: string, signal: Abo
     // A server responds to another kind's route with a page, or a demand to sign in.
     const skip = (error: HubError): undefined => void (denial ??= error.code === 'forbidden' ? error : undefined);
     const client = new HostClient(location, token, signal);
-    const name = await client.findName().catch(onHubError(skip, 'forbidden', 'bad_data', 'invalid'));
+    const name = await client
+      .findName()
+      .catch(onHubError(skip, 'forbidden', 'bad_data', 'invalid'))
+      .catch(onHubError(suggestHttp, 'unreachable'));
     if (name !== undefined) return { ...location, url: `${location.serverUrl}/${name}` };
   }
   throw (
     denial ??
     new HubError('config', `${url} isn't a GitHub organization, a GitLab group or a Gitea organization.`, {
-      advice: `Check the address. If it is private, ${token === '' ? 'pass --token-file' : 'check that the token can read it'}. For one repository, leave out --org.`,
+      advice: `Check the address. If it is private, ${token === '' ? 'pass --token-file' : 'check that the token can read it'}. A user's repositories are mirrored one by one, without --org.`,
     })
   );
 }

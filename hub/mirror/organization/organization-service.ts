@@ -20,7 +20,9 @@ import { type OrganizationRequest, resolveSettings } from './settings';
 /** The pause before a listing that comes early, because one has failed or a mirror has. */
 const RETRY_MS = 5 * CHECK_INTERVAL_MS;
 
-type Outcome = Pick<OrganizationPlan, 'repositoryCount' | 'leftOut' | 'problems'> & { readonly checkedAt: string };
+type Outcome = Pick<OrganizationPlan, 'repositoryCount' | 'leftOut' | 'problems' | 'unusedGlobs'> & {
+  readonly checkedAt: string;
+};
 
 export interface OrganizationStatus {
   readonly organization: Organization;
@@ -177,7 +179,7 @@ export class OrganizationService {
   }
 
   private async apply(plan: OrganizationPlan): Promise<void> {
-    const { organization, selection, repositoryCount, leftOut, changes, additions } = plan;
+    const { organization, selection, repositoryCount, leftOut, unusedGlobs, changes, additions } = plan;
     const { url } = organization;
     // A waiting preview would repeat or undo these changes.
     if (changes.length + additions.length > 0 && this.pending?.organization.url === url) this.pending = undefined;
@@ -199,7 +201,7 @@ export class OrganizationService {
     for (const { name, message } of problems)
       if (!knownProblems.has(name)) this.log.warn({ repository: name }, `repository not mirrored: ${message}`);
     this.activities.set(url, {
-      outcome: { repositoryCount, leftOut, problems, checkedAt: new Date().toISOString() },
+      outcome: { repositoryCount, leftOut, problems, unusedGlobs, checkedAt: new Date().toISOString() },
       dueAtMs: performance.now() + HOUR_MS,
       retryAtMs: performance.now() + RETRY_MS,
       failingProjects: new Set(this.listFailingProjects(url)),

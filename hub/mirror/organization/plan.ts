@@ -9,7 +9,14 @@ import type { MirrorService } from '../mirror-service';
 import { isArchived, toHubError } from '../pass-context';
 import type { MirrorPreview } from '../preview';
 import { getCloneUrl, getRepositoryName, isSameAddress } from './address';
-import { createFilter, createRepositoryFinder, type MemberChange, type Omission, planMemberChange } from './compare';
+import {
+  createFilter,
+  createRepositoryFinder,
+  listUnusedGlobs,
+  type MemberChange,
+  type Omission,
+  planMemberChange,
+} from './compare';
 import { HostClient, type Repository } from './host-client';
 import type { Progress } from './progress';
 import { surveyRepository, type SurveyResult } from './survey';
@@ -38,6 +45,7 @@ export interface OrganizationPlan {
   /** The names of the repositories that are left out, for each reason. */
   readonly leftOut: Readonly<Record<Omission | 'empty' | 'removed', readonly string[]>>;
   readonly problems: readonly RepositoryProblem[];
+  readonly unusedGlobs: readonly string[];
 }
 
 /** What the last look at a repository has found. It holds until the repository has another commit. */
@@ -87,6 +95,10 @@ class Planner {
   async plan(): Promise<OrganizationPlan> {
     const { organization, options } = this;
     const repositories = await this.listRepositories();
+    const unusedGlobs = listUnusedGlobs(organization, repositories);
+    const { include } = organization;
+    if (options.isRequested && include.length > 0 && include.every((glob) => unusedGlobs.includes(glob)))
+      throw new HubError('usage', `No repository matches --include ${include.join(', ')}, so nothing was changed.`);
     const [findOmission, findRepository] = [
       createFilter(organization),
       createRepositoryFinder(organization, repositories),
@@ -148,6 +160,7 @@ class Planner {
       changes,
       leftOut,
       problems,
+      unusedGlobs,
     };
   }
 

@@ -9,6 +9,7 @@ import { readTokenFile } from './token-file';
 
 export const organizationRequestSchema = z.object({
   url: z.url({ protocol: /^https?$/ }),
+  /** '' undoes the option. */
   tokenFile: z.string().optional(),
   include: z.array(z.string()).readonly().optional(),
   exclude: z.array(z.string()).readonly().optional(),
@@ -22,7 +23,8 @@ export async function resolveSettings(
   signal: AbortSignal,
 ): Promise<Organization> {
   const existing = organizations.find(request.url);
-  const { tokenFile = existing?.tokenFile, includesPrivate = existing?.includesPrivate ?? false } = request;
+  const { includesPrivate = existing?.includesPrivate ?? false } = request;
+  const tokenFile = request.tokenFile === '' ? undefined : (request.tokenFile ?? existing?.tokenFile);
   if (includesPrivate && tokenFile === undefined) throw new HubError('usage', '--private needs --token-file.');
   const { url, host, serverUrl } =
     existing ?? (await locateOrganization(request.url, await readTokenFile(tokenFile), signal));

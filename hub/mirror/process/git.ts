@@ -16,7 +16,7 @@ const MAX_OUTPUT_BYTES = 16 * MIB;
 
 /** GitHub needs this name for an app's token. GitLab and Gitea accept any. */
 const GIT_USER = 'x-access-token';
-const TOKEN_ADVICE = "Give the organization's token read access to the repository's contents.";
+const TOKEN_ADVICE = "Check that the organization's token is valid, and can read the repository's contents.";
 
 /**
  * After one 401, Git tells its credential helpers to erase the token, and nobody is there to type it again. This helper
@@ -59,7 +59,10 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     "Give the hub's user read access, with a deploy key that has no passphrase or with a Git credential helper. A helper doesn't get the hub's environment variables, such as GH_TOKEN, so it must read its token from a file.",
   ],
   [/certificate/i, "Make Git on the hub's machine trust the server's certificate authority (http.sslCAInfo)."],
-  [/not found|not appear to be a git repository/i, "Check the address, and that the hub's user can read it."],
+  [
+    /not found|not appear to be a git repository/i,
+    "Check the address, and that the hub's user can read it. For an organization, use --org.",
+  ],
   [/resolve|connect/i, "Check the address, and that the hub's machine can reach it."],
 ];
 

@@ -142,7 +142,7 @@ story('a GitHub organization', () => {
     acme.create('docs', withRecord('Take over the docs'));
     const { code, stdout } = await mirror('--now');
     assert.deepEqual([code, await readStates()], [78, 'billing paused, docs paused, legacy ok, shop ok']);
-    assert.match(stdout, /docs: docs already has another mirror[^]*is private now[^]*was deleted or moved/);
+    assert.match(stdout, /docs: docs already has another mirror[^]*repository is private[^]*was deleted or moved/);
     assert.deepEqual([isPublished('Overcharge'), isPublished('Take over')], [false, false]);
     await expectHealth(hub, { alerts: ['mirror'], ready: true, metrics: { mirrors_stale: 2 } });
 
@@ -201,8 +201,14 @@ story('a GitHub organization', () => {
 
   it('removes what an operator excludes, and finally everything that is not archived', async () => {
     const { acme, hub, mirror, follow, readStates } = getWorld();
-    await follow('--include', '{store,docs}');
+    succeeded(await mirror('--remove', `${acme.url}/billing`));
+    assert.match((await mirror('--org', acme.url, '--include', 'stroe', '--yes')).stderr, /No repository matches/);
+    assert.match((await follow('--include', '{store,docs} mobil')).stderr, /Warning: no repository matches mobil\./);
     assert.equal(await readStates(), 'docs archived, shop ok');
+    await follow('--include', 'docs');
+    acme.create('shop', {});
+    assert.match((await follow('--include', 'store')).stderr, /store: It has the same history as shop/);
+    succeeded(await mirror(`${acme.url}/store`, '--project', 'shop', '--yes'));
     assert.match(succeeded(await mirror('--remove', `${acme.url}/`)).stdout, /removed 1 mirror/);
     assert.equal(await readStates(), 'docs archived');
     await expectHealthy(hub);
@@ -291,6 +297,7 @@ story('a GitLab group', () => {
       [['--org', acme.url, '--token-file', 'hunter2'], /^(?!.*hunter2).*must name a file/],
       [['--org', acme.url, '--token-file', __filename], /contains one token/],
       [['--org', acme.url, '--private'], /--private needs --token-file/],
+      [['--org', acme.url.replace('http://', '')], /start the address with http:/],
       [['--private'], /need --org/],
     ];
     for (const [args, message] of attempts) {
