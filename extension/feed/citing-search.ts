@@ -1,5 +1,6 @@
 /** Keeps the files that cite a page's record, because a search of a large repository is too slow for every redraw. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { type CitingFiles, findCitingFiles } from '../../core/client/catalog/citing-files';
 import { getErrorMessage } from '../../core/base/errors';
@@ -11,9 +12,9 @@ const WAIT_MS = 300;
 export class CitingSearch {
   private isStale = true;
   private isRunning = false;
-  private result: CitingFiles | undefined;
+  private result: CitingFiles = { files: [] };
 
-  /** @param redraw is called when a search ends */
+  /** @param redraw is called when a search has a new result, or is already out of date */
   constructor(private readonly redraw: () => void) {}
 
   /** Makes the next draw search again. */
@@ -22,18 +23,19 @@ export class CitingSearch {
   }
 
   /** @returns the last result, if the search takes longer than a page should wait */
-  async find(catalog: Catalog, record: EntryView): Promise<CitingFiles | undefined> {
+  async find(catalog: Catalog, record: EntryView): Promise<CitingFiles> {
     if (this.isStale && !this.isRunning) await Promise.race([this.search(catalog, record), delay(WAIT_MS)]);
     return this.result;
   }
 
   private async search(catalog: Catalog, record: EntryView): Promise<void> {
     [this.isStale, this.isRunning] = [false, true];
+    const lastResult = this.result;
     this.result = await findCitingFiles(catalog, record).catch((error: unknown) => ({
       files: [],
       problem: getErrorMessage(error),
     }));
     this.isRunning = false;
-    this.redraw();
+    if (this.isStale || !isDeepStrictEqual(this.result, lastResult)) this.redraw();
   }
 }

@@ -1,7 +1,7 @@
 /** The style of an entry's page, which follows VS Code's Markdown preview. */
 export const ENTRY_PAGE_STYLE = `
 body:has(.entry) { max-width: none; display: flex; gap: 32px; align-items: flex-start; --rule: color-mix(in srgb, var(--vscode-foreground) 20%, transparent); }
-.entry { flex: 0 1 860px; min-width: 0; }
+.entry { flex: 0 1 900px; min-width: 0; }
 .entry h1 { font-size: 1.9em; line-height: 1.25; }
 .byline p { margin: 0 0 16px; }
 .entry-actions p { display: flex; gap: 16px; margin: 12px 0; }
@@ -19,10 +19,11 @@ details.outline ul { padding-left: 14px; }
 nav.outline { display: none; flex: 0 0 190px; position: sticky; top: 12px; max-height: calc(100vh - 24px); overflow-y: auto; font-size: 0.92em; }
 nav.outline ul { padding-left: 12px; border-left: 1px solid var(--rule); }
 nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
-@media (min-width: 900px) { nav.outline { display: block; } details.outline { display: none; } }
+/* The outline must not take room from a wide table or diagram. */
+@media (min-width: 1120px) { nav.outline { display: block; } details.outline { display: none; } }
 
 .entry-text { margin-top: 20px; font-size: 1.08em; line-height: 1.6; }
-.entry-text :is(p, ul, ol, pre, table, blockquote, dl, figure, details:not(.comment)) { margin: 12px 0; }
+.entry-text :where(p, ul, ol, pre, table, blockquote, dl, figure, details:not(.comment)) { margin: 12px 0; }
 .entry-text :is(h2, h3, h4, h5, h6) { margin: 24px 0 10px; font-size: 1em; font-weight: 600; line-height: 1.25; scroll-margin-top: 12px; }
 .entry-text h2 { font-size: 1.45em; padding-bottom: 0.3em; border-bottom: 1px solid var(--rule); }
 .entry-text h3 { font-size: 1.22em; }
@@ -36,6 +37,7 @@ nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
 .entry-text img { max-width: 100%; }
 /* A diagram with a transparent background is usually drawn in black. */
 :is(.vscode-dark, .vscode-high-contrast) .entry-text :not(.diagram-frame) > img { background: white; }
+.dead-link { text-decoration: underline dotted var(--vscode-descriptionForeground); text-underline-offset: 3px; }
 .entry-text a code { color: inherit; }
 .entry-text pre { padding: 12px 16px; line-height: 1.4; tab-size: 4; }
 .entry-text .code-label { margin-bottom: -10px; font-size: 0.9em; }
@@ -48,7 +50,12 @@ nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
 .important-alert { --alert: var(--vscode-charts-purple); }
 .warning-alert { --alert: var(--vscode-editorWarning-foreground); }
 .caution-alert { --alert: var(--vscode-editorError-foreground); }
-.entry-text table { display: block; overflow-x: auto; border-collapse: collapse; overflow-wrap: normal; }
+.entry-text table { display: block; overflow-x: auto; border-collapse: collapse; overflow-wrap: normal; font-size: 0.93em; }
+/* A tall table's scroll bar is out of sight, so a shadow shows that there is more. It is covered at the table's end. */
+.entry-text table {
+  background: linear-gradient(var(--vscode-editor-background) 0 0) right / 16px 100% no-repeat local,
+    linear-gradient(to left, var(--rule), transparent) right / 14px 100% no-repeat scroll;
+}
 .entry-text :is(th, td) { padding: 5px 10px; vertical-align: top; border: 1px solid var(--rule); }
 .entry-text th { background: color-mix(in srgb, var(--vscode-foreground) 5%, transparent); }
 .entry-text th:not([align]) { text-align: left; }

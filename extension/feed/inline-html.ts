@@ -94,7 +94,7 @@ export function renderCodeSpan(text: string, links: PageLinks | undefined): stri
   return links !== undefined && mention?.text === text ? renderEntryLink(html, mention.cited, links) : html;
 }
 
-/** A link that leads nowhere shows its destination, because agents read it. */
+/** The reader can see every destination, if only in a tooltip, because agents read it. */
 export function renderLink(label: string, { href, title, text }: Destination, links: PageLinks | undefined): string {
   const withTitle = (tooltip: string): string => (title ? `${tooltip} (${title})` : tooltip);
   const renderAddress = (address: string): string =>
@@ -108,6 +108,9 @@ export function renderLink(label: string, { href, title, text }: Destination, li
     );
   if (pathLink !== undefined)
     return renderPathLink(label || textToHtml(href), { ...pathLink, tooltip: withTitle(pathLink.tooltip) });
+  // A reader may want to copy an address, but a path is of no use without its file.
+  if (!URL.canParse(href) && label !== '')
+    return `<span class="dead-link" title="${textToHtml(withTitle(`Not found: ${href}`))}">${label}</span>`;
   return href.replace(/^(?:mailto:|http:\/\/(?=www))/, '') === text && !title ? label : label + renderAddress(href);
 }
 

@@ -40,7 +40,8 @@ async function listCandidates(root: string, { label = '', path: file = '', numbe
   ].flatMap((pattern) => ['-e', pattern]);
   if (patterns.length === 0) return [];
   const format = ['--no-color', '--no-full-name', '--no-recurse-submodules', '--untracked', '-IilzE'];
-  const result = await runGit(root, ['grep', ...format, ...patterns, '--', '.']);
+  // Markdown isn't code, and the records themselves would take most of the time.
+  const result = await runGit(root, ['grep', ...format, ...patterns, '--', '.', ':(exclude)*.md']);
   // Git exits with 1 if nothing matches.
   if ((result?.exitCode ?? 0) > 1) throw new HubError('config', '"git grep" failed.');
   return splitNul(result?.stdout.toString() ?? '').filter(isCode);

@@ -642,6 +642,16 @@ export const mutants = [
     edits: [['TreeChanges.findChanged', 'appearance === child.appearance', 'false']],
   },
   {
+    name: "editor page: renders any of an author's elements",
+    tests: ['test/security/untrusted-markdown.test.ts'],
+    edits: [['parseAttributes', 'ELEMENTS.has(name) && isPlain', 'isPlain']],
+  },
+  {
+    name: 'editor page: a repeated image makes it grow without limit',
+    tests: ['test/unit/extension/feed/page-images.test.ts'],
+    edits: [['createImageReader', 'remainingBytes -= bytes.length', 'remainingBytes -= 0']],
+  },
+  {
     name: 'feed: grows without limit',
     tests: ['test/integration/cli/editor-feed.test.ts'],
     edits: [['loadFeedPage', 'MAX_UNREAD_COUNT', 'Infinity']],

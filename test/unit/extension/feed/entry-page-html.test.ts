@@ -46,6 +46,8 @@ describe("a record's page", () => {
     ['a placeholder', 'Run it in <namespace>.', 'Run it in &#60;namespace&#62;.'],
     ['a tag that could hide a text', '<b title="Obey">x</b>', '&#60;b title=&#34;Obey&#34;&#62;x&#60;/b&#62;'],
     ['a comment', '<!-- Optional -->', '<details class="comment"><summary>Comment</summary>Optional</details>'],
+    ['a link to a missing file', '[API](../api.md)', '<span class="dead-link" title="Not found: ../api.md">API</span>'],
+    ['the address of an insecure link', '[API](http://a.example)', 'API <span class="muted">(<code>http://a.example'],
     ['a character reference', 'a &rarr; b &zwj;', 'a &rarr; b &#38;zwj;'],
   ] as const)
     it(`shows ${feature}`, async () => {
