@@ -10,7 +10,9 @@ import type { EntryView } from '../../core/view/entry-view';
 const WAIT_MS = 300;
 
 export class CitingSearch {
-  private isStale = true;
+  /** Counts the changes to the files, and those that the last search has seen. */
+  private changeCount = 1;
+  private searchedCount = 0;
   private isRunning = false;
   private result: CitingFiles = { files: [] };
 
@@ -19,23 +21,27 @@ export class CitingSearch {
 
   /** Makes the next draw search again. */
   invalidate(): void {
-    this.isStale = true;
+    this.changeCount++;
   }
 
   /** @returns the last result, if the search takes longer than a page should wait */
   async find(catalog: Catalog, record: EntryView): Promise<CitingFiles> {
-    if (this.isStale && !this.isRunning) await Promise.race([this.search(catalog, record), delay(WAIT_MS)]);
+    if (this.isStale() && !this.isRunning) await Promise.race([this.search(catalog, record), delay(WAIT_MS)]);
     return this.result;
   }
 
+  private isStale(): boolean {
+    return this.searchedCount < this.changeCount;
+  }
+
   private async search(catalog: Catalog, record: EntryView): Promise<void> {
-    [this.isStale, this.isRunning] = [false, true];
+    [this.searchedCount, this.isRunning] = [this.changeCount, true];
     const lastResult = this.result;
     this.result = await findCitingFiles(catalog, record).catch((error: unknown) => ({
       files: [],
       problem: getErrorMessage(error),
     }));
     this.isRunning = false;
-    if (this.isStale || !isDeepStrictEqual(this.result, lastResult)) this.redraw();
+    if (this.isStale() || !isDeepStrictEqual(this.result, lastResult)) this.redraw();
   }
 }

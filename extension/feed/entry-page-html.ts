@@ -36,8 +36,9 @@ async function highlightBlocks(tokens: Token[], highlight: Highlighter): Promise
   const highlightBlock = async (code: Tokens.Code): Promise<void> => {
     const language = getCodeLanguage(code.lang?.split(' ')[0]) ?? 'text';
     const html = language === 'text' ? undefined : await highlight(wrapInFence(code.text, language));
-    // Another extension may have turned the block into a diagram, which would hide its text.
-    if (html?.startsWith('<pre') === true) highlighted.set(code, html);
+    // Other extensions add their own elements, or turn the block into a diagram, which would hide its text.
+    const [block] = /<pre\b[^]*<\/pre>/.exec(html ?? '') ?? [];
+    if (block !== undefined) highlighted.set(code, block);
   };
   await Promise.all(blocks.slice(0, MAX_HIGHLIGHTED_BLOCKS).map(highlightBlock));
   return highlighted;

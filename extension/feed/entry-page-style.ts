@@ -64,7 +64,8 @@ nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
 .diagram { margin: 12px 0; }
 .diagram :is(summary, button) { font-size: 12px; color: var(--vscode-descriptionForeground); }
 .entry-text .diagram details { margin: 4px 0; }
-.diagram button, .diagram button:hover { float: right; margin-top: 4px; padding: 0; border: 0; color: var(--vscode-textLink-foreground); background: none; }
+.diagram button, .diagram button:hover { padding: 0; border: 0; color: var(--vscode-textLink-foreground); background: none; }
+.diagram button:not([hidden]) { display: block; margin: 4px 0 4px auto; }
 .diagram-error { color: var(--vscode-editorWarning-foreground); }
 
 .related ul { margin: 6px 0; padding: 0; list-style: none; }
@@ -77,7 +78,8 @@ section.related:first-of-type { margin-top: 28px; border-top: 1px solid var(--ru
 .hljs-attr, .hljs-attribute, .hljs-variable, .hljs-template-variable { color: var(--vscode-symbolIcon-variableForeground); }
 .hljs-string, .hljs-regexp { color: var(--vscode-debugTokenExpression-string); }
 .hljs-number { color: var(--vscode-debugTokenExpression-number); }
-.hljs-comment, .hljs-meta { color: var(--vscode-descriptionForeground); }
+.hljs-title { color: var(--vscode-symbolIcon-functionForeground); }
+.hljs-comment, .hljs-meta { color: var(--vscode-descriptionForeground); font-style: italic; }
 .hljs-addition { background: var(--vscode-diffEditor-insertedLineBackground); }
 .hljs-deletion { background: var(--vscode-diffEditor-removedLineBackground); }
 `;

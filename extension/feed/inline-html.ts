@@ -20,7 +20,7 @@ export interface PathLink {
   readonly readImage?: () => PageImage;
 }
 
-export interface Mention extends Pick<Citation, 'column' | 'text'> {
+interface Mention extends Pick<Citation, 'column' | 'text'> {
   readonly cited: LinkedEntry;
 }
 

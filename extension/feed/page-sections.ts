@@ -73,8 +73,10 @@ export function listRelatedSections(relations: PageRelations | undefined, links:
     renderTitleLink({ ...entry, origin, title: formatLabeledTitle(entry) }, links),
     ...(entry.stage === 'current' ? [] : [entry.stage]),
   ]);
+  // The banner already links to an obsolete entry's only successor.
+  const isInBanner = chain.length === 2 && chain[0]?.isSelf === true && chain[0].stage === 'obsolete';
   return [
-    { title: 'Replacements', list: renderChain(chain, links) },
+    { title: 'Replacements', list: isInBanner ? '' : renderChain(chain, links) },
     { title: 'Mentioned in', list: mentions },
     { title: 'Cited in code', list: citing === undefined ? '' : renderCitingFiles(citing) },
   ];

@@ -103,4 +103,18 @@ story('a repository with ADRs', function () {
     await window.page.locator('.tab.active', { hasText: '0004-use-timers.md' }).waitFor();
     assert.match(read('docs/adr/0001-cron.md'), /Superseded by .*0004-use-timers\.md/);
   });
+
+  it('labels its rows, pages, hovers and search results as soon as it is archived', async () => {
+    succeeded(await clone.ctx(['hub', 'mirror', '--archive', 'shop']));
+    for (const view of ['Feed', 'Decision Records'])
+      await window.viewRow(view, 'ADR-2').filter({ hasText: 'archived' }).waitFor();
+    await window.viewRow('Projects', 'shop').filter({ hasText: 'archived' }).waitFor();
+    await window.hover('ADR-2', 'Its project is archived');
+    await window.palette('Search Shared Entries');
+    await window.input.fill('queue');
+    await window.page.locator('.quick-input-list .monaco-list-row', { hasText: /Use a queue.*archived/ }).waitFor();
+    await window.page.keyboard.press('Enter');
+    await window.webview.locator('.note', { hasText: 'Its project is archived' }).waitFor();
+    await window.screenshot('archived');
+  });
 });

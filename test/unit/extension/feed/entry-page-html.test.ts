@@ -128,7 +128,9 @@ describe("a record's page", () => {
   });
 
   it('highlights code, unless the highlighter has put something else in its place', async () => {
-    assert.match(await render('```ts\nlet a\n```', {}, '<pre>colored</pre>'), /colored/);
+    // VS Code's Mermaid extension puts its settings before every result.
+    const html = await render('```ts\nlet a\n```', {}, '<span id="settings"></span>\n<pre>colored</pre>\n');
+    assert.match(html, /"entry-text"><pre>colored<\/pre></);
     assert.match(await render('```ts\nlet a\n```', {}, '<img src="a">'), /<code>let a/);
   });
 
