@@ -6,6 +6,7 @@
 import { Lexer, type Token, type Tokens } from 'marked';
 import type { EntryName } from '../../core/entry/entry';
 import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
+import { hidesDestination } from '../../core/entry/link-labels';
 import { decodeText, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { wrapInFence, escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { type EntryReference, splitAtReferences } from '../../core/lifecycle/references';
@@ -62,30 +63,6 @@ export function toLink(label: string, href: string, tooltip: string): string {
   const title = escapeLine(tooltip).replaceAll(/[\\|`"&<>]/g, (character) => `&#${character.charCodeAt(0)};`);
   return `[${label}](<${destination}> "${title}")`;
 }
-
-const FILE_EXTENSION = /^[^/]*\.(?:[cm]?[jt]sx?|json|md|ya?ml|toml|xml|html?|css|txt|rb|go|java|kt|sql|png|svg|pdf)$/;
-/** A longer text isn't checked, and always shows its destination. */
-const MAX_LABEL_LENGTH = 300;
-const toComparable = (address: string): string =>
-  `${address.replace(/^(?:[a-z]+:\/\/)?(?:www\.)?/, '').replace(/\/$/, '')}/`;
-
-/** Whether a link's text could be taken for an address other than its destination. */
-function namesOtherAddress(text: string, { href, hostname }: URL): boolean {
-  const words = text
-    .normalize('NFKC')
-    .toLowerCase()
-    .replaceAll('。', '.')
-    .replaceAll(/[*_`~\\]/g, '')
-    .split(/[\s()<>[\]"',;]+/);
-  return words
-    .map((word) => word.replace(/[.:!?]$/, ''))
-    .filter((word) => /:\/\/|[\p{L}\d]\.\p{L}{2}|\d\.\d+\.\d+\.\d/u.test(word) && !FILE_EXTENSION.test(word))
-    .some((word) => !toComparable(href.toLowerCase()).startsWith(toComparable(word)) && !hostname.endsWith(`.${word}`));
-}
-
-/** Whether a link has to show its destination, because its text is missing or misleading. */
-export const hidesDestination = (text: string, url: URL): boolean =>
-  text.trim() === '' || text.length > MAX_LABEL_LENGTH || namesOtherAddress(text, url);
 
 /** An image is a link too, because loading it would tell its host who is reading. */
 function renderLink(link: Tokens.Link | Tokens.Image, scope: Scope): string {

@@ -2,11 +2,11 @@
 import { Lexer, type Token, type Tokens, walkTokens } from 'marked';
 import { wrapInFence } from '../../core/entry/untrusted-text';
 import { getCodeLanguage } from './entry-markdown';
-import { listFrontMatterRows } from './front-matter-rows';
+import { listFrontMatterRows } from '../../core/entry/front-matter-rows';
 import type { PageLinks } from './inline-html';
 import { createMarked, escapeHtml } from './page-html';
 import type { EntryBody, PageParts } from './page-markdown';
-import { lexPage } from './page-tokens';
+import { lexPage } from '../../core/entry/page-tokens';
 import { type Heading, renderComment, TextRenderer } from './text-html';
 
 /** Renders a fenced code block as HTML, if it can. */

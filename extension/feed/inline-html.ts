@@ -1,9 +1,10 @@
 /** Renders the text, links and images on an entry's page. This module has no side effects. */
 import type { Citation } from '../../core/code-links/citations';
+import { hidesDestination } from '../../core/entry/link-labels';
 import { splitAtPaths } from '../../core/entry/path-words';
 import { toSafeLink } from '../../core/entry/untrusted-markdown';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { type EntryLinks, hidesDestination, type LinkedEntry } from './entry-markdown';
+import type { EntryLinks, LinkedEntry } from './entry-markdown';
 import { codeToHtml, escapeHtml, textToHtml } from './page-html';
 
 export type PageImage = { readonly uri: string } | { readonly problem: string };

@@ -7,7 +7,7 @@ import { decodeText, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markd
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { splitAtReferences } from '../../core/lifecycle/references';
 import { splitField } from './entry-markdown';
-import { type ElementToken, nestElements } from './html-tokens';
+import { type ElementToken, nestElements } from '../../core/entry/html-tokens';
 import {
   type PageLinks,
   renderCodeSpan,
@@ -18,7 +18,7 @@ import {
   toAnchorId,
 } from './inline-html';
 import { codeToHtml, escapeHtml } from './page-html';
-import type { FootnoteToken } from './page-tokens';
+import type { FootnoteToken } from '../../core/entry/page-tokens';
 
 export interface Heading {
   readonly level: number;
