@@ -1,13 +1,46 @@
 /** A Markdown lexer for untrusted text. No I/O. */
-import { Lexer, type Token } from 'marked';
+import { Lexer, type Token, type Tokens, type TokensList } from 'marked';
 
 /** The lexer reads to the end of a paragraph for each unmatched mark, so 64 KB of them would take minutes. */
 const MAX_INLINE_MARKS = 500;
 
+/** Short rows are padded to the header's width, and each reference repeats its destination. */
+const MAX_TABLE_CELLS = 50_000;
+const MAX_DESTINATIONS_LENGTH = 1_000_000;
+
+function countTableCells(source: string): number {
+  let [cellCount, columnCount] = [0, 0];
+  for (const line of source.split('\n')) {
+    if (line.trim() === '') columnCount = 0;
+    else if (/^[\s>|:-]+$/.test(line)) columnCount = Math.max(columnCount, line.split('|').length - 1);
+    cellCount += columnCount;
+  }
+  return cellCount;
+}
+
+/** Its methods throw on a text that would grow far beyond its length. */
 export class BoundedLexer extends Lexer {
+  private hasCountedCells = false;
+  private destinationsLength = 0;
+
+  override blockTokens(source: string, tokens: TokensList, isClipped?: boolean): TokensList;
+  override blockTokens(source: string, tokens?: Token[], isClipped?: boolean): Token[];
+  override blockTokens(source: string, tokens?: Token[], isClipped?: boolean): Token[] {
+    // The first call has the whole text.
+    if (!this.hasCountedCells && countTableCells(source) > MAX_TABLE_CELLS) throw new RangeError('too many cells');
+    this.hasCountedCells = true;
+    return super.blockTokens(source, tokens, isClipped);
+  }
+
   override inlineTokens(source: string, tokens: Token[] = []): Token[] {
-    if ((source.match(/\*+|_+|~+|`+/g)?.length ?? 0) <= MAX_INLINE_MARKS) return super.inlineTokens(source, tokens);
-    tokens.push({ type: 'text', raw: source, text: source });
-    return tokens;
+    if ((source.match(/\*+|_+|~+|`+/g)?.length ?? 0) > MAX_INLINE_MARKS) {
+      tokens.push({ type: 'text', raw: source, text: source });
+      return tokens;
+    }
+    const result = super.inlineTokens(source, tokens);
+    for (const { href = '', title } of result as Partial<Tokens.Link>[])
+      this.destinationsLength += href.length + (title?.length ?? 0);
+    if (this.destinationsLength > MAX_DESTINATIONS_LENGTH) throw new RangeError('too many links');
+    return result;
   }
 }

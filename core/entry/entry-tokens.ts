@@ -11,6 +11,9 @@ export const MAX_RENDERED_LENGTH = 200_000;
 const FIELD_WITH_BLOCK = /^(\*\*[^*\n]{1,60}\*\*:) (?=(?:[-*+>]|#{1,6}|\d{1,9}[.)]) |\||```)/gm;
 const FIELD_WITH_FENCE = /^(\*\*[^*\n]{1,60}\*\*:) (`{3,})(?=[^`\n]*$)/gm;
 
+/** The label at the end of `[text][label]`, `[label][]` or `[label]`. */
+const REFERENCE = /\[([^[\]]{1,1000})\](?:\[\])?$/;
+
 /** Moves such a value to its own line, where Markdown recognizes it. Leaves code blocks as they are. */
 function separateFieldBlocks(text: string): string {
   if (text.search(FIELD_WITH_BLOCK) === -1) return text;
@@ -53,13 +56,13 @@ function restoreCells({ raw, header, rows }: Tokens.Table, lexer: Lexer): void {
 export function lexEntry(text: string, options?: MarkedOptions): Token[] {
   const lexer = new BoundedLexer(options);
   const tokens = lexer.lex(separateFieldBlocks(text));
-  const toKey = ({ href, title }: Pick<Tokens.Link, 'href' | 'title'>): string => `${href} ${title ?? ''}`;
-  const usedKeys = new Set<string>();
+  const usedLabels = new Set<string>();
   void walkTokens(tokens, (token) => {
     if (token.type === 'table') restoreCells(token as Tokens.Table, lexer);
-    if (token.type === 'link' || token.type === 'image') usedKeys.add(toKey(token as Tokens.Link));
+    const label = token.type === 'link' || token.type === 'image' ? REFERENCE.exec(token.raw)?.[1] : undefined;
+    if (label !== undefined) usedLabels.add(label.toLowerCase().replaceAll(/\s+/g, ' '));
   });
-  return tokens.filter((token) => token.type !== 'def' || !usedKeys.has(toKey(token as Tokens.Def)));
+  return tokens.filter((token) => token.type !== 'def' || !usedLabels.has((token as Tokens.Def).tag));
 }
 
 /** Returns the text below the title, without a `**Decision**` field that only repeats it, which 0.4.0 and earlier added. */

@@ -17,6 +17,12 @@ function formatValue(first: string, otherLines: readonly string[]): string {
   return value === '' ? lines.join('<br>') : unquote([value.replace(/^[>|][-+]?$/, ''), ...lines].join(' '));
 }
 
+/** A value such as `src/**` isn't Markdown, but teams do write links and code there. */
+const escapeEmphasis = (value: string): string =>
+  value.replaceAll(/\[[^[\]]{0,300}\]\([^()]{0,500}\)|`[^`]{1,300}`|https?:\S+|[*_~]/g, (text) =>
+    text.length === 1 ? `\\${text}` : text,
+  );
+
 /** @returns each value as Markdown */
 export function listFrontMatterRows(frontMatter: string): FrontMatterRow[] {
   const properties: { readonly name: string; readonly first: string; readonly lines: string[] }[] = [];
@@ -26,5 +32,5 @@ export function listFrontMatterRows(frontMatter: string): FrontMatterRow[] {
     if (name === '' && last !== undefined && (last.name === '' || !line.startsWith('#'))) last.lines.push(line);
     else properties.push({ name: unquote(name), first, lines: [] });
   }
-  return properties.map(({ name, first, lines }) => [name, formatValue(first, lines)]);
+  return properties.map(({ name, first, lines }) => [name, escapeEmphasis(formatValue(first, lines))]);
 }

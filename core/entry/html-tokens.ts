@@ -23,10 +23,25 @@ const ELEMENTS = new Set(
 
 /** The page shows these, as it does for a Markdown link or image. */
 const SHOWN_ATTRIBUTES: Readonly<Record<string, RegExp>> = { a: /^(?:href|title)$/, img: /^(?:src|alt|title)$/ };
+const WORD = /^[\w#%.-]{0,60}$/;
+const STYLE_RULE =
+  /^(?:(?:text|vertical)-align|(?:max-|min-)?(?:width|height)|(?:background-)?color|background|font-(?:size|weight)|display|float|(?:border|margin|padding)(?:-[a-z]{3,8})?) ?: ?[\w#%. ]{1,20}$/;
+const MAX_STYLE_RULES = 5;
+
 /** Agents read the raw text, so a tag is hidden only if its other attributes are too plain to say anything. */
-const LAYOUT_ATTRIBUTE =
-  /^(?:v?align|(?:col|row)?span|cell\w+|width|height|border|style|class|id|name|open|start|scope|target|rel|markdown|media|srcset)$/;
-const MAX_LAYOUT_VALUE_LENGTH = 100;
+function isLayout(key: string, value: string): boolean {
+  if (key === 'rel') return /^(?:no(?:opener|referrer|follow) ?){1,3}$/.test(value);
+  if (key === 'media') return /^\(prefers-color-scheme: ?(?:dark|light)\)$/.test(value);
+  if (key === 'srcset') return /^[\w./:%-]{1,100}$/.test(value);
+  if (key !== 'style')
+    return (
+      /^(?:v?align|(?:col|row)?span|cell(?:padding|spacing)|width|height|border|class|id|name|open|start|scope|target|markdown)$/.test(
+        key,
+      ) && WORD.test(value)
+    );
+  const rules = value.split(';').flatMap((rule) => (rule.trim() === '' ? [] : rule.trim()));
+  return rules.length <= MAX_STYLE_RULES && rules.every((rule) => STYLE_RULE.test(rule));
+}
 
 /** An unclosed comment runs to the end, as it does in a browser. */
 const MARKUP = /<!--([^]*?)(?:-->|$)|<(\/?)([a-z][a-z\d]{0,11})(?=[\s/>])([^<>]*)>/gi;
@@ -38,12 +53,14 @@ function parseAttributes(name: string, text: string): ElementToken['attributes']
     const value = double ?? single ?? bare ?? '';
     return [key.toLowerCase(), decodeText({ raw: value, text: value })] as const;
   });
+  const values = new Map(attributes);
   const isPlain = attributes.every(
-    ([key, value]) =>
-      SHOWN_ATTRIBUTES[name]?.test(key) === true ||
-      (LAYOUT_ATTRIBUTE.test(key) && value.length <= MAX_LAYOUT_VALUE_LENGTH),
+    ([key, value]) => SHOWN_ATTRIBUTES[name]?.test(key) === true || isLayout(key, value),
   );
-  return ELEMENTS.has(name) && isPlain ? new Map(attributes) : undefined;
+  // Only a link or an image has a tooltip, and only one of two values would be shown.
+  const losesText =
+    values.size < attributes.length || (values.has('title') && !values.has('href') && !values.has('src'));
+  return ELEMENTS.has(name) && isPlain && !losesText ? values : undefined;
 }
 
 /** Nests siblings in the elements around them. An element ends with its list, so it can't swallow the rest of the page. */
