@@ -20,6 +20,7 @@ export interface Citation {
 
 /** A longer line is data or generated code. */
 const MAX_LINE_LENGTH = 2_000;
+const MAX_URL_LENGTH = 400;
 
 /** Rules out `ADR12abc`, `ADR 1.2` and `ADR-2024-01-05`. */
 const NUMBER_END = String.raw`(?![\p{L}\p{N}]|\.\d|-\d\d-\d\d)`;
@@ -92,14 +93,31 @@ export const splitLines = (text: string): string[] => text.split(/\r\n?|\n/);
 export const findCitations = (lines: readonly string[], firstLine = 1): Citation[] =>
   lines.flatMap((text, index) => (mayHaveCitation(text) ? findInLine(text, firstLine + index) : []));
 
-/** Whether a number is that of another project's record, as in `billing/ADR-3` or `[ADR 3](https://…)`. */
+/** Splits the address of a project's folder into its repository and its path, because a link may name any branch. */
+const FILES_URL = /^(.+?\/)(?:-\/)?(?:blob|src(?:\/branch)?)\/[^/]+(\/.*)$/;
+
+function isInProject(url: string, filesUrl: string): boolean {
+  const [, repository, folder = ''] = FILES_URL.exec(filesUrl.toLowerCase()) ?? [];
+  return repository !== undefined && url.startsWith(repository) && url.includes(folder, repository.length);
+}
+
+/**
+ * Whether a record's number, alone or in a file name, may be another project's, as in `billing/ADR-3`,
+ * `[ADR 3](https://…)` or a URL. Many repositories have records with the same file name.
+ * @param filesUrl see `FileVia`. Without it, no URL is known to be the project's.
+ */
 export function isExternalNumber(
   { target, column, text }: Citation,
   line: string,
   project: string | undefined,
+  filesUrl = '',
 ): boolean {
-  if (target.kind !== 'number') return false;
+  if (target.kind === 'link') return false;
+  const end = column + text.length;
+  const word = line.slice(line.lastIndexOf(' ', column) + 1, end);
+  const [url] = /https?:\/\/[^\s()<>"|]*$/.exec(word.slice(-MAX_URL_LENGTH).toLowerCase()) ?? [];
+  if (url !== undefined) return !isInProject(url, filesUrl);
   const [, prefix] = /(?:^|[\s(`[])([a-z][a-z._-]{0,60})\/$/.exec(line.slice(Math.max(0, column - 64), column)) ?? [];
   const isProject = prefix !== undefined && prefix !== project && !/^(?:adr|rfc|decision|doc)s?$/.test(prefix);
-  return isProject || /^[^[\]]{0,200}\]\(<?https?:/.test(line.slice(column + text.length));
+  return isProject || /^[^[\]]{0,200}\]\(<?https?:/.test(line.slice(end));
 }

@@ -1,5 +1,6 @@
 /** Finds the decisions that a citation's number or path stands for. No I/O. */
 import { groupBy } from '../base/group-by';
+import { lazy } from '../base/lazy';
 import { parseLabel } from '../records/number';
 import type { EntryView } from '../view/entry-view';
 import { keepNearest, getScopeDepth, keepBest, rankPresence } from '../view/record-reference';
@@ -17,8 +18,7 @@ export interface CitationContext {
 const PATH_DISTANCE = 2;
 
 /** Scores how much of a record's path a text has. Its name says more than its folder, and a longer path more again. */
-function scoreMention({ path = '' }: EntryView, lines: readonly (string | undefined)[]): number {
-  const text = lines.join('\n').toLowerCase().replaceAll('\\', '/');
+function scoreMention({ path = '' }: EntryView, text: string): number {
   const [{ name }, folders] = [toCitedName(path), path.toLowerCase().split('/').slice(0, -1)];
   const hasName = /\d\D/.test(name) && text.includes(name);
   const hasFolder = text.includes(folders.length === 1 ? `${folders.join()}/` : folders.join('/'));
@@ -45,19 +45,28 @@ export class CitedRecords {
     file: string,
     { lines = [], changedFiles }: CitationContext = {},
   ): EntryView[] {
-    if (target.kind === 'link') return [];
     const getLines = (distance: number) =>
       target.kind === 'path' ? [text] : lines.slice(Math.max(0, line - 1 - distance), line + distance);
+    const scoreWithin = (distance: number) => {
+      const getText = lazy(() => getLines(distance).join('\n').toLowerCase().replaceAll('\\', '/'));
+      return (record: EntryView): number => scoreMention(record, getText());
+    };
     const records = keepBest(
-      target.kind === 'number' ? this.findByNumber(target) : this.findByPath(target),
-      (record) => scoreMention(record, getLines(0)),
-      (record) => scoreMention(record, getLines(PATH_DISTANCE)),
+      this.listCandidates(target),
+      scoreWithin(0),
+      scoreWithin(PATH_DISTANCE),
       // A module's own records come before the change's.
       (record) => Math.max(0, getScopeDepth(record, file)),
       ({ path = '' }) => changedFiles?.has(path) === true,
       rankPresence,
     );
     return keepNearest(records, file).filter(({ path }) => path !== file);
+  }
+
+  /** Lists the records that a citation may mean, wherever it is. */
+  listCandidates(target: CitationTarget): EntryView[] {
+    if (target.kind === 'link') return [];
+    return target.kind === 'number' ? this.findByNumber(target) : this.findByPath(target);
   }
 
   private findByNumber({ number: { series, area, value } }: CitationTarget & { kind: 'number' }): EntryView[] {

@@ -1,6 +1,7 @@
 /** Lists a project's entries for its home page, and finds those that mention one of them. */
 import { Mentions } from '../../core/code-links/mentions';
 import type { StoredEntry } from '../../core/entry/entry';
+import { parseFileVia } from '../../core/entry/file-via';
 import type { RelatedEntry } from '../../core/entry/stage';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { listReplacementChain } from '../../core/lifecycle/replacement-chain';
@@ -17,6 +18,8 @@ const MAX_INDEXED_ENTRIES = 10_000;
 const MAX_INDEXED_CHARS = 64 * 1024 * 1024;
 /** How much text stays in memory, apart from that of the project that was read last. */
 const MAX_CACHED_CHARS = 16 * 1024 * 1024;
+/** Enough for a few lines in each of several thousand records. */
+const MAX_MENTION_WORK = 3_000_000;
 const LOAD_BATCH_SIZE = 100;
 
 interface IndexedProject {
@@ -101,8 +104,10 @@ export class ProjectIndex {
     const { number } = view.entries.describeVersion(version);
     const target = entries.find((entry) => entry.number === number);
     const chain = new Set(listChainRows(view.entries, version).map((link) => link.number));
-    const mentioning = target === undefined ? [] : new Mentions(entries).listMentioning(target);
-    return { rows: mentioning.filter((entry) => !chain.has(entry.number)).map(toIndexRow), omitted };
+    if (target === undefined) return { rows: [], omitted };
+    const found = new Mentions(entries, parseFileVia(version.meta?.via)).listMentioning(target, MAX_MENTION_WORK);
+    const rows = found.entries.filter((entry) => !chain.has(entry.number)).map(toIndexRow);
+    return { rows, omitted: omitted + found.unchecked };
   }
 
   private load(view: ProjectReader, project: string): IndexedProject {

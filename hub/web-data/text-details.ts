@@ -1,6 +1,6 @@
 /** Finds what the web UI needs to render an entry's text: a record's front matter, and the records that it cites. */
 import { blankFencedCode } from '../../core/base/code-fence';
-import { type Citation, findCitations } from '../../core/code-links/citations';
+import { type Citation, findCitations, isExternalNumber } from '../../core/code-links/citations';
 import { CitedRecords } from '../../core/code-links/cited-records';
 import { splitIntoParts } from '../../core/code-links/mentions';
 import type { StoredEntry } from '../../core/entry/entry';
@@ -27,7 +27,10 @@ interface Reader {
 
 const listNumbers = (text: string): number[] => (text.match(/\d+/g) ?? []).map(Number);
 
-/** Selects the project's decisions whose label or path has a cited number, without reading the others' text. */
+/**
+ * Selects the project's decisions whose label or path has a cited number. SQLite scans the line of every decision, but
+ * only these are parsed and described, so a page needn't wait for `ProjectIndex` after each change.
+ */
 function selectCandidates(
   { sql, reader, entries }: Reader,
   origin: string,
@@ -67,7 +70,11 @@ function selectCandidates(
 /** Leaves out the entry itself, and a citation that fits several records equally well. */
 function listCitations(view: Reader, { id, origin, content }: StoredEntry, text: string): EntryDetail['citations'] {
   const lines = splitIntoParts(blankFencedCode(text.slice(0, MAX_SCANNED_LENGTH)));
-  const distinct = new Map(findCitations(lines).map((citation) => [citation.text, citation]));
+  const distinct = new Map(
+    findCitations(lines)
+      .filter((citation) => !isExternalNumber(citation, lines[citation.line - 1] ?? '', origin))
+      .map((citation) => [citation.text, citation]),
+  );
   const citations = [...distinct.values()].slice(0, MAX_CITATIONS);
   const records = new CitedRecords(selectCandidates(view, origin, citations));
   const [path, label] = [getSourcePath(content) ?? '', parseRecordContent(content)?.label];

@@ -2,6 +2,7 @@
 import { findCitations } from '../../code-links/citations';
 import { createCandidateTest } from '../../code-links/file-links';
 import { createMentionTest, Mentions, splitIntoParts } from '../../code-links/mentions';
+import { parseFileVia } from '../../entry/file-via';
 import { type ChainLink, listReplacementChain } from '../../lifecycle/replacement-chain';
 import type { EntryView } from '../../view/entry-view';
 import type { CatalogSource } from './catalog-source';
@@ -21,27 +22,30 @@ export async function loadRelatedEntries(source: CatalogSource, entry: EntryView
   const tests = [createMentionTest(entry), createCandidateTest('\0', findCitations(splitIntoParts(content)))];
   const isCandidate = (text: string): boolean => tests.some((test) => test(text));
   const { entries } = await listEntries(source, { project: origin, includesOlder: true, isCandidate });
-  const chain = await source.read({ project: origin }, ({ reader }) => {
+  const { chain, via } = await source.read({ project: origin }, ({ reader }) => {
     // The checkout has the records that were never shared.
     const chains = [reader.inCheckout, reader.shared].map(({ lifecycles }) => {
       const lifecycle = lifecycles.find({ origin, id }) ?? lifecycles.find({ origin, id: firstId });
       return lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
     });
-    return chains.reduce((a, b) => (b.length > a.length ? b : a));
+    return {
+      chain: chains.reduce((a, b) => (b.length > a.length ? b : a)),
+      via: reader.shared.lifecycles.find({ origin, id: firstId })?.shown.meta?.via,
+    };
   });
   const [shownIds, shownNumbers] = [new Set(chain.map((link) => link.id)), new Set(chain.map((link) => link.number))];
   const isInChain = (other: EntryView): boolean =>
     shownIds.has(other.id) || (other.number !== undefined && shownNumbers.has(other.number));
   // A shared entry has another ID in its file.
   const self = entries.find((other) => other.id === id || (other.first_id ?? other.id) === firstId) ?? entry;
-  const mentions = new Mentions(entries);
+  const mentions = new Mentions(entries, parseFileVia(via));
   const { compare } = new Intl.Collator('en', { numeric: true });
   return {
     chain,
     mentioned: mentions.listMentioned({ ...self, origin, content }),
     mentioning: mentions
       .listMentioning(self)
-      .filter((other) => !isInChain(other))
+      .entries.filter((other) => !isInChain(other))
       .sort(
         (a, b) =>
           Number(a.label === undefined) - Number(b.label === undefined) || compare(a.label ?? '', b.label ?? ''),

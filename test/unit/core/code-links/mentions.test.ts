@@ -17,15 +17,18 @@ describe('a mention', () => {
     record('Cron', 'docs/adr/cron jobs.md', 'ADR-4'),
     record('Web', 'web/docs/adr/0007-web.md', 'ADR-7'),
     record('Api', 'api/docs/adr/0007-api.md', 'ADR-7'),
+    record('Chinese', 'docs/adr/决定.md', 'ADR-5'),
     note,
   ];
+  const project = { filesUrl: 'https://example.org/shop/blob/HEAD/' };
   /** Also checks that the quick test keeps the text, and that the opposite direction agrees. */
   function listMentioned(document: string, path = 'docs/adr/0020-new.md'): string[] {
     const entry = record('New', path, 'ADR-20', document);
-    const mentions = new Mentions([...others, entry]);
+    const mentions = new Mentions([...others, entry], project);
     const mentioned = mentions.listMentioned(entry);
     for (const target of mentioned) assert.ok(createMentionTest(target)(entry.content), document);
-    for (const other of others) assert.equal(mentions.listMentioning(other).includes(entry), mentioned.includes(other));
+    for (const other of others)
+      assert.equal(mentions.listMentioning(other).entries.includes(entry), mentioned.includes(other), document);
     return mentioned.map(({ title }) => title);
   }
 
@@ -38,6 +41,10 @@ describe('a mention', () => {
       ['[this](https://example.org/shop/blob/main/docs/adr/0012-queue.md)', 'Queue'],
       [`${'Long paragraph. '.repeat(300)}ADR-12`, 'Queue'],
       ['[jobs](cron%20jobs.md)', 'Cron'],
+      ['[this](决定.md)', 'Chinese'],
+      [`[this](${encodeURIComponent('决定')}.md)`, 'Chinese'],
+      ['billing/ADR-12 is like ADR-12', 'Queue'],
+      ['ADR-7 is in\nthe folder web/docs/adr', 'Web'],
       ['ADR-12/ADR-4', 'Queue,Cron'],
       ['See 0198a2f0-77.', 'Note'],
     ];
@@ -52,8 +59,48 @@ describe('a mention', () => {
       'ADR-7',
       'billing/ADR-12',
       '[ADR 12](https://example.org/12)',
+      '[theirs](https://example.org/shop-2/blob/main/docs/adr/0012-queue.md)',
+      '[docs/adr/0012-queue.md](https://example.org/billing/blob/main/docs/adr/0012-queue.md)',
+      'https://example.org/billing/ADR-12',
       'later',
     ];
     for (const text of texts) assert.deepEqual(listMentioned(text), [], text);
+  });
+
+  it("is a URL only if that is known to be in the project's folder", () => {
+    const entry = record('New', 'new.md', 'ADR-20', 'https://example.org/all/blob/main/shop/docs/adr/0012-queue.md');
+    const count = (filesUrl?: string): number => new Mentions(others, { filesUrl }).listMentioned(entry).length;
+    const urls = ['shop', 'billing'].map((folder) => `https://example.org/all/blob/HEAD/${folder}/`);
+    assert.deepEqual([...urls, undefined].map(count), [1, 0, 0]);
+  });
+
+  it('is ruled out quickly for a file name without ASCII letters', () => {
+    assert.equal(createMentionTest(record('Chinese', 'docs/adr/决定.md', 'ADR-5'))('Any other text'), false);
+  });
+
+  describe('with limited work', () => {
+    const target = record('Target', 'docs/adr/0001-target.md', 'ADR-1');
+    const citing = (document: string): EntryView[] =>
+      [2, 3, 4].map((number) => record(`R${number}`, `docs/adr/000${number}-other.md`, `ADR-${number}`, document));
+    function listMentioning(entries: readonly EntryView[], maxWork: number): unknown[] {
+      const { entries: found, unchecked } = new Mentions([target, ...entries]).listMentioning(target, maxWork);
+      return [found.map(({ title }) => title).join(), unchecked];
+    }
+
+    it('is found without parsing the other lines', () => {
+      assert.deepEqual(listMentioning(citing(`${'See ADR-9 and src/a.md.\n'.repeat(400)}ADR-1`), 5_000), [
+        'R2,R3,R4',
+        0,
+      ]);
+    });
+
+    it('is resolved once, however often a text repeats it', () => {
+      const namesakes = [1, 2, 3].map((index) => record('Same', `docs/adr/0001-same-${index}.md`, 'ADR-1'));
+      assert.deepEqual(listMentioning([...namesakes, ...citing('ADR-1\n'.repeat(1_000))], 5_000), ['', 0]);
+    });
+
+    it('is looked for in the newest records first, and the others are counted', () => {
+      assert.deepEqual(listMentioning(citing(`ADR-1 ${'word '.repeat(200)}`), 2_500), ['R3,R4', 1]);
+    });
   });
 });

@@ -33,6 +33,19 @@ async function indexOf(...lines: Uint8Array[]): Promise<EntryIndex> {
 describe('web UI entry index', () => {
   after(removeTempDirs);
 
+  it("takes a URL for a mention only in the record's own repository, and leaves it a link to the code host", async () => {
+    const file = 'docs/adr/0001-record-architecture-decisions.md';
+    const meta = { via: 'file at https://example.org/shop/blob/HEAD/' };
+    const linking = ['shop', 'billing'].map((name) => `Note\n\nhttps://example.org/${name}/blob/main/${file}`);
+    const target = line(1, { content: recordContent({ label: 'ADR-1', path: file }), meta });
+    const others = linking.map((content, index) => line(index + 2, { content }));
+    const index = await indexOf(target, ...others);
+    const parse = (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString()) as StoredEntry;
+    const { rows, omitted } = await index.mentions(parse(target), {});
+    assert.deepEqual([rows.map(({ number }) => number), omitted], [[2], 0]);
+    for (const other of others) assert.deepEqual((await index.entry(parse(other), false, {})).citations, []);
+  });
+
   it('lists an entry first for the number of any of its versions, if the reader and the filters allow it', async () => {
     const index = await indexOf(
       line(1, { content: 'Retry twice' }),
