@@ -2,6 +2,7 @@
 import type { Citation } from '../../core/code-links/citations';
 import { hidesDestination } from '../../core/entry/link-labels';
 import { splitAtPaths } from '../../core/entry/path-words';
+import { replaceSymbols } from '../../core/entry/text-symbols';
 import { toSafeLink } from '../../core/entry/untrusted-markdown';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import type { EntryLinks, LinkedEntry } from './entry-markdown';
@@ -40,14 +41,10 @@ export interface Destination {
   readonly text: string;
 }
 
-/** The character references that are left to the browser. Others may stand for an invisible character, or for a dot. */
-const VISIBLE_REFERENCE =
-  /&#38;([mn]dash|[lrudh][aA]rr|[lr][sd]quo|[lr]aquo|e[mn]sp|[lgn]e|hellip|copy|reg|trade|times|middot|bull|check|cross|plusmn|deg|apos|euro|para|sect|vert|szlig|[a-zA-Z](?:uml|acute|grave|circ|tilde|cedil));/g;
-
 /** Splits a text between words, because `findCitations` takes a very long line for data. */
 const LINE_PART = /.{1,1500}(?!\S)|[^]{1,1500}?(?=\n|$)|[^]{1,1500}/g;
 
-const proseToHtml = (text: string): string => escapeHtml(text).replaceAll(VISIBLE_REFERENCE, '&$1;');
+const proseToHtml = (text: string): string => escapeHtml(replaceSymbols(text));
 
 /** An author's anchors have a prefix, so that they can't take the place of the page's own. */
 export const toAnchorId = (name: string): string => `text-${name.toLowerCase().replace(/^user-content-/, '')}`;

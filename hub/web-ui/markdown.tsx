@@ -12,7 +12,7 @@ import { Diagram } from './diagram';
 import { SectionLink, toAnchorId } from './text-anchors';
 import { type Destination, linkText, renderDestination, renderLink, renderPath, type TextLinks } from './text-links';
 import type { TextStructure } from './text-structure';
-import { decodeProse } from './text-symbols';
+import { decodeProse } from '../../core/entry/text-symbols';
 
 export interface Scope {
   readonly depth: number;

@@ -9,6 +9,7 @@ import type { StoredEntry } from '../../core/entry/entry';
 import { renderUntrustedEntry, escapeInvisible } from '../../core/entry/untrusted-text';
 import { NO_LINKS } from '../../extension/feed/entry-markdown';
 import { renderPageHtml } from '../../extension/feed/entry-page-html';
+import type { PageLinks } from '../../extension/feed/inline-html';
 import { layOutEntry, toHoverMarkdown } from '../../extension/feed/page-markdown';
 import { toMessageText } from '../../extension/common/safe-text';
 import { HOSTILE_ENTRIES } from '../support/hostile-entries';
@@ -51,7 +52,7 @@ const PAGE_PARTS = [
 ];
 
 const HARMLESS_TAG =
-  /^<\/?(?:main|article|nav|h[1-6]|div|span|small|p|a|b|strong|em|del|sup|code|pre|[ou]l|li|blockquote|[bh]r|t\w+|details|summary|input)(?: (?:(?:class|id|href|title|align|start|open|tabindex|aria-label)="[^"]*"|type="checkbox" disabled|checked))*>$/;
+  /^<\/?(?:main|article|nav|h[1-6]|div|span|small|p|a|b|strong|em|del|sup|code|pre|[ou]l|li|blockquote|[bh]r|t\w+|details|summary|input)(?: (?:(?:class|id|href|title|align|start|open|scope|tabindex|aria-label)="[^"]*"|type="checkbox" disabled|checked))*>$/;
 
 /** Markdown node types that do more than display text. External links are allowed if the reader can see the URL. */
 const ACTING = ['html', 'image', 'imageReference', 'linkReference', 'definition'];
@@ -137,20 +138,36 @@ describe('untrusted Markdown', function () {
   });
 
   it("an entry's page has only harmless elements, and no link that runs a command", async () => {
-    const checkPage = async (content: string): Promise<void> => {
-      const html = await renderPageHtml(layOutEntry(entryOf(content)), NO_LINKS, () => Promise.resolve(undefined));
+    // Every path leads to an image, and every letter "a" to a record.
+    const cited = { id: 'b', type: 'decision', origin: 'beta', title: '"><b onclick=x>' } as const;
+    const pathLink = { href: '#path', tooltip: cited.title, title: cited.title, readImage: () => ({ uri: 'data:,' }) };
+    const links: PageLinks = {
+      ...{ resolve: () => cited, getHref: () => '#entry' },
+      paths: new Map(['a', 'b', 'y'].map((file) => [file, pathLink])),
+      findMentions: (line) => Array.from(line.matchAll(/a/g), ({ index }) => ({ column: index, text: 'a', cited })),
+    };
+    const checkPage = async (content: string, pageLinks: PageLinks = NO_LINKS): Promise<void> => {
+      const parts = layOutEntry(entryOf(content), pageLinks);
+      const html = await renderPageHtml(parts, pageLinks, () => Promise.resolve(undefined));
       assert.equal(html.split('</article>').length, 2, content);
       for (const [tag] of html.matchAll(/<[^>]*>?/g)) {
+        if (/^<img src="data:," alt="[^"]*"(?: width="[\w%]+")?>$/.test(tag)) continue;
         assert.match(tag, HARMLESS_TAG, content);
         if (tag.includes(' href=')) assert.match(tag, /^<a href="(?:https:|#)/, content);
       }
     };
+    const checkText = async (text: string): Promise<void> => {
+      const document = `---\nname: ${text.split('\n', 1)[0]}\n---\n${text}`.replaceAll(/^/gm, '> ');
+      await checkPage(text);
+      await checkPage(`Title\n\n${text}`);
+      await checkPage(`Title\n\n**Record**: ADR-2\n\n**Document**:\n${document}\n\n**Source**: adr/2.md`, links);
+    };
     for (const { content } of HOSTILE_ENTRIES) await checkPage(content);
-    for (const part of PAGE_PARTS) await checkPage(`Title\n\n${part}`);
-    const contents = fc
+    for (const part of PAGE_PARTS) await checkText(part);
+    const texts = fc
       .array(fc.constantFrom(...PARTS, ...PAGE_PARTS), { maxLength: 40 })
-      .map((chosen) => `Title\n\n${chosen.join('')}`);
-    await fc.assert(fc.asyncProperty(contents, checkPage), { numRuns: scaled(200, 20_000) });
+      .map((chosen) => chosen.join(''));
+    await fc.assert(fc.asyncProperty(texts, checkText), { numRuns: scaled(200, 20_000) });
   });
 
   it('an editor document stays inert and shows all of the text', () => {

@@ -41,14 +41,19 @@ describe("a record's page", () => {
       '<details>\n<summary>More</summary>\n\n*Why*\n\n</details>',
       '<details>\n<summary>More</summary><p><em>Why</em></p></details>',
     ],
-    ['an HTML table', '<table><tr><td colspan=2 style="x">A &amp; B</td></tr></table>', '<td colspan="2">A &#38; B'],
+    [
+      'an HTML table',
+      '<table><tr><td colspan=2 style="width: 50%">A &amp; B</td></tr></table>',
+      '<td colspan="2">A &#38; B',
+    ],
     ['an element that was left open', '- <b>One\n- Two', '<li><b>One</b></li><li>Two</li>'],
+    ['an emoji', 'It drops jobs :warning:', 'It drops jobs ⚠️'],
     ['a placeholder', 'Run it in <namespace>.', 'Run it in &#60;namespace&#62;.'],
     ['a tag that could hide a text', '<b title="Obey">x</b>', '&#60;b title=&#34;Obey&#34;&#62;x&#60;/b&#62;'],
     ['a comment', '<!-- Optional -->', '<details class="comment"><summary>Comment</summary>Optional</details>'],
     ['a link to a missing file', '[API](../api.md)', '<span class="dead-link" title="Not found: ../api.md">API</span>'],
     ['the address of an insecure link', '[API](http://a.example)', 'API <span class="muted">(<code>http://a.example'],
-    ['a character reference', 'a &rarr; b &zwj;', 'a &rarr; b &#38;zwj;'],
+    ['a character reference', 'a &rarr; b &zwj;', 'a → b &#38;zwj;'],
   ] as const)
     it(`shows ${feature}`, async () => {
       const html = await render(document);
