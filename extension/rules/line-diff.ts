@@ -1,52 +1,30 @@
 /** Compares two versions of a short text line by line. This module has no side effects. */
+import { diffArrays } from 'diff';
 
 export interface DiffLine {
   readonly kind: 'unchanged' | 'removed' | 'added';
   readonly text: string;
 }
 
-/** The comparison takes quadratic time. Beyond this many pairs of lines, the rest of both texts counts as changed. */
+/** The comparison takes quadratic time. Beyond this many pairs of lines, it looks only for a limited edit. */
 const MAX_LINE_PAIRS = 250_000;
+/** If more lines than this changed in a long text, all of both texts counts as changed. */
+const MAX_CHANGED_LINES = 200;
 
 const toLines = (text: string): string[] => (text === '' ? [] : text.split('\n'));
 
-/** Returns the length of the longest common subsequence from each pair of line indexes onward. */
-function measureCommonLines(oldLines: readonly string[], newLines: readonly string[]) {
-  const width = newLines.length + 1;
-  const lengths = new Uint32Array((oldLines.length + 1) * width);
-  const getLength = (oldIndex: number, newIndex: number): number => lengths[oldIndex * width + newIndex] ?? 0;
-  for (let oldIndex = oldLines.length - 1; oldIndex >= 0; oldIndex--) {
-    for (let newIndex = newLines.length - 1; newIndex >= 0; newIndex--) {
-      lengths[oldIndex * width + newIndex] =
-        oldLines[oldIndex] === newLines[newIndex]
-          ? getLength(oldIndex + 1, newIndex + 1) + 1
-          : Math.max(getLength(oldIndex + 1, newIndex), getLength(oldIndex, newIndex + 1));
-    }
-  }
-  return getLength;
-}
+const markLines = (kind: DiffLine['kind'], lines: readonly string[]): DiffLine[] =>
+  lines.map((text) => ({ kind, text }));
 
 /** Lists every line of both texts. Removed lines come before the lines that replace them. */
 export function diffLines(oldText: string, newText: string): DiffLine[] {
   const [oldLines, newLines] = [toLines(oldText), toLines(newText)];
-  const countCommonLines =
-    oldLines.length * newLines.length > MAX_LINE_PAIRS ? () => 0 : measureCommonLines(oldLines, newLines);
-  const lines: DiffLine[] = [];
-  let [oldIndex, newIndex] = [0, 0];
-  for (;;) {
-    const [oldLine, newLine] = [oldLines[oldIndex], newLines[newIndex]];
-    const prefersRemoval = countCommonLines(oldIndex + 1, newIndex) >= countCommonLines(oldIndex, newIndex + 1);
-    if (oldLine !== undefined && oldLine === newLine) {
-      lines.push({ kind: 'unchanged', text: oldLine });
-      [oldIndex, newIndex] = [oldIndex + 1, newIndex + 1];
-    } else if (oldLine !== undefined && (newLine === undefined || prefersRemoval)) {
-      lines.push({ kind: 'removed', text: oldLine });
-      oldIndex++;
-    } else if (newLine !== undefined) {
-      lines.push({ kind: 'added', text: newLine });
-      newIndex++;
-    } else return lines;
-  }
+  const maxEditLength = oldLines.length * newLines.length > MAX_LINE_PAIRS ? MAX_CHANGED_LINES : Infinity;
+  const changes = diffArrays(oldLines, newLines, { maxEditLength });
+  if (changes === undefined) return [...markLines('removed', oldLines), ...markLines('added', newLines)];
+  return changes.flatMap(({ added, removed, value }) =>
+    markLines(added ? 'added' : removed ? 'removed' : 'unchanged', value),
+  );
 }
 
 /** Splits a line into the words that it starts with in common with another line, the rest, and the common end. */

@@ -50,7 +50,7 @@ const RULES: readonly Rule[] = [
   { folder: 'cli', packages: /^(node:|commander$|zod$|uuid$)/ },
   { folder: 'extension/language', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
   { folder: 'extension/feed', packages: /^(node:|vscode$|marked$)/ },
-  { folder: 'extension/rules', packages: /^(node:|vscode$|marked$|vscode-languageserver$)/ },
+  { folder: 'extension/rules', packages: /^(node:|vscode$|marked$|diff$|vscode-languageserver$)/ },
   { folder: 'extension', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
 ];
 

@@ -21,9 +21,15 @@ describe('the review of changed rules', () => {
     assert.deepEqual(formatDiff('a', ''), ['-a']);
   });
 
+  it('marks only the edited line of a long text', () => {
+    const oldText = Array.from({ length: 1_000 }, (_, index) => index).join('\n');
+    const changes = formatDiff(oldText, oldText.replace('\n500\n', '\nx\n')).filter((line) => !line.startsWith(' '));
+    assert.deepEqual(changes, ['-500', '+x']);
+  });
+
   it('loses no line of a text that is too long to compare', () => {
     const oldText = Array.from({ length: 1_000 }, (_, index) => index).join('\n');
-    const newText = oldText.replace('\n500\n', '\n');
+    const newText = oldText.replaceAll('0\n', '\n').replaceAll('1\n', '\n');
     const lines = diffLines(oldText, newText);
     const joinWithout = (omittedKind: string): string =>
       lines.flatMap(({ kind, text }) => (kind === omittedKind ? [] : text)).join('\n');
