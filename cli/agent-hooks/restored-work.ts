@@ -1,8 +1,10 @@
 /** Finds the work that an agent brought into a checkout but didn't write: the user's stashes and cherry-picked commits. */
 import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
-import { splitNul, tryGit } from '../../core/git/stream';
 import { findRepositoryRoot } from '../../core/git/repository';
 import { listPickedCommits, listStashes } from '../../core/git/recent-commits';
+import { listCommitFiles } from '../../core/git/commit-log';
+import { readTrimmedFile } from '../../core/git/committed-files';
+import { resolveRevision } from '../../core/git/revisions';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/base/limits';
 
@@ -26,7 +28,7 @@ const toLines = (text = ''): Set<string> => new Set(text.split('\n').map((line) 
 /** Whether a file has most of a commit's changes to it. The agent may have edited the rest since. */
 async function isApplied(root: string, { commit, parent }: Candidate, file: string): Promise<boolean> {
   const readLinesAt = async (revision: string | undefined): Promise<Set<string>> =>
-    toLines(revision && (await tryGit(root, ['cat-file', 'blob', `${revision}:${file}`])));
+    toLines(revision && (await readTrimmedFile(root, revision, file)));
   const [parentLines, commitLines] = await Promise.all([readLinesAt(parent), readLinesAt(commit)]);
   const currentLines = toLines(readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES)?.bytes.toString());
   const addedLines = [...commitLines].filter((line) => line !== '' && !parentLines.has(line));
@@ -38,14 +40,13 @@ async function isApplied(root: string, { commit, parent }: Candidate, file: stri
 }
 
 async function listCandidates(root: string, stashes: readonly string[], startedAt: number): Promise<Candidate[]> {
-  const resolveCommit = (revision: string) => tryGit(root, ['rev-parse', '--quiet', '--verify', revision]);
   const [pickedCommits, remainingStashes] = await Promise.all([listPickedCommits(root, startedAt), listStashes(root)]);
   const candidates: Candidate[] = [];
   // Git keeps the commits of a popped stash until it collects garbage.
   for (const commit of [...pickedCommits, ...stashes]) {
     const isStillStashed = remainingStashes.includes(commit);
-    candidates.push({ commit, parent: await resolveCommit(`${commit}^`), isStillStashed });
-    const untrackedCommit = stashes.includes(commit) ? await resolveCommit(`${commit}^3`) : undefined;
+    candidates.push({ commit, parent: await resolveRevision(root, `${commit}^`), isStillStashed });
+    const untrackedCommit = stashes.includes(commit) ? await resolveRevision(root, `${commit}^3`) : undefined;
     if (untrackedCommit !== undefined) candidates.push({ commit: untrackedCommit, parent: undefined, isStillStashed });
   }
   return candidates;
@@ -69,9 +70,8 @@ export async function findRestoredWork(
   for (const candidate of await listCandidates(root, stashes, startedAt)) {
     const { commit, parent, isStillStashed } = candidate;
     const baselines = parent === undefined ? [] : [parent];
-    const diffArgs = ['diff-tree', '-r', '-z', '--root', '--name-only', '--no-commit-id', ...baselines, commit];
     const files = new Set<string>();
-    for (const file of splitNul((await tryGit(root, diffArgs)) ?? '')) {
+    for (const file of await listCommitFiles(root, commit, parent)) {
       if (!isStillStashed || (suspectFiles.has(file) && (await isApplied(root, candidate, file)))) files.add(file);
     }
     if (files.size === 0) continue;

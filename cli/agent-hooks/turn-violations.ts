@@ -2,12 +2,12 @@
 import path from 'node:path';
 import type { AddedIgnore } from '../../core/agent/notice-message';
 import { groupBy } from '../../core/base/group-by';
-import { type LoggedCommit, readCommitLog } from '../../core/client/rules/branch-evidence';
 import { LOOKS_BINARY_MESSAGE } from '../../core/client/rules/changed-texts';
 import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
 import type { WeakenedRule } from '../../core/client/rules/check-rule-changes';
 import { rebaseCheck, rebaseWeakenedRule } from '../../core/client/rules/merge-checks';
 import { findBaselinesSince, findCommitAt, listStashes, readHeadCommit } from '../../core/git/recent-commits';
+import { type LoggedCommit, readCommitLog } from '../../core/git/commit-log';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { CommitViolation, FileViolation } from '../../core/rules/evaluate-change';

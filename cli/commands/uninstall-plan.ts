@@ -10,9 +10,10 @@ import { MERGE_ATTRIBUTES } from '../../core/client/project/merge-driver-setup';
 import { CONTEXT_DIR, type ProjectPaths } from '../../core/client/project/project-directory';
 import { getClientId, readOwnConnection } from '../../core/client/state/connection-file';
 import { listGitFiles } from '../../core/git/file-history';
-import { queryGit } from '../../core/git/query';
 import { findGitCommonDir, findRepositoryRoot } from '../../core/git/repository';
 import { listOtherWorktrees } from '../../core/git/worktrees';
+import { readHooksPath } from '../../core/git/config';
+import { hasMergeDriver, removeMergeDriver } from '../../core/git/merge-driver';
 import { writeFileAtomic } from '../../core/machine/files/atomic-file';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import type { Env } from '../../core/machine/files/platform';
@@ -150,12 +151,11 @@ async function planMergeDriver({ root }: ProjectPaths): Promise<PlanItem[]> {
   else if (text?.includes('merge=ctx') === true) items.push(`${file} differs from what ctx writes, so it stays.`);
   const repository = findRepositoryRoot(root);
   if (repository === undefined) return items;
-  const runConfig = (...args: string[]): Promise<string> => queryGit(repository, ['config', '--local', ...args]);
-  if ((await runConfig('--get', 'merge.ctx.driver').catch(() => '')) === '') return items;
+  if (!(await hasMergeDriver(repository))) return items;
   const otherUser = await findOtherDriverUser(repository, path.join(root, file));
   if (otherUser !== undefined)
     return [...items, `The merge driver stays in Git's configuration, because ${otherUser} uses it.`];
-  const remove = (): Promise<string> => runConfig('--remove-section', 'merge.ctx');
+  const remove = (): Promise<string> => removeMergeDriver(repository);
   return [...items, { description: "The merge driver in Git's configuration (merge.ctx)", remove }];
 }
 
@@ -170,9 +170,7 @@ const CTX_HOOK_COMMAND =
 async function planGitHooks({ root }: ProjectPaths): Promise<PlanItem[]> {
   const repository = findRepositoryRoot(root);
   if (repository === undefined) return [];
-  const settings = await queryGit(repository, ['config', '--type=path', '--get-all', 'core.hooksPath']).catch(() => '');
-  // The last value is ctx's own, which turns hooks off for its Git commands.
-  const hooksPath = settings.trimEnd().split('\n').at(-2);
+  const hooksPath = await readHooksPath(repository);
   const listFolders = (...folders: string[]): string[] =>
     folders.flatMap((folder) => listDirectory(path.resolve(repository, folder)).map((name) => path.join(folder, name)));
   const names = [

@@ -4,13 +4,13 @@ import os from 'node:os';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { readGitEditor } from '../../core/git/query';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { type Editor, findEditor, runEditor } from '../../core/machine/terminal/text-editor';
 import { detectBomEncoding, normalizeNewlines } from '../../core/rules/base/decode';
 import { sanitizeBlock, sanitizeLine } from './output';
 import { type InputFlags, isAttended } from './prompts';
+import { readGitEditor } from '../../core/git/config';
 
 /** Writes a file in a new folder that only this user can read. @returns its path */
 export const writeDraftFile = (name: string, text: string): string =>

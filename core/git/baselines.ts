@@ -7,6 +7,8 @@ import { readGit, readGitLines, tryGit } from './stream';
 import { findGitDir } from './repository';
 import { findMainRemote } from './default-branch';
 import { shellCommand, shellQuote } from '../base/shell-quote';
+import { listFetchRefspecs } from './config';
+import { findMergeBase, resolveRevision } from './revisions';
 
 export interface ChangeSelection {
   /** Compare with the commit at which HEAD branched off this ref. Defaults to HEAD. */
@@ -23,7 +25,7 @@ const SHORT_ID_LENGTH = 12;
 const PLAIN_REF = /^\w[\w./-]*$/;
 
 const resolveCommit = (repository: string, ref: string): Promise<string | undefined> =>
-  tryGit(repository, ['rev-parse', '--quiet', '--verify', `${ref}^{commit}`]);
+  resolveRevision(repository, `${ref}^{commit}`);
 
 /** Explains why Git doesn't know a name, unless fetching more history is all that's needed. */
 async function adviseOnMissingBase(repository: string, base: string, isShallow: boolean): Promise<string | undefined> {
@@ -41,7 +43,7 @@ async function adviseOnMissingBase(repository: string, base: string, isShallow: 
   if ((await resolveCommit(repository, `refs/remotes/${remote}/${branch}`)) !== undefined) {
     return `There is no local branch with that name. Use --base ${shellQuote(`${remote}/${branch}`)}.`;
   }
-  const refspecs = await readGitLines(repository, ['config', '--get-all', `remote.${remote}.fetch`]);
+  const refspecs = await listFetchRefspecs(repository, remote);
   const isSingleBranch = !refspecs.some((refspec) => refspec.includes('*'));
   if (!isSingleBranch && !isShallow) return undefined;
   // A CI system may fetch one commit by its ID, whatever the refspecs say.
@@ -51,7 +53,7 @@ async function adviseOnMissingBase(repository: string, base: string, isShallow: 
 }
 
 async function createBaseError(repository: string, base: string, isBaseKnown: boolean): Promise<HubError> {
-  const isShallow = await isShallowClone((args) => readGit(repository, args));
+  const isShallow = await isShallowRepository(repository);
   const fallbackAdvice = isShallow
     ? 'This is a shallow clone: run "git fetch --unshallow", or set "fetch-depth: 0" in GitHub Actions.'
     : 'Check the name, or run "git fetch".';
@@ -76,13 +78,17 @@ export async function resolveBaselines(repository: string, selection: ChangeSele
   ]);
   const heads = [...(baselines ?? [head]), mergeHead].filter((id) => id !== undefined);
   if (base === undefined) return heads;
-  const mergeBase = head && baseCommit && (await tryGit(repository, ['merge-base', baseCommit, ...heads]));
+  const mergeBase = head && baseCommit && (await findMergeBase(repository, [baseCommit, ...heads]));
   if (mergeBase !== undefined) return [mergeBase];
   const error = await createBaseError(repository, base, baseCommit !== undefined);
   throw head === undefined
     ? new HubError('config', 'This branch has no commits yet. Run the check without --base.')
     : error;
 }
+
+/** Like `hasShallowHistory`, but without the time limit of a query, as a check has none. */
+export const isShallowRepository = (repository: string): Promise<boolean> =>
+  isShallowClone((args) => readGit(repository, args));
 
 export async function isPartialClone(repository: string): Promise<boolean> {
   const pattern = String.raw`^(remote\..*\.promisor|extensions\.partialclone)$`;

@@ -126,19 +126,6 @@ export async function findRemovedFiles(cwd: string, args: readonly string[]): Pr
   );
 }
 
-export interface CommittedLine {
-  readonly text: string;
-  /** When the line was last changed, in epoch milliseconds. For an uncommitted line, this is the current time. */
-  readonly timeMs: number;
-}
-
-/** @throws HubError `config` */
-export async function readCommittedLines(file: string): Promise<readonly CommittedLine[]> {
-  const blame = await queryGit(path.dirname(file), ['blame', '--line-porcelain', '--', path.basename(file)]);
-  const lineMatches = blame.matchAll(/^committer-time (\d+)\n(?:[^\t].*\n)*\t(.*)$/gm);
-  return Array.from(lineMatches, ([, seconds, text = '']) => ({ text, timeMs: Number(seconds) * 1_000 }));
-}
-
 export interface FileVersion {
   /** The path relative to the project's root, with `/` separators. */
   readonly file: string;

@@ -1,5 +1,5 @@
 /** Runs Git queries on a project, without executing any program that the repository configures. */
-import { HubError, onHubError } from '../base/errors';
+import { HubError } from '../base/errors';
 import { findGit, type GitResult, hasGitSucceeded, runGitWithLimits } from './process';
 import { buildGitEnvironment } from './environment';
 
@@ -43,22 +43,6 @@ export async function queryGit(cwd: string, args: readonly string[], input?: str
   const [reason = ''] = result.stderr.trim().split('\n');
   const detail = reason === '' ? 'no common ancestor. Fetch the full history' : reason;
   throw new HubError('config', `Could not read changes from Git: ${detail}`);
-}
-
-/** Returns Git's `user.name` for a folder, or `undefined` if it isn't set or Git is unavailable. */
-export async function readGitUserName(cwd: string, env: NodeJS.ProcessEnv): Promise<string | undefined> {
-  const result = await runGit(cwd, ['config', '--get', 'user.name'], { env }).catch(onHubError(() => undefined));
-  const name = result?.stdout.toString().trim();
-  return name === '' ? undefined : name;
-}
-
-/** Returns the user's `core.editor`. A repository's own setting is ignored, because it could name any program. */
-export async function readGitEditor(cwd: string, env: NodeJS.ProcessEnv): Promise<string | undefined> {
-  const args = ['config', '--null', '--show-scope', '--get-all', 'core.editor'];
-  const result = await runGit(cwd, args, { env }).catch(onHubError(() => undefined));
-  // Each value follows its scope.
-  const parts = (result?.stdout.toString() ?? '').split('\0');
-  return parts.findLast((_, index) => index % 2 === 1 && /^(?:system|global|command)$/.test(parts[index - 1] ?? ''));
 }
 
 /**

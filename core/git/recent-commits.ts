@@ -1,6 +1,7 @@
 /** Separates the commits that were just made in this working tree from those that were pulled or checked out. */
 import { findRepositoryRoot } from './repository';
 import { tryGit } from './stream';
+import { resolveRevision } from './revisions';
 
 const MAX_REFLOG_ENTRIES = 500;
 const MAX_STASHES = 20;
@@ -12,7 +13,7 @@ const NEW_COMMIT_MESSAGE =
 /** @returns undefined outside a Git repository and before the first commit */
 export async function readHeadCommit(root: string): Promise<string | undefined> {
   const repository = findRepositoryRoot(root);
-  return repository && tryGit(repository, ['rev-parse', '--quiet', '--verify', 'HEAD^{commit}']);
+  return repository && resolveRevision(repository, 'HEAD^{commit}');
 }
 
 /** Reads the moves of this working tree's HEAD, newest first. */
@@ -52,7 +53,7 @@ export async function listStashes(root: string): Promise<string[]> {
 export async function listPickedCommits(repository: string, sinceMs: number): Promise<string[]> {
   const [reflog, unfinishedPick] = await Promise.all([
     readReflog(repository, sinceMs),
-    tryGit(repository, ['rev-parse', '--quiet', '--verify', 'CHERRY_PICK_HEAD']),
+    resolveRevision(repository, 'CHERRY_PICK_HEAD'),
   ]);
   const pickedCommits = reflog
     .filter(({ isRecent, isCherryPick }) => isRecent && isCherryPick)

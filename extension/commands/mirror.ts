@@ -12,7 +12,7 @@ import { shellCommand } from '../../core/base/shell-quote';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { findRepositoryRoot } from '../../core/git/repository';
 import { requireGit } from '../../core/git/process';
-import { tryGit } from '../../core/git/stream';
+import { findHead } from '../../core/git/revisions';
 import { isLocalHubShared, registerWithLocalHub } from './connect';
 import { completeWalkthroughStep } from './walkthrough';
 
@@ -83,8 +83,7 @@ async function requireRemoteUrl({ name, paths: { root } }: Project): Promise<str
   if (findRepositoryRoot(root) === undefined)
     throw refuse("isn't a Git repository", 'Create one, and push it to your code host.');
   requireGit('Mirroring needs Git. Install it, and try again.');
-  if ((await tryGit(root, ['rev-parse', '--verify', 'HEAD'])) === undefined)
-    throw refuse('has no commits yet', 'Commit and push your files first.');
+  if ((await findHead(root)) === undefined) throw refuse('has no commits yet', 'Commit and push your files first.');
   const url = await readMainRemoteUrl(root);
   if (url === undefined) throw refuse('has no remote', 'Push it to your code host first.');
   // Other processes can see arguments, so a login stays out of them. Git's credential helper has to provide it.

@@ -115,6 +115,17 @@ function violations(file: string, code: string): string[] {
   return word === undefined ? wrong : [...wrong, `${file} uses ${word}`];
 }
 
+/** The functions that run Git with any arguments. */
+const GIT_RUNNER = /\b(?:(?:query|read|try|run|stream|start)Git(?:Lines|Sync|WithLimits)?|withTemporaryIndex)\b/;
+
+/** These use the network, so each runs Git with an environment and limits of its own. */
+const NETWORKED_GIT_FILES = [
+  'cli/ci/checkout.ts',
+  'core/client/follow/source-git.ts',
+  'hub/mirror/process/clone.ts',
+  'hub/mirror/process/git.ts',
+];
+
 type Graph = ReadonlyMap<string, readonly string[]>;
 
 /** Builds the import graph. Type-only imports count, because a developer still has to read both files. */
@@ -221,6 +232,11 @@ describe('layers', () => {
       'core/machine/cache-db/entry-cache.ts',
       'core/machine/cache-db/entry-reader.ts',
     ]);
+  });
+
+  it('only core/git and the networked runners run Git with their own arguments', () => {
+    const users = listSourceFiles().filter((file) => !inside(file, 'core/git') && GIT_RUNNER.test(read(file)));
+    assert.deepEqual(users.sort(), NETWORKED_GIT_FILES);
   });
 
   it('scripts import only built-ins, because they run before packages are installed', () => {

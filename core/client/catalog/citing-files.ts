@@ -1,12 +1,11 @@
 /** Finds the files in a checkout whose code cites one of its records. */
 import path from 'node:path';
-import { HubError, onHubError } from '../../base/errors';
+import { onHubError } from '../../base/errors';
 import { findCitations, toCitedName } from '../../code-links/citations';
 import { isCode } from '../../code-links/file-links';
 import { createMentionTest } from '../../code-links/mentions';
-import { runGit } from '../../git/query';
 import { findRepositoryRoot } from '../../git/repository';
-import { splitNul } from '../../git/stream';
+import { listMatchingFiles } from '../../git/grep';
 import { parseLabel } from '../../records/number';
 import type { EntryView } from '../../view/entry-view';
 import { readCodeText } from '../project/code-file';
@@ -37,14 +36,10 @@ async function listCandidates(root: string, { label = '', path: file = '', numbe
     ...(value === undefined ? [] : [`(adr|rfc)(.*[^0-9])?0*${value}([^0-9]|$)`]),
     ...(name === '' ? [] : [name.replaceAll(/[^\p{L}\p{N}_-]/gu, '.')]),
     ...(number === undefined ? [] : [`/(e|entry/[^/]+)/${number}([^0-9]|$)`]),
-  ].flatMap((pattern) => ['-e', pattern]);
+  ];
   if (patterns.length === 0) return [];
-  const format = ['--no-color', '--no-full-name', '--no-recurse-submodules', '--untracked', '-IilzE'];
   // Markdown isn't code, and the records themselves would take most of the time.
-  const result = await runGit(root, ['grep', ...format, ...patterns, '--', '.', ':(exclude)*.md']);
-  // Git exits with 1 if nothing matches.
-  if ((result?.exitCode ?? 0) > 1) throw new HubError('config', '"git grep" failed.');
-  return splitNul(result?.stdout.toString() ?? '').filter(isCode);
+  return (await listMatchingFiles(root, patterns, [':(exclude)*.md'])).filter(isCode);
 }
 
 async function search(catalog: Catalog, record: EntryView): Promise<CitingFiles> {

@@ -4,10 +4,10 @@ import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { splitLines } from '../../code-links/citations';
 import type { FileLink } from '../../code-links/file-links';
-import { isShallowClone } from '../../git/process';
-import { queryGit, buildNoFilterArgs } from '../../git/query';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { readCodeText } from '../project/code-file';
+import { findLineOrigin } from '../../git/blame';
+import { readCommittedFile } from '../../git/committed-files';
 
 /** An entry's time is rounded down to a second. */
 const TIME_PRECISION_MS = 1_000;
@@ -30,18 +30,10 @@ export async function readFileAsNamed(
   const entryLines = splitLines((await readRegularFile(entryFile))?.bytes.toString() ?? '');
   const line = entryLines.findIndex((lineText, index) => index + 1 >= firstLine && lineText.includes(text)) + 1;
   if (line === 0) return undefined;
-  const git = (args: readonly string[]): Promise<string> => queryGit(root, args).catch(onHubError(() => ''));
   const readCommitted = async (commit: string): Promise<string[]> =>
-    splitLines(await git(['cat-file', 'blob', `${commit}:./${file}`]));
-  // `-C` follows an entry that has moved to a file of its own.
-  const options = ['--porcelain', '--no-textconv', '--ignore-revs-file=', '-w', '-C', `-L${line},${line}`];
-  const blame = await git([...(await buildNoFilterArgs(root)), 'blame', ...options, '--', entryFile]);
-  const [commit] = /^(?!0+ )[\da-f]{40,}/.exec(blame) ?? [];
-  if (commit !== undefined) {
-    // The first commit of a shallow clone seems to add everything.
-    const isCutOff = blame.includes('\nboundary\n') && (await isShallowClone(git));
-    return isCutOff ? undefined : readCommitted(commit);
-  }
+    splitLines(await readCommittedFile(root, commit, file).catch(onHubError(() => '')));
+  const origin = await findLineOrigin(root, entryFile, line);
+  if (origin !== undefined) return origin.isCutOff ? undefined : readCommitted(origin.commit);
   // The line isn't committed yet, so it is about the saved file, unless that may have been edited since.
   const [{ lines }, modifiedMs] = [readCodeText(path.join(root, file)), getModifiedMs(path.join(root, file))];
   if (!(modifiedMs <= getModifiedMs(entryFile))) return undefined;

@@ -1,8 +1,8 @@
 /** Records which commit a rule or an adoption entry was shared from, so that an older checkout can't replace it. */
 import { onHubError } from '../../base/errors';
-import { queryGit } from '../../git/query';
 import { readLastCommit } from '../../git/file-history';
 import { isBehindDefaultBranch } from '../../git/default-branch';
+import { isAncestorOfHead } from '../../git/revisions';
 
 export interface CheckoutCommit {
   readonly hash: string;
@@ -34,8 +34,5 @@ export async function isOutdatedCheckout(
   // A shallow clone has no information about the default branch, so compare against the commit published by the last CI
   // job.
   if (lastPublishedCommit === undefined || lastPublishedCommit.timeSeconds <= head.timeSeconds) return false;
-  return queryGit(root, ['merge-base', '--is-ancestor', lastPublishedCommit.hash, 'HEAD']).then(
-    () => false,
-    onHubError(() => true),
-  );
+  return !(await isAncestorOfHead(root, lastPublishedCommit.hash));
 }

@@ -1,5 +1,4 @@
 /** Reads entries from the current branch's Git history, to determine which text is newer and what was deleted. */
-import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { parseIdComment } from '../../markdown/comments';
@@ -11,14 +10,15 @@ import { groupBy } from '../../base/group-by';
 import { sha256Hex } from '../../machine/files/sha256';
 import { toRelativePath } from '../../machine/files/relative-path';
 import type { HubFolder } from '../state/hub-folder';
-import { queryGit, PLAIN_LOG } from '../../git/query';
 import { hasShallowHistory, listFileVersions, readLastCommit } from '../../git/file-history';
 import { getTextForms, type TextForms } from '../project/legacy-text';
 import { getLocalId } from '../project/local-entries';
 import { type ProjectPaths, isEntryFileName } from '../project/project-directory';
 import { findRepositoryRoot } from '../../git/repository';
-import { readGitLines, tryGit } from '../../git/stream';
-import { listMissingBlobs } from './missing-history';
+import { listCommittedFiles, readFileVersions } from '../../git/committed-files';
+import { listPatchLinesWithText, listTextChangeTimes, listVersionNames, readPatches } from '../../git/file-changes';
+import { listMissingBlobs } from '../../git/missing-history';
+import { queryHead } from '../../git/revisions';
 
 /** The maximum number of commits read per file, so that the cost doesn't grow with the project's age. */
 const MAX_COMMITS = 100;
@@ -87,9 +87,8 @@ const toBatchInput = (versions: readonly { readonly blob: string; readonly commi
 
 const listAllVersions: VersionLister = async (paths, type, refs) => {
   const [file, maxCount] = [toRelativePath(paths.root, paths.files[type]), getMaxCommits(paths.files[type])];
-  const logArgs = [...PLAIN_LOG, ALL_SIDES, ...refs, `--max-count=${maxCount}`, `--format=%H:./${file} %H`];
   const [mainFileVersions, folderVersions] = await Promise.all([
-    queryGit(paths.root, [...logArgs, '--', file]),
+    listVersionNames(paths.root, file, [ALL_SIDES, ...refs], maxCount),
     listFolderVersions(paths, type, refs),
   ]);
   return {
@@ -111,24 +110,11 @@ const listPresentVersions: VersionLister = async (paths, type, refs) => {
 /** Lists only the files of one commit, which is all that a clone without old folders can do. */
 const listTipVersions: VersionLister = async (paths, type, [ref = 'HEAD']) => {
   const pathspecs = getEntryPaths(paths, type).map((file) => toRelativePath(paths.root, file));
-  const listing = await queryGit(paths.root, ['ls-tree', '-rz', ref, '--', ...pathspecs]);
-  const versions = [...listing.matchAll(/ blob (\w+)\t([^\0]+)\0/g)].flatMap(([, blob = '', file = '']) =>
+  const versions = (await listCommittedFiles(paths.root, ref, pathspecs)).flatMap(({ blob, file }) =>
     isEntryFileName(path.posix.basename(file)) ? [{ blob, commit: 'tip' }] : [],
   );
   return { batchInput: toBatchInput(versions), isTruncated: true };
 };
-
-/** @param batchInput an object name and a commit on each line */
-async function readFileVersions(root: string, batchInput: string) {
-  const boundary = `${randomUUID()}:`;
-  const batchOutput = await queryGit(root, ['cat-file', `--batch=${boundary}%(rest)`], batchInput);
-  // For a commit that deletes the file, Git prints one line and no boundary.
-  const versions = batchOutput.replaceAll(/^\w+:\.\/.* missing\n/gm, '').split(boundary);
-  return versions.map((version) => {
-    const [commit = ''] = version.split('\n', 1);
-    return { commit, fileText: version.slice(commit.length + 1) };
-  });
-}
 
 async function readTexts(
   paths: ProjectPaths,
@@ -211,9 +197,7 @@ export async function isDeletedInCommits(
   refs: readonly string[],
 ): Promise<boolean> {
   const marker = isDerivedId(id) ? title : id;
-  // A stash is a merge commit, for which Git prints a patch only with `-m`.
-  const args = [...PLAIN_LOG, ...refs, '-m', '--first-parent', '-p', '--unified=0', '--format=', `-S${marker}`];
-  const lines = await readGitLines(paths.root, [...args, '--', ...getEntryPaths(paths, type)]);
+  const lines = await listPatchLinesWithText(paths.root, marker, refs, getEntryPaths(paths, type));
   return lines.some((line) => line.startsWith('-') && line.includes(marker));
 }
 
@@ -223,21 +207,9 @@ export async function readRestoreTime(
   { id, type, title }: { readonly id: string; readonly type: EntryType; readonly title: string },
   ref: string,
 ): Promise<number | undefined> {
-  const args = [...PLAIN_LOG, ref, '-m', '--first-parent', '-s', '--format=%ct', `-S${isDerivedId(id) ? title : id}`];
-  const [restored, , added] = await readGitLines(paths.root, [...args, '--', ...getEntryPaths(paths, type)]);
-  return added === undefined ? undefined : 1_000 * Number(restored);
-}
-
-const readReflog = (root: string, ref: string): Promise<readonly string[]> =>
-  readGitLines(root, [...PLAIN_LOG, '--walk-reflogs', `--max-count=${MAX_COMMITS}`, '--format=%H', ref, '--']);
-
-/** Lists all stash commits, because `git log --all` includes only the latest stash. */
-export const listStashCommits = (root: string): Promise<readonly string[]> => readReflog(root, 'refs/stash');
-
-/** Lists the previous tips of the current branch, including commits replaced by an amend or a rebase. */
-export async function listPreviousTips(root: string): Promise<readonly string[]> {
-  const branch = await tryGit(root, ['symbolic-ref', '--quiet', 'HEAD']);
-  return branch === undefined ? [] : readReflog(root, branch);
+  const marker = isDerivedId(id) ? title : id;
+  const [restoredMs, , addedMs] = await listTextChangeTimes(paths.root, marker, ref, getEntryPaths(paths, type));
+  return addedMs === undefined ? undefined : restoredMs;
 }
 
 /** Returns the IDs of all entries ever committed to the branch, or `undefined` if the history is unavailable. */
@@ -249,22 +221,22 @@ export async function readBranchIds(
   const ids = new Set<string>();
   if (findRepositoryRoot(root) === undefined) return ids;
   // The query fails if the repository has no commits yet or Git isn't installed.
-  const repositoryState = await Promise.all([hasShallowHistory(root), queryGit(root, ['rev-parse', 'HEAD'])]).catch(
+  const repositoryState = await Promise.all([hasShallowHistory(root), queryHead(root)]).catch(
     onHubError(() => undefined),
   );
   if (repositoryState === undefined) return ids;
   const [isShallow, head] = repositoryState;
   if (isShallow) return undefined;
   // The last word keeps us from using a list written by version 0.5.0 or earlier, which may be incomplete.
-  const cacheKey = [head.trim(), ...projectNames, 'v2'].join(' ');
+  const cacheKey = [head, ...projectNames, 'v2'].join(' ');
   const [cachedRecord] = (await branchIds.read()).values as readonly {
     readonly key: string;
     readonly ids?: readonly string[];
   }[];
   if (cachedRecord?.key === cacheKey) return cachedRecord.ids && new Set(cachedRecord.ids);
-  const readPatches = (type: EntryType): Promise<string> =>
-    queryGit(root, [...PLAIN_LOG, '-p', '--unified=0', '--format=', 'HEAD', '--', ...getEntryPaths(paths, type)]);
-  const patchesByType = await Promise.all(ENTRY_TYPES.map(readPatches)).catch(onHubError(() => undefined));
+  const patchesByType = await Promise.all(
+    ENTRY_TYPES.map((type) => readPatches(root, getEntryPaths(paths, type))),
+  ).catch(onHubError(() => undefined));
   for (const [typeIndex, type] of ENTRY_TYPES.entries()) {
     for (const hunk of (patchesByType?.[typeIndex] ?? '').split(/^@@ .*\n/m)) {
       const text = hunk.replaceAll(/^[+-]/gm, '');

@@ -7,8 +7,9 @@ import { findDefaultBranch, findMainRemote, readCurrentBranch } from '../../git/
 import { findRepositoryRoot } from '../../git/repository';
 import { findBranchProblem, formatBranchProblem } from '../../git/branch-problems';
 import { readBranchSetting } from '../../git/project-settings';
+import { listFetchRefspecs } from '../../git/config';
+import { isFileIgnored } from '../../git/working-files';
 import { findReplacedReferences } from '../../lifecycle/references';
-import { readGitLines, tryGit } from '../../git/stream';
 import { findSecret } from '../../protocol/secret-scanner';
 import { isRemoval } from '../../lifecycle/verdicts';
 import { MergedTexts } from '../share-states/drafts';
@@ -25,8 +26,7 @@ const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
 /** A repository that fetches every branch, and still doesn't show a default one, may have only this one. */
 async function describeSingleBranchClone(root: string): Promise<string | undefined> {
   const remote = await findMainRemote(root);
-  const refspecs =
-    remote === undefined ? [] : await readGitLines(root, ['config', '--get-all', `remote.${remote}.fetch`]);
+  const refspecs = remote === undefined ? [] : await listFetchRefspecs(root, remote);
   if (refspecs.length === 0 || refspecs.some((refspec) => refspec.includes('*'))) return undefined;
   const command = shellCommand`git remote set-branches ${remote ?? ''} "*"`;
   return `This clone lacks the default branch, so what you share counts at once, even if it isn't merged. To have drafts here, run ${command}, and then fetch.`;
@@ -41,7 +41,7 @@ async function findDraftBranch({ paths: { root, contextDir } }: LoadedProject): 
   const [branch, defaultBranch] = await Promise.all([readCurrentBranch(root), findDefaultBranch(root)]);
   if (defaultBranch !== undefined && branch === defaultBranch.name) return {};
   // What Git ignores is never merged.
-  if ((await tryGit(contextDir, ['check-ignore', '--quiet', 'DECISIONS.md'])) !== undefined) return {};
+  if (await isFileIgnored(contextDir, 'DECISIONS.md')) return {};
   const problem = await findBranchProblem(root);
   const warning = problem && formatBranchProblem(problem);
   // Without the default branch, its name is still enough to tell that this is another one.

@@ -3,7 +3,6 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { tryGit } from '../../git/stream';
 import { listDirectory } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { checkCompleteness, cleanDraft, formatLocalDay, readDraftParts } from '../../markdown/draft';
@@ -27,6 +26,7 @@ import { formatPath, previewRecords, resolveInside } from './record-files';
 import { listNeighbors, listTakenNames, readNeighbors, readTemplate, splitRecordPath } from './record-neighbors';
 import { scanBlocks } from '../../base/blocks';
 import { classifyStatusText } from '../../entry/status';
+import { readAuthorName } from '../../git/config';
 
 type Addition = Change<'add record'>;
 
@@ -72,7 +72,7 @@ async function buildFile(
     );
   const header = {
     ...{ title, digits, day, status: status.replaceAll(/\s+/g, ' '), about: change.entry.about ?? [] },
-    author: ((await tryGit(root, ['config', 'user.name'])) ?? '').trim() || undefined,
+    author: await readAuthorName(root),
     replaces: targets.map((target) => toMention(target, file)),
   };
   const text = renderRecord({ ...header, fields, body }, readTemplate(root, folder), readNeighbors(root, neighbors));

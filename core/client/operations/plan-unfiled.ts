@@ -6,7 +6,6 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { getEntryStatus } from '../../entry/status';
-import { queryGit } from '../../git/query';
 import { sha256Hex } from '../../machine/files/sha256';
 import { toLf } from '../../markdown/fields';
 import { setStatusField } from '../../markdown/metadata-fields';
@@ -23,6 +22,7 @@ import { toSendingStep, toStep } from './share-rules';
 import { isSuperseded } from './superseded-entries';
 import { assertUnambiguous } from './edit-files';
 import { SharedTexts } from '../share-states/shared-texts';
+import { readCommittedFile } from '../../git/committed-files';
 
 /** What the user needs to know before a deletion. */
 export interface DeletionPlan extends Plan {
@@ -46,8 +46,9 @@ export interface DeletionPlan extends Plan {
 
 async function hasCommittedText({ file, text }: ItemLocation): Promise<boolean> {
   for (const revision of ['HEAD', '']) {
-    const args = ['cat-file', 'blob', `${revision}:./${path.basename(file)}`];
-    const storedText = await queryGit(path.dirname(file), args).catch(() => undefined);
+    const storedText = await readCommittedFile(path.dirname(file), revision, path.basename(file)).catch(
+      () => undefined,
+    );
     if (storedText !== undefined && toLf(storedText).includes(toLf(text).trim())) return true;
   }
   return false;

@@ -1,9 +1,8 @@
 /** Reads what a record takes its style and number from: its neighbors, the folder's template, and other branches. */
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
-import { queryGit } from '../../git/query';
 import { findRepositoryRoot } from '../../git/repository';
-import { splitNul } from '../../git/stream';
+import { listBranchFiles } from '../../git/committed-files';
 import { listDirectory } from '../../machine/files/regular-file';
 import type { DecisionRecord } from '../../records/record';
 import { parseName } from '../../records/writing/file-name';
@@ -77,26 +76,6 @@ export function readTemplate(root: string, folder: string): string | undefined {
   throw new HubError('bad_data', `The template ${formatPath(file)} has no section headings, or has a merge conflict.`, {
     advice: 'Fix it, or delete it to follow the newest record.',
   });
-}
-
-/** Lists a folder's files on every local and fetched branch, with four Git commands however many there are. */
-async function listBranchFiles(root: string, folder: string): Promise<string[]> {
-  const tips = (await queryGit(root, ['rev-parse', '--branches', '--remotes'])).match(/\w+/g) ?? [];
-  const objects = await queryGit(
-    root,
-    ['cat-file', '--batch-check'],
-    tips.map((tip) => `${tip}:./${folder}\n`).join(''),
-  );
-  const [first, ...others] = new Set(objects.match(/^\w+(?= tree )/gm));
-  if (first === undefined) return [];
-  const repository = findRepositoryRoot(root) ?? root;
-  const listing = await queryGit(repository, ['ls-tree', '-rz', '--name-only', first]);
-  const changes = await queryGit(
-    repository,
-    ['diff-tree', '--stdin', '-r', '-z', '--name-only'],
-    others.map((tree) => `${first} ${tree}\n`).join(''),
-  );
-  return splitNul(listing + changes.replaceAll(/\w{40,64} \w{40,64}\n/g, ''));
 }
 
 /** Lists the documents whose numbers a new record must avoid. */

@@ -9,10 +9,10 @@ import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../entry/entry';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { Draft } from '../../markdown/model';
-import { queryGit } from '../../git/query';
 import { rejectLinkedFolder } from './hub-directory';
 import { isEntryFileName, type ProjectPaths } from './project-directory';
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
+import { readRemoteUrlSettings } from '../../git/config';
 
 const README = `# Entries
 
@@ -47,7 +47,7 @@ const HOSTED_REMOTE = /^\S+ (?:\w+:\/\/)?(?:[^@/\s]*@)?[^@/:\s]*git(?:hub|lab)/i
 /** Returns advice to use this layout if the project doesn't yet, and has a remote on GitHub or GitLab. */
 export async function suggestOneFilePerEntry(paths: ProjectPaths): Promise<string | undefined> {
   if (usesOneFilePerEntry(paths)) return undefined;
-  const remotes = await queryGit(paths.root, ['config', '--get-regexp', String.raw`^remote\..*\.url$`]).catch(() => '');
+  const remotes = await readRemoteUrlSettings(paths.root);
   if (!HOSTED_REMOTE.test(remotes)) return undefined;
   return (
     'On GitHub and GitLab, two pull requests that each add an entry conflict.\n' +

@@ -8,30 +8,9 @@ import { findDuplicateIds } from './duplicate-ids';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { getTypeInfo } from '../../entry/entry-types';
 import { HubError } from '../../base/errors';
-import { requireGit, runGitSync } from '../../git/process';
+import { requireGit } from '../../git/process';
+import { mergeByLines } from '../../git/merge-driver';
 import { CONFLICT_EXIT_CODE } from './merge-driver-setup';
-
-/** Merges line by line with `git merge-file`. @returns the merged text, and whether it is free of conflicts */
-function mergeByLines(
-  gitProgram: string,
-  oursFile: string,
-  baseFile: string,
-  theirsFile: string,
-): { text: string; isClean: boolean } {
-  const labelArgs = ['-L', 'ours', '-L', 'base', '-L', 'theirs'];
-  try {
-    return {
-      text: runGitSync(gitProgram, ['merge-file', '-p', ...labelArgs, oursFile, baseFile, theirsFile]),
-      isClean: true,
-    };
-  } catch (error) {
-    const { status, stdout } = error as { readonly status?: number | null; readonly stdout?: Buffer };
-    // The exit code is the number of conflicts, up to 127. Higher codes are errors.
-    const isConflict = typeof status === 'number' && status < 128;
-    if (isConflict && stdout !== undefined) return { text: stdout.toString(), isClean: false };
-    throw error;
-  }
-}
 
 const readText = (file: string): string => fs.readFileSync(file, 'utf8');
 

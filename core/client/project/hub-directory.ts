@@ -8,9 +8,9 @@ import { rethrowFileError, toFileError, ignoreErrno } from '../../machine/files/
 import { readRegularFile } from '../../machine/files/regular-file';
 import { PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { runGit } from '../../git/query';
 import { CONTEXT_DIR, type ProjectPaths } from './project-directory';
 import { findRepositoryRoot } from '../../git/repository';
+import { findFirstTrackedFile } from '../../git/working-files';
 
 /**
  * Each folder has its own `.gitignore`, so we don't have to rely on or edit the user's
@@ -76,11 +76,7 @@ export async function findTrackedFile({ contextDir, hubDir }: ProjectPaths): Pro
   const repository = findRepositoryRoot(realContextDir);
   if (repository === undefined) return undefined;
   const folder = toRelativePath(repository, path.join(realContextDir, path.basename(hubDir)));
-  // The repository may belong to another user, for example in a container.
-  const args = ['-c', 'safe.directory=*', 'ls-files', '-z', '--', `:(top,literal,icase)${folder}`];
-  const env = { GIT_INDEX_FILE: undefined };
-  const [firstFile] = ((await runGit(repository, args, { env }))?.stdout.toString() ?? '').split('\0');
-  return firstFile === '' ? undefined : firstFile;
+  return findFirstTrackedFile(repository, folder);
 }
 
 /** Call this before writing other projects' entries to disk. @throws HubError `config` if Git would commit them */

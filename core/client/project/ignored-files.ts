@@ -1,14 +1,10 @@
 /** Detects `.context` files that Git ignores. Nobody else would ever get the entries and rules in them. */
 import path from 'node:path';
-import { onHubError } from '../../base/errors';
 import { escapeLine } from '../../entry/untrusted-text';
-import { queryGit } from '../../git/query';
 import { type ProjectPaths } from './project-directory';
 import { findRepositoryRoot } from '../../git/repository';
+import { listIgnoreMatches } from '../../git/working-files';
 import { toRelativePath } from '../../machine/files/relative-path';
-
-/** For each path, `git check-ignore --verbose` prints the ignore file, line number, pattern and path. */
-const IGNORE_RECORD = /([^\0]*)\0([^\0]*)\0([^\0]*)\0([^\0]*)\0/gy;
 
 export interface IgnoredFiles {
   readonly problem: string;
@@ -27,19 +23,11 @@ export async function findIgnoredFiles(
   if (repository === undefined || files.length === 0) return undefined;
   const relativePaths = files.map((file) => toRelativePath(paths.root, path.resolve(paths.root, file)));
   const rootPathspec = repository === paths.root ? undefined : `../${path.basename(paths.root)}`;
-  const input = [...(rootPathspec === undefined ? [] : [rootPathspec]), ...relativePaths]
-    .map((name) => `${name}\0`)
-    .join('');
-  // Git exits with an error if no path is ignored.
-  const output = await queryGit(paths.root, ['check-ignore', '--verbose', '--stdin', '-z'], input).catch(
-    onHubError(() => ''),
-  );
-  const [firstMatch, ...otherMatches] = [...output.matchAll(IGNORE_RECORD)].filter(
-    ([, , , pattern = '']) => !pattern.startsWith('!'),
-  );
-  const [, ignoreFile = '', line = '', pattern = '', file] = firstMatch ?? [];
+  const names = [...(rootPathspec === undefined ? [] : [rootPathspec]), ...relativePaths];
+  const [firstMatch, ...otherMatches] = await listIgnoreMatches(paths.root, names);
   // If the whole project is ignored, it isn't part of that repository, as when the home folder is a repository.
-  if (file === undefined || file === rootPathspec) return undefined;
+  if (firstMatch === undefined || firstMatch.file === rootPathspec) return undefined;
+  const { ignoreFile, line, pattern, file } = firstMatch;
   const [subject, pronoun] =
     otherMatches.length === 0 ? [file, 'it'] : [`${file} and ${otherMatches.length} more`, 'they'];
   return {

@@ -5,9 +5,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { quoteForPosixShell } from '../../base/shell-quote';
-import { buildGitEnvironment } from '../../git/environment';
-import { findGit, runGitSync } from '../../git/process';
+import { findGit } from '../../git/process';
 import { findGitCommonDir, findRepositoryRoot } from '../../git/repository';
+import { saveMergeDriver } from '../../git/merge-driver';
 import { getErrno } from '../../machine/files/file-errors';
 import type { ProjectPaths } from './project-directory';
 
@@ -73,10 +73,10 @@ function configureDriver(folder: string, mode: 'install' | 'repair'): void {
     const gitProgram = findGit();
     const script = path.join(__dirname, 'ctx.js');
     if (gitProgram === undefined || !fs.existsSync(script)) return;
-    const settings = { name: 'entries of .context, one by one', driver: buildDriverCommand(script) };
-    const options = { cwd: repository, env: buildGitEnvironment(repository), stdio: 'pipe' } as const;
-    for (const [name, value] of Object.entries(settings))
-      runGitSync(gitProgram, ['config', '--local', `merge.ctx.${name}`, value], options);
+    saveMergeDriver(gitProgram, repository, {
+      name: 'entries of .context, one by one',
+      driver: buildDriverCommand(script),
+    });
   } catch {
     // Saving can fail if, for example, the repository is read-only for this user.
   }

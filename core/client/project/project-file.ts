@@ -11,11 +11,11 @@ import { listMainRemoteUrls } from '../../git/default-branch';
 import { MAX_PROJECT_FILE_BYTES, parseProjectFile, PROJECT_FILE } from '../../git/project-settings';
 import { isSameRepository, normalizeRemoteUrl } from '../../git/remote-url';
 import { requireCheckedOut } from '../../git/sparse-checkout';
+import { isFileCommitted } from '../../git/committed-files';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
 import type { ProjectPaths } from './project-directory';
 import { normalizeProjectName } from './project-name';
-import { queryGit } from '../../git/query';
 import { updateSettings } from '../../records/settings';
 
 const HEADER = "# The project's name on the hub. Commit this file, so that every clone uses the same name.\n";
@@ -52,11 +52,7 @@ export async function readProjectLocation(
   };
 }
 
-export const isProjectFileCommitted = ({ root }: ProjectPaths): Promise<boolean> =>
-  queryGit(root, ['ls-tree', '--name-only', 'HEAD', '--', PROJECT_FILE]).then(
-    (output) => output !== '',
-    () => false, // There is no repository, or no commit yet.
-  );
+export const isProjectFileCommitted = ({ root }: ProjectPaths): Promise<boolean> => isFileCommitted(root, PROJECT_FILE);
 
 /** @throws HubError `config` if the file is invalid */
 export async function readProjectFile({ root }: ProjectPaths): Promise<ProjectRecord | undefined> {

@@ -6,7 +6,6 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { listIgnoredPaths } from '../../git/file-history';
 import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../git/repository';
-import { tryGit } from '../../git/stream';
 import { walkUp, isDirectory } from '../../machine/files/folders';
 import { type Env, userHome } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -19,6 +18,7 @@ import { lazy } from '../../base/lazy';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { onHubError } from '../../base/errors';
 import { isGitEnabled } from '../../git/process';
+import { readExcludesFile } from '../../git/config';
 
 export interface DocumentList {
   /** Relative to the project, with `/` separators. Ignored files and nested projects are left out. */
@@ -73,7 +73,7 @@ function digestIgnoreRules(root: string, ignoreFiles: readonly string[]): string
 
 async function listOuterIgnoreFiles(root: string, repository: string, env: Env): Promise<string[]> {
   const configDir = path.join((env['XDG_CONFIG_HOME'] ?? '') || path.join(userHome(env), '.config'), 'git');
-  const userFile = (await tryGit(root, ['config', '--path', '--get', 'core.excludesFile']))?.trim();
+  const userFile = await readExcludesFile(root);
   const parents = [...walkUp(root)].slice(1).filter(({ length }) => length >= repository.length);
   return [
     ...parents.map((dir) => path.join(dir, '.gitignore')),

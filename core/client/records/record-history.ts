@@ -4,15 +4,16 @@ import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { createHistoryReader } from '../../git/document-history';
 import { readFolderPrefix, readRepositoryId } from '../../git/file-history';
-import { PLAIN_LOG } from '../../git/query';
 import { findRepositoryRoot, findGitCommonDir, findGitDir } from '../../git/repository';
-import { splitNul, tryGit } from '../../git/stream';
 import type { Env } from '../../machine/files/platform';
 import type { FileOrigin } from '../../records/record';
 import type { ProjectPaths } from '../project/project-directory';
 import { IndexPart } from '../state/index-folder';
 import { readSmallFile } from '../../machine/files/regular-file';
 import { isGitEnabled } from '../../git/process';
+import { keepCommittedFiles } from '../../git/committed-files';
+import { findAddedAndRemovedFiles } from '../../git/file-changes';
+import { findHead } from '../../git/revisions';
 
 interface SavedOrigins {
   readonly head: string;
@@ -41,22 +42,20 @@ function readLooseHead(repository: string): string | undefined {
 export async function readHistoryHead(root: string): Promise<string> {
   const repository = findRepositoryRoot(root);
   if (repository === undefined || !isGitEnabled()) return '';
-  return readLooseHead(repository) ?? (await tryGit(root, ['rev-parse', '--verify', 'HEAD']))?.trim() ?? '';
+  return readLooseHead(repository) ?? (await findHead(root)) ?? '';
 }
 
 /** Keeps the origins of the files that no commit between the two heads adds or removes. */
 async function keepValidOrigins(root: string, saved: SavedOrigins | undefined, head: string) {
   if (saved === undefined || saved.head === head) return new Map(saved?.origins);
-  const options = ['--no-renames', '--relative', '--diff-filter=AD', '--name-only', '--format=', '-z'];
-  const output = await tryGit(root, [...PLAIN_LOG, ...options, `${saved.head}...${head}`, '--']);
-  const changedFiles = new Set(splitNul(output ?? ''));
-  return new Map(output === undefined ? [] : saved.origins.filter(([file]) => !changedFiles.has(file)));
+  const changedFiles = await findAddedAndRemovedFiles(root, saved.head, head);
+  return new Map(changedFiles === undefined ? [] : saved.origins.filter(([file]) => !changedFiles.has(file)));
 }
 
 /** Avoids walking the history for a record that is still being written. */
 async function keepCommitted(root: string, files: readonly string[]): Promise<readonly string[]> {
   if (files.length === 0 || files.length > MAX_PATH_ARGUMENTS) return files;
-  return splitNul((await tryGit(root, ['ls-tree', '--name-only', '-z', 'HEAD', '--', ...files])) ?? '');
+  return keepCommittedFiles(root, files);
 }
 
 /** @param head see {@link readHistoryHead} */

@@ -13,8 +13,8 @@ import {
 } from '../../code-links/file-links';
 import { overlaps } from '../../code-links/follow-lines';
 import { type ChangedFile, readChangedLines, type DiffLine } from '../../git/changed-lines';
-import { runGit } from '../../git/query';
 import { findRepositoryRoot } from '../../git/repository';
+import { findMatchingLines } from '../../git/grep';
 import type { EntryView } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
 import { CodeLinks } from '../catalog/code-links';
@@ -137,14 +137,11 @@ export async function findObsoleteCitations(catalog: Catalog, links: CodeLinks):
   const { root } = catalog.paths;
   if (findRepositoryRoot(root) === undefined) return [];
   if (!links.entries.some(({ kind, stage }) => kind === 'decision' && stage === 'obsolete')) return [];
-  const format = ['--no-color', '--no-column', '--no-full-name', '--no-recurse-submodules', '--untracked', '-IinzE'];
-  const result = await runGit(root, ['grep', ...format, '-e', CITATION_HINT, '--', '.']).catch(
+  const result = await findMatchingLines(root, CITATION_HINT).catch(
     onHubError(({ message }) => catalog.warn(`Skipped the citations in the code. ${message}`)),
   );
-  // Git exits with 1 if nothing matches.
-  if ((result?.exitCode ?? 0) > 1) catalog.warn('Skipped the citations in the code, because "git grep" failed.');
-  const matches = (result?.stdout.toString() ?? '').matchAll(/([^\0]+)\0(\d+)\0([^\n]*)\n/gy);
-  const allLines = Array.from(matches, ([, file = '', line, text = '']) => ({ file, line: Number(line), text }));
+  if (result?.hasFailed === true) catalog.warn('Skipped the citations in the code, because "git grep" failed.');
+  const allLines = result?.lines ?? [];
   const obsoleteLinks: ChangeLink[][] = [];
   for (const [file, lines] of groupBy(allLines, (line) => line.file))
     if (isCode(file)) obsoleteLinks.push(keepObsoleteCitations(await findCitedInLines(links, file, lines, lines)));

@@ -2,7 +2,8 @@
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { getMetadataField } from '../../markdown/metadata-fields';
-import { type CommittedLine, listFileVersions, readCommittedLines } from '../../git/file-history';
+import { listFileVersions } from '../../git/file-history';
+import { type CommittedLine, readCommittedLines } from '../../git/blame';
 import type { ProjectPaths } from '../project/project-directory';
 import { getEntryTime } from '../../entry/entry-time';
 import { toRelativePath } from '../../machine/files/relative-path';

@@ -5,9 +5,10 @@ import { findRelatedEntries, extractDiffTopic } from '../../review/diff-relevanc
 import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../review/missing-files';
 import { type ReviewFinding, computeFindings } from '../../review/findings';
 import { getStage } from '../../entry/stage';
-import { queryGit } from '../../git/query';
 import { listDiffFiles, sampleDiffLines } from '../../git/diff';
 import { readFileHistory, findRemovedFiles, listGitFiles } from '../../git/file-history';
+import { readCommitMessages } from '../../git/commit-log';
+import { listFilesWithWord } from '../../git/grep';
 import { getShareNote } from '../../entry/share-notes';
 import { formatFlag } from '../../entry/untrusted-text';
 import { readReviewDates } from './review-dates';
@@ -81,8 +82,7 @@ export async function addFlagFindings(
  * no matches at all, the search must have failed.
  */
 async function isRemovedFromCode(root: string, name: string): Promise<boolean> {
-  const args = ['grep', '--untracked', '--no-recurse-submodules', '-IlwF', '-e', name, '--', ':/'];
-  const files = (await ignoreGitError(queryGit(root, args)))?.match(/.+/g);
+  const files = await ignoreGitError(listFilesWithWord(root, name));
   return files?.every((file) => TEXT_FILE_PATTERN.test(file)) === true;
 }
 
@@ -127,7 +127,7 @@ export async function reviewDiff(
       });
   }
   if (files.length === 0) return localFindings;
-  const commitMessages = await queryGit(paths.root, ['log', '--no-merges', '--format=%B', `${ref}..HEAD`, '--']);
+  const commitMessages = await readCommitMessages(paths.root, ref);
   const remainingFiles = files.filter((file) => history.has(file) || history.findMissing(file) === undefined);
   const topic = extractDiffTopic(remainingFiles, lines, commitMessages, (await listGitFiles(paths.root)) ?? []);
   const types = ['decision', 'convention'] as const;

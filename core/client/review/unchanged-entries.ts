@@ -1,10 +1,10 @@
 /** Tells the entries that a change adds or edits from those that it leaves alone. */
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { queryGit } from '../../git/query';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { parseContext } from '../../markdown/parse';
 import type { EntryView } from '../../view/entry-view';
+import { showCommittedFile } from '../../git/committed-files';
 
 /** Generated files, which are excluded from the review because their diffs include unrelated changes. */
 export const GENERATED_FILES = ['*.lock', '*-lock.json', '*-lock.yaml', '*go.sum', '*CHANGELOG.md'];
@@ -21,7 +21,7 @@ export async function keepUnchangedEntries(
   for (const [file, fileEntries] of groupBy(localEntries, (entry) => toRelativePath(root, entry.file))) {
     const [{ type } = {}] = fileEntries;
     if (type === undefined || !isChanged(file)) continue;
-    const baseText = await queryGit(root, ['show', `${base}:./${file}`]).catch(onHubError(() => ''));
+    const baseText = await showCommittedFile(root, base, file).catch(onHubError(() => ''));
     const baseContents = new Set(parseContext(type, baseText).entries.map(({ content }) => content));
     for (const entry of fileEntries) if (!baseContents.has(entry.content)) changedEntries.add(entry);
   }

@@ -4,21 +4,15 @@ import { getPersonName, type StoredEntry } from '../../entry/entry';
 import { getShareNote } from '../../entry/share-notes';
 import { getStageNotes } from '../../entry/stage-notes';
 import { toSafeName } from '../../entry/untrusted-text';
-import { tryGit } from '../../git/stream';
 import type { ReviewFinding } from '../../review/findings';
 import { getProvenance } from '../history/provenance';
 import { readConnection } from '../state/connection-file';
 import { onHubError } from '../../base/errors';
 import { type EntryView, getNewestSequence } from '../../view/entry-view';
 import type { Catalog } from '../catalog/catalog';
+import { listBranches } from '../../git/revisions';
 
 type Finding = ReviewFinding<EntryView>;
-
-/** Lists the local and remote branches, without the names of the remotes. */
-async function listBranches(root: string): Promise<ReadonlySet<string>> {
-  const refs = (await tryGit(root, ['for-each-ref', '--format=%(refname)', 'refs/heads', 'refs/remotes'])) ?? '';
-  return new Set(refs.split('\n').flatMap((ref) => /^refs\/(?:heads|remotes\/[^/]+)\/(.+)$/.exec(ref)?.[1] ?? []));
-}
 
 /** A version that came from no file is on no branch, so no merge will ever bring it to this one. */
 function describeDisagreement(entry: EntryView, newest: StoredEntry | undefined): Finding[] {

@@ -1,19 +1,11 @@
 /** Reads what the rules about changes and commits need from Git. Paths are relative to the repository. */
 import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import { normalizeNewlines } from '../../rules/base/decode';
-import type { BranchCommit } from '../../rules/evaluate-change';
-import { PLAIN_LOG } from '../../git/query';
-import { readGit, readGitLines, splitNul, tryGit } from '../../git/stream';
 import { isPartialClone } from '../../git/baselines';
 import { type FileSelection, listSelection, type SelectionOptions } from './project-changes';
 import { findCheckBase } from '../../git/default-branch';
-
-export interface LoggedCommit extends BranchCommit {
-  readonly parents: readonly string[];
-  /** In seconds since the epoch. Amending or rebasing a commit keeps this time. */
-  readonly authorTimeSeconds: number;
-}
+import { type LoggedCommit, readCommitLog } from '../../git/commit-log';
+import { findMergeBase, listRefsAtHead } from '../../git/revisions';
 
 interface Branch {
   readonly selection: FileSelection;
@@ -28,44 +20,6 @@ export interface BranchEvidence {
   readonly readBranch: () => Promise<Branch | undefined>;
 }
 
-const LOG_FIELDS = ['%H', '%P', '%at', '%an', '%ae', '%B'];
-
-/** Reads commits with their files, oldest first. @param revisions arguments for `git log` */
-export async function readCommitLog(repository: string, revisions: readonly string[]): Promise<LoggedCommit[]> {
-  const formatOptions = [
-    '-z',
-    `--format=%x00${LOG_FIELDS.join('%x00')}`,
-    '--encoding=UTF-8',
-    '--reverse',
-    '--topo-order',
-  ];
-  const fileOptions = ['--name-only', '--no-renames', '--root'];
-  const fields = splitNul(
-    await readGit(repository, [...PLAIN_LOG, ...formatOptions, ...fileOptions, ...revisions, '--']),
-  );
-  const commits: LoggedCommit[] = [];
-  // Each record is an empty field, the fields of the format, and the files.
-  for (let start = 1; start < fields.length;) {
-    const nextRecordStart = fields.indexOf('', start + LOG_FIELDS.length);
-    const end = nextRecordStart === -1 ? fields.length : nextRecordStart;
-    const [id = '', parentIds = '', authorTimeText, authorName = '', authorEmail = '', body = '', ...paths] =
-      fields.slice(start, end);
-    const parents = parentIds === '' ? [] : parentIds.split(' ');
-    commits.push({
-      id,
-      parents,
-      isMerge: parents.length > 1,
-      authorTimeSeconds: Number(authorTimeText),
-      authorName,
-      authorEmail,
-      message: normalizeNewlines(body).trimEnd(),
-      files: paths.map((file, index) => (index === 0 ? file.replace(/^\n/, '') : file)),
-    });
-    start = end + 1;
-  }
-  return commits;
-}
-
 /** The refs under which code hosts keep the merges that they make for a pull request or a merge queue. */
 const TEST_MERGE_REF = /\/(?:pull|pull-requests|merge-requests)\/\d+\/(?:merge|train)$|\/gh-readonly-queue\//;
 
@@ -73,8 +27,7 @@ const TEST_MERGE_REF = /\/(?:pull|pull-requests|merge-requests)\/\d+\/(?:merge|t
 async function isHeadOnBranch(repository: string): Promise<boolean> {
   // In such a pipeline, GitLab checks out the branch's tip without fetching its name.
   if (process.env['CI_MERGE_REQUEST_EVENT_TYPE'] === 'detached') return true;
-  const args = ['for-each-ref', '--points-at=HEAD', '--format=%(refname)', 'refs/heads', 'refs/remotes'];
-  const refs = await readGitLines(repository, args);
+  const refs = await listRefsAtHead(repository);
   return refs.length > 0 && !refs.some((ref) => TEST_MERGE_REF.test(ref));
 }
 
@@ -108,7 +61,7 @@ export function createBranchHistory(root: string, selection: FileSelection, opti
     const baseRef = await findCheckBase(root);
     if (baseRef === undefined) return undefined;
     // Work that was just committed on the default branch itself isn't merged yet, so start from before that work.
-    const mergeBase = await tryGit(topFolder, ['merge-base', baseRef, ...baselines]);
+    const mergeBase = await findMergeBase(topFolder, [baseRef, ...baselines]);
     if (mergeBase === undefined) return undefined;
     const branchSelection = await listSelection(root, { base: mergeBase, staged, baselines: [mergeBase] });
     return { selection: branchSelection, commits: await readCommitsSince(topFolder, branchSelection.baselines) };

@@ -8,8 +8,13 @@ import type { RuleSeverity } from '../../rules/formats/model';
 import { looksBinary } from '../../rules/base/source-text';
 import { getLanguageName } from '../../syntax/lexer';
 import { decodeCheckedContent, isGeneratedFile } from './checked-files';
-import { type AttributesByPath, type FileAttributes, readAttributes, readCommittedAttributes } from './git-attributes';
 import { type ChangedFile, type FileContent, readGitBlobs } from '../../git/changes';
+import {
+  type AttributesByPath,
+  type FileAttributes,
+  readAttributes,
+  readCommittedAttributes,
+} from '../../git/attributes';
 import type { ProjectChanges } from './project-changes';
 import { readWorkingTreeFile } from './working-tree';
 

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { HubError } from '../../base/errors';
 import { type ChangeSelection, explainPartialClone } from '../../git/baselines';
 import type { ChangedFile } from '../../git/changes';
-import { tryGit } from '../../git/stream';
+import { readAuthorIdentity } from '../../git/config';
 import { MAIN_INSTRUCTION_FILE } from '../../rules/base/agent-block';
 import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';
 import type { AuthoredFiles } from '../../rules/checks/exempt-authors';
@@ -125,8 +125,7 @@ async function readUncommittedWork(
   if (rules.length === 0 || isWholeFiles || commit !== undefined || repository === undefined) return undefined;
   if (!listPaths(changes.files).some((path) => getRulesForPath({ ...ruleSet, rules }, path).length > 0))
     return undefined;
-  const identity = await tryGit(repository, ['var', 'GIT_AUTHOR_IDENT']);
-  const [, authorName = '', authorEmail = ''] = /^([^<]*) <([^>]*)>/.exec(identity ?? '') ?? [];
+  const { authorName, authorEmail } = await readAuthorIdentity(repository);
   const { files } =
     (base ?? baselines) === undefined ? changes : toProjectChanges(root, await listSelection(root, { staged }));
   return { authorName, authorEmail, files: listPaths(files) };

@@ -3,9 +3,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
-import { splitNul, tryGit } from '../../git/stream';
 import { type ProjectPaths, projectPaths } from '../project/project-directory';
 import { findRepositoryRoot } from '../../git/repository';
+import { keepLiteralPaths } from '../../git/committed-files';
+import { findBranchPoint } from '../../git/revisions';
 
 /**
  * Returns the nearest project around `cwd` that has rules in the commit that a change is compared with.
@@ -15,14 +16,12 @@ export async function findCommittedProject(cwd: string, base?: string): Promise<
   const realCwd = fs.realpathSync.native(cwd);
   const repository = findRepositoryRoot(realCwd);
   if (repository === undefined) return undefined;
-  const commit =
-    base === undefined ? 'HEAD' : await tryGit(repository, ['merge-base', '--end-of-options', base, 'HEAD']);
+  const commit = base === undefined ? 'HEAD' : await findBranchPoint(repository, base);
   const parts = toRelativePath(repository, realCwd).split('/').filter(Boolean);
   const folders = [...parts.map((_, index) => parts.slice(0, parts.length - index).join('/')), ''];
   const listRulePaths = (folder: string): string[] =>
     [RULES_DIR, RULES_CONFIG_FILE].map((name) => path.posix.join(folder, name));
-  const args = ['--literal-pathspecs', 'ls-tree', '--name-only', '-z', commit ?? 'HEAD', '--'];
-  const committedPaths = splitNul((await tryGit(repository, [...args, ...folders.flatMap(listRulePaths)])) ?? '');
+  const committedPaths = await keepLiteralPaths(repository, commit ?? 'HEAD', folders.flatMap(listRulePaths));
   const projectFolder = folders.find((folder) => listRulePaths(folder).some((name) => committedPaths.includes(name)));
   return projectFolder === undefined ? undefined : projectPaths(path.join(repository, projectFolder));
 }

@@ -7,8 +7,8 @@ import { isLfsPointer } from '../../rules/base/lfs';
 import { MAX_CHECKED_FILE_BYTES } from '../../rules/base/limits';
 import { findRepositoryRoot } from '../../git/repository';
 import { decodeCheckedContent } from './checked-files';
-import { readAttributes, readCommittedAttributes } from './git-attributes';
 import { findCommittedBlobs, isFolderIgnored, listChangedFiles, readGitBlobs } from '../../git/changes';
+import { readAttributes, readCommittedAttributes } from '../../git/attributes';
 import { isInSkippedFolder } from './working-tree';
 import { toRelativePath } from '../../machine/files/relative-path';
 

@@ -1,10 +1,10 @@
 /** Reads what Git knows about the files that are about to be fixed. */
 import { lazy } from '../../base/lazy';
-import { readGit, splitNul } from '../../git/stream';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { createBranchHistory } from './branch-evidence';
-import { type FileAttributes, readAttributes } from './git-attributes';
 import { listSelection } from './project-changes';
+import { type FileAttributes, readAttributes } from '../../git/attributes';
+import { listUnmergedFiles } from '../../git/working-files';
 
 export interface FileGitState {
   readonly attributes: FileAttributes;
@@ -39,14 +39,13 @@ export async function readGitStates(
   base?: string,
 ): Promise<(file: string) => FileGitState> {
   if (repository === undefined) return () => NO_GIT_STATE;
-  const [attributes, unmergedRecords] = await Promise.all([
+  const [attributes, unmergedFiles] = await Promise.all([
     readAttributes(
       repository,
       files.map((file) => toRelativePath(repository, file)),
     ),
-    readGit(repository, ['ls-files', '-z', '--unmerged']),
+    listUnmergedFiles(repository),
   ]);
-  const unmergedFiles = new Set(splitNul(unmergedRecords).map((record) => record.slice(record.indexOf('\t') + 1)));
   const getAddedFiles = lazy(() => listAddedFiles(repository, base));
   return (file) => {
     const gitPath = toRelativePath(repository, file);

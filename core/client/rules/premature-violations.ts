@@ -2,8 +2,8 @@
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { listTreeEntries } from '../../git/committed-tree';
+import { type LoggedCommit, readDeletingCommits } from '../../git/commit-log';
 import type { FileViolation } from '../../rules/evaluate-change';
-import { type LoggedCommit, readCommitLog } from './branch-evidence';
 
 interface CommitResult {
   readonly commit: LoggedCommit;
@@ -32,8 +32,9 @@ async function hasEverHadFile(
   isWanted: (file: string) => boolean,
 ): Promise<boolean> {
   if ((await listTreeEntries(repository, commit)).some(({ path }) => isWanted(path))) return true;
-  const deletions = ['--first-parent', '-m', '--diff-filter=D', `--max-count=${MAX_DELETING_COMMITS}`, commit];
-  return (await readCommitLog(repository, deletions)).some(({ files }) => files.some(isWanted));
+  return (await readDeletingCommits(repository, commit, MAX_DELETING_COMMITS)).some(({ files }) =>
+    files.some(isWanted),
+  );
 }
 
 /**

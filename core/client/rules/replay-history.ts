@@ -2,11 +2,11 @@
 import fs from 'node:fs';
 import { onHubError } from '../../base/errors';
 import type { CommitViolation, FileViolation } from '../../rules/evaluate-change';
-import { isShallowClone } from '../../git/process';
-import { readGit, tryGit } from '../../git/stream';
 import { findRepositoryRoot } from '../../git/repository';
+import { isShallowRepository } from '../../git/baselines';
+import { type LoggedCommit, readCommitLog, readListedCommits } from '../../git/commit-log';
+import { findHead, listFolderCommits } from '../../git/revisions';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { type LoggedCommit, readCommitLog } from './branch-evidence';
 import { checkProject } from './check-project';
 import type { CheckedRules } from './match-rules';
 import { findPrematureViolations, type PrematureViolations } from './premature-violations';
@@ -55,24 +55,16 @@ export async function replayHistory(
   const root = fs.realpathSync.native(projectRoot);
   const repository = findRepositoryRoot(root);
   if (repository === undefined) return { commits: [], gaps: ["The project isn't in a Git repository."] };
-  if ((await tryGit(repository, ['rev-parse', '--verify', 'HEAD'])) === undefined) return { commits: [], gaps: [] };
+  if ((await findHead(repository)) === undefined) return { commits: [], gaps: [] };
   const folder = toRelativePath(repository, root);
-  const rangeArgs = ['--first-parent', `--max-count=${commitCount}`, 'HEAD', '--'];
-  const revListOutput = await readGit(repository, [
-    'rev-list',
-    ...rangeArgs,
-    ...(folder === '' ? [] : [`:(literal)${folder}`]),
-  ]);
-  const orderedIds = revListOutput.split('\n').filter((id) => id !== '');
+  const orderedIds = await listFolderCommits(repository, folder, commitCount);
   const commitsById = new Map<string, LoggedCommit>();
   for (let start = 0; start < orderedIds.length; start += COMMITS_PER_LOG) {
     const ids = orderedIds.slice(start, start + COMMITS_PER_LOG);
-    // With these options, a merge lists the files that it brings in.
-    const revisions = ['--first-parent', '-m', '--no-walk', ...ids];
-    for (const commit of await readCommitLog(repository, revisions)) commitsById.set(commit.id, commit);
+    for (const commit of await readListedCommits(repository, ids)) commitsById.set(commit.id, commit);
   }
   const loggedCommits = orderedIds.flatMap((id) => commitsById.get(id) ?? []);
-  const isShallow = await isShallowClone((args) => readGit(repository, args));
+  const isShallow = await isShallowRepository(repository);
   // The oldest commit of a shallow clone appears to add every file.
   const pendingCommits = loggedCommits.filter(({ parents }) => !isShallow || parents.length > 0);
 

@@ -2,9 +2,9 @@
 import path from 'node:path';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
-import { tryGit } from '../../git/stream';
 import { findProject, requireProject } from '../project/project-directory';
 import { findRepositoryRoot } from '../../git/repository';
+import { listPathspecFiles } from '../../git/working-files';
 import { hasRuleFiles } from './has-rule-files';
 import { collectParentFolders } from './parent-folders';
 
@@ -33,8 +33,7 @@ export function findProjectsOfFiles(topFolder: string, files: Iterable<string>):
 export async function listNestedProjects(folder: string): Promise<string[]> {
   if (findRepositoryRoot(folder) === undefined) return [];
   const pathspecs = [`${RULES_DIR}/**`, RULES_CONFIG_FILE].map((name) => `:(glob)*/**/${name}`);
-  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', ...pathspecs];
-  return findProjectsOfFiles(folder, (await tryGit(folder, args))?.split('\0') ?? []).sort();
+  return findProjectsOfFiles(folder, await listPathspecFiles(folder, pathspecs)).sort();
 }
 
 /**

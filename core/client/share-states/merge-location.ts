@@ -10,12 +10,12 @@ import type { Evidence } from '../../entry/share-state';
 import { type DefaultBranch, findDefaultBranch, readLastFetchTime } from '../../git/default-branch';
 import { hasShallowHistory, readCommitTime } from '../../git/file-history';
 import { findRepositoryRoot } from '../../git/repository';
-import { tryGit } from '../../git/stream';
 import { listOtherWorktrees } from '../../git/worktrees';
+import { hasCommittedPath } from '../../git/committed-files';
+import { listStashCommits } from '../../git/revisions';
 import { repositoryClientName } from '../../protocol/roles';
 import { isRemoval } from '../../lifecycle/verdicts';
 import { isDerivedId } from '../../markdown/model';
-import { listStashCommits } from '../history/entry-history';
 import { getProvenance, readCachedRepositoryId } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
 import type { SharedTexts } from './shared-texts';
@@ -162,12 +162,11 @@ export class MergeLocator {
     if (findRepositoryRoot(this.root) === undefined) return undefined;
     const branch = await findDefaultBranch(this.root);
     if (branch === undefined || (await hasShallowHistory(this.root).catch(onHubError(() => true)))) return undefined;
-    const hasProject =
-      (await tryGit(this.root, [
-        'cat-file',
-        '-e',
-        `${branch.ref}:./${path.basename(this.folder.project.contextDir)}`,
-      ])) === '';
+    const hasProject = await hasCommittedPath(
+      this.root,
+      branch.ref,
+      `./${path.basename(this.folder.project.contextDir)}`,
+    );
     return hasProject ? branch : undefined;
   });
 

@@ -8,9 +8,9 @@ import { rethrowFileError } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { isDerivedId } from '../../markdown/model';
 import { hasHeadingEntries, parseContext } from '../../markdown/parse';
-import { runGit } from '../../git/query';
-import { findGit, hasGitSucceeded } from '../../git/process';
+import { findGit } from '../../git/process';
 import { findRepositoryRoot } from '../../git/repository';
+import { findFilesWithText } from '../../git/grep';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 
@@ -27,16 +27,9 @@ const EXCLUDED_PATHSPECS = ['hub', 'followed', 'rules'].map((folder) => `:(top,e
 
 /** Lists the repository's files that contain any of the texts, except for ignored and binary files. */
 async function findFilesContaining(root: string, texts: readonly string[]): Promise<readonly string[]> {
-  const args = ['grep', '--untracked', '-lzIF', '-f', '-', '--', ':/', ...EXCLUDED_PATHSPECS];
-  const result = await runGit(root, ['-c', 'submodule.recurse=false', ...args], { input: texts.join('\n') });
-  // Exit code 1 means that nothing matched.
-  if (result === undefined || (!hasGitSucceeded(result) && result.exitCode !== 1)) {
-    throw new HubError('config', `Could not search for moved entries with Git. ${result?.stderr.trim() ?? ''}`);
-  }
-  return result.stdout
-    .toString()
-    .split('\0')
-    .flatMap((file) => (file === '' ? [] : path.resolve(root, file)));
+  const { files, failure } = await findFilesWithText(root, texts, EXCLUDED_PATHSPECS);
+  if (failure !== undefined) throw new HubError('config', `Could not search for moved entries with Git. ${failure}`);
+  return files.map((file) => path.resolve(root, file));
 }
 
 /** Searches the working tree for the entries. @returns a message for each entry that still exists elsewhere */

@@ -11,10 +11,11 @@ import type { Rule } from '../../rules/formats/model';
 import { formatDeletedRuleEntry, formatRuleEntry } from '../../rules/formats/rule-entry';
 import { getRuleNameFromPath } from '../../rules/formats/rule-file';
 import { parseRuleFolders } from '../../rules/formats/rule-folder';
-import { PLAIN_LOG, queryGit } from '../../git/query';
 import { findRepositoryRoot } from '../../git/repository';
 import { readGitBlobs } from '../../git/changes';
-import { listMissingBlobs } from '../history/missing-history';
+import { listCommittedFiles } from '../../git/committed-files';
+import { type FileChange, listFileChanges } from '../../git/file-changes';
+import { listMissingBlobs } from '../../git/missing-history';
 
 const MAX_COMMITS = 200;
 
@@ -36,22 +37,10 @@ export interface RuleHistoryQuery {
   readonly ruleIds: ReadonlySet<string>;
 }
 
-/** A file's new blob, which is all zeros if the file was deleted. */
-type FileChange = readonly [blob: string, file: string, commit: string];
-
 const toPathspecs = (folders: readonly string[]): string[] => folders.map((folder) => `:(literal)${folder}`);
 
-async function listChanges({ root, folders }: RuleHistoryQuery, refs: readonly string[]): Promise<FileChange[]> {
-  const formatArgs = ['--format=%H', '--raw', '-z', '-m', '--root', '--no-abbrev', '--no-renames', '--relative'];
-  const limitArgs = ['--full-history', '--topo-order', `--max-count=${MAX_COMMITS}`];
-  const log = await queryGit(root, [...PLAIN_LOG, ...formatArgs, ...limitArgs, ...refs, '--', ...toPathspecs(folders)]);
-  let commit = '';
-  const matches = log.matchAll(/:\d+ (\d+) [0-9a-f]+ ([0-9a-f]+) [A-Z]\0([^\0]+)\0|([0-9a-f]{40,})/g);
-  return [...matches].flatMap(([, mode = '', blob = '', file = '', nextCommit]): FileChange[] => {
-    commit = nextCommit ?? commit;
-    return /^(?:100\d+|0+)$/.test(mode) ? [[blob, file, commit]] : [];
-  });
-}
+const listChanges = ({ root, folders }: RuleHistoryQuery, refs: readonly string[]): Promise<FileChange[]> =>
+  listFileChanges(root, refs, toPathspecs(folders), MAX_COMMITS);
 
 /** For a clone that has only the files that were checked out at some time. */
 async function listPresentChanges(query: RuleHistoryQuery, refs: readonly string[]): Promise<FileChange[]> {
@@ -61,12 +50,8 @@ async function listPresentChanges(query: RuleHistoryQuery, refs: readonly string
 
 /** Lists only the files of the last commit, which is all that a clone without old folders can do. */
 async function listTipFiles({ root, folders }: RuleHistoryQuery): Promise<FileChange[]> {
-  const listing = await queryGit(root, ['ls-tree', '-rz', 'HEAD', '--', ...folders]);
-  return [...listing.matchAll(/100\d+ blob (\w+)\t([^\0]+)\0/g)].map(([, blob = '', file = '']) => [
-    blob,
-    file,
-    'HEAD',
-  ]);
+  const files = await listCommittedFiles(root, 'HEAD', folders);
+  return files.filter(({ isRegular }) => isRegular).map(({ blob, file }) => [blob, file, 'HEAD']);
 }
 
 async function readHistory(

@@ -8,7 +8,6 @@ import type { Rule } from '../../rules/formats/model';
 import { formatDeletedRuleEntry, formatRuleEntry, parseRuleEntry } from '../../rules/formats/rule-entry';
 import { parseRuleFile } from '../../rules/formats/rule-file';
 import { isRenameOf } from '../../rules/following/source-update';
-import { listStashCommits } from '../history/entry-history';
 import { type EntryVersion, listUnseenIds } from '../outbox/entry-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
@@ -19,6 +18,7 @@ import { isUnchanged, type ItemComparer, StateResolver } from './state-resolver'
 import type { ProjectItem, ItemFacts } from './project-item';
 import { containsNewestVersion } from './committed-version';
 import { containsReformatted, isFromOwnFile, listThroughUndoneVersion } from './version-base';
+import { listStashCommits } from '../../git/revisions';
 
 const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);

@@ -1,6 +1,6 @@
 /** Finds the rules whose files have never been committed on this branch. */
-import { queryGit } from '../../git/query';
 import { findRepositoryRoot } from '../../git/repository';
+import { listCommittedPaths } from '../../git/committed-files';
 import type { HubFolder } from '../state/hub-folder';
 import { readRuleVersions } from './rule-versions';
 
@@ -8,9 +8,7 @@ import { readRuleVersions } from './rule-versions';
 export async function listUncommittedRules(folder: HubFolder, ruleIds: readonly string[]): Promise<string[]> {
   const { root, folders, localRules } = await readRuleVersions(folder);
   if (findRepositoryRoot(root) === undefined) return [];
-  // This fails before the first commit, when no file is committed.
-  const listing = await queryGit(root, ['ls-tree', '-rz', '--name-only', 'HEAD', '--', ...folders]).catch(() => '');
-  const committedPaths = new Set(listing.split('\0'));
+  const committedPaths = new Set(await listCommittedPaths(root, folders));
   // Git lists only the link, for a rule in a linked folder or a submodule.
   const isCommitted = (file: string): boolean =>
     file.split('/').some((_, index, parts) => committedPaths.has(parts.slice(0, index + 1).join('/')));

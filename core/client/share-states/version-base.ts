@@ -14,8 +14,6 @@ import {
   type BranchHistory,
   type CommittedText,
   isDeletedInCommits,
-  listPreviousTips,
-  listStashCommits,
   readBranchHistory,
   readRestoreTime,
 } from '../history/entry-history';
@@ -32,6 +30,7 @@ import { type ContextEntry, isDerivedId } from '../../markdown/model';
 import { lazy } from '../../base/lazy';
 import { parseRecordContent } from '../../entry/record-content';
 import { findRecordPath } from '../../entry/record-source';
+import { listPreviousTips, listStashCommits } from '../../git/revisions';
 
 /** Which shared version the local text is based on. */
 type VersionBase = 'newest' | 'older';

@@ -27,9 +27,9 @@ import {
 import { applyMove, getMoveStamp, type MoveStamp } from './hub-moves';
 import { readJoinedHubs } from './joined-hubs';
 import { getDefaultClientName } from '../project/client-name';
-import { readGitUserName } from '../../git/query';
 import { getDefaultProjectName, type ProjectPaths, projectPaths } from '../project/project-directory';
 import { findNamingRoot } from '../../git/repository';
+import { readGitUserName } from '../../git/config';
 import { readUserKey } from './signed-file';
 import { findMainFolder, linkWorktree } from './worktree-link';
 

@@ -1,6 +1,5 @@
 /** Compares the tip with the mirror's baseline: the commit after which it publishes records as documents. */
 import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { readGit, readGitLines, tryGit } from '../../../core/git/stream';
 import type { RecordName } from '../../../core/records/identity';
 import { readRecords } from '../../../core/records/read-records';
 import type { DecisionRecord } from '../../../core/records/record';
@@ -8,6 +7,8 @@ import type { Baseline } from '../../data-dir/mirror-list';
 import type { PlanRequest } from '../messages';
 import { findLegacyPath, formatLocation, type ProjectChains } from './tip';
 import { TipFiles } from './tip-files';
+import { hasCommittedPath } from '../../../core/git/committed-files';
+import { findCommitBefore, requireHead } from '../../../core/git/revisions';
 
 export interface BaselineFacts {
   readonly baseline: Baseline;
@@ -24,7 +25,7 @@ export interface BaselineFacts {
 async function estimateCommit(clone: string, { versions }: ProjectChains): Promise<string | undefined> {
   const time = versions.findLast((version) => parseMirrorMeta(version))?.received_at;
   if (time === undefined) return undefined;
-  return (await readGitLines(clone, ['rev-list', '-1', '--first-parent', `--before=${time}`, 'HEAD']))[0];
+  return findCommitBefore(clone, time);
 }
 
 /** After a force-push, the clone may lack a commit. A later one does as well, because every pass since has compared. */
@@ -32,10 +33,9 @@ async function findCommit({ clone, settings, lastCommit }: PlanRequest, chains: 
   const { baseline } = settings;
   const first = baseline && (baseline.commit ?? (await estimateCommit(clone, chains)));
   for (const commit of [first, lastCommit]) {
-    if (commit !== undefined && (await tryGit(clone, ['cat-file', '-e', `${commit}:${settings.folder}`])) !== undefined)
-      return commit;
+    if (commit !== undefined && (await hasCommittedPath(clone, commit, settings.folder))) return commit;
   }
-  return (await readGit(clone, ['rev-parse', 'HEAD'])).trim();
+  return requireHead(clone);
 }
 
 /** A mirror that takes over from another node also takes over what that node was keeping. */

@@ -1,10 +1,9 @@
 /** Remembers who added each record and when, so that only a new record costs a walk through the history. */
 import fsp from 'node:fs/promises';
-import path from 'node:path';
 import * as z from 'zod';
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import type { HistoryReader } from '../../../core/git/document-history';
-import { readGit } from '../../../core/git/stream';
+import { resolveGitPath } from '../../../core/git/working-files';
 import type { FileOrigin } from '../../../core/records/record';
 
 const cacheSchema = z.array(z.tuple([z.string(), z.object({ day: z.string(), author: z.string() }).partial()]));
@@ -16,7 +15,7 @@ export async function findOrigins(
   readHistory: HistoryReader,
 ): Promise<ReadonlyMap<string, FileOrigin>> {
   if (files.length === 0) return new Map();
-  const cacheFile = path.resolve(clone, (await readGit(clone, ['rev-parse', '--git-path', 'ctx-origins.json'])).trim());
+  const cacheFile = await resolveGitPath(clone, 'ctx-origins.json');
   const text = await fsp.readFile(cacheFile, 'utf8').catch(() => '');
   const cached = new Map(cacheSchema.safeParse(tryParseJson(text)).data);
   const history = await readHistory(files.filter((file) => !cached.has(file)));

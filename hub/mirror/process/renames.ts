@@ -2,8 +2,7 @@
 import { getLocalId } from '../../../core/client/project/local-entries';
 import { ENTRY_TYPES, type EntryType } from '../../../core/entry/entry';
 import { FormerNames } from '../../../core/git/document-history';
-import { PLAIN_LOG } from '../../../core/git/query';
-import { streamGitLines } from '../../../core/git/stream';
+import { streamPatchLines } from '../../../core/git/file-changes';
 import { parseContext } from '../../../core/markdown/parse';
 import { computeSimilarity } from '../../../core/search/query';
 import { getEntryFolder, getMainFile } from './read-entries';
@@ -11,7 +10,6 @@ import { getEntryFolder, getMainFile } from './read-entries';
 const MIN_TITLE_SIMILARITY = 0.5;
 /** A change to more entries in one place is a rewrite, and comparing all of its pairs would take quadratic time. */
 const MAX_HUNK_ENTRIES = 20;
-const LOG = [...PLAIN_LOG, '--topo-order', '--format=', '-M'];
 
 /** Pairs the entries whose first lines a hunk has replaced: those that have kept their date, or most of their title. */
 function findRenames(type: EntryType, hunk: readonly string[], project: string): [string, string][] {
@@ -47,7 +45,7 @@ export async function readFormerIds(
       for (const [id, oldId] of isReplacement ? findRenames(type, hunk ?? [], project) : [])
         if (id !== oldId) formerIds.add(id, oldId);
     };
-    for await (const line of streamGitLines(clone, [...LOG, '--patch', '--unified=0', 'HEAD', '--', ...pathspecs])) {
+    for await (const line of streamPatchLines(clone, pathspecs)) {
       if (/^[-+]/.test(line)) hunk?.push(line);
       else if (!line.startsWith('\\')) {
         endHunk();

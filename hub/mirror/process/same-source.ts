@@ -2,7 +2,7 @@
 import { HubError } from '../../../core/base/errors';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { listRepositoryIds } from '../../../core/git/file-history';
-import { tryGit } from '../../../core/git/stream';
+import { findMergeBase } from '../../../core/git/revisions';
 import { isInFolder } from '../../../core/records/paths';
 import { createUnrelatedError } from '../address';
 import type { PlanRequest } from '../messages';
@@ -14,7 +14,7 @@ export async function requireRelatedHistory(
 ): Promise<void> {
   if (settings.repository === undefined) return;
   // This is much faster than finding the root commits.
-  if (lastCommit !== undefined && (await tryGit(clone, ['merge-base', lastCommit, 'HEAD'])) !== undefined) return;
+  if (lastCommit !== undefined && (await findMergeBase(clone, [lastCommit, 'HEAD'])) !== undefined) return;
   const repositories = await listRepositoryIds(clone, prefix);
   if (repositories.length > 0 && !repositories.includes(settings.repository)) throw createUnrelatedError(settings);
 }

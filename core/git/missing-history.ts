@@ -1,8 +1,8 @@
 /** Tells what a shallow or partial clone lacks. Git would fetch a missing file on demand, but ctx never lets it. */
-import { onHubError } from '../../base/errors';
-import { hasShallowHistory } from '../../git/file-history';
-import { queryGit } from '../../git/query';
-import { tryGit } from '../../git/stream';
+import { onHubError } from '../base/errors';
+import { hasShallowHistory } from './file-history';
+import { queryGit } from './query';
+import { tryGit } from './stream';
 
 /**
  * Lists the versions of some files that a partial clone doesn't have.

@@ -1,5 +1,5 @@
 /** Reads the Git attributes that affect how a file is checked and fixed. */
-import { readGit, splitNul, withTemporaryIndex } from '../../git/stream';
+import { readGit, splitNul, withTemporaryIndex } from './stream';
 
 export interface FileAttributes {
   /** The name of the clean/smudge filter. ctx never runs it. */

@@ -1,0 +1,77 @@
+/** Reads what past commits changed in some files. `refs` are revisions in `git log` syntax. */
+import { PLAIN_LOG, queryGit } from './query';
+import { readGitLines, splitNul, streamGitLines, tryGit } from './stream';
+
+/** A file's new blob, which is all zeros if the file was deleted. */
+export type FileChange = readonly [blob: string, file: string, commit: string];
+
+/** Lists the changes to regular files, newest first. @throws HubError `config` */
+export async function listFileChanges(
+  root: string,
+  refs: readonly string[],
+  pathspecs: readonly string[],
+  maxCommits: number,
+): Promise<FileChange[]> {
+  const formatArgs = ['--format=%H', '--raw', '-z', '-m', '--root', '--no-abbrev', '--no-renames', '--relative'];
+  const limitArgs = ['--full-history', '--topo-order', `--max-count=${maxCommits}`];
+  const log = await queryGit(root, [...PLAIN_LOG, ...formatArgs, ...limitArgs, ...refs, '--', ...pathspecs]);
+  let commit = '';
+  const matches = log.matchAll(/:\d+ (\d+) [0-9a-f]+ ([0-9a-f]+) [A-Z]\0([^\0]+)\0|([0-9a-f]{40,})/g);
+  return [...matches].flatMap(([, mode = '', blob = '', file = '', nextCommit]): FileChange[] => {
+    commit = nextCommit ?? commit;
+    return /^(?:100\d+|0+)$/.test(mode) ? [[blob, file, commit]] : [];
+  });
+}
+
+/** Returns the input with which `readFileVersions` reads a file's versions, newest first. @throws HubError `config` */
+export const listVersionNames = (
+  root: string,
+  file: string,
+  refs: readonly string[],
+  maxCommits: number,
+): Promise<string> =>
+  queryGit(root, [...PLAIN_LOG, ...refs, `--max-count=${maxCommits}`, `--format=%H:./${file} %H`, '--', file]);
+
+/** Finds the files that were added or removed on either side since two commits diverged. @returns undefined if Git fails */
+export async function findAddedAndRemovedFiles(
+  root: string,
+  commit: string,
+  otherCommit: string,
+): Promise<ReadonlySet<string> | undefined> {
+  const options = ['--no-renames', '--relative', '--diff-filter=AD', '--name-only', '--format=', '-z'];
+  const output = await tryGit(root, [...PLAIN_LOG, ...options, `${commit}...${otherCommit}`, '--']);
+  return output === undefined ? undefined : new Set(splitNul(output));
+}
+
+/** Returns all of the current branch's patches, without context lines. @throws HubError `config` */
+export const readPatches = (root: string, pathspecs: readonly string[]): Promise<string> =>
+  queryGit(root, [...PLAIN_LOG, '-p', '--unified=0', '--format=', 'HEAD', '--', ...pathspecs]);
+
+/** Like {@link readPatches}, but for a history of any size. It detects renames, and lists a commit before its parents. */
+export function streamPatchLines(root: string, pathspecs: readonly string[]): AsyncGenerator<string, void> {
+  const options = ['--topo-order', '--format=', '-M', '--patch', '--unified=0'];
+  return streamGitLines(root, [...PLAIN_LOG, ...options, 'HEAD', '--', ...pathspecs]);
+}
+
+/** Lists the lines of the patches that add or remove a text, or none if Git fails. */
+export function listPatchLinesWithText(
+  root: string,
+  text: string,
+  refs: readonly string[],
+  pathspecs: readonly string[],
+): Promise<string[]> {
+  // A stash is a merge commit, for which Git prints a patch only with `-m`.
+  const args = [...PLAIN_LOG, ...refs, '-m', '--first-parent', '-p', '--unified=0', '--format=', `-S${text}`];
+  return readGitLines(root, [...args, '--', ...pathspecs]);
+}
+
+/** Lists when a branch added or removed a text, in epoch milliseconds, newest first. */
+export async function listTextChangeTimes(
+  root: string,
+  text: string,
+  ref: string,
+  pathspecs: readonly string[],
+): Promise<number[]> {
+  const args = [...PLAIN_LOG, ref, '-m', '--first-parent', '-s', '--format=%ct', `-S${text}`];
+  return (await readGitLines(root, [...args, '--', ...pathspecs])).map((seconds) => 1_000 * Number(seconds));
+}
