@@ -4,8 +4,7 @@ import { getEntryStatus } from '../entry/status';
 import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, type Version } from './lifecycle';
 import { getPersonName } from '../entry/entry';
 import { formatBranchSuffix } from '../entry/stage-notes';
-import { toSafeName } from '../entry/untrusted-text';
-import { repositoryClientName } from '../protocol/roles';
+import { isRepositoryClient, toSafeName } from '../entry/untrusted-text';
 import { parseRecordContent, renderRecordFields, toReadableText } from '../entry/record-content';
 
 type Change =
@@ -68,8 +67,6 @@ function compareLines(base: string, content: string): Pick<VersionChange, 'remov
   return { removed: listExtraLines(before, after), added: listExtraLines(after, before) };
 }
 
-const isRepository = (client: string): boolean => client.startsWith(repositoryClientName(''));
-
 function classifyEdit(version: Version, base: Version): Change {
   const [status, baseStatus] = [getEntryStatus(version), getEntryStatus(base)];
   if (status === baseStatus) return 'edited';
@@ -99,7 +96,7 @@ function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
     const base = bases[index];
     const header = { sequence, id, client, received_at, branch: meta?.draft };
     if (base === undefined) {
-      const isSharedRecord = !isRepository(client) && parseRecordContent(content) !== undefined;
+      const isSharedRecord = !isRepositoryClient(client) && parseRecordContent(content) !== undefined;
       const firstChange = fields.imported === true && !isSharedRecord ? 'imported' : 'shared';
       const change = version.supersedes === undefined ? firstChange : 'edited';
       return { ...header, change, removed: [], added: splitLines(toWrittenText(content)) };
@@ -131,7 +128,7 @@ export function describeVersionChange({
 }: Pick<VersionChange, 'client' | 'change' | 'branch'>): string {
   // Whichever clone first sees a merge reports it, so its user is of no interest.
   if (change === 'merged') return change;
-  if (change === 'repeated' && isRepository(client)) return 'published by the repository, unchanged';
+  if (change === 'repeated' && isRepositoryClient(client)) return 'published by the repository, unchanged';
   const action = change === 'repeated' ? 'went back to the text that counts' : change;
   const draftNote = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
   return `${toSafeName(getPersonName(client))} ${action}${draftNote}`;
