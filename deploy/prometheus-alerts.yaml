@@ -1,4 +1,4 @@
-# Prometheus alert rules for hubs that are scraped as the job "ctx-hub" (docs/running-a-hub.md). The delays outlast
+# Prometheus alert rules for hubs that are scraped as the job "ctx-hub" (docs/hosting/running-a-hub.md). The delays outlast
 # a leader election and a node's restart, so a rolling upgrade is quiet. Each runbook is a page of the ctx Hub manual.
 groups:
   - name: ctx-hub
@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is not responding.'
           remedy: 'Check its log, then start it.'
-          runbook: docs/troubleshooting.md#a-hub-is-down
+          runbook: docs/using/troubleshooting.md#a-hub-is-down
 
       - alert: CtxHubNoLeader
         expr: ctx_hub_trouble{name="no_leader"} == 1
@@ -19,7 +19,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has no leader, and rejects writes.'
           remedy: 'Start or reconnect the missing nodes.'
-          runbook: docs/cluster.md#handle-node-failures
+          runbook: docs/hosting/cluster.md#handle-node-failures
 
       - alert: CtxHubNodeUnreachable
         expr: ctx_hub_nodes_reachable < ctx_hub_nodes
@@ -28,7 +28,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot reach every node.'
           remedy: 'Run "ctx hub status" there to see which one. Start it, or check the network.'
-          runbook: docs/cluster.md#handle-node-failures
+          runbook: docs/hosting/cluster.md#handle-node-failures
 
       - alert: CtxHubNodeLagging
         expr: ctx_hub_trouble{name="node_lagging"} == 1
@@ -37,7 +37,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} reports a node that is falling behind.'
           remedy: 'Run "ctx hub status" there to see the cause.'
-          runbook: docs/cluster.md#handle-node-failures
+          runbook: docs/hosting/cluster.md#handle-node-failures
 
       - alert: CtxHubSplitCluster
         expr: ctx_hub_trouble{name="split_cluster"} == 1
@@ -46,7 +46,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is in a cluster that was recovered while old nodes still run.'
           remedy: 'Stop the old nodes, and empty their data directories.'
-          runbook: docs/cluster.md#recover-from-the-loss-of-a-majority
+          runbook: docs/hosting/cluster.md#recover-from-the-loss-of-a-majority
 
       - alert: CtxHubMembership
         expr: ctx_hub_trouble{name="membership"} == 1
@@ -55,7 +55,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot vote.'
           remedy: 'Stop the node if it was removed. Otherwise, find out why it does not catch up.'
-          runbook: docs/cluster.md#add-or-remove-a-node
+          runbook: docs/hosting/cluster.md#add-or-remove-a-node
 
       - alert: CtxHubVersions
         expr: ctx_hub_trouble{name="versions"} == 1
@@ -64,7 +64,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} reports incompatible versions.'
           remedy: 'Upgrade every node to the same version.'
-          runbook: docs/upgrading.md#upgrade-a-hub
+          runbook: docs/using/upgrading.md#upgrade-a-hub
 
       - alert: CtxHubDiskFull
         expr: ctx_hub_trouble{name="disk_full"} == 1
@@ -73,7 +73,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has a full disk, and cannot store entries.'
           remedy: 'Free up space. Writes resume automatically.'
-          runbook: docs/backup.md#repair-a-hub
+          runbook: docs/hosting/backup.md#repair-a-hub
 
       - alert: CtxHubDiskLow
         expr: ctx_hub_trouble{name="disk_low"} == 1
@@ -82,7 +82,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is running out of disk space.'
           remedy: 'Free up space or use a larger disk.'
-          runbook: docs/running-a-hub.md#plan-capacity
+          runbook: docs/hosting/running-a-hub.md#plan-capacity
 
       - alert: CtxHubStorageFailed
         expr: ctx_hub_trouble{name=~"write_failed|disk_silent|log_damaged"} == 1
@@ -91,7 +91,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has a storage problem: {{ $labels.name }}.'
           remedy: 'Run "ctx hub status" there, and follow its advice.'
-          runbook: docs/backup.md#repair-a-hub
+          runbook: docs/hosting/backup.md#repair-a-hub
 
       - alert: CtxHubDatabase
         expr: ctx_hub_trouble{name="database"} == 1
@@ -100,7 +100,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot use its database.'
           remedy: 'Check the database and the network.'
-          runbook: docs/cluster.md#database-failures
+          runbook: docs/hosting/cluster.md#database-failures
 
       - alert: CtxHubCertificate
         expr: ctx_hub_trouble{name="certificate"} == 1
@@ -109,7 +109,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has a TLS certificate that is invalid or expires soon.'
           remedy: 'Replace the certificate.'
-          runbook: docs/running-a-hub.md#use-your-own-certificate
+          runbook: docs/hosting/running-a-hub.md#use-your-own-certificate
 
       - alert: CtxHubSessions
         expr: ctx_hub_trouble{name="sessions"} == 1
@@ -118,7 +118,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is near its session limit.'
           remedy: 'Restart it with a higher --max-sessions.'
-          runbook: docs/running-a-hub.md#configure-limits
+          runbook: docs/hosting/running-a-hub.md#configure-limits
 
       - alert: CtxHubLoopbackOnly
         expr: ctx_hub_trouble{name="loopback_only"} == 1
@@ -127,7 +127,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has users on other machines, but listens only on its own.'
           remedy: 'Restart it with its current options and --host 0.0.0.0.'
-          runbook: docs/running-a-hub.md#restart-a-background-hub
+          runbook: docs/hosting/running-a-hub.md#restart-a-background-hub
 
       - alert: CtxHubMirrorStale
         expr: ctx_hub_trouble{name="mirror"} == 1
@@ -136,7 +136,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has a stale mirror, so readers may lack what was merged.'
           remedy: 'Run "ctx hub mirror" there to see why.'
-          runbook: docs/mirrors.md#fix-a-stale-mirror
+          runbook: docs/hosting/mirrors.md#fix-a-stale-mirror
 
       - alert: CtxHubSemanticSearchDown
         expr: ctx_hub_trouble{name="semantic_search"} == 1
@@ -145,7 +145,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot run its model, so search matches keywords only.'
           remedy: 'Run "ctx hub status" to see why.'
-          runbook: docs/running-a-hub.md#semantic-search
+          runbook: docs/hosting/running-a-hub.md#semantic-search
 
       - alert: CtxHubFileNotWritable
         expr: ctx_hub_trouble{name=~"hub_log|search_index"} == 1
@@ -154,4 +154,4 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot write a log or its search index: {{ $labels.name }}.'
           remedy: 'Check the free space and the permissions in its data directory.'
-          runbook: docs/running-a-hub.md#check-hub-health
+          runbook: docs/hosting/running-a-hub.md#check-hub-health

@@ -1,4 +1,4 @@
-# The ctx jobs for GitLab CI/CD. See docs/pull-requests.md.
+# The ctx jobs for GitLab CI/CD. See docs/using/pull-requests.md.
 spec:
   inputs:
     repository:

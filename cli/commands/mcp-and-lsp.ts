@@ -24,7 +24,7 @@ const LSP_HELP = `
 Use this server with editors other than VS Code. It reports rule violations in
 any file as you type, and problems in rule files and entries, such as invalid
 patterns, missing fields and secrets. It also provides completion, quick fixes,
-symbols and folding. For the setup, see docs/rules-in-the-editor.md.
+symbols and folding. For the setup, see docs/using/rules-in-the-editor.md.
 
 Example:
   $ ctx lsp --stdio`;

@@ -1,5 +1,5 @@
 /**
- * Defines which text belongs to an entry, for sharing, editing and deleting (docs/file-format.md).
+ * Defines which text belongs to an entry, for sharing, editing and deleting (docs/reference/file-format.md).
  * Commented-out entries, the file's footer and other entries' link definitions don't. No I/O.
  */
 import { groupBy } from '../base/group-by';

@@ -132,7 +132,7 @@ export async function retractFromFeed(app: App, { source, entry }: SelectedEntry
     void showInfo(message);
     return;
   }
-  const guideUri = vscode.Uri.joinPath(app.context.extensionUri, 'docs', 'secret-shared.md');
+  const guideUri = vscode.Uri.joinPath(app.context.extensionUri, 'docs', 'using', 'secret-shared.md');
   void showWarning(`${message} It appears to contain a secret, which backups and Git history may still hold.`, {
     title: 'How to Remove a Leaked Secret',
     run: () => vscode.commands.executeCommand('markdown.showPreview', guideUri),

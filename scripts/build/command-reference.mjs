@@ -1,4 +1,4 @@
-// Generates docs/commands.md from the built CLI's help text. With --print, writes the page to standard output instead.
+// Generates docs/reference/commands.md from the built CLI's help text. With --print, writes the page to standard output instead.
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
@@ -144,4 +144,4 @@ for (const name of names) sections.push(await renderCommand([name]));
 const page = `${[...sections, ALTERNATIVE_SPELLINGS].join('\n\n')}\n`;
 
 if (process.argv.includes('--print')) process.stdout.write(page);
-else fs.writeFileSync(path.join(root, 'docs/commands.md'), page);
+else fs.writeFileSync(path.join(root, 'docs/reference/commands.md'), page);

@@ -9,7 +9,7 @@ import { createCleanEnv, runProgram } from './programs';
 type Files = Readonly<Record<string, string>>;
 
 /** The version that the rollout guide installs. */
-export const RELEASE_TAG = /ctx-hub@(v[\d.]+)/.exec(fs.readFileSync('docs/rollout.md', 'utf8'))?.[1] ?? '';
+export const RELEASE_TAG = /ctx-hub@(v[\d.]+)/.exec(fs.readFileSync('docs/using/rollout.md', 'utf8'))?.[1] ?? '';
 
 const GIT_IDENTITY = {
   GIT_AUTHOR_NAME: 'ada',

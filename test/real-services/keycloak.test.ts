@@ -1,4 +1,4 @@
-/** People sign in through a real Keycloak that is set up as docs/team.md says. */
+/** People sign in through a real Keycloak that is set up as docs/hosting/team.md says. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -65,7 +65,7 @@ story(`signing in through Keycloak${SERVICES_HINT}`, function () {
     await keycloak.api('POST', '', { realm: 'acme', enabled: true, revokeRefreshToken: true, groups });
     await keycloak.api('POST', '/acme/clients', CLIENT);
     const [, requirement = ''] =
-      /^\| Keycloak .*[Rr]equire `(\S+)`/m.exec(fs.readFileSync('docs/team.md', 'utf8')) ?? assert.fail();
+      /^\| Keycloak .*[Rr]equire `(\S+)`/m.exec(fs.readFileSync('docs/hosting/team.md', 'utf8')) ?? assert.fail();
     hub = await startSsoHub('--sso-require', requirement, '--sso-max-age', '80s');
   });
   after(async () => {

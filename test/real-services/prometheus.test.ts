@@ -61,7 +61,7 @@ story(`the alert rules in Prometheus${SERVICES_HINT}`, function () {
   /** Takes the configuration from the manual, and adds what differs on this machine. */
   function writeConfig(folder: string, caFile: string): void {
     const [, example = ''] =
-      /```yaml\n(rule_files:[^]*?)```/.exec(fs.readFileSync('docs/running-a-hub.md', 'utf8')) ?? [];
+      /```yaml\n(rule_files:[^]*?)```/.exec(fs.readFileSync('docs/hosting/running-a-hub.md', 'utf8')) ?? [];
     const config = parse(example) as { scrape_configs: object[] };
     const local = {
       static_configs: [{ targets: nodes.map(({ address }) => address) }],

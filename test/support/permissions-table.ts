@@ -1,6 +1,6 @@
 /**
  * T24: tries every combination of role, read limits and access route. Each user must have exactly the permissions
- * described in docs/team.md and docs/security.md. Add a row here for each new request, tool or command.
+ * described in docs/hosting/team.md and docs/hosting/security.md. Add a row here for each new request, tool or command.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -2,11 +2,9 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { listDocPages } from '../support/doc-pages';
 
-const PAGES = [
-  ...fs.readdirSync('.', { encoding: 'utf8' }).filter((name) => name.endsWith('.md')),
-  ...fs.readdirSync('docs', { encoding: 'utf8' }).map((name) => path.join('docs', name)),
-];
+const PAGES = [...fs.readdirSync('.', { encoding: 'utf8' }).filter((name) => name.endsWith('.md')), ...listDocPages()];
 
 /** The pages that released versions send users to, each with a heading that those users come for. */
 const RELEASED_LINKS = [

@@ -1,14 +1,14 @@
 /**
- * Checks that every guarantee and failure mode in docs/failure-modes.md has a test, and that every tested failure
- * mode is documented. docs/testing.md maps the guarantees to tests.
+ * Checks that every guarantee and failure mode in docs/hosting/failure-modes.md has a test, and that every tested failure
+ * mode is documented. docs/internals/testing.md maps the guarantees to tests.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
 
-const DOCUMENT = fs.readFileSync('docs/failure-modes.md', 'utf8');
-const TESTING = fs.readFileSync('docs/testing.md', 'utf8');
+const DOCUMENT = fs.readFileSync('docs/hosting/failure-modes.md', 'utf8');
+const TESTING = fs.readFileSync('docs/internals/testing.md', 'utf8');
 
 /** The cells of all table rows in a Markdown text, without header rows. */
 function tableRows(text: string): string[][] {
@@ -60,7 +60,7 @@ function coveredBy(sources: readonly string[]): ReadonlySet<string> {
 
 const shownBy = (): ReadonlySet<string> => coveredBy(testFiles().map((file) => fs.readFileSync(file, 'utf8')));
 
-describe('docs/failure-modes.md', () => {
+describe('docs/hosting/failure-modes.md', () => {
   const scenarios = tableRows(DOCUMENT);
   const rows = scenarios.flatMap(([ids = '']) => ids.split(', '));
 

@@ -39,9 +39,9 @@ function sourcesOf(...folders: string[]): string[] {
   );
 }
 
-describe('docs/testing.md', () => {
+describe('docs/internals/testing.md', () => {
   it('maps every requirement to a test that has its ID', () => {
-    const rows = [...fs.readFileSync('docs/testing.md', 'utf8').matchAll(/^\| (T\d\d) .*`(test\/\S+)`/gm)];
+    const rows = [...fs.readFileSync('docs/internals/testing.md', 'utf8').matchAll(/^\| (T\d\d) .*`(test\/\S+)`/gm)];
     const listed = rows.map(([, number]) => number);
     for (const [, number = '', file = ''] of rows) {
       assert.match(

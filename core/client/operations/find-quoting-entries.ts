@@ -89,5 +89,5 @@ Copies may remain in:
   - The hub's "before-…" folders, after a restore or recovery
   - PostgreSQL's write-ahead log, backups and old rows (until VACUUM FULL)
   - Files left by "ctx hub move"
-To remove them, see "Removing a leaked secret" in the manual (docs/secret-shared.md).
+To remove them, see "Removing a leaked secret" in the manual (docs/using/secret-shared.md).
 `;

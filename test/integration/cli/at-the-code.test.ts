@@ -263,7 +263,7 @@ describe("a file's entries (needs Git)", () => {
   it(`are shown on hover in Neovim${hasNeovim ? '' : ' (not run: nvim is not installed)'}`, async function () {
     if (!hasNeovim || process.platform === 'win32') this.skip();
     const dir = tempDir();
-    const setup = /```lua\n([^]*?)```/.exec(fs.readFileSync('docs/rules-in-the-editor.md', 'utf8'))?.[1] ?? '';
+    const setup = /```lua\n([^]*?)```/.exec(fs.readFileSync('docs/using/rules-in-the-editor.md', 'utf8'))?.[1] ?? '';
     const script = `
       vim.wait(90000, function() return vim.lsp.get_active_clients()[1] ~= nil end, 20)
       vim.api.nvim_win_set_cursor(0, { 12, 9 })

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { parse } from 'yaml';
 import { planGitLabPipeline } from '../../support/code-host/gitlab-runner';
 import { formatSqlRule } from '../../support/code-host/hosted-project';
+import { listDocPages } from '../../support/doc-pages';
 import { commit, git } from '../../support/git';
 import { nodesOf, textOf } from '../../support/markdown';
 import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
@@ -238,9 +239,8 @@ describe('ctx ci setup (needs Git)', () => {
     const shop = createRepository({ 'action.yml': fs.readFileSync('action.yml', 'utf8') });
     succeeded(await shop.ctx([...SETUP, '--host', 'github', '--auto-merge', "it's here"]));
     succeeded(await shop.ctx([...SETUP, '--host', 'github', '--hub', HUB, 'linked']));
-    const documented = fs
-      .readdirSync('docs')
-      .flatMap((page) => nodesOf(fs.readFileSync(`docs/${page}`, 'utf8'), 'code').map(textOf))
+    const documented = listDocPages()
+      .flatMap((page) => nodesOf(fs.readFileSync(page, 'utf8'), 'code').map(textOf))
       .filter((text) => /^on:/m.test(text) && /^jobs:/m.test(text));
     assert.ok(documented.length > 0);
     // actionlint doesn't check the scripts in an action or a GitLab template, so wrap them in a workflow.

@@ -107,13 +107,16 @@ describe('help and completion', () => {
       assert.equal((await project.ctx(['agent', ...args.split(' ')])).code, 64, args);
   });
 
-  it('docs/commands.md is up to date', () => {
+  it('docs/reference/commands.md is up to date', () => {
     const { stdout, stderr, status } = spawnSync(process.execPath, ['scripts/build/command-reference.mjs', '--print'], {
       encoding: 'utf8',
     });
     assert.equal(status, 0, stderr);
     assert.match(stdout, /^#### ctx hub client grant$/m);
-    assert.ok(fs.readFileSync('docs/commands.md', 'utf8').replaceAll('\r\n', '\n') === stdout, 'Run "npm run docs".');
+    assert.ok(
+      fs.readFileSync('docs/reference/commands.md', 'utf8').replaceAll('\r\n', '\n') === stdout,
+      'Run "npm run docs".',
+    );
   });
 
   it('an unknown command or flag exits with 64 and points to the help', async () => {

@@ -425,7 +425,7 @@ describe('rules in the language server', () => {
     if (!hasNeovim || process.platform === 'win32') this.skip();
     const project = createRepository({ 'a.sql': BAD });
     const dir = tempDir();
-    const setup = /```lua\n([^]*?)```/.exec(fs.readFileSync('docs/rules-in-the-editor.md', 'utf8'))?.[1] ?? '';
+    const setup = /```lua\n([^]*?)```/.exec(fs.readFileSync('docs/using/rules-in-the-editor.md', 'utf8'))?.[1] ?? '';
     const script = `
       local function report(count)
         vim.wait(90000, function() return #vim.diagnostic.get(0) == count end, 20)

@@ -8,17 +8,11 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { freePorts } from '../../support/cluster-processes';
+import { listDocPages } from '../../support/doc-pages';
 import { CACHED_CODE, CTX, removeTempDirs, tempDir, userEnv } from '../../support/processes';
 import { runCommand } from '../../support/run-command';
 
-const PAGES = [
-  'README.md',
-  ...fs
-    .readdirSync('docs', { encoding: 'utf8' })
-    .filter((name) => name.endsWith('.md'))
-    .sort()
-    .map((name) => `docs/${name}`),
-];
+const PAGES = ['README.md', ...listDocPages()];
 
 interface Example {
   readonly command: string;

@@ -23,7 +23,7 @@ describe('the install commands', () => {
   it("name this version's package, and avoid what Windows shells lack", () => {
     for (const commands of [
       readCommands('README.md', 'Install'),
-      readCommands('docs/installation.md', 'Install the CLI'),
+      readCommands('docs/using/installation.md', 'Install the CLI'),
     ]) {
       assert.ok(commands.includes(`npm install -g ./ctx-hub-${version}.tgz`), commands.join('\n'));
       assert.doesNotMatch(commands.join('\n'), /[*~]|&&|\|\|/);

@@ -7,6 +7,7 @@ import { execFileSync, spawnSync, type SpawnSyncReturns } from 'node:child_proce
 import fs from 'node:fs';
 import path from 'node:path';
 import { agentPlugins } from '../../support/agent-plugins';
+import { listDocPages } from '../../support/doc-pages';
 import { brokenLinks } from '../../support/links';
 import { removeTempDirs, tempDir } from '../../support/processes';
 import { findsFirstEntry } from './first-entry';
@@ -52,7 +53,7 @@ const ALLOWED = [
   'dist/page-index.js',
   'dist/sqlite.js',
   'dist/uninstall.js',
-  ...fs.readdirSync('docs').map((name) => `docs/${name}`),
+  ...listDocPages(),
   'media/activity.svg',
   'media/icon.png',
   'media/pictures/agents-dark.png',
@@ -141,7 +142,7 @@ describe('a release', function () {
     const { status, stderr } = release(VERSION, '--out', path.join(copy, 'docs'));
     assert.equal(status, 65);
     assert.match(stderr, /docs contains files that aren't release artifacts/);
-    assert.ok(fs.existsSync(path.join(copy, 'docs', 'team.md')));
+    assert.ok(fs.existsSync(path.join(copy, 'docs', 'hosting', 'team.md')));
   });
 
   it('contains the package, the extension, registry entries, release notes and checksums', () => {

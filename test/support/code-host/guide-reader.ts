@@ -1,4 +1,4 @@
-/** Types the commands in docs/rollout.md into one Bash session, as an operator who isn't on the hub's machine. */
+/** Types the commands in docs/using/rollout.md into one Bash session, as an operator who isn't on the hub's machine. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -9,7 +9,7 @@ const COMMAND_WAIT_MS = 1_200_000;
 
 /** Returns the code under a heading of the guide. */
 export function readGuideCode(heading: string): string {
-  const blocks = blocksOf(fs.readFileSync('docs/rollout.md', 'utf8'));
+  const blocks = blocksOf(fs.readFileSync('docs/using/rollout.md', 'utf8'));
   const start = blocks.findIndex((block) => block.type === 'heading' && textOf(block).endsWith(heading));
   const end = blocks.findIndex((block, index) => index > start && block.type === 'heading');
   const code = blocks.slice(start, end).filter(({ type }) => type === 'code');
