@@ -1,4 +1,5 @@
-# Publishes a tagged release. Every registry trusts this workflow directly, so no tokens are stored (docs/internals/releasing.md).
+# Publishes a tagged release. Every registry trusts this workflow directly, so no tokens are stored
+# (docs/internals/releasing.md).
 name: release
 on:
   push:

@@ -1,6 +1,6 @@
 /**
  * Defines `HubError` and maps each error code to an exit code, WebSocket close code, HTTP status and retry policy
- * (PROTOCOL.md, section "Errors"). Doesn't depend on sockets or processes.
+ * (docs/reference/protocol/wire.md#errors). Doesn't depend on sockets or processes.
  */
 
 /**

@@ -1,4 +1,4 @@
-/** Limits that clients and hubs must agree on (PROTOCOL.md, section "Limits"). */
+/** Limits that clients and hubs must agree on (docs/reference/protocol/wire.md#limits). */
 
 export const MAX_CONTENT_BYTES = 1024 * 1024;
 /**

@@ -27,7 +27,7 @@ const RULE_INFO: EntryKindInfo = { name: 'Rule', plural: 'Rules', icon: 'shield'
 
 export const getKindInfo = (kind: EntryKind): EntryKindInfo => (kind === 'rule' ? RULE_INFO : getTypeInfo(kind));
 
-/** The start of the block of settings that ends a shared rule (PROTOCOL.md, "Rules"). */
+/** The start of the block of settings that ends a shared rule (docs/reference/protocol/entries.md#shared-rules). */
 export const RULE_SETTINGS_START = '\n\n```yaml\nrule: ';
 
 /** Returns the text to take a preview from. A rule's settings are for programs, so they make a poor preview. */

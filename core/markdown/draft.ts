@@ -31,7 +31,10 @@ const collapseWhitespace = (text: string): string => text.replaceAll(/\s+/g, ' '
 
 const emptyToUndefined = (text: string): string | undefined => (text === '' ? undefined : text);
 
-/** Splits an entry in its published form (PROTOCOL.md, "Content") into its title and the text below, as written. */
+/**
+ * Splits an entry in its published form (docs/reference/protocol/entries.md#content) into its title and the text below,
+ * as written.
+ */
 export function splitContent(content: string): { readonly title: string; readonly body: string | undefined } {
   const text = cleanText(content);
   const [title = ''] = text.split('\n', 1);

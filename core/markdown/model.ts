@@ -34,7 +34,7 @@ export interface ContextEntry {
   readonly state: TaskState | undefined;
   /** A task's tags, without `#`. */
   readonly tags: readonly string[];
-  /** The normalized content for sharing (PROTOCOL.md, section "Content"). */
+  /** The normalized content for sharing (docs/reference/protocol/entries.md#content). */
   readonly content: string;
   /** The content without the link definitions from elsewhere in the file. */
   readonly ownContent: string;
@@ -113,7 +113,7 @@ export const isRevisionId = (id: string): boolean => /^r1-[0-9a-f]{32}$/.test(id
 
 /**
  * Derives the ID of an entry that has no `ctx:id` comment. The same file yields the same ID on every machine
- * (PROTOCOL.md, "Project directory").
+ * (docs/reference/protocol/client-files.md#project-directory).
  * @param heading see `getEntryHeading` in parse.ts
  */
 export const deriveId = (project: string, type: EntryType, heading: string, sha256: Sha256): string =>

@@ -1,5 +1,6 @@
 /**
- * Renders an entry as Markdown for its `.context` file (PROTOCOL.md, "Project directory"), with no trailing newline.
+ * Renders an entry as Markdown for its `.context` file (docs/reference/protocol/client-files.md#project-directory),
+ * with no trailing newline.
  */
 import { getTypeInfo } from '../entry/entry-types';
 import type { EntryType } from '../entry/entry';

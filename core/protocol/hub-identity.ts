@@ -1,6 +1,6 @@
 /**
- * A hub's proof of its identity, for clients that can't see its key because a proxy terminates TLS (PROTOCOL.md, section
- * "Trust").
+ * A hub's proof of its identity, for clients that can't see its key because a proxy terminates TLS
+ * (docs/reference/protocol/wire.md#trust).
  */
 import * as z from 'zod';
 

@@ -1,6 +1,6 @@
 /**
  * Encodes log lines, locates their parts without parsing JSON, and computes the digest that chains each line to the
- * previous one (PROTOCOL.md, section "Line"). Operates on bytes. No I/O.
+ * previous one (docs/reference/protocol/entries.md#line). Operates on bytes. No I/O.
  */
 import { entryKey, type Mark, type StoredEntry } from '../entry/entry';
 import { MAX_ID_LENGTH } from '../base/limits';
@@ -324,7 +324,7 @@ export function readAscii(bytes: Uint8Array, start: number, end: number): string
   return text;
 }
 
-// A position in a hub's log (PROTOCOL.md, section "Cursor"): the last entry scanned, and its digest.
+// A position in a hub's log (docs/reference/protocol/wire.md#cursor): the last entry scanned, and its digest.
 
 export interface Cursor {
   /** The sequence number, or 0 before the first entry. */

@@ -1,4 +1,4 @@
-/** Schemas for client requests and the entries and marks they contain (PROTOCOL.md, section "Wire"). */
+/** Schemas for client requests and the entries and marks they contain (docs/reference/protocol/wire.md#wire). */
 import * as z from 'zod';
 import { cursorSchema, parseWithSchema, projectSchema } from './schemas';
 import { ENTRY_TYPES, isTimestamp, MARK_KINDS, type META_KEYS } from '../entry/entry';

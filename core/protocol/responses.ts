@@ -1,7 +1,7 @@
 /**
- * Schemas for hub messages in the `ctx-hub.v1` subprotocol (PROTOCOL.md, section "Wire"). See `requests.ts` for client
- * messages. Messages in both directions are JSON text frames. Unknown fields are ignored in messages but rejected in
- * published entries.
+ * Schemas for hub messages in the `ctx-hub.v1` subprotocol (docs/reference/protocol/wire.md#wire). See `requests.ts`
+ * for client messages. Messages in both directions are JSON text frames. Unknown fields are ignored in messages but
+ * rejected in published entries.
  */
 import * as z from 'zod';
 import { cursorSchema, parseWithSchema, reportedAccessSchema } from './schemas';
@@ -44,7 +44,7 @@ const PUBLISHED_FIELDS = [
   ...['supersedes', 'allow_secret'],
 ];
 
-/** Encodes `publish` in the only form that ctx 0.1.0 hubs accept (PROTOCOL.md, section "Publish"). */
+/** Encodes `publish` in the only form that ctx 0.1.0 hubs accept (docs/reference/protocol/wire.md#publish). */
 export function encodePublish(request: number, entries: readonly PublishedEntry[]): string {
   return `{"kind":"publish","request":${request},"entries":${JSON.stringify(entries, PUBLISHED_FIELDS)}}`;
 }

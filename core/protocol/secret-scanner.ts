@@ -226,9 +226,9 @@ function classifyCandidate(candidate: Candidate, fullText: string): string | und
   return isTechnicalName(text) ? undefined : 'an access token';
 }
 
-// Scanning text before it is shared (PROTOCOL.md, section "Secrets"). Clients scan before sending, and hubs scan before
-// storing. The scan takes linear time. Results and errors include only the kind and line number, never the secret
-// itself.
+// Scanning text before it is shared (docs/reference/protocol/entries.md#secrets). Clients scan before sending, and hubs
+// scan before storing. The scan takes linear time. Results and errors include only the kind and line number, never the
+// secret itself.
 
 export interface FoundSecret {
   /** The kind of secret, starting with "a" or "an", such as `a GitHub token`. */

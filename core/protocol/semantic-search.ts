@@ -1,4 +1,4 @@
-/** The request for entries whose meaning is similar to a query (PROTOCOL.md, section "Semantic search"). */
+/** The request for entries whose meaning is similar to a query (docs/reference/protocol/wire.md#semantic-search). */
 import * as z from 'zod';
 import { ENTRY_TYPES } from '../entry/entry';
 import { ENTRY_KINDS } from '../entry/entry-kind';

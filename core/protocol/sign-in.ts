@@ -1,4 +1,4 @@
-/** Schemas for signing in with an ID token, over HTTP (PROTOCOL.md, section "Sign-in"). */
+/** Schemas for signing in with an ID token, over HTTP (docs/reference/protocol/wire.md#sign-in). */
 import * as z from 'zod';
 import { isTimestamp } from '../entry/entry';
 import { joiningMachineSchema } from './requests';

@@ -1,7 +1,7 @@
 /**
- * A strict parser for untrusted JSON (PROTOCOL.md, section "Wire"). The parser limits depth and size, and rejects
- * duplicate keys, dangerous keys and lone surrogates. `JSON.parse` has no such restrictions, so the text is first
- * checked in a linear scan.
+ * A strict parser for untrusted JSON (docs/reference/protocol/wire.md#wire). The parser limits depth and size, and
+ * rejects duplicate keys, dangerous keys and lone surrogates. `JSON.parse` has no such restrictions, so the text is
+ * first checked in a linear scan.
  */
 import { BACKSLASH, COMMA, QUOTE } from './log-line';
 import { HubError } from '../base/errors';

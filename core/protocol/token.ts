@@ -1,6 +1,6 @@
 /**
- * Formats and parses tokens: `ctx_<kind>_<id>_<secret>_<check>` (PROTOCOL.md, section "Tokens"). Callers supply the
- * randomness and hash the secret for storage. No I/O.
+ * Formats and parses tokens: `ctx_<kind>_<id>_<secret>_<check>` (docs/reference/protocol/wire.md#tokens). Callers
+ * supply the randomness and hash the secret for storage. No I/O.
  */
 import { crc32 } from 'node:zlib';
 import { HubError } from '../base/errors';

@@ -1,4 +1,4 @@
-/** Request and response types for the web UI's API (PROTOCOL.md, section "Web UI"). */
+/** Request and response types for the web UI's API (docs/reference/protocol/wire.md#web-ui). */
 import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
 import type { Role } from './roles';

@@ -20,8 +20,8 @@ import { DIGEST_PATTERN } from '../protocol/log-line';
 import { MAX_META_VALUE_BYTES } from '../base/limits';
 
 /**
- * Whether an entry follows every rule in PROTOCOL.md, section "Entry". False for marks, unknown types and retracted
- * entries.
+ * Whether an entry follows every rule in docs/reference/protocol/entries.md#entry. False for marks, unknown types and
+ * retracted entries.
  */
 export function isValidEntry(entry: StoredEntry): boolean {
   const { content } = entry;

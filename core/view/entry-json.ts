@@ -1,6 +1,6 @@
 /**
- * The released JSON of an entry (PROTOCOL.md, section "Command output"). Each serializer names its fields, so a new
- * field of `EntryView` becomes public only when it is added here. No I/O.
+ * The released JSON of an entry (docs/reference/protocol/command-output.md#command-output). Each serializer names its
+ * fields, so a new field of `EntryView` becomes public only when it is added here. No I/O.
  */
 import type { LifecycleFields, StagedEntry, VersionText } from '../entry/stage';
 import { getEntryStatus } from '../entry/status';

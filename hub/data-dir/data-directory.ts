@@ -1,5 +1,6 @@
 /**
- * The hub's data directory (PROTOCOL.md, section "Data directory"): file names, permissions, locking and the hub ID.
+ * The hub's data directory (docs/reference/protocol/hub-storage.md#data-directory): file names, permissions, locking
+ * and the hub ID.
  */
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';

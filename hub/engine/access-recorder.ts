@@ -1,7 +1,7 @@
 /**
- * Writes the result of every access change to the audit log, so that a restore can replay the change (PROTOCOL.md,
- * section "Recovery records"). The recorder watches the engine's state instead of individual requests. As a result, it
- * captures every kind of change, including changes made through other nodes.
+ * Writes the result of every access change to the audit log, so that a restore can replay the change
+ * (docs/reference/protocol/hub-storage.md#recovery-records). The recorder watches the engine's state instead of
+ * individual requests. As a result, it captures every kind of change, including changes made through other nodes.
  */
 import { onHubError } from '../../core/base/errors';
 import { ACCESS_EVENTS, ACCESS_STATE, type AuditLog, MARK_STATE } from '../monitoring/audit-log';

@@ -1,6 +1,6 @@
 /**
  * The `/mcp` route: Model Context Protocol search and read tools for agents that don't have ctx installed. Requests are
- * stateless and read-only (PROTOCOL.md, section "Agents").
+ * stateless and read-only (docs/reference/protocol/wire.md#agents).
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createMcpHandler, McpServer } from '@modelcontextprotocol/server';

@@ -1,4 +1,4 @@
-/** Local control: the actions available to an operator on the hub's machine (PROTOCOL.md, section "Wire"). */
+/** Local control: the actions available to an operator on the hub's machine (docs/reference/protocol/wire.md#wire). */
 import * as z from 'zod';
 import { limitsSchema, parseWithSchema } from '../../core/protocol/schemas';
 import type { StampedEntry } from '../../core/entry/entry';

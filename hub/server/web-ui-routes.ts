@@ -1,6 +1,6 @@
 /**
- * Serves the web UI: public static files, and the entries that a signed-in user can read (PROTOCOL.md, section "Web
- * UI").
+ * Serves the web UI: public static files, and the entries that a signed-in user can read
+ * (docs/reference/protocol/wire.md#web-ui).
  */
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';

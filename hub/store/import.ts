@@ -144,8 +144,8 @@ function convertMeta({ author, meta }: LegacyEntry): EntryMeta | undefined {
 }
 
 /**
- * Converts entries from the original hub (PROTOCOL.md). Each line's conversion depends only on earlier lines, so
- * imports are repeatable.
+ * Converts entries from the original hub (docs/reference/protocol/hub-storage.md#importing-from-the-original-hub). Each
+ * line's conversion depends only on earlier lines, so imports are repeatable.
  */
 export class LegacyEntryConverter {
   /** Maps each renamed project's old name to its new name. */

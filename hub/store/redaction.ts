@@ -1,7 +1,8 @@
 /**
- * Erases entry content from the files in a data directory (PROTOCOL.md, section "Redaction"). `entries.redacting`
- * journals the work so that the next start can finish it. The steps are: write the journal, delete the checkpoint
- * (which would no longer match), blank copies of the content in other files, and finally blank the content in the log.
+ * Erases entry content from the files in a data directory (docs/reference/protocol/entries.md#redaction).
+ * `entries.redacting` journals the work so that the next start can finish it. The steps are: write the journal, delete
+ * the checkpoint (which would no longer match), blank copies of the content in other files, and finally blank the
+ * content in the log.
  */
 import path from 'node:path';
 import {

@@ -8,3 +8,10 @@ export function listDocPages(folder = 'docs'): string[] {
     .map((name) => `${folder}/${name.replaceAll('\\', '/')}`)
     .sort();
 }
+
+/** Returns all pages of the protocol reference as one text. */
+export function readProtocolReference(): string {
+  return listDocPages('docs/reference/protocol')
+    .map((page) => fs.readFileSync(page, 'utf8'))
+    .join('\n');
+}

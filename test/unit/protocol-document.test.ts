@@ -1,4 +1,4 @@
-/** Checks the tables in PROTOCOL.md against the source code. */
+/** Checks the tables in the protocol reference against the source code. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -11,13 +11,14 @@ import { getExportPath } from '../../core/client/cache/markdown-export';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { CACHE_SCHEMA } from '../../core/machine/cache-db/schema';
 import { projectPaths } from '../../core/client/project/project-directory';
+import { readProtocolReference } from '../support/doc-pages';
 
-const protocol = fs.readFileSync('PROTOCOL.md', 'utf8');
+const protocol = readProtocolReference();
 
 /** Returns the text below a heading, up to the next heading of the same or a higher level. */
 function section(heading: string): string {
   const start = protocol.indexOf(`${heading}\n`);
-  assert.ok(start >= 0, `PROTOCOL.md has no "${heading}"`);
+  assert.ok(start >= 0, `The protocol reference has no "${heading}"`);
   const rank = heading.indexOf(' ');
   const end = protocol.slice(start + heading.length).search(new RegExp(`^#{1,${rank}} `, 'm'));
   return end === -1 ? protocol.slice(start) : protocol.slice(start, start + heading.length + end);
@@ -55,7 +56,7 @@ describe('docs/internals/testing.md', () => {
   });
 });
 
-describe('PROTOCOL.md', () => {
+describe('the protocol reference', () => {
   it('lists exactly the wire codes, with their close, HTTP and exit codes', () => {
     const rows = [
       ...protocol.matchAll(/^\|\s*`([a-z_]+)`\s*\|\s*(\d{4})\s*\|\s*(\d{3})\s*\|\s*(\d+)\s*\|\s*(yes|no)\s*\|/gm),

@@ -1,6 +1,6 @@
 /**
- * Stores what this user has read, in one file per hub (PROTOCOL.md, "Read marks"). All projects, editor windows and
- * terminals share the file, so an entry that was read in one place is read everywhere.
+ * Stores what this user has read, in one file per hub (docs/reference/protocol/client-files.md#read-marks). All
+ * projects, editor windows and terminals share the file, so an entry that was read in one place is read everywhere.
  */
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,7 @@
-/** Reads and writes a project's hub connection, signed for this user and location (PROTOCOL.md, "Connection"). */
+/**
+ * Reads and writes a project's hub connection, signed for this user and location
+ * (docs/reference/protocol/client-files.md#connection).
+ */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';

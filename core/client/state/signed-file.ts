@@ -83,8 +83,8 @@ const FIELDS_OFFSET = LINE_PREFIX.length + Math.ceil((SIGNATURE_BYTES * 4) / 3) 
 
 /**
  * Signs and verifies lines, to distinguish data that this user's ctx wrote from data that came with the repository
- * (PROTOCOL.md, section "Signatures"). A signature is valid for one user, project location and file, so a line copied
- * from elsewhere fails verification just like a forged one.
+ * (docs/reference/protocol/client-files.md#signatures). A signature is valid for one user, project location and file,
+ * so a line copied from elsewhere fails verification just like a forged one.
  */
 export class Signer {
   private readonly key: Buffer;

@@ -1,6 +1,6 @@
 /**
- * The text of an adoption entry (PROTOCOL.md, "Adoption"): prose for older clients, which show the entry as a
- * convention, followed by the same data as JSON.
+ * The text of an adoption entry (docs/reference/protocol/entries.md#adoption): prose for older clients, which show the
+ * entry as a convention, followed by the same data as JSON.
  */
 import { tryParseJson } from '../../base/try-parse-json';
 import { pluralize } from '../../base/units';

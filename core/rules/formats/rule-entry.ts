@@ -1,4 +1,7 @@
-/** The text of a rule on the hub: an ordinary convention that ends with a block of settings (PROTOCOL.md, "Rules"). */
+/**
+ * The text of a rule on the hub: an ordinary convention that ends with a block of settings
+ * (docs/reference/protocol/entries.md#shared-rules).
+ */
 import { normalizeContent } from '../../entry/entry';
 import { RULE_SETTINGS_START } from '../../entry/entry-kind';
 import { getRuleKey } from '../../entry/rule-id';

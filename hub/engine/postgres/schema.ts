@@ -11,8 +11,8 @@ import type { PgConnection } from './connection';
 const FORMAT = 1;
 
 /**
- * Builds the DDL. The `line` column has type text because it must hold the exact bytes defined in PROTOCOL.md. A jsonb
- * column would reorder the fields.
+ * Builds the DDL. The `line` column has type text because it must hold the exact bytes defined in
+ * docs/reference/protocol/entries.md#line. A jsonb column would reorder the fields.
  */
 const buildSchemaSql = (schema: string, hubId: string): string => `
   begin;

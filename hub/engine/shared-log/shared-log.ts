@@ -1,4 +1,7 @@
-/** The interface for a log shared by several hub processes. It stores log lines (PROTOCOL.md) as opaque bytes. */
+/**
+ * The interface for a log shared by several hub processes. It stores log lines
+ * (docs/reference/protocol/entries.md#line) as opaque bytes.
+ */
 import type { Cursor } from '../../../core/protocol/log-line';
 import type { ClientTable } from '../../state/client-table';
 import type { LogLine } from '../../state/hub-state';

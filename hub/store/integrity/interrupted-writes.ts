@@ -2,8 +2,8 @@
  * Handles two kinds of unfinished writes that a crash or an editor can leave in the log: a partial redaction and a
  * missing final newline. Integrity checks read the log as if both were finished, so the digests can be verified.
  *
- * `entries.redacting` records the locations being redacted (PROTOCOL.md, section "Redaction"). Until the redaction
- * finishes, any of those locations may be partly blanked.
+ * `entries.redacting` records the locations being redacted (docs/reference/protocol/entries.md#redaction). Until the
+ * redaction finishes, any of those locations may be partly blanked.
  */
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';

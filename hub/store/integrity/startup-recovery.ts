@@ -1,4 +1,7 @@
-/** Recovers the log on startup (PROTOCOL.md, section "Recovery"). Truncates a torn tail, and fails on other damage. */
+/**
+ * Recovers the log on startup (docs/reference/protocol/hub-storage.md#recovery). Truncates a torn tail, and fails on
+ * other damage.
+ */
 import { HubError, getErrorMessage } from '../../../core/base/errors';
 import { type DataFiles, RepairableError } from '../../data-dir/data-directory';
 import { type Disk, type DiskFile, isDiskFull } from '../../data-dir/disk';

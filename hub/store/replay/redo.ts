@@ -4,7 +4,10 @@ import { DISABLED_DIGEST, isPlaceholderDigest } from '../../state/access-rows';
 import type { ClientTable } from '../../state/client-table';
 import type { ClientRecord, PersonRecord } from '../../state/records';
 
-/** A change that the operator must redo or check. PROTOCOL.md describes the codes. */
+/**
+ * A change that the operator must redo or check. docs/reference/protocol/hub-storage.md#recovery-records describes the
+ * codes.
+ */
 export interface RedoItem {
   readonly code:
     | 'no_audit_log'

@@ -6,6 +6,7 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
+import { readProtocolReference } from '../../support/doc-pages';
 import { getAt } from '../../../core/base/get-at';
 import type { Bench, Group } from '../bench';
 import { compareCosts, type Cost, measureCommand, MEMORY_METER, runIn } from '../command-cost';
@@ -18,8 +19,7 @@ const COMMANDS = { search: ['search', 'database', 'migration'], why: ['why', 'ci
 export function loadTexts(): readonly string[] {
   const folder = process.env['CTX_BENCH_RECORDS'];
   if (folder === undefined) {
-    const paragraphs = fs
-      .readFileSync('PROTOCOL.md', 'utf8')
+    const paragraphs = readProtocolReference()
       .split('\n\n')
       .filter((text) => /^\w/.test(text));
     return paragraphs.map(

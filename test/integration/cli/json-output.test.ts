@@ -1,6 +1,6 @@
 /**
- * Every command's `--json` output is a single machine-readable line whose `kind` is documented in PROTOCOL.md. If a
- * command fails, it writes nothing to standard output.
+ * Every command's `--json` output is a single machine-readable line whose `kind` is documented in
+ * docs/reference/protocol/command-output.md#command-output. If a command fails, it writes nothing to standard output.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

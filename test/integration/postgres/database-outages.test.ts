@@ -1,4 +1,6 @@
-/** Tests how a hub behaves when its database fails. Each database failure in docs/hosting/failure-modes.md has a test. */
+/**
+ * Tests how a hub behaves when its database fails. Each database failure in docs/hosting/failure-modes.md has a test.
+ */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { Client } from 'pg';

@@ -30,7 +30,6 @@ const ALLOWED = [
   'CHANGELOG.md',
   'CONTRIBUTING.md',
   'LICENSE',
-  'PROTOCOL.md',
   'README.md',
   'SECURITY.md',
   ...Object.keys(agentPlugins()).filter((name) => name.startsWith('agent-plugin/')),
