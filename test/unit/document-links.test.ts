@@ -54,9 +54,10 @@ describe('documentation links', () => {
     });
   }
 
-  it('ARCHITECTURE.md mentions only existing files and identifiers', () => {
-    const named = fs
-      .readFileSync('ARCHITECTURE.md', 'utf8')
+  it('in ARCHITECTURE.md and the internals pages mention only existing files and identifiers', () => {
+    const named = ['ARCHITECTURE.md', ...listDocPages('docs/internals')]
+      .map((page) => fs.readFileSync(page, 'utf8'))
+      .join('\n')
       .matchAll(/`((?:core|hub|cli|extension)\/[\w./-]+\.tsx?)`(?:: `(\w+)`)?/g);
     const files = [...named].map(([, file = '', what = '']) => ({ file, what }));
     assert.ok(files.length > 20, `only ${files.length} files`);
