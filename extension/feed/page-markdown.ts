@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { blankFencedCode } from '../../core/base/code-fence';
 import { pluralize } from '../../core/base/units';
+import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
@@ -70,7 +71,12 @@ function describeClockSkew({ timestamp = '', received_at: receivedAt = '' }: Sho
   return `The author's clock was ${Math.round(aheadMs / 60_000)} minutes ahead of the hub's.`;
 }
 
-const toLinked = (related: RelatedEntry): LinkedEntry => ({ ...related, origin: related.project });
+/** A record and its successor often have the same title, so the number tells them apart. */
+const toLinked = (related: RelatedEntry): LinkedEntry => ({
+  ...related,
+  origin: related.project,
+  title: formatLabeledTitle(related),
+});
 
 const renderWarning = ({ text, replacement }: EntryWarning, links: EntryLinks): string =>
   escapeMarkdown(text) + (replacement === undefined ? '' : `: ${renderTitleLink(toLinked(replacement), links)}`);

@@ -73,8 +73,10 @@ export function listRelatedSections(relations: PageRelations | undefined, links:
     renderTitleLink({ ...entry, origin, title: formatLabeledTitle(entry) }, links),
     ...(entry.stage === 'current' ? [] : [entry.stage]),
   ]);
-  // The banner already links to an obsolete entry's only successor.
-  const isInBanner = chain.length === 2 && chain[0]?.isSelf === true && chain[0].stage === 'obsolete';
+  // The banner already links to an obsolete entry's only successor. A record's list adds the numbers and dates.
+  const [first] = chain;
+  const isInBanner =
+    chain.length === 2 && first?.isSelf === true && first.stage === 'obsolete' && first.label === undefined;
   return [
     { title: 'Replacements', list: isInBanner ? '' : renderChain(chain, links) },
     { title: 'Mentioned in', list: mentions },

@@ -60,6 +60,19 @@ describe("an entry's page", () => {
       assert.match(parts.body.text, /They sort/);
     });
 
+  it("names a record's only successor by its number, and lists both", () => {
+    const successor = { ...SUCCESSOR, label: 'ADR-20' };
+    const chain = [
+      { ...SUCCESSOR, id: 'a', label: 'ADR-2', stage: 'obsolete', date: '', successors: [successor], isSelf: true },
+      { ...successor, stage: 'current', date: '', successors: [], isSelf: false },
+    ] as const;
+    const relations = { origin: 'warehouse', chain, mentioning: [] };
+    const { banner, sections } = layOutEntry(entryOf([], { stage: 'obsolete', successor }), LINKS, { relations });
+    assert.match(banner, /Use \[ADR-20: Use UUIDs\]/);
+    assert.equal(sections[0]?.title, 'Replacements');
+    assert.match(sections[0].list, /ADR-2: .*obsolete\n.*ADR-20: .*current/);
+  });
+
   it('says that its project is archived', () => {
     assert.match(layOutEntry(entryOf([], { archived: true })).banner, /^Its project is archived/);
   });
