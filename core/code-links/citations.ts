@@ -121,3 +121,14 @@ export function isExternalNumber(
   const isProject = prefix !== undefined && prefix !== project && !/^(?:adr|rfc|decision|doc)s?$/.test(prefix);
   return isProject || /^[^[\]]{0,200}\]\(<?https?:/.test(line.slice(end));
 }
+
+/** Tools such as adr-tools and MADR give every repository a record with such a name. */
+const BOILERPLATE_NAME = /record-architecture-decisions|use-markdown-[a-z-]{0,30}decision-records/;
+const MAX_PATH_DEPTH = 12;
+
+/** Lists the paths in a repository that a cited URL may end in, longest first. */
+export function listUrlPaths({ target, text }: Citation): string[] {
+  if (target.kind !== 'path' || BOILERPLATE_NAME.test(target.name)) return [];
+  const names = /^https?:\/\/[^/]+\/([^?]+)/.exec(text)?.[1]?.split('/').slice(-MAX_PATH_DEPTH) ?? [];
+  return names.map((_, index) => names.slice(index).join('/'));
+}

@@ -7,7 +7,7 @@ import { findLinkedPaths } from '../markdown/linked-paths';
 import { parseLabel } from '../records/number';
 import type { EntryView } from '../view/entry-view';
 import { keepBest, rankPresence } from '../view/record-reference';
-import { type Citation, findCitations, isExternalNumber } from './citations';
+import { type Citation, findCitations, isExternalNumber, listUrlPaths } from './citations';
 import { CitedRecords } from './cited-records';
 
 /** Splits a paragraph between words, because `findCitations` takes a very long line for data. */
@@ -40,7 +40,7 @@ export class Mentions<E extends EntryView = EntryView> {
 
   /**
    * @param entries one project's entries that the reader may see, of any stage
-   * @param project where its files are on its code host. Without that, no URL is a mention.
+   * @param project where its files are on its code host. Without that, a URL must end in a record's whole path.
    */
   constructor(
     private readonly entries: readonly E[],
@@ -88,11 +88,14 @@ export class Mentions<E extends EntryView = EntryView> {
     if (search !== undefined) search.remainingWork -= content.length * SKIP_COST + text.length;
     // With the file's name, the other records of a decision log would count as the citing one.
     const folder = path.slice(0, path.lastIndexOf('/') + 1);
-    const citations = [...distinctLines].flatMap(([line, number]) =>
-      findCitations([line], number).filter(
-        (citation) => !isExternalNumber(citation, line, origin, this.project.filesUrl),
-      ),
-    );
+    const { filesUrl } = this.project;
+    const citations: Citation[] = [];
+    for (const [line, number] of distinctLines)
+      for (const citation of findCitations([line], number)) {
+        if (!isExternalNumber(citation, line, origin, filesUrl)) citations.push(citation);
+        else if (filesUrl === undefined)
+          yield* this.findByPath(listUrlPaths(citation).find((file) => this.entriesByPath.has(file)));
+      }
     for (const citation of new Map(citations.map((each) => [each.text, each])).values()) {
       if (search !== undefined && !this.shouldResolve(citation, search)) continue;
       yield* keepCertain([...new Set(this.records.find(citation, folder, { lines }))] as E[]);
@@ -101,8 +104,12 @@ export class Mentions<E extends EntryView = EntryView> {
       text.replaceAll(URL_LABEL, '[]'),
       document === undefined ? undefined : folder,
     ).values())
-      yield* keepCertain(keepBest(this.entriesByPath.get(link.path) ?? [], rankPresence));
+      yield* this.findByPath(link.path);
     yield* (text.match(ID_WORD) ?? []).flatMap((word) => this.entriesById.get(word) ?? []);
+  }
+
+  private findByPath(path: string | undefined): readonly E[] {
+    return path === undefined ? [] : keepCertain(keepBest(this.entriesByPath.get(path) ?? [], rankPresence));
   }
 
   private shouldResolve({ target }: Citation, search: Search): boolean {

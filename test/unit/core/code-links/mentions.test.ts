@@ -67,11 +67,36 @@ describe('a mention', () => {
     for (const text of texts) assert.deepEqual(listMentioned(text), [], text);
   });
 
-  it("is a URL only if that is known to be in the project's folder", () => {
+  it("is not a URL that is known to be outside the project's folder", () => {
     const entry = record('New', 'new.md', 'ADR-20', 'https://example.org/all/blob/main/shop/docs/adr/0012-queue.md');
     const count = (filesUrl?: string): number => new Mentions(others, { filesUrl }).listMentioned(entry).length;
     const urls = ['shop', 'billing'].map((folder) => `https://example.org/all/blob/HEAD/${folder}/`);
-    assert.deepEqual([...urls, undefined].map(count), [1, 0, 0]);
+    assert.deepEqual([...urls, undefined].map(count), [1, 0, 1]);
+  });
+
+  it("is a URL that ends in a record's whole path, if the project's address is unknown", () => {
+    const records = [
+      ...others,
+      record('Root', '0007-web.md', 'ADR-8'),
+      record('Tools', 'docs/adr/0001-record-architecture-decisions.md', 'ADR-1'),
+      record('MADR', 'docs/adr/0000-use-markdown-any-decision-records.md', 'ADR-0'),
+    ];
+    for (const [path, expected] of [
+      ['docs/adr/0012-queue.md', 'Queue'],
+      ['docs/adr/0012-queue.md?plain=1#context', 'Queue'],
+      ['web/docs/adr/0007-web.md', 'Web'],
+      ['0007-web.md', 'Root'],
+      ['adr/0012-queue.md', ''],
+      ['old-docs/adr/0012-queue.md', ''],
+      ['docs/adr/0001-record-architecture-decisions.md', ''],
+      ['docs/adr/0000-use-markdown-any-decision-records.md', ''],
+    ]) {
+      const entry = record('New', 'new.md', 'ADR-20', `See [ADR-0012](https://example.org/shop/blob/main/${path}).`);
+      const mentions = new Mentions([...records, entry]);
+      const mentioned = records.filter((other) => mentions.listMentioning(other).entries.includes(entry));
+      assert.equal(mentioned.map(({ title }) => title).join(), expected, path);
+      assert.deepEqual(mentions.listMentioned(entry), mentioned, path);
+    }
   });
 
   it('is ruled out quickly for a file name without ASCII letters', () => {
