@@ -129,12 +129,12 @@ function Results(): JSX.Element {
   const newCount = rows.filter(state.isNew).length;
   const hasMore = rows.length < total;
   const correctionNote = [list.weak_notice, describeCorrections(rows)].join(' ').trim();
+  const isLoading = state.isListLoading.value;
+  const resultCount = total < MAX_SEARCH_RESULTS ? `${formatEntryCount(total)}, most relevant first` : 'Most relevant';
+  const notice = incomplete ? '. The hub is still indexing…' : list.notice === undefined ? '' : `. ${list.notice}`;
   const listSummary = isSearch ? (
     <>
-      <span role="status">
-        {total < MAX_SEARCH_RESULTS ? `${formatEntryCount(total)}, most relevant first` : 'Most relevant'}
-        {incomplete ? '. The hub is still indexing…' : list.notice === undefined ? '' : `. ${list.notice}`}
-      </span>
+      <span role="status">{isLoading ? 'Searching…' : resultCount + notice}</span>
       <Link href={state.listHref({ q: '' })}>Clear</Link>
     </>
   ) : newCount === 0 ? null : (
@@ -152,7 +152,7 @@ function Results(): JSX.Element {
             {correctionNote}
           </p>
         )}
-        <ul>
+        <ul aria-busy={isLoading}>
           {rows.map((row) => (
             <Row key={row.sequence} row={row} isSearch={isSearch} />
           ))}

@@ -201,6 +201,11 @@ let listRequest = new AbortController();
 /** The query that produced the current list. This value is cleared when the list's rows may be stale. */
 let listedQuery: string | undefined;
 
+/** Unlike `listedQuery`, this stays set during a live update, which shouldn't dim the list. */
+const shownQuery = signal<string | undefined>(undefined);
+/** Whether the rows on screen belong to an earlier search or filter. */
+export const isListLoading = computed(() => shownQuery.value !== toApiQuery(filters.value));
+
 let pendingAction: { readonly query: string; readonly run: () => void } | undefined;
 
 /** Runs an action on the list once that matches the search box, which it doesn't while the user types. */
@@ -227,6 +232,7 @@ async function loadList(): Promise<void> {
     rows: [...list.rows, ...(overlapIndex === -1 ? [] : previousRows.slice(overlapIndex + 1))],
   });
   listedQuery = query;
+  shownQuery.value = query;
   if (pendingAction?.query === query && screen.peek() === 'entries') pendingAction.run();
   pendingAction = undefined;
   if (incomplete) setTimeout(() => signal.aborted || void loadList(), RETRY_MS);

@@ -164,7 +164,9 @@ describe("a project's pages", () => {
     await page.route('**/v1/entries?q=*', (route) => released.then(() => route.continue()));
     await page.fill('#search', 'streams');
     await page.keyboard.press('Enter');
+    await page.locator('.rows', { has: page.locator('ul[aria-busy=true]'), hasText: 'Searching…' }).waitFor();
     release();
+    await page.locator('.rows ul[aria-busy=false]').waitFor();
     await page.waitForURL(/\/e\/\d+/);
     assert.equal(new URL(page.url()).pathname, '/e/4');
     await page.locator('#title:focus', { hasText: 'Use streams' }).waitFor();
