@@ -1,5 +1,6 @@
 /** Reads an entry's Markdown for its page, including GitHub's footnotes. This module has no side effects. */
 import { Marked, type Token, type TokenizerExtension } from 'marked';
+import { omitImageData } from './embedded-images';
 import { lexEntry, MAX_RENDERED_LENGTH } from './entry-tokens';
 
 export interface FootnoteToken {
@@ -8,6 +9,13 @@ export interface FootnoteToken {
   /** In lowercase. */
   readonly label: string;
   readonly tokens?: Token[];
+}
+
+/** A whole text that can't be formatted. */
+export interface VerbatimToken {
+  readonly type: 'verbatim';
+  readonly raw: string;
+  readonly reason: string;
 }
 
 const LABEL = String.raw`\[\^([^\s[\]]{1,100})\]`;
@@ -38,12 +46,19 @@ const extensions: TokenizerExtension[] = [
   },
 ];
 
-export function lexPage(text: string): Token[] {
-  const verbatim = [{ type: 'code', raw: text, text }];
+export const toVerbatim = (text: string, problem: 'long' | 'complex'): VerbatimToken => ({
+  type: 'verbatim',
+  raw: text,
+  reason: `This text is too ${problem} to format, so it is shown as written.`,
+});
+
+export function lexPage(source: string): Token[] {
+  const text = omitImageData(source);
+  if (text.length > MAX_RENDERED_LENGTH) return [toVerbatim(text, 'long')];
   try {
-    return text.length > MAX_RENDERED_LENGTH ? verbatim : lexEntry(text, new Marked({ extensions }).defaults);
+    return lexEntry(text, new Marked({ extensions }).defaults);
   } catch {
     // The lexer throws on some input, such as a thousand nested block quotes.
-    return verbatim;
+    return [toVerbatim(text, 'complex')];
   }
 }

@@ -40,6 +40,7 @@ nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
 .dead-link { text-decoration: underline dotted var(--vscode-descriptionForeground); text-underline-offset: 3px; }
 .entry-text a code { color: inherit; }
 .entry-text pre { padding: 12px 16px; line-height: 1.4; tab-size: 4; }
+.entry-text .verbatim, .entry-text .verbatim code { white-space: pre-wrap; overflow-wrap: anywhere; }
 .entry-text .code-label { margin-bottom: -10px; font-size: 0.9em; }
 .entry-text kbd { padding: 1px 5px; border: 1px solid var(--rule); border-radius: 4px; font-size: 0.9em; }
 .entry-text :is(sub, sup) { line-height: 0; }

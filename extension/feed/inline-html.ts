@@ -1,5 +1,6 @@
 /** Renders the text, links and images on an entry's page. This module has no side effects. */
 import type { Citation } from '../../core/code-links/citations';
+import { EMBEDDED_IMAGE_NOTE, isOmittedImage } from '../../core/entry/embedded-images';
 import { hidesDestination } from '../../core/entry/link-labels';
 import { splitAtPaths } from '../../core/entry/path-words';
 import { replaceSymbols } from '../../core/entry/text-symbols';
@@ -123,6 +124,8 @@ export function renderImage(image: Destination, links: PageLinks, isInLink: bool
     return isInLink ? html : renderLink(html, { ...image, title: image.title ?? text }, links);
   }
   const label = text === '' ? 'Image' : `Image: ${text}`;
+  if (isOmittedImage(href))
+    return proseToHtml(image.title ? `${label} "${image.title}"` : label) + toNote(EMBEDDED_IMAGE_NOTE);
   const link = renderLink(proseToHtml(label), { ...image, text: label }, outerLinks);
   return result === undefined ? link : link + toNote(`(${result.problem})`);
 }

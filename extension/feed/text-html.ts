@@ -18,7 +18,7 @@ import {
   toAnchorId,
 } from './inline-html';
 import { codeToHtml, escapeHtml } from './page-html';
-import type { FootnoteToken } from '../../core/entry/page-tokens';
+import type { FootnoteToken, VerbatimToken } from '../../core/entry/page-tokens';
 
 export interface Heading {
   readonly level: number;
@@ -145,6 +145,8 @@ export class TextRenderer {
         return this.renderField(token as Tokens.Paragraph, scope) ?? `<p>${renderChildren()}</p>`;
       case 'code':
         return this.options.renderCode(token as Tokens.Code);
+      case 'verbatim':
+        return `<p class="muted">${(token as VerbatimToken).reason}</p><pre class="verbatim"><code>${escapeHtml(raw.trim())}</code></pre>`;
       case 'blockquote':
         return this.renderQuote(tokens ?? [], nest(scope));
       case 'list':

@@ -2,6 +2,7 @@
 import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
+import { omitImageData } from '../../core/entry/embedded-images';
 import type { EntryDetail, EntryField } from '../../core/protocol/web-api';
 import { TitleLink } from './components';
 import type * as EntryText from './entry-text';
@@ -73,7 +74,7 @@ export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Eleme
       )}
       {rule !== undefined || fields.length === 0 ? null : (
         <div class="fields">
-          {isRecord ? <MarkdownText text={fields[0]?.text ?? ''} entry={entry} isRecord /> : null}
+          {isRecord ? <MarkdownText text={omitImageData(fields[0]?.text ?? '')} entry={entry} isRecord /> : null}
           {fields.slice(isRecord ? 1 : 0).map((field, index) => (
             <section key={index} class={field.name === '' ? 'unnamed' : undefined}>
               {field.name === '' ? <h2 class="unseen">Text</h2> : <h2>{field.name}</h2>}

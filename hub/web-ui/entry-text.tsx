@@ -4,8 +4,9 @@ import type { Token } from 'marked';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { BoundedLexer } from '../../core/entry/bounded-lexer';
+import { omitImageData } from '../../core/entry/embedded-images';
 import { listFrontMatterRows } from '../../core/entry/front-matter-rows';
-import { lexPage } from '../../core/entry/page-tokens';
+import { lexPage, toVerbatim } from '../../core/entry/page-tokens';
 import type { EntryDetail } from '../../core/protocol/web-api';
 import { renderTokens, type Scope } from './markdown';
 import { SectionLink, toAnchorId, useSectionScrolling } from './text-anchors';
@@ -52,7 +53,7 @@ export function FieldText({ text, entry }: TextProps): JSX.Element {
     return renderTokens(lexField(text, entry), createScope(entry, [], false));
   } catch {
     // The lexer throws on some input, such as a thousand nested block quotes.
-    return <pre tabIndex={0}>{text}</pre>;
+    return renderTokens([toVerbatim(text, 'complex')], createScope(entry, [], false));
   }
 }
 
@@ -134,7 +135,7 @@ export function RecordText({ text, entry }: TextProps): JSX.Element {
   const wholeText = fields[0]?.text ?? '';
   const tokens = useMemo(() => {
     const body = text.split('\n').slice(frontMatter?.split('\n').length ?? 0);
-    return lexPage(`${listDefinitions([wholeText.slice(text.length)])}\n\n${body.join('\n')}`);
+    return lexPage(`${listDefinitions([omitImageData(wholeText).slice(text.length)])}\n\n${body.join('\n')}`);
   }, [text, wholeText, frontMatter]);
   useSectionScrolling(sequence);
   const scope = createScope(entry, tokens, true);

@@ -4,13 +4,22 @@
  */
 import type { Token, Tokens } from 'marked';
 import { type ComponentChildren, h, type JSX } from 'preact';
+import { EMBEDDED_IMAGE_NOTE, isOmittedImage } from '../../core/entry/embedded-images';
 import { type ElementToken, nestElements } from '../../core/entry/html-tokens';
-import type { FootnoteToken } from '../../core/entry/page-tokens';
+import type { FootnoteToken, VerbatimToken } from '../../core/entry/page-tokens';
 import { MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { colorCode } from './code-colors';
 import { Diagram } from './diagram';
 import { SectionLink, toAnchorId } from './text-anchors';
-import { type Destination, linkText, renderDestination, renderLink, renderPath, type TextLinks } from './text-links';
+import {
+  type Destination,
+  linkText,
+  renderDestination,
+  renderLink,
+  renderNote,
+  renderPath,
+  type TextLinks,
+} from './text-links';
 import type { TextStructure } from './text-structure';
 import { decodeProse } from '../../core/entry/text-symbols';
 
@@ -124,9 +133,13 @@ function renderAnchor(link: Omit<Destination, 'text'>, tokens: readonly Token[],
 }
 
 function renderImage(image: Destination, { isInLink, links }: Scope): ComponentChildren {
+  if (links.isRecord && isOmittedImage(image.href))
+    return [image.text === '' ? 'Image' : `Image: ${image.text}`, renderNote(EMBEDDED_IMAGE_NOTE)];
   const name = image.text || (links.isRecord ? (image.href.split(/[?#]/, 1)[0]?.split('/').at(-1) ?? '') : '');
   const label = name === '' ? 'Image' : `Image: ${name}`;
   if (isInLink) return [label, !links.isRecord && renderDestination(image)];
+  const isDeadPath = !/^(?:$|#|\/\/)/.test(image.href) && !URL.canParse(image.href) && !links.paths.has(image.href);
+  if (isDeadPath) return [label, renderDestination(image, ' in the repository; the hub has no images')];
   return renderLink({ ...image, text: 'Image:' }, label, links);
 }
 
@@ -216,6 +229,13 @@ function renderToken(token: Token, outerScope: Scope): ComponentChildren {
       );
     case 'code':
       return renderCode(token as Tokens.Code, scope);
+    case 'verbatim':
+      return (
+        <>
+          <p class="host">{(token as VerbatimToken).reason}</p>
+          <pre class="verbatim">{token.raw.trim()}</pre>
+        </>
+      );
     case 'br':
       return <br />;
     case 'hr':

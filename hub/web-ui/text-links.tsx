@@ -31,7 +31,7 @@ export const createTextLinks = (entry: EntryDetail, isRecord: boolean): TextLink
   ...{ paths: new Map(entry.paths), citations: new Map(entry.citations) },
 });
 
-const renderNote = (text: string): JSX.Element => <span class="host"> {text}</span>;
+export const renderNote = (text: string): JSX.Element => <span class="host"> {text}</span>;
 
 export const renderDestination = ({ href, title }: Destination, suffix = ''): JSX.Element =>
   renderNote(`(${[href + suffix, ...(title ? [`"${title}"`] : [])].join(' ')})`);

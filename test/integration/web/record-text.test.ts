@@ -172,6 +172,23 @@ billing/ADR-23 or ADR-11. Read [the manual](https://docs.example/a) at [docs.exa
     );
   });
 
+  it('says why an image or the formatting is missing', async () => {
+    const images = `![Flow](../img/flow.png) ![][a]\n\n[a]: <data:image/png;base64,${'A'.repeat(210_000)}>`;
+    const { page, sequences } = await openRecord(
+      { path: 'docs/adr/0001-long.md', label: 'ADR-1', document: 'Orders wait in line. '.repeat(10_000) },
+      { document: `${images}\n\n## Decision` },
+    );
+    await page.locator('.record').getByRole('heading', { name: 'Decision' }).waitFor();
+    assert.equal(
+      await page.locator('.record p').innerText(),
+      'Image: Flow (../img/flow.png in the repository; the hub has no images) Image (embedded images aren’t shown)',
+    );
+    await page.goto(`http://ctx-hub.localhost:${hub.port}/e/${sequences[0] ?? 0}`);
+    await page.getByRole('button', { name: 'Show all' }).click();
+    await page.getByText('too long to format').waitFor();
+    assert.ok(await page.locator('.verbatim').evaluate((block) => block.scrollWidth <= block.clientWidth));
+  });
+
   it('draws a diagram in the current theme, and shows the source and the reason if it is invalid or too large', async () => {
     const tooLarge = `flowchart LR\n${Array.from({ length: 501 }, (_, index) => `a --> n${index}`).join('\n')}`;
     const { page } = await openRecord({

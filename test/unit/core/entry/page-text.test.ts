@@ -46,7 +46,7 @@ describe("a page's text", () => {
     for (const text of [table, table.replaceAll(/^/gm, '> '), links])
       assert.deepEqual(
         lexPage(text).map(({ type }) => type),
-        ['code'],
+        ['verbatim'],
       );
     assert.equal(lexPage(`|a|b|\n|-|-|\n${'|c|d|\n'.repeat(3_000)}`)[0]?.type, 'table');
   });

@@ -111,6 +111,20 @@ describe("a record's page", () => {
     assert.match(html, /on host\.example.*too large to show/);
   });
 
+  it('has a note in place of an embedded image, however large', async () => {
+    const uri = `data:image/png;base64,${'A'.repeat(210_000)}==`;
+    const html = await render(`## Flow\n\n![A](${uri}) ![][b] <img src="${uri}">\n\n[b]: <${uri}>`);
+    assert.match(html, /<h2 id="text-flow">/);
+    assert.equal(html.match(/embedded images aren’t shown/g)?.length, 3);
+    assert.doesNotMatch(html, /base64/);
+    assert.match(await render('```\n![A](data:image/png;base64,AAAA)\n```'), /base64,AAAA/);
+  });
+
+  it('says why it shows a text verbatim', async () => {
+    assert.match(await render('<b> '.repeat(60_000)), /too long to format.*<pre class="verbatim"><code>\s*&#60;b/);
+    assert.match(await render(`${'>'.repeat(20_000)} a`), /too complex to format.*<pre class="verbatim">/);
+  });
+
   it('names a linked record by its title, unless the text before it does', async () => {
     const paths = new Map([['adr/1.md', { href: 'one', tooltip: '', title: 'Use <cron>' }]]);
     const html = await renderContent('Title\n\nSee adr/1.md, [it](adr/1.md) and Use &lt;Cron> (adr/1.md).', { paths });
