@@ -12,7 +12,7 @@ process.chdir(root);
 
 /** The two main end-to-end scenarios, plus a quick test for each of the most common failures. */
 export const STORIES = [
-  'integration/cli/share-and-receive',
+  'integration/cli/sharing/share-and-receive',
   'integration/cluster/three-nodes',
   'fault-injection/failure-modes/no-leader',
   'fault-injection/failure-modes/hub-unreachable-on-share',
@@ -129,7 +129,7 @@ export const TEST = stages(quickSuites, [
 export const CHECKS = [npmScript('lint', 'lint'), npmScript('types', 'types'), npmScript('format', 'format:check')];
 
 /** It takes minutes, so it starts first and has a job of its own. */
-const CHANGE_MATRIX = 'integration/cli/change-matrix.test.js';
+const CHANGE_MATRIX = 'integration/cli/writing/change-matrix.test.js';
 const otherCliFiles = filesOf('integration/cli').filter((file) => file !== CHANGE_MATRIX);
 
 export const CI = stages(

@@ -1,6 +1,6 @@
 /**
  * Released commands, flags, exit codes, routes, metrics, MCP tools and settings exist in every later version. JSON
- * output fields are checked in `test/integration/cli/json-output.test.ts`, which runs every command.
+ * output fields are checked in `test/integration/cli/command-line/json-output.test.ts`, which runs every command.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * Runs commands of the built `ctx` as test steps. To save startup time, a command runs inside the test process when
- * possible, with the same bundle, arguments and output. `test/integration/cli/json-output.test.ts` runs the commands
+ * possible, with the same bundle, arguments and output. `test/integration/cli/command-line/json-output.test.ts` runs the commands
  * in real processes.
  */
 import fs from 'node:fs';

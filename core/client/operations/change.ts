@@ -49,7 +49,7 @@ export interface ImportEvidence {
   readonly sharedGuidelineIds: ReadonlySet<string>;
 }
 
-/** The arguments of each kind of change. `test/integration/cli/change-matrix.test.ts` needs a row for each. */
+/** The arguments of each kind of change. `test/integration/cli/writing/change-matrix.test.ts` needs a row for each. */
 export interface ChangeArguments {
   /** Writes a new entry. @param formatLabel names a field in an error message, such as `--context` */
   readonly add: { readonly entry: NewEntry; readonly formatLabel?: FieldLabel | undefined };

@@ -4,12 +4,12 @@ const tests = ['test/unit/hub/mirror/pass.test.ts'];
 export const mirrorPassMutants = [
   {
     name: 'archive: a restricted reader learns the names of all archived projects',
-    tests: ['test/integration/cli/archived-projects.test.ts'],
+    tests: ['test/integration/cli/mirrors/archived-projects.test.ts'],
     edits: [['listReadableArchivedProjects', 'canReadProject(filter, project)', 'true']],
   },
   {
     name: 'archive: hooks offer an archived entry',
-    tests: ['test/integration/cli/archived-projects.test.ts'],
+    tests: ['test/integration/cli/mirrors/archived-projects.test.ts'],
     grep: 'ranks last',
     edits: [['isReliable', 'entry.archived !== true', 'true']],
   },
@@ -85,7 +85,7 @@ export const mirrorPassMutants = [
   },
   {
     name: 'mirror: a draft counts after a restore',
-    tests: ['test/integration/cli/mirrored-clones.test.ts'],
+    tests: ['test/integration/cli/mirrors/mirrored-clones.test.ts'],
     grep: 'after a restore',
     edits: [['toStoredCopy', 'draft === undefined', 'true']],
   },

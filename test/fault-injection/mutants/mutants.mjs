@@ -33,7 +33,7 @@ export const mutants = [
   },
   {
     name: 'records: a bulk share sends what was only read',
-    tests: ['test/integration/cli/write-records.test.ts'],
+    tests: ['test/integration/cli/records/write-records.test.ts'],
     grep: 'only on request',
     edits: [
       [
@@ -355,7 +355,7 @@ export const mutants = [
   },
   {
     name: "one project can hide another project's entry",
-    tests: ['test/integration/cli/changed-entries.test.ts'],
+    tests: ['test/integration/cli/sharing/changed-entries.test.ts'],
     grep: 'claims to supersede',
     edits: [
       ['linkVersions', 'head from entries where +origin = ?1', 'head from entries where (origin = ?1 or 1)'],
@@ -365,7 +365,7 @@ export const mutants = [
   },
   {
     name: 'sends an edited entry under its old ID',
-    tests: ['test/integration/cli/changed-entries.test.ts'],
+    tests: ['test/integration/cli/sharing/changed-entries.test.ts'],
     edits: [
       ['buildVersion', 'if (newest === undefined) return firstVersion;', 'if (newest !== null) return firstVersion;'],
     ],
@@ -422,7 +422,7 @@ export const mutants = [
   },
   {
     name: 'does not find entries that are too old for the Markdown export',
-    tests: ['test/integration/cli/warnings.test.ts'],
+    tests: ['test/integration/cli/command-line/warnings.test.ts'],
     grep: 'too old for the Markdown export',
     edits: [['selectNewestEntries', "includesOlder ? 'entries' : EXPORTED_ENTRIES", 'EXPORTED_ENTRIES']],
   },
@@ -653,7 +653,7 @@ export const mutants = [
   },
   {
     name: 'feed: grows without limit',
-    tests: ['test/integration/cli/editor-feed.test.ts'],
+    tests: ['test/integration/cli/reading/editor-feed.test.ts'],
     edits: [['loadFeedPage', 'MAX_UNREAD_COUNT', 'Infinity']],
   },
   {
@@ -694,12 +694,12 @@ export const mutants = [
   },
   {
     name: 'uses a built-in SQLite that has no full-text search',
-    tests: ['test/integration/cli/sqlite-fallback.test.ts'],
+    tests: ['test/integration/cli/connection/sqlite-fallback.test.ts'],
     edits: [['loadNodeBuild', 'probeFeatures(new DatabaseSync(PROBE_URI));', '']],
   },
   {
     name: 'finds nothing instead of reporting a cache that cannot be opened',
-    tests: ['test/integration/cli/sqlite-fallback.test.ts'],
+    tests: ['test/integration/cli/connection/sqlite-fallback.test.ts'],
     edits: [['searchEntries', '!wasCacheSearched', 'false']],
   },
   ...[
@@ -816,7 +816,7 @@ export const mutants = [
     ['a moved entry is retired', 'when moved, with an', 'readProjectEntryStates', ', ...moveMessages.keys()', ''],
   ].map(([name, grep, ...edit]) => ({
     name: `entry files: ${name}`,
-    tests: ['test/integration/cli/copied-and-moved-entries.test.ts'],
+    tests: ['test/integration/cli/sharing/copied-and-moved-entries.test.ts'],
     grep,
     edits: [edit],
   })),
@@ -919,31 +919,31 @@ export const mutants = [
   },
   {
     name: 'shares the title in a reference',
-    tests: ['test/integration/cli/entry-references.test.ts'],
+    tests: ['test/integration/cli/writing/entry-references.test.ts'],
     grep: 'only to users',
     edits: [['readContents', 'removeReferenceTitles(', 'String(']],
   },
   {
     name: 'shows the title of a referenced entry to a user who may not read it',
-    tests: ['test/integration/cli/entry-references.test.ts'],
+    tests: ['test/integration/cli/writing/entry-references.test.ts'],
     grep: 'only to users',
     edits: [['selectReferencedEntry', ' and ${READABLE_CONDITION}`', '`']],
   },
   {
     name: 'does not list the entries that copied a retracted title',
-    tests: ['test/integration/cli/entry-references.test.ts'],
+    tests: ['test/integration/cli/writing/entry-references.test.ts'],
     grep: 'released version',
     edits: [['LogSummary.readNewLines', 'this.indexCopies(line);', '']],
   },
   {
     name: 'lists copies in projects that the user may not read',
-    tests: ['test/integration/cli/entry-references.test.ts'],
+    tests: ['test/integration/cli/writing/entry-references.test.ts'],
     grep: 'full copy',
     edits: [['findCopiesOnHub', ' && isVisible(author, entry)', '']],
   },
   {
     name: 'shares an edit from a branch that lacks the newest version',
-    tests: ['test/integration/cli/outdated-versions.test.ts'],
+    tests: ['test/integration/cli/sharing/outdated-versions.test.ts'],
     grep: 'no command or tool',
     edits: [
       [
@@ -955,13 +955,13 @@ export const mutants = [
   },
   {
     name: 'lets a branch from before a revert undo it',
-    tests: ['test/integration/cli/outdated-versions.test.ts'],
+    tests: ['test/integration/cli/sharing/outdated-versions.test.ts'],
     grep: 'a revert is shared',
     edits: [['containsNewestVersion', 'return !isRevert ||', 'return true ||']],
   },
   {
     name: 'lets publish --merged on an old branch undo a correction',
-    tests: ['test/integration/cli/outdated-versions.test.ts'],
+    tests: ['test/integration/cli/sharing/outdated-versions.test.ts'],
     grep: 'shallow clone',
     edits: [
       [
@@ -973,13 +973,13 @@ export const mutants = [
   },
   {
     name: 'sends a queued version after a newer one has reached the hub',
-    tests: ['test/integration/cli/outdated-versions.test.ts'],
+    tests: ['test/integration/cli/sharing/outdated-versions.test.ts'],
     grep: 'queued offline',
     edits: [['sendBatches', 'rejections.length > 0', 'false']],
   },
   {
     name: 'leaves a backfilled old version as the newest one',
-    tests: ['test/integration/cli/outdated-versions.test.ts'],
+    tests: ['test/integration/cli/sharing/outdated-versions.test.ts'],
     grep: 'backfill',
     edits: [['OutdatedVersions.check', 'of gaps)', 'of gaps.slice(0, 0))']],
   },
@@ -1039,7 +1039,7 @@ export const mutants = [
   },
   {
     name: 'cache: a revoked project reads the shared cache',
-    tests: ['test/integration/cli/shared-cache.test.ts'],
+    tests: ['test/integration/cli/connection/shared-cache.test.ts'],
     grep: 'revoked',
     edits: [
       ['SyncConnector.connect', "(isTokenRejected || result.code === 'sign_in_expired') && !signal.aborted", 'false'],
@@ -1047,13 +1047,13 @@ export const mutants = [
   },
   {
     name: 'cache: an unapproved project reads the shared cache',
-    tests: ['test/integration/cli/shared-cache.test.ts'],
+    tests: ['test/integration/cli/connection/shared-cache.test.ts'],
     grep: 'approves',
     edits: [['SyncSession.listen', 'await writer.freeze()', 'void 0']],
   },
   {
     name: 'cache: a new subscription starts with an empty cache',
-    tests: ['test/integration/cli/shared-cache.test.ts'],
+    tests: ['test/integration/cli/connection/shared-cache.test.ts'],
     grep: 'subscription',
     edits: [['copySubscribedEntries', 'targetCache.file === sourceCache.file', 'true']],
   },
@@ -1091,7 +1091,7 @@ export const mutants = [
     ['accepts an imitated update', 'weakening', 'only imitates', 'agreesWithSource', '!differingIds.has(id)', 'true'],
   ].map(([name, file, grep, ...edit]) => ({
     name: `rules: check ${name}`,
-    tests: [`test/integration/cli/check-${file}.test.ts`],
+    tests: [`test/integration/cli/checks/check-${file}.test.ts`],
     grep,
     edits: [edit],
   })),
@@ -1114,42 +1114,42 @@ export const mutants = [
     ['lets a file name forge a workflow command', 'formatCheckAnnotations', '/[%\\n]/g', '/%/g'],
   ].map(([name, ...edit]) => ({
     name: `rules: check ${name}`,
-    tests: ['test/integration/cli/check.test.ts'],
+    tests: ['test/integration/cli/checks/check.test.ts'],
     edits: [edit],
   })),
   {
     name: 'following: followers get drafts that are not on the main branch',
-    tests: ['test/integration/cli/share-rules.test.ts'],
+    tests: ['test/integration/cli/rules/share-rules.test.ts'],
     grep: 'count only',
     edits: [['resolveHubRules', 'isReviewRequired ? isReviewed', 'false ? isReviewed']],
   },
   {
     name: 'following: a source that the token cannot read looks empty',
-    tests: ['test/integration/cli/share-rules.test.ts'],
+    tests: ['test/integration/cli/rules/share-rules.test.ts'],
     grep: 'loses access',
     edits: [['readRuleLogs', 'assertReadable(session, project)', 'void 0']],
   },
   {
     name: 'following: an old CI job rolls rules back',
-    tests: ['test/integration/cli/share-rules.test.ts'],
+    tests: ['test/integration/cli/rules/share-rules.test.ts'],
     grep: 'old job',
     edits: [['planMergedRules', 'return !isOutdated;', 'return true;']],
   },
   {
     name: 'following: a rule file with a typo is shared as deleted',
-    tests: ['test/integration/cli/share-rules.test.ts'],
+    tests: ['test/integration/cli/rules/share-rules.test.ts'],
     grep: 'by a typo',
     edits: [['listRuleItems', 'errors.length > 0', 'false']],
   },
   {
     name: 'following: a typo in a Git source deletes the pinned rule',
-    tests: ['test/integration/cli/follow-git-rules.test.ts'],
+    tests: ['test/integration/cli/rules/follow-git-rules.test.ts'],
     grep: 'because of a typo',
     edits: [['planSourceUpdate', 'if (pinnedVersion !== undefined) rules.push', 'if (false) rules.push']],
   },
   {
     name: 'following: any Git transport is accepted',
-    tests: ['test/integration/cli/follow-git-rules.test.ts'],
+    tests: ['test/integration/cli/rules/follow-git-rules.test.ts'],
     grep: 'other transports',
     edits: [['classifyGitAddress', 'URL_ADDRESS.test(address)', 'true']],
   },
@@ -1173,7 +1173,7 @@ export const mutants = [
   },
   {
     name: "change rules: a bot's commit exempts a person's change to the same file",
-    tests: ['test/integration/cli/check-change-conditions.test.ts'],
+    tests: ['test/integration/cli/checks/check-change-conditions.test.ts'],
     grep: 'only the bot has changed it',
     edits: [['findExemptFiles', '!exemptWorks.has(work)', 'false']],
   },
@@ -1185,12 +1185,12 @@ export const mutants = [
   },
   {
     name: 'fixes: a fix splits a character in an unknown encoding',
-    tests: ['test/integration/cli/fix-property.test.ts'],
+    tests: ['test/integration/cli/checks/fix-property.test.ts'],
     edits: [['createCopyingEncoder', 'offset > 0 &&', 'offset < 0 &&']],
   },
   {
     name: 'fixes: a second run changes the file again',
-    tests: ['test/integration/cli/fix-property.test.ts'],
+    tests: ['test/integration/cli/checks/fix-property.test.ts'],
     edits: [['findRepeatedFix', '&& isFixable(violation)', '&& false']],
   },
   {

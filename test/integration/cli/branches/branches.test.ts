@@ -1,0 +1,235 @@
+/** Git operations on `.context` files: merging branches loses no entries, and conflicts are never shared. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { findGit } from '../../../../core/git/process';
+import { ctxHome } from '../../../../core/machine/files/platform';
+import { git as readGit } from '../../../support/git';
+import { logEntries } from '../../../support/hub-log';
+import { startHub } from '../../../support/hub-process';
+import { CTX, hasGit, removeTempDirs, tempDir } from '../../../support/processes';
+import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliProject } from '../../../support/projects';
+import { renderIdComment } from '../../../../core/markdown/comments';
+
+const PERSON = ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', '-c', 'init.defaultBranch=main'];
+
+describe('branches (needs Git)', () => {
+  let shop: CliProject;
+
+  /** Runs Git as the project's user. @returns the exit code */
+  const git = (project: CliProject, ...words: string[]): number | null =>
+    spawnSync('git', [...PERSON, ...words], { cwd: project.dir, env: project.env }).status;
+  const commit = (project: CliProject): void => {
+    git(project, 'add', '-A');
+    assert.equal(git(project, 'commit', '-qm', 'work'), 0);
+  };
+  const titles = async (project: CliProject, type: string): Promise<string[]> => {
+    const { stdout } = succeeded(await project.ctx(['list', type, '--json']));
+    return (JSON.parse(stdout) as { entries: { title: string }[] }).entries.map(({ title }) => title).sort();
+  };
+  /** Makes each change on its own branch, starting from the same commit. */
+  async function onBranches(one: () => unknown, two: () => unknown): Promise<void> {
+    git(shop, 'checkout', '-q', '-b', 'one');
+    await one();
+    commit(shop);
+    git(shop, 'checkout', '-q', 'main');
+    git(shop, 'checkout', '-q', '-b', 'two');
+    await two();
+    commit(shop);
+  }
+
+  before(function () {
+    if (!hasGit) this.skip();
+  });
+  beforeEach(async () => {
+    shop = await newProject('shop');
+    git(shop, 'init', '-q');
+    succeeded(await shop.ctx(['init']));
+    succeeded(await shop.ctx(['add', 'task', 'Write the docs']));
+    succeeded(await shop.ctx(['add', 'task', 'Renew the certificate']));
+    commit(shop);
+  });
+  afterEach(removeTempDirs);
+
+  it('merges decisions with identical fields intact, in either direction and by rebase', async () => {
+    const decide = (title: string): Promise<unknown> => shop.ctx(['add', 'decision', title, ...DECISION_FIELDS]);
+    await onBranches(
+      () => decide('Store timestamps in UTC'),
+      () => decide('Store prices in cents'),
+    );
+    assert.equal(git(shop, 'merge', '-q', 'one', '-m', 'both'), 0);
+    const both = ['Store prices in cents', 'Store timestamps in UTC'];
+    assert.deepEqual(await titles(shop, 'decision'), both);
+    const text = shop.read('DECISIONS.md');
+    for (const field of ['Context', 'Rationale', 'Consequence']) {
+      // The field appears once in each entry, and once in the comment that explains the format.
+      assert.equal(text.match(new RegExp(`^\\*\\*${field}\\*\\*`, 'gm'))?.length, 3, text);
+    }
+    git(shop, 'checkout', '-q', 'one');
+    assert.equal(git(shop, 'rebase', '-q', 'two~1'), 0);
+    assert.deepEqual(await titles(shop, 'decision'), both);
+  });
+
+  it('merges adjacent tasks that were completed on different branches', async () => {
+    await onBranches(
+      () => shop.ctx(['task', 'done', 'docs']),
+      () => shop.ctx(['task', 'done', 'certificate']),
+    );
+    assert.equal(git(shop, 'merge', '-q', 'one', '-m', 'both'), 0);
+    assert.equal(shop.read('TASKS.md').match(/^- \[x\]/gm)?.length, 2);
+  });
+
+  it('gives a teammate without ctx an ordinary conflict, and loses neither side', async () => {
+    await onBranches(
+      () => shop.ctx(['add', 'task', 'One']),
+      () => shop.ctx(['add', 'task', 'Two']),
+    );
+    const clone = path.join(tempDir(), 'clone');
+    assert.equal(git(shop, 'clone', '-q', shop.dir, clone), 0);
+    const bob = projectAt(clone);
+    assert.equal(git(bob, 'merge', '-q', 'origin/one'), 1);
+    assert.match(bob.read('TASKS.md'), /^<{7} [^]*^={7}$[^]*^>{7} /m);
+    git(bob, 'merge', '--abort');
+    // When Bob adds his first entry, ctx also sets up his clone.
+    succeeded(await bob.ctx(['add', 'learning', 'L', '--context', 'c', '--lesson', 'l', '--application', 'a']));
+    commit(bob);
+    assert.equal(git(bob, 'merge', '-q', 'origin/one', '-m', 'both'), 0);
+    assert.equal((await titles(bob, 'task')).length, 4);
+    // After ctx is uninstalled, Git falls back to its built-in merge.
+    git(bob, 'reset', '-q', '--hard', 'HEAD~1');
+    const config = path.join(clone, '.git', 'config');
+    fs.writeFileSync(
+      config,
+      fs.readFileSync(config, 'utf8').replaceAll('ctx.js', 'gone.js').replaceAll('ctx-hub', 'gone'),
+    );
+    assert.equal(git(bob, 'merge', '-q', 'origin/one'), 1);
+    assert.match(bob.read('TASKS.md'), /^<{7} [^]*One[^]*^>{7} /m);
+  });
+
+  describe('after an update has removed the ctx that set up the merge driver', () => {
+    const pathWithoutCtx = `${path.dirname(findGit() ?? '')}:/usr/bin:/bin`;
+    const setDriver = (command: string): unknown => git(shop, 'config', 'merge.ctx.driver', command);
+    const readDriver = (): string => readGit(shop, 'config', 'merge.ctx.driver').trim();
+    const merge = (): number | null => git(shop, 'merge', '-q', 'one', '-m', 'both');
+
+    beforeEach(async () => {
+      await onBranches(
+        () => shop.ctx(['add', 'task', 'One']),
+        () => shop.ctx(['add', 'task', 'Two']),
+      );
+    });
+
+    it("merges with the extension's launcher or with ctx-hub on the PATH, but not with another ctx", function () {
+      if (process.platform === 'win32') this.skip();
+      setDriver(readDriver().replaceAll(path.dirname(CTX), '/removed'));
+      const bin = tempDir();
+      const launcher = `#!/bin/sh\nexec '${process.execPath}' '${CTX}' "$@"\n`;
+      fs.writeFileSync(path.join(bin, 'ctx'), '#!/bin/sh\n', { mode: 0o755 });
+      shop = { ...shop, env: { ...shop.env, PATH: `${bin}:${pathWithoutCtx}` } };
+      assert.equal(merge(), 1);
+      for (const file of [ctxHome(shop.env, 'bin', 'ctx'), path.join(bin, 'ctx-hub')]) {
+        git(shop, 'reset', '-q', '--hard', 'ORIG_HEAD');
+        fs.mkdirSync(path.dirname(file), { recursive: true });
+        fs.writeFileSync(file, launcher, { mode: 0o755 });
+        assert.equal(merge(), 0, file);
+        fs.rmSync(file);
+      }
+    });
+
+    it('prefers the ctx that set it up to a leftover launcher, and ignores a launcher in the repository', function () {
+      if (process.platform === 'win32') this.skip();
+      const mergeWithLauncherIn = (CTX_HOME: string): void => {
+        const launcher = path.resolve(shop.dir, CTX_HOME, 'bin/ctx');
+        fs.mkdirSync(path.dirname(launcher), { recursive: true });
+        fs.writeFileSync(launcher, '#!/bin/sh\n', { mode: 0o755 });
+        shop = { ...shop, env: { ...shop.env, CTX_HOME, PATH: pathWithoutCtx } };
+        merge();
+        assert.match(shop.read('TASKS.md'), /One/, CTX_HOME);
+        git(shop, 'reset', '-q', '--hard', 'ORIG_HEAD');
+      };
+      mergeWithLauncherIn(tempDir());
+      setDriver(readDriver().replaceAll(path.dirname(CTX), '/removed'));
+      mergeWithLauncherIn('.ctx');
+    });
+
+    it("leaves a user's own command alone, even if it contains ours", async () => {
+      const staleDriver = readDriver().replaceAll('ctx.js', 'gone.js');
+      git(shop, 'config', 'merge.backup.driver', staleDriver);
+      for (const [index, command] of ['ctx merge-file %A %O %B %P', `cp %A ours.bak; ${staleDriver}`].entries()) {
+        setDriver(command);
+        succeeded(await shop.ctx(['add', 'task', `Task ${index}`]));
+        assert.equal(readDriver(), command);
+      }
+    });
+
+    it('repairs its own command in status, doctor and sync, and leaves it alone in other commands', async () => {
+      const driver = readDriver();
+      const released = `ELECTRON_RUN_AS_NODE=1 '${process.execPath}' '${CTX}' merge-file %A %O %B %P; case $? in 0) exit 0;; 3) exit 1;; esac; git merge-file %A %O %B`;
+      for (const [command, staleDriver] of [
+        ['status', released],
+        ['doctor', driver.replaceAll(process.execPath, `${process.execPath}-gone`)],
+        ['sync', driver.replaceAll('ctx.js', 'gone.js')],
+      ] as const) {
+        setDriver(staleDriver);
+        await shop.ctx([command]);
+        assert.equal(readDriver(), driver, command);
+      }
+      assert.equal(merge(), 0);
+      assert.equal((await titles(shop, 'task')).length, 4);
+      setDriver(released);
+      succeeded(await shop.ctx(['uninstall', '--dry-run']));
+      succeeded(await shop.ctx(['list']));
+      assert.equal(readDriver(), released);
+    });
+  });
+
+  it('reports a conflict instead of repeating an entry that both sides add in different places', async () => {
+    const lines = ['- One', '- Two', '- Three', '- Four', '- Five'];
+    const added = (text: string): string => `- ${text} ${renderIdComment('same')}`;
+    const versions = { ours: [added('Use tabs'), ...lines], base: lines, theirs: [...lines, added('Use spaces')] };
+    for (const [name, items] of Object.entries(versions))
+      fs.writeFileSync(shop.file(name), `# Conventions\n\n## General\n\n${items.join('\n')}\n`);
+    const { code } = await shop.ctx([
+      'merge-file',
+      ...Object.keys(versions).map(shop.file),
+      shop.file('CONVENTIONS.md'),
+    ]);
+    assert.notEqual(code, 0);
+    assert.match(shop.read('ours'), /^<{7} [^]*tabs[^]*spaces[^]*^>{7} /m);
+  });
+
+  it('shares nothing from a file with an unresolved conflict, and adds nothing between the markers', async () => {
+    const hub = await startHub();
+    await connect(shop, hub);
+    const reword = (words: string): void => {
+      const file = shop.file('TASKS.md');
+      fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('Write the docs', words));
+    };
+    await onBranches(
+      () => reword('Write short docs'),
+      () => reword('Write long docs'),
+    );
+    assert.equal(git(shop, 'merge', '-q', 'one'), 1);
+    const marked = /^<{7} [^]*^>{7} .*$/m;
+    const conflict = marked.exec(shop.read('TASKS.md'))?.[0] ?? '';
+    assert.match(conflict, /short docs[^]*long docs|long docs[^]*short docs/);
+    assert.doesNotMatch(conflict, /certificate/);
+    const { entries } = JSON.parse((await shop.ctx(['list', 'task', '--json'])).stdout) as {
+      entries: { id: string }[];
+    };
+    for (const { id } of entries) {
+      const refused = await shop.ctx(['connection', 'publish', '--id', id]);
+      assert.equal(refused.code, 65);
+      assert.match(refused.stderr, /TASKS\.md has a merge conflict at line \d+/);
+    }
+    succeeded(await shop.ctx(['add', 'task', 'Added meanwhile', '--share']));
+    assert.equal(marked.exec(shop.read('TASKS.md'))?.[0], conflict);
+    assert.match((await shop.ctx(['doctor'])).stdout, /TASKS\.md:\d+: Unresolved merge conflict/);
+    assert.deepEqual(
+      logEntries(hub.dataDir).map(({ content }) => content),
+      ['Added meanwhile'],
+    );
+    await hub.kill9();
+  });
+});

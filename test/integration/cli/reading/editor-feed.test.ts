@@ -1,0 +1,134 @@
+/** What the editor's feed and Projects view load from a real cache, which must agree with the CLI. */
+import assert from 'node:assert/strict';
+import { DAY_MS } from '../../../../core/base/units';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import type { PublishedEntry } from '../../../../core/entry/entry';
+import { ANONYMOUS_READER } from '../../../../core/entry/read-mark';
+import { type FeedFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
+import { type FeedPage, type FeedPageQuery, loadFeedPage } from '../../../../extension/feed/feed-page';
+import { MAX_UNREAD_COUNT } from '../../../../extension/project/connection-status';
+import { createRuleEntry, publishProjects } from '../../../support/adoption-entries';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { removeTempDirs } from '../../../support/processes';
+import { type CliProject, connect, newProject } from '../../../support/projects';
+import { story } from '../../../support/story';
+import { json, output } from '../../../support/two-clones';
+import { Catalog } from '../../../../core/client/catalog/catalog';
+import { NOT_A_RECORD_STATUS } from '../../../../core/lifecycle/verdicts';
+import { BACKLOG_TOOL_SUFFIX } from '../../../../core/entry/backlog';
+
+const create = (id: string, more: Partial<PublishedEntry> = {}, text = ''): PublishedEntry => ({
+  ...{ id, type: 'decision', content: `${id}\n\nSome reason.${text}`, timestamp: new Date().toISOString() },
+  ...more,
+});
+const createMany = (prefix: string, length: number, daysOld = 0): PublishedEntry[] =>
+  Array.from({ length }, (_, index) =>
+    create(`${prefix}-${index}`, { timestamp: new Date(Date.now() - daysOld * DAY_MS).toISOString() }),
+  );
+
+const SHOP = [
+  create('plain'),
+  create('lesson', { type: 'learning' }),
+  create('habit', { type: 'convention' }),
+  createRuleEntry('no-console', 'rule'),
+  create('old'),
+  create('new', {}, '\n\n**Replaces**: (old)'),
+  create('idea', {}, '\n\n**Status**: Proposed\n\n**Replaces**: (plain)'),
+  create('spike', { meta: { draft: 'spike' } }),
+  create('early', {}, '\n\n**Status**: Superseded by (spike) on 2026-01-02'),
+  create('retitled', { supersedes: 'new', meta: { draft: 'rename' } }, '\n\n**Replaces**: (old)'),
+];
+
+story("the editor's feed and Projects view", () => {
+  let hub: HubProcess;
+  let web: CliProject;
+  const open = (): Catalog => new Catalog({ paths: projectPaths(web.dir), project: 'web', env: web.env });
+
+  const load = (filter: Partial<FeedFilter> = {}, more: Partial<FeedPageQuery> = {}): Promise<FeedPage> =>
+    loadFeedPage(open(), {
+      ...{ mark: { upTo: 0, beyond: [] }, reader: { ...ANONYMOUS_READER, project: 'web' } },
+      ...{ filter: { ...SHOW_ALL, ...filter }, openedKeys: new Set(), importLimits: new Map(), limit: 20, ...more },
+    });
+  const listTitles = ({ items }: FeedPage): string[] =>
+    items
+      .toSorted((a, b) => b.sequence - a.sequence)
+      .map((item) => ('count' in item ? `${item.count} from ${item.origin}` : item.title));
+
+  before(async () => {
+    [hub, web] = await Promise.all([startHub(), newProject('web')]);
+    await connect(web, hub);
+    await output(web, 'sync');
+    await publishProjects(hub, [
+      ['shop', SHOP],
+      // The import is longer than one step of the scan.
+      ['records', createMany('record', 600, 400)],
+      ['slow', createMany('late', 2, 40)],
+    ]);
+    await output(web, 'sync');
+  });
+  after(async () => {
+    await hub.stop();
+    removeTempDirs();
+  });
+
+  it('lists each entry once under the title that counts, and an import as one row', async () => {
+    const shop = ['new', 'early', 'spike', 'idea', 'old', 'rule', 'habit', 'lesson', 'plain'];
+    assert.deepEqual(listTitles(await load()), ['late-1', 'late-0', '600 from records', ...shop]);
+    const firstPage = await load({}, { limit: 3 });
+    assert.deepEqual([listTitles(firstPage).at(-1), firstPage.hasMore], ['600 from records', true]);
+    assert.deepEqual(
+      [...firstPage.counts],
+      [
+        ['records', 600],
+        ['shop', 9],
+        ['slow', 2],
+      ],
+    );
+  });
+
+  it('filters by kind, project and read state, and leaves out hidden projects', async () => {
+    assert.deepEqual(listTitles(await load({ kinds: ['rule'] })), ['rule']);
+    assert.deepEqual(listTitles(await load({ kinds: ['convention', 'learning'] })), ['habit', 'lesson']);
+    assert.deepEqual(listTitles(await load({ projects: ['records'] })), ['600 from records']);
+    const hidden = await load({ hidden: ['shop', 'records'] });
+    assert.deepEqual([listTitles(hidden), hidden.unread.length], [['late-1', 'late-0'], 0]);
+    const mark = { upTo: 7, beyond: ['shop/spike', 'shop/early'] };
+    const unread = await load({ unreadOnly: true }, { mark, openedKeys: new Set(['shop/spike']) });
+    assert.deepEqual([listTitles(unread), unread.unread.length], [['new', 'spike'], 1]);
+  });
+
+  it('sorts a project into the stages that the CLI lists', async () => {
+    const titles: Record<string, string[]> = {};
+    for (const [category, sequences] of await open().listContents('shop'))
+      titles[category] = (await open().getShared(sequences)).map(({ title }) => title).sort();
+    assert.deepEqual(titles, {
+      ...{ decision: ['early', 'new', 'plain'], learning: ['lesson'], convention: ['habit'], rule: ['rule'] },
+      ...{ proposed: ['idea'], draft: ['spike'], obsolete: ['old'] },
+    });
+    const args = ['list', 'decision', '--project', 'shop', '--status', 'current'];
+    assert.equal((await json<{ entries: unknown[] }>(web, ...args)).entries.length, titles.decision.length);
+    assert.equal((await open().listContents('records'))[0]?.[1].length, 600);
+  });
+
+  it('loads one page however many entries arrive, and keeps the page that the user is reading', async () => {
+    const before = await load();
+    await publishProjects(hub, [['busy', createMany('busy', MAX_UNREAD_COUNT + 10)]]);
+    await output(web, 'sync');
+    const { items, unread, hasMore } = await load();
+    assert.deepEqual([items.length, unread.length, hasMore], [20, MAX_UNREAD_COUNT, true]);
+    assert.deepEqual(listTitles(await load({}, { heldAfter: before.lastSequence })).slice(20), listTitles(before));
+  });
+
+  it('leaves out what an earlier mirror mistook for records', async () => {
+    const meta = { tool: `mirror${BACKLOG_TOOL_SUFFIX}` };
+    const retirement = create('gone', { supersedes: 'fragment', meta }, `\n\n**Status**: ${NOT_A_RECORD_STATUS}`);
+    await publishProjects(hub, [['split', [create('whole'), create('fragment'), retirement]]]);
+    await output(web, 'sync');
+    const page = await load({ projects: ['split'] });
+    assert.deepEqual([listTitles(page), page.counts.get('split')], [['whole'], 1]);
+    assert.deepEqual(
+      (await open().listContents('split')).map(([category]) => category),
+      ['decision'],
+    );
+  });
+});

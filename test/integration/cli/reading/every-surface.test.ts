@@ -1,0 +1,369 @@
+/** Every surface gives the same answer about the same entries, in every clone and time zone. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { Catalog } from '../../../../core/client/catalog/catalog';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { ANONYMOUS_READER } from '../../../../core/entry/read-mark';
+import type { EntryDetail, EntryList } from '../../../../core/protocol/web-api';
+import { loadEntryPage } from '../../../../extension/feed/entry-page';
+import { SHOW_ALL } from '../../../../extension/feed/feed-filter';
+import { loadFeedPage } from '../../../../extension/feed/feed-page';
+import { type AgentClient, connectAgent, startAgent } from '../../../support/agent-client';
+import { commit, git } from '../../../support/git';
+import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
+import { removeTempDirs, start, tempDir } from '../../../support/processes';
+import { succeeded } from '../../../support/projects';
+import { unpackReleasedProgram } from '../../../support/released';
+import { runCommand } from '../../../support/run-command';
+import { type Folder, joinTeam, openFolder, startProject } from '../../../support/team';
+import { visitPage } from '../../../support/web-ui-client';
+import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
+import { LspEditor } from '../../../support/lsp-editor';
+
+/** Each entry's title, number, stage and flag. Every title starts with "Parcels". */
+const EXPECTED = [
+  'Parcels by rail #1 current',
+  'Parcels by sea #2 obsolete',
+  'Parcels by truck #3 current wrong',
+  'Parcels by bike #4 current outdated',
+  'Parcels in boxes #5 current',
+  'Parcels by air #6 current',
+  'Parcels by drone #7 proposed',
+  'Parcels by rocket #8 draft',
+];
+const ZONES = ['Pacific/Kiritimati', 'Pacific/Pago_Pago'];
+
+interface Listed {
+  readonly title: string;
+  readonly counted?: { readonly title: string };
+  readonly number?: number | undefined;
+  readonly stage?: string | undefined;
+  readonly flag?: { readonly kind: string } | undefined;
+}
+
+const toLine = ({ title, counted, number, stage, flag }: Listed): string =>
+  [counted?.title ?? title, `#${number ?? ''}`, stage, ...(flag === undefined ? [] : [flag.kind])].join(' ');
+const sortLines = (lines: readonly string[]): string[] => lines.toSorted();
+const withoutNumbers = (lines: readonly string[]): string[] => lines.map((line) => line.replace(/ #\d+/, ''));
+
+/** Reads entries from text, in which the words that describe each one come before its title. */
+function parseText(text: string, entryStart: RegExp): string[] {
+  return text
+    .split(entryStart)
+    .slice(1)
+    .flatMap((entry) => {
+      const [, before = '', title] = /^([^]*?)^ *(Parcels \w+ \w+)$/m.exec(entry) ?? [];
+      const [heading = ''] = before.split('\n');
+      const [stage = 'current'] = /(?<=· )(?:draft|proposed|obsolete)(?= ·|$)/.exec(heading) ?? [];
+      const [, number] = /^(\d+) ·/.exec(heading) ?? [];
+      const [, kind] = /marked this (\w+)/.exec(before) ?? [];
+      const line = title && toLine({ title, number: Number(number), stage, flag: kind ? { kind } : undefined });
+      return line?.replace(' #NaN', '') ?? [];
+    });
+}
+
+const readJson = async (folder: Folder, ...args: string[]): Promise<string[]> =>
+  (await folder.json<{ entries: Listed[] }>(...args)).entries.map(toLine);
+
+/** Runs a command in a process of its own, because a time zone applies to a whole process. */
+async function readInZone({ cwd, env }: Folder, zone: string, ...args: string[]): Promise<string[]> {
+  const { stdout } = succeeded(await start([...args, '--json'], { cwd, env: { ...env, TZ: zone } }).finished);
+  return (JSON.parse(stdout) as { entries: Listed[] }).entries.map(toLine);
+}
+
+const NUMBERS = EXPECTED.map((line) => /#(\d+)/.exec(line)?.[1] ?? '');
+const FULL_ENTRY = /^## (?:Decision|Convention) /m;
+const SUMMARY = /^(?=\S+ · (?:decision|convention) · )/m;
+
+describe('the same entries on every surface', () => {
+  let hub: HubProcess;
+  const folders = {} as Record<'another project' | 'the author' | 'a shallow clone', Folder>;
+  const agents = new Map<Folder, AgentClient>();
+  let hubAgent: AgentClient;
+  let page: Awaited<ReturnType<typeof visitPage>>;
+
+  const openCatalog = ({ cwd, env }: Folder): Catalog =>
+    new Catalog({ paths: projectPaths(cwd), project: path.basename(cwd), env });
+  const askAgent = async (folder: Folder, tool: string, args: Record<string, unknown>): Promise<string> => {
+    const agent = agents.get(folder) ?? (await startAgent({ dir: folder.cwd, env: folder.env }));
+    agents.set(folder, agent);
+    return agent.call(tool, args);
+  };
+
+  before(async () => {
+    hub = await startHub();
+    const shop = await startProject(await joinTeam(hub, 'ada'), 'shop');
+    const web = await startProject(await joinTeam(hub, 'eve'), 'web');
+    const [repository, remote] = [{ dir: shop.cwd, env: shop.env }, tempDir()];
+    const add = (type: string, id: string, title: string, ...more: string[]) =>
+      shop.print(
+        'add',
+        type,
+        title,
+        ...(type === 'decision' ? ['--id', id, '-m', 'It suits us.'] : []),
+        '--share',
+        ...more,
+      );
+    const edit = (from: string, to: string): void => {
+      const file = path.join(shop.cwd, '.context/DECISIONS.md');
+      fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(from, to));
+    };
+    git(repository, 'init', '-q', '--bare', '-b', 'main', remote);
+    git(repository, 'remote', 'add', 'origin', remote);
+    for (const id of ['rail', 'sea', 'truck', 'bike']) await add('decision', id, `Parcels by ${id}`);
+    await add('convention', '', 'Parcels in boxes');
+    commit(repository, 'first');
+    git(repository, 'commit', '-q', '--allow-empty', '-m', 'second');
+    git(repository, 'push', '-qu', 'origin', 'main');
+    const bob = await joinTeam(hub, 'bob');
+    const shallow = openFolder(path.join(bob.cwd, '..', 'shop'), bob.env);
+    git({ dir: bob.cwd, env: bob.env }, 'clone', '-q', '--depth', '1', `file://${remote}`, shallow.cwd);
+    await shallow.print('connection', 'register', '--project', 'shop', '--no-input');
+
+    // Releases before 0.7.0 share a handwritten replacement without changing the entry that it replaces.
+    const air = '## [2026-01-02-120000] Parcels by air\n\n<!-- ctx:id=air -->\n\nIt is fast.\n\n**Replaces**: (sea)';
+    fs.appendFileSync(path.join(shop.cwd, '.context/DECISIONS.md'), `\n${air}\n`);
+    await openFolder(shop.cwd, shop.env, unpackReleasedProgram('9576f88')).print('share', '--id', 'air');
+    await add('decision', 'drone', 'Parcels by drone', '--status', 'Proposed');
+    commit(repository);
+    git(repository, 'push', '-q');
+    git(repository, 'switch', '-qc', 'ideas');
+    await add('decision', 'rocket', 'Parcels by rocket');
+    await web.print('flag', '3', 'wrong', 'Too slow');
+    await web.print('flag', '4', 'outdated', 'We sold the bikes');
+    await shop.print('sync');
+    edit('Parcels by rail', 'Freight by tram');
+    await shop.print('share', '--id', 'rail');
+    await shop.print('review', 'retire', 'truck', 'Too slow');
+    commit(repository);
+    git(repository, 'switch', '-q', 'main');
+
+    Object.assign(folders, { 'another project': web, 'the author': shop, 'a shallow clone': shallow });
+    for (const folder of Object.values(folders)) await folder.print('sync');
+    const { token } = await registerClient(hub, 'docs');
+    [hubAgent, page] = [await connectAgent(hub.address, token), await visitPage(hub.address, token)];
+  });
+  after(async () => {
+    await Promise.all([hubAgent, ...agents.values()].map((agent) => agent.close()));
+    await hub.stop();
+    removeTempDirs();
+  });
+
+  /** The replacement is dated long ago. */
+  const RECENT = EXPECTED.filter((line) => !line.includes('by air'));
+  const LOCAL_SURFACES: Record<string, readonly [(folder: Folder) => Promise<string[]>, readonly string[]]> = {
+    'ctx list': [(folder) => readJson(folder, 'list'), EXPECTED],
+    'ctx search': [(folder) => readJson(folder, 'search', 'parcels'), EXPECTED],
+    'ctx feed': [(folder) => readJson(folder, 'feed', '--since', '1h'), EXPECTED],
+    'ctx show': [
+      (folder) =>
+        Promise.all(
+          NUMBERS.map(async (number) => toLine((await folder.json<{ entry: Listed }>('show', number)).entry)),
+        ),
+      EXPECTED,
+    ],
+    'ctx list --status': [(folder) => readJson(folder, 'list', '--status', 'obsolete'), ['Parcels by sea #2 obsolete']],
+    'ctx list --since, east of UTC': [(folder) => readInZone(folder, ZONES[0] ?? '', 'list', '--since', '1h'), RECENT],
+    'ctx search --since, west of UTC': [
+      (folder) => readInZone(folder, ZONES[1] ?? '', 'search', 'parcels', '--since', '1h'),
+      RECENT,
+    ],
+    "MCP's search": [
+      async (folder) =>
+        parseText(
+          await askAgent(folder, 'search_team_knowledge', { query: 'parcels', limit: 20, since: '2026-06-01' }),
+          SUMMARY,
+        ),
+      withoutNumbers(RECENT),
+    ],
+    "MCP's recent entries": [
+      async (folder) => parseText(await askAgent(folder, 'recent_team_knowledge', { days: 1 }), SUMMARY),
+      withoutNumbers(RECENT),
+    ],
+    "the editor's feed": [
+      async (folder) => {
+        const query = {
+          mark: { upTo: 0, beyond: [] },
+          reader: ANONYMOUS_READER,
+          filter: SHOW_ALL,
+          openedKeys: new Set<string>(),
+          importLimits: new Map(),
+          limit: 50,
+        };
+        return (await loadFeedPage(openCatalog(folder), query)).items.flatMap((item) =>
+          'count' in item ? [] : toLine(item),
+        );
+      },
+      EXPECTED,
+    ],
+    "the editor's pages": [
+      async (folder) => {
+        const catalog = openCatalog(folder);
+        const pages = (await catalog.list()).entries.map(({ id, type }) =>
+          loadEntryPage(catalog, { origin: 'shop', id, type }),
+        );
+        return (await Promise.all(pages)).map((entryPage) => toLine(entryPage?.shared?.entry ?? assert.fail()));
+      },
+      EXPECTED,
+    ],
+  };
+
+  for (const place of ['another project', 'the author', 'a shallow clone'] as const) {
+    for (const [surface, [read, expected]] of Object.entries(LOCAL_SURFACES))
+      it(`${surface}, for ${place}`, async () =>
+        assert.deepEqual(sortLines(await read(folders[place])), sortLines(expected)));
+
+    it(`the prompt hook offers only what is current and not flagged, for ${place}`, async () => {
+      const { cwd, env } = folders[place];
+      for (const line of EXPECTED) {
+        const [title = ''] = line.split(' #');
+        const stdin = JSON.stringify({ session_id: line, prompt: `${title}?` });
+        const { stdout } = succeeded(
+          await runCommand(['agent', '--hook', '--prompt', '--format', 'text'], { cwd, env, stdin }),
+        );
+        // Another project's convention is a different matter.
+        if (!title.includes('boxes'))
+          assert.equal(stdout.includes(title), line.endsWith(' current'), `${line}\n${stdout}`);
+      }
+    });
+  }
+
+  const readExport = (type: string): string =>
+    fs.readFileSync(path.join(folders['another project'].cwd, `.context/hub/received/${type}s.md`), 'utf8');
+  const OTHER_SURFACES: Record<string, () => Promise<string[]>> = {
+    'the Markdown export': () =>
+      Promise.resolve(parseText(readExport('decision') + readExport('convention'), FULL_ENTRY)),
+    "MCP's full entries": async () =>
+      parseText(await askAgent(folders['another project'], 'get_team_entries', { ids: NUMBERS }), FULL_ENTRY),
+    "the hub's /mcp": async () => parseText(await hubAgent.call('get_team_entries', { ids: NUMBERS }), FULL_ENTRY),
+    async 'the web UI'() {
+      const { rows } = (await page.get('/v1/entries')).body as EntryList;
+      const details = await Promise.all(
+        rows.map(async ({ sequence }) => (await page.get(`/v1/entries/${sequence}`)).body as EntryDetail),
+      );
+      return details.map(({ flags: [kind], ...detail }) => toLine({ ...detail, flag: kind && { kind } }));
+    },
+  };
+
+  for (const [surface, read] of Object.entries(OTHER_SURFACES))
+    it(surface, async () => assert.deepEqual(sortLines(await read()), sortLines(EXPECTED)));
+
+  it("no screen mentions a later version's number", async () => {
+    for (const args of [['list'], ['feed', '--since', '1h'], ['status'], ['review'], ['show', '3'], ['history', '3']]) {
+      const { stdout } = await folders['the author'].run(...args);
+      const numbers = [...stdout.matchAll(/(?:#|ctx (?:show|review \w+|edit|flag) )(\d+)\b/g)].map(
+        ([, number = '']) => number,
+      );
+      assert.ok(args[0] === 'list' || numbers.length > 0, stdout);
+      assert.deepEqual(
+        numbers.filter((number) => !NUMBERS.includes(number)),
+        [],
+        stdout,
+      );
+    }
+  });
+
+  it("0.6.0's JSON differs only by the flag that a draft had cleared, and by the stage of the replaced entry", async () => {
+    const program = unpackReleasedProgram('9576f88');
+    const commands = [
+      ['list', '--all'],
+      ['search', 'parcels'],
+      ['feed', '--since', '1h'],
+      ['show', '1'],
+      ['history', '1'],
+      ['agent', '--include-hub'],
+    ];
+    for (const folder of [folders['another project'], folders['the author']]) {
+      for (const args of commands) {
+        const outputs = [await openFolder(folder.cwd, folder.env, program).json(...args), await folder.json(...args)];
+        const [released, current] = outputs.map((output): unknown =>
+          JSON.parse(JSON.stringify(output), (key, value: unknown) => {
+            if (['order', 'flags', 'answers', 'tokens', 'score'].includes(key)) return undefined;
+            if (!Array.isArray(value)) return value;
+            const isCorrected = (item: unknown): boolean =>
+              /^\{[^{]*"title":"Parcels by (?:truck|sea)"/.test(JSON.stringify(item));
+            return (value as { id?: string }[])
+              .filter((item) => !isCorrected(item))
+              .sort((a, b) => (a.id ?? '').localeCompare(b.id ?? ''));
+          }),
+        );
+        assert.deepEqual(current, released, `${path.basename(folder.cwd)}: ${args.join(' ')}`);
+      }
+    }
+  });
+});
+
+describe('records in place on every surface', () => {
+  const [CURRENT, OBSOLETE] = ['Parcels by rail', 'Parcels by sea'];
+  const CODE = '// See ADR-2, which came after ADR-1.\n';
+  let repository: ReturnType<typeof createRepository>;
+  let folder: Folder;
+  let agent: AgentClient;
+
+  before(async () => {
+    repository = createRepository({
+      'docs/adr/0001-sea.md': formatAdr(`1. ${OBSOLETE}`, 'Superseded by [2](0002-rail.md)'),
+      'docs/adr/0002-rail.md': formatAdr(`2. ${CURRENT}`),
+    });
+    writeFiles(repository, { 'src/ship.ts': CODE });
+    folder = openFolder(path.join(repository.cwd, 'src'), repository.env);
+    agent = await startAgent({ dir: folder.cwd, env: folder.env });
+  });
+  after(async () => {
+    await agent.close();
+    removeTempDirs();
+  });
+
+  const runHook = async (...args: string[]): Promise<string> => {
+    const [{ cwd, env }, stdin] = [folder, JSON.stringify({ session_id: args.join(), prompt: `${CURRENT}?` })];
+    return succeeded(await runCommand(['agent', '--hook', '--format', 'text', ...args], { cwd, env, stdin })).stdout;
+  };
+  const readHover = async (): Promise<string> => {
+    const editor = await new LspEditor().initialize();
+    try {
+      const textDocument = { uri: await editor.open(path.join(folder.cwd, 'ship.ts'), CODE) };
+      const position = { line: 0, character: CODE.indexOf('ADR-2') };
+      return JSON.stringify(await editor.connection.sendRequest('textDocument/hover', { textDocument, position }));
+    } finally {
+      await editor.stop();
+    }
+  };
+  /** Each surface, and whether it also shows the obsolete record. */
+  const SURFACES: Record<string, readonly [() => Promise<string>, boolean]> = {
+    'ctx list': [() => folder.print('list', '--json'), true],
+    'ctx list --status': [() => folder.print('list', '--status', 'current', '--json'), false],
+    'ctx search': [() => folder.print('search', 'parcels', '--json'), true],
+    'ctx show': [() => folder.print('show', 'ADR-2', '--json'), false],
+    'ctx why': [() => folder.print('why', 'ship.ts'), true],
+    'ctx review --diff': [() => folder.print('review', '--diff'), true],
+    'a pull request': [() => folder.print('review', '--diff', '--markdown'), true],
+    'ctx agent': [() => folder.print('agent'), false],
+    'the session hook': [runHook, false],
+    'the prompt hook': [() => runHook('--prompt'), false],
+    "MCP's search": [() => agent.call('search_team_knowledge', { query: 'parcels' }), true],
+    "MCP's search for a file": [() => agent.call('search_team_knowledge', { query: 'src/ship.ts' }), true],
+    "MCP's full entries": [() => agent.call('get_team_entries', { ids: ['ADR-1', 'docs/adr/0002-rail.md'] }), true],
+    'the language server': [readHover, false],
+    "the editor's side bar": [
+      async () =>
+        JSON.stringify(
+          await new Catalog({ paths: projectPaths(repository.cwd), project: 'shop', env: folder.env }).listRecords(),
+        ),
+      true,
+    ],
+  };
+
+  for (const [surface, [read, showsObsolete]] of Object.entries(SURFACES))
+    it(`${surface} names them, and writes nothing`, async () => {
+      const text = await read();
+      assert.ok(text.includes(CURRENT) && text.includes('ADR-2'), text);
+      assert.deepEqual(
+        [text.includes(OBSOLETE), /obsolete|superseded|\[past\]/i.test(text)],
+        [showsObsolete, showsObsolete],
+        text,
+      );
+      assert.deepEqual(fs.readdirSync(repository.cwd).sort(), ['.git', 'docs', 'src']);
+      assert.equal(git(repository, 'status', '--porcelain', '--ignored', '-uall'), '?? src/ship.ts\n');
+    });
+});

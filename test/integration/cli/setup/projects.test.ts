@@ -1,0 +1,249 @@
+/** Which project a clone connects to, what a second project inherits, and `ctx projects`. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { commit, edit, git } from '../../../support/git';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { joined, operate } from '../../../support/people';
+import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
+import { type CliProject, logOf, projectAt, succeeded } from '../../../support/projects';
+import { unpackReleasedProgram } from '../../../support/released';
+import { runCommand } from '../../../support/run-command';
+
+describe('projects (needs Git)', () => {
+  let hub: HubProcess;
+  let lena: string;
+  let nora: string;
+
+  before(async function () {
+    if (!hasGit) this.skip();
+    hub = await startHub();
+    const join = async (name: string): Promise<string> => (await joined(hub, name)).env['HOME'] ?? '';
+    [lena, nora] = [await join('lena'), await join('nora')];
+  });
+  after(async () => {
+    if (hasGit) await hub.stop();
+    removeTempDirs();
+  });
+
+  const run = async (project: CliProject, ...args: string[]) => succeeded(await project.ctx(args));
+  const runJson = async <T>(project: CliProject, ...args: string[]): Promise<T> =>
+    JSON.parse((await run(project, ...args, '--json')).stdout) as T;
+  const runReleased = ({ dir: cwd, env }: CliProject, ...args: string[]) =>
+    runCommand(args, { cwd, env, program: unpackReleasedProgram('1f1beb0') });
+  const register = async (project: CliProject, ...args: string[]): Promise<string> =>
+    (await runJson<{ project: string }>(project, 'connection', 'register', ...args)).project;
+  const share = async (project: CliProject, text: string): Promise<string> =>
+    (await runJson<{ id: string }>(project, 'add', 'convention', text, '--share')).id;
+  const readSharedText = (origin: string): string =>
+    JSON.stringify(logOf(hub).filter((entry) => entry.origin === origin));
+
+  function createRepository(name: string, home: string, origin = `https://git.example/acme/${name}.git`): CliProject {
+    const project = projectAt(path.join(tempDir(), name), home);
+    fs.mkdirSync(path.join(project.dir, '.context'), { recursive: true });
+    git(project, 'init', '-q');
+    git(project, 'remote', 'add', 'origin', origin);
+    return project;
+  }
+
+  async function createProject(name: string, origin?: string): Promise<CliProject> {
+    const project = createRepository(name, lena, origin);
+    await run(project, 'init', '--share');
+    await share(project, `Keep ${name} simple`);
+    commit(project);
+    return project;
+  }
+
+  function cloneAs(source: CliProject, name: string, origin?: string): CliProject {
+    const project = projectAt(path.join(tempDir(), name), nora);
+    git(source, 'clone', '-q', source.dir, project.dir);
+    git(project, 'remote', 'set-url', 'origin', origin ?? git(source, 'remote', 'get-url', 'origin').trim());
+    return project;
+  }
+
+  it('connects a clone in another folder to the same project, and records no credentials', async () => {
+    const billing = await createProject('billing', 'https://lena:hunter2@git.example/acme/Payments.git');
+    assert.match(billing.read('project.yml'), /^name: billing\norigin: git\.example\/acme\/payments\n$/m);
+    const copy = cloneAs(billing, 'second-copy', 'git@git.example:acme/payments');
+    await share(billing, 'Not pulled yet');
+    const { stdout, stderr } = await run(copy, 'init', '--share');
+    assert.match(stdout, /Registered project billing /);
+    assert.doesNotMatch(stdout, /Not pulled yet/, "the project's own entry isn't from another project");
+    assert.match(stderr, /already shares as billing and will be notified that you do too\.\n/);
+    assert.equal(git(copy, 'status', '--porcelain'), '');
+    assert.equal((await run(copy, 'list')).stdout.match(/Keep billing simple/g)?.length, 1);
+
+    edit(copy, 'project.yml', 'name: billing', 'name: other');
+    assert.equal(await register(copy), 'billing', 'only the first registration reads the file');
+  });
+
+  it("recognizes a repository whose address one user's Git rewrites to a mirror", async () => {
+    const useMirror = (project: CliProject): CliProject => {
+      git(project, 'config', 'url.https://cache.example/remote/.insteadOf', 'https://git.example/');
+      return project;
+    };
+    const origin = 'https://git.example/acme/cached.git';
+    const first = useMirror(createRepository('cached', lena));
+    await register(first);
+    commit(first);
+    assert.equal(await register(cloneAs(first, 'cached', origin)), 'cached');
+    assert.equal(await register(useMirror(cloneAs(first, 'cached', origin))), 'cached');
+    const recordedByRelease = useMirror(cloneAs(first, 'cached', origin));
+    edit(recordedByRelease, 'project.yml', 'git.example', 'cache.example/remote');
+    assert.equal(await register(recordedByRelease), 'cached');
+  });
+
+  it("accepts an SSH alias for the recorded host, but not another server's HTTPS address", async () => {
+    const search = await createProject('search', 'https://git.example/acme/search');
+    assert.equal(await register(cloneAs(search, 'aliased', 'work:acme/search')), 'search');
+    const sandbox = cloneAs(search, 'sandbox', 'https://sandbox.git.example/acme/search');
+    assert.equal((await sandbox.ctx(['init', '--share'])).code, 78);
+  });
+
+  it("doesn't write the file in a second clone, where it would block a pull", async () => {
+    await register(createRepository('fresh', lena));
+    const second = createRepository('fresh', nora);
+    await register(second);
+    assert.ok(!fs.existsSync(second.file('project.yml')));
+  });
+
+  it('asks which project is meant if the file may have been copied, before it registers', async () => {
+    const template = await createProject('template');
+    const countClients = async (): Promise<number> =>
+      (await operate<{ clients: unknown[] }>(hub, 'client', 'list')).clients.length;
+    const clientCount = await countClients();
+    const fork = cloneAs(template, 'app', 'https://git.example/nora/app');
+    const unrelated = createRepository('unrelated', nora);
+    fs.writeFileSync(unrelated.file('project.yml'), 'name: template\norigin: git.example/acme/unrelated\n');
+    const service = projectAt(path.join(template.dir, 'service'), lena);
+    fs.mkdirSync(path.join(service.dir, '.context'), { recursive: true });
+    fs.copyFileSync(template.file('project.yml'), service.file('project.yml'));
+    for (const project of [fork, unrelated, service]) {
+      const { code, stderr } = await project.ctx(['init', '--share']);
+      assert.equal(code, 78, stderr);
+      assert.match(stderr, new RegExp(`--project template\n.* --project ${path.basename(project.dir)}\n`));
+    }
+    assert.equal(await countClients(), clientCount);
+
+    await run(fork, 'init', '--share', '--project', 'app');
+    assert.match(fork.read('project.yml'), /^name: app\norigin: git\.example\/nora\/app\n$/m);
+    const renamed = cloneAs(template, 'starter', 'https://git.example/acme/starter');
+    assert.equal(await register(renamed, '--project', 'template'), 'template');
+    assert.equal(git(renamed, 'status', '--porcelain'), '');
+  });
+
+  it('names the cause of an invalid file or name, and starts no hub because of it', async () => {
+    const project = createRepository('broken', nora);
+    for (const text of ['name: [', '', 'name: ../x', '- a']) {
+      fs.writeFileSync(project.file('project.yml'), text);
+      const { code, stderr } = await project.ctx(['init', '--share']);
+      assert.deepEqual([code, /project\.yml .*--project/.test(stderr)], [78, true], stderr);
+    }
+    assert.equal((await project.ctx(['init', '--share', '--project', 'a/b'])).code, 64);
+    assert.ok(!fs.existsSync(path.join(nora, '.ctx/hub-data')));
+    fs.writeFileSync(project.file('project.yml'), '\uFEFFname: 2048\r\norigin: git@git.example:acme/broken.git\r\n');
+    assert.equal(await register(project), '2048');
+  });
+
+  it('works in one team and one folder with 0.3.0, whose projects have no file', async () => {
+    const legacy = createRepository('legacy', lena);
+    succeeded(await runReleased(legacy, 'init', '--share'));
+    succeeded(await runReleased(legacy, 'add', 'convention', 'Written by the release', '--share'));
+    commit(legacy);
+    const copy = cloneAs(legacy, 'legacy-2');
+    assert.match((await run(copy, 'init', '--share')).stderr, /ctx init --share --project legacy\n/);
+    assert.equal(git(copy, 'status', '--porcelain'), '');
+    const corrected = await run(copy, 'init', '--share', '--project', 'legacy');
+    assert.doesNotMatch(corrected.stderr, /stay with/);
+    assert.match(copy.read('project.yml'), /^name: legacy$/m);
+    for (const { stdout } of [await run(copy, 'list'), await runReleased(copy, 'list')])
+      assert.equal(stdout.match(/Written by the release/g)?.length, 1);
+
+    const moved = projectAt(`${legacy.dir}-moved`, lena);
+    fs.renameSync(legacy.dir, moved.dir);
+    assert.equal(await register(moved), 'legacy');
+  });
+
+  it('says what stays behind, and keeps retracted text out of a second project in every clone and version', async () => {
+    const web = await createProject('web');
+    await run(web, 'rules', 'update', '--offline');
+    fs.appendFileSync(web.file('CONVENTIONS.md'), '\n- Handwritten SECRET\n');
+    await run(web, 'add', 'rule', 'leak', 'A SECRET rule', '--globs', '*.ts');
+    const ids = [await share(web, 'A SECRET convention'), await share(web, 'Harmless at first')];
+    commit(web);
+    await run(web, 'share', '--merged');
+    edit(web, 'CONVENTIONS.md', 'Harmless at first', 'Edited SECRET');
+    await run(web, 'share', '--changed');
+    commit(web);
+    const handwrittenId = logOf(hub).find(({ content }) => content.includes('Handwritten'))?.id ?? '';
+    for (const id of [...ids, handwrittenId, 'rule:leak']) await run(web, 'retract', id);
+
+    const { stderr } = await run(web, 'connection', 'register', '--project', 'storefront');
+    assert.match(stderr, /followers.*links and read limits stay with web/);
+    commit(web);
+    const [newClone, releasedClone] = [cloneAs(web, 'web'), cloneAs(web, 'storefront')];
+    assert.equal(await register(newClone), 'storefront');
+    succeeded(await runReleased(releasedClone, 'init', '--share'));
+    for (const args of [['--merged'], ['--rules'], ['--changed'], ['--id', ids[0] ?? '']]) {
+      for (const project of [web, newClone]) await project.ctx(['share', ...args]);
+      for (const project of [web, releasedClone]) await runReleased(project, 'share', ...args);
+    }
+    assert.notEqual((await web.ctx(['share', '--id', ids[0] ?? '', '--replace'])).code, 0);
+    const job = projectAt(cloneAs(web, 'job').dir);
+    const { line } = await operate<{ line: string }>(hub, 'invite', '--repository', 'storefront');
+    await run(job, 'join', line);
+    await run(job, 'share', '--merged');
+    assert.doesNotMatch(readSharedText('storefront'), /SECRET/);
+    assert.match(readSharedText('storefront'), /Keep web simple/);
+
+    const reader = await createProject('reader');
+    for (const project of [web, newClone, releasedClone, reader]) {
+      for (const { stdout } of [await run(project, 'list'), await runReleased(project, 'list')]) {
+        assert.equal(stdout.match(/Keep web simple/g)?.length, 1, stdout);
+        assert.doesNotMatch(stdout, project === reader ? /SECRET|previous project/ : /previous project/);
+      }
+    }
+
+    edit(web, 'CONVENTIONS.md', 'A SECRET convention', 'A rewritten convention');
+    await run(web, 'share', '--id', ids[0] ?? '', '--replace');
+    assert.match((await run(reader, 'list')).stdout, /A rewritten convention/);
+    assert.equal(await register(web, '--project', 'web'), 'web');
+    await web.ctx(['share', '--merged']);
+    assert.doesNotMatch(readSharedText('web'), /SECRET/);
+  });
+
+  it('carries retractions over when a fresh clone starts the second project', async () => {
+    const api = await createProject('api');
+    const id = await share(api, 'A SECRET convention');
+    commit(api);
+    await run(api, 'retract', id);
+    const copy = cloneAs(api, 'api');
+    await run(copy, 'init', '--share', '--project', 'gateway');
+    await copy.ctx(['share', '--merged']);
+    assert.match(readSharedText('gateway'), /Keep api simple/);
+    assert.doesNotMatch(readSharedText('gateway'), /SECRET/);
+  });
+
+  it('lists the projects that a user can read, with their current entries and rules', async () => {
+    const shop = await createProject('shop');
+    for (const name of ['kept', 'deleted']) await run(shop, 'add', 'rule', name, name, '--globs', '*.ts', '--share');
+    commit(shop);
+    fs.rmSync(shop.file('rules/deleted.md'));
+    edit(shop, 'CONVENTIONS.md', 'simple', 'small');
+    commit(shop);
+    await run(shop, 'share', '--changed');
+    type Listing = { projects: { name: string; entries: number; rules: number; current: boolean }[] };
+    const [newest] = (await runJson<Listing>(shop, 'projects')).projects;
+    const lastActivity = logOf(hub).at(-1)?.received_at;
+    assert.deepEqual(newest, { name: 'shop', entries: 1, rules: 1, last_activity: lastActivity, current: true });
+
+    await createProject('private');
+    const guest = await joined(hub, 'guest');
+    await operate(hub, 'client', 'grant', 'guest', '--origins', 'shop');
+    const outside = projectAt(tempDir(), guest.env['HOME']);
+    assert.match(
+      (await run(outside, 'projects')).stdout,
+      /^Project +Entries +Rules +Last activity\nshop +1 +1 +\S+\n$/,
+    );
+  });
+});

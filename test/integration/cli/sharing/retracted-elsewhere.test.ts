@@ -1,0 +1,147 @@
+/** Retracted text doesn't return to the hub through a teammate who hasn't received the retraction. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { applyRetraction } from '../../../../core/client/outbox/apply-retraction';
+import { Outbox } from '../../../../core/client/outbox/outbox';
+import { sendOutbox } from '../../../../core/client/outbox/send-outbox';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
+import { filesWith } from '../../../support/files-with';
+import { commit, edit, git } from '../../../support/git';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { ctx, hasGit, removeTempDirs, tempDir } from '../../../support/processes';
+import { type CliProject, logOf, projectAt } from '../../../support/projects';
+import { createTwoClones, output } from '../../../support/two-clones';
+
+describe('an entry that was retracted on another machine (needs Git)', () => {
+  let hub: HubProcess;
+  let count = 0;
+  const setUp = async () => {
+    const team = await createTwoClones(hub, `shop${++count}`);
+    await output(team.bob, 'sync');
+    return team;
+  };
+  const readTexts = (): string =>
+    logOf(hub)
+      .flatMap(({ origin, content }) => (origin === `shop${count}` ? content : []))
+      .join('\n');
+  const whileOffline = async (task: () => Promise<unknown>): Promise<void> => {
+    await hub.stop();
+    await task();
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+  };
+  const runWithClock = (project: CliProject, offsetHours: number, ...args: string[]) => {
+    const preload = `${tempDir()}/clock.cjs`;
+    const now = `RealDate.now() + ${offsetHours * 3_600_000}`;
+    fs.writeFileSync(
+      preload,
+      `const RealDate = Date;
+      globalThis.Date = class extends RealDate {
+        constructor(...args) { super(...(args.length === 0 ? [${now}] : args)); }
+        static now() { return ${now}; }
+      };`,
+    );
+    return ctx(args, {
+      cwd: project.dir,
+      env: { ...project.env, NODE_OPTIONS: `--require ${JSON.stringify(preload)}` },
+    });
+  };
+
+  before(async function () {
+    if (!hasGit) this.skip();
+    hub = await startHub();
+  });
+  after(async () => {
+    await (hub as HubProcess | undefined)?.stop();
+    removeTempDirs();
+  });
+
+  it('is shared again from another folder only with --replace, as the error and the status say', async () => {
+    const { ada, bob, id } = await setUp();
+    await output(ada, 'retract', id);
+    edit(bob, 'DECISIONS.md', 'Give up', 'Stop');
+    for (let attempt = 0; attempt < 2; attempt++) {
+      const { code, stderr } = await bob.ctx(['share', '--id', id]);
+      assert.equal(code, 65);
+      assert.match(stderr, new RegExp(`retracted.*ctx share --id ${id} --replace`, 's'));
+    }
+    assert.doesNotMatch(readTexts(), /thirty/);
+    assert.deepEqual(filesWith(bob.file('hub/.'), 'Stop after thirty'), []);
+    assert.match(await output(bob, 'status'), new RegExp(`Retracted.*ctx share --id ${id} --replace`));
+    await output(bob, 'share', '--id', id, '--replace');
+    assert.match(readTexts(), /Stop after thirty/);
+  });
+
+  it('is shared again by its author only once the author knows that it was redacted, even with a slow clock', async () => {
+    const { ada, id } = await setUp();
+    await output(ada, 'hub', 'redact', `shop${count}/${id}`, '--data-dir', hub.dataDir);
+    edit(ada, 'DECISIONS.md', 'Give up', 'Stop');
+    assert.equal((await ada.ctx(['share', '--id', id])).code, 65);
+    assert.doesNotMatch(readTexts(), /thirty/);
+    const { code, stderr } = await runWithClock(ada, -2, 'share', '--id', id);
+    assert.equal(code, 0, stderr);
+    assert.match(readTexts(), /Stop after thirty/);
+  });
+
+  it('is not shared again from a worktree that was created afterward', async () => {
+    const { ada, id } = await setUp();
+    await output(ada, 'retract', id);
+    const task = projectAt(`${tempDir()}/task`, ada.env['HOME']);
+    git(ada, 'worktree', 'add', '-q', '-b', 'task', task.dir);
+    edit(task, 'DECISIONS.md', 'Give up', 'Stop');
+    assert.match((await task.ctx(['share', '--id', id])).stderr, /was retracted.*--replace/);
+    assert.doesNotMatch(readTexts(), /thirty/);
+  });
+
+  for (const order of ['before', 'after'] as const) {
+    it(`rejects an edit that was queued ${order} the retraction, even with a fast clock, and tells its author`, async () => {
+      const { ada, bob, id } = await setUp();
+      if (order === 'after') await output(ada, 'retract', id);
+      edit(bob, 'DECISIONS.md', 'Give up', 'Stop');
+      await whileOffline(async () => {
+        assert.equal((await runWithClock(bob, order === 'after' ? 2 : 0, 'share', '--changed')).code, 75);
+      });
+      if (order === 'before') await output(ada, 'retract', id);
+      // This receives the retraction before anything is sent.
+      const told = (await output(bob, 'status')) + (await bob.ctx(['sync'])).stderr;
+      assert.match(told, /was retracted.* wasn't shared/);
+      assert.doesNotMatch(readTexts(), /thirty/);
+      assert.deepEqual(filesWith(bob.file('hub/.'), 'Stop after thirty'), []);
+    });
+  }
+
+  it('does not send an edit that was dropped while the outbox was being sent', async () => {
+    const { ada, bob, id } = await setUp();
+    edit(bob, 'DECISIONS.md', 'Give up', 'Stop');
+    await whileOffline(() => bob.ctx(['share', '--changed']));
+    await output(ada, 'retract', id);
+    const folder = ensureHubFolder(projectPaths(bob.dir), bob.env);
+    // A sync sends and receives at the same time.
+    class OvertakenOutbox extends Outbox {
+      override async listPending() {
+        const entries = await super.listPending();
+        await applyRetraction(new Outbox(folder), [id]);
+        return entries;
+      }
+    }
+    await sendOutbox(new OvertakenOutbox(folder), { signal: new AbortController().signal, onBatch: () => undefined });
+    assert.doesNotMatch(readTexts(), /thirty/);
+  });
+
+  it('rejects an edit of a retracted version that arrived only through Git', async () => {
+    const { ada, bob, id } = await setUp();
+    edit(bob, 'DECISIONS.md', 'thirty seconds.', 'thirty seconds. The code is 1234.');
+    await output(bob, 'share', '--changed');
+    commit(bob);
+    git(bob, 'push', '-q');
+    await output(bob, 'retract', id);
+    git(ada, 'pull', '-q');
+    edit(ada, 'DECISIONS.md', 'Give up', 'Stop');
+    const { stderr } = await ada.ctx(['share', '--changed']);
+    assert.match(stderr, /retracted/i);
+    assert.doesNotMatch(readTexts(), /1234/);
+    edit(ada, 'DECISIONS.md', ' The code is 1234.', '');
+    await output(ada, 'share', '--id', id, '--replace');
+    assert.match(readTexts(), /Stop after thirty/);
+  });
+});

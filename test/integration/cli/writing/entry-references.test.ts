@@ -1,0 +1,187 @@
+/**
+ * Shared entries refer to each other only by ID. Titles are written to the project's files and looked up for display,
+ * and retracting an entry lists its copies.
+ */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import type { QuotingEntry } from '../../../../core/client/operations/find-quoting-entries';
+import type { MarkReport } from '../../../../core/protocol/responses';
+import { changeAccess, listedClients } from '../../../support/access';
+import { startAgent } from '../../../support/agent-client';
+import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
+import { visitPage } from '../../../support/web-ui-client';
+import { operate } from '../../../support/people';
+import { removeTempDirs, until } from '../../../support/processes';
+import { type CliProject, connect, logOf, newProject, succeeded } from '../../../support/projects';
+import { unpackReleasedProgram } from '../../../support/released';
+import { runCommand } from '../../../support/run-command';
+
+describe('references between entries', () => {
+  let hub: HubProcess;
+  let shop: CliProject;
+  let web: CliProject;
+  let guest: CliProject;
+
+  const run = async (project: CliProject, ...args: string[]): Promise<string> =>
+    succeeded(await project.ctx(args)).stdout;
+  const add = (project: CliProject, id: string, title: string, ...more: string[]): Promise<string> =>
+    run(project, 'add', 'convention', title, '--id', id, ...more);
+  const retract = async (project: CliProject, id: string): Promise<readonly QuotingEntry[]> =>
+    (JSON.parse(await run(project, 'retract', id, '--json')) as { copies: QuotingEntry[] }).copies;
+  const log = (): string => fs.readFileSync(path.join(hub.dataDir, 'entries.jsonl'), 'utf8');
+
+  before(async () => {
+    hub = await startHub();
+    [shop, web, guest] = [await newProject('shop'), await newProject('web'), await newProject('guest')];
+    for (const [index, project] of [shop, web, guest].entries())
+      await connect(project, hub, ['--client', `user${index}@desk`]);
+    const client = (await listedClients(hub)).find(({ project }) => project === 'guest');
+    await changeAccess(hub, 'grant', client?.client_id ?? '', '--origins', 'web');
+  });
+  after(async () => {
+    await hub.kill9();
+    removeTempDirs();
+  });
+
+  it('shows a title only to users who may read it, and only until it is retracted', async () => {
+    // The web UI's overview lists only decisions.
+    const decide = (project: CliProject, id: string, title: string, ...more: string[]): Promise<string> =>
+      run(project, 'add', 'decision', title, '-m', 'Agreed.', '--id', id, '--share', ...more);
+    await decide(shop, 'old', 'Pangolin rule');
+    await decide(shop, 'new', 'Rewritten rule', '--replaces', 'old');
+    await decide(web, 'ours', 'Web rule', '--replaces', 'shop/new');
+    assert.match(
+      shop.read('DECISIONS.md'),
+      /Replaces\*\*: \(old\) "Pangolin rule"\n[^]*by \(new\) "Rewritten rule" on /,
+    );
+    assert.match(await run(shop, 'show', 'new'), /Replaces\*\*: Pangolin rule \(old\)/);
+    assert.match(await run(shop, 'show', 'old'), /Superseded by Rewritten rule \(new\) on /);
+    assert.match(await run(web, 'show', 'shop/new'), /Replaces\*\*: Pangolin rule \(old\)/);
+    await run(shop, 'sync');
+    assert.match(await run(shop, 'review'), /web switched to a different entry/);
+    assert.match(await run(guest, 'show', 'web/ours'), /Replaces\*\*: \(shop\/new\)/);
+    const agent = await startAgent(web);
+    const text = await agent.call('get_team_entries', { ids: ['ours'] }).finally(agent.close);
+    assert.match(text, /Replaces\*\*: Rewritten rule \(shop\/new\)/);
+
+    const { token, clientId } = await registerClient(hub, 'visitor');
+    const page = async (): Promise<string> => {
+      const visitor = await visitPage(hub.address, token);
+      const url = `/v1/entries/${logOf(hub).at(-1)?.sequence}`;
+      await until('the entry is indexed', async () => (await visitor.get(url)).status === 200);
+      return JSON.stringify([await visitor.get(url), await visitor.get('/v1/overview')]);
+    };
+    assert.match(await page(), /Rewritten rule \(shop\/new\)[^]*replaces “Rewritten rule”/);
+    await changeAccess(hub, 'grant', clientId, '--origins', 'web');
+    assert.doesNotMatch(await page(), /Rewritten/);
+
+    assert.match(await run(shop, 'retract', 'old'), / {2}shop\/new: .*DECISIONS\.md:\d+\nTo clean an entry, remove /);
+    assert.doesNotMatch(log(), /Pangolin/);
+    assert.deepEqual(await retract(shop, 'new'), []);
+    await run(web, 'sync');
+    assert.doesNotMatch(log() + web.read('DECISIONS.md') + (await run(web, 'show', 'ours')), /Rewritten/);
+  });
+
+  it('does not share the title of a local entry that replaces a shared one', async () => {
+    await add(shop, 'public', 'Public rule', '--share');
+    await add(shop, 'private', 'Aardvark rule', '--replaces', 'public');
+    succeeded(await shop.ctx(['share', '--changed']));
+    assert.doesNotMatch(log(), /Superseded by \(private\)/);
+    succeeded(await shop.ctx(['share', '--id', 'public']));
+    assert.match(logOf(hub).at(-1)?.content ?? '', /Superseded by \(private\)/);
+    assert.doesNotMatch(log(), /Aardvark/);
+  });
+
+  it('shows the current title once, whichever title the file has', async () => {
+    await add(shop, 'tabs', 'Indent with tabs', '--share');
+    await add(shop, 'spaces', 'Indent with two blanks', '--share');
+    await run(shop, 'review', 'retire', 'tabs', '--by', 'spaces');
+    assert.match(shop.read('CONVENTIONS.md'), /Superseded by \(spaces\) "Indent with two blanks" on /);
+    fs.writeFileSync(shop.file('CONVENTIONS.md'), shop.read('CONVENTIONS.md').replace('two blanks <', 'spaces <'));
+    await run(shop, 'share', '--id', 'spaces');
+    await run(web, 'sync');
+    for (const project of [shop, web]) {
+      assert.match(await run(project, 'show', 'shop/tabs'), /Superseded by Indent with spaces \(spaces\) on /);
+      assert.doesNotMatch(await run(project, 'search', 'blanks', '--json'), /Indent with tabs/);
+    }
+  });
+
+  it('acts on the same files as 0.6.0, and takes a title that it shares for no edit', async () => {
+    const [program, mixed] = [unpackReleasedProgram('9576f88'), await newProject('mixed')];
+    const runReleased = async (...args: string[]): Promise<string> =>
+      succeeded(await runCommand(args, { cwd: mixed.dir, env: mixed.env, program })).stdout;
+    await connect(mixed, hub, ['--client', 'user3@desk']);
+    await add(mixed, 'cash', 'Take cash (only)');
+    await add(mixed, 'cards', 'Cards, accepted', '--replaces', 'cash');
+    const { entries } = JSON.parse(await runReleased('list', '--local', '--json')) as {
+      entries: Record<string, string>[];
+    };
+    assert.deepEqual(Object.fromEntries(entries.map(({ id, standing }) => [id, standing])), {
+      cash: 'past',
+      cards: 'holds',
+    });
+    for (const id of ['cards', 'cash']) await runReleased('share', '--id', id);
+    const { length } = logOf(hub);
+    assert.doesNotMatch(await run(mixed, 'status'), /Take cash|Cards/);
+    await run(mixed, 'share', '--changed');
+    assert.equal(logOf(hub).length, length);
+    await run(web, 'sync');
+    assert.match(await run(web, 'show', 'mixed/cards'), /Replaces\*\*: Take cash \(only\) \(cash\)\n/);
+    const copies = await retract(mixed, 'cash');
+    assert.deepEqual(
+      copies.map(({ id, place }) => `${id} ${place === undefined ? 'hub' : 'file'}`),
+      ['cards file', 'cards hub'],
+    );
+  });
+
+  it('lists the titles that a released version copied, until they are cleaned', async () => {
+    const program = unpackReleasedProgram('a40b16b');
+    const addReleased = async ({ dir, env }: CliProject, id: string, title: string, replaces: string) =>
+      succeeded(
+        await runCommand(['add', 'convention', title, '--id', id, '--replaces', replaces, '--share'], {
+          cwd: dir,
+          env,
+          program,
+        }),
+      );
+    await add(shop, 'first', 'First rule', '--share');
+    await addReleased(shop, 'leak', 'Okapi (leaked) rule', 'first');
+    await run(web, 'sync');
+    await addReleased(web, 'theirs', 'Their rule', 'shop/leak');
+    await add(shop, 'unrelated', 'Unrelated rule', '--replaces', 'leak', '--share');
+    await run(shop, 'sync');
+    assert.match(await run(shop, 'show', 'leak'), /web switched to a different entry/);
+
+    const copies = await retract(shop, 'leak');
+    const leaking = logOf(hub).filter(({ content }) => content.includes('Okapi'));
+    assert.equal(leaking.length, 2);
+    const sequences = leaking.map(({ sequence }) => sequence);
+    assert.deepEqual(
+      copies.map(({ id, place, sequence }) => (place === undefined ? sequence : id)),
+      ['first', 'unrelated', ...sequences],
+    );
+    assert.match(await run(shop, 'retract', 'leak'), /shop\/first: .*CONVENTIONS\.md:\d+\n[^]*web\/theirs: on the hub/);
+    const redact = async (name: string): Promise<unknown> =>
+      (await operate<MarkReport>(hub, 'redact', name)).copies?.map(({ sequence }) => sequence);
+    assert.deepEqual(await redact('shop/leak'), sequences);
+
+    fs.writeFileSync(shop.file('CONVENTIONS.md'), shop.read('CONVENTIONS.md').replace('by Okapi (leaked) rule', 'by'));
+    await run(shop, 'retract', 'first');
+    await run(shop, 'publish', '--id', 'first');
+    await redact('web/theirs');
+    assert.deepEqual(await redact('shop/leak'), []);
+    assert.doesNotMatch(log(), /Okapi/);
+  });
+
+  it('lists a full copy in another project, but not to a user who may not read that project', async () => {
+    await add(guest, 'original', 'Tapir rule', '--share');
+    const copy = `Tapir rule\n\n**Copied from**: guest #${logOf(hub).at(-1)?.sequence} (ada, 2026-01-31)`;
+    for (const project of [shop, web]) await run(project, 'publish', 'convention', copy);
+    const copies = await retract(guest, 'original');
+    assert.deepEqual(
+      copies.map(({ origin }) => origin),
+      ['web'],
+    );
+  });
+});
