@@ -160,7 +160,10 @@ story('two windows', function () {
 
   it('restores the connection and feed after a window reload', async () => {
     const hub = readHub(bench.home);
-    await beta.page.reload({ waitUntil: 'commit' });
+    // Unlike the browser's reload, this command waits until VS Code has stored its tabs.
+    const reloaded = beta.page.waitForEvent('domcontentloaded');
+    await beta.palette('Reload Window', 'Developer');
+    await reloaded;
     await beta.ready();
     await beta.connected();
     await beta.row('Look at the hub').waitFor();
