@@ -1,8 +1,8 @@
 /**
  * Classifies an entry as current, proposed or obsolete from its own text: a decision's status, a field such as
  * `**Superseded by**: 12`, a marker in the title, or a notice below the title. All code that lists or ranks entries
- * uses this module. The cache stores the result, so after changing it, increase `INDEX_VERSION` in index-writer.ts.
- * No I/O.
+ * uses this module. Two indexes store the result, so after changing it, increase `INDEX_VERSION` in index-writer.ts and
+ * `FORMAT` in index-folder.ts. No I/O.
  */
 import { blankFencedCode } from '../base/code-fence';
 import type { EntryType } from './entry-types';
