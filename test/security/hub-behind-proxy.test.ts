@@ -144,10 +144,7 @@ story('a hub that moves behind a proxy', () => {
     if (!hasNginx() || !hasTerminal) this.skip();
     await restartNginx();
     await restartHub('--behind-proxy', '127.0.0.1');
-    const terminal = startOnTerminal(['join', `localhost:${port}`], {
-      cwd: cy.cwd,
-      env: { ...trusting(cy).env, CI: '' },
-    });
+    const terminal = startOnTerminal(['join', `localhost:${port}`], trusting(cy));
     await terminal.says(/--public-address[\s\S]*cy-shop[\s\S]*\[y\/N\]/);
     terminal.type('n\r');
     const { code, stdout } = await terminal.finished;

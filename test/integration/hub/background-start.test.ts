@@ -245,7 +245,7 @@ describe('a background hub', () => {
     const shop = path.join(home, 'shop');
     assert.equal((await runCommand(['init', shop], at())).code, 0);
     const invite = (...args: readonly string[]) =>
-      startOnTerminal(['hub', 'invite', ...args, '--data-dir', dataDir], { ...at({ CI: '' }), cwd: shop });
+      startOnTerminal(['hub', 'invite', ...args, '--data-dir', dataDir], { ...at(), cwd: shop });
 
     assert.match((await invite('ada', '--no-input').finished).stdout, /won't work from other machines/);
     const declined = invite('ada');

@@ -71,7 +71,7 @@ describe('semantic search without a model', () => {
 
     it('asks once on a terminal, and takes Enter for no (not run without script)', async function () {
       if (!hasTerminal) this.skip();
-      const options = { cwd: ada.dir, env: { ...ada.env, CI: '' } };
+      const options = { cwd: ada.dir, env: ada.env };
       const first = startOnTerminal(['search', 'timestamps'], options);
       await first.says(/Send your search queries to this hub\?/);
       first.type('\r');

@@ -24,7 +24,7 @@ describe('answering flags and removing replacements (needs a terminal)', () => {
       ({ title, standing }) => (standing === 'past' ? [] : [title]),
     );
   async function agree({ cwd, env }: Folder, question: RegExp, ...args: string[]): Promise<string> {
-    const terminal = startOnTerminal(args, { cwd, env: { ...env, CI: '' } });
+    const terminal = startOnTerminal(args, { cwd, env });
     await terminal.says(question);
     terminal.type('y\r');
     return succeeded(await terminal.finished).stdout;

@@ -14,7 +14,7 @@ describe('writing in a terminal (needs a pseudoterminal)', () => {
   let hub: HubProcess;
   let project: CliProject;
   const start = (args: readonly string[], env: NodeJS.ProcessEnv = {}): OnTerminal =>
-    startOnTerminal(args, { cwd: project.dir, env: { ...project.env, CI: undefined, TERM: 'xterm', ...env } });
+    startOnTerminal(args, { cwd: project.dir, env: { ...project.env, TERM: 'xterm', ...env } });
   const getNewest = (): string => logOf(hub).at(-1)?.content ?? '';
 
   /** Types each answer once its question is shown. */
@@ -88,7 +88,7 @@ describe('writing in a terminal (needs a pseudoterminal)', () => {
     const args = ['add', 'decision', 'No prompt'];
     // timeout(1) moves its command out of the terminal's foreground, as in a script.
     const inScript = `timeout 600 '${process.execPath}' '${CTX}' add decision Background; exit $?`;
-    const env = { ...project.env, CI: undefined, SHELL: '/bin/sh' };
+    const env = { ...project.env, SHELL: '/bin/sh' };
     const results = await Promise.all(
       [
         start([...args, '--json']),
