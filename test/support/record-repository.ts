@@ -5,6 +5,7 @@ import { commit, git } from './git';
 import { tempDir, userEnv } from './processes';
 import { type Folder, openFolder } from './team';
 
+/** A record whose title is only in its heading, so that a test can tell whether the title is shown. */
 export const formatAdr = (title: string, status = 'Accepted', decision = 'It suits us.'): string =>
   `# ${title}\n\nDate: 2025-01-05\n\n## Status\n\n${status}\n\n## Context\n\nThe old way is slow.\n\n## Decision\n\n${decision}\n`;
 

@@ -2,6 +2,7 @@
 import { type ReadOptions, readRecords } from '../../core/records/read-records';
 import type { RecordCollection } from '../../core/records/record';
 
+/** A record without a date, which therefore comes from its first commit. */
 export const adr = (title: string, status = 'Accepted', decision = 'We switch in May.'): string =>
   `# ${title}\n\n## Status\n\n${status}\n\n## Context\n\nIt is slow.\n\n## Decision\n\n${decision}\n`;
 

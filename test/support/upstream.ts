@@ -34,6 +34,7 @@ export function newUpstream(name: string, firstFiles: Files = {}): Upstream {
   return { ...project, merge, git: (...args) => git(project, ...args) };
 }
 
+/** A record whose default decision repeats its title, so that a mirror doesn't take it for another record renamed. */
 export const formatAdr = (title: string, decision = `We will do this: ${title}.`, status = 'Accepted'): string =>
   `# ${title}\n\nDate: 2025-01-05\n\n## Status\n\n${status}\n\n## Context\n\nThe old way is too slow.\n\n## Decision\n\n${decision}\n`;
 
