@@ -1,9 +1,9 @@
 /** Runs Git commands in a test project. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { tempDir } from './processes';
+import { type RunOptions, tempDir } from './processes';
 import { type CliProject, projectAt } from './projects';
 
 const PERSON = [
@@ -16,16 +16,28 @@ const PERSON = [
   ...['-c', 'protocol.file.allow=always', '-c', 'advice.detachedHead=false'],
 ];
 
+/** A folder with its user's environment, or a plain path, where Git inherits the environment of the tests. */
+type GitFolder = Pick<CliProject, 'dir' | 'env'> | Pick<RunOptions, 'cwd' | 'env'> | string;
+
+/** Runs a Git command that may fail. */
+export function tryGit(folder: GitFolder, ...words: readonly string[]): SpawnSyncReturns<string> {
+  if (typeof folder === 'string') return tryGit({ cwd: folder }, ...words);
+  const cwd = 'dir' in folder ? folder.dir : folder.cwd;
+  const done = spawnSync('git', [...PERSON, ...words], { cwd, env: folder.env, encoding: 'utf8' });
+  assert.ifError(done.error);
+  return done;
+}
+
 /** Runs Git. A Git error fails the test. */
-export function git(project: Pick<CliProject, 'dir' | 'env'>, ...words: readonly string[]): string {
-  const done = spawnSync('git', [...PERSON, ...words], { cwd: project.dir, env: project.env, encoding: 'utf8' });
+export function git(folder: GitFolder, ...words: readonly string[]): string {
+  const done = tryGit(folder, ...words);
   assert.equal(done.status, 0, `git ${words.join(' ')}\n${done.stdout}${done.stderr}`);
   return done.stdout;
 }
 
-export function commit(project: Pick<CliProject, 'dir' | 'env'>, message = 'work'): void {
-  git(project, 'add', '-A');
-  git(project, 'commit', '-qm', message);
+export function commit(folder: GitFolder, message = 'work'): void {
+  git(folder, 'add', '-A');
+  git(folder, 'commit', '-qm', message);
 }
 
 /** Clones a project as a new user, or as an existing user if `home` is set. */
