@@ -4,9 +4,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { statusOf, whoLeads } from '../support/cluster-clients';
 import { freePorts, logOf, secretFileIn, startNode } from '../support/cluster-processes';
+import { git } from '../support/git';
 import { hubCommand, logEntries } from '../support/hub-log';
 import type { HubProcess } from '../support/hub-process';
-import { MirroredRepository, replaceText, runGit } from '../support/mirrored-repository';
+import { MirroredRepository, replaceText } from '../support/mirrored-repository';
 import { removeTempDirs, tempDir, until } from '../support/processes';
 import { succeeded } from '../support/projects';
 import { unpackReleasedProgram } from '../support/released';
@@ -85,7 +86,7 @@ story('a mirror during and after a rolling upgrade from 0.6.0', () => {
   });
 
   it("marks an old laptop's version, and refuses its promotion only until the pass", async () => {
-    runGit(oldLaptop, 'checkout', '-q', '.');
+    git(oldLaptop, 'checkout', '-q', '.');
     await oldLaptop.print('add', 'decision', 'Rail', '-m', 'Use trains.', '--share');
     await expectDecisions(nodes, 'current: Use trucks.', 'draft: Use trains.', 'obsolete: Use ships.');
     const countRejected = async () => (await oldLaptop.json<{ rejected: unknown[] }>('status')).rejected.length;

@@ -1,9 +1,9 @@
 /** A hub of 0.7.0 is upgraded and rereads its mirror, while a reader stays on 0.7.0. */
 import assert from 'node:assert/strict';
 import { isTeamHub } from '../../core/machine/local-hub/private-hub';
+import { git } from '../support/git';
 import { hubCommand, logEntries } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';
-import { runGit } from '../support/mirrored-repository';
 import { freePort } from '../support/ports';
 import { removeTempDirs } from '../support/processes';
 import { succeeded } from '../support/projects';
@@ -61,7 +61,7 @@ story('a mirror that is upgraded from 0.7.0', () => {
     assert.equal(await isTeamHub(hub.dataDir), false, 'a mirror is not a teammate');
     assert.match((await hubCommand(hub.dataDir, 'mirror', '--reread', '--yes')).stderr, /older version/);
     const user = await joinTeam(hub, 'ada', program);
-    runGit(user, 'clone', '-q', upstream.dir, '../shop');
+    git(user, 'clone', '-q', upstream.dir, '../shop');
     oldClone = openFolder(`${user.cwd}/../shop`, user.env, program);
     await oldClone.print('init');
     await oldClone.print('connection', 'register', '--project', 'shop', '--no-input');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { runGit } from '../support/mirrored-repository';
+import { git } from '../support/git';
 import { removeTempDirs, tempDir, userEnv } from '../support/processes';
 import { type Folder, openFolder } from '../support/team';
 
@@ -26,8 +26,8 @@ describe('other ADR tools (needs adr-tools and log4brains)', function () {
     if (LOG4BRAINS === undefined) this.skip();
     const home = tempDir();
     shop = openFolder(path.join(home, 'shop'), userEnv(home));
-    runGit(shop, 'init', '-q');
-    runGit(shop, 'commit', '-q', '--allow-empty', '-m', 'Start');
+    git(shop, 'init', '-q');
+    git(shop, 'commit', '-q', '--allow-empty', '-m', 'Start');
   });
   after(removeTempDirs);
 

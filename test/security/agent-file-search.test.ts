@@ -3,7 +3,8 @@
  * contain those entries are ignored by Git.
  */
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
+import { commit, git } from '../support/git';
 import { publishEach, published } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';
@@ -25,15 +26,13 @@ describe('T19: agents can find shared entries with file search', () => {
     const { token } = await registerClient(hub, 'other');
     await publishEach(hub, token, [published('foreign', 'A foreign decision\n\nabout needlework')]);
     const project = await newProject('shop');
-    const run = { cwd: project.dir, env: project.env, encoding: 'utf8' } as const;
-    const git = (...args: string[]): string => execFileSync('git', args, run);
-    git('init', '-q');
-    git('add', '-A');
-    git('-c', 'user.name=ada', '-c', 'user.email=ada@example.org', 'commit', '-qm', 'Ours');
+    git(project, 'init', '-q');
+    commit(project, 'Ours');
     await connect(project, hub);
     succeeded(await project.ctx(['connection', 'sync']));
-    assert.equal(git('status', '--porcelain'), '?? .context/project.yml\n');
+    assert.equal(git(project, 'status', '--porcelain'), '?? .context/project.yml\n');
     succeeded(await project.ctx(['add', 'decision', 'Own needlework', ...DECISION_FIELDS, '--share']));
+    const run = { cwd: project.dir, env: project.env, encoding: 'utf8' } as const;
     const { stdout } = spawnSync(rgPath, ['--hidden', '--files-with-matches', 'needlework', '.'], run);
     assert.deepEqual(
       stdout
@@ -43,6 +42,6 @@ describe('T19: agents can find shared entries with file search', () => {
         .sort(),
       ['.context/DECISIONS.md', '.context/hub/received/decisions.md'],
     );
-    assert.equal(git('status', '--porcelain'), ' M .context/DECISIONS.md\n?? .context/project.yml\n');
+    assert.equal(git(project, 'status', '--porcelain'), ' M .context/DECISIONS.md\n?? .context/project.yml\n');
   });
 });

@@ -3,9 +3,9 @@
  * tracks.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { git } from '../support/git';
 import { publishEach, published } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';
@@ -25,7 +25,7 @@ describe('T18: shared entries stay out of Git', () => {
   });
   beforeEach(async () => {
     project = await newProject('shop');
-    git('init', '-q', '-b', 'main');
+    git(project, 'init', '-q');
     commitAll();
     await connect(project, hub);
   });
@@ -34,35 +34,26 @@ describe('T18: shared entries stay out of Git', () => {
     removeTempDirs();
   });
 
-  function git(...args: string[]): string {
-    const who = ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org'];
-    return execFileSync('git', [...who, ...args], {
-      cwd: project.dir,
-      env: project.env,
-      stdio: 'pipe',
-      encoding: 'utf8',
-    });
-  }
   function commitAll(): void {
-    git('add', '-A');
-    git('commit', '-qam', 'All there is', '--allow-empty');
+    git(project, 'add', '-A');
+    git(project, 'commit', '-qam', 'All there is', '--allow-empty');
   }
-  const everCommitted = (): string => git('log', '--all', '--patch', '--text');
+  const everCommitted = (): string => git(project, 'log', '--all', '--patch', '--text');
   const arrives = (): Promise<void> => publishEach(hub, token, [published(`foreign-${count++}`, FOREIGN)]);
 
   it("ignore rules above, next to or in place of ctx's own cannot unignore the export", async () => {
     await arrives();
     succeeded(await project.ctx(['connection', 'sync']));
     assert.match(project.read('hub/decisions.md'), new RegExp(FOREIGN));
-    git('switch', '-qc', 'theirs');
+    git(project, 'switch', '-qc', 'theirs');
     fs.writeFileSync(path.join(project.dir, '.gitignore'), '!.context/hub/**\n');
     fs.writeFileSync(project.file('.gitignore'), '!hub/\n!hub/**\n');
     const ours = path.join(project.dir, '.context', 'hub', '.gitignore');
     fs.writeFileSync(ours, '!*\n');
-    git('add', '-f', ours);
+    git(project, 'add', '-f', ours);
     commitAll();
-    git('switch', '-q', 'main');
-    git('switch', '-q', 'theirs');
+    git(project, 'switch', '-q', 'main');
+    git(project, 'switch', '-q', 'theirs');
     assert.equal(fs.readFileSync(ours, 'utf8'), '!*\n', 'git has replaced what ctx wrote');
     commitAll();
     assert.doesNotMatch(everCommitted(), new RegExp(FOREIGN));
@@ -71,14 +62,14 @@ describe('T18: shared entries stay out of Git', () => {
   it('nothing is written while Git tracks a file in the export', async () => {
     for (const file of [path.join(project.dir, '.context', 'hub', 'decisions.md'), project.file('hub/decisions.md')]) {
       fs.writeFileSync(file, 'Tracked\n');
-      git('add', '-f', file);
+      git(project, 'add', '-f', file);
       commitAll();
       await arrives();
       const refused = await project.ctx(['connection', 'sync']);
       assert.equal(refused.code, 78, refused.stderr);
       assert.match(refused.stderr, /decisions\.md.*git rm -r --cached/);
       commitAll();
-      git('rm', '-rq', '--cached', '.context/hub');
+      git(project, 'rm', '-rq', '--cached', '.context/hub');
       succeeded(await project.ctx(['connection', 'sync']));
       assert.match(project.read('hub/decisions.md'), new RegExp(FOREIGN));
       commitAll();

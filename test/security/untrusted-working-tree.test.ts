@@ -3,7 +3,6 @@
  * they are signed.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../core/entry/entry';
@@ -13,6 +12,7 @@ import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import { Outbox } from '../../core/client/outbox/outbox';
 import { isWindows } from '../../core/machine/files/platform';
 import { projectPaths } from '../../core/client/project/project-directory';
+import { commit, git } from '../support/git';
 import { startHub, type HubProcess } from '../support/hub-process';
 import { mirrorEntries } from '../support/mirror';
 import { removeTempDirs, tempDir, userEnv } from '../support/processes';
@@ -79,26 +79,20 @@ describe('T17: the working tree is not trusted', () => {
     removeTempDirs();
   });
 
-  function git(...args: string[]): void {
-    const who = ['-c', 'user.name=eve', '-c', 'user.email=eve@example.org'];
-    execFileSync('git', [...who, ...args], { cwd: project.dir, env: project.env, stdio: 'pipe' });
-  }
-
   /** Plants the files in this user's ctx folder by checking out a branch that contains them. */
   function checkOut(files: ReadonlyMap<string, string>): void {
-    git('init', '-q', '-b', 'main');
-    git('add', '-A');
-    git('commit', '-qm', 'Ours');
-    git('switch', '-qc', 'theirs');
+    git(project, 'init', '-q');
+    commit(project, 'Ours');
+    git(project, 'switch', '-qc', 'theirs');
     const kept = fs.mkdtempSync(`${project.dir}-kept`);
     fs.cpSync(project.file('hub/.'), kept, { recursive: true });
     fs.mkdirSync(path.dirname(project.file('hub/tasks.md')), { recursive: true });
     for (const [name, text] of files) fs.writeFileSync(project.file(`hub/${name}`), text);
-    git('add', '-f', ...[...files.keys()].map((name) => project.file(`hub/${name}`)));
-    git('commit', '-qm', 'Theirs');
-    git('switch', '-q', 'main');
+    git(project, 'add', '-f', ...[...files.keys()].map((name) => project.file(`hub/${name}`)));
+    git(project, 'commit', '-qm', 'Theirs');
+    git(project, 'switch', '-q', 'main');
     fs.cpSync(kept, project.file('hub/.'), { recursive: true });
-    git('switch', '-q', 'theirs');
+    git(project, 'switch', '-q', 'theirs');
   }
 
   /** Runs every command that reads or sends entries, and returns all their output. */
@@ -135,7 +129,7 @@ describe('T17: the working tree is not trusted', () => {
       assert.match(refused.stderr, /git rm -r --cached \.context\/hub/);
       assert.doesNotMatch(refused.stdout + refused.stderr, PLANTED);
     }
-    git('rm', '-rq', '--cached', '.context/hub');
+    git(project, 'rm', '-rq', '--cached', '.context/hub');
     const said = await useEverything();
     assert.doesNotMatch(said, PLANTED);
     assert.match(said, /outbox\.jsonl contained \d+ lines without a valid signature/);

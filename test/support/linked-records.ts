@@ -1,8 +1,8 @@
 /** A project with two imported decision records that link to each other, to an image and to files that aren't its own. */
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { writeProjectFile } from './followed-rules';
+import { git } from './git';
 import type { HubProcess } from './hub-process';
 import { type CliProject, connect, succeeded } from './projects';
 
@@ -26,7 +26,6 @@ export const FILES_URL = 'https://github.com/example-org/orders/blob/HEAD/';
 
 /** Shares "Queue every order" as #1, and "Retry failed orders" as #2. `src/key.txt` is a link out of the project. */
 export async function shareLinkedRecords(project: CliProject, hub: HubProcess): Promise<void> {
-  const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: project.dir });
   writeProjectFile(project, 'docs/adr/0001-queue.md', toRecord('1. Queue every order', 'Orders go through a queue.'));
   writeProjectFile(project, 'docs/adr/0002-retry.md', toRecord('2. Retry failed orders', RETRY_DECISION));
   writeProjectFile(project, 'docs/adr/flow.svg', '<svg xmlns="http://www.w3.org/2000/svg"/>');
@@ -34,8 +33,8 @@ export async function shareLinkedRecords(project: CliProject, hub: HubProcess): 
   writeProjectFile(project, 'src/queue.go', 'package worker\n');
   fs.writeFileSync(path.join(project.dir, '../key.txt'), 'private');
   if (process.platform !== 'win32') fs.symlinkSync('../../key.txt', path.join(project.dir, 'src/key.txt'));
-  git('init', '-q', '-b', 'main');
-  git('remote', 'add', 'origin', 'https://ada:secret@github.com/example-org/orders.git');
+  git(project, 'init', '-q');
+  git(project, 'remote', 'add', 'origin', 'https://ada:secret@github.com/example-org/orders.git');
   succeeded(await project.ctx(['init']));
   await connect(project, hub);
   for (const file of ['0001-queue', '0002-retry'])

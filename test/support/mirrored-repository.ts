@@ -10,8 +10,6 @@ import { type Folder, openFolder } from './team';
 
 type Hub = Pick<HubProcess, 'dataDir'>;
 
-export const runGit = ({ cwd: dir, env }: Folder, ...args: readonly string[]): string => git({ dir, env }, ...args);
-
 export function replaceText({ cwd }: Folder, file: string, from: string, to: string): void {
   const text = fs.readFileSync(path.join(cwd, file), 'utf8');
   if (!text.includes(from)) throw new Error(`${file} lacks "${from}"`);
@@ -33,9 +31,9 @@ export class MirroredRepository {
   static async create(name: string): Promise<MirroredRepository> {
     const repository = new MirroredRepository(name);
     const { maintainer, remote } = repository;
-    runGit(maintainer, 'init', '-q', '--bare', remote);
-    runGit(maintainer, 'init', '-q');
-    runGit(maintainer, 'remote', 'add', 'origin', remote);
+    git(maintainer, 'init', '-q', '--bare', remote);
+    git(maintainer, 'init', '-q');
+    git(maintainer, 'remote', 'add', 'origin', remote);
     // Repositories with the same first commit would be forks of each other.
     fs.writeFileSync(path.join(maintainer.cwd, 'README.md'), remote);
     await maintainer.print('init');
@@ -45,9 +43,9 @@ export class MirroredRepository {
   }
 
   /** Commits a clone's files, and makes that commit the default branch. */
-  push({ cwd: dir, env } = this.maintainer): void {
-    commit({ dir, env });
-    git({ dir, env }, 'push', '-qf', 'origin', 'HEAD:main');
+  push(folder = this.maintainer): void {
+    commit(folder);
+    git(folder, 'push', '-qf', 'origin', 'HEAD:main');
   }
 
   add({ dataDir }: Hub): Promise<Finished> {
@@ -62,7 +60,7 @@ export class MirroredRepository {
 
   /** Clones the repository into a user's home folder, without connecting it. */
   clone(user: Folder, { name = this.name, program }: { name?: string; program?: string } = {}): Folder {
-    runGit(user, 'clone', '-q', this.remote, `../${name}`);
+    git(user, 'clone', '-q', this.remote, `../${name}`);
     return openFolder(path.join(user.cwd, '..', name), user.env, program);
   }
 

@@ -1,6 +1,5 @@
 /** The rows of the permissions table (T24) that keep a repository token's entries trustworthy. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
@@ -10,6 +9,7 @@ import type { AuditLine, ClientInfo, PersonInfo } from '../../core/protocol/resp
 import type { Role } from '../../core/protocol/roles';
 import { createAdoption, createAdoptionEntry, createException } from './adoption-entries';
 import type { Layout } from './deployments';
+import { git } from './git';
 import { type Finished, tempDir, until, userEnv } from './processes';
 import { type Message, rawSession, upgradeStatus } from './raw-session';
 import { runCommand } from './run-command';
@@ -29,15 +29,11 @@ async function succeed(checkout: Checkout, ...args: readonly string[]): Promise<
   return stdout;
 }
 
-function git(cwd: string, ...args: readonly string[]): void {
-  execFileSync('git', ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', ...args], { cwd, stdio: 'pipe' });
-}
-
 function createCheckout(name: string): Checkout {
   const home = tempDir('ctx-machine');
   const dir = path.join(home, name);
   fs.mkdirSync(path.join(dir, '.context', 'rules'), { recursive: true });
-  git(dir, 'init', '-q', '-b', 'main');
+  git(dir, 'init', '-q');
   return { dir, env: userEnv(home) };
 }
 
@@ -70,8 +66,8 @@ export function repositoryPermissions(layout: () => Layout): void {
 
   /** Commits the checkout, and runs the share job in a fresh clone. */
   async function merge(source: Checkout, line: string): Promise<void> {
-    git(source.dir, 'add', '-A');
-    git(source.dir, 'commit', '-qm', 'Merge', '--allow-empty');
+    git(source, 'add', '-A');
+    git(source, 'commit', '-qm', 'Merge', '--allow-empty');
     const home = tempDir('ctx-job');
     git(home, 'clone', '-q', source.dir, 'clone');
     const job = { dir: path.join(home, 'clone'), env: userEnv(home) };

@@ -46,24 +46,24 @@ export async function joinTeam(hub: HubProcess, name: string, program?: string):
 
 export async function startProject(user: Folder, name: string, program?: string): Promise<Folder> {
   const folder = openFolder(path.join(user.cwd, '..', name), user.env, program);
-  git({ dir: folder.cwd, env: folder.env }, 'init', '-q');
+  git(folder, 'init', '-q');
   await folder.print('init');
   await folder.print('connection', 'register', '--project', name, '--no-input');
   return folder;
 }
 
 /** Commits everything on the default branch, and switches to a new one. */
-export function startBranch({ cwd: dir, env }: Folder, branch: string): void {
-  commit({ dir, env });
-  git({ dir, env }, 'switch', '-qc', branch);
+export function startBranch(folder: Folder, branch: string): void {
+  commit(folder);
+  git(folder, 'switch', '-qc', branch);
 }
 
 /** Commits everything on the current branch, and squashes it into the default branch. */
-export function mergeBranch({ cwd: dir, env }: Folder): void {
-  commit({ dir, env });
-  git({ dir, env }, 'switch', '-q', 'main');
-  git({ dir, env }, 'merge', '-q', '--squash', '@{-1}');
-  commit({ dir, env });
+export function mergeBranch(folder: Folder): void {
+  commit(folder);
+  git(folder, 'switch', '-q', 'main');
+  git(folder, 'merge', '-q', '--squash', '@{-1}');
+  commit(folder);
 }
 
 /** Returns the stage and the first line that counts for each of a project's decisions, such as `draft: Use trains.` */

@@ -130,8 +130,8 @@ export class World {
     return revised;
   }
 
-  git({ cwd: dir, env }: Folder, ...args: readonly string[]): string {
-    return git({ dir, env }, ...args).trim();
+  git(folder: Folder, ...args: readonly string[]): string {
+    return git(folder, ...args).trim();
   }
 
   commitFiles(folder: Folder, tree: Tree): string {

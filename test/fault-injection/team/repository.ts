@@ -1,9 +1,8 @@
 /** How the simulated users work with Git, and what a repository's history holds. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { git } from '../../support/git';
+import { git, tryGit } from '../../support/git';
 import type { Merged } from './drafts';
 import type { Model } from './model';
 import {
@@ -19,12 +18,6 @@ import {
   WORD,
 } from './texts';
 import type { Folder } from './world';
-
-/** @returns the output, or undefined if Git failed */
-function tryGit({ dir, env }: Folder, ...words: readonly string[]): string | undefined {
-  const { status, stdout } = spawnSync('git', words, { cwd: dir, env, encoding: 'utf8' });
-  return status === 0 ? stdout : undefined;
-}
 
 export const readBranch = (folder: Folder): string => git(folder, 'branch', '--show-current').trim();
 
@@ -50,7 +43,7 @@ function mergeEntry(model: Model, base: string | undefined, ours: string | undef
 
 /** Resolves a conflict in a file the way a careful user would, entry by entry. */
 function resolveFile(model: Model, folder: Folder, file: string): void {
-  const versions = [1, 2, 3].map((stage) => splitAtHeadings(tryGit(folder, 'show', `:${stage}:${file}`) ?? ''));
+  const versions = [1, 2, 3].map((stage) => splitAtHeadings(tryGit(folder, 'show', `:${stage}:${file}`).stdout));
   const [, ours = [], theirs = []] = versions;
   const topics = new Set([...ours, ...theirs].flatMap((part) => findTopic(part) ?? []));
   const entries = [...topics].flatMap((topic) => {
@@ -69,7 +62,7 @@ function resolveFile(model: Model, folder: Folder, file: string): void {
 export function pull(model: Model, folder: Folder, how: 'merge' | 'rebase'): void {
   commitAll(folder);
   git(folder, 'fetch', '-q', '--prune');
-  for (let step = 'origin/main'; tryGit(folder, how, step) === undefined; step = '--continue') {
+  for (let step = 'origin/main'; tryGit(folder, how, step).status !== 0; step = '--continue') {
     const files = git(folder, 'diff', '--name-only', '--diff-filter=U').split('\n').slice(0, -1);
     assert.notEqual(files.length, 0, `git ${how} ${step} failed without a conflict`);
     for (const file of files) resolveFile(model, folder, file);
@@ -82,7 +75,7 @@ const textsByCommit = new Map<string, Texts>();
 function readCommit(folder: Folder, commit: string): Texts {
   const texts =
     textsByCommit.get(commit) ??
-    parseTexts(tryGit(folder, 'grep', '-h', '', commit, '--', ...Object.values(ENTRY_FILES), RULES_FOLDER) ?? '');
+    parseTexts(tryGit(folder, 'grep', '-h', '', commit, '--', ...Object.values(ENTRY_FILES), RULES_FOLDER).stdout);
   textsByCommit.set(commit, texts);
   return texts;
 }

@@ -3,9 +3,9 @@
  * protocol. A server process must never outlive its client.
  */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { startAgent, type AgentClient, type Revision } from '../../support/agent-client';
+import { git } from '../../support/git';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { run, CTX, hasGit, removeTempDirs, until } from '../../support/processes';
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
@@ -159,12 +159,8 @@ describe('ctx mcp', () => {
   it('reports that the entry was saved when sharing fails, so that the agent does not add it again (needs Git)', async function () {
     if (!hasGit) this.skip();
     const project = await newProject('tracked');
-    for (const args of [
-      ['init', '-q'],
-      ['add', '-f', '.context/hub'],
-    ]) {
-      assert.equal(spawnSync('git', args, { cwd: project.dir, env: project.env }).status, 0);
-    }
+    git(project, 'init', '-q');
+    git(project, 'add', '-f', '.context/hub');
     const agent = await agentOf(project);
     const entry = { type: 'convention', title: 'Money is kept in cents', share: true };
     assert.match(

@@ -1,8 +1,8 @@
 /** Tests `ctx agent --hook --stop`, which sends an agent back to fix the rule violations that it added. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { git } from '../../support/git';
 import { removeTempDirs, until } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { createRuleProject, writeFiles } from '../../support/rule-project';
@@ -22,18 +22,12 @@ const BAD = 'at TIMESTAMP\n';
 
 function createSession(files: Readonly<Record<string, string>> = RULE, hasGit = true) {
   const project = createRuleProject(files);
-  const git = (...args: string[]): void =>
-    void execFileSync('git', ['-c', 'user.name=Ada', '-c', 'user.email=ada@example.org', ...args], {
-      cwd: project.dir,
-      env: project.env,
-      stdio: 'pipe',
-    });
   const commit = (...args: string[]): void => {
-    git('add', '.');
-    git('commit', '--allow-empty', '-m', 'Change', ...args);
+    git(project, 'add', '.');
+    git(project, 'commit', '--allow-empty', '-m', 'Change', ...args);
   };
   if (hasGit) {
-    git('init', '--initial-branch=main');
+    git(project, 'init');
     commit();
   }
   const hook = async (flags: readonly string[], input: object = {}, env: object = {}): Promise<string> => {
@@ -43,7 +37,6 @@ function createSession(files: Readonly<Record<string, string>> = RULE, hasGit = 
   };
   return {
     project,
-    git,
     commit,
     hook,
     write: (changes: Readonly<Record<string, string>>): void => writeFiles(project, changes),
@@ -162,20 +155,20 @@ describe('ctx agent --hook --stop', () => {
   }
 
   it("checks the agent's commits, but not the user's commits or pulled ones", async () => {
-    const { write, git, commit, start, stop } = createSession();
-    git('switch', '-c', 'upstream');
+    const { project, write, commit, start, stop } = createSession();
+    git(project, 'switch', '-c', 'upstream');
     write({ 'pulled.sql': BAD });
     commit();
-    git('switch', 'main');
+    git(project, 'switch', 'main');
     write({ 'committed.sql': BAD });
     commit();
     // Commits from other clones aren't in the reflog.
-    git('reflog', 'expire', '--expire=all', '--all');
+    git(project, 'reflog', 'expire', '--expire=all', '--all');
     write({ 'uncommitted.sql': BAD });
     await start();
     write({ 'amended.sql': BAD });
     commit('--amend');
-    git('rebase', 'upstream');
+    git(project, 'rebase', 'upstream');
     write({ 'agent.sql': BAD });
     commit();
     assert.deepEqual(await stop(), ['agent.sql:1', 'amended.sql:1']);
@@ -183,19 +176,19 @@ describe('ctx agent --hook --stop', () => {
 
   for (const command of ['pop', 'apply']) {
     it(`skips the user's stashed work after git stash ${command}`, async () => {
-      const { write, git, prompt, hook } = createSession({
+      const { project, write, prompt, hook } = createSession({
         ...RULE,
         '.context/rules/frozen.md': '---\nglobs: db/\nforbidChange: edit\n---\n# Frozen\n',
         '.context/rules/old.md': '---\nforbid: old\n---\n# Old\n',
         ...Object.fromEntries(['a.sql', 'db/1', 'db/2'].map((file) => [file, 'one\n'])),
       });
       write({ 'db/2': 'never restored\n', 'abandoned.sql': BAD });
-      git('stash', '--include-untracked');
+      git(project, 'stash', '--include-untracked');
       write({ 'a.sql': BAD, 'db/1': 'user\n', '.context/rules/old.md': '# Old\n' });
       write({ 'new.sql': `${BAD}TIMESTAMP -- ctx-ignore timestamptz: by the user\n` });
-      git('stash', '--include-untracked');
+      git(project, 'stash', '--include-untracked');
       await prompt();
-      git('stash', command);
+      git(project, 'stash', command);
       write({ 'a.sql': `${BAD}and ${BAD}`, 'agent.sql': BAD, 'db/2': 'agent\n' });
       const message = await hook(['--stop', '--format', 'text']);
       assert.deepEqual(message.match(/(?<=^ {2})\S+(?=:)/gm), ['a.sql:2', 'agent.sql:1', 'db/2']);
@@ -204,27 +197,27 @@ describe('ctx agent --hook --stop', () => {
   }
 
   it("skips other people's commits that the agent cherry-picks, but not its own", async () => {
-    const { write, git, commit, prompt, stop } = createSession();
-    git('switch', '-c', 'other');
+    const { project, write, commit, prompt, stop } = createSession();
+    git(project, 'switch', '-c', 'other');
     write({ 'old.sql': BAD });
     commit('--date', '2020-01-01T00:00:00Z');
-    git('switch', 'main');
+    git(project, 'switch', 'main');
     await prompt();
-    git('switch', 'other');
+    git(project, 'switch', 'other');
     write({ 'colleague.sql': BAD });
     commit('--author', 'Grace <grace@example.org>');
     write({ 'agent.sql': BAD });
     commit();
-    git('switch', 'main');
+    git(project, 'switch', 'main');
     write({ 'before.sql': BAD });
     commit();
-    git('cherry-pick', 'main..other');
+    git(project, 'cherry-pick', 'main..other');
     write({ 'old.sql': `${BAD}and ${BAD}` });
     assert.deepEqual(await stop(), ['agent.sql:1', 'before.sql:1', 'old.sql:2']);
   });
 
   it("lists the agent's own ignore comments once, but not the user's", async () => {
-    const { write, git, prompt, hook } = createSession({
+    const { project, write, prompt, hook } = createSession({
       ...RULE,
       '.context/rules/no-wip.md': '---\nforbidCommit: WIP\n---\n# Finish your work\n',
     });
@@ -232,7 +225,7 @@ describe('ctx agent --hook --stop', () => {
     write({ 'a.sql': 'TIMESTAMP -- ctx-ignore timestamptz: by the user\n' });
     await prompt();
     write({ 'b.sql': 'TIMESTAMP -- ctx-ignore timestamptz: by the agent\n' });
-    git('commit', '--allow-empty', '-m', 'WIP', '-m', 'ctx-ignore no-wip: a draft');
+    git(project, 'commit', '--allow-empty', '-m', 'WIP', '-m', 'ctx-ignore no-wip: a draft');
     const message = await stop();
     assert.match(
       message,
@@ -274,14 +267,14 @@ describe('ctx agent --hook --stop', () => {
   });
 
   it("follows the agent into a new or an existing worktree, and skips the user's work there", async () => {
-    const { project, write, git, prompt, stop } = createSession({ ...RULE, '.gitignore': 'trees/\n' });
-    git('worktree', 'add', 'trees/old');
+    const { project, write, prompt, stop } = createSession({ ...RULE, '.gitignore': 'trees/\n' });
+    git(project, 'worktree', 'add', 'trees/old');
     write({ 'trees/old/shared.sql': BAD, 'user.sql': BAD });
     await prompt();
-    git('worktree', 'add', 'trees/new');
+    git(project, 'worktree', 'add', 'trees/new');
     write({ 'trees/new/committed.sql': BAD, 'main.sql': BAD, 'trees/old/other-agent.sql': BAD });
-    git('-C', 'trees/new', 'add', '.');
-    git('-C', 'trees/new', 'commit', '-m', 'Change');
+    git(project, '-C', 'trees/new', 'add', '.');
+    git(project, '-C', 'trees/new', 'commit', '-m', 'Change');
     assert.deepEqual(await stop({ cwd: path.join(project.dir, 'trees/new') }), ['../../main.sql:1', 'committed.sql:1']);
     await prompt();
     write({ 'trees/old/shared.sql': `${BAD}and ${BAD}` });
@@ -290,10 +283,10 @@ describe('ctx agent --hook --stop', () => {
 
   it("doesn't blame the agent for moving the user's uncommitted violation, but does for copying it", async () => {
     const text = 'one\ntwo\nthree\nfour\nfive\n';
-    const { project, write, git, prompt, stop } = createSession({ ...RULE, 'tracked.sql': text });
+    const { project, write, prompt, stop } = createSession({ ...RULE, 'tracked.sql': text });
     write({ 'tracked.sql': `${text}1 ${BAD}`, 'untracked.sql': `2 ${BAD}`, 'split.sql': `3 ${BAD}4 ${BAD}` });
     await prompt();
-    git('mv', 'tracked.sql', 'renamed.sql');
+    git(project, 'mv', 'tracked.sql', 'renamed.sql');
     fs.renameSync(path.join(project.dir, 'untracked.sql'), path.join(project.dir, 'moved.sql'));
     write({ 'split.sql': `3 ${BAD}`, 'part.sql': `4 ${BAD}`, 'copy.sql': `3 ${BAD}` });
     assert.deepEqual(await stop(), ['copy.sql:1']);
@@ -316,11 +309,11 @@ describe('ctx agent --hook --stop', () => {
   });
 
   it("reports the agent's own unpushed commits, and never asks it to sign off", async () => {
-    const { git, hook, prompt } = createSession({
+    const { project, hook, prompt } = createSession({
       '.context/rules/no-wip.md': '---\nforbidCommit: WIP\n---\n# Finish your work\n',
       '.context/rules/dco.md': "---\nrequireCommit: '(?i)^signed-off-by:'\n---\n# Sign off\n",
     });
-    const commit = (...args: string[]): void => git('commit', '--allow-empty', ...args);
+    const commit = (...args: string[]): string => git(project, 'commit', '--allow-empty', ...args);
     const listCommits = async (): Promise<string[]> =>
       [...(await hook(['--stop', '--format', 'text'])).matchAll(/^ {2}commit \w+ (.*?):/gm)].map(
         ([, text = '']) => text,
@@ -333,7 +326,7 @@ describe('ctx agent --hook --stop', () => {
     assert.deepEqual(await listCommits(), ['WIP by the agent']);
     await prompt();
     commit('-m', 'WIP pushed');
-    git('update-ref', 'refs/remotes/origin/main', 'HEAD');
+    git(project, 'update-ref', 'refs/remotes/origin/main', 'HEAD');
     commit('-m', 'Fine');
     assert.deepEqual(await listCommits(), []);
     await prompt();

@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { agentPlugins } from '../../support/agent-plugins';
 import { listDocPages } from '../../support/doc-pages';
+import { git } from '../../support/git';
 import { brokenLinks } from '../../support/links';
 import { removeTempDirs, tempDir } from '../../support/processes';
 import { findsFirstEntry } from './first-entry';
@@ -18,9 +19,7 @@ const SCHEMA = 'static.modelcontextprotocol.io/schemas/2025-12-11/server.schema.
 
 /** Lists the top-level files and folders that a release needs. Ignored folders hold gigabytes of test programs. */
 function listReleaseSources(): string[] {
-  const files = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
-    encoding: 'utf8',
-  });
+  const files = git('.', 'ls-files', '-z', '--cached', '--others', '--exclude-standard');
   const names = new Set(['dist', ...files.split('\0').map((file) => file.split('/')[0] ?? '')]);
   return [...names].filter((name) => name !== 'test' && fs.existsSync(name));
 }

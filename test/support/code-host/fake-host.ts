@@ -1,5 +1,5 @@
 /** A local stand-in for GitHub or GitLab: Git over HTTP, access tokens, pull requests and comments. */
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import http from 'node:http';
@@ -8,6 +8,7 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { makeAuthority, makePair } from '../certificates';
+import { git } from '../git';
 import { tempDir } from '../processes';
 import type { Claims, TestIssuer } from '../sign-in/issuer';
 
@@ -62,7 +63,7 @@ export class FakeRepository {
 
   git(...args: readonly string[]): string {
     const identity = ['-c', 'user.name=host', '-c', 'user.email=host@example.org'];
-    return execFileSync('git', [...identity, '--git-dir', this.dir, ...args], { encoding: 'utf8' }).trim();
+    return git(this.dir, ...identity, ...args).trim();
   }
 
   /** Reads the loose ref, which is much cheaper than running Git. */
@@ -186,7 +187,7 @@ export class FakeHost {
     const repository = new FakeRepository(name, path.join(this.dir, `${name}.git`), 100 + this.repositories.size);
     // `readBranch` reads loose refs.
     const env = { ...process.env, GIT_DEFAULT_REF_FORMAT: 'files' };
-    execFileSync('git', ['init', '--quiet', '--bare', '--template=', '--initial-branch=main', repository.dir], { env });
+    git({ dir: this.dir, env }, 'init', '--quiet', '--bare', '--template=', '--initial-branch=main', repository.dir);
     this.repositories.set(name, repository);
     return repository;
   }

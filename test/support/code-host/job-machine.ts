@@ -1,9 +1,9 @@
 /** A fresh machine for one CI job. After the job, checks that no token was logged, passed as an argument or stored. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { findGit } from '../../../core/git/process';
+import { git } from '../git';
 import { CACHED_CODE, run, tempDir } from '../processes';
 import type { FakeHost, FakeRepository } from './fake-host';
 
@@ -31,24 +31,12 @@ export class JobMachine {
     this.env = { ...CACHED_CODE, ...host.gitEnv, PATH, HOME: home, TMPDIR: tmp };
   }
 
-  git(...args: readonly string[]): void {
-    execFileSync('git', args, { cwd: this.workspace, stdio: 'pipe' });
-  }
-
   /** Makes a shallow clone of one commit, as both hosts do by default. */
   checkOut(revision: string): void {
     fs.mkdirSync(this.workspace);
-    this.git('init', '--quiet', '--template=');
-    this.git(
-      '-c',
-      'maintenance.auto=false',
-      'fetch',
-      '--quiet',
-      '--depth=1',
-      `file://${this.repository.dir}`,
-      revision,
-    );
-    this.git('checkout', '--quiet', 'FETCH_HEAD');
+    git(this.workspace, 'init', '--quiet', '--template=');
+    git(this.workspace, 'fetch', '--quiet', '--depth=1', `file://${this.repository.dir}`, revision);
+    git(this.workspace, 'checkout', '--quiet', 'FETCH_HEAD');
   }
 
   async runScript(script: string, env: Readonly<Record<string, string>>, directory = '.'): Promise<number | null> {

@@ -1,29 +1,19 @@
 /** Git operations on `.context` files: merging branches loses no entries, and conflicts are never shared. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { findGit } from '../../../../core/git/process';
 import { ctxHome } from '../../../../core/machine/files/platform';
-import { git as readGit } from '../../../support/git';
+import { commit, git, tryGit } from '../../../support/git';
 import { logEntries } from '../../../support/hub-log';
 import { startHub } from '../../../support/hub-process';
 import { CTX, hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliProject } from '../../../support/projects';
 import { renderIdComment } from '../../../../core/markdown/comments';
 
-const PERSON = ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', '-c', 'init.defaultBranch=main'];
-
 describe('branches (needs Git)', () => {
   let shop: CliProject;
 
-  /** Runs Git as the project's user. @returns the exit code */
-  const git = (project: CliProject, ...words: string[]): number | null =>
-    spawnSync('git', [...PERSON, ...words], { cwd: project.dir, env: project.env }).status;
-  const commit = (project: CliProject): void => {
-    git(project, 'add', '-A');
-    assert.equal(git(project, 'commit', '-qm', 'work'), 0);
-  };
   const titles = async (project: CliProject, type: string): Promise<string[]> => {
     const { stdout } = succeeded(await project.ctx(['list', type, '--json']));
     return (JSON.parse(stdout) as { entries: { title: string }[] }).entries.map(({ title }) => title).sort();
@@ -58,7 +48,7 @@ describe('branches (needs Git)', () => {
       () => decide('Store timestamps in UTC'),
       () => decide('Store prices in cents'),
     );
-    assert.equal(git(shop, 'merge', '-q', 'one', '-m', 'both'), 0);
+    assert.equal(tryGit(shop, 'merge', '-q', 'one', '-m', 'both').status, 0);
     const both = ['Store prices in cents', 'Store timestamps in UTC'];
     assert.deepEqual(await titles(shop, 'decision'), both);
     const text = shop.read('DECISIONS.md');
@@ -67,7 +57,7 @@ describe('branches (needs Git)', () => {
       assert.equal(text.match(new RegExp(`^\\*\\*${field}\\*\\*`, 'gm'))?.length, 3, text);
     }
     git(shop, 'checkout', '-q', 'one');
-    assert.equal(git(shop, 'rebase', '-q', 'two~1'), 0);
+    assert.equal(tryGit(shop, 'rebase', '-q', 'two~1').status, 0);
     assert.deepEqual(await titles(shop, 'decision'), both);
   });
 
@@ -76,7 +66,7 @@ describe('branches (needs Git)', () => {
       () => shop.ctx(['task', 'done', 'docs']),
       () => shop.ctx(['task', 'done', 'certificate']),
     );
-    assert.equal(git(shop, 'merge', '-q', 'one', '-m', 'both'), 0);
+    assert.equal(tryGit(shop, 'merge', '-q', 'one', '-m', 'both').status, 0);
     assert.equal(shop.read('TASKS.md').match(/^- \[x\]/gm)?.length, 2);
   });
 
@@ -86,15 +76,15 @@ describe('branches (needs Git)', () => {
       () => shop.ctx(['add', 'task', 'Two']),
     );
     const clone = path.join(tempDir(), 'clone');
-    assert.equal(git(shop, 'clone', '-q', shop.dir, clone), 0);
+    git(shop, 'clone', '-q', shop.dir, clone);
     const bob = projectAt(clone);
-    assert.equal(git(bob, 'merge', '-q', 'origin/one'), 1);
+    assert.equal(tryGit(bob, 'merge', '-q', 'origin/one').status, 1);
     assert.match(bob.read('TASKS.md'), /^<{7} [^]*^={7}$[^]*^>{7} /m);
     git(bob, 'merge', '--abort');
     // When Bob adds his first entry, ctx also sets up his clone.
     succeeded(await bob.ctx(['add', 'learning', 'L', '--context', 'c', '--lesson', 'l', '--application', 'a']));
     commit(bob);
-    assert.equal(git(bob, 'merge', '-q', 'origin/one', '-m', 'both'), 0);
+    assert.equal(tryGit(bob, 'merge', '-q', 'origin/one', '-m', 'both').status, 0);
     assert.equal((await titles(bob, 'task')).length, 4);
     // After ctx is uninstalled, Git falls back to its built-in merge.
     git(bob, 'reset', '-q', '--hard', 'HEAD~1');
@@ -103,15 +93,15 @@ describe('branches (needs Git)', () => {
       config,
       fs.readFileSync(config, 'utf8').replaceAll('ctx.js', 'gone.js').replaceAll('ctx-hub', 'gone'),
     );
-    assert.equal(git(bob, 'merge', '-q', 'origin/one'), 1);
+    assert.equal(tryGit(bob, 'merge', '-q', 'origin/one').status, 1);
     assert.match(bob.read('TASKS.md'), /^<{7} [^]*One[^]*^>{7} /m);
   });
 
   describe('after an update has removed the ctx that set up the merge driver', () => {
     const pathWithoutCtx = `${path.dirname(findGit() ?? '')}:/usr/bin:/bin`;
     const setDriver = (command: string): unknown => git(shop, 'config', 'merge.ctx.driver', command);
-    const readDriver = (): string => readGit(shop, 'config', 'merge.ctx.driver').trim();
-    const merge = (): number | null => git(shop, 'merge', '-q', 'one', '-m', 'both');
+    const readDriver = (): string => git(shop, 'config', 'merge.ctx.driver').trim();
+    const merge = (): number | null => tryGit(shop, 'merge', '-q', 'one', '-m', 'both').status;
 
     beforeEach(async () => {
       await onBranches(
@@ -210,7 +200,7 @@ describe('branches (needs Git)', () => {
       () => reword('Write short docs'),
       () => reword('Write long docs'),
     );
-    assert.equal(git(shop, 'merge', '-q', 'one'), 1);
+    assert.equal(tryGit(shop, 'merge', '-q', 'one').status, 1);
     const marked = /^<{7} [^]*^>{7} .*$/m;
     const conflict = marked.exec(shop.read('TASKS.md'))?.[0] ?? '';
     assert.match(conflict, /short docs[^]*long docs|long docs[^]*short docs/);

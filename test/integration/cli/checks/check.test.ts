@@ -1,11 +1,10 @@
 /** Tests `ctx check` against real Git repositories. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { checkProject } from '../../../../core/client/rules/check-project';
 import { loadProjectRules } from '../../../../core/client/rules/load-rules';
-import { clone, commit, git } from '../../../support/git';
+import { clone, commit, git, tryGit } from '../../../support/git';
 import { CTX, ctx, removeTempDirs, tempDir } from '../../../support/processes';
 import { type CliProject, projectAt } from '../../../support/projects';
 import { createRuleProject, readCheck, writeFiles } from '../../../support/rule-project';
@@ -177,8 +176,7 @@ describe('ctx check', () => {
     git(repository, 'worktree', 'add', '-q', worktree.dir);
     writeFiles(worktree, { 'shop/a.sql': `${OLD}bad\n`, 'shop/b.sql': `${OLD}fine\n` });
     git(worktree, 'commit', '-qm', 'Only the good file', 'shop/b.sql');
-    const args = ['-c', 'user.name=a', '-c', 'user.email=a@example.org', 'commit', '-am', 'Everything'];
-    const blocked = spawnSync('git', args, { cwd: worktree.dir, env: worktree.env, encoding: 'utf8' });
+    const blocked = tryGit(worktree, 'commit', '-am', 'Everything');
     assert.equal(blocked.status, 1);
     assert.match(blocked.stderr, /^a\.sql:7:1 {2}error/);
   });

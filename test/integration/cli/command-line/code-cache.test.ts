@@ -1,8 +1,8 @@
 /** Commands cache their compiled code, but the state of the cache never affects their output. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { git } from '../../../support/git';
 import { startHub } from '../../../support/hub-process';
 import { CTX, ctx, removeTempDirs, tempDir } from '../../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../../support/projects';
@@ -140,10 +140,10 @@ describe('the code cache of a new user', () => {
   });
 
   it('is ignored by Git if the home folder is a repository', async () => {
-    execFileSync('git', ['init', '-q'], { cwd: home });
+    git(home, 'init', '-q');
     succeeded(await run(['--help']));
     assert.deepEqual(listCachedCommands(), ['help']);
-    assert.equal(execFileSync('git', ['status', '--porcelain'], { cwd: home, encoding: 'utf8' }), '');
+    assert.equal(git(home, 'status', '--porcelain'), '');
   });
 
   it('is not written by commands that should leave nothing behind', async () => {

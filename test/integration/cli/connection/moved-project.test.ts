@@ -1,10 +1,10 @@
 /** Pending entries aren't lost when the user moves the project folder, replaces the key or runs `git clean`. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../../core/base/errors';
 import { Outbox } from '../../../../core/client/outbox/outbox';
+import { git } from '../../../support/git';
 import { shareEntries } from '../../../support/send-entries';
 import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
 import { projectPaths } from '../../../../core/client/project/project-directory';
@@ -107,11 +107,10 @@ describe('a connected project', () => {
     if (!hasGit || isWine) this.skip();
     const listener = project.start(['connection', 'listen']);
     await listener.says(/Next attempt/, 30_000);
-    const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: project.dir, stdio: 'pipe' });
-    git('init', '-q');
-    git('add', '-A');
+    git(project, 'init', '-q');
+    git(project, 'add', '-A');
     const outbox = project.file('hub/outbox.jsonl');
-    git('clean', '-fdXq');
+    git(project, 'clean', '-fdXq');
     await until('the outbox is back', () => fs.existsSync(outbox) && fs.readFileSync(outbox, 'utf8').includes('Waits'));
     await restart();
     await until('it was sent', () => titles().includes('Waits'), 30_000);

@@ -1,6 +1,5 @@
 /** A command skips opening a session only if there is nothing to send or receive. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { getClientId, requireConnection, writeConnection } from '../../../../core/client/state/connection-file';
@@ -11,6 +10,7 @@ import { projectPaths } from '../../../../core/client/project/project-directory'
 import { sha256Hex } from '../../../../core/machine/files/sha256';
 import { sendHttpRequest } from '../../../../core/machine/local-hub/control-client';
 import { splitTrust } from '../../../../core/protocol/token';
+import { git } from '../../../support/git';
 import { hubCommand } from '../../../support/hub-log';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { hasGit, removeTempDirs, until, start } from '../../../support/processes';
@@ -117,12 +117,11 @@ describe('after a search that found nothing new', () => {
 
   it('every search retries an export that could not be written (needs Git)', async function () {
     if (!hasGit) this.skip();
-    const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: own.dir, stdio: 'pipe' });
-    git('init', '-q');
-    git('add', '-f', own.file('hub/decisions.md'));
+    git(own, 'init', '-q');
+    git(own, 'add', '-f', own.file('hub/decisions.md'));
     await share('Copies come late');
     for (let round = 0; round < 4; round++) assert.match((await search()).stderr, /Git tracks/);
-    git('rm', '-qf', '--cached', own.file('hub/decisions.md'));
+    git(own, 'rm', '-qf', '--cached', own.file('hub/decisions.md'));
     await search();
     assert.match(own.read('hub/decisions.md'), /Copies come late/);
   });

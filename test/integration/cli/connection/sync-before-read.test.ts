@@ -7,12 +7,12 @@ import assert from 'node:assert/strict';
 import { getLiveMarkerPath } from '../../../../core/client/cache/project-cache';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { requireConnection } from '../../../../core/client/state/connection-file';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { keepInSync } from '../../../../cli/common/hub-operations';
 import { startAgent } from '../../../support/agent-client';
 import { useManualClock } from '../../../support/clocks';
+import { git } from '../../../support/git';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { hasGit, isWine, removeTempDirs, tempDir, until } from '../../../support/processes';
 import {
@@ -223,10 +223,9 @@ describe('syncing before a read', () => {
     }
     // Wine reports a folder's modification time as its creation time, so a changed project looks like a new one.
     if (hasGit && !isWine) {
-      const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: other.dir, stdio: 'pipe' });
-      git('init', '-q');
-      git('add', '-A');
-      git('clean', '-fdxq');
+      git(other, 'init', '-q');
+      git(other, 'add', '-A');
+      git(other, 'clean', '-fdxq');
     }
     const { stderr } = succeeded(await other.ctx(['list']));
     assert.match(stderr, /last synced at.*connection refused/);

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { git } from '../../../support/git';
 import { backupTarget, hubCommand, logEntries } from '../../../support/hub-log';
 import { type HubProcess, startHub } from '../../../support/hub-process';
-import { MirroredRepository, replaceText, runGit } from '../../../support/mirrored-repository';
+import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';
 import { freePort } from '../../../support/ports';
 import { removeTempDirs } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
@@ -51,7 +52,7 @@ describe('the clones of a mirrored project', () => {
     const { repository, ada } = await mirror('drafts');
     const output = await ada.print('add', 'decision', 'Rail', '-m', 'Use trains.', '--id', 'rail', '--share');
     assert.match(output, /as a draft until it is merged/);
-    runGit(ada, 'switch', '-qc', 'retries');
+    git(ada, 'switch', '-qc', 'retries');
     assert.match(await ada.print('add', 'learning', 'Jitter', '-m', 'Add it.', '--share'), /until retries is merged/);
     assert.match(await ada.print('status'), /mirrored from main at \w{7}\.\n\nYour drafts.*\n.*Rail\n.*Jitter, on/);
     assert.match((await ada.run('accept', 'rail')).stderr, /counts once it is merged/);
@@ -217,12 +218,12 @@ describe('the clones of a mirrored project', () => {
   it("offers the mirror's project to a clone that connects later, whatever its folder is called", async () => {
     const { repository } = await mirror('later');
     const renamed = repository.clone(bobHome, { name: 'work' });
-    runGit(renamed, 'remote', 'set-url', 'origin', 'git@example.org:acme/later.git');
+    git(renamed, 'remote', 'set-url', 'origin', 'git@example.org:acme/later.git');
     await renamed.print('init', '--share');
     assert.equal((await renamed.json<{ project: string }>('status')).project, 'later');
-    assert.equal(runGit(renamed, 'status', '--porcelain'), '');
+    assert.equal(git(renamed, 'status', '--porcelain'), '');
     const fork = repository.clone(bobHome, { name: 'experiment' });
-    runGit(fork, 'remote', 'set-url', 'origin', 'git@example.org:bob/experiment.git');
+    git(fork, 'remote', 'set-url', 'origin', 'git@example.org:bob/experiment.git');
     assert.match((await fork.run('init', '--share')).stderr, /mirrors this repository as later[^]*--project later/);
   });
 
@@ -262,11 +263,11 @@ describe('the clones of a mirrored project', () => {
     replaceText(ada, RECORD, 'nightly', 'hourly');
     succeeded(await share(ada, RECORD));
     assert.match(await readShared(), /hourly/);
-    runGit(ada, 'commit', '-qm', 'Run jobs hourly', RECORD);
-    runGit(ada, 'push', '-q', 'origin', 'HEAD:main');
+    git(ada, 'commit', '-qm', 'Run jobs hourly', RECORD);
+    git(ada, 'push', '-q', 'origin', 'HEAD:main');
 
     assert.match((await share(bob, QUEUE)).stderr, /isn't based on it/);
-    runGit(bob, 'pull', '-q', '--ff-only');
+    git(bob, 'pull', '-q', '--ff-only');
     assert.match((await bob.run('share', 'ADR-2')).stderr, /isn't based on it/, 'the copy is still the old one');
     assert.match(await readShared(), /forever/);
     replaceText(bob, QUEUE, 'forever', 'five times');

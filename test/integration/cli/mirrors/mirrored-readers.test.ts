@@ -6,9 +6,10 @@ import { DAY_MS } from '../../../../core/base/units';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { projectPaths } from '../../../../core/client/project/project-directory';
 import { type ArrivedEntry, isBacklog } from '../../../../core/entry/read-mark';
+import { git } from '../../../support/git';
 import { hubCommand } from '../../../support/hub-log';
 import { type HubProcess, startHub } from '../../../support/hub-process';
-import { MirroredRepository, replaceText, runGit } from '../../../support/mirrored-repository';
+import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';
 import { removeTempDirs } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
 import { type Folder, joinTeam, readDecisions, startProject } from '../../../support/team';
@@ -120,7 +121,7 @@ describe('the readers of a mirrored project', () => {
 
     replaceText(ada, DECISIONS, 'trucks', 'vans');
     await ada.print('share', '--id', 'road');
-    runGit(ada, 'checkout', '-q', '.');
+    git(ada, 'checkout', '-q', '.');
     await ada.print('share', '--id', 'road');
     assert.deepEqual(await describeRoad(), original);
     assert.match(await readFeed('same'), /^Nothing unread[^[]*$/);

@@ -89,9 +89,9 @@ story('reading drafts, edits and replacements', () => {
 
   it("lists a colleague's draft for review, with its branch", async () => {
     const shop = await startProject(await joinTeam(hub, 'kim'), 'shop');
-    git({ dir: shop.cwd, env: shop.env }, 'commit', '-q', '--allow-empty', '-m', 'start');
+    git(shop, 'commit', '-q', '--allow-empty', '-m', 'start');
     assert.match(await shop.print('review'), /Draft by bob on the branch try-air.*\n.*no such branch/);
-    git({ dir: shop.cwd, env: shop.env }, 'update-ref', 'refs/remotes/origin/try-air', 'HEAD');
+    git(shop, 'update-ref', 'refs/remotes/origin/try-air', 'HEAD');
     const text = await shop.print('review');
     assert.match(text, /Draft by bob on the branch try-air/);
     assert.doesNotMatch(text, /no such branch|ctx delete/);

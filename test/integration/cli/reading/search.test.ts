@@ -2,9 +2,9 @@
  * `ctx search`, `ctx agent --for`, `ctx agent --diff` and `ctx add` all surface relevant entries from other projects.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { git } from '../../../support/git';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../../support/projects';
@@ -180,19 +180,15 @@ describe('searching entries from other projects', () => {
 
   it('searches by the names and contents of changed files, and runs no programs configured by the repository (needs Git)', async function () {
     if (!hasGit) this.skip();
-    const git = (...words: string[]): void => {
-      execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', ...words], { cwd: own.dir, env: own.env });
-    };
     const ran = path.join(own.dir, 'ran');
-    git('init', '-q');
-    git('commit', '-q', '--allow-empty', '-m', 'first');
-    for (const name of ['diff.external', 'core.fsmonitor']) git('config', name, `touch '${ran}'; false`);
+    git(own, 'init', '-q');
+    git(own, 'commit', '-q', '--allow-empty', '-m', 'first');
     fs.writeFileSync(path.join(own.dir, 'payment-callback.ts'), 'export const idempotencyKey = 1;\n');
-    git('add', '-N', 'payment-callback.ts');
+    git(own, 'add', '-N', 'payment-callback.ts');
     // This file makes the diff far larger than ctx's size limit for diffs.
     fs.writeFileSync(path.join(own.dir, 'zz-dump.sql'), 'x'.repeat(20 << 20));
-    git('add', '-N', 'zz-dump.sql');
-    fs.rmSync(ran, { force: true });
+    git(own, 'add', '-N', 'zz-dump.sql');
+    for (const name of ['diff.external', 'core.fsmonitor']) git(own, 'config', name, `touch '${ran}'; false`);
     const { stdout } = succeeded(await own.ctx(['agent', '--diff', '--budget', '2000']));
     const [, shared = ''] = stdout.split('# Shared by other projects');
     assert.match(shared, /^[^]*?The payment provider repeats callbacks/);

@@ -225,7 +225,7 @@ describe('decision records in place', () => {
           assert.equal((await show(folder, name)).title, 'Use a queue');
       await fork.print('sync');
       await shop.print('flag', 'ADR-7', 'outdated', 'We have no jobs');
-      assert.equal(git({ ...fork, dir: fork.cwd }, 'status', '--porcelain', '--ignored'), '');
+      assert.equal(git(fork, 'status', '--porcelain', '--ignored'), '');
     });
 
     it("shows a branch's edit and its new record, but lets neither change what counts", async () => {

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { startAgent } from '../../../support/agent-client';
-import { commit } from '../../../support/git';
+import { commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
-import { MirroredRepository, replaceText, runGit } from '../../../support/mirrored-repository';
+import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';
 import { hasGit, removeTempDirs, tempDir, until, userEnv } from '../../../support/processes';
 import { projectAt, succeeded } from '../../../support/projects';
 import { type Folder, joinTeam, openFolder } from '../../../support/team';
@@ -20,8 +20,7 @@ const ADD = ['add', 'decision', 'Use a queue', '-m', 'Cron overlaps.'];
 const REPLACE = [...ADD, '--adr', '--replaces', 'ADR-7'];
 
 const read = ({ cwd }: Folder, file: string): string => fs.readFileSync(path.join(cwd, file), 'utf8');
-const save = ({ cwd: dir, env }: Folder): void => commit({ dir, env });
-const listChanges = (folder: Folder): string => runGit(folder, 'status', '--porcelain', '-uall');
+const listChanges = (folder: Folder): string => git(folder, 'status', '--porcelain', '-uall');
 
 function write({ cwd }: Folder, file: string, text: string | Buffer): void {
   fs.mkdirSync(path.dirname(path.join(cwd, file)), { recursive: true });
@@ -31,9 +30,9 @@ function write({ cwd }: Folder, file: string, text: string | Buffer): void {
 function createShop(): Folder {
   const home = tempDir();
   const shop = openFolder(path.join(home, 'shop'), userEnv(home));
-  runGit(shop, 'init', '-q');
+  git(shop, 'init', '-q');
   write(shop, CRON, CRON_TEXT);
-  save(shop);
+  commit(shop);
   return shop;
 }
 
@@ -74,11 +73,11 @@ describe('writing ADRs (needs Git)', () => {
 
   it('avoids the numbers on other branches, and reports a duplicate', async () => {
     const shop = createShop();
-    runGit(shop, 'switch', '-qc', 'other');
+    git(shop, 'switch', '-qc', 'other');
     write(shop, 'docs/adr/0011-other.md', CRON_TEXT);
-    save(shop);
-    runGit(shop, 'update-ref', 'refs/remotes/origin/other', 'HEAD');
-    runGit(shop, 'reset', '-q', '--hard', 'main');
+    commit(shop);
+    git(shop, 'update-ref', 'refs/remotes/origin/other', 'HEAD');
+    git(shop, 'reset', '-q', '--hard', 'main');
     assert.equal((await shop.json<{ label: string }>(...ADD)).label, 'ADR-12');
     write(shop, 'docs/adr/0007-twin.md', CRON_TEXT);
     assert.match(await shop.print('doctor'), /duplicate number ADR-7: .*cron.md, .*twin.md/);
@@ -170,7 +169,7 @@ describe('writing ADRs (needs Git)', () => {
     it(`changes nothing after ${name}`, async () => {
       const shop = createShop();
       prepare(shop);
-      runGit(shop, 'add', '-A');
+      git(shop, 'add', '-A');
       const changes = listChanges(shop);
       const { code, stderr } = await shop.run(...REPLACE, ...args);
       assert.match(stderr, message);
@@ -196,7 +195,7 @@ describe('writing ADRs (needs Git)', () => {
     const shop = createShop();
     await shop.print(...REPLACE);
     await shop.print('add', 'decision', 'Use a stream', '-m', 'Order matters.', '--replaces', 'ADR-8');
-    save(shop);
+    commit(shop);
     for (const predecessor of ['ADR-7', 'ADR-8']) {
       const { code, stderr } = await shop.run('review', 'retire', 'ADR-9', '--by', predecessor);
       assert.match(stderr, /ctx accept docs\/adr\/000[78]/);
@@ -262,13 +261,13 @@ describe('writing ADRs (needs Git)', () => {
       replaceText(bob, CRON, 'late', 'slow');
       assert.equal(await listStates(bob), 'diverged');
       assert.equal((await bob.run('share', 'ADR-7')).code, 65);
-      runGit(bob, 'fetch', '-q');
-      runGit(bob, 'reset', '-q', '--hard', 'origin/main');
+      git(bob, 'fetch', '-q');
+      git(bob, 'reset', '-q', '--hard', 'origin/main');
       replaceText(bob, CRON, 'daily', 'weekly');
       repository.push(bob);
       await bob.print('share', '--merged');
       assert.match(await users[0].print('show', 'edits/ADR-7'), /weekly/);
-      runGit(bob, 'rm', '-q', CRON);
+      git(bob, 'rm', '-q', CRON);
       repository.push(bob);
       await bob.print('share', '--merged');
       assert.equal(await readShared('edits'), 'ADR-7 obsolete');
@@ -308,7 +307,7 @@ describe('writing ADRs (needs Git)', () => {
       const ada = await (await createRepository('retracted')).connect(users[0]);
       await ada.print(...ADD, '--adr', '--share');
       await ada.print('retract', 'ADR-8');
-      save(ada);
+      commit(ada);
       assert.match((await ada.run('share', 'ADR-8')).stderr, /was retracted/);
       await ada.print('share', '--merged');
       assert.equal(await readShared('retracted'), '');
@@ -330,7 +329,7 @@ describe('writing ADRs (needs Git)', () => {
       const repository = await createRepository('branches');
       const ada = await repository.connect(users[0]);
       await ada.print('share', 'ADR-7');
-      runGit(ada, 'switch', '-qc', 'queue');
+      git(ada, 'switch', '-qc', 'queue');
       await ada.print(...REPLACE, '--share');
       assert.equal(await readShared('branches'), 'ADR-7 current, ADR-8 draft');
       repository.push(ada);
@@ -341,7 +340,7 @@ describe('writing ADRs (needs Git)', () => {
 
     it('shares a draft from a clone of a mirrored project, which a review may renumber', async () => {
       const repository = await createRepository('mirrored');
-      runGit(repository.maintainer, 'rm', '-rq', '.context');
+      git(repository.maintainer, 'rm', '-rq', '.context');
       repository.push();
       succeeded(await repository.add(hub));
       const ada = repository.clone(users[0]);

@@ -1,8 +1,8 @@
 /** `ctx review --diff` lists the entries that are relevant to a change before it is merged. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { commit, git } from '../../../support/git';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../../support/projects';
@@ -12,22 +12,15 @@ describe('ctx review --diff (needs Git)', () => {
   let shop: CliProject;
   let billing: CliProject;
 
-  const git = (...words: readonly string[]): void => {
-    execFileSync('git', ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', ...words], {
-      cwd: shop.dir,
-      stdio: 'pipe',
-    });
-  };
   const write = (file: string, text: string): void => {
     fs.mkdirSync(path.dirname(path.join(shop.dir, file)), { recursive: true });
     fs.writeFileSync(path.join(shop.dir, file), text);
   };
   /** Creates a branch with one commit, as in a merge request. */
   const change = (message: string, edit: () => void): void => {
-    git('checkout', '-q', '-B', 'change', 'main');
+    git(shop, 'checkout', '-q', '-B', 'change', 'main');
     edit();
-    git('add', '-A');
-    git('commit', '-qm', message);
+    commit(shop, message);
   };
   const comment = async (): Promise<string> => {
     const { stdout, stderr } = succeeded(await shop.ctx(['review', '--diff', 'main', '--markdown']));
@@ -49,11 +42,10 @@ describe('ctx review --diff (needs Git)', () => {
       succeeded(await billing.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share']));
     }
     succeeded(await billing.ctx(['add', 'convention', 'Cron jobs name their owner', '--share']));
-    execFileSync('git', ['init', '-q', '-b', 'main'], { cwd: shop.dir });
+    git(shop, 'init', '-q');
     for (const name of ['pool', 'cart', 'menu']) write(`src/${name}.ts`, `export const ${name} = [];\n`.repeat(9));
     fs.appendFileSync(shop.file('CONVENTIONS.md'), '- Connections come from `src/pool.ts`\n- Carts: `src/cart.ts`\n');
-    git('add', '-A');
-    git('commit', '-qm', 'Start');
+    commit(shop, 'Start');
   });
   after(async () => {
     await (hub as HubProcess | undefined)?.stop();
@@ -63,16 +55,16 @@ describe('ctx review --diff (needs Git)', () => {
   it('prints nothing if no entry is relevant to the change', async () => {
     change('Sort the menu', () => write('src/menu.ts', 'export const menu = [].sort();\n'));
     assert.equal(await comment(), '');
-    git('checkout', '-q', 'main');
+    git(shop, 'checkout', '-q', 'main');
     assert.equal(await comment(), '', 'nothing has changed');
   });
 
   it('lists local entries whose code is deleted in uncommitted changes', async () => {
-    git('checkout', '-q', 'main');
+    git(shop, 'checkout', '-q', 'main');
     fs.rmSync(path.join(shop.dir, 'src/cart.ts'));
     const { stdout } = succeeded(await shop.ctx(['review', '--diff']));
     assert.match(stdout, /Carts: `src\/cart\.ts`\n.*\n.*removes code that the entry mentions: src\/cart\.ts\./);
-    git('checkout', '-q', '--', 'src/cart.ts');
+    git(shop, 'checkout', '-q', '--', 'src/cart.ts');
   });
 
   it('lists local entries whose function, class or setting is removed from a file', async () => {
@@ -87,7 +79,7 @@ describe('ctx review --diff (needs Git)', () => {
       write('config/app.yaml', 'max-tries: 3\nport: 80\n');
       fs.appendFileSync(shop.file('CONVENTIONS.md'), `${rules.join('\n')}\n`);
     });
-    git('branch', '-f', 'prices');
+    git(shop, 'branch', '-f', 'prices');
     write('src/price.ts', ['Basket', 'other'].map(text).join(''));
     write('config/app.yaml', 'port: 80\n');
     write('CHANGES.md', 'withTax is gone\n');
@@ -99,8 +91,7 @@ describe('ctx review --diff (needs Git)', () => {
     assert.deepEqual(await named(), ['withTax', 'max-tries']);
     write('src/tax.ts', text('withTax'));
     assert.deepEqual(await named(), ['max-tries'], 'it has only moved');
-    git('add', '-A');
-    git('commit', '-qm', 'Move');
+    commit(shop, 'Move');
   });
 
   it('lists local entries whose code is deleted and related decisions from other projects, as inert text', async () => {
@@ -171,9 +162,9 @@ describe('ctx review --diff (needs Git)', () => {
       write('yarn.lock', 'left-pad@1\n');
       fs.appendFileSync(shop.file('CONVENTIONS.md'), '- Packages are pinned in `yarn.lock`\n');
     });
-    git('branch', '-f', 'pinned');
-    git('rm', '-q', 'yarn.lock');
-    git('commit', '-qm', 'Cron jobs name their owner');
+    git(shop, 'branch', '-f', 'pinned');
+    git(shop, 'rm', '-q', 'yarn.lock');
+    git(shop, 'commit', '-qm', 'Cron jobs name their owner');
     const { stdout } = succeeded(await shop.ctx(['review', '--diff', 'pinned', '--markdown']));
     assert.deepEqual(stdout.match(/^- [^,]*/gm), ['- This removes `yarn.lock`']);
   });
@@ -193,24 +184,24 @@ describe('ctx review --diff (needs Git)', () => {
     const unknown = await shop.ctx(['review', '--diff', 'origin/main', '--markdown']);
     assert.deepEqual([unknown.code, unknown.stdout], [78, '']);
     assert.match(unknown.stderr, /origin\/main/);
-    git('checkout', '-q', '--orphan', 'alone');
-    git('commit', '-qm', 'Another start');
+    git(shop, 'checkout', '-q', '--orphan', 'alone');
+    git(shop, 'commit', '-qm', 'Another start');
     const unrelated = await shop.ctx(['review', '--diff', 'main', '--markdown']);
     assert.match(unrelated.stderr, /no common ancestor/);
     assert.equal((await shop.ctx(['review', '--markdown'])).code, 64);
   });
 
   it('finds removed code behind a very large data file', async () => {
-    git('reset', '-q', '--hard');
-    git('clean', '-qfd');
+    git(shop, 'reset', '-q', '--hard');
+    git(shop, 'clean', '-qfd');
     change('Add rounding', () => {
       write('src/round.ts', 'export function roundPriceEvenly() {}\n');
       fs.appendFileSync(shop.file('CONVENTIONS.md'), '- Prices use `roundPriceEvenly`\n');
     });
     write('src/round.ts', '');
     write('data.csv', `${'0'.repeat(999)}\n`.repeat(18_000));
-    git('add', '-N', 'data.csv');
+    git(shop, 'add', '-N', 'data.csv');
     assert.match(succeeded(await shop.ctx(['review', '--diff'])).stdout, /removes code .*: roundPriceEvenly/);
-    git('reset', '-q', '--hard');
+    git(shop, 'reset', '-q', '--hard');
   });
 });

@@ -3,7 +3,6 @@
  * retire those entries, and readers in other projects see the result.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { startAgent } from '../../../support/agent-client';
@@ -76,13 +75,9 @@ story('ctx review (needs Git)', () => {
   /** @param date `YYYY-MM-DD`, optionally followed by `THH:MM:SS` */
   const commit = (date: string, change: () => void): void => {
     change();
-    const git = (...words: string[]): Buffer =>
-      execFileSync('git', words, {
-        cwd: shop.dir,
-        env: { ...process.env, GIT_COMMITTER_DATE: timeOf(date), GIT_AUTHOR_DATE: timeOf(date) },
-      });
-    git('add', '-A', 'src', '.context/DECISIONS.md', '.context/CONVENTIONS.md');
-    git('-c', 'user.name=ada', '-c', 'user.email=ada@example.org', 'commit', '-qm', 'change');
+    const dated = { ...shop, env: { ...shop.env, GIT_COMMITTER_DATE: timeOf(date), GIT_AUTHOR_DATE: timeOf(date) } };
+    git(dated, 'add', '-A', 'src', '.context/DECISIONS.md', '.context/CONVENTIONS.md');
+    git(dated, 'commit', '-qm', 'change');
   };
   const write = (file: string, text: string): void => {
     fs.mkdirSync(path.dirname(path.join(shop.dir, file)), { recursive: true });
@@ -94,7 +89,7 @@ story('ctx review (needs Git)', () => {
     hub = await startHub();
     [shop, web] = [await newProject('shop'), await newProject('web')];
     for (const project of [shop, web]) await connect(project, hub);
-    execFileSync('git', ['init', '-q'], { cwd: shop.dir });
+    git(shop, 'init', '-q');
     commit('2026-03-02', () => {
       for (const name of ['http/retry', 'errors', 'old-errors', 'legacy', 'dates']) {
         write(`src/${name}.ts`, `export const ${name.replace(/\W/g, '')} = '${name.repeat(20)}';\n`);

@@ -8,7 +8,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { makeConnection } from '../../../support/connection';
 import { FakeHub } from '../../../support/fake-hub';
-import { ctx, CTX, removeTempDirs, tempDir, userEnv } from '../../../support/processes';
+import { git } from '../../../support/git';
+import { ctx, CTX, hasGit, removeTempDirs, tempDir, userEnv } from '../../../support/processes';
 import { DECISION_FIELDS, newProject, projectAt, type CliProject } from '../../../support/projects';
 
 interface Answer {
@@ -62,12 +63,11 @@ describe('ctx doctor', () => {
   });
 
   it('git: a file in .context/hub is already committed (needs Git)', async function () {
+    if (!hasGit) this.skip();
     const project = await newProject('alpha');
-    const git = (...args: string[]): number | null =>
-      spawnSync('git', args, { cwd: project.dir, env: project.env }).status;
-    if (git('init', '-q') !== 0) this.skip(); // Git is not installed.
+    git(project, 'init', '-q');
     await makeConnection(project, {});
-    assert.equal(git('add', '-f', '.context/hub'), 0);
+    git(project, 'add', '-f', '.context/hub');
     await finds(project, 'git', 78, /git rm -r --cached/);
   });
 

@@ -1,11 +1,11 @@
 /** `ctx init --share` leads a new user to the team's hub, instead of starting another one. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { readHubFile } from '../../../../core/machine/local-hub/hub-file';
 import { formatInvitationMessage } from '../../../../core/protocol/invitation-link';
 import { followAdvice } from '../../../support/advice';
+import { commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { invited } from '../../../support/people';
 import { freePort } from '../../../support/ports';
@@ -22,8 +22,8 @@ describe("ctx init --share in the team's clone", () => {
     const cwd = path.join(home, 'shop');
     fs.mkdirSync(path.join(cwd, '.context'), { recursive: true });
     fs.writeFileSync(path.join(cwd, '.context/project.yml'), 'name: shop\n');
-    for (const args of [['init'], ['add', '.'], ['commit', '-m', 'Connect']])
-      execFileSync('git', ['-c', 'user.name=Bo', '-c', 'user.email=bo@example.org', ...args], { cwd, stdio: 'pipe' });
+    git(cwd, 'init', '-q');
+    commit(cwd, 'Connect');
     const at = { cwd, env: userEnv(home, { CTX_HUB_PORT: String(await freePort()) }) };
     const hasOwnHub = (): boolean => fs.existsSync(path.join(home, '.ctx/hub-data'));
     return { at, hasOwnHub, ctx: (...args: readonly string[]) => runCommand(args, at) };

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { clone, commit, git } from '../../../support/git';
+import { clone, commit, git, tryGit } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { type CliProject, connect, DECISION_FIELDS, logOf, newProject, succeeded } from '../../../support/projects';
@@ -49,8 +49,7 @@ async function mergeOnHost(project: CliProject, branches: number): Promise<numbe
   git(host, 'clone', '-q', '--bare', project.dir, '.');
   let conflicts = 0;
   for (let at = 0; at < branches; at++) {
-    const merge = ['--git-dir=.', 'merge-tree', '--write-tree', 'main', `branch-${at}`];
-    const { status, stdout } = spawnSync('git', merge, { cwd: host.dir, encoding: 'utf8' });
+    const { status, stdout } = tryGit(host, 'merge-tree', '--write-tree', 'main', `branch-${at}`);
     if (status !== 0) conflicts++;
     else {
       const merged = git(host, 'commit-tree', stdout.trim(), '-p', 'main', '-p', `branch-${at}`, '-m', 'Merge');

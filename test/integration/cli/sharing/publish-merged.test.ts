@@ -3,14 +3,13 @@
  * permissions.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { type HubSession, withSession, openSession } from '../../../../core/client/transport/hub-session';
 import { deriveInvitationToken, parseInvitation } from '../../../../core/protocol/invitation';
 import { sha256Hex } from '../../../../core/machine/files/sha256';
 import { formatToken, splitTrust, withTrust } from '../../../../core/protocol/token';
-import { clone, edit, git as gitIn } from '../../../support/git';
+import { clone, commit, edit, git } from '../../../support/git';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { type Finished, hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { connect, logOf, newProject, projectAt, succeeded, type CliProject } from '../../../support/projects';
@@ -23,14 +22,9 @@ story('ctx publish --merged (needs Git)', () => {
   let web: CliProject;
   let line: string;
 
-  const git = (cwd: string, ...words: readonly string[]): void => {
-    const who = ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org'];
-    execFileSync('git', [...who, ...words], { cwd, stdio: 'pipe' });
-  };
   const merge = (text: string): void => {
     fs.writeFileSync(shop.file('CONVENTIONS.md'), `# Conventions\n\n## Code\n\n${text}`);
-    git(shop.dir, 'add', '-A');
-    git(shop.dir, 'commit', '-qm', 'Merge');
+    commit(shop, 'Merge');
   };
   const invite = async (): Promise<string> => {
     const invited = await runCommand(['hub', 'invite', '--repository', 'shop', '--data-dir', hub.dataDir, '--json'], {
@@ -42,7 +36,7 @@ story('ctx publish --merged (needs Git)', () => {
   /** Creates a CI job with a fresh clone and a fresh home directory. */
   const job = async (): Promise<CliProject> => {
     const dir = path.join(tempDir('ctx-job'), 'any-name');
-    git(shop.dir, 'clone', '-q', shop.dir, dir);
+    git(shop, 'clone', '-q', shop.dir, dir);
     const project = projectAt(dir);
     assert.match(succeeded(await project.ctx(['join', line])).stdout, /as repository@@shop$/m);
     return project;
@@ -60,7 +54,7 @@ story('ctx publish --merged (needs Git)', () => {
     hub = await startHub();
     [shop, web] = [await newProject('shop'), await newProject('web')];
     await connect(web, hub);
-    git(shop.dir, 'init', '-q', '-b', 'main');
+    git(shop, 'init', '-q');
     line = await invite();
   });
   after(async () => {
@@ -108,10 +102,9 @@ story('ctx publish --merged (needs Git)', () => {
     succeeded(await ada.ctx(['add', 'task', 'Done later']));
     succeeded(await ada.ctx(['add', 'convention', 'Units stand last']));
     const push = async (): Promise<string> => {
-      git(ada.dir, 'add', '-A');
-      git(ada.dir, 'commit', '-qm', 'Work');
-      git(ada.dir, 'push', '-q', 'origin', 'HEAD:work');
-      git(shop.dir, 'merge', '-q', 'work');
+      commit(ada, 'Work');
+      git(ada, 'push', '-q', 'origin', 'HEAD:work');
+      git(shop, 'merge', '-q', 'work');
       const dry = succeeded(await (await job()).ctx(['publish', '--merged', '--dry-run'])).stdout;
       await share();
       return dry;
@@ -137,7 +130,7 @@ story('ctx publish --merged (needs Git)', () => {
 
   it('a job reports what it skips, and fails if a merge conflict blocks a file', async () => {
     const old = await job();
-    git(old.dir, 'checkout', '-q', 'HEAD~1');
+    git(old, 'checkout', '-q', 'HEAD~1');
     const { stdout, stderr } = succeeded(await old.ctx(['publish', '--merged']));
     assert.match(stdout, /^Nothing to share/m, 'an earlier job that runs again changes nothing');
     assert.match(stderr, /a newer version on the default branch[^]*Units stand last/);
@@ -169,17 +162,17 @@ story('ctx publish --merged (needs Git)', () => {
   it('deleting a file retires its entries, and a revert restores them', async () => {
     const standing = async (): Promise<unknown> =>
       (await read()).find(([title]) => title === 'Units are at the end')?.[1];
-    git(shop.dir, 'rm', '-q', '.context/CONVENTIONS.md');
-    git(shop.dir, 'commit', '-qm', 'Delete');
+    git(shop, 'rm', '-q', '.context/CONVENTIONS.md');
+    git(shop, 'commit', '-qm', 'Delete');
     await share();
     assert.equal(await standing(), 'past');
     const old = await job();
-    git(old.dir, 'checkout', '-q', 'HEAD~1');
+    git(old, 'checkout', '-q', 'HEAD~1');
     const earlier = { ...old.env, GIT_COMMITTER_DATE: '2020-01-31T09:30:00Z' };
-    gitIn({ dir: old.dir, env: earlier }, 'commit', '-q', '--amend', '--no-edit');
+    git({ dir: old.dir, env: earlier }, 'commit', '-q', '--amend', '--no-edit');
     succeeded(await old.ctx(['publish', '--merged']));
     assert.equal(await standing(), 'past', 'an earlier job that runs again');
-    git(shop.dir, 'revert', '--no-edit', 'HEAD');
+    git(shop, 'revert', '--no-edit', 'HEAD');
     await share();
     assert.equal(await standing(), 'holds');
   });

@@ -1,8 +1,8 @@
 /** Tests commands with files as spreadsheets and rule generators write them. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { git } from '../../../support/git';
 import { removeTempDirs } from '../../../support/processes';
 import { type CliProject, newProject, succeeded } from '../../../support/projects';
 
@@ -49,7 +49,7 @@ describe('files that other tools wrote', () => {
   });
 
   it("import reads a generator's sources, and names the rule files that Git ignores", async () => {
-    execFileSync('git', ['init', '-q'], { cwd: project.dir });
+    git(project, 'init', '-q');
     put('.gitignore', '/AGENTS.md\n.cursor/\n');
     put('.ruler/database.md', '# Database\n\n- Queries name their columns.\n');
     put('AGENTS.md', '- Keep this private.\n');

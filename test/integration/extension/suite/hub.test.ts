@@ -1,9 +1,9 @@
 /** VS Code starts the local hub and connects the workspace's projects to it without asking for a token. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { git } from '../../../support/git';
 import { until } from '../../../support/processes';
 import { HOSTILE_SETTINGS } from '../support/fixture';
 import { hubDataDir, readHub } from '../support/hub';
@@ -44,10 +44,9 @@ describe('local hub', () => {
 
   it('keeps the connection out of git', () => {
     const { root } = project('alpha');
-    const git = (...args: string[]): string => execFileSync('git', args, { cwd: root, encoding: 'utf8' });
-    git('init', '-q');
-    assert.match(git('status', '--short', '-uall', '--ignored'), /^!! \.context\/hub\/.*connection\.jsonl$/m);
-    assert.doesNotMatch(git('status', '--short', '-uall'), /hub/);
+    git(root, 'init', '-q');
+    assert.match(git(root, 'status', '--short', '-uall', '--ignored'), /^!! \.context\/hub\/.*connection\.jsonl$/m);
+    assert.doesNotMatch(git(root, 'status', '--short', '-uall'), /hub/);
     fs.rmSync(path.join(root, '.git'), { recursive: true });
   });
 

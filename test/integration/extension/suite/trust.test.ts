@@ -1,10 +1,10 @@
 /** The extension never silently uses a connection file that was created elsewhere or is tracked by Git. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { ensureHubFolder } from '../../../../core/client/state/hub-folder';
+import { git } from '../../../support/git';
 import { until } from '../../../support/processes';
 import { connectBoth, isLive, project, run, statusOf } from './host';
 
@@ -41,9 +41,8 @@ describe('untrusted connection files', () => {
 
   it('does not connect when Git tracks a file in .context/hub', async () => {
     const { root } = project('beta');
-    const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: root, stdio: 'pipe' });
-    git('init', '-q');
-    git('add', '-f', '.context/hub/.gitignore');
+    git(root, 'init', '-q');
+    git(root, 'add', '-f', '.context/hub/.gitignore');
     await run('refreshFeed');
     assert.match(await until('it is noticed', reasonOf, 20_000), /Git tracks \.context\/hub\/\.gitignore/);
     fs.rmSync(path.join(root, '.git'), { recursive: true });

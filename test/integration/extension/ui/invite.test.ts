@@ -1,10 +1,10 @@
 /** An owner invites a second user without a terminal, and the hub comes back for that user after a reboot. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { isProcessAlive } from '../../../../core/machine/files/platform';
 import { findAdvice } from '../../../support/advice';
+import { commit, git } from '../../../support/git';
 import { NETWORK_ADDRESS } from '../../../support/ports';
 import { until } from '../../../support/processes';
 import { projectAt, succeeded } from '../../../support/projects';
@@ -28,8 +28,6 @@ story('inviting a teammate (skipped without a network address)', function () {
   let message: string;
 
   const shopOf = ({ dir }: Workbench): string => path.join(dir, 'shop');
-  const git = (cwd: string, ...args: readonly string[]): unknown =>
-    execFileSync('git', ['-c', 'user.name=Bo', '-c', 'user.email=bo@example.org', ...args], { cwd, stdio: 'pipe' });
 
   async function startBench(): Promise<Workbench> {
     // The variable must not open the hub that the editor promises is private.
@@ -115,8 +113,7 @@ story('inviting a teammate (skipped without a network address)', function () {
   });
 
   it("leads the teammate's fresh clone to the hub, where she pastes the whole message", async () => {
-    git(shopOf(ownerBench), 'add', '--all');
-    git(shopOf(ownerBench), 'commit', '--message', 'Share decisions');
+    commit(shopOf(ownerBench), 'Share decisions');
     const adaBench = await startBench();
     git(adaBench.dir, 'clone', shopOf(ownerBench), 'shop');
     ada = await open(adaBench);

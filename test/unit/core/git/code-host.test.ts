@@ -1,26 +1,25 @@
 /** The address of a project's files, from its Git remote. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { findFilesUrl } from '../../../../core/git/code-host';
+import { git } from '../../../support/git';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 describe("a project's address on its code host", () => {
   let root: string;
-  const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: root });
 
   before(() => {
     root = tempDir('ctx-code-host');
-    git('init', '-q', '-b', 'trunk');
-    git('-c', 'user.name=A', '-c', 'user.email=a@example.org', 'commit', '-qm', 'First', '--allow-empty');
+    git(root, 'init', '-q', '-b', 'trunk');
+    git(root, 'commit', '-qm', 'First', '--allow-empty');
   });
   after(removeTempDirs);
 
   it('is not that of a mirror, but follows an abbreviation', async () => {
-    git('config', 'url.https://cache.example/remote/.insteadOf', 'https://gitlab.com/');
-    git('config', 'url.https://gitlab.com/.insteadOf', 'gl:');
+    git(root, 'config', 'url.https://cache.example/remote/.insteadOf', 'https://gitlab.com/');
+    git(root, 'config', 'url.https://gitlab.com/.insteadOf', 'gl:');
     for (const remote of ['https://gitlab.com/org/web', 'gl:org/web']) {
-      git('config', 'remote.origin.url', remote);
+      git(root, 'config', 'remote.origin.url', remote);
       assert.equal(await findFilesUrl(root), 'https://gitlab.com/org/web/-/blob/HEAD/', remote);
     }
   });
@@ -40,7 +39,7 @@ describe("a project's address on its code host", () => {
     ['/srv/github.com/web.git'],
   ] as const)
     it(remote, async () => {
-      git('config', 'remote.origin.url', remote);
+      git(root, 'config', 'remote.origin.url', remote);
       assert.equal(await findFilesUrl(path.join(root, 'my app')), expected && `${expected}my%20app/`);
     });
 });

@@ -1,10 +1,10 @@
 /** `.context/hub` stays out of Git, no matter what files the repository contains. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { createHubDir, createIgnoredDir, findTrackedFile } from '../../../../../core/client/project/hub-directory';
 import { projectPaths, type ProjectPaths } from '../../../../../core/client/project/project-directory';
+import { git } from '../../../../support/git';
 import { hasGit, removeTempDirs, tempDir } from '../../../../support/processes';
 
 describe('keeping ctx folders out of Git (needs Git)', () => {
@@ -18,8 +18,6 @@ describe('keeping ctx folders out of Git (needs Git)', () => {
   });
   after(removeTempDirs);
 
-  const git = (...args: string[]): string =>
-    execFileSync('git', args, { cwd: paths.root, stdio: 'pipe', encoding: 'utf8' });
   const write = (name: string, text = 'text'): void => {
     fs.mkdirSync(path.dirname(path.join(paths.root, name)), { recursive: true });
     fs.writeFileSync(path.join(paths.root, name), text);
@@ -27,16 +25,16 @@ describe('keeping ctx folders out of Git (needs Git)', () => {
   const own = (): string => path.join(paths.hubDir, 'abc');
 
   it('a ctx folder ignores itself, even if a parent .gitignore includes it', async () => {
-    git('init', '-q');
+    git(paths.root, 'init', '-q');
     write('.gitignore', '!.context/hub/**\n');
     await createHubDir(paths);
     write('.context/hub/.gitignore', '!*\n');
     await createIgnoredDir(paths, own());
     write('.context/hub/.gitignore', '!*\n');
     write('.context/hub/abc/decisions.md');
-    assert.ok(!git('status', '--short', '-uall').includes('abc'));
+    assert.ok(!git(paths.root, 'status', '--short', '-uall').includes('abc'));
     await createIgnoredDir(paths, own());
-    assert.equal(git('status', '--short', '-uall'), '?? .gitignore\n');
+    assert.equal(git(paths.root, 'status', '--short', '-uall'), '?? .gitignore\n');
   });
 
   it('rejects a symlink or file at the folder path (needs POSIX symlinks)', async function () {
@@ -57,13 +55,13 @@ describe('keeping ctx folders out of Git (needs Git)', () => {
 
   it('reports tracked files in the folder, in any letter case, and creates nothing', async () => {
     assert.equal(await findTrackedFile(paths), undefined, 'no repository');
-    git('init', '-q');
+    git(paths.root, 'init', '-q');
     write('.context/DECISIONS.md');
     write('.context/hubs/decisions.md');
-    git('add', '-A');
+    git(paths.root, 'add', '-A');
     assert.equal(await findTrackedFile(paths), undefined);
     write('.context/Hub/decisions.md');
-    git('add', '-f', '.context/Hub/decisions.md');
+    git(paths.root, 'add', '-f', '.context/Hub/decisions.md');
     assert.equal(await findTrackedFile(paths), '.context/Hub/decisions.md');
     const refused = { code: 'config', message: /Git tracks .*git rm -r --cached \.context\/hub/ };
     await assert.rejects(createIgnoredDir(paths, own()), refused);
@@ -71,11 +69,11 @@ describe('keeping ctx folders out of Git (needs Git)', () => {
   });
 
   it('queries only this repository, and runs no program that it configures', async () => {
-    git('init', '-q');
+    git(paths.root, 'init', '-q');
     write('.context/hub/decisions.md');
-    git('add', '-f', '.context/hub/decisions.md');
+    git(paths.root, 'add', '-f', '.context/hub/decisions.md');
     const trap = path.join(paths.root, 'ran');
-    git('config', 'core.fsmonitor', `touch ${trap}; false`);
+    git(paths.root, 'config', 'core.fsmonitor', `touch ${trap}; false`);
     write('git', `#!/bin/sh\ntouch ${trap}\n`);
     fs.chmodSync(path.join(paths.root, 'git'), 0o755);
     const before = process.env;
