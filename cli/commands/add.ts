@@ -21,7 +21,14 @@ import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/er
 import { toTitleLine } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
 import { getEntryStatus } from '../../core/entry/status';
-import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
+import {
+  addCommand,
+  collectValues,
+  createNoticePrinter,
+  formatJsonOutput,
+  sanitizeLine,
+  sanitizeTitle,
+} from '../common/output';
 import { createPrompter } from '../common/prompts';
 import { type AddFlags, readEntryInput } from './add-input';
 import { addInEditor, addWithPrompts, type EntryText } from './add-interactive';
@@ -240,11 +247,6 @@ Exit codes:
       entry wasn't shared because it may contain a secret
   73  The file can't be written
   75  Saved and queued, but not shared yet`;
-
-const collectValues = (value: string, previousValues: readonly string[] = []): readonly string[] => [
-  ...previousValues,
-  value,
-];
 
 function addTypeCommand(parent: Command, name: string, type: EntryType, context: CommandContext): void {
   const { description, flags, example } = TYPE_HELP[type];

@@ -6,7 +6,13 @@ import { escapeLine, escapeInvisible } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findSecret } from '../../core/protocol/secret-scanner';
 
-export { addCommand, printResult, formatJsonOutput, type JsonFlag } from '../../core/command-line/program';
+export {
+  addCommand,
+  collectValues,
+  printResult,
+  formatJsonOutput,
+  type JsonFlag,
+} from '../../core/command-line/program';
 export { pluralize } from '../../core/base/units';
 
 /** Escapes untrusted text, such as an entry or file name, for display on one line. */

@@ -110,6 +110,9 @@ export function groupCommands(parent: Command, groups: CommandGroups, briefGroup
 export const addCommand = (program: Command, name: string, description: string, extraHelp: string): Command =>
   program.command(name).description(description).addHelpText('after', extraHelp.trimEnd());
 
+/** Collects the values of a repeatable option. */
+export const collectValues = (value: string, values: readonly string[] = []): readonly string[] => [...values, value];
+
 /** The `--json` option, which is accepted by every command that prints a result. */
 export interface JsonFlag {
   readonly json?: boolean;

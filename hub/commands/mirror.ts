@@ -1,6 +1,7 @@
 /** `ctx hub mirror`: adds, lists, updates and removes the repositories that the hub publishes itself. */
 import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
+import { collectValues } from '../../core/command-line/program';
 import { requireProjectName } from '../../core/client/project/project-name';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { hasLogin, hideLogins, normalizeRemoteUrl } from '../../core/git/remote-url';
@@ -279,20 +280,18 @@ Examples:
   $ ctx hub mirror --archive shop
 `;
 
-const collect = (value: string, values: readonly string[] = []): readonly string[] => [...values, value];
-
 export function addMirrorCommand(hub: Command, context: HubCommandContext): void {
   addHubCommand<MirrorFlags>(hub, context, 'mirror', 'Publish what is merged in a repository', HELP, runMirror)
     .argument('[url]', 'Address of the Git repository to mirror')
     .option('--project <name>', 'Project name (default: the one its clones use)')
     .option('--branch <name>', 'Branch to follow (default: HEAD, the default branch)')
     .option('--folder <path>', "The project's folder in a monorepo")
-    .option('--records <path>', 'ADR folder to read instead of the usual ones (repeatable)', collect)
+    .option('--records <path>', 'ADR folder to read instead of the usual ones (repeatable)', collectValues)
     .option('--find-records', 'Read the usual ADR folders again, after --records')
     .option('--org <url>', 'Mirror a GitHub or Gitea organization, or a GitLab group')
     .option('--token-file <file>', 'File with a read-only token for --org')
-    .option('--include <glob>', 'With --org, only these repositories (repeatable)', collect)
-    .option('--exclude <glob>', 'With --org, not these repositories (repeatable)', collect)
+    .option('--include <glob>', 'With --org, only these repositories (repeatable)', collectValues)
+    .option('--exclude <glob>', 'With --org, not these repositories (repeatable)', collectValues)
     .option('--private', 'With --org, also private repositories')
     .option('--no-private', 'Undo --private')
     .option('--dry-run', 'Only show what the mirror would do')

@@ -6,6 +6,7 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
+import { collectValues } from '../../core/command-line/program';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import { pluralize } from '../../core/base/units';
 import { assertNotClusterNode } from '../cluster/node-data';
@@ -141,11 +142,7 @@ Examples:
 export function addRestoreCommand(hub: Command, context: HubCommandContext): void {
   addHubCommand(hub, context, 'restore', 'Restore a stopped hub from a backup', HELP, runRestore)
     .argument('<dir>', 'Directory created by "ctx hub backup"')
-    .option(
-      '--audit-file <file>',
-      'Audit log to replay if the data directory was lost (repeatable)',
-      (file: string, files: readonly string[] | undefined) => [...(files ?? []), file],
-    )
+    .option('--audit-file <file>', 'Audit log to replay if the data directory was lost (repeatable)', collectValues)
     .option('--force', 'Restore a cluster node as a single-node hub. Use only if the whole cluster is lost')
     .option('--yes', "Don't ask for confirmation");
 }

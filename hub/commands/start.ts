@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { getErrorMessage, HubError } from '../../core/base/errors';
+import { collectValues } from '../../core/command-line/program';
 import { DEFAULT_PORT } from '../../core/base/limits';
 import { isOpenToOthers, isProcessAlive, processStartTime } from '../../core/machine/files/platform';
 import { type HubFile, hubLockPath } from '../../core/machine/local-hub/hub-file';
@@ -52,11 +53,6 @@ Examples:
   $ ctx hub start --engine postgres --engine-url-file /etc/ctx/database.url \\
       --secrets /etc/ctx/secrets`;
 
-const collect = (value: string, previousValues: readonly string[] = []): readonly string[] => [
-  ...previousValues,
-  value,
-];
-
 export function addStartCommand(hub: Command, context: HubCommandContext): void {
   addCommonFlags(hub.command('start').description('Start a hub'))
     .option('--daemon', 'Run in the background, and return when the hub is ready')
@@ -69,20 +65,20 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
     .option('--port <n>', `Port to listen on, or 0 for any free port (default: ${DEFAULT_PORT})`)
     .option('--advertise <address>', 'Address that clients and other nodes use to reach this hub')
     .option('--public-address <addresses>', 'Addresses to give to users and CI jobs, such as a load balancer')
-    .option('--allow-origin <origin>', 'Web origin that is allowed to connect (repeatable)', collect)
+    .option('--allow-origin <origin>', 'Web origin that is allowed to connect (repeatable)', collectValues)
     .optionsGroup('TLS:')
     .option('--tls-cert <file>', "PEM certificate chain for browsers (ctx clients don't need one)")
     .option('--tls-key <file>', 'PEM private key for the certificate')
-    .option('--behind-proxy <range>', 'Address or range of a proxy that terminates TLS (repeatable)', collect)
+    .option('--behind-proxy <range>', 'Address or range of a proxy that terminates TLS (repeatable)', collectValues)
     .optionsGroup('Company sign-in:')
     .option('--sso-issuer <url>', "Issuer of your company's OpenID provider")
     .option('--sso-client-id <id>', 'Client ID of the native app that you registered there')
-    .option('--sso-require <claim=value>', 'Claim that every user must have (repeatable)', collect)
-    .option('--sso-require-any <claim=value>', 'Claims of which a user needs at least one (repeatable)', collect)
+    .option('--sso-require <claim=value>', 'Claim that every user must have (repeatable)', collectValues)
+    .option('--sso-require-any <claim=value>', 'Claims of which a user needs at least one (repeatable)', collectValues)
     .option('--sso-allow-everyone', 'Admit every account at the provider')
     .option('--sso-max-age <time>', 'How long access lasts without a new ID token (default: 7d)')
     .option('--sso-required', 'Disable invitations and remote use of the admin token to register')
-    .option('--sso-scope <scope>', 'Additional scope to request (repeatable)', collect)
+    .option('--sso-scope <scope>', 'Additional scope to request (repeatable)', collectValues)
     .option('--sso-redirect-uri <url>', 'Registered redirect address (default: http://127.0.0.1/callback)')
     .option('--sso-desktop-secret <text>', "A desktop client's secret, which the hub gives to anyone")
     .optionsGroup('Semantic search:')

@@ -1,6 +1,6 @@
 /** Declares `ctx ci`. The implementations load on demand. */
 import { type Command, Option } from 'commander';
-import { addCommand } from '../../common/output';
+import { addCommand, collectValues } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import type { CheckJobOptions } from './check-job';
 import type { CiSetupOptions } from './setup';
@@ -44,8 +44,6 @@ Example:
   $ ctx ci update --auto-merge`;
 
 const AUTO_MERGE_HELP = 'Merge updates automatically if their source is reviewed';
-
-const collectValues = (value: string, previousValues: readonly string[] = []): string[] => [...previousValues, value];
 
 export function addTo(program: Command, context: CommandContext): void {
   const ciCommand = addCommand(program, 'ci', 'Set up and run jobs on GitHub, Gitea or GitLab', HELP);

@@ -28,6 +28,7 @@ import { trySync } from '../../common/hub-operations';
 import { sendFromWorktrees } from '../../common/open-checkout';
 import {
   addCommand,
+  collectValues,
   printResult,
   formatJsonOutput,
   createNoticePrinter,
@@ -418,7 +419,7 @@ export function addShareCommand(parent: Command, name: 'share' | 'publish', cont
     .option(
       '--type <types>',
       'Share all new and edited entries of these types, such as decision,learning',
-      (value: string, values: readonly string[] | undefined) => [...(values ?? []), value],
+      collectValues,
     )
     .option('--rules', 'Share all new, edited and deleted rules')
     .option('--merged', 'Share all new, edited and deleted entries (for CI jobs)')

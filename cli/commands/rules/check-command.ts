@@ -1,6 +1,6 @@
 /** Declares `ctx check`. The implementation loads on demand, so that help and completion stay fast. */
 import { type Command, Option } from 'commander';
-import { addCommand } from '../../common/output';
+import { addCommand, collectValues } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import type { RunCheckOptions } from './run-check';
 import { SUMMARIES } from '../summaries';
@@ -35,7 +35,7 @@ export function addTo(program: Command, context: CommandContext): void {
     .option('--base <ref>', 'Check all changes since this branch diverged from <ref>')
     .option('--staged', 'Check staged changes, as in a pre-commit hook')
     .addOption(new Option('--all', 'Check whole files, including old violations').conflicts(['base', 'staged']))
-    .option('--rule <name>', 'Check only this rule (repeatable)', (name, names?: string[]) => [...(names ?? []), name])
+    .option('--rule <name>', 'Check only this rule (repeatable)', collectValues)
     .addOption(new Option('--fix', "Apply the rules' fixes, then check again").conflicts('staged'))
     .option('--strict', 'Exit with code 1 for warnings as well as errors')
     .addOption(new Option('--format <format>', 'Output format').choices(['text', 'json', 'github']).conflicts('json'))

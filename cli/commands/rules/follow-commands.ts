@@ -1,6 +1,6 @@
 /** Declares the commands that follow rule sources and record exceptions. Their implementations load on demand. */
 import type { Command } from 'commander';
-import { addCommand, type JsonFlag } from '../../common/output';
+import { addCommand, collectValues, type JsonFlag } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import type { OffOptions } from './exceptions';
 import type { FollowOptions, UpdateOptions } from './follow';
@@ -37,8 +37,6 @@ Examples:
   $ ctx rules off timestamptz "Frozen schema" --path db/legacy/ \\
       --until 2030-03-31`;
 
-const appendValue = (value: string, values: readonly string[] = []): readonly string[] => [...values, value];
-
 /**
  * Adds the subcommands. Each action also reads its parent's options, because `ctx rules` has its own `--json` option
  * and Commander matches that one first.
@@ -52,7 +50,7 @@ export function addFollowCommands(rulesCommand: Command, context: CommandContext
     .option('--name <name>', "Prefix for the followed rules' IDs. Defaults to the source's name")
     .option('--ref <ref>', 'A branch, tag or commit of the Git repository')
     .option('--folder <path>', 'Follow only the rules in this folder within the source')
-    .option('--only <rules>', 'Follow only these comma-separated rules', appendValue)
+    .option('--only <rules>', 'Follow only these comma-separated rules', collectValues)
     .option('--dry-run', "Only try the source's rules on today's code and recent commits")
     .action(async (source: string | undefined, _options: unknown, command: Command) => {
       const { followSource, listOfferedSources } = await import('./follow');
@@ -77,7 +75,7 @@ export function addFollowCommands(rulesCommand: Command, context: CommandContext
   addSubcommand('off', 'Turn a rule off for this project', OFF_HELP)
     .argument('<rule>', 'A rule ID or name')
     .argument('<reason>', "Why the rule doesn't apply here")
-    .option('--path <glob>', 'Turn the rule off only for these files (repeatable)', appendValue)
+    .option('--path <glob>', 'Turn the rule off only for these files (repeatable)', collectValues)
     .option('--until <date>', 'The last day of the exception, as YYYY-MM-DD')
     .action(async (rule: string, reason: string, _options: unknown, command: Command) => {
       await (await import('./exceptions')).turnRuleOff(rule, reason, command.optsWithGlobals<OffOptions>(), context);
