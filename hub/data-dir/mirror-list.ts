@@ -1,15 +1,10 @@
 /** `mirrors.json`: the repositories that this hub process mirrors. Their addresses stay out of the replicated state. */
-import path from 'node:path';
 import * as z from 'zod';
-import { HubError, onHubError } from '../../core/base/errors';
-import { tryParseJson } from '../../core/base/try-parse-json';
 import { hasLogin, hideLogins } from '../../core/git/remote-url';
 import { projectSchema } from '../../core/protocol/schemas';
 import { commitSchema } from '../../core/protocol/mirror';
 import type { Disk } from './disk';
-import { readWholeFile, removeIfExists, replaceWholeFile } from './durable-file';
-
-const FORMAT = 1;
+import { type ListFile, readListFile, readMergedLists, writeListFile } from './list-file';
 
 /** The point in the branch and in the log after which a mirror publishes records as documents. */
 const baselineSchema = z.object({
@@ -64,45 +59,29 @@ const storedMirrorSchema = mirrorSettingsSchema.extend({
 });
 export type StoredMirror = Readonly<z.infer<typeof storedMirrorSchema>>;
 
-const listSchema = z.object({ format: z.literal(FORMAT), mirrors: z.array(storedMirrorSchema) });
-
-const getListFile = (dataDir: string): string => path.join(dataDir, 'mirrors.json');
+const MIRROR_LIST: ListFile<StoredMirror> = {
+  name: 'mirrors',
+  format: 1,
+  itemSchema: storedMirrorSchema,
+  getKey: ({ project }) => project,
+  consequence: 'no mirror is running',
+};
 
 /** @throws HubError `bad_data` if the file is invalid */
-export async function readMirrorList(disk: Disk, dataDir: string): Promise<readonly StoredMirror[]> {
-  const file = getListFile(dataDir);
-  const bytes = await readWholeFile(disk, file);
-  const mirrors = bytes === undefined ? [] : listSchema.safeParse(tryParseJson(bytes.toString())).data?.mirrors;
-  if (mirrors !== undefined) return mirrors;
-  throw new HubError('bad_data', `${file} is corrupt, or was written by a newer ctx, so no mirror is running.`, {
-    advice: 'Copy it from a backup, or delete it and add the mirrors again.',
-  });
-}
+export const readMirrorList = (disk: Disk, dataDir: string): Promise<readonly StoredMirror[]> =>
+  readListFile(MIRROR_LIST, disk, dataDir);
 
 export const writeMirrorList = (disk: Disk, dataDir: string, mirrors: readonly StoredMirror[]): Promise<void> =>
-  mirrors.length === 0
-    ? removeIfExists(disk, getListFile(dataDir))
-    : replaceWholeFile(
-        disk,
-        getListFile(dataDir),
-        Buffer.from(`${JSON.stringify({ format: FORMAT, mirrors }, null, 2)}\n`),
-      );
+  writeListFile(MIRROR_LIST, disk, dataDir, mirrors);
 
 /** An older log lacks later redactions, so a pass would publish their text again, all the more if it was once allowed. */
 export const pauseMirror = (mirror: StoredMirror): StoredMirror => ({ ...mirror, paused: true, allowed: [] });
 
-/**
- * Reads the lists of several data directories, for a backup or a restore. An invalid list must not stop either.
- * @param dataDirs the last one wins if several have the same project
- */
+/** Reads the mirrors for a backup or a restore. See {@link readMergedLists}. */
 export async function readPausedMirrors(disk: Disk, ...dataDirs: readonly string[]): Promise<readonly StoredMirror[]> {
-  const mirrors = new Map<string, StoredMirror>();
-  for (const dataDir of dataDirs) {
-    for (const mirror of await readMirrorList(disk, dataDir).catch(onHubError(() => [], 'bad_data')))
-      mirrors.set(mirror.project, {
-        ...pauseMirror(mirror),
-        url: hasLogin(mirror.url) ? hideLogins(mirror.url) : mirror.url,
-      });
-  }
-  return [...mirrors.values()];
+  const mirrors = await readMergedLists(MIRROR_LIST, disk, dataDirs);
+  return mirrors.map((mirror) => ({
+    ...pauseMirror(mirror),
+    url: hasLogin(mirror.url) ? hideLogins(mirror.url) : mirror.url,
+  }));
 }
