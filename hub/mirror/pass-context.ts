@@ -61,6 +61,9 @@ export const getRemote = async (
   { url, member }: Pick<MirrorSettings, 'url' | 'member'>,
 ): Promise<Remote> => ({ url, token: member && (await organizations.readToken(member)) });
 
-/** A clone is only a cache. If Git can't read it, which has the code `config`, `work` runs again with a new one. */
-export const retryWithNewClone = <T>(clone: string, work: () => Promise<T>): Promise<T> =>
-  work().catch(onHubError(() => removeClone(clone).then(work), 'config'));
+/**
+ * A clone is only a cache. If Git can't read it, which has the code `config`, `work` runs again with a new one.
+ * @param retry replaces the second run, if `work` doesn't fetch the clone itself
+ */
+export const retryWithNewClone = <T>(clone: string, work: () => Promise<T>, retry = work): Promise<T> =>
+  work().catch(onHubError(() => removeClone(clone).then(retry), 'config'));

@@ -1,13 +1,12 @@
 /** Works out a new mirror's settings, and what its first pass would do. It changes nothing but the private clone. */
 import * as z from 'zod';
-import { onHubError } from '../../core/base/errors';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { projectSchema } from '../../core/protocol/schemas';
 import type { Membership, MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { ClientDirectory } from '../state/client-directory';
 import { createUnrelatedError, parseBranchName } from './address';
 import { chooseProject, type Newcomer } from './choose-project';
-import { type CloneSource, removeClone } from './clones';
+import type { CloneSource } from './clones';
 import type { BranchTip, PassPlan, PassReport, ProjectInfo, Remote } from './messages';
 import { getRemote, isArchived, type PassContext, retryWithNewClone } from './pass-context';
 import { findBaseline, findLastCommit } from './run-pass';
@@ -134,11 +133,8 @@ export async function previewMirror(
     mayLackRecords: previous !== undefined && existing === undefined && request.records === undefined && !isUnrelated,
   };
   const plan = (): Promise<PassPlan> => process.call('plan', planRequest, signal);
-  const planWithNewClone = (): Promise<PassPlan> =>
-    removeClone(planRequest.clone)
-      .then(() => fetchBranch(context, remote, choice, signal))
-      .then(plan);
-  const { versions: _, ...report } = await plan().catch(onHubError(planWithNewClone, 'config'));
+  const fetchAndPlan = (): Promise<PassPlan> => fetchBranch(context, remote, choice, signal).then(plan);
+  const { versions: _, ...report } = await retryWithNewClone(planRequest.clone, plan, fetchAndPlan);
   return {
     ...report,
     settings: { ...settings, baseline: report.baseline },
