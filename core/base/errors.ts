@@ -110,7 +110,7 @@ export const CONNECT_STEPS = ['address', 'dns', 'tcp', 'tls', 'http', 'auth', 'p
 export type ConnectStep = (typeof CONNECT_STEPS)[number];
 
 /** Identifies a failure that code reacts to and that shares its error code with others. Messages are only for people. */
-type ErrorSubcode = 'unknown_entry' | 'outside_project' | 'invalid_value' | 'hub_not_running' | 'project_taken';
+type ErrorSubcode = 'unknown_entry' | 'outside_project' | 'invalid_value' | 'hub_not_running';
 
 export interface HubErrorOptions {
   readonly subcode?: ErrorSubcode;

@@ -1,5 +1,5 @@
 /** Chooses the project of a new mirror: the one that the repository's clones use, and never another repository's. */
-import { HubError } from '../../core/base/errors';
+import { HubError, type HubErrorOptions } from '../../core/base/errors';
 import type { Membership } from '../data-dir/mirror-list';
 import type { ClientDirectory } from '../state/client-directory';
 import type { ClientRecord } from '../state/records';
@@ -14,8 +14,20 @@ export interface Newcomer {
   readonly isReserved: (project: string) => boolean;
 }
 
+/** A repository can't be mirrored until an operator chooses its project. */
+export class ProjectTakenError extends HubError {
+  /** @param reason the explanation alone, for an organization's list of problems */
+  constructor(
+    readonly reason: string,
+    problem = reason,
+    options?: HubErrorOptions,
+  ) {
+    super('config', problem, options);
+  }
+}
+
 const askForProject = (reason: string, advice = 'Name it with --project <name>.'): HubError =>
-  new HubError('config', `Which project is this? ${reason}`, { advice, subcode: 'project_taken' });
+  new ProjectTakenError(reason, `Which project is this? ${reason}`, { advice });
 
 const getRepository = ({ repository, mirror }: ClientRecord): string | undefined => repository ?? mirror?.repository;
 
@@ -55,9 +67,9 @@ export async function chooseProject(
   if (usedNames.includes(project)) return project;
   if (records.some((record) => record.project === project && record.repository !== undefined))
     throw askForProject(`Another repository shares as ${project}.`);
+  if (newcomer === undefined || project === pastMirror?.project) return project;
   // Nobody looks at what an organization adds later, so any sign of use is enough.
   const isUsed = records.some((record) => record.project === project) || (await hasEntries(project));
-  if (newcomer !== undefined && isUsed && project !== pastMirror?.project)
-    throw askForProject(`The hub already has a project named ${project}.`);
+  if (isUsed) throw askForProject(`The hub already has a project named ${project}.`);
   return project;
 }

@@ -5,6 +5,7 @@ import { shellCommand } from '../../../core/base/shell-quote';
 import { pluralize } from '../../../core/base/units';
 import { toProjectName } from '../../../core/entry/entry';
 import type { Organization } from '../../data-dir/organization-list';
+import { ProjectTakenError } from '../choose-project';
 import type { MirrorService } from '../mirror-service';
 import { isArchived, toHubError } from '../pass-context';
 import type { MirrorPreview } from '../preview';
@@ -66,17 +67,14 @@ export interface PlanOptions {
 const getDefaultProject = ({ name }: Repository): string => toProjectName(path.posix.basename(name));
 
 export function describeFailure(organization: Organization, name: string, error: unknown): RepositoryProblem {
-  const { code, subcode, problem, message } = toHubError(error);
-  if (subcode !== 'project_taken') return { name, message, code };
+  const { code, message } = toHubError(error);
+  if (!(error instanceof ProjectTakenError)) return { name, message, code };
   const command = shellCommand`ctx hub mirror ${getCloneUrl(organization, name)}`;
-  return {
-    name,
-    message: `${problem.replace('Which project is this? ', '')} To name its project: ${command} --project <name>`,
-  };
+  return { name, message: `${error.reason} To name its project: ${command} --project <name>` };
 }
 
 export const createTakenError = (project: string): HubError =>
-  new HubError('config', `${project} already has another mirror.`, { subcode: 'project_taken' });
+  new ProjectTakenError(`${project} already has another mirror.`);
 
 /** Says what a new mirror would take from its project, which only an operator may decide. */
 function describeLoss({ retired, replaces, settings: { project } }: MirrorPreview): string | undefined {
