@@ -19,7 +19,7 @@ export interface VerbatimToken {
 }
 
 const LABEL = String.raw`\[\^([^\s[\]]{1,100})\]`;
-/** A footnote goes on with the lines right below it, and with indented paragraphs. */
+/** A footnote includes the lines directly below it, and any indented paragraphs that follow. */
 const FOOTNOTE = new RegExp(
   String.raw`^ {0,3}${LABEL}:[ \t]*(.*(?:\n(?! {0,3}\[\^|[#>\x60]|[-*+] )[ \t]*\S.*|\n{2,9}(?: {4}|\t).*)*)`,
 );

@@ -62,7 +62,7 @@ export const getBackoffPath = (env: Env, connection: Connection): string => `${g
 
 /**
  * Part of the records that let a command skip its own session. Versions before 0.8.0 share the cache, but don't store
- * which projects are archived, so their sessions can't stand in for one of this version.
+ * which projects are archived, so this version can't rely on their sessions.
  */
 export const SESSION_FORMAT = 2;
 
