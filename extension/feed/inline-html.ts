@@ -2,6 +2,7 @@
 import type { Citation } from '../../core/code-links/citations';
 import { EMBEDDED_IMAGE_NOTE, isOmittedImage } from '../../core/entry/embedded-images';
 import { hidesDestination } from '../../core/entry/link-labels';
+import { toAnchorId } from '../../core/entry/page-anchors';
 import { splitAtPaths } from '../../core/entry/path-words';
 import { replaceSymbols } from '../../core/entry/text-symbols';
 import { toSafeLink } from '../../core/entry/untrusted-markdown';
@@ -46,9 +47,6 @@ export interface Destination {
 const LINE_PART = /.{1,1500}(?!\S)|[^]{1,1500}?(?=\n|$)|[^]{1,1500}/g;
 
 const proseToHtml = (text: string): string => escapeHtml(replaceSymbols(text));
-
-/** An author's anchors have a prefix, so that they can't take the place of the page's own. */
-export const toAnchorId = (name: string): string => `text-${name.toLowerCase().replace(/^user-content-/, '')}`;
 
 const toAnchor = (label: string, href: string, tooltip: string): string =>
   `<a href="${escapeHtml(href)}" title="${textToHtml(tooltip)}">${label}</a>`;

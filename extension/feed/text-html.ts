@@ -3,20 +3,13 @@
  * this file and `html-tokens.ts` list. This module has no side effects.
  */
 import type { Token, Tokens } from 'marked';
+import { Footnotes, HeadingSlugs, toAnchorId } from '../../core/entry/page-anchors';
 import { decodeText, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { splitAtReferences } from '../../core/lifecycle/references';
 import { splitField } from './entry-markdown';
 import { type ElementToken, nestElements } from '../../core/entry/html-tokens';
-import {
-  type PageLinks,
-  renderCodeSpan,
-  renderEntryLink,
-  renderImage,
-  renderLink,
-  renderText,
-  toAnchorId,
-} from './inline-html';
+import { type PageLinks, renderCodeSpan, renderEntryLink, renderImage, renderLink, renderText } from './inline-html';
 import { codeToHtml, escapeHtml } from './page-html';
 import type { FootnoteToken, VerbatimToken } from '../../core/entry/page-tokens';
 
@@ -70,9 +63,8 @@ export const renderComment = (text: string): string =>
 export class TextRenderer {
   /** Those at the top level of what was rendered so far. */
   readonly headings: Heading[] = [];
-  private readonly slugCounts = new Map<string, number>();
-  private readonly footnotes = new Map<string, FootnoteToken>();
-  private readonly footnoteNumbers = new Map<FootnoteToken, number>();
+  private readonly slugs = new HeadingSlugs();
+  private readonly footnotes: Footnotes;
   private readonly hasHeadings: boolean;
   /** The page's title is the only first-level heading, so sections that are written as titles move down. */
   private readonly levelShift: number;
@@ -84,8 +76,7 @@ export class TextRenderer {
     const levels = tokens.flatMap((token) => (token.type === 'heading' ? (token as Tokens.Heading).depth : []));
     this.hasHeadings = levels.length > 0;
     this.levelShift = Number(levels.filter((level) => level === 1).length > 1);
-    for (const footnote of tokens.filter(({ type }) => type === 'footnote') as FootnoteToken[])
-      if (!this.footnotes.has(footnote.label)) this.footnotes.set(footnote.label, footnote);
+    this.footnotes = new Footnotes(tokens);
   }
 
   render(): string {
@@ -158,7 +149,7 @@ export class TextRenderer {
       case 'footnoteUse':
         return this.renderFootnoteUse(token as FootnoteToken);
       case 'footnote':
-        return this.footnotes.get((token as FootnoteToken).label) === token ? '' : `<p>${escapeHtml(raw)}</p>`;
+        return this.footnotes.has(token) ? '' : `<p>${escapeHtml(raw)}</p>`;
       case 'comment':
         // A paragraph can't hold a `details` element.
         return (token as Tokens.HTML).block ? renderComment(text) : `<small class="muted">${escapeHtml(raw)}</small>`;
@@ -175,16 +166,9 @@ export class TextRenderer {
     return renderLink(label, { href, title, text: toPlainText(tokens) }, links);
   }
 
-  /** Gives a heading the anchor that GitHub gives it. */
   private toHeading(level: number, tokens: readonly Token[], scope: Scope): string {
     const text = toPlainText(tokens).trim();
-    const slug = text
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{M}\p{N}_ -]/gu, '')
-      .replaceAll(' ', '-');
-    const count = this.slugCounts.get(slug) ?? 0;
-    this.slugCounts.set(slug, count + 1);
-    const id = toAnchorId(count === 0 ? slug : `${slug}-${count}`);
+    const id = toAnchorId(this.slugs.add(text));
     if (scope.depth === 0 && text !== '') this.headings.push({ level, id, text });
     return `<h${level} id="${escapeHtml(id)}">${this.renderTokens(tokens, nest(scope))}</h${level}>`;
   }
@@ -259,24 +243,22 @@ export class TextRenderer {
   }
 
   private renderFootnoteUse({ raw, label }: FootnoteToken): string {
-    const footnote = this.footnotes.get(label);
-    if (footnote === undefined) return escapeHtml(raw);
-    const knownNumber = this.footnoteNumbers.get(footnote);
-    const number = knownNumber ?? this.footnoteNumbers.size + 1;
-    this.footnoteNumbers.set(footnote, number);
-    return `<sup><a href="#note-${number}"${knownNumber === undefined ? ` id="use-${number}"` : ''}>${number}</a></sup>`;
+    const use = this.footnotes.addUse(label);
+    if (use === undefined) return escapeHtml(raw);
+    const { number, isFirst } = use;
+    return `<sup><a href="#note-${number}"${isFirst ? ` id="use-${number}"` : ''}>${number}</a></sup>`;
   }
 
   /** A footnote that nothing refers to comes last, because agents read it too. */
   private renderFootnotes(): string {
     const items: string[] = [];
     // The map grows during this loop, if a footnote uses another.
-    for (const [{ tokens }, number] of this.footnoteNumbers) {
+    for (const [{ tokens }, number] of this.footnotes.used) {
       const backLink = ` <a href="#use-${number}" aria-label="Back to the text">↩\uFE0E</a>`;
       const html = this.renderTokens(tokens, { depth: 1 }).replace(/(?:<\/p>)?$/, `${backLink}$&`);
       items.push(`<li id="note-${number}">${html}</li>`);
     }
-    const unused = [...this.footnotes.values()].filter((footnote) => !this.footnoteNumbers.has(footnote));
+    const unused = this.footnotes.listUnused();
     items.push(...unused.map(({ tokens }) => `<li>${this.renderTokens(tokens, { depth: 1 })}</li>`));
     return items.length === 0 ? '' : `<ol class="footnotes">${items.join('')}</ol>`;
   }

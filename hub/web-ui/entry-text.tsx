@@ -6,10 +6,11 @@ import { useMemo } from 'preact/hooks';
 import { BoundedLexer } from '../../core/entry/bounded-lexer';
 import { omitImageData } from '../../core/entry/embedded-images';
 import { listFrontMatterRows } from '../../core/entry/front-matter-rows';
+import { toAnchorId } from '../../core/entry/page-anchors';
 import { lexPage, toVerbatim } from '../../core/entry/page-tokens';
 import type { EntryDetail } from '../../core/protocol/web-api';
 import { renderTokens, type Scope } from './markdown';
-import { SectionLink, toAnchorId, useSectionScrolling } from './text-anchors';
+import { SectionLink, useSectionScrolling } from './text-anchors';
 import { createTextLinks } from './text-links';
 import { type Heading, TextStructure } from './text-structure';
 

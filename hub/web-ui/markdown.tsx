@@ -6,11 +6,12 @@ import type { Token, Tokens } from 'marked';
 import { type ComponentChildren, h, type JSX } from 'preact';
 import { EMBEDDED_IMAGE_NOTE, isOmittedImage } from '../../core/entry/embedded-images';
 import { type ElementToken, nestElements } from '../../core/entry/html-tokens';
+import { toAnchorId } from '../../core/entry/page-anchors';
 import type { FootnoteToken, VerbatimToken } from '../../core/entry/page-tokens';
 import { MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { colorCode } from './code-colors';
 import { Diagram } from './diagram';
-import { SectionLink, toAnchorId } from './text-anchors';
+import { SectionLink } from './text-anchors';
 import {
   type Destination,
   linkText,
@@ -175,7 +176,7 @@ function renderElement({ name, attributes, tokens }: ElementToken, scope: Scope)
 }
 
 function renderFootnoteUse({ label, raw }: FootnoteToken, { structure, links, isInLink }: Scope): ComponentChildren {
-  const use = structure.addFootnoteUse(label);
+  const use = structure.footnotes.addUse(label);
   if (use === undefined) return raw;
   const { number, isFirst } = use;
   const id = isFirst ? toAnchorId(`fnref-${number}`) : undefined;
@@ -260,7 +261,7 @@ function renderToken(token: Token, outerScope: Scope): ComponentChildren {
     case 'footnoteUse':
       return renderFootnoteUse(token as FootnoteToken, scope);
     case 'footnote':
-      return structure.hasFootnote(token) ? null : <p>{token.raw}</p>;
+      return structure.footnotes.has(token) ? null : <p>{token.raw}</p>;
     default:
       return token.raw;
   }

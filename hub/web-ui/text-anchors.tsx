@@ -1,20 +1,10 @@
 /** Links to a place in a record. The URL names the place in its query, because a fragment is read as a sign-in code. */
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
+import { toAnchorId } from '../../core/entry/page-anchors';
 import { entryHref, navigate } from './state';
 
 const SECTION_PARAM = 'section';
-
-/** The prefix keeps an author's anchor from taking the place of one of the page's own. */
-export const toAnchorId = (name: string): string => `text-${name.toLowerCase().replace(/^user-content-/, '')}`;
-
-/** Returns the anchor that GitHub gives a heading, because authors write their links for that. */
-export const toSlug = (heading: string): string =>
-  heading
-    .trim()
-    .toLowerCase()
-    .replaceAll(/[^\p{L}\p{M}\p{N} _-]/gu, '')
-    .replaceAll(' ', '-');
 
 /** @param section a link's fragment, without the `#` */
 export function sectionHref(sequence: number, section: string): string {
