@@ -160,6 +160,9 @@ export function isClientName(value: string): boolean {
   return value.length <= MAX_CLIENT_LENGTH && CLIENT_NAME_PATTERN.test(value) && !value.includes('..');
 }
 
+/** The start of a mirror's or CI job's client name. The project's name follows. */
+export const REPOSITORY_CLIENT_PREFIX = 'repository@@';
+
 /** Returns the user part of a client name: `ada` for `ada@laptop`. */
 export const getPersonName = (client: string): string => /^([^@]+)@(?!@)/.exec(client)?.[1] ?? client;
 

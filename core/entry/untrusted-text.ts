@@ -1,6 +1,6 @@
 /** Prepares untrusted text for users and agents by making invisible characters visible. Other text is unchanged. */
 import { type EntryKind, getKindInfo } from './entry-kind';
-import { type Flag, type StoredEntry, utf8Length } from './entry';
+import { type Flag, REPOSITORY_CLIENT_PREFIX, type StoredEntry, utf8Length } from './entry';
 import { getStaleNote } from './stale-note';
 import { toReadableText, parseRecordContent } from './record-content';
 
@@ -137,7 +137,7 @@ export const toVisibleText = (text: string): string =>
 export const toPlainTitle = (title: string, maxLength?: number): string =>
   toSingleLine(toVisibleText(title), maxLength);
 
-export const isRepositoryClient = (client: string): boolean => client.startsWith('repository@@');
+export const isRepositoryClient = (client: string): boolean => client.startsWith(REPOSITORY_CLIENT_PREFIX);
 
 /** Replaces the client name of a mirror or CI job, which means nothing to readers. */
 export const formatAuthor = (client: string): string => (isRepositoryClient(client) ? 'the repository' : client);

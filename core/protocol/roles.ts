@@ -1,5 +1,5 @@
 /** User names and roles. */
-import { getPersonName, isProjectName } from '../entry/entry';
+import { getPersonName, isProjectName, REPOSITORY_CLIENT_PREFIX } from '../entry/entry';
 
 export const ROLES = ['reader', 'writer', 'operator'] as const;
 /**
@@ -25,7 +25,7 @@ export const RESERVED_NAMES: ReadonlySet<string> = new Set(['admin', 'control', 
  * used for anything else. The name can't collide with a user's client name, because users' client names never contain
  * `@@`.
  */
-export const repositoryClientName = (project: string): string => `repository@@${project}`;
+export const repositoryClientName = (project: string): string => REPOSITORY_CLIENT_PREFIX + project;
 
 /** Whether a client holds its project's repository token. */
 export const isRepositoryClient = ({ client, project }: Readonly<Record<'client' | 'project', string>>): boolean =>

@@ -3,6 +3,7 @@
  * the admin token must not be enough to obtain one or to cut one off.
  */
 import { HubError } from '../../core/base/errors';
+import { REPOSITORY_CLIENT_PREFIX } from '../../core/entry/entry';
 import { isWithin, type ReadLimits } from '../../core/protocol/read-access';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import type { ClientDirectory } from '../state/client-directory';
@@ -53,7 +54,7 @@ export function checkRevocation(
  * counts, because the hub renames such a client once it is limited to its own project.
  */
 export function checkNotRepositoryName(project: string, client: string): void {
-  if (!client.startsWith('repository@@') && client !== `repository@${project}`) return;
+  if (!client.startsWith(REPOSITORY_CLIENT_PREFIX) && client !== `repository@${project}`) return;
   throw new HubError(
     'forbidden',
     `The name ${client} is reserved for repository tokens. Choose another --client name, or ask an operator to run: ctx hub invite --repository ${project}`,
