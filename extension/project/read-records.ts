@@ -2,7 +2,7 @@
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { checkRecords } from '../../core/client/records/load-records';
 import { classifyStatusText } from '../../core/entry/status';
-import { getFolderStatus, getName, getParent } from '../../core/records/paths';
+import { getFolderStatus, getName, getParent, isInFolder } from '../../core/records/paths';
 import type { DecisionRecord } from '../../core/records/record';
 import type { EntryView } from '../../core/view/entry-view';
 
@@ -60,7 +60,7 @@ export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecor
     const file = files.get(path);
     // A record that was renamed on this branch still has the hub's path.
     if (file === undefined && entry.isRecord !== true) return [];
-    const folder = folders.findLast((name) => `${path}/`.startsWith(`${name}/`)) ?? getParent(path);
+    const folder = folders.findLast((name) => name !== '' && isInFolder(path, name)) ?? getParent(path);
     return { entry, path, folder, actions: file === undefined ? [] : listActions(entry, file) };
   });
   const { compare } = new Intl.Collator('en', { numeric: true });
