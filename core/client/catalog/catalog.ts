@@ -36,7 +36,7 @@ import type { Connection } from '../state/connection-file';
 import { findHubFolder } from '../state/hub-folder';
 import { CatalogSource, type CatalogOptions } from './catalog-source';
 import { type SearchOptions, searchEntries, type Candidates, findCandidates } from './entry-search';
-import { type FeedQuery, type Feed, scanFeed, loadOpenProposals, loadSharedEntries } from './feed';
+import { type FeedQuery, type Feed, scanFeed, loadFeed, loadOpenProposals, loadSharedEntries } from './feed';
 import { type LookupPolicy, type FoundEntry, lookUpEntries, loadByReferences } from './find-entry';
 import { type Listing, sortInFileOrder, listEntries } from './list-entries';
 import { type ProjectContents, loadProjectContents } from './project-contents';
@@ -198,9 +198,8 @@ export class Catalog {
     return this.source.readShared((_, reader) => reader.readHistory(name));
   }
 
-  async feed(query: FeedQuery): Promise<Feed> {
-    const { entries, ...feed } = await this.scanFeed(query);
-    return { ...feed, entries: await this.getShared(entries.map(({ sequence }) => sequence)) };
+  feed(query: FeedQuery): Promise<Feed> {
+    return loadFeed(this.source, query);
   }
 
   /** Like {@link feed}, but without loading the entries, which is enough to count them. */

@@ -79,7 +79,7 @@ function findReplacement(sql: Sqlite, retirement: StoredEntry): ArrivedEntry | u
 /** One pass through the log, from its end. */
 class FeedScan {
   /** The sequence numbers of the arrivals that are drafts of an existing entry. */
-  readonly draftEdits: number[] = [];
+  readonly draftEdits = new Set<number>();
   private arrivals: ArrivedEntry[] = [];
   private readonly backlogs = new Map<string, Backlog>();
 
@@ -89,6 +89,11 @@ class FeedScan {
     const { arrivals, query } = this;
     const imports = [...this.backlogs.values()].filter(isImport);
     return { entries: arrivals.slice(0, query.limit), imports, hasMore: arrivals.length > query.limit };
+  }
+
+  /** Takes a loaded entry, because only its other versions show that a draft has gone back to the text that counts. */
+  isDropped(entry: ReceivedView): boolean {
+    return this.draftEdits.has(entry.sequence) && this.query.isSelected?.(entry) === false;
   }
 
   /** Reads the next step. @returns where the step after it ends, or undefined if the scan is complete */
@@ -155,22 +160,34 @@ class FeedScan {
       if (!isListed || kinds?.includes(arrival.kind) === false || isSelected?.(arrival) === false) continue;
       if (this.isCoveredBy(findReplacement(sql, entry))) continue;
       this.arrivals.push(arrival);
-      if (entry.supersedes !== undefined && isDraft(entry)) this.draftEdits.push(entry.sequence);
+      if (entry.supersedes !== undefined && isDraft(entry)) this.draftEdits.add(entry.sequence);
     }
   }
 }
 
-/** Lists the feed's rows without loading most of their entries, which is enough to count them. */
-export async function scanFeed(source: CatalogSource, query: FeedQuery): Promise<Feed<ArrivedEntry>> {
+async function runScan(source: CatalogSource, query: FeedQuery): Promise<FeedScan> {
   const [scan, cache] = [new FeedScan(query), await source.findCache()];
   for (let end: number | undefined = query.upToSequence ?? Number.MAX_SAFE_INTEGER; end !== undefined;) {
     const stepEnd: number = end;
     await yieldToEventLoop();
     end = await cache?.entries.read((sql) => scan.advance(sql, stepEnd));
   }
-  // Only an entry's other versions tell that a draft has gone back to the text that counts.
-  const drafts = await loadSharedEntries(source, scan.draftEdits);
-  const dropped = new Set(drafts.flatMap((draft) => (query.isSelected?.(draft) === false ? draft.sequence : [])));
+  return scan;
+}
+
+export async function loadFeed(source: CatalogSource, query: FeedQuery): Promise<Feed> {
+  const scan = await runScan(source, query);
+  const { entries: arrivals, ...feed } = scan.result;
+  const sequences = arrivals.map(({ sequence }) => sequence);
+  const entries = await loadSharedEntries(source, sequences);
+  return { ...feed, entries: entries.filter((entry) => !scan.isDropped(entry)) };
+}
+
+/** Lists the feed's rows without loading most of their entries, which is enough to count them. */
+export async function scanFeed(source: CatalogSource, query: FeedQuery): Promise<Feed<ArrivedEntry>> {
+  const scan = await runScan(source, query);
+  const drafts = await loadSharedEntries(source, [...scan.draftEdits]);
+  const dropped = new Set(drafts.flatMap((draft) => (scan.isDropped(draft) ? draft.sequence : [])));
   const { entries, ...feed } = scan.result;
   return { ...feed, entries: entries.filter(({ sequence }) => !dropped.has(sequence)) };
 }
