@@ -19,7 +19,7 @@ import {
   listTextLinks,
 } from '../../core/client/agent-files/instruction-targets';
 import { createConfigEdit, detectAgents, findConfigTargets } from '../../core/client/agent-files/target-files';
-import { formatLineDiff, formatJsonOutput, type JsonFlag, sanitizeLine } from '../common/output';
+import { formatJsonOutput, type JsonFlag, sanitizeLine } from '../common/output';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { requireCurrentProject, type CommandContext } from './command-context';
 
@@ -33,14 +33,17 @@ export interface SetupOptions extends JsonFlag {
 /** Decodes file contents for display. Config files are edited as Latin-1, which preserves every byte. */
 const decodeForDisplay = (text = ''): string => Buffer.from(text, 'latin1').toString('utf8');
 
-function describeChange(change: ConfigChange, dryRun: boolean, cwd: string): string {
+async function describeChange(change: ConfigChange, dryRun: boolean, cwd: string): Promise<string> {
   const { target, oldText, newText } = change;
   const verb = oldText === undefined ? 'create' : newText === undefined ? 'remove' : 'change';
   const pastTense = `${verb.charAt(0).toUpperCase()}${verb.slice(1)}d`;
   const file = sanitizeLine(target.inProject ? path.relative(cwd, target.file) : target.file);
   const agentTitles = target.readers.length === 0 ? 'all agents' : target.readers.map(({ title }) => title).join(', ');
   const agentsLabel = target.inProject ? agentTitles : `${agentTitles}, for all your projects`;
-  return `${dryRun ? `Would ${verb}` : pastTense} ${file} (${agentsLabel})\n${dryRun ? formatLineDiff(decodeForDisplay(oldText), decodeForDisplay(newText)) : ''}`;
+  if (!dryRun) return `${pastTense} ${file} (${agentsLabel})\n`;
+  const { formatLineDiff } = await import('../common/line-diff');
+  const diff = formatLineDiff(decodeForDisplay(oldText), decodeForDisplay(newText));
+  return `Would ${verb} ${file} (${agentsLabel})\n${diff}`;
 }
 
 /**
@@ -128,7 +131,7 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
     );
     return;
   }
-  for (const change of changes) io.stdout(describeChange(change, dryRun, io.cwd));
+  for (const change of changes) io.stdout(await describeChange(change, dryRun, io.cwd));
   if (indexFiles.length > 0) io.stdout(`Updated the rule index in ${indexFiles.join(', ')}\n`);
   if (!isInstall && shouldRefreshIndex) io.stderr('Kept the rule index, so that agents can still find your rules.\n');
   if (agentNames.length === 0)

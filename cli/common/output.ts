@@ -21,17 +21,6 @@ export const sanitizeLine = escapeLine;
 /** Escapes untrusted text, preserving newlines and tabs. */
 export const sanitizeBlock = escapeInvisible;
 
-/** Formats removed and added lines like a patch. Everything between the first and last change counts as changed. */
-export function formatLineDiff(oldText: string, newText: string): string {
-  const [oldLines, newLines] = [oldText.split(/(?<=\n)/), newText.split(/(?<=\n)/)];
-  const isSameLine = (a: string | undefined, b: string | undefined): boolean => a !== undefined && a === b;
-  while (isSameLine(oldLines[0], newLines[0])) [oldLines, newLines].forEach((lines) => lines.shift());
-  while (isSameLine(oldLines.at(-1), newLines.at(-1))) [oldLines, newLines].forEach((lines) => lines.pop());
-  const formatLines = (prefix: string, lines: readonly string[]): string[] =>
-    lines.filter((line) => line !== '').map((line) => `  ${prefix} ${sanitizeBlock(line.replace(/\r?\n$/, ''))}\n`);
-  return [...formatLines('-', oldLines), ...formatLines('+', newLines)].join('');
-}
-
 export const createNoticePrinter =
   ({ stderr }: Pick<ProgramIo, 'stderr'>) =>
   (message: string): void =>

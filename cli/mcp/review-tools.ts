@@ -13,7 +13,6 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { getShareNote } from '../../core/entry/share-notes';
 import { getEntryStatus } from '../../core/entry/status';
-import { formatLineDiff } from '../common/output';
 import { READ_ONLY } from '../../core/agent/tool-definitions';
 import { openAgentCheckout, requireMatch, type ToolArgs, requireEntry } from './register-tool';
 import { compareNewestFirst } from '../../core/entry/entry-time';
@@ -203,6 +202,7 @@ export async function updateAndDescribe(checkout: Checkout, update: EntryUpdate)
   if (location === undefined || contents === undefined) return `Confirmed.${sharingNote}`;
   const place = `${location.file}:${location.line}`;
   if (!isChanged) return `${place} is already up to date.${sharingNote}`;
+  const { formatLineDiff } = await import('../common/line-diff');
   const diff = formatLineDiff(`${contents.before}\n`, `${contents.after}\n`).trimEnd();
   const replacedEntries = isRetiredWithoutSuccessor({ type, content: contents.after })
     ? await checkout.listSuperseded([id])

@@ -1,5 +1,6 @@
 /** Renders changes to rules for review. All of the text is untrusted. Does not import `vscode`. */
-import { type DiffLine, diffLines, splitAtChange } from './line-diff';
+import type { DiffLine } from '../../core/base/compare-lines';
+import { diffLines, splitAtChange } from './line-diff';
 import { textToHtml, titleToHtml } from '../feed/page-html';
 import type { ChangeList, RuleTextChange } from './rule-info';
 import { renderNotes } from './rule-page-html';

@@ -34,6 +34,7 @@ const RULES: readonly Rule[] = [
   { folder: 'core/rules', packages: /^(yaml|re2js|picomatch|node:buffer)$/, forbidden: IMPURE },
   { folder: 'core/ci', packages: /^(yaml|zod)$/, forbidden: IMPURE },
   { folder: 'core/entry', packages: /^(zod|marked)$/, forbidden: IMPURE },
+  { folder: 'core/base', packages: /^(zod|diff|node:zlib)$/, forbidden: IMPURE },
   { folder: 'core', packages: /^(zod|node:zlib)$/, forbidden: IMPURE },
   { folder: 'hub/web-ui', packages: /^(preact|preact\/hooks|@preact\/signals|marked)$/ },
   { folder: 'hub/cluster/raft', packages: /^$/, forbidden: IMPURE, alone: true },
@@ -50,7 +51,7 @@ const RULES: readonly Rule[] = [
   { folder: 'cli', packages: /^(node:|commander$|zod$|uuid$)/ },
   { folder: 'extension/language', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
   { folder: 'extension/feed', packages: /^(node:|vscode$|marked$)/ },
-  { folder: 'extension/rules', packages: /^(node:|vscode$|marked$|diff$|vscode-languageserver$)/ },
+  { folder: 'extension/rules', packages: /^(node:|vscode$|marked$|vscode-languageserver$)/ },
   { folder: 'extension', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
 ];
 
