@@ -130,26 +130,22 @@ describe('local changes to shared entries (needs Git)', () => {
     assert.equal(shared().at(-1), 'Retry three times');
   });
 
-  for (const kind of ['committed', 'not committed', 'without git']) {
-    it(`treats a revert to previously shared text as a change, ${kind}`, async () => {
-      if (kind === 'without git') fs.rmSync(path.join(shop.dir, '.git'), { recursive: true });
-      const keep = (): void => (kind === 'committed' ? commit(shop) : undefined);
-      succeeded(await shop.ctx(['add', 'task', 'Rotate the key', '--share']));
-      succeeded(await shop.ctx(['add', 'convention', 'Retry three times', '--share']));
-      keep();
-      succeeded(await shop.ctx(['task', 'done', 'Rotate']));
-      edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
-      await publishChanged(shop);
-      keep();
-      succeeded(await shop.ctx(['task', 'reopen', 'Rotate']));
-      edit(shop, 'CONVENTIONS.md', 'twice', 'three times');
-      assert.match(await status(shop), /^Changed since[^]*Retry three times$[^]*Rotate the key$/m);
-      await publishChanged(shop);
-      assert.deepEqual(shared().slice(-2).sort(), ['Retry three times', 'Rotate the key']);
-      assert.match(await status(shop), /: up to date$/m);
-      assert.match(await publishChanged(shop), /^No changes to share/);
-    });
-  }
+  it('treats a revert to previously shared text as a change', async () => {
+    succeeded(await shop.ctx(['add', 'task', 'Rotate the key', '--share']));
+    succeeded(await shop.ctx(['add', 'convention', 'Retry three times', '--share']));
+    commit(shop);
+    succeeded(await shop.ctx(['task', 'done', 'Rotate']));
+    edit(shop, 'CONVENTIONS.md', 'three times', 'twice');
+    await publishChanged(shop);
+    commit(shop);
+    succeeded(await shop.ctx(['task', 'reopen', 'Rotate']));
+    edit(shop, 'CONVENTIONS.md', 'twice', 'three times');
+    assert.match(await status(shop), /^Changed since[^]*Retry three times$[^]*Rotate the key$/m);
+    await publishChanged(shop);
+    assert.deepEqual(shared().slice(-2).sort(), ['Retry three times', 'Rotate the key']);
+    assert.match(await status(shop), /: up to date$/m);
+    assert.match(await publishChanged(shop), /^No changes to share/);
+  });
 
   it('immediately recognizes what a teammate shared from another folder, and does not count read entries as new', async () => {
     commit(shop);

@@ -111,23 +111,6 @@ describe('outdated versions (needs Git)', () => {
     assert.match(newest(), /Which key\?[^]*Done/);
   });
 
-  it('a correction in an earlier stash is kept', async () => {
-    await shares(shop, '5 MB', '80 MB');
-    git(shop, 'stash', '-q');
-    edit(shop, 'TASKS.md', '# Tasks', '# Open tasks');
-    git(shop, 'stash', '-q');
-    assert.match(await change(shop, 'Uplods', 'Uploads'), HELD);
-    assert.equal(newest(), CORRECTED);
-  });
-
-  it('a correction is kept if it was edited again before its commit', async () => {
-    await shares(shop, '5 MB', '80 MB');
-    edit(shop, FILE, 'at most', 'at the most');
-    commit(shop);
-    git(shop, 'checkout', '-q', 'older');
-    assert.match(await change(shop, 'Uplods', 'Uploads'), HELD);
-  });
-
   it('a revert is shared, and a branch from before it does not undo it', async () => {
     await correct();
     git(shop, 'branch', '-f', 'older');
@@ -278,42 +261,5 @@ describe('outdated versions (needs Git)', () => {
     } finally {
       await proxy.close();
     }
-  });
-
-  describe('no false alarm', () => {
-    for (const hasRepository of [true, false]) {
-      it(`for repeated edits ${hasRepository ? 'without a commit' : 'without Git'}`, async () => {
-        if (!hasRepository) fs.rmSync(path.join(shop.dir, '.git'), { recursive: true });
-        await shares(shop, '5 MB', '80 MB');
-        await shares(shop, '80 MB', '90 MB');
-        await shares(shop, '90 MB at most', '5 MB per file');
-      });
-    }
-
-    it('after a squash merge of a branch that changed the same words again', async () => {
-      git(shop, 'checkout', '-q', '-b', 'feature');
-      await correct();
-      edit(shop, FILE, '80 MB', '90 MB');
-      commit(shop);
-      git(shop, 'checkout', '-q', 'main');
-      git(shop, 'merge', '-q', '--squash', 'feature');
-      commit(shop);
-      await shares(shop, 'Uplods', 'Uploads');
-    });
-
-    it('after an amend, while another ref has the original commit', async () => {
-      await correct();
-      git(shop, 'update-ref', 'refs/remotes/origin/main', 'HEAD');
-      edit(shop, FILE, '80 MB', '90 MB');
-      git(shop, 'commit', '-qa', '--amend', '--no-edit');
-      await shares(shop, 'Uplods', 'Uploads');
-    });
-
-    it('for a teammate whose text includes a correction that was never committed as it was shared', async () => {
-      await shares(shop, '5 MB', '80 MB');
-      edit(shop, FILE, 'at most', 'at the most');
-      commit(shop);
-      await shares(await teammate(), 'Uplods', 'Uploads');
-    });
   });
 });

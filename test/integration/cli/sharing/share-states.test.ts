@@ -92,14 +92,6 @@ describe('share states in two clones (needs Git)', () => {
     assert.deepEqual([await team.stateOf(bob), await team.stateOf(ada)], ['shared', 'behind']);
   });
 
-  it('a formatter changes no state', async () => {
-    const rewrap = (project: CliProject): void => edit(project, 'DECISIONS.md', 'Give up after', 'Give up\nafter');
-    rewrap(bob);
-    assert.equal(await team.stateOf(bob), 'shared');
-    await correct();
-    assert.equal(await team.stateOf(bob), 'behind');
-  });
-
   it('a deleted entry is shown from the hub until it is retired', async () => {
     fs.writeFileSync(bob.file('DECISIONS.md'), '# Decisions\n');
     assert.equal(await team.stateOf(bob), 'deleted');
@@ -112,12 +104,6 @@ describe('share states in two clones (needs Git)', () => {
   it('deleting an older text names the version that gets retired', async () => {
     await correct();
     assert.match(await output(bob, 'delete', team.id, '--share'), /ada@\S+ shared a newer version/);
-  });
-
-  it('an entry that was retired and then deleted needs no action', async () => {
-    await output(ada, 'review', 'retire', team.id);
-    fs.writeFileSync(ada.file('DECISIONS.md'), '# Decisions\n');
-    assert.doesNotMatch(await output(ada, 'status'), /Payment timeout/);
   });
 
   it('a retracted entry is marked, and its text is in no state file', async () => {

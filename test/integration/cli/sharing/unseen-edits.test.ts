@@ -1,4 +1,7 @@
-/** A teammate's edit is neither overwritten nor overlooked, and doesn't block a clone that has it. */
+/**
+ * A teammate's edit is neither overwritten nor overlooked. `test/unit/core/client/share-states/histories.test.ts` has
+ * more histories.
+ */
 import assert from 'node:assert/strict';
 import { commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
@@ -48,22 +51,6 @@ for (const kind of ['decision', 'rule'] as const)
       await output(bob, 'sync');
     });
 
-    it('is listed as deleted, without being retired', async () => {
-      await output(bob, 'delete', id);
-      assert.deepEqual(await readStates(), ['deleted']);
-      await bob.ctx(['share', '--changed']);
-      assert.match(logOf(hub).at(-1)?.content ?? '', /ninety(?![^]*Retired)/);
-    });
-
-    it('can be edited further once it is pulled, even if a formatter changed it before the commit', async () => {
-      edit(ada, file, 'after ninety', 'after\nninety');
-      commit(ada);
-      git(ada, 'push', '-q');
-      git(bob, 'pull', '-q');
-      edit(bob, file, 'ninety', 'forty');
-      assert.deepEqual(await readStates(), ['edited']);
-    });
-
     it("isn't overwritten by old text after a retirement that was undone", async () => {
       await output(bob, 'delete', id, '--share');
       git(bob, 'restore', '.');
@@ -71,57 +58,6 @@ for (const kind of ['decision', 'rule'] as const)
       assert.deepEqual(await readStates(), ['diverged']);
       assert.equal((await bob.ctx(['share', '--id', id])).code, 65);
       assert.match(logOf(hub).at(-1)?.content ?? '', /Retired/);
-    });
-
-    it("isn't overwritten by going back to the text before it, after an edit of one's own", async () => {
-      git(ada, 'switch', '-qc', 'longer');
-      commit(ada);
-      git(ada, 'push', '-q', 'origin', 'longer');
-      git(bob, 'fetch', '-q');
-      git(bob, 'switch', '-q', 'longer');
-      edit(bob, file, 'Give up', 'Stop');
-      await output(bob, 'share', '--changed');
-      git(bob, 'switch', '-qf', 'main');
-      git(bob, 'branch', '-qrD', 'origin/longer');
-      git(bob, 'branch', '-qD', 'longer');
-      await bob.ctx(['share', '--changed']);
-      assert.match(logOf(hub).at(-1)?.content ?? '', /ninety/);
-    });
-
-    it("doesn't become one's own by sharing the same text again", async () => {
-      edit(bob, file, 'thirty', 'ninety');
-      await output(bob, 'share', '--id', id);
-      git(bob, 'restore', '.');
-      assert.deepEqual(await readStates(), ['behind']);
-      await bob.ctx(['share', '--changed']);
-      assert.match(logOf(hub).at(-1)?.content ?? '', /ninety/);
-    });
-
-    it('can be replaced after a merge that kept the other side', async () => {
-      commit(ada);
-      git(ada, 'push', '-q');
-      edit(bob, file, 'thirty', 'forty');
-      commit(bob);
-      git(bob, 'pull', '-q', '--no-rebase', '--no-edit', '-Xours');
-      assert.deepEqual(await readStates(), ['edited']);
-    });
-
-    it("isn't offered for pulling to a branch that has it, and whose later text was retracted", async () => {
-      commit(ada);
-      git(ada, 'push', '-q');
-      git(bob, 'pull', '-q');
-      edit(bob, file, 'Give up', 'Stop');
-      await output(bob, 'share', '--changed');
-      await bob.ctx(['retract', id]);
-      edit(ada, file, 'ninety', 'sixty');
-      await output(ada, 'sync');
-      await output(ada, 'share', '--id', id, '--replace');
-      commit(ada);
-      git(ada, 'push', '-q');
-      commit(bob);
-      git(bob, 'pull', '-q', '--no-rebase', '--no-edit', '-Xours');
-      await output(bob, 'sync');
-      assert.deepEqual(await readStates(), ['retracted']);
     });
 
     it('stays retired if it is retired before it is pulled', async () => {
