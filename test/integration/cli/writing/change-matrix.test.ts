@@ -1,6 +1,9 @@
 /**
  * Tries every way to change an entry or rule, on every surface, against every state that has led to a leak or a lost
  * edit. The editor's rows make the calls that its commands make, and decline every question.
+ *
+ * Only the campaign tries every combination. Otherwise, most rows just show that their surface asks for the right
+ * change, and the tables in `test/unit/core/client/operations` cover the other states.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -15,12 +18,15 @@ import { type HubProcess, startHub } from '../../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../../support/processes';
 import { type CliProject, connect, logOf, newProject, succeeded } from '../../../support/projects';
 import { runCommand } from '../../../support/run-command';
+import { fullScale } from '../../../support/scale';
 import { TcpProxy } from '../../../support/tcp-proxy';
 import { replacingEditor } from '../../../support/text-editor';
 
 /** Bob hasn't received what Ada did in the first three. */
 const CONDITIONS = ['retracted', 'behind', 'diverged', 'queued', 'private', 'missing', 'shared'] as const;
 type Condition = (typeof CONDITIONS)[number];
+/** The conditions in which the options that a surface passes make a difference. */
+const BASIC_CONDITIONS: readonly Condition[] = ['retracted', 'private', 'shared'];
 
 /** What a row may do in Bob's folder. Each function adds what Bob is told to his output. */
 interface Bob {
@@ -46,6 +52,8 @@ interface Row {
   /** Whether it drops the text that is queued. */
   readonly withdraws?: true;
   readonly needsHub?: true;
+  /** Whether every run tries all conditions, offline and online. */
+  readonly isExhaustive?: true;
 }
 
 const CHANGED = /Changed/;
@@ -114,7 +122,13 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
     },
   ],
   edit: [
-    { name: 'ctx edit --share', run: (bob) => bob.cli('edit', bob.id, '--share'), arrives: CHANGED, sendsEdits: true },
+    {
+      name: 'ctx edit --share',
+      isExhaustive: true,
+      run: (bob) => bob.cli('edit', bob.id, '--share'),
+      arrives: CHANGED,
+      sendsEdits: true,
+    },
     {
       name: 'ctx edit --share, for a rule',
       subject: 'rule',
@@ -151,6 +165,7 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
     },
     {
       name: 'update_team_entry with a correction',
+      isExhaustive: true,
       run: (bob) => bob.mcp('update_team_entry', { id: bob.id, old_text: 'Body', new_text: 'Changed' }),
       arrives: CHANGED,
     },
@@ -199,6 +214,7 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
   'share deletion': [
     {
       name: "the editor's Delete",
+      isExhaustive: true,
       run: ({ id, editor }) => editor({ kind: 'delete', id }).then(() => editor({ kind: 'share deletion', id })),
       arrives: /Retired/,
       withdraws: true,
@@ -284,9 +300,11 @@ describe('every change, in every state (needs Git)', () => {
     removeTempDirs();
   });
 
-  async function tryRow({ subject, run, arrives, sendsEdits, withdraws, needsHub }: Row): Promise<void> {
+  async function tryRow(row: Row): Promise<void> {
+    const { subject, run, arrives, sendsEdits, withdraws, needsHub, isExhaustive = fullScale } = row;
+    const conditions = isExhaustive ? CONDITIONS : BASIC_CONDITIONS;
     const origin = `shop${++count}`;
-    const networks = needsHub ? ['online'] : ['offline', 'online'];
+    const networks = needsHub || !isExhaustive ? ['online'] : ['offline', 'online'];
     // An ID that another row's project also has would be ambiguous.
     const toName = (condition: Condition, network: string): string => `${condition}-${network}-${count}`;
     const toId = (name: string): string => (subject === 'rule' ? `rule:${name}` : name);
@@ -300,7 +318,7 @@ describe('every change, in every state (needs Git)', () => {
     const ada = await newProject(origin);
     git(ada, 'init', '-q');
     await connect(ada, hub, ['--client', `ada@${origin}`]);
-    const names = networks.flatMap((network) => CONDITIONS.map((condition) => toName(condition, network)));
+    const names = networks.flatMap((network) => conditions.map((condition) => toName(condition, network)));
     fs.mkdirSync(ada.file('rules'));
     for (const name of names) {
       const body = `Body ${name} original. Tail ${name} plain.`;
@@ -338,7 +356,7 @@ describe('every change, in every state (needs Git)', () => {
       proxy.refuses = network === 'offline';
       const told = new Map<Condition, string>();
       let agent: Promise<AgentClient> | undefined;
-      for (const condition of CONDITIONS) {
+      for (const condition of conditions) {
         const name = toName(condition, network);
         const tell = (text: string): void => void told.set(condition, `${told.get(condition) ?? ''}${text}\n`);
         await setUp(condition, name);
@@ -378,7 +396,7 @@ describe('every change, in every state (needs Git)', () => {
       const { stdout, stderr } = await bob.ctx(['sync']);
 
       const lines = logOf(hub).filter((line) => line.origin === origin && line.mark === undefined);
-      for (const condition of CONDITIONS) {
+      for (const condition of conditions) {
         const name = toName(condition, network);
         const ids = new Set([toId(name)]);
         const versions = lines.filter(({ id, supersedes = id }) => ids.has(supersedes) && ids.add(id));
