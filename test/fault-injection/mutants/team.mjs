@@ -1,5 +1,6 @@
-// Mutants that mislead a team, which the team simulation must catch by itself. See mutants.mjs for the format.
+// Mutants that mislead a team. See mutants.mjs for the format.
 
+/** The team simulation must catch these by itself. */
 const MUTANTS = [
   {
     name: 'a stale copy counts as an edit',
@@ -26,8 +27,68 @@ const MUTANTS = [
   },
 ];
 
-export const teamMutants = MUTANTS.map((mutant) => ({
-  ...mutant,
-  name: `team: ${mutant.name}`,
-  tests: ['test/fault-injection/team/team.test.ts'],
-}));
+const PLANS = 'test/unit/core/client/operations/plans.test.ts';
+const LATE_SENDING = 'test/unit/core/client/operations/late-sending.test.ts';
+const HISTORIES = 'test/unit/core/client/share-states/histories.test.ts';
+const VIEWS = 'test/unit/core/view/entry-view.test.ts';
+
+/** The table tests must catch these. */
+const TABLE_MUTANTS = [
+  {
+    name: 'plan table: a change sends a private edit',
+    tests: [PLANS],
+    grep: 'an agent corrects',
+    edits: [['planOwnChange', '!differsApartFrom(fields)', 'true']],
+  },
+  {
+    name: 'plan table: an edit shares a retracted entry again',
+    tests: [PLANS],
+    grep: 'as part of the edit',
+    edits: [['planAfterRetraction', 'isDeliberate && (shouldReplace || isOwn)', 'true']],
+  },
+  {
+    name: 'plan table: an outdated edit is sent without a question',
+    tests: [PLANS],
+    grep: 'just edited',
+    edits: [['planWholeText', 'shouldReplace || !isOutdated', 'true']],
+  },
+  {
+    name: 'sending table: a queued edit repeats retracted text',
+    tests: [LATE_SENDING],
+    grep: 'an edit arrives',
+    edits: [['OutdatedVersions.check', 'savedLedger.get(id)?.redacted !== true', 'false']],
+  },
+  {
+    name: 'state table: an edit overwrites a correction in a stash',
+    tests: [HISTORIES],
+    grep: 'earlier stash',
+    edits: [['VersionHistory.isNewestOnOtherBranch', '...stashes, ', '']],
+  },
+  {
+    name: "state table: undoing a deletion overwrites a teammate's edit",
+    tests: [HISTORIES],
+    grep: 'undoing its deletion',
+    edits: [['VersionHistory.findBase', 'if (isOwnRemoval &&', 'if (false &&']],
+  },
+  {
+    name: 'view table: readers get the text of a draft edit',
+    tests: [VIEWS],
+    grep: 'a draft edit',
+    edits: [['describeReceived', 'isNewest ? shown :', 'isNewest ? version :']],
+  },
+  {
+    name: 'view table: a replaced entry stays current in its checkout',
+    tests: [VIEWS],
+    grep: 'a shared replacement',
+    edits: [['describeFile', 'isReplaced || ', '']],
+  },
+];
+
+export const teamMutants = [
+  ...MUTANTS.map((mutant) => ({
+    ...mutant,
+    name: `team: ${mutant.name}`,
+    tests: ['test/fault-injection/team/team.test.ts'],
+  })),
+  ...TABLE_MUTANTS,
+];
