@@ -196,10 +196,15 @@ export class VersionHistory {
         version.sha256 === sha256 || removeFormatting(textsByHash.get(version.sha256) ?? '') === plainLocalText;
       const undoneChain = listThroughUndoneVersion(chain, hasLocalText);
       if (undoneChain !== undefined && (await this.findBase(localText, undoneChain)) === 'older') return 'older';
+      // Editing a word next to the change hides it from `includesChange`. A conflict is safer than an overwrite.
+      const resemblesNewest = (text: string): boolean =>
+        newestText !== undefined &&
+        baseTexts.length > 0 &&
+        baseTexts.every((base) => countDifferingTerms(newestText, text) < countDifferingTerms(base, text));
       const isNewer = (text: CommittedText): boolean =>
         text.sha256 === newestVersion.sha256 ||
         (!commits.some((commit) => commit.sha256 === text.sha256) &&
-          (isOlderVersion || includesNewestChange(text.content)));
+          (isOlderVersion || includesNewestChange(text.content) || resemblesNewest(text.content)));
       return (await this.isNewestOnOtherBranch(localText, chain, isNewer, isOlderVersion)) ? 'older' : 'newest';
     }
     const text = removeStaleWarning(localText.content);

@@ -64,6 +64,24 @@ const OWN_VERSIONS: readonly Row[] = [
     'not sent',
   ],
   [
+    'an edit on an older branch, if the word next to the correction was edited before its commit',
+    `${CORRECT}, edit seconds minutes, commit, git switch -c older HEAD~, edit Give Hang`,
+    'diverged',
+    'not sent',
+  ],
+  [
+    'an edit while a stash has the correction, with the words next to it edited',
+    `${CORRECT}, edit after within, edit seconds minutes, git stash, edit Give Hang`,
+    'diverged',
+    'not sent',
+  ],
+  [
+    'a second correction, while another branch has only edited the word next to it',
+    `ada: git switch -c idea, edit seconds minutes, commit, git switch main; ${CORRECT}, edit ninety sixty`,
+    'edited',
+    'sent',
+  ],
+  [
     'an edit on a branch from before a revert',
     `${CORRECT}, commit, git revert --no-edit HEAD, share, git switch -c older HEAD~, edit Give Hang`,
     'diverged',
