@@ -21,6 +21,8 @@ import { edited, patched } from './patched.mjs';
  */
 const AT_ONCE = os.availableParallelism() + 1;
 const MAX_MS = 180_000;
+/** The run without a mutant includes the tests of all mutants. */
+const BASELINE_MAX_MS = 1_800_000;
 /** Many mutants make a test hang. Tests of the source are quick, so they needn't wait for the default timeout. */
 const SOURCE_TIMEOUT_MS = 60_000;
 const OUT = 'dist-test/mutants';
@@ -39,7 +41,7 @@ function testFiles(names) {
 }
 
 /** Returns the title and error of the first failing test, or `undefined` if all tests pass. */
-function firstFailure(folder, grep, timeoutMs) {
+function firstFailure(folder, grep, timeoutMs, maxMs) {
   return new Promise((resolve) => {
     const tests = path.posix.join(folder, 'test/**/*.test.js');
     const args = [
@@ -67,8 +69,8 @@ function firstFailure(folder, grep, timeoutMs) {
     os.setPriority(child.pid, 10);
     const timer = setTimeout(() => {
       process.kill(-child.pid, 'SIGKILL');
-      resolve(`no result within ${MAX_MS / 1000} s`);
-    }, MAX_MS);
+      resolve(`no result within ${maxMs / 1000} s`);
+    }, maxMs);
     let out = '';
     child.stdout.setEncoding('utf8').on('data', (text) => (out += text));
     child.once('close', (code) => {
@@ -85,13 +87,13 @@ function firstFailure(folder, grep, timeoutMs) {
 }
 
 /** Describes the test that fails when these edits are applied. */
-async function hunt(folder, { edits, tests, grep }) {
+async function hunt(folder, { edits, tests, grep }, maxMs = MAX_MS) {
   const plugins = [patched(edits)];
   try {
     await bundleTests(testFiles(tests), path.posix.join(folder, 'test'), plugins);
     const runsSource = tests.every((test) => RUNS_SOURCE.test(test));
     if (!runsSource) await bundleProducts(path.posix.join(folder, 'dist'), plugins);
-    return await firstFailure(folder, grep, runsSource ? SOURCE_TIMEOUT_MS : MAX_MS);
+    return await firstFailure(folder, grep, runsSource ? SOURCE_TIMEOUT_MS : MAX_MS, maxMs);
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
   }
@@ -160,7 +162,7 @@ const onSource =
 const healthy =
   onSource.length === 0
     ? undefined
-    : await hunt(path.posix.join(OUT, '0'), { edits: [], tests: [...new Set(onSource)] });
+    : await hunt(path.posix.join(OUT, '0'), { edits: [], tests: [...new Set(onSource)] }, BASELINE_MAX_MS);
 if (healthy !== undefined) {
   console.log(`FAILED  mutants: without any bug this test fails: ${healthy}\n\n0 passed, 1 failed`);
   process.exit(1);
