@@ -26,7 +26,7 @@ import { replacingEditor } from '../../../support/text-editor';
 const CONDITIONS = ['retracted', 'behind', 'diverged', 'queued', 'private', 'missing', 'shared'] as const;
 type Condition = (typeof CONDITIONS)[number];
 /** The conditions in which the options that a surface passes make a difference. */
-const BASIC_CONDITIONS: readonly Condition[] = ['retracted', 'private', 'shared'];
+const BASIC_CONDITIONS: readonly Condition[] = ['retracted', 'behind', 'private', 'shared'];
 
 /** What a row may do in Bob's folder. Each function adds what Bob is told to his output. */
 interface Bob {
