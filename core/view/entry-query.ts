@@ -1,4 +1,4 @@
-/** Selects entries. Every surface turns its options into an {@link EntryQuery}. No I/O. */
+/** Selects entries. The CLI, its MCP server and the editor turn their options into an {@link EntryQuery}. No I/O. */
 import { getPersonName } from '../entry/entry';
 import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
