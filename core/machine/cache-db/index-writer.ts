@@ -3,7 +3,7 @@ import type { StoredEntry } from '../../entry/entry';
 import { getEntryStatus } from '../../entry/status';
 import type { Sqlite, SqlRow } from '../database/sqlite';
 import { buildBasicIndexText, buildExtraIndexText } from './full-text-index';
-import { CHECKED_STATUSES_SCHEMA, EXTRA_TERMS_SCHEMA } from './schema';
+import { CHECKED_COUNT_SCHEMA, CHECKED_STATUSES_SCHEMA, EXTRA_TERMS_SCHEMA } from './schema';
 
 /** Increase this number when the extra terms or the rules for statuses change, so that caches are reindexed. */
 const INDEX_VERSION = 4;
@@ -26,6 +26,7 @@ export function addToIndex(sql: Sqlite, entry: StoredEntry): void {
 
 export function markStatusChecked(sql: Sqlite, sequence: number): void {
   sql.run('insert into checked_statuses values (?)', sequence);
+  sql.run('update checked_count set entries = entries + 1 where rowid = 1');
 }
 
 /** Erases an entry's basic terms. A trigger erases its extra terms when the entry itself is deleted. */
@@ -51,7 +52,11 @@ function selectStaleBatch(sql: Sqlite, table: 'extra_terms' | 'checked_statuses'
 
 /** Recomputes a batch of the statuses that an older version of ctx stored. @returns whether none were left */
 function updateStatuses(sql: Sqlite, totalCount: number): boolean {
-  if (Number(sql.all('select count(*) n from checked_statuses')[0]?.['n']) >= totalCount) return true;
+  const areAllChecked = (): boolean =>
+    Number(sql.all('select entries from checked_count')[0]?.['entries']) >= totalCount;
+  if (areAllChecked()) return true;
+  sql.run('update checked_count set entries = (select count(*) from checked_statuses)');
+  if (areAllChecked()) return true;
   const batch = selectStaleBatch(sql, 'checked_statuses');
   for (const { line, standing } of batch) {
     const entry = JSON.parse(String(line)) as StoredEntry;
@@ -70,6 +75,7 @@ export function updateIndex(sql: Sqlite): boolean {
   const hasTable = (name: string): boolean => sql.all('select 1 from sqlite_master where name = ?', name).length > 0;
   if (!hasTable('index_state')) sql.exec(EXTRA_TERMS_SCHEMA);
   if (!hasTable('checked_statuses')) sql.exec(CHECKED_STATUSES_SCHEMA);
+  if (!hasTable('checked_count')) sql.exec(CHECKED_COUNT_SCHEMA);
   const [state] = sql.all('select version, index_state.entries done, totals.entries total from index_state, totals');
   const [indexedCount, totalCount] = [Number(state?.['done']), Number(state?.['total'])];
   const isOutdated = Number(state?.['version']) < INDEX_VERSION;

@@ -60,6 +60,17 @@ export const CHECKED_STATUSES_SCHEMA = `
   end;`;
 
 /**
+ * A lower bound on the rows in `checked_statuses`, because counting them reads the whole table. Older versions of ctx
+ * add rows without raising it, but the trigger lowers it whichever version deletes one.
+ */
+export const CHECKED_COUNT_SCHEMA = `
+  create table checked_count (entries integer not null);
+  insert into checked_count values (0);
+  create trigger lower_checked_count after delete on checked_statuses begin
+    update checked_count set entries = entries - 1;
+  end;`;
+
+/**
  * Tracks the terms that older versions of ctx don't index. This isn't a migration, so those versions can still use the
  * file. When any version removes an entry, it erases only the basic terms, and the trigger erases the rest. FTS5 counts
  * each `delete` as one row, so the trigger inserts an empty row first. If the row is still in the index, the whole cache

@@ -113,6 +113,39 @@ describe('a cache that is shared with an older version', () => {
     }
   });
 
+  it('corrects a status even if the older version has erased as many entries as it added', async () => {
+    await cache.backfill([SECRET, ...OTHERS]);
+    await older.write((sql) => {
+      removeAsOlderVersion(sql, SECRET);
+      addAsOlderVersion(sql, entryOf(99, 'Keep records'));
+      sql.run("update entries set standing = 'past' where sequence = 99");
+    });
+    assert.equal(await cache.read((sql) => sql.all("select 1 from entries where standing = 'past'").length), 0);
+  });
+
+  // Every transaction makes this check, so a scan would make a long sync quadratic.
+  for (const writer of ['this version', '0.7.0'])
+    it(`is found to be up to date without scanning the entries that ${writer} added`, async () => {
+      await cache.backfill(OTHERS);
+      if (writer === '0.7.0') {
+        await older.write((sql) => {
+          addAsOlderVersion(sql, SECRET);
+          sql.run('insert into checked_statuses values (?)', SECRET.sequence);
+        });
+        await cache.progress();
+      }
+      await older.write((sql) => {
+        const plans: string[] = [];
+        const all: Sqlite['all'] = (query, ...values) => {
+          plans.push(...sql.all(`explain query plan ${query}`, ...values).map(({ detail }) => String(detail)));
+          return sql.all(query, ...values);
+        };
+        assert.equal(updateIndex({ ...sql, all }), true);
+        assert.match(plans.join('\n'), /SCAN totals/);
+        assert.doesNotMatch(plans.join('\n'), /entries|checked_statuses|extra_terms|words/);
+      });
+    });
+
   it('is left as it is if it can only be read', async () => {
     await older.write((sql) => addAsOlderVersion(sql, SECRET));
     const sql = openSqlite(cache.file, true);
