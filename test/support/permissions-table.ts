@@ -557,10 +557,11 @@ export function rightsTable(layout: () => Layout): void {
     });
 
     for (const [route, find] of Object.entries(READING)) {
-      // Operators can open a hidden entry by its sequence number in order to unhide it.
+      // Operators can open a hidden entry by its sequence number in order to unhide it. Its page lists its mentions.
+      const isEntryPage = ['page: each entry by its number', 'page: the mentions of each entry'].includes(route);
       const left = (folder: Folder): readonly string[] =>
         readable(folder).filter((id) => {
-          const isOpen = route === 'page: each entry by its number' && folder.person.role === 'operator';
+          const isOpen = isEntryPage && folder.person.role === 'operator';
           return id !== takenBack && (id !== hidden || isOpen);
         });
       it(`reads via ${route}`, () => table(inTurn, left, find));
