@@ -185,6 +185,8 @@ story('two windows', function () {
       '# 1. Use UTC\n\nDate: 4 May 2020\n\n## Decision\n\nWe do.\n',
     );
     fs.writeFileSync(path.join(dir, '.clinerules'), '- Ask before you delete\n');
+    // The first ADR adds a view to the side bar, which would close an open menu.
+    await alpha.page.locator('.sidebar .monaco-list-row', { hasText: 'ADR-1: Use UTC' }).waitFor();
     await alpha.feedMenu('Import Decisions and Guidelines');
     await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'docs/adr/0001-utc.md' }).waitFor();
     await alpha.screenshot('11-import');
