@@ -86,13 +86,23 @@ function firstFailure(folder, grep, timeoutMs, maxMs) {
   });
 }
 
+/** Halves the time that building the products takes, by leaving out source maps and, outside a browser, Mermaid. */
+const quickBuild = (tests) => ({
+  name: 'quick-build',
+  setup(build) {
+    build.initialOptions.sourcemap = false;
+    if (!tests.some((test) => test.startsWith('test/integration/web')))
+      build.onResolve({ filter: /^mermaid$/ }, () => ({ external: true }));
+  },
+});
+
 /** Describes the test that fails when these edits are applied. */
 async function hunt(folder, { edits, tests, grep }, maxMs = MAX_MS) {
   const plugins = [patched(edits)];
   try {
     await bundleTests(testFiles(tests), path.posix.join(folder, 'test'), plugins);
     const runsSource = tests.every((test) => RUNS_SOURCE.test(test));
-    if (!runsSource) await bundleProducts(path.posix.join(folder, 'dist'), plugins);
+    if (!runsSource) await bundleProducts(path.posix.join(folder, 'dist'), [...plugins, quickBuild(tests)]);
     return await firstFailure(folder, grep, runsSource ? SOURCE_TIMEOUT_MS : MAX_MS, maxMs);
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
