@@ -108,6 +108,8 @@ describe('the web UI', () => {
 
   /** Lists accessibility violations. `axe-core` must already be loaded in the page. */
   async function violations(page: Page): Promise<readonly string[]> {
+    // The previous search's rows are dimmed until the new ones arrive.
+    await page.locator('[aria-busy=true]').waitFor({ state: 'detached' });
     const { violations: found } = await page.evaluate(() =>
       (globalThis as unknown as { axe: { run: () => Promise<AxeResults> } }).axe.run(),
     );
