@@ -109,7 +109,7 @@ export async function followSource(argument: string, options: FollowOptions, con
   }
   const checkout = await openRuleCheckout(fetchContext.paths, io);
   const { files } = await changeRules(checkout, { kind: 'follow', update }, io);
-  const lines = [...(await formatUpdate(update)), ...formatWrittenFiles(files)];
+  const lines = [...formatUpdate(update), ...formatWrittenFiles(files)];
   printResult(options, io, 'rules_followed', { source: toUpdateJson(update), files }, toSafeLines(lines));
   printWarnings(io, [...listUpdateWarnings(update), ...listRuleSetWarnings(root)]);
   await warnIfIgnored(fetchContext.paths, [RULES_CONFIG_FILE, getFollowedFile(source.name)], io);
@@ -213,8 +213,7 @@ export async function updateSources(names: readonly string[], options: UpdateOpt
     sources: updates.map(toUpdateJson),
     files,
   };
-  const reports = await Promise.all(updates.map(formatUpdate));
-  printResult(options, io, 'rules_updated', json, toSafeLines([...reports.flat(), ...summary]));
+  printResult(options, io, 'rules_updated', json, toSafeLines([...updates.flatMap(formatUpdate), ...summary]));
   await finishUpdate(result, options, context);
   if (isCheckOnly && files.length > 0) context.exit.code = 1;
 }

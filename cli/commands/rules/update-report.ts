@@ -11,15 +11,15 @@ import {
 } from '../../../core/rules/following/describe';
 import { formatPinnedRule, getFollowedFile, type PinnedSource } from '../../../core/rules/formats/followed-file';
 import { changesFix, isWithdrawn, type RuleChange } from '../../../core/rules/following/source-update';
+import { formatLineDiff } from '../../common/line-diff';
 
 /** The maximum number of diff lines to print. A longer change is easier to review with `git diff`. */
 const MAX_DIFF_LINES = 20;
 
 const shortenVersion = ({ version }: PinnedSource): string => version.slice(0, 12);
 
-async function formatDiff({ oldRule, newRule, reason }: RuleChange): Promise<string[]> {
+function formatDiff({ oldRule, newRule, reason }: RuleChange): string[] {
   if (oldRule === undefined || newRule === undefined || isWithdrawn(reason)) return [];
-  const { formatLineDiff } = await import('../../common/line-diff');
   const diff = formatLineDiff(`${formatPinnedRule(oldRule)}\n`, `${formatPinnedRule(newRule)}\n`);
   const lines = diff.replaceAll('\t', '    ').split('\n').slice(0, -1);
   const overflowNote =
@@ -31,7 +31,7 @@ function getTitle({ oldRule, newRule, reason }: RuleChange): string | undefined 
   return newRule?.title ?? (isWithdrawn(reason) ? undefined : oldRule?.title);
 }
 
-async function formatChange(change: RuleChange): Promise<string[]> {
+function formatChange(change: RuleChange): string[] {
   const { kind, oldRule, newRule, author, reason = 'deleted' } = change;
   const name =
     kind === 'renamed' ? `${oldRule?.name ?? ''} -> ${newRule?.name ?? ''}` : ((newRule ?? oldRule)?.name ?? '');
@@ -39,11 +39,11 @@ async function formatChange(change: RuleChange): Promise<string[]> {
   const details = `${title === undefined ? '' : `: ${title}`}${REMOVAL_NOTES[reason]}`;
   return [
     `  ${kind.padEnd(7)}  ${name}${details}${author === undefined ? '' : ` (by ${formatAuthor(author)})`}`,
-    ...(await formatDiff(change)),
+    ...formatDiff(change),
   ];
 }
 
-export async function formatUpdate(update: PreparedUpdate): Promise<string[]> {
+export function formatUpdate(update: PreparedUpdate): string[] {
   const { source, previousSource, nextSource, changes, flags, text: newFileText } = update;
   const { name } = source;
   const ruleCountText = pluralize(nextSource.rules.length, 'rule');
@@ -55,7 +55,7 @@ export async function formatUpdate(update: PreparedUpdate): Promise<string[]> {
     newFileText === undefined
       ? `${name}: up to date (${ruleCountText})`
       : `${name}: ${previousVersionText}${shortenVersion(nextSource)} (${ruleCountText})`,
-    ...(await Promise.all(changes.map(formatChange))).flat(),
+    ...changes.flatMap(formatChange),
     ...flags.map(({ rule, flag }) => `  flagged  ${rule.name}: ${formatFlag(flag)}`),
     ...(isUnreviewedUpdate(update) ? [`  ${UNREVIEWED_NOTE}`] : []),
   ];
