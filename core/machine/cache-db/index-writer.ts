@@ -72,10 +72,10 @@ function updateStatuses(sql: Sqlite, totalCount: number): boolean {
  * @returns whether the index is complete. If it isn't, commit and call this function again before using the index.
  */
 export function updateIndex(sql: Sqlite): boolean {
-  const hasTable = (name: string): boolean => sql.all('select 1 from sqlite_master where name = ?', name).length > 0;
-  if (!hasTable('index_state')) sql.exec(EXTRA_TERMS_SCHEMA);
-  if (!hasTable('checked_statuses')) sql.exec(CHECKED_STATUSES_SCHEMA);
-  if (!hasTable('checked_count')) sql.exec(CHECKED_COUNT_SCHEMA);
+  const tables = new Set(sql.all("select name from sqlite_master where type = 'table'").map(({ name }) => name));
+  if (!tables.has('index_state')) sql.exec(EXTRA_TERMS_SCHEMA);
+  if (!tables.has('checked_statuses')) sql.exec(CHECKED_STATUSES_SCHEMA);
+  if (!tables.has('checked_count')) sql.exec(CHECKED_COUNT_SCHEMA);
   const [state] = sql.all('select version, index_state.entries done, totals.entries total from index_state, totals');
   const [indexedCount, totalCount] = [Number(state?.['done']), Number(state?.['total'])];
   const isOutdated = Number(state?.['version']) < INDEX_VERSION;
