@@ -100,6 +100,20 @@ export function containsReformatted(
   );
 }
 
+/** Finds the version from which a text differs least. @returns undefined for a tie, or if either side is unknown */
+function findCloserVersion(
+  text: string,
+  newestText: string | undefined,
+  olderTexts: readonly string[],
+): VersionBase | undefined {
+  if (newestText === undefined || olderTexts.length === 0) return undefined;
+  const ownText = removeStaleWarning(text);
+  const toNewest = countDifferingTerms(newestText, ownText);
+  const toOlder = Math.min(...olderTexts.map((olderText) => countDifferingTerms(olderText, ownText)));
+  if (toNewest === toOlder) return undefined;
+  return toNewest < toOlder ? 'newest' : 'older';
+}
+
 /** Caches Git history so that it can be reused for many entries. Use one instance per command. */
 export class VersionHistory {
   private readonly histories = new Map<string, Promise<BranchHistory | undefined>>();
@@ -197,20 +211,14 @@ export class VersionHistory {
       const undoneChain = listThroughUndoneVersion(chain, hasLocalText);
       if (undoneChain !== undefined && (await this.findBase(localText, undoneChain)) === 'older') return 'older';
       // Editing a word next to the change hides it from `includesChange`. A conflict is safer than an overwrite.
-      const resemblesNewest = (text: string): boolean =>
-        newestText !== undefined &&
-        baseTexts.length > 0 &&
-        baseTexts.every((base) => countDifferingTerms(newestText, text) < countDifferingTerms(base, text));
+      const resemblesNewest = (text: string): boolean => findCloserVersion(text, newestText, baseTexts) === 'newest';
       const isNewer = (text: CommittedText): boolean =>
         text.sha256 === newestVersion.sha256 ||
         (!commits.some((commit) => commit.sha256 === text.sha256) &&
           (isOlderVersion || includesNewestChange(text.content) || resemblesNewest(text.content)));
       return (await this.isNewestOnOtherBranch(localText, chain, isNewer, isOlderVersion)) ? 'older' : 'newest';
     }
-    const text = removeStaleWarning(localText.content);
-    const resemblesOlderVersion =
-      newestText !== undefined &&
-      baseTexts.some((base) => countDifferingTerms(base, text) < countDifferingTerms(newestText, text));
+    const resemblesOlderVersion = findCloserVersion(localText.content, newestText, baseTexts) === 'older';
     // Without Git, the same ID shows that the text came from the first version, unless that ID is derived from a heading.
     const isCopyOfNewest = branch === undefined && newestVersion.id === localText.id && !isDerivedId(localText.id);
     return isCopyOfNewest && !isOlderVersion && !resemblesOlderVersion ? 'newest' : 'older';
