@@ -20,9 +20,10 @@ import { edited, patched } from './patched.mjs';
  * processes.
  */
 const AT_ONCE = os.availableParallelism() + 1;
-const MAX_MS = 180_000;
-/** The run without a mutant includes the tests of all mutants. */
-const BASELINE_MAX_MS = 1_800_000;
+/** Allows for ten runs of a simulation, and for the run without a mutant, which includes the tests of all mutants. */
+const MAX_RUN_MS = 1_800_000;
+const NO_RESULT = `no result within ${MAX_RUN_MS / 60_000} min`;
+const TEST_TIMEOUT_MS = 180_000;
 /** Many mutants make a test hang. Tests of the source are quick, so they needn't wait for the default timeout. */
 const SOURCE_TIMEOUT_MS = 60_000;
 const OUT = 'dist-test/mutants';
@@ -41,7 +42,7 @@ function testFiles(names) {
 }
 
 /** Returns the title and error of the first failing test, or `undefined` if all tests pass. */
-function firstFailure(folder, grep, timeoutMs, maxMs) {
+function firstFailure(folder, grep, timeoutMs) {
   return new Promise((resolve) => {
     const tests = path.posix.join(folder, 'test/**/*.test.js');
     const args = [
@@ -62,6 +63,7 @@ function firstFailure(folder, grep, timeoutMs, maxMs) {
         CTX_DIST: path.resolve(folder, 'dist'),
         CTX_CODE_CACHE: path.resolve(folder, 'code-cache'),
         // One short run may never reach the state that a mutant gets wrong. The first failure ends the runs.
+        CTX_MIRROR_RUNS: '10',
         CTX_TEAM_RUNS: '10',
         CTX_TEAM_SHORTEN_SECONDS: '0',
       },
@@ -69,8 +71,8 @@ function firstFailure(folder, grep, timeoutMs, maxMs) {
     os.setPriority(child.pid, 10);
     const timer = setTimeout(() => {
       process.kill(-child.pid, 'SIGKILL');
-      resolve(`no result within ${maxMs / 1000} s`);
-    }, maxMs);
+      resolve(NO_RESULT);
+    }, MAX_RUN_MS);
     let out = '';
     child.stdout.setEncoding('utf8').on('data', (text) => (out += text));
     child.once('close', (code) => {
@@ -97,13 +99,13 @@ const quickBuild = (tests) => ({
 });
 
 /** Describes the test that fails when these edits are applied. */
-async function hunt(folder, { edits, tests, grep }, maxMs = MAX_MS) {
+async function hunt(folder, { edits, tests, grep }) {
   const plugins = [patched(edits)];
   try {
     await bundleTests(testFiles(tests), path.posix.join(folder, 'test'), plugins);
     const runsSource = tests.every((test) => RUNS_SOURCE.test(test));
     if (!runsSource) await bundleProducts(path.posix.join(folder, 'dist'), [...plugins, quickBuild(tests)]);
-    return await firstFailure(folder, grep, runsSource ? SOURCE_TIMEOUT_MS : MAX_MS, maxMs);
+    return await firstFailure(folder, grep, runsSource ? SOURCE_TIMEOUT_MS : TEST_TIMEOUT_MS);
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
   }
@@ -172,7 +174,7 @@ const onSource =
 const healthy =
   onSource.length === 0
     ? undefined
-    : await hunt(path.posix.join(OUT, '0'), { edits: [], tests: [...new Set(onSource)] }, BASELINE_MAX_MS);
+    : await hunt(path.posix.join(OUT, '0'), { edits: [], tests: [...new Set(onSource)] });
 if (healthy !== undefined) {
   console.log(`FAILED  mutants: without any bug this test fails: ${healthy}\n\n0 passed, 1 failed`);
   process.exit(1);
@@ -180,10 +182,12 @@ if (healthy !== undefined) {
 const queue = picked.map((mutant, at) => async () => {
   const began = performance.now();
   const test = await hunt(path.posix.join(OUT, `${at + 1}`), mutant);
-  counts[test === undefined ? 'failed' : 'passed'] += 1;
+  // A run that was cut off may only have been slow.
+  const verdict = test === undefined ? 'SURVIVED' : test === NO_RESULT ? 'TIMED OUT' : 'killed';
+  counts[verdict === 'killed' ? 'passed' : 'failed'] += 1;
   const seconds = ((performance.now() - began) / 1_000).toFixed(0);
   console.log(
-    `${test === undefined ? 'SURVIVED ' : 'killed   '} ${mutant.name} (${seconds} s)${test === undefined ? '' : `\n          by: ${test}`}`,
+    `${verdict.padEnd(9)} ${mutant.name} (${seconds} s)${verdict === 'killed' ? `\n          by: ${test}` : ''}`,
   );
 });
 const endMs = (minutes ?? Infinity) * 60_000;
