@@ -264,8 +264,8 @@ export const mutants = [
   },
   {
     name: 'T16 stores a queued version after its entry was redacted',
-    tests: ['test/security/redaction-of-queued-versions.test.ts'],
-    grep: 'an operator redacts',
+    tests: ['test/integration/hub/publish-listen.test.ts'],
+    grep: 'written before a redaction',
     edits: [['handlePublish', 'hiddenEntries.checkVersion(stampedEntry);', 'void hiddenEntries;']],
   },
   {

@@ -139,6 +139,23 @@ describe('hub: publish and listen', () => {
     await assert.rejects(newcomer.syncPage({ since: 'yesterday' }), { code: 'invalid', message: /since/ });
   });
 
+  it('rejects the versions that were written before a redaction, even if the client sends them (T16)', async () => {
+    const publisher = await session((await registerClient(hub, 'leaky')).token);
+    const publishVersion = async (id: string, supersedes: string, writtenAtMs: number): Promise<string> => {
+      const timestamp = new Date(writtenAtMs).toISOString();
+      const [result] = await publisher.publish([{ ...published(id), supersedes, timestamp }]);
+      assert.ok(result);
+      return 'error' in result ? result.error.message : 'stored';
+    };
+    await publisher.publish([published('leak')]);
+    const queuedAtMs = Date.now() - 1_000;
+    assert.equal((await hubCommand(hub.dataDir, 'redact', 'leaky/leak')).code, 0);
+    assert.match(await publishVersion('edit', 'leak', queuedAtMs), /previous version leak was retracted/);
+    assert.match(await publishVersion('next-edit', 'edit', queuedAtMs), /previous version edit was retracted/);
+    assert.equal(await publishVersion('correction', 'leak', Date.now() + 1_000), 'stored');
+    await publisher.close();
+  });
+
   it('withholds hidden entries from new and lagging readers until they are unhidden (T16)', async () => {
     const publisher = await session((await registerClient(hub, 'masked')).token);
     const { head } = await publisher.status();

@@ -210,5 +210,7 @@ describe('changed entries', () => {
       (await listed()).map((entry) => entry.title),
       ['Stays in sight', 'Mine now'],
     );
+    for (const command of [['feed'], ['search', 'sight']])
+      assert.match(succeeded(await reader.ctx(command)).stdout, /Stays in sight/);
   });
 });
