@@ -690,7 +690,10 @@ export const mutants = [
   {
     name: 'trusts an old PostgreSQL primary that came back alone',
     tests: ['test/integration/postgres/failover.test.ts'],
-    edits: [['NodeRegistry.recordHeartbeat', 'if (localNode !== undefined)', 'if (localNode === undefined)']],
+    edits: [
+      ['NodeRegistry.recordHeartbeat', 'if (localNode !== undefined)', 'if (false)'],
+      ['NodeRegistry.recordHeartbeat', '} else await', '} else if (false) await'],
+    ],
   },
   {
     name: 'uses a built-in SQLite that has no full-text search',
