@@ -177,6 +177,18 @@ story('ctx agent --hook', () => {
     assert.doesNotMatch(stdout, /beta|add_team_entry/);
   });
 
+  it("searches for a subagent's task alone, although Copilot puts the hook's text in front of it", async () => {
+    const shop = await newProject('shop');
+    const runHook = async (flag: string, input: object): Promise<string> =>
+      succeeded(await shop.ctx(['agent', '--hook', flag, '--format', 'text'], JSON.stringify(input))).stdout;
+    succeeded(await shop.ctx(['add', 'decision', 'Keep the clocks in UTC', ...DECISION_FIELDS]));
+    const hookText = await runHook('--subagent', { session_id: 'parent' });
+    assert.match(hookText, /Keep the clocks in UTC/);
+    const submit = (task: string) => runHook('--prompt', { session_id: 'child', prompt: `${hookText}\n\n${task}` });
+    assert.equal(await submit('Look around'), '');
+    assert.match(await submit('- Keep the clocks in UTC\n- Look around'), /Keep the clocks in UTC/);
+  });
+
   it('never fails a session, and reports errors to the user rather than the agent', async () => {
     const nowhere = await hook({ cwd: tempDir('ctx-nowhere') });
     assert.equal(contextOf(nowhere), '');
