@@ -210,13 +210,16 @@ export class VersionHistory {
         version.sha256 === sha256 || removeFormatting(textsByHash.get(version.sha256) ?? '') === plainLocalText;
       const undoneChain = listThroughUndoneVersion(chain, hasLocalText);
       if (undoneChain !== undefined && (await this.findBase(localText, undoneChain)) === 'older') return 'older';
-      // Editing a word next to the change hides it from `includesChange`. A conflict is safer than an overwrite.
-      const resemblesNewest = (text: string): boolean => findCloserVersion(text, newestText, baseTexts) === 'newest';
+      const isMissingHere = (text: CommittedText): boolean => !commits.some((commit) => commit.sha256 === text.sha256);
       const isNewer = (text: CommittedText): boolean =>
         text.sha256 === newestVersion.sha256 ||
-        (!commits.some((commit) => commit.sha256 === text.sha256) &&
-          (isOlderVersion || includesNewestChange(text.content) || resemblesNewest(text.content)));
-      return (await this.isNewestOnOtherBranch(localText, chain, isNewer, isOlderVersion)) ? 'older' : 'newest';
+        (isMissingHere(text) && (isOlderVersion || includesNewestChange(text.content)));
+      // Editing a word next to the change hides it from `includesChange`. Resemblance is only a fallback.
+      const resemblesNewest = (text: CommittedText): boolean =>
+        isMissingHere(text) && findCloserVersion(text.content, newestText, baseTexts) === 'newest';
+      const findFirstNewer = (texts: readonly CommittedText[]) =>
+        texts.findLast(isNewer) ?? texts.findLast(resemblesNewest);
+      return (await this.isNewestOnOtherBranch(localText, chain, findFirstNewer, isOlderVersion)) ? 'older' : 'newest';
     }
     const resemblesOlderVersion = findCloserVersion(localText.content, newestText, baseTexts) === 'older';
     // Without Git, the same ID shows that the text came from the first version, unless that ID is derived from a heading.
@@ -240,7 +243,7 @@ export class VersionHistory {
   private async isNewestOnOtherBranch(
     localText: LocalText,
     chain: readonly EntryVersion[],
-    isNewer: (text: CommittedText) => boolean,
+    findFirstNewer: (texts: readonly CommittedText[]) => CommittedText | undefined,
     isOlderVersion: boolean,
   ): Promise<boolean> {
     const { root } = this.folder.project;
@@ -249,7 +252,7 @@ export class VersionHistory {
     const isOwnRemoval = isRemoval(chain.at(-1)?.entry?.content);
     const localEntry = { ...localText, title: getTitle(localText.content) };
     if (isOwnRemoval && (await isDeletedInCommits(this.folder.project, localEntry, otherRefs))) return true;
-    const firstNewerCommit = (await this.listCommits(localText, chain, otherRefs)).findLast(isNewer);
+    const firstNewerCommit = findFirstNewer(await this.listCommits(localText, chain, otherRefs));
     if (firstNewerCommit === undefined) return false;
     if (isOlderVersion) return true;
     // After an amend or a rebase, the original commit is still on the remote branch.

@@ -76,6 +76,13 @@ const OWN_VERSIONS: readonly Row[] = [
     'not sent',
   ],
   [
+    'an edit on a branch that once had a commit resembling the correction',
+    'ada: edit thirty ninety, edit seconds minutes, commit, git branch older; ' +
+      'ada: edit minutes seconds, share, commit, git switch older, git reset --hard HEAD~, edit Give Hang',
+    'diverged',
+    'not sent',
+  ],
+  [
     'a second correction, while another branch has only edited the word next to it',
     `ada: git switch -c idea, edit seconds minutes, commit, git switch main; ${CORRECT}, edit ninety sixty`,
     'edited',
