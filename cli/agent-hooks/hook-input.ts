@@ -1,5 +1,6 @@
 /** Reads what an agent passes to a hook, and works out which agent it is. Field names differ between agents. */
 import { fileURLToPath } from 'node:url';
+import { removeSubagentStart } from '../../core/agent/session-start';
 import type { ProgramIo } from '../../core/base/program-io';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import type { Env } from '../../core/machine/files/platform';
@@ -99,7 +100,7 @@ export function parseHookInput(fields: Readonly<Record<string, unknown>>, option
     folders: toStrings(folders).map(toPath),
     event,
     source: readField('source'),
-    prompt: stripHookContext(readField('prompt') ?? ''),
+    prompt: removeSubagentStart(stripHookContext(readField('prompt') ?? '')),
     sessionId: readField('session_id', 'sessionId', 'conversationId', 'conversation_id', 'taskId') ?? '',
     mustStop:
       fields['stop_hook_active'] === true ||
