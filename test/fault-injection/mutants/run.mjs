@@ -3,7 +3,8 @@
 //   -- --only WORD               only mutants whose name or location contains WORD
 //   -- --changed [--minutes N]   only mutants in files whose code is uncommitted or changed in the last day of history;
 //                                starts no new mutants after N minutes, and varies the order by commit
-// Prints `N passed, N failed` at the end. A surviving mutant is a failure. Mutants run concurrently, at low priority.
+// Prints `N passed, N failed` at the end. A mutant that makes no test fail is a failure.
+// Mutants run concurrently, at low priority.
 import { transformSync } from 'esbuild';
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -20,9 +21,9 @@ import { edited, patched } from './patched.mjs';
  * processes.
  */
 const AT_ONCE = os.availableParallelism() + 1;
-/** Allows for ten runs of a simulation, and for the run without a mutant, which includes the tests of all mutants. */
+/** Allows for ten runs of a simulation, and for the run without a mutant, which includes all tests of the source. */
 const MAX_RUN_MS = 1_800_000;
-const NO_RESULT = `no result within ${MAX_RUN_MS / 60_000} min`;
+const NO_RESULT = 'no result';
 const TEST_TIMEOUT_MS = 180_000;
 /** Many mutants make a test hang. Tests of the source are quick, so they needn't wait for the default timeout. */
 const SOURCE_TIMEOUT_MS = 60_000;
@@ -71,7 +72,7 @@ function firstFailure(folder, grep, timeoutMs) {
     os.setPriority(child.pid, 10);
     const timer = setTimeout(() => {
       process.kill(-child.pid, 'SIGKILL');
-      resolve(NO_RESULT);
+      resolve(`${NO_RESULT} within ${MAX_RUN_MS / 60_000} min`);
     }, MAX_RUN_MS);
     let out = '';
     child.stdout.setEncoding('utf8').on('data', (text) => (out += text));
@@ -81,7 +82,7 @@ function firstFailure(folder, grep, timeoutMs) {
       const at = out.search(/^\{$/m);
       const report = at === -1 ? undefined : JSON.parse(out.slice(at));
       const [failure] = report?.failures ?? [];
-      if (failure === undefined) return resolve(`mocha ended with exit code ${code}`);
+      if (failure === undefined) return resolve(`${NO_RESULT}: Mocha ended with exit code ${code}`);
       // The error shows whether the test found the bug, or only missed a deadline on a busy machine.
       return resolve(`${failure.fullTitle} (${String(failure.err.message).split('\n')[0].slice(0, 120)})`);
     });
@@ -182,13 +183,11 @@ if (healthy !== undefined) {
 const queue = picked.map((mutant, at) => async () => {
   const began = performance.now();
   const test = await hunt(path.posix.join(OUT, `${at + 1}`), mutant);
-  // A run that was cut off may only have been slow.
-  const verdict = test === undefined ? 'SURVIVED' : test === NO_RESULT ? 'TIMED OUT' : 'killed';
+  // A run that crashed or was cut off proves nothing.
+  const verdict = test === undefined ? 'SURVIVED' : test.startsWith(NO_RESULT) ? 'UNKNOWN' : 'killed';
   counts[verdict === 'killed' ? 'passed' : 'failed'] += 1;
   const seconds = ((performance.now() - began) / 1_000).toFixed(0);
-  console.log(
-    `${verdict.padEnd(9)} ${mutant.name} (${seconds} s)${verdict === 'killed' ? `\n          by: ${test}` : ''}`,
-  );
+  console.log(`${verdict.padEnd(9)} ${mutant.name} (${seconds} s)${test === undefined ? '' : `\n          ${test}`}`);
 });
 const endMs = (minutes ?? Infinity) * 60_000;
 await Promise.all(
