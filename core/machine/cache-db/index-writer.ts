@@ -55,6 +55,7 @@ function updateStatuses(sql: Sqlite, totalCount: number): boolean {
   const areAllChecked = (): boolean =>
     Number(sql.all('select entries from checked_count')[0]?.['entries']) >= totalCount;
   if (areAllChecked()) return true;
+  // An older version of ctx may have checked the rest without counting them.
   sql.run('update checked_count set entries = (select count(*) from checked_statuses)');
   if (areAllChecked()) return true;
   const batch = selectStaleBatch(sql, 'checked_statuses');
