@@ -37,7 +37,7 @@ describe('the web UI in Firefox', () => {
     await firefox.until(`document.querySelector('article .text p') !== null`);
     await firefox.resize(375, 740);
     for (const [keys, part] of [
-      ['go', '.year a .swatch.decision'],
+      ['go', '.halves'],
       ['gp', '.weeks i:last-child'],
     ] as const) {
       await firefox.value(`document.activeElement.blur()`);
