@@ -1,9 +1,5 @@
 /** The Rules page in a real browser with a real hub. Skipped if Chromium or Chrome isn't installed. */
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
-import { createRequire } from 'node:module';
-import path from 'node:path';
-import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { openSession } from '../../../core/client/transport/hub-session';
 import {
@@ -14,12 +10,12 @@ import {
   createRuleEntry,
   publishProjects,
 } from '../../support/adoption-entries';
+import { listAccessibilityViolations } from '../../support/accessibility';
 import { CHROME, launchChrome } from '../../support/chrome';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { operate } from '../../support/people';
 import { removeTempDirs } from '../../support/processes';
 
-const AXE = fs.readFileSync(createRequire(path.resolve('package.json')).resolve('axe-core/axe.min.js'), 'utf8');
 const HOSTILE_REASON = `<img src=x onerror=alert(1)> [link](https://example.org) ${'w'.repeat(300)}`;
 
 describe('the Rules page', () => {
@@ -32,13 +28,6 @@ describe('the Rules page', () => {
   const countRows = (): Promise<number> => page.locator('.adoption-list li').count();
   const waitForStatus = (text: string): Promise<void> => page.locator('.list-end').getByText(text).waitFor();
   const readFocus = (): Promise<string> => page.evaluate(() => document.activeElement?.textContent ?? '');
-
-  async function listViolations(): Promise<string[]> {
-    const { violations } = await page.evaluate(() =>
-      (globalThis as unknown as { axe: { run: () => Promise<AxeResults> } }).axe.run(),
-    );
-    return violations.map(({ id, nodes }) => `${id} ${nodes[0]?.html ?? ''}`);
-  }
 
   before(async function () {
     if (CHROME === undefined) return this.skip();
@@ -107,8 +96,7 @@ describe('the Rules page', () => {
       await page.emulateMedia({ colorScheme });
       await page.goto(`${home}/rules${query}`);
       await waitForStatus('Showing');
-      await page.evaluate(AXE);
-      assert.deepEqual(await listViolations(), [], query);
+      assert.deepEqual(await listAccessibilityViolations(page), [], query);
       const overflow = await page.locator('main').evaluate(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth);
       assert.equal(overflow, 0, query);
     }
@@ -147,8 +135,7 @@ describe('the Rules page', () => {
       /Reason\s+Two regions[^]*Checks\s+Forbids <b>TIMESTAMP\s+Files\s+\*\*\/\*\.sql\s+Severity\s+Error[^]*Followers\s+1 project\s+Exceptions\s+shop, off: The schema/,
     );
     assert.equal(await fields.locator('img').count(), 0);
-    await page.evaluate(AXE);
-    assert.deepEqual(await listViolations(), []);
+    assert.deepEqual(await listAccessibilityViolations(page), []);
   });
 
   it('removes a hidden report without a reload', async () => {
