@@ -64,7 +64,7 @@ export function hubCommand(dataDir: string, ...args: readonly string[]): Promise
 
 /** Runs a hub that is expected to refuse to start. */
 export function refusedStart(dataDir: string): Promise<Finished> {
-  return hubCommand(dataDir, 'start', '--port', '0');
+  return endedStart(dataDir, ['--port', '0']);
 }
 
 /**
