@@ -23,8 +23,6 @@ import { edited, patched } from './patched.mjs';
 const AT_ONCE = os.availableParallelism() + 1;
 /** Allows for ten runs of a simulation, and for the run without a mutant, which includes all tests of the source. */
 const MAX_RUN_MS = 1_800_000;
-const NO_RESULT = 'no result';
-const TEST_TIMEOUT_MS = 180_000;
 /** Many mutants make a test hang. Tests of the source are quick, so they needn't wait for the default timeout. */
 const SOURCE_TIMEOUT_MS = 60_000;
 const OUT = 'dist-test/mutants';
@@ -42,17 +40,15 @@ function testFiles(names) {
   );
 }
 
-/** Returns the title and error of the first failing test, or `undefined` if all tests pass. */
-function firstFailure(folder, grep, timeoutMs) {
+/**
+ * Runs the tests until one fails.
+ * @returns the verdict and its reason. A run that crashed or was cut off proves nothing, so its verdict is `UNKNOWN`.
+ */
+function runTests(folder, grep, timeoutMs) {
   return new Promise((resolve) => {
     const tests = path.posix.join(folder, 'test/**/*.test.js');
-    const args = [
-      'node_modules/mocha/bin/mocha.js',
-      '--config',
-      'test/support/mocha.json',
-      '--timeout',
-      `${timeoutMs}`,
-    ];
+    const args = ['node_modules/mocha/bin/mocha.js', '--config', 'test/support/mocha.json'];
+    if (timeoutMs !== undefined) args.push('--timeout', `${timeoutMs}`);
     if (grep !== undefined) args.push('--grep', grep);
     const child = spawn(process.execPath, [...args, '--reporter', 'json', '--bail', tests], {
       stdio: ['ignore', 'pipe', 'inherit'],
@@ -72,19 +68,20 @@ function firstFailure(folder, grep, timeoutMs) {
     os.setPriority(child.pid, 10);
     const timer = setTimeout(() => {
       process.kill(-child.pid, 'SIGKILL');
-      resolve(`${NO_RESULT} within ${MAX_RUN_MS / 60_000} min`);
+      resolve({ verdict: 'UNKNOWN', reason: `no result within ${MAX_RUN_MS / 60_000} min` });
     }, MAX_RUN_MS);
     let out = '';
     child.stdout.setEncoding('utf8').on('data', (text) => (out += text));
     child.once('close', (code) => {
       clearTimeout(timer);
-      if (code === 0) return resolve(undefined);
+      if (code === 0) return resolve({ verdict: 'SURVIVED', reason: 'all tests passed' });
       const at = out.search(/^\{$/m);
       const report = at === -1 ? undefined : JSON.parse(out.slice(at));
       const [failure] = report?.failures ?? [];
-      if (failure === undefined) return resolve(`${NO_RESULT}: Mocha ended with exit code ${code}`);
+      if (failure === undefined) return resolve({ verdict: 'UNKNOWN', reason: `Mocha ended with exit code ${code}` });
       // The error shows whether the test found the bug, or only missed a deadline on a busy machine.
-      return resolve(`${failure.fullTitle} (${String(failure.err.message).split('\n')[0].slice(0, 120)})`);
+      const error = String(failure.err.message).split('\n')[0].slice(0, 120);
+      return resolve({ verdict: 'killed', reason: `${failure.fullTitle} (${error})` });
     });
   });
 }
@@ -99,14 +96,14 @@ const quickBuild = (tests) => ({
   },
 });
 
-/** Describes the test that fails when these edits are applied. */
+/** Builds the product with these edits, and returns the verdict of its tests. */
 async function hunt(folder, { edits, tests, grep }) {
   const plugins = [patched(edits)];
   try {
     await bundleTests(testFiles(tests), path.posix.join(folder, 'test'), plugins);
     const runsSource = tests.every((test) => RUNS_SOURCE.test(test));
     if (!runsSource) await bundleProducts(path.posix.join(folder, 'dist'), [...plugins, quickBuild(tests)]);
-    return await firstFailure(folder, grep, runsSource ? SOURCE_TIMEOUT_MS : TEST_TIMEOUT_MS);
+    return await runTests(folder, grep, runsSource ? SOURCE_TIMEOUT_MS : undefined);
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
   }
@@ -176,18 +173,16 @@ const healthy =
   onSource.length === 0
     ? undefined
     : await hunt(path.posix.join(OUT, '0'), { edits: [], tests: [...new Set(onSource)] });
-if (healthy !== undefined) {
-  console.log(`FAILED  mutants: without any bug this test fails: ${healthy}\n\n0 passed, 1 failed`);
+if (healthy !== undefined && healthy.verdict !== 'SURVIVED') {
+  console.log(`FAILED  mutants: the tests fail without a mutant: ${healthy.reason}\n\n0 passed, 1 failed`);
   process.exit(1);
 }
 const queue = picked.map((mutant, at) => async () => {
   const began = performance.now();
-  const test = await hunt(path.posix.join(OUT, `${at + 1}`), mutant);
-  // A run that crashed or was cut off proves nothing.
-  const verdict = test === undefined ? 'SURVIVED' : test.startsWith(NO_RESULT) ? 'UNKNOWN' : 'killed';
+  const { verdict, reason } = await hunt(path.posix.join(OUT, `${at + 1}`), mutant);
   counts[verdict === 'killed' ? 'passed' : 'failed'] += 1;
   const seconds = ((performance.now() - began) / 1_000).toFixed(0);
-  console.log(`${verdict.padEnd(9)} ${mutant.name} (${seconds} s)${test === undefined ? '' : `\n          ${test}`}`);
+  console.log(`${verdict.padEnd(9)} ${mutant.name} (${seconds} s)\n          ${reason}`);
 });
 const endMs = (minutes ?? Infinity) * 60_000;
 await Promise.all(
