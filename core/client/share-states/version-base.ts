@@ -114,6 +114,22 @@ function findCloserVersion(
   return toNewest < toOlder ? 'newest' : 'older';
 }
 
+/** What an entry's local text is compared with, when no commit on its branch has the newest version. */
+interface Comparison {
+  readonly textsByHash: ReadonlyMap<string, string>;
+  readonly newestText: string | undefined;
+  /** The texts from which the newest version may have been written. */
+  readonly baseTexts: readonly string[];
+  readonly commits: readonly CommittedText[];
+  /** Whether the local text is exactly that of an earlier version. */
+  readonly isOlderVersion: boolean;
+}
+
+const includesNewestChange = (text: string, { newestText, baseTexts }: Comparison): boolean =>
+  newestText !== undefined &&
+  baseTexts.length > 0 &&
+  baseTexts.every((base) => includesChange(base, newestText, removeStaleWarning(text)));
+
 /** Caches Git history so that it can be reused for many entries. Use one instance per command. */
 export class VersionHistory {
   private readonly histories = new Map<string, Promise<BranchHistory | undefined>>();
@@ -192,39 +208,46 @@ export class VersionHistory {
       ({ sha256 }) => textsByHash.get(sha256) ?? [],
     );
     if (baseTexts.length === 0 && commits[0] !== undefined) baseTexts.push(removeStaleWarning(commits[0].content));
-    const includesNewestChange = (text: string): boolean =>
-      newestText !== undefined &&
-      baseTexts.length > 0 &&
-      baseTexts.every((base) => includesChange(base, newestText, removeStaleWarning(text)));
     const sha256 = sha256Hex(localText.content);
     const isOlderVersion = earlierVersions.some((version) => version.sha256 === sha256);
-    if (!isOlderVersion && includesNewestChange(localText.content)) return 'newest';
+    const comparison = { textsByHash, newestText, baseTexts, commits, isOlderVersion };
+    if (!isOlderVersion && includesNewestChange(localText.content, comparison)) return 'newest';
 
     const branch = await this.readHistory(localText.type);
-    if (isFromOwnFile(newestVersion)) {
-      // The newest version was shared from this folder, so the local text is an edit of that version, unless the user
-      // has since switched branches or stashed the file.
-      if (branch === undefined) return 'newest';
-      const plainLocalText = removeFormatting(localText.content);
-      const hasLocalText = (version: EntryVersion): boolean =>
-        version.sha256 === sha256 || removeFormatting(textsByHash.get(version.sha256) ?? '') === plainLocalText;
-      const undoneChain = listThroughUndoneVersion(chain, hasLocalText);
-      if (undoneChain !== undefined && (await this.findBase(localText, undoneChain)) === 'older') return 'older';
-      const isMissingHere = (text: CommittedText): boolean => !commits.some((commit) => commit.sha256 === text.sha256);
-      const isNewer = (text: CommittedText): boolean =>
-        text.sha256 === newestVersion.sha256 ||
-        (isMissingHere(text) && (isOlderVersion || includesNewestChange(text.content)));
-      // Editing a word next to the change hides it from `includesChange`. Resemblance is only a fallback.
-      const resemblesNewest = (text: CommittedText): boolean =>
-        isMissingHere(text) && findCloserVersion(text.content, newestText, baseTexts) === 'newest';
-      const findFirstNewer = (texts: readonly CommittedText[]) =>
-        texts.findLast(isNewer) ?? texts.findLast(resemblesNewest);
-      return (await this.isNewestOnOtherBranch(localText, chain, findFirstNewer, isOlderVersion)) ? 'older' : 'newest';
-    }
-    const resemblesOlderVersion = findCloserVersion(localText.content, newestText, baseTexts) === 'older';
+    if (isFromOwnFile(newestVersion))
+      return branch === undefined ? 'newest' : this.findBaseAfterOwnVersion(localText, chain, comparison);
     // Without Git, the same ID shows that the text came from the first version, unless that ID is derived from a heading.
     const isCopyOfNewest = branch === undefined && newestVersion.id === localText.id && !isDerivedId(localText.id);
-    return isCopyOfNewest && !isOlderVersion && !resemblesOlderVersion ? 'newest' : 'older';
+    if (!isCopyOfNewest || isOlderVersion) return 'older';
+    return findCloserVersion(localText.content, newestText, baseTexts) ?? 'newest';
+  }
+
+  /**
+   * If the newest version was shared from this folder, the local text is an edit of that version, unless the user has
+   * since switched branches or stashed the file.
+   */
+  private async findBaseAfterOwnVersion(
+    localText: LocalText,
+    chain: readonly EntryVersion[],
+    comparison: Comparison,
+  ): Promise<VersionBase> {
+    const { textsByHash, newestText, baseTexts, commits, isOlderVersion } = comparison;
+    const [sha256, plainLocalText] = [sha256Hex(localText.content), removeFormatting(localText.content)];
+    const hasLocalText = (version: EntryVersion): boolean =>
+      version.sha256 === sha256 || removeFormatting(textsByHash.get(version.sha256) ?? '') === plainLocalText;
+    const undoneChain = listThroughUndoneVersion(chain, hasLocalText);
+    if (undoneChain !== undefined && (await this.findBase(localText, undoneChain)) === 'older') return 'older';
+
+    const isMissingHere = (text: CommittedText): boolean => !commits.some((commit) => commit.sha256 === text.sha256);
+    const isNewer = (text: CommittedText): boolean =>
+      text.sha256 === chain.at(-1)?.sha256 ||
+      (isMissingHere(text) && (isOlderVersion || includesNewestChange(text.content, comparison)));
+    // Editing a word next to the change hides it from `includesChange`. Resemblance is only a fallback.
+    const resemblesNewest = (text: CommittedText): boolean =>
+      isMissingHere(text) && findCloserVersion(text.content, newestText, baseTexts) === 'newest';
+    const findFirstNewer = (texts: readonly CommittedText[]) =>
+      texts.findLast(isNewer) ?? texts.findLast(resemblesNewest);
+    return (await this.isNewestOnOtherBranch(localText, chain, findFirstNewer, isOlderVersion)) ? 'older' : 'newest';
   }
 
   /**
