@@ -80,10 +80,11 @@ function checkStage(model: Model, view: View, topic: Topic): void {
     expect(stage === 'draft' || (stage === 'obsolete' && isEnded), '5: a draft has another stage');
     return;
   }
-  // Of entries that have superseded each other, the winner gets back its last accepted text.
+  // The winner of a cycle gets back the last accepted text that counted. If it has none, it keeps its retired text.
   const successor = counted[0] && findSuccessor(model, counted[0]);
   const hasWon = findTopic(view.get(successor)?.successor?.title ?? '') === topic;
-  if (hasWon && stage === 'current' && isSameText(text, listFinal(model, topic).findLast(isAccepted))) return;
+  const winningText = listFinal(model, topic).findLast(isAccepted) ?? counted[0];
+  if (hasWon && stage === 'current' && isSameText(text, winningText)) return;
   const version = counted.find((candidate) => isSameText(text, candidate));
   expect(version !== undefined, "5: the reader gets text that doesn't count");
   if (version === undefined || (stage === 'obsolete' && isChallenged)) return;

@@ -66,6 +66,7 @@ const CASES: readonly (readonly [title: string, log: string, expected: string])[
   ['a restore across a chain', 'A ok, B ok <A, C ok <B, A ok =again, C >A <B', 'current obsolete>A obsolete>A'],
   ['a reversed restore', 'A ok, B ok <A, A >B, A ok, B >A <A, B ok <A, A >B', 'obsolete>B current'],
   ['a cycle of statuses', 'A ok, B ok <A, A >B, B >A <A', 'current obsolete>A'],
+  ['a cycle whose winner was accepted only as a draft', 'A ok draft, B ok <A, A >B, B >A <A', 'current obsolete>A'],
   ['a cycle of replacements', 'A ok, B ok <A, A ok <B', 'current obsolete>A'],
   ['an edit in a cycle', 'A ok, B ok <A, A ok <B, B ok <A =typo', 'current obsolete>A'],
   ['an entry that replaces itself', 'A ok <A', 'current'],
