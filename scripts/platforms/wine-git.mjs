@@ -57,6 +57,14 @@ function compile(source) {
     'strvec_push(&conn->args, cmd.buf);',
     'if (protocol == PROTO_SSH) $& else strvec_pushl(&conn->args, prog, path, NULL);',
   );
+  // Wine takes longer to load user32.dll than to run most Git commands. Git needs it only for window messages, and for
+  // the library that seeds the stack protector.
+  editFile(
+    path.join(source, 'compat/poll/poll.c'),
+    /for \(;;\)\s+\{\s+ret = MsgWaitForMultipleObjects.*?break;\s+\}/gs,
+    'WaitForMultipleObjects(nhandles, handle_array, FALSE, wait_timeout);',
+  );
+  editFile(path.join(source, 'config.mak.uname'), '-fstack-protector-strong', '');
   run(source, 'make', `--jobs=${os.availableParallelism()}`, ...MAKE_VARIABLES, 'git.exe');
   return path.join(source, 'git.exe');
 }
