@@ -41,6 +41,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
+      - run: node scripts/tests/test.mjs --only tables
       - run: npm start
   desktop:
     strategy:

@@ -2,7 +2,7 @@
 //   --only unit,stories         run only these suites
 //   --file unit/x.test.js       run a file from dist-test/, without building first (repeatable)
 import { parseArgs } from 'node:util';
-import { filesOf, inBatches, STORIES } from '../tests/plan.mjs';
+import { filesOf, inBatches, isQuick, STORIES } from '../tests/plan.mjs';
 import { build, ensureTestPackages } from '../prepare.mjs';
 import { CORES, runStage } from '../runner/scheduler.mjs';
 import { close } from '../runner/summary.mjs';
@@ -14,14 +14,18 @@ function listFiles(suite) {
 
 /**
  * @param node the command that starts Node.js
- * @param filesPerJob applies to every suite except the unit tests
+ * @param filesPerJob applies to all files except the quick unit tests
  */
 export async function testOnPlatform(platform, suites, env, { node, filesPerJob = 4 } = {}) {
   const { values } = parseArgs({
     options: { only: { type: 'string' }, file: { type: 'string', multiple: true } },
   });
-  const toJobs = (suite, files) =>
-    inBatches(`${suite} on ${platform}`, files, suite === 'unit' ? 30 : filesPerJob, env, node);
+  const toJobs = (suite, files) => {
+    const name = `${suite} on ${platform}`;
+    const quickFiles = suite === 'unit' ? files.filter(isQuick) : [];
+    const slowFiles = files.filter((file) => !quickFiles.includes(file));
+    return [...inBatches(name, slowFiles, filesPerJob, env, node), ...inBatches(name, quickFiles, 30, env, node)];
+  };
   const runJobs = async (jobs) => close(await runStage({ name: platform, jobs, maxJobs: 2 * CORES }));
   if (values.file !== undefined) return runJobs(toJobs('selected files', values.file));
   const names = values.only?.split(',') ?? suites;

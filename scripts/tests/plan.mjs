@@ -96,11 +96,20 @@ const npmScript = (name, script) => ({ name, run: () => check(name, 'npm', ['run
 const isSynchronous = (file) =>
   !/\b(?:await|async)\b/.test(fs.readFileSync(`test/${file.replace(/js$/, 'ts')}`, 'utf8'));
 
-const unitFiles = filesOf('unit');
+/** These tables need Git or a hub for every row, so `npm test` leaves them to `.ci/run`. */
+const SLOW_TABLES = [
+  'integration/conformance/permissions/one-node.test.js',
+  'unit/core/client/operations/plans.test.js',
+  'unit/core/client/share-states/histories.test.js',
+  'unit/hub/mirror/pass.test.js',
+];
+export const isQuick = (file) => !SLOW_TABLES.includes(file);
+
+const unitFiles = filesOf('unit').filter(isQuick);
 const synchronousUnitTests = inBatches('unit', unitFiles.filter(isSynchronous), 30);
 
 const quickSuites = [
-  ...folder('integration/conformance', 4),
+  ...inBatches('conformance', filesOf('integration/conformance').filter(isQuick), 4),
   ...inBatches('stories', STORIES, 4),
   ...inBatches(
     'unit',
@@ -149,6 +158,7 @@ export const CI = stages(
     ...folder('integration/hub'),
     // The release test needs the VS Code server, which has been installed by now.
     ...folder('packaging/release'),
+    ...inBatches('tables', SLOW_TABLES, 1),
     ...quickSuites,
   ],
   [
