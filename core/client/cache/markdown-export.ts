@@ -158,7 +158,9 @@ export async function writeExport(
 /** Loads the version that counts, as its JSON line and as the Markdown file shows it. */
 function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
   const { number, author, stage, flag, successor, content, mirrored, archived } = reader.describe(row);
-  const shown = row.entry.content === content ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
+  // A draft that takes back an earlier one has the merged text, but isn't the merged version.
+  const isShown = row.entry.content === content && !(mirrored === true && isDraft(row.entry));
+  const shown = isShown ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
   const { entry } = (shown && selectVersion(sql, shown)) ?? row;
   const notes = getStageNotes({ successor, archived }).map(({ text }) => text);
   const labels = [...(stage === 'current' ? [] : [stage]), ...(archived === true ? ['archived'] : [])];

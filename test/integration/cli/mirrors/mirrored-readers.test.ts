@@ -47,6 +47,7 @@ describe('the readers of a mirrored project', () => {
   const list = async (project: string, ...args: readonly string[]): Promise<Listed[]> =>
     (await reader.json<{ entries: Listed[] }>('list', '--project', project, ...args)).entries;
   const readFeed = (project: string): Promise<string> => reader.print('feed', '--project', project);
+  const readExport = (): string => fs.readFileSync(path.join(reader.cwd, '.context/hub/received/decisions.md'), 'utf8');
 
   async function mirror(name: string) {
     const repository = await MirroredRepository.create(name);
@@ -65,10 +66,26 @@ describe('the readers of a mirrored project', () => {
     assert.match(road?.content ?? '', /Accepted/);
     assert.match(road?.proposed?.content ?? '', /Superseded/);
     assert.ok(road?.flag);
-    const exported = fs.readFileSync(path.join(reader.cwd, '.context/hub/received/decisions.md'), 'utf8');
-    assert.match(exported, /Use trucks/);
-    assert.doesNotMatch(exported, /Use trains|Superseded/);
+    assert.match(readExport(), /Use trucks/);
+    assert.doesNotMatch(readExport(), /Use trains|Superseded/);
   });
+
+  for (const [name, old, changed] of [
+    ['edit', 'barges', 'vans'],
+    ['retirement', 'barges.\n\n**Status**: Accepted', 'barges.\n\n**Status**: Deprecated'],
+  ] as const)
+    it(`keep an entry in the export after a draft ${name} is taken back`, async () => {
+      const { repository, ada } = await mirror(name);
+      replaceText(ada, DECISIONS, 'trucks', `${name} barges`);
+      await repository.merge(hub, ada);
+      await ada.print('sync');
+      for (const change of [() => replaceText(ada, DECISIONS, old, changed), () => git(ada, 'checkout', '-q', '.')]) {
+        change();
+        await ada.print('share', '--id', 'road');
+        await reader.print('sync');
+        assert.deepEqual(readExport().match(new RegExp(`Use ${name} \\w+`, 'g')), [`Use ${name} barges`]);
+      }
+    });
 
   it('take a merged retirement as final, although its successor is only a draft', async () => {
     const { repository, ada } = await mirror('final');
