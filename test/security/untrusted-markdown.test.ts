@@ -80,7 +80,7 @@ function checkInert(content: string): void {
 }
 
 describe('untrusted Markdown', function () {
-  this.timeout(300_000);
+  this.timeout(scaled(300_000, 1_800_000));
 
   it('neutralizes all known attacks', () => {
     for (const { content } of HOSTILE_ENTRIES) checkInert(content);
