@@ -57,8 +57,8 @@ function compile(source) {
     'strvec_push(&conn->args, cmd.buf);',
     'if (protocol == PROTO_SSH) $& else strvec_pushl(&conn->args, prog, path, NULL);',
   );
-  // Wine takes longer to load user32.dll than to run most Git commands. Git needs it only for window messages, and for
-  // the library that seeds the stack protector.
+  // Under Wine, loading user32.dll nearly doubles the time of a quick Git command. Git needs it only for window
+  // messages, and for the library that seeds the stack protector.
   editFile(
     path.join(source, 'compat/poll/poll.c'),
     /for \(;;\)\s+\{\s+ret = MsgWaitForMultipleObjects.*?break;\s+\}/gs,

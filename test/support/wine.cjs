@@ -58,6 +58,7 @@ childProcess.execFileSync = (program, ...rest) => {
 childProcess.spawn = (program, ...rest) => {
   skipIfMissing(program);
   if (program === 'sh') skipFor('shell');
+  if (program === 'script') skipFor('pseudoterminal');
   return spawn(program, ...rest);
 };
 childProcess.spawnSync = (program, ...rest) => {

@@ -176,13 +176,13 @@ describe("a file's entries (needs Git)", () => {
     writeFiles(shop, { 'db/a.sql': '-- Moved: ADR 1\n' });
     assert.deepEqual(await review(shop), ['Migrate forward: glob']);
     git(shop, 'checkout', '-q', '.');
-    writeFiles(shop, { 'my "new" file.ts': '\n// ADR-0001\n' });
+    // Git escapes double quotes in a file name, and Windows doesn't allow them.
+    const file = process.platform === 'win32' ? 'my new file.ts' : 'my "new" file.ts';
+    writeFiles(shop, { [file]: '\n// ADR-0001\n' });
     commit(shop);
     const comment = await output(shop, 'review', '--diff', 'main', '--markdown');
-    assert.match(
-      comment,
-      /floats` is \*\*obsolete\*\*, and replaced by `Store money as cents`\. Cited in `my "new" file\.ts:2`/,
-    );
+    const note = /floats` is \*\*obsolete\*\*, and replaced by `Store money as cents`\. Cited in `(.*?)`/;
+    assert.equal(note.exec(comment)?.[1], `${file}:2`, comment);
     const { cited } = await json<{ cited: Linked[] }>(shop, 'review');
     assert.deepEqual(summarize(cited), ['Store money as floats: citation1,citation2']);
   });

@@ -145,7 +145,9 @@ describe('the same entries on every surface', () => {
     [hubAgent, page] = [await connectAgent(hub.address, token), await visitPage(hub.address, token)];
   });
   after(async () => {
-    await Promise.all([hubAgent, ...agents.values()].map((agent) => agent.close()));
+    // The setup may have been skipped before it connected to the hub's MCP server.
+    const clients: (AgentClient | undefined)[] = [hubAgent, ...agents.values()];
+    for (const client of clients) await client?.close();
     await hub.stop();
     removeTempDirs();
   });

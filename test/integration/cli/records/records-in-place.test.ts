@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { ctxHome } from '../../../../core/machine/files/platform';
 import { commit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
@@ -123,7 +122,7 @@ describe('decision records in place', () => {
         [QUEUE]: formatAdr('Zebra queue', 'Superseded by [ADR-8](0008-rest.md)'),
         [REST]: formatAdr('Use REST', 'Accepted', `No queue. ${'It is simple. '.repeat(200)}`),
       });
-      succeeded(await hubCommand(hub.dataDir, 'mirror', pathToFileURL(shop.cwd).href, '--branch', 'main', '--yes'));
+      succeeded(await hubCommand(hub.dataDir, 'mirror', `file://${shop.cwd}`, '--branch', 'main', '--yes'));
       for (const folder of [shop, await joinTeam(hub, 'bob')]) {
         const search = async (query: string) => {
           const { entries, weak } = await folder.json<{ entries: Listed[]; weak?: true }>(
@@ -214,7 +213,7 @@ describe('decision records in place', () => {
       git(shop, 'clone', '-q', '.', fork.cwd);
       await shop.print('init', '--share');
       commit(shop);
-      await mirror(pathToFileURL(shop.cwd).href, '--branch', 'main', '--yes');
+      await mirror(`file://${shop.cwd}`, '--branch', 'main', '--yes');
     });
     after(() => hub.stop());
 
