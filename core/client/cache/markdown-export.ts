@@ -159,8 +159,8 @@ export async function writeExport(
 function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
   const { number, author, stage, flag, successor, content, mirrored, archived } = reader.describe(row);
   // A draft that takes back an earlier one has the merged text, but isn't the merged version.
-  const isShown = row.entry.content === content && !(mirrored === true && isDraft(row.entry));
-  const shown = isShown ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
+  const isVersionToExport = row.entry.content === content && !(mirrored === true && isDraft(row.entry));
+  const shown = isVersionToExport ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
   const { entry } = (shown && selectVersion(sql, shown)) ?? row;
   const notes = getStageNotes({ successor, archived }).map(({ text }) => text);
   const labels = [...(stage === 'current' ? [] : [stage]), ...(archived === true ? ['archived'] : [])];

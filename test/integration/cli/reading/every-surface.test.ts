@@ -147,7 +147,7 @@ describe('the same entries on every surface', () => {
   after(async () => {
     // The setup may have been skipped before it connected to the hub's MCP server.
     const clients: (AgentClient | undefined)[] = [hubAgent, ...agents.values()];
-    for (const client of clients) await client?.close();
+    await Promise.all(clients.filter((client) => client !== undefined).map((client) => client.close()));
     await hub.stop();
     removeTempDirs();
   });
