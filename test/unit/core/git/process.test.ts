@@ -15,8 +15,11 @@ import { commit, git } from '../../../support/git';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { projectAt } from '../../../support/projects';
 
-/** Never ends by itself, but ends once its output is closed. */
-const ENDLESS_COMMAND = ['-c', 'alias.endless=!while echo waiting; do sleep 1; done', 'endless'];
+/** Never ends by itself, but ends once its output is closed. A one-word alias needs no shell, which Wine lacks. */
+const ENDLESS_COMMAND = {
+  args: ['-c', 'alias.node=!node', 'node', '-e', "setInterval(() => fs.writeSync(1, '.'), 1000)"],
+  env: { ...process.env, PATH: path.dirname(process.execPath) },
+};
 
 const run = (command: Partial<GitCommand>, limits: Partial<GitLimits> = {}) =>
   runGitWithLimits(
@@ -91,7 +94,7 @@ describe('running Git with limits (needs Git)', () => {
 
   for (const isDetached of [false, true]) {
     it(`stops Git on a timeout or an abort${isDetached ? ', in its own session' : ''}`, async () => {
-      const command = { args: ENDLESS_COMMAND, isDetached };
+      const command = { ...ENDLESS_COMMAND, isDetached };
       assert.equal((await run(command, { timeoutMs: 50 })).stopReason, 'timeout');
       assert.equal((await run(command, { signal: AbortSignal.timeout(50) })).stopReason, 'aborted');
       assert.equal((await run(command, { signal: AbortSignal.abort() })).stopReason, 'aborted');
