@@ -75,3 +75,10 @@ export async function readDecisions(reader: Folder, project: string): Promise<st
     .map(({ stage, content, counted }) => `${stage}: ${(counted?.content ?? content).split('\n')[2] ?? ''}`)
     .sort();
 }
+
+/** Returns the export of the entries that a project has received. */
+export const readExport = ({ cwd }: Folder, format: 'md' | 'jsonl' = 'md'): string =>
+  ['decisions', 'learnings', 'conventions', 'tasks']
+    .map((name) => path.join(cwd, '.context/hub/received', `${name}.${format}`))
+    .map((file) => (fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : ''))
+    .join('\n');

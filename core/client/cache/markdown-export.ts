@@ -158,7 +158,7 @@ export async function writeExport(
 /** Loads the version that counts, as its JSON line and as the Markdown file shows it. */
 function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
   const { number, author, stage, flag, successor, content, mirrored, archived } = reader.describe(row);
-  // A draft that takes back an earlier one has the merged text, but isn't the merged version.
+  // A draft that reverts an earlier one has the merged text, but isn't the merged version.
   const isVersionToExport = row.entry.content === content && !(mirrored === true && isDraft(row.entry));
   const shown = isVersionToExport ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
   const { entry } = (shown && selectVersion(sql, shown)) ?? row;

@@ -1,9 +1,9 @@
 /** Compares what each surface shows with the model. */
 import assert from 'node:assert/strict';
 import { runCommand } from '../../support/run-command';
-import type { Folder } from '../../support/team';
+import { type Folder, readExport } from '../../support/team';
 import { findKey, findTopic, getKey, listRevisions, type Text } from './texts';
-import { type Laptop, readExport, REPOSITORY, type World } from './world';
+import { type Laptop, REPOSITORY, type World } from './world';
 
 interface Listed {
   readonly id: string;

@@ -1,5 +1,4 @@
 /** A real hub that mirrors a real repository, three laptops with clones of it, and two readers in other repositories. */
-import fs from 'node:fs';
 import path from 'node:path';
 import { git } from '../../support/git';
 import { hubCommand, logEntries } from '../../support/hub-log';
@@ -196,9 +195,3 @@ export class World {
     return { ...folder, run, print, json };
   }
 }
-
-export const readExport = ({ cwd }: Folder): string =>
-  ['decisions', 'learnings', 'conventions', 'tasks']
-    .map((name) => path.join(cwd, '.context/hub/received', `${name}.md`))
-    .map((file) => (fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : ''))
-    .join('\n');

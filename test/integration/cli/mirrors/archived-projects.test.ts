@@ -1,7 +1,6 @@
 /** An archived project's entries stay, but every reader is told so, and agents aren't offered them. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import path from 'node:path';
 import { connectAgent, startAgent } from '../../../support/agent-client';
 import { backupTarget, hubCommand } from '../../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../../support/hub-process';
@@ -12,7 +11,7 @@ import { succeeded } from '../../../support/projects';
 import { rawSession } from '../../../support/raw-session';
 import { runCommand } from '../../../support/run-command';
 import { story } from '../../../support/story';
-import { type Folder, joinTeam, startProject } from '../../../support/team';
+import { type Folder, joinTeam, readExport, startProject } from '../../../support/team';
 
 const PROMPT = 'Should we run the background jobs with cron?';
 
@@ -26,7 +25,6 @@ story('an archived project', () => {
 
   const operate = async (...args: readonly string[]) => succeeded(await hubCommand(hub.dataDir, ...args)).stdout;
   const archive = () => operate('mirror', '--archive', 'shop', '--yes');
-  const readExport = () => fs.readFileSync(path.join(reader.cwd, '.context/hub/received/decisions.md'), 'utf8');
   async function search(): Promise<string[]> {
     const { entries } = await reader.json<{ entries: { origin: string; archived?: true }[] }>('search', 'cron jobs');
     return entries.map(({ origin, archived }) => (archived === true ? `${origin}, archived` : origin));
@@ -115,7 +113,7 @@ story('an archived project', () => {
       assert.match(await reader.print(...args, '--json'), /"archived": ?true/, args[0]);
     }
     assert.match(await clone.print('why', 'README.md'), /\[archived\] Run background/);
-    assert.match(readExport(), /archived[^]*Run background/);
+    assert.match(readExport(reader), /archived[^]*Run background/);
   });
 
   it('stays archived after a restore', async () => {
@@ -139,10 +137,10 @@ story('an archived project', () => {
     try {
       await listener.says(/Connected/);
       succeeded(await repository.add(hub));
-      await until('the label is gone', () => !readExport().includes('archived'));
+      await until('the label is gone', () => !readExport(reader).includes('archived'));
       assert.deepEqual(await search(), ['shop', 'billing']);
       await archive();
-      await until('the label is back', () => readExport().includes('archived'));
+      await until('the label is back', () => readExport(reader).includes('archived'));
     } finally {
       listener.process.kill();
       await listener.finished;

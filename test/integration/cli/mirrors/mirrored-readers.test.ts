@@ -12,7 +12,7 @@ import { type HubProcess, startHub } from '../../../support/hub-process';
 import { MirroredRepository, replaceText } from '../../../support/mirrored-repository';
 import { removeTempDirs } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
-import { type Folder, joinTeam, readDecisions, startProject } from '../../../support/team';
+import { type Folder, joinTeam, readDecisions, readExport, startProject } from '../../../support/team';
 
 const DECISIONS = '.context/DECISIONS.md';
 
@@ -47,7 +47,6 @@ describe('the readers of a mirrored project', () => {
   const list = async (project: string, ...args: readonly string[]): Promise<Listed[]> =>
     (await reader.json<{ entries: Listed[] }>('list', '--project', project, ...args)).entries;
   const readFeed = (project: string): Promise<string> => reader.print('feed', '--project', project);
-  const readExport = (): string => fs.readFileSync(path.join(reader.cwd, '.context/hub/received/decisions.md'), 'utf8');
 
   async function mirror(name: string) {
     const repository = await MirroredRepository.create(name);
@@ -66,15 +65,15 @@ describe('the readers of a mirrored project', () => {
     assert.match(road?.content ?? '', /Accepted/);
     assert.match(road?.proposed?.content ?? '', /Superseded/);
     assert.ok(road?.flag);
-    assert.match(readExport(), /Use trucks/);
-    assert.doesNotMatch(readExport(), /Use trains|Superseded/);
+    assert.match(readExport(reader), /Use trucks/);
+    assert.doesNotMatch(readExport(reader), /Use trains|Superseded/);
   });
 
   for (const [name, old, changed] of [
     ['edit', 'barges', 'vans'],
     ['retirement', 'barges.\n\n**Status**: Accepted', 'barges.\n\n**Status**: Deprecated'],
   ] as const)
-    it(`keep an entry in the export after a draft ${name} is taken back`, async () => {
+    it(`keep an entry in the export after a draft ${name} is reverted`, async () => {
       const { repository, ada } = await mirror(name);
       replaceText(ada, DECISIONS, 'trucks', `${name} barges`);
       await repository.merge(hub, ada);
@@ -83,7 +82,10 @@ describe('the readers of a mirrored project', () => {
         change();
         await ada.print('share', '--id', 'road');
         await reader.print('sync');
-        assert.deepEqual(readExport().match(new RegExp(`Use ${name} \\w+`, 'g')), [`Use ${name} barges`]);
+        assert.deepEqual(readExport(reader).match(new RegExp(`Use ${name} \\w+`, 'g')), [`Use ${name} barges`]);
+        const lines = readExport(reader, 'jsonl').split('\n');
+        const line = lines.find((text) => text.includes(`Use ${name} barges`)) ?? assert.fail('no JSON line');
+        assert.doesNotMatch(line, /"draft":/);
       }
     });
 

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { isWindows } from '../../../../core/machine/files/platform';
 import { startAgent } from '../../../support/agent-client';
 import { commit, edit, git } from '../../../support/git';
 import { type HubProcess, startHub } from '../../../support/hub-process';
@@ -177,7 +178,7 @@ describe("a file's entries (needs Git)", () => {
     assert.deepEqual(await review(shop), ['Migrate forward: glob']);
     git(shop, 'checkout', '-q', '.');
     // Git escapes double quotes in a file name, and Windows doesn't allow them.
-    const file = process.platform === 'win32' ? 'my new file.ts' : 'my "new" file.ts';
+    const file = isWindows ? 'my new file.ts' : 'my "new" file.ts';
     writeFiles(shop, { [file]: '\n// ADR-0001\n' });
     commit(shop);
     const comment = await output(shop, 'review', '--diff', 'main', '--markdown');

@@ -16,7 +16,7 @@ import { removeTempDirs, start, tempDir } from '../../../support/processes';
 import { succeeded } from '../../../support/projects';
 import { unpackReleasedProgram } from '../../../support/released';
 import { runCommand } from '../../../support/run-command';
-import { type Folder, joinTeam, openFolder, startProject } from '../../../support/team';
+import { type Folder, joinTeam, openFolder, readExport, startProject } from '../../../support/team';
 import { visitPage } from '../../../support/web-ui-client';
 import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
 import { LspEditor } from '../../../support/lsp-editor';
@@ -231,11 +231,8 @@ describe('the same entries on every surface', () => {
     });
   }
 
-  const readExport = (type: string): string =>
-    fs.readFileSync(path.join(folders['another project'].cwd, `.context/hub/received/${type}s.md`), 'utf8');
   const OTHER_SURFACES: Record<string, () => Promise<string[]>> = {
-    'the Markdown export': () =>
-      Promise.resolve(parseText(readExport('decision') + readExport('convention'), FULL_ENTRY)),
+    'the Markdown export': () => Promise.resolve(parseText(readExport(folders['another project']), FULL_ENTRY)),
     "MCP's full entries": async () =>
       parseText(await askAgent(folders['another project'], 'get_team_entries', { ids: NUMBERS }), FULL_ENTRY),
     "the hub's /mcp": async () => parseText(await hubAgent.call('get_team_entries', { ids: NUMBERS }), FULL_ENTRY),
