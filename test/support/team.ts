@@ -76,7 +76,7 @@ export async function readDecisions(reader: Folder, project: string): Promise<st
     .sort();
 }
 
-/** Returns the export of the entries that a project has received. */
+/** Returns a project's exported entries of all types. A missing file counts as empty. */
 export const readExport = ({ cwd }: Folder, format: 'md' | 'jsonl' = 'md'): string =>
   ['decisions', 'learnings', 'conventions', 'tasks']
     .map((name) => path.join(cwd, '.context/hub/received', `${name}.${format}`))

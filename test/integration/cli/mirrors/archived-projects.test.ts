@@ -138,6 +138,7 @@ story('an archived project', () => {
       await listener.says(/Connected/);
       succeeded(await repository.add(hub));
       await until('the label is gone', () => !readExport(reader).includes('archived'));
+      assert.match(readExport(reader), /Run background/);
       assert.deepEqual(await search(), ['shop', 'billing']);
       await archive();
       await until('the label is back', () => readExport(reader).includes('archived'));

@@ -67,6 +67,7 @@ describe('the readers of a mirrored project', () => {
     assert.ok(road?.flag);
     assert.match(readExport(reader), /Use trucks/);
     assert.doesNotMatch(readExport(reader), /Use trains|Superseded/);
+    assert.match(readExport(reader, 'jsonl'), /^(?=.*Use trains).*"draft":/m);
   });
 
   for (const [name, old, changed] of [

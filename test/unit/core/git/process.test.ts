@@ -15,10 +15,10 @@ import { commit, git } from '../../../support/git';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { projectAt } from '../../../support/projects';
 
-/** Never ends by itself, but ends once its output is closed. A one-word alias needs no shell, which Wine lacks. */
+/** Runs until its output is closed. Git under Wine has no shell, and a one-word alias doesn't need one. */
 const ENDLESS_COMMAND = {
   args: ['-c', 'alias.node=!node', 'node', '-e', "setInterval(() => fs.writeSync(1, '.'), 1000)"],
-  env: { ...process.env, PATH: path.dirname(process.execPath) },
+  env: { ...process.env, PATH: [path.dirname(process.execPath), process.env['PATH']].join(path.delimiter) },
 };
 
 const run = (command: Partial<GitCommand>, limits: Partial<GitLimits> = {}) =>
