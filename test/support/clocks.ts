@@ -10,12 +10,19 @@ import { preloading, tempDir, until } from './processes';
  */
 export function useManualClock(): () => ManualClock {
   let clock: ManualClock | undefined;
+  let hasSuiteEnded = false;
   const uninstall = (): void => {
     clock?.uninstall();
     clock = undefined;
   };
   afterEach(uninstall);
+  after(() => {
+    hasSuiteEnded = true;
+    uninstall();
+  });
   return () => {
+    // A test that timed out keeps running, and would leave the clock stopped for later suites.
+    if (hasSuiteEnded) throw new Error('Cannot stop the clock after the suite has ended.');
     uninstall();
     clock = new ManualClock();
     clock.stop();

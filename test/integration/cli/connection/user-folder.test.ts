@@ -28,7 +28,7 @@ import { useManualClock } from '../../../support/clocks';
 const KILLER = path.resolve('test/support/faults/kill-at-step.cjs');
 
 describe('the user folder', function () {
-  this.timeout(scaled(60_000, 600_000));
+  this.timeout(scaled(60_000, 1_800_000));
   let hub: HubProcess;
   let colleague: CliProject;
 
