@@ -31,7 +31,7 @@ import {
   warningResult,
 } from './check-result';
 import { shellCommand } from '../../core/base/shell-quote';
-import { findDepartedHub } from '../../core/client/state/hub-moves';
+import { findDepartedHub } from '../../core/client/state/departed-hub';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { openWithRenewal } from '../../core/client/transport/sign-in-renewal';
 import type { PublicAddress } from '../../core/protocol/public-address';

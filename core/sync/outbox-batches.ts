@@ -11,10 +11,6 @@ export interface SharedResult {
   readonly draft?: string;
 }
 
-/** Returns the entry with the hub's mark, so that it is still a draft if it is ever sent again. */
-export const toStoredCopy = ({ entry, draft }: SharedResult): PublishedEntry =>
-  draft === undefined ? entry : { ...entry, meta: { ...entry.meta, draft } };
-
 export interface RejectedResult {
   readonly entry: PublishedEntry;
   readonly error: HubError;

@@ -29,7 +29,7 @@ import { type App, chooseTrustedProject, createEntryFiles, requireTrust } from '
 import { parsePublicAddress } from '../../core/protocol/public-address';
 import { isSignInExpired } from '../project/connection-status';
 import { followMovedHub } from './follow-move';
-import { type DepartedHub, explainDepartedHub } from '../../core/client/state/hub-moves';
+import { type DepartedHub, explainDepartedHub } from '../../core/client/state/departed-hub';
 import { signInToHub } from './sign-in';
 import { listAddresses } from '../../core/client/transport/address-failover';
 import { findRenewalFailure } from '../../core/client/transport/sign-in-renewal';

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { HubError, getErrorMessage } from '../../core/base/errors';
-import { type DepartedHub, findDepartedHub } from '../../core/client/state/hub-moves';
+import { type DepartedHub, findDepartedHub } from '../../core/client/state/departed-hub';
 import { ctxHome, isProcessAlive } from '../../core/machine/files/platform';
 import { getDevContainerWarning } from '../../core/machine/local-hub/dev-container';
 import { readHubFile } from '../../core/machine/local-hub/hub-file';

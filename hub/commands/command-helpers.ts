@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import type { Command } from 'commander';
 import { addCommand as begin, printResult as print } from '../../core/command-line/program';
-import { type DepartedHub, findDepartedHub } from '../../core/client/state/hub-moves';
+import { type DepartedHub, findDepartedHub } from '../../core/client/state/departed-hub';
 import { HubError, onHubError } from '../../core/base/errors';
 import { type ProgressReporter, showProgress } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';

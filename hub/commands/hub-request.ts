@@ -7,7 +7,7 @@ import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import { type HubSession, withSession, openSession, type RequestBody } from '../../core/client/transport/hub-session';
 import { openJoinedSession } from '../../core/client/setup/join';
-import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../core/client/state/hub-moves';
+import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../core/client/state/departed-hub';
 import { parseHubAddress } from '../../core/protocol/hub-address';
 import { findJoinedHub } from '../../core/client/state/joined-hubs';
 import { readSmallFile } from '../../core/machine/files/regular-file';

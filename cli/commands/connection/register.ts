@@ -8,7 +8,7 @@ import type { Command } from 'commander';
 import { buildFolderClientName, type Connection, getDefaultNames } from '../../../core/client/state/connection-file';
 import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
-import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../../core/client/state/hub-moves';
+import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../../core/client/state/departed-hub';
 import { findJoinedHub } from '../../../core/client/state/joined-hubs';
 import { explainWorktreeName } from '../../../core/client/project/worktree-name';
 import { findMainProject } from '../../../core/client/state/worktree-link';

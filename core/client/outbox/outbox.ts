@@ -14,7 +14,7 @@ import { buildVersionChains } from '../../entry/version-chains';
 import { pluralize } from '../../base/units';
 import { getEntryStatus } from '../../entry/status';
 import { removeMetadataField } from '../../markdown/metadata-fields';
-import { type RejectedResult, type SharedResult, toStoredCopy } from '../../sync/outbox-batches';
+import type { RejectedResult, SharedResult } from '../../sync/outbox-batches';
 import { appendLines } from '../../machine/files/append-file';
 import { withLock } from '../../machine/files/file-lock';
 import { assertNotTracked } from '../project/hub-directory';
@@ -35,6 +35,10 @@ import {
 } from './share-ledger';
 import { shellQuote } from '../../base/shell-quote';
 import { isDraft } from '../../lifecycle/lifecycle';
+
+/** Returns the entry with the hub's mark, so that it is still a draft if it is ever sent again. */
+export const toStoredCopy = ({ entry, draft }: SharedResult): PublishedEntry =>
+  draft === undefined ? entry : { ...entry, meta: { ...entry.meta, draft } };
 
 /** A line in the outbox file: either an entry or a tombstone for an earlier entry. */
 type OutboxLine = PublishedEntry | { readonly settled: string } | ReplacedVersion;

@@ -3,8 +3,8 @@
  * import can distinguish changes in the source from local edits.
  */
 import path from 'node:path';
-import * as z from 'zod';
 import { groupBy } from '../../base/group-by';
+import { isString, objectOf, optional } from '../../base/shape';
 import { tryParseJson } from '../../base/try-parse-json';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
@@ -14,19 +14,30 @@ import { removeFormatting } from '../../markdown/formatting';
 import type { ProjectPaths } from './project-directory';
 
 /** Version 0.1.0 writes only `sha256`, the hash of the exact content. */
-const recordSchema = z.object({
-  id: z.string(),
-  source: z.string(),
-  sha256: z.string(),
-  unformatted: z.string().optional(),
+export interface ImportRecord {
+  readonly id: string;
+  readonly source: string;
+  readonly sha256: string;
+  readonly unformatted?: string | undefined;
   /** The `unformatted` hash without the references to other records, if the content has any. */
-  unlinked: z.string().optional(),
+  readonly unlinked?: string | undefined;
+}
+
+const isImportRecord = objectOf<ImportRecord>({
+  id: isString,
+  source: isString,
+  sha256: isString,
+  unformatted: optional(isString),
+  unlinked: optional(isString),
 });
 
 const SOURCE_LINE = /^\{"source":[^\n]*\n/gm;
-const sourceSchema = z.object({ source: z.string() });
+const hasSource = objectOf({ source: isString });
 
-export type ImportRecord = Readonly<z.infer<typeof recordSchema>>;
+function parseSource(line: string): string | undefined {
+  const value = tryParseJson(line);
+  return hasSource(value) ? value.source : undefined;
+}
 
 /** The records by entry ID. */
 export type ImportHistory = ReadonlyMap<string, ImportRecord>;
@@ -65,8 +76,9 @@ export const readImportHistoryText = async (paths: ProjectPaths): Promise<string
 /** Ignores any lines that were corrupted by a Git merge. */
 export function parseImportHistory(text: string): ImportHistory {
   const lines = text.split('\n').filter((line) => line !== '');
-  const records = lines.flatMap((line) => recordSchema.safeParse(tryParseJson(line)).data ?? []);
-  return new Map(records.map((record) => [record.id, record]));
+  const records = lines.map(tryParseJson).filter(isImportRecord);
+  // Readers find a record by the start of its line, so the ID must be written first.
+  return new Map(records.map(({ id, ...fields }) => [id, { id, ...fields }]));
 }
 
 export const readImportHistory = async (paths: ProjectPaths): Promise<ImportHistory> =>
@@ -79,9 +91,7 @@ export async function writeImportHistory(
   textsBySource: ReadonlyMap<string, string>,
 ): Promise<void> {
   const oldText = await readImportHistoryText(paths);
-  const sourceLines = new Map(
-    (oldText.match(SOURCE_LINE) ?? []).map((line) => [sourceSchema.safeParse(tryParseJson(line)).data?.source, line]),
-  );
+  const sourceLines = new Map((oldText.match(SOURCE_LINE) ?? []).map((line) => [parseSource(line), line]));
   for (const [source, text] of textsBySource) sourceLines.set(source, formatSourceLine(source, text));
   const sortedRecords = [...history.values()].sort(
     (a, b) => compareStrings(a.source, b.source) || compareStrings(a.id, b.id),

@@ -2,10 +2,10 @@
  * Stores the hubs that this user has joined from this machine. Projects can connect to these hubs without another
  * invitation or token.
  */
-import * as z from 'zod';
 import { HubError } from '../../base/errors';
+import { arrayOf, isNumber, isString, objectOf, optional } from '../../base/shape';
 import { parseHubAddress } from '../../protocol/hub-address';
-import { isTrust } from '../../protocol/token';
+import { isTrust, type Trust } from '../../protocol/token';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { withLock } from '../../machine/files/file-lock';
@@ -13,43 +13,63 @@ import { readRegularFile } from '../../machine/files/regular-file';
 import { ensureUserKey, Signer } from './signed-file';
 
 /** What a machine needs to renew its sign-in. Times in milliseconds are by this machine's clock. */
-const signInStateSchema = z.object({
-  issuer: z.string(),
-  client_id: z.string(),
-  client_secret: z.string().optional(),
+export interface SignInState {
+  readonly issuer: string;
+  readonly client_id: string;
+  readonly client_secret?: string | undefined;
   /** Absent if the provider issued none, or no longer accepts it. */
-  refresh_token: z.string().optional(),
+  readonly refresh_token?: string | undefined;
   /** The scopes to request with the refresh token. */
-  scope: z.string().optional(),
-  expires_at: z.string(),
-  renew_at: z.number(),
+  readonly scope?: string | undefined;
+  readonly expires_at: string;
+  readonly renew_at: number;
   /** The earliest time for another attempt, after one that didn't succeed. */
-  retry_at: z.number().optional(),
+  readonly retry_at?: number | undefined;
   /** Why the last renewal failed. */
-  problem: z.string().optional(),
-});
-export type SignInState = Readonly<z.infer<typeof signInStateSchema>>;
+  readonly problem?: string | undefined;
+}
 
-const knownHubSchema = z.object({
-  invitation: z.string(),
+const isSignInState = objectOf<SignInState>({
+  issuer: isString,
+  client_id: isString,
+  client_secret: optional(isString),
+  refresh_token: optional(isString),
+  scope: optional(isString),
+  expires_at: isString,
+  renew_at: isNumber,
+  retry_at: optional(isNumber),
+  problem: optional(isString),
+});
+
+export interface KnownHub {
+  readonly invitation: string;
   /**
    * The hub's ID, which is absent until the hub responds. While the ID is absent, a retry repeats the same join
    * request.
    */
-  hub_id: z.string().optional(),
-  addresses: z.array(z.string()).min(1).readonly(),
-  trust: z.string().refine(isTrust),
+  readonly hub_id?: string | undefined;
+  readonly addresses: readonly string[];
+  readonly trust: Trust;
   /** The client name, such as `ada@laptop`. Absent until the hub responds. */
-  client: z.string().optional(),
-  token: z.string(),
+  readonly client?: string | undefined;
+  readonly token: string;
   /** Set if the user signed in with the company's OpenID provider. */
-  sign_in: signInStateSchema.optional(),
+  readonly sign_in?: SignInState | undefined;
+}
+
+const isKnownHub = objectOf<KnownHub>({
+  invitation: isString,
+  hub_id: optional(isString),
+  addresses: arrayOf(isString, 1),
+  trust: (value): value is Trust => isString(value) && isTrust(value),
+  client: optional(isString),
+  token: isString,
+  sign_in: optional(isSignInState),
 });
 
 /** Unknown fields are preserved, because a newer version of ctx may use the same file. */
-const fileSchema = z.object({ format: z.literal(1), hubs: z.array(knownHubSchema.loose()) });
+const isHubsFile = objectOf({ format: (value: unknown) => value === 1, hubs: arrayOf(isKnownHub) });
 
-export type KnownHub = Readonly<z.infer<typeof knownHubSchema>>;
 export type JoinedHub = KnownHub & { readonly hub_id: string; readonly client: string };
 
 export const joinedHubsPath = (env: Env): string => ctxHome(env, 'hubs.json');
@@ -68,9 +88,10 @@ async function readKnownHubs(env: Env): Promise<readonly KnownHub[]> {
   const text = (await readRegularFile(file))?.bytes.toString('utf8');
   if (text === undefined) return [];
   try {
-    const { hubs } = fileSchema.parse(JSON.parse(text));
+    const contents: unknown = JSON.parse(text);
+    if (!isHubsFile(contents)) throw new TypeError('A field is missing or invalid.');
     const signer = createSigner(env);
-    return hubs.map((hub) => mapSecrets(hub, (secret) => signer.decrypt(secret)));
+    return contents.hubs.map((hub) => mapSecrets(hub, (secret) => signer.decrypt(secret)));
   } catch (error) {
     const reason = 'it is corrupt or was created with a different key';
     const advice = 'Remove it, ask for a new invitation, and run "ctx join" again.';

@@ -3,11 +3,10 @@
  * JavaScript's own engine would backtrack on globs such as `*a*a*a*a*b`.
  */
 import picomatch from 'picomatch';
-import { RE2JS, RE2JSException } from 're2js';
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { MAX_GLOB_LENGTH, MAX_GLOBS, MAX_TOTAL_GLOB_LENGTH } from '../base/limits';
-import { compileRegex } from './regex';
+import { compileRegex, loadRe2 } from './regex';
 
 /** Tests a project-relative path, which must use forward slashes and be normalized to Unicode NFC. */
 export type PathMatcher = (path: string) => boolean;
@@ -163,6 +162,7 @@ function compileAlternatives(globs: readonly string[]): PathMatcher {
   // Most globs only name file extensions, and a check matches every file against every rule.
   const extensions = globs.flatMap((glob) => /^(?:\*\*\/)?\*(\.[\w.-]*\w)$/.exec(glob)?.[1] ?? []);
   if (extensions.length === globs.length) return (path) => extensions.some((extension) => path.endsWith(extension));
+  const { RE2JS, RE2JSException } = loadRe2();
   try {
     const sources = globs.filter((glob) => glob !== '').map(toRegexSource);
     return compileRegex(`^(?:${sources.join('|')})$`, RE2JS.DOTALL).test;

@@ -1,10 +1,9 @@
 /** Compiles the patterns of checks, which use RE2 syntax and are matched in linear time. */
-import { RE2JS, RE2JSException, RE2Set } from 're2js';
 import { HubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { MAX_PATTERN_LENGTH, MAX_PATTERN_SIZE } from '../base/limits';
-import { compileRegex, type Regex } from './regex';
+import { compileRegex, loadRe2, type Regex } from './regex';
 import { compileRequiredLiterals } from './required-literals';
 
 export interface Pattern extends Regex {
@@ -86,7 +85,7 @@ function estimateClassCost(source: string, tokens: readonly string[]): number {
   return Math.floor(codePointCount * FOLDED_CODE_POINT_COST) + unicodeClassCount * UNICODE_CLASS_COST;
 }
 
-function explainSyntaxError(error: RE2JSException, source: string): string {
+function explainSyntaxError(error: Error, source: string): string {
   if (/\(\?<?[=!]/.test(source)) return "RE2 doesn't support lookahead or lookbehind";
   if (/invalid escape sequence: `\\[1-9]/.test(error.message)) return "RE2 doesn't support backreferences";
   return toSingleLine(error.message.replace('error parsing regexp: ', '').replace('`(?m)', '`'));
@@ -156,9 +155,9 @@ export function compilePattern(writtenSource: string, settingName: string, scope
   }
   let regex: Regex;
   try {
-    regex = compileRegex(source, RE2JS.MULTILINE);
+    regex = compileRegex(source, loadRe2().RE2JS.MULTILINE);
   } catch (error) {
-    throw error instanceof RE2JSException ? createPatternError(explainSyntaxError(error, source)) : error;
+    throw error instanceof loadRe2().RE2JSException ? createPatternError(explainSyntaxError(error, source)) : error;
   }
   // This catches patterns that match any text. It also catches `^.{0,72}$`, as ctx 0.3.0 does.
   if (regex.test('') && regex.test('x') && regex.test('\0'))
@@ -191,6 +190,7 @@ const MIN_COMBINED_PATTERNS = 4;
 export function createPatternFilter(allPatterns: readonly Pattern[]): PatternFilter {
   const simplePatterns = allPatterns.filter(({ isSimple }) => isSimple);
   const getCombinedSet = lazy(() => {
+    const { RE2JS, RE2Set } = loadRe2();
     const combinedSet = new RE2Set(RE2Set.UNANCHORED, RE2JS.MULTILINE);
     for (const { source } of simplePatterns) combinedSet.add(source);
     return combinedSet;

@@ -2,10 +2,15 @@
  * RE2 expressions that share one memory limit. re2js caches up to 8 MB of automaton states for each expression, and has
  * no way to limit the total.
  */
-import { RE2JS } from 're2js';
+import type * as Re2 from 're2js';
+import { lazy } from '../../base/lazy';
 import { MAX_REGEX_CACHE_BYTES } from '../base/limits';
 
-type Automaton = ReturnType<RE2JS['re2']>['lazyDFA'];
+/** Loads re2js on first use, because most commands compile no expression. */
+// oxlint-disable-next-line typescript/no-require-imports -- Matching is synchronous, so it can't use import().
+export const loadRe2 = lazy(() => require('re2js') as typeof Re2);
+
+type Automaton = ReturnType<Re2.RE2JS['re2']>['lazyDFA'];
 
 export interface RegexMatch {
   readonly start: number;
@@ -39,7 +44,7 @@ function clearCaches(): void {
 
 /** @throws RE2JSException for invalid syntax */
 export function compileRegex(source: string, flags: number): Regex {
-  const regex = RE2JS.compile(source, flags);
+  const regex = loadRe2().RE2JS.compile(source, flags);
   const engine = regex.re2();
   let automatonRef: WeakRef<Automaton> | undefined;
   const test = (text: string): boolean => {

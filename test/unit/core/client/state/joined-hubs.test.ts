@@ -15,7 +15,16 @@ describe('joined hubs file', () => {
     const file = joinedHubsPath(env);
     const [hub] = (JSON.parse(fs.readFileSync(file, 'utf8')) as { readonly hubs: readonly object[] }).hubs;
     const wrong = Object.keys(HUB).flatMap((name) => [null, 7, {}, [], [7]].map((value) => ({ [name]: value })));
-    const members = [...wrong, { addresses: 'hub:9900' }, { addresses: ['hub:9900', 7] }, { trust: 'any' }];
+    const signIn = { issuer: 'i', client_id: 'c', expires_at: 'e', renew_at: 1 };
+    const wrongSignIns = [null, [], {}, { ...signIn, renew_at: '1' }, { ...signIn, scope: null }];
+    const members = [
+      ...wrong,
+      ...wrongSignIns.map((sign_in) => ({ sign_in })),
+      { invitation: undefined },
+      { addresses: 'hub:9900' },
+      { addresses: ['hub:9900', 7] },
+      { trust: 'any' },
+    ];
     const lists = [null, {}, [null], ...members.map((member) => [{ ...hub, ...member }])];
     for (const value of [null, [], { format: 2, hubs: [hub] }, ...lists.map((hubs) => ({ format: 1, hubs }))]) {
       fs.writeFileSync(file, JSON.stringify(value));
