@@ -1,5 +1,5 @@
 /** Finds the entry that a command works on. */
-import { requireReadableProject } from '../../core/client/setup/reader-project';
+import { requireReadableProject, requireSearchScope } from '../../core/client/setup/reader-project';
 import type { FoundEntry } from '../../core/client/catalog/find-entry';
 import { findProject } from '../../core/client/project/project-directory';
 import { userHome } from '../../core/machine/files/platform';
@@ -10,7 +10,8 @@ import { createNoticePrinter, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
-import { openCatalog } from '../common/open-catalog';
+import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';
+import type { GuideView } from '../../core/guides/guide';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
@@ -36,6 +37,12 @@ async function rejectRecordNumber(catalog: Catalog, reference: string): Promise<
     throw new HubError('bad_data', `No entry has the ID "${reference}". For the decision record, use "${label}".`);
 }
 
+async function rejectUnknownId(catalog: Catalog, reference: string, { io }: IoContext): Promise<never> {
+  await rejectRecordNumber(catalog, reference);
+  await warnIfNeverConnected(catalog.paths, io);
+  throw createUnknownIdError(reference);
+}
+
 /**
  * Resolves any identifier that ctx prints: `12`, `#12`, an ID or part of one, `shop/019c`, `web/no-console` or
  * `rule:no-console`. Syncs first, and works outside a project.
@@ -45,10 +52,21 @@ export async function resolveEntry(reference: string, { io }: IoContext): Promis
   const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
   const catalog = await openCatalog(paths, io, { reader: await syncBeforeRead(paths, io), needsLineNumbers: true });
   const [found] = await catalog.get([reference]);
+  return found === undefined ? rejectUnknownId(catalog, reference, { io }) : { ...found, catalog };
+}
+
+/** Like {@link resolveEntryOrLink}, but finds a guide if no entry has the name. */
+export async function resolveEntryOrGuide(reference: string, { io }: IoContext): Promise<ResolvedEntry | GuideView> {
+  if (parseEntryLink(reference) !== undefined) return resolveEntryOrLink(reference, { io });
+  const onWarning = createOncePrinter(io);
+  const { paths, noProjectError } = await requireSearchScope(io.cwd, io.env, onWarning);
+  const options = { needsLineNumbers: true, onWarning, onProgress: createProgressPrinter(io) };
+  const catalog = await openCatalog(paths, io, { ...options, reader: await syncBeforeRead(paths, io) });
+  const [found] = noProjectError === undefined ? await catalog.get([reference]) : [];
   if (found !== undefined) return { ...found, catalog };
-  await rejectRecordNumber(catalog, reference);
-  await warnIfNeverConnected(paths, io);
-  throw createUnknownIdError(reference);
+  const guide = await catalog.getGuide(reference);
+  if (guide === undefined && noProjectError !== undefined) throw noProjectError;
+  return guide ?? rejectUnknownId(catalog, reference, { io });
 }
 
 /** Like {@link resolveEntry}, but also accepts a link, which asks for the newest version on any joined hub. */

@@ -38,7 +38,7 @@ import {
   sanitizeBlock,
 } from '../common/output';
 import { type CommandContext, requireCurrentProject } from './command-context';
-import { requireEntryNumber, resolveEntryOrLink } from './entry-lookup';
+import { requireEntryNumber, resolveEntryOrGuide, resolveEntryOrLink } from './entry-lookup';
 import { warnIfNeverConnected, syncBeforeRead } from '../common/sync-before-read';
 import { warnAboutThemes } from '../import/unimported-themes';
 import { SUMMARIES } from './summaries';
@@ -204,7 +204,9 @@ async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Pr
 }
 
 async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
-  const { catalog, ...found } = await resolveEntryOrLink(id, { io });
+  const resolved = await resolveEntryOrGuide(id, { io });
+  if (!('entry' in resolved)) return (await import('./show-guide')).showGuide(resolved, options, io);
+  const { catalog, ...found } = resolved;
   const { entry: newestEntry, version } = found;
   const fields = { entry: toEntryJson(newestEntry), ...(version && { asked: toEntryJson(version) }) };
   const askedEntry = getRequestedVersion(id, found);
@@ -246,9 +248,9 @@ export function addTo(program: Command, context: CommandContext): void {
     addListOptions(listCommand).action((options: ListOptions) => runList(type, options, context));
   }
   const examples =
-    '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/ADR-41\n  $ ctx show web/no-console\n  $ ctx show 12 --link';
+    '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/ADR-41\n  $ ctx show docs/jobs.md\n  $ ctx show web/no-console\n  $ ctx show 12 --link';
   addCommand(program, 'show', SUMMARIES.show, examples)
-    .argument('<id>', IDENTIFIER_HELP)
+    .argument('<id>', `${IDENTIFIER_HELP}, or a guide's path`)
     .option('--link', 'Print a link to send to a teammate')
     .option('--json', 'Print the result as JSON')
     .action((id: string, options: JsonFlag & { readonly link?: boolean }) =>

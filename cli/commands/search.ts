@@ -1,6 +1,6 @@
-/** `ctx search`: searches local and received entries. Only semantic search sends the query to the hub. */
+/** `ctx search`: searches local and received entries, and guides. Only semantic search sends the query to the hub. */
 import type { Command } from 'commander';
-import { requireReadableProject } from '../../core/client/setup/reader-project';
+import { requireSearchScope } from '../../core/client/setup/reader-project';
 import { entryKey } from '../../core/entry/entry';
 import { ENTRY_KINDS } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
@@ -12,7 +12,7 @@ import {
   addStageOptions,
   type BrowseOptions,
   type FilterOptions,
-  parseKind,
+  parseResultKind,
   toKindFilter,
   parseEntryQuery,
   toRuleMode,
@@ -20,17 +20,20 @@ import {
 import { formatEntryRows } from '../common/entry-output';
 import { getTerminalStyle, wrapParts } from '../common/terminal-style';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
-import { addCommand, formatJsonOutput, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
+import { addCommand, formatJsonOutput, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { syncAndFindSimilar } from './search-by-meaning';
 import { SUMMARIES } from './summaries';
 import { checkProjectName } from '../../core/client/catalog/catalog';
 import { toEntryJson } from '../../core/view/entry-json';
 import type { EntryView } from '../../core/view/entry-view';
-import { openCatalog } from '../common/open-catalog';
+import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';
 import { findBestLine } from '../../core/search/snippet';
 import { describeWeakMatch, findMissingWords } from '../../core/search/weak-match';
 import { formatResults } from './search-text';
+import { isGuideHit, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
+import { findGuidePassage } from '../../core/search/guide-passage';
+import { allowsGuides } from '../../core/view/entry-query';
 
 interface SearchOptions extends BrowseOptions, FilterOptions {
   readonly type?: string;
@@ -50,8 +53,20 @@ function findDisplacedHits(hits: readonly Hit<EntryView>[], keywordHits: readonl
   return keywordHits.filter((hit) => !shownKeys.has(getKey(hit))).slice(0, displacedCount);
 }
 
-/** Keeps `entries` to the keyword matches and their scores, which is what released versions put there. */
-function toSearchJson(hits: readonly Hit<EntryView>[]) {
+function toGuidesJson(shownHits: readonly MixedHit<EntryView>[]) {
+  return shownHits.flatMap((hit, index) => {
+    if (!isGuideHit(hit)) return [];
+    const { project, path, title } = hit.entry;
+    const { line, passage } = findGuidePassage(hit, index);
+    return { project, path, title, line, passage, position: index + 1 };
+  });
+}
+
+/**
+ * Keeps `entries` to the keyword matches and their scores, which is what released versions put there.
+ * @param shownHits the list that people see
+ */
+function toSearchJson(hits: readonly Hit<EntryView>[], shownHits: readonly MixedHit<EntryView>[]) {
   const toJson = (hit: Hit<EntryView>, score: number) => ({
     ...toEntryJson(hit.entry),
     score: Number(score.toFixed(3)),
@@ -59,12 +74,13 @@ function toSearchJson(hits: readonly Hit<EntryView>[]) {
   });
   const entries = hits.filter(isKeywordMatch).map((hit) => toJson(hit, hit.keywordScore ?? hit.score));
   if (hits.some(({ keywordScore }) => keywordScore !== undefined)) entries.sort((a, b) => b.score - a.score);
-  const missingWords = findMissingWords(hits);
+  const missingWords = findMissingWords(shownHits);
   return {
     entries,
     related: hits.filter(({ via }) => via !== undefined).map((hit) => ({ ...toJson(hit, hit.score), via: hit.via })),
     order: hits.map(({ entry }) => entry.name ?? entry.id),
-    corrections: listCorrections(hits),
+    guides: toGuidesJson(shownHits),
+    corrections: listCorrections([...shownHits, ...hits]),
     ...(missingWords && { weak: true, missing_words: missingWords }),
   };
 }
@@ -72,37 +88,56 @@ function toSearchJson(hits: readonly Hit<EntryView>[]) {
 async function runSearch(text: string, options: SearchOptions, context: CommandContext): Promise<void> {
   const { io } = context;
   if (text.trim() === '') throw new HubError('usage', 'Search for at least one word.');
-  const kind = options.type === undefined ? undefined : parseKind(options.type);
+  const type = options.type === undefined ? undefined : parseResultKind(options.type);
+  const isGuidesOnly = type === 'guide';
+  const kind = isGuidesOnly ? undefined : type;
+  if (text.trim() === '*' && isGuidesOnly)
+    throw new HubError('usage', 'Search guides for at least one word. To count them by folder, run "ctx doctor".');
   if (text.trim() === '*') return (await import('./list-and-show')).runList(kind, options, context);
   const defaultLimit = options.allWords === true ? Infinity : DEFAULT_LIMIT;
   const { limit = defaultLimit, ...filters } = parseEntryQuery(kind, options);
   // Fetch one extra result to find out whether there are more.
-  const query = { ...filters, kind: toKindFilter(kind, options), limit: limit + 1 };
+  const query = { ...filters, kind: toKindFilter(kind, options), limit: limit + 1, isGuidesOnly };
   const { project: projectFilter, source } = query;
-  const paths = await requireReadableProject(io.cwd, io.env, createNoticePrinter(io));
+  const onWarning = createOncePrinter(io);
+  if (isGuidesOnly && !allowsGuides(query))
+    onWarning('Guides have no date, status or author, so none meets this filter.');
+  const { paths, noProjectError } = await requireSearchScope(io.cwd, io.env, onWarning);
   const sync = async () => (source === 'local' ? paths : syncBeforeRead(paths, io));
   const [reader, { similar, notice, hint }] =
-    source !== 'local' && options.allWords !== true
+    source !== 'local' && options.allWords !== true && !isGuidesOnly
       ? await syncAndFindSimilar(paths, { text, query, flags: options }, io, sync)
       : [await sync(), {}];
   if (notice !== undefined) io.stderr(`ctx: warning: ${notice}\n`);
-  const catalog = await openCatalog(paths, io, { reader, needsLineNumbers: options.json === true });
+  const catalog = await openCatalog(paths, io, {
+    reader,
+    needsLineNumbers: options.json === true,
+    onWarning,
+    onProgress: createProgressPrinter(io),
+  });
   const [words, rules] = [(options.allWords === true ? parseAllWordsQuery : parseQuery)(text), toRuleMode(query)];
-  const allHits = await catalog.search(words, query, { rules, meaning: similar && { text, similar } });
+  const allHits = await catalog.searchWithGuides(words, query, { rules, meaning: similar && { text, similar } });
   const hits = allHits.slice(0, limit);
+  if (hits.length === 0 && noProjectError !== undefined) {
+    if (allowsGuides(query) && source !== 'hub' && options.json !== true && (await catalog.countGuides()) > 0)
+      io.stderr("Nothing found in this repository's guides. Try synonyms or technology names.\n");
+    throw noProjectError;
+  }
   const wantsOnlyOthers = source === 'hub' || projectFilter !== undefined;
   if (source !== 'local' && projectFilter !== catalog.project && (hits.length === 0 || wantsOnlyOthers))
     await warnIfNeverConnected(paths, io);
   const projectWarning =
     hits.length === 0 && projectFilter !== undefined ? await checkProjectName(catalog, projectFilter) : undefined;
-  if (projectWarning !== undefined) createNoticePrinter(io)(projectWarning);
+  if (projectWarning !== undefined) onWarning(projectWarning);
   if (options.json === true) {
-    const hasDisplaced = allHits.length > limit && !hits.every(isKeywordMatch);
-    const keywordHits = hasDisplaced ? await catalog.search({ ...words, words: [] }, query, { rules }) : [];
-    io.stdout(formatJsonOutput('entries', toSearchJson([...hits, ...findDisplacedHits(hits, keywordHits)])));
+    const entryHits = listEntryHits(allHits).slice(0, limit);
+    const hasDisplaced = listEntryHits(allHits).length > limit && !entryHits.every(isKeywordMatch);
+    const keywordHits = hasDisplaced ? await catalog.searchWithGuides({ ...words, words: [] }, query, { rules }) : [];
+    const displacedHits = findDisplacedHits(entryHits, listEntryHits(keywordHits));
+    io.stdout(formatJsonOutput('entries', toSearchJson([...entryHits, ...displacedHits], hits)));
     return;
   }
-  const hitEntries = hits.map(({ entry }) => entry);
+  const hitEntries = listEntryHits(hits).map(({ entry }) => entry);
   const lines = await formatEntryRows(catalog, hitEntries, query, io);
   const fitsScreen = io.stdoutIsTty && options.limit === undefined && options.allWords !== true;
   const results = formatResults(
@@ -123,7 +158,9 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
 }
 
 const HELP = `
-An entry matches if it contains any of the words, so adding synonyms and
+Searches entries, decision records and guides, such as READMEs and docs/.
+
+A result matches if it contains any of the words, so adding synonyms and
 technology names helps. Very common words are ignored. A word that matches
 nothing is completed or respelled.
 
@@ -144,7 +181,7 @@ export function addTo(program: Command, context: CommandContext): void {
     'Maximum number of results (default: 20; one screen in a terminal; unlimited with --all-words)',
   )
     .argument('<words...>', 'Words or a question to search for')
-    .option('--type <type>', `Only this type: ${ENTRY_KINDS.join(', ')}`)
+    .option('--type <type>', `Only this type: ${ENTRY_KINDS.join(', ')}, guide`)
     .option('--all-words', 'Only entries that contain every search word, even as part of a longer word')
     .action((words: string[], options: SearchOptions) => runSearch(words.join(' '), options, context));
 }

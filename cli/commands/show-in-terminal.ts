@@ -17,6 +17,7 @@ import { sanitizeLine } from '../common/output';
 import { indentLines, renderTerminalMarkdown, renderTerminalTitle } from '../common/terminal-markdown';
 import { getTerminalStyle, paint, type TerminalStyle, wrapParts } from '../common/terminal-style';
 import { type EntryView, getEntryNumber } from '../../core/view/entry-view';
+import type { GuideView } from '../../core/guides/guide';
 
 /** Longer lines are hard to read. */
 const MAX_WIDTH = 100;
@@ -78,6 +79,16 @@ async function renderLinks(entry: EntryView, reader: PathReader, cwd: string, st
   return lines.length === 0 ? [] : [paint('Links', 'bold', style), ...lines, ''];
 }
 
+function getPageStyle(io: ProgramIo): TerminalStyle {
+  const style = getTerminalStyle(io);
+  return { ...style, width: Math.min(style.width, MAX_WIDTH) };
+}
+
+export async function showGuideInTerminal(guide: GuideView, io: ProgramIo): Promise<void> {
+  const header = joinDetails([`Guide from ${guide.project}`, guide.path]);
+  await printPaged(renderVersion(guide.content, header, [], getPageStyle(io)).join('\n'), io);
+}
+
 /** The newest text comes last, next to the prompt, because a long entry scrolls the rest out of view. */
 export async function showInTerminal(
   entry: EntryView,
@@ -85,8 +96,7 @@ export async function showInTerminal(
   reader: PathReader,
   io: ProgramIo,
 ): Promise<void> {
-  const terminalStyle = getTerminalStyle(io);
-  const style = { ...terminalStyle, width: Math.min(terminalStyle.width, MAX_WIDTH) };
+  const style = getPageStyle(io);
   const { source, id, file, line, newer_version: newerVersion } = entry;
   const render = (version: EntryView, notes: readonly string[]): string[] =>
     renderVersion(version.content, formatHeader(version, reader.project), notes, style);

@@ -38,6 +38,12 @@ export function parseType(argument: string, extraChoices = ''): EntryType {
 export const parseKind = (argument: string): EntryKind =>
   /^rules?$/i.test(argument) ? 'rule' : parseType(argument, ', rule');
 
+/** Like {@link parseKind}, but also accepts `guide`. */
+export function parseResultKind(argument: string): EntryKind | 'guide' {
+  if (/^guides?$/i.test(argument)) return 'guide';
+  return /^rules?$/i.test(argument) ? 'rule' : parseType(argument, ', rule, guide');
+}
+
 export function parseLimit(limit: string): number {
   if (/^[1-9]\d{0,8}$/.test(limit)) return Number(limit);
   throw new HubError('usage', `--limit must be a whole number above 0, not "${sanitizeLine(limit)}".`);

@@ -3,12 +3,30 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { Catalog } from '../../core/client/catalog/catalog';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { readProjectName } from '../../core/client/state/connection-file';
-import { createNoticePrinter } from './output';
+import { createNoticePrinter, pluralize } from './output';
 import { getFoundRecords } from '../../core/client/records/find-project';
+import type { ProgressListener } from '../../core/client/guides/indexed-guide';
 
-interface OpenOptions extends Pick<Catalog['options'], 'needsLineNumbers'> {
+interface OpenOptions extends Pick<Catalog['options'], 'needsLineNumbers' | 'onProgress' | 'onWarning'> {
   /** The project whose cache is read, after a sync. By default, it is the project itself, as of its last sync. */
   readonly reader?: ProjectPaths;
+}
+
+/** A terminal gets a counter that disappears, and a log gets one line. */
+export const createProgressPrinter =
+  ({ stderr, stderrIsTty }: ProgramIo): ProgressListener =>
+  (done, total) => {
+    if (stderrIsTty) stderr(done === total ? '\r\u001B[K' : `\rIndexing guides: ${done} of ${total}`);
+    else if (done === 0) stderr(`Indexing ${pluralize(total, 'guide')}. The next search will be faster.\n`);
+  };
+
+/** Finding a project and reading it can run into the same problem. */
+export function createOncePrinter(io: ProgramIo): (message: string) => void {
+  const printed = new Set<string>();
+  return (message) => {
+    if (!printed.has(message)) createNoticePrinter(io)(message);
+    printed.add(message);
+  };
 }
 
 export async function openCatalog(

@@ -25,8 +25,9 @@ import {
 } from './local-checks';
 import { checkSignIn } from './sign-in-checks';
 import { type PublicAddress, requirePublicAddress } from '../../core/protocol/public-address';
-import { findReadableProject } from '../../core/client/records/find-project';
+import { findReadableProject, findRepository } from '../../core/client/records/find-project';
 import { checkRecords, checkSettings } from './record-checks';
+import { checkGuides } from './guide-checks';
 
 const catchUnreadable = (result: Promise<CheckResult>): Promise<CheckResult> =>
   result.catch(onHubError(unreadableResult));
@@ -48,15 +49,25 @@ async function runChecks(
   const hub = requestedHub ?? (await findHubToCheck(connection, io));
   const signInResults = hub && (await checkSignIn(hub, hub === requestedHub, io));
   const readable = await findReadableProject(io.cwd, io.env);
-  const recordResults = readable && (await checkRecords(readable, io.env));
+  const checkout = readable ?? findRepository(io.cwd, userHome(io.env));
+  const documentResults = {
+    ...(readable && (await checkRecords(readable, io.env))),
+    ...(checkout && (await checkGuides(checkout, io))),
+  };
   if (paths === undefined) {
     const projectResult = skippedResult(`no .context in ${sanitizeLine(io.cwd)} or its parents`, 'Create it: ctx init');
-    return { ...machineResults, ...signInResults, project: projectResult, ...recordResults, command: checkCommand(io) };
+    return {
+      ...machineResults,
+      ...signInResults,
+      project: projectResult,
+      ...documentResults,
+      command: checkCommand(io),
+    };
   }
   const hasImports = fs.existsSync(getImportHistoryPath(paths)) || listThemeFiles(paths).length > 0;
   const projectResults = {
     project: await catchUnreadable(checkSettings(paths)),
-    ...recordResults,
+    ...documentResults,
     'context files': await catchUnreadable(checkContextFiles(paths)),
     git: await catchUnreadable(checkGit(paths)),
     ...(hasImports ? { imports: await catchUnreadable(checkImports(paths, io)) } : {}),
@@ -101,11 +112,14 @@ async function runDoctor(flags: DoctorFlags, { io, version, exit }: DoctorContex
   const verdict = firstProblem
     ? `The ${firstProblem.name} check ${outcomeText}. ${firstProblem.next ?? ''}`
     : 'No problems found.';
+  const results = checks.map(({ name, status, message, next }) => ({ name, status, message, next: next ?? null }));
   const fields = {
     ok: failure === undefined,
     first: firstProblem?.name ?? null,
     next: firstProblem?.next ?? null,
-    checks: checks.map(({ name, status, message, next }) => ({ name, status, message, next: next ?? null })),
+    // Nearly every repository has a guide, so only a problem with one adds to the list that programs know.
+    checks: results.filter(({ name, status }) => name !== 'guides' || status !== 'ok'),
+    guides: results.find(({ name }) => name === 'guides') ?? null,
   };
   printResult(flags, io, 'doctor', fields, `${lines.join('')}\n${verdict}\n`);
   exit.code = failure?.exitCode ?? 0;
@@ -113,9 +127,9 @@ async function runDoctor(flags: DoctorFlags, { io, version, exit }: DoctorContex
 
 const HELP = `
 Checks, in order: version, permissions, disk space, local hub, key file,
-ADRs, project files, Git, imports, connection, address, DNS, TCP, TLS, HTTP,
-authentication, protocol, role, history, clock, outbox, AI agents, and which
-ctx is first on your PATH. For a hub with company sign-in, also checks the
+ADRs, guides, project files, Git, imports, connection, address, DNS, TCP, TLS,
+HTTP, authentication, protocol, role, history, clock, outbox, AI agents, and
+which ctx is first on your PATH. For a hub with company sign-in, also checks the
 issuer, clocks, client ID and redirect address. Makes no changes, except to
 renew your sign-in.
 

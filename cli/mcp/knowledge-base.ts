@@ -1,10 +1,11 @@
 /** Opens the catalog for each of an agent's requests, after a sync. */
-import { onHubError } from '../../core/base/errors';
+import { type HubError, onHubError } from '../../core/base/errors';
 import { readSyncProgress } from '../../core/client/cache/project-cache';
 import { Catalog } from '../../core/client/catalog/catalog';
 import { type ProjectPaths, findProject, requireProject } from '../../core/client/project/project-directory';
 import {
   requireReadableProject,
+  requireSearchScope,
   resolveReaderProject,
   describeMissingConnection,
 } from '../../core/client/setup/reader-project';
@@ -54,8 +55,18 @@ export class KnowledgeBase {
 
   /** Unlike {@link requireWritableProject}, this also works for a user who has only joined a hub. */
   async open(directory = this.options.cwd): Promise<SyncedCatalog> {
-    const [{ env, sync }, onWarning] = [this.options, this.warnOnce];
-    const paths = await requireReadableProject(directory, env, onWarning);
+    return this.openProject(await requireReadableProject(directory, this.options.env, this.warnOnce), directory);
+  }
+
+  /** Like {@link open}, for the tools that also find guides. See `SearchScope`. */
+  async openWithGuides(directory = this.options.cwd): Promise<SyncedCatalog & { readonly noProjectError?: HubError }> {
+    const { paths, ...scope } = await requireSearchScope(directory, this.options.env, this.warnOnce);
+    return { ...(await this.openProject(paths, directory)), ...scope };
+  }
+
+  private async openProject(paths: ProjectPaths, directory: string): Promise<SyncedCatalog> {
+    const { env, sync } = this.options;
+    const onWarning = this.warnOnce;
     const reader = await resolveReaderProject(paths, env);
     const { isCurrent, failure } = await sync(reader);
     const project = await readProjectName(paths, env, onWarning);

@@ -8,7 +8,8 @@ import type { McpServer } from '@modelcontextprotocol/server';
 import { requireReadableProject } from '../../core/client/setup/reader-project';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { findFirstProject } from '../../core/client/records/find-project';
+import { findFirstProject, findRepository } from '../../core/client/records/find-project';
+import { userHome } from '../../core/machine/files/platform';
 
 /** Keeps a tool call from hanging when a client advertises roots but never responds. */
 const ROOTS_TIMEOUT_MS = 1_000;
@@ -45,6 +46,9 @@ function createRootLister({ server }: McpServer): () => Promise<readonly string[
   };
 }
 
+/** @param findsGuides whether any repository will do if the agent has no project open */
+export type ProjectResolver = (findsGuides?: boolean) => Promise<string>;
+
 /**
  * Creates a function that finds the agent's project, falling back to the working directory.
  * @param projectOption the value of `--project`
@@ -53,7 +57,7 @@ export function createProjectResolver(
   server: McpServer,
   { cwd, env }: Pick<ProgramIo, 'cwd' | 'env'>,
   projectOption: string | undefined,
-): () => Promise<string> {
+): ProjectResolver {
   const listRoots = createRootLister(server);
   const findFolder = async (folders: readonly string[]): Promise<string | undefined> =>
     (
@@ -62,7 +66,7 @@ export function createProjectResolver(
         env,
       )
     )?.root;
-  return async () => {
+  return async (findsGuides = false) => {
     if (projectOption !== undefined) {
       const optionFolder = path.resolve(cwd, projectOption);
       if (fs.existsSync(optionFolder)) return optionFolder;
@@ -74,7 +78,14 @@ export function createProjectResolver(
     const claudeProjectDir = await findFolder([env['CLAUDE_PROJECT_DIR'] ?? '']);
     if (claudeProjectDir !== undefined) return claudeProjectDir;
     const roots = (await listRoots()).flatMap(toLocalFolder);
-    const folder = (await findFolder([...roots, ...splitFolderList(env['WORKSPACE_FOLDER_PATHS'])])) ?? cwd;
+    const openFolders = [...roots, ...splitFolderList(env['WORKSPACE_FOLDER_PATHS'])];
+    const folder = (await findFolder(openFolders)) ?? cwd;
+    if (findsGuides && folder === cwd && (await findFolder([cwd])) === undefined) {
+      const isInRepository = (dir: string): boolean =>
+        path.isAbsolute(dir) && findRepository(dir, userHome(env)) !== undefined;
+      const repository = [env['CLAUDE_PROJECT_DIR'] ?? '', ...openFolders, cwd].find(isInRepository);
+      if (repository !== undefined) return repository;
+    }
     // On a machine that has joined a hub, agents can read entries even when they aren't running in a project.
     if (await requireReadableProject(folder, env).catch(onHubError(() => undefined, 'config'))) return folder;
     throw new HubError('config', `${cwd} is not in a project. Pass your project's path in the "folder" argument.`);

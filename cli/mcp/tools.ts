@@ -11,24 +11,21 @@ import { findGuidelineSources } from '../../core/client/project/guideline-source
 import { findProject } from '../../core/client/project/project-directory';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
-import { formatFullEntries, formatHitList, formatNothingFound, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
-import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
+import { formatHitList } from '../../core/agent/tool-results';
+import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_TOOL } from '../../core/agent/tool-definitions';
 import {
   type AddedItem,
   type ChangeResult,
   type NewEntry,
   requireAddedEntry,
-  AGENT_POLICY,
 } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
 import type { EntryReference } from '../../core/lifecycle/references';
 import { KnowledgeBase } from './knowledge-base';
-import { orderByPrecedence } from '../../core/agent/precedence';
 import { findRepositoryRoot } from '../../core/git/repository';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { userHome } from '../../core/machine/files/platform';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import { parseQuery } from '../../core/search/search';
 import { createBackgroundSync } from '../common/sync-before-read';
 import { createProjectResolver } from './project-folder';
 import { DAY_MS } from '../../core/base/units';
@@ -46,16 +43,9 @@ import {
 } from './review-tools';
 import { type ToolArgs, createToolRegistrar, openAgentCheckout, requireMatch, requireEntry } from './register-tool';
 import { findIgnoredFiles } from '../../core/client/project/ignored-files';
-import { isRuleReference } from '../../core/entry/rule-id';
-import { checkProjectName } from '../../core/client/catalog/catalog';
-import { getRequestedVersion } from '../../core/client/catalog/find-entry';
-import { resolveTitles } from '../../core/client/catalog/reference-titles';
 import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
 import { sortNewestFirst } from '../../core/view/entry-query';
-import { parseSinceTime } from '../common/parse-since';
-import type { Hit } from '../../core/search/rank';
-import type { EntryView } from '../../core/view/entry-view';
-import { searchByPath } from './path-search';
+import { LOCAL_SEARCH_INPUT, runReadTool, runSearchTool } from './search-tools';
 
 declare const CTX_VERSION: string;
 
@@ -63,55 +53,6 @@ const ENTRY_FIELDS = [...new Set(ENTRY_TYPES.flatMap((type) => getTypeInfo(type)
 const requiredFieldHints = ENTRY_TYPES.filter((type) => getTypeInfo(type).requiredFields.length > 0).map(
   (type) => `a ${type} needs ${getTypeInfo(type).requiredFields.join(', ')}`,
 );
-
-/** The minimum number of results to fetch, so that a local entry is found even if many others match better. */
-const MIN_CANDIDATES = 30;
-
-async function runSearchTool(
-  { query, type, project, since, limit, folder }: ToolArgs<typeof SEARCH_INPUT>,
-  knowledgeBase: KnowledgeBase,
-) {
-  const { catalog, freshnessNote: syncNote } = await knowledgeBase.open(folder);
-  const entryQuery = {
-    ...{ types: type && [type], project, limit: Math.max(limit, MIN_CANDIDATES) },
-    since: since === undefined ? undefined : parseSinceTime(since, new Date()),
-  };
-  const pathResult = await searchByPath(catalog, query, entryQuery);
-  const [fileHits, freshnessNote] = [pathResult.hits.slice(0, limit), pathResult.note + syncNote];
-  const isNew = ({ entry }: Hit<EntryView>): boolean =>
-    !fileHits.some((hit) => hit.entry.id === entry.id && hit.entry.origin === entry.origin);
-  const candidates = await catalog.search(parseQuery(query), entryQuery, { rules: 'in effect' });
-  const wordHits = orderByPrecedence(candidates.filter(isNew), limit - fileHits.length);
-  const hits = [...fileHits, ...wordHits];
-  const isReordered =
-    hits.some(({ entry }) => entry.source !== 'hub') && hits.some(({ entry }) => entry.source === 'hub');
-  const firstLabel = fileHits.length > 0 ? 'those about this file' : isReordered ? "this project's" : undefined;
-  const orderLabel = `${firstLabel === undefined ? '' : `${firstLabel} first, then `}most relevant first`;
-  if (hits.length > 0) return `${formatHitList(hits, orderLabel)}\n\n${freshnessNote}`;
-  const projectWarning = project === undefined ? undefined : await checkProjectName(catalog, project);
-  return `${formatNothingFound(projectWarning)} ${freshnessNote}`;
-}
-
-async function runReadTool(
-  { ids, folder }: ToolArgs<typeof READ_INPUT>,
-  knowledgeBase: KnowledgeBase,
-): Promise<string> {
-  const { catalog, connectionProblem } = await knowledgeBase.open(folder);
-  const ruleQuery = { types: ['convention'], kind: 'rule' } as const;
-  const rules = ids.some(isRuleReference) ? (await catalog.list(ruleQuery, 'in effect')).entries : [];
-  const findRule = (id: string) => rules.find((entry) => entry.rule !== undefined && (entry.name ?? entry.id) === id);
-  // The rule in effect takes precedence over its copy on the hub.
-  const otherIds = ids.filter((id) => findRule(id) === undefined);
-  const results = await catalog.get(otherIds, AGENT_POLICY);
-  const entriesByPosition = ids.map((id) => {
-    const found = results[otherIds.indexOf(id)];
-    return findRule(id) ?? (found && getRequestedVersion(id, found));
-  });
-  const foundEntries = entriesByPosition.flatMap((entry) => entry ?? []);
-  const missingIds = ids.filter((_, index) => entriesByPosition[index] === undefined);
-  if (foundEntries.length === 0) throw new HubError('bad_data', [NO_SUCH_ENTRY, connectionProblem].join(' ').trimEnd());
-  return formatFullEntries(await resolveTitles(catalog, foundEntries), missingIds);
-}
 
 const RECENT_TOOL = {
   title: 'Recent team knowledge',
@@ -121,7 +62,7 @@ const RECENT_TOOL = {
 
 const RECENT_INPUT = {
   days: z.int().min(1).max(3650).default(7).describe('number of days to look back'),
-  type: SEARCH_INPUT.type,
+  type: z.enum(ENTRY_TYPES).optional().describe('only entries of this type'),
 };
 
 /** About as many entries as fit in a result. */
@@ -327,9 +268,13 @@ export function createMcpServer(io: ProgramIo, project?: string, sync = createBa
   );
   const resolveProject = createProjectResolver(server, io, project);
   const registerTool = createToolRegistrar(server, resolveProject, knowledgeBase, io);
-  const searchTool = { ...SEARCH_TOOL, description: `${SEARCH_TOOL.description} A file's path finds its entries.` };
-  registerTool('search_team_knowledge', searchTool, SEARCH_INPUT, runSearchTool);
-  registerTool('get_team_entries', READ_TOOL, READ_INPUT, runReadTool);
+  const searchTool = {
+    ...SEARCH_TOOL,
+    description: `${SEARCH_TOOL.description} Also finds guides (READMEs, docs). A file's path finds its entries.`,
+  };
+  const registerGuideTool = createToolRegistrar(server, () => resolveProject(true), knowledgeBase, io);
+  registerGuideTool('search_team_knowledge', searchTool, LOCAL_SEARCH_INPUT, runSearchTool);
+  registerGuideTool('get_team_entries', READ_TOOL, READ_INPUT, runReadTool);
   registerTool('recent_team_knowledge', RECENT_TOOL, RECENT_INPUT, runRecentTool);
   registerTool('add_team_entry', ADD_TOOL, ADD_INPUT, runAddTool);
   registerTool('flag_team_entry', FLAG_TOOL, FLAG_INPUT, runFlagTool);

@@ -8,7 +8,7 @@ import { type EntryType, utf8Length } from '../entry/entry';
 import { wrapInFence, toTitleLine, escapeInvisible } from '../entry/untrusted-text';
 import { addShareNote, formatShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';
 import { DAY_MS } from '../base/units';
-import type { Searchable } from '../search/search';
+import type { SearchableEntry } from '../search/search';
 import { toCodeSpan } from '../rules/base/inline-markdown';
 import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE } from './precedence';
 import { compareNewestFirst } from '../entry/entry-time';
@@ -18,7 +18,7 @@ import { getStageNotes } from '../entry/stage-notes';
 import type { RuleProvenance } from '../view/entry-view';
 import { toReadableText } from '../entry/record-content';
 
-export interface PacketEntry extends Searchable {
+export interface PacketEntry extends SearchableEntry {
   /** The entry's ID prefixed with its project name. Set when the ID alone is ambiguous. */
   readonly name?: string | undefined;
   readonly title: string;

@@ -1,10 +1,10 @@
 /** The order in which agents get entries: this project's own, then the rules it follows, then everything else. No I/O. */
 import { getStage } from '../entry/stage';
-import type { Hit, Searchable } from '../search/search';
+import type { Hit, SearchableEntry } from '../search/search';
 import type { RuleProvenance } from '../view/entry-view';
 
 /** Marks a search result as a rule that is in effect in this project. */
-type RankedEntry = Searchable & { readonly rule?: RuleProvenance | undefined };
+type RankedEntry = SearchableEntry & { readonly rule?: RuleProvenance | undefined };
 
 const [LOCAL_PRECEDENCE, FOLLOWED_PRECEDENCE, OTHER_PRECEDENCE] = [0, 1, 2];
 

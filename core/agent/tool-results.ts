@@ -27,6 +27,10 @@ import { getEntryKind } from '../entry/entry-kind';
 import type { RuleProvenance } from '../view/entry-view';
 import { describeHit } from '../search/passage';
 import { describeWeakMatch } from '../search/weak-match';
+import { type GuideView, isGuideView } from '../guides/guide';
+import { isGuideHit } from '../search/guide-hits';
+import { formatFullGuide, formatGuideSummary, type RequestedGuide } from './guide-results';
+import { pluralize } from '../base/units';
 
 interface ResultEntry extends PacketEntry {
   /** Set if the entry has none of the query's words, but a similar meaning. */
@@ -120,13 +124,18 @@ function formatSummary(entry: ResultEntry, excerpts: readonly string[]): string 
 
 /** Formats a list of results. @param orderDescription describes the list, such as `most relevant first` */
 export function formatHitList(
-  hits: readonly (Hit<ResultEntry> | { readonly entry: ResultEntry; readonly line: string })[],
+  hits: readonly (Hit<ResultEntry> | Hit<GuideView> | { readonly entry: ResultEntry; readonly line: string })[],
   orderDescription: string,
   reportHint = FLAG_HINT,
 ): string {
   const parts = fitToBudget(
     hits.map((hit, position) =>
-      formatSummary(hit.entry, 'match' in hit ? describeHit(hit, position) : [toSingleLine(hit.line, MAX_LINE_LENGTH)]),
+      isGuideHit(hit)
+        ? formatGuideSummary(hit, position)
+        : formatSummary(
+            hit.entry,
+            'match' in hit ? describeHit(hit, position) : [toSingleLine(hit.line, MAX_LINE_LENGTH)],
+          ),
     ),
   );
   const searchHits = hits.slice(0, parts.length).filter((hit) => 'match' in hit);
@@ -138,9 +147,16 @@ export function formatHitList(
   // The spellings come from entries, so they belong inside the fence.
   const correctionNote = describeCorrections(searchHits);
   const omittedNote = omittedCount === 0 ? '' : ` ${omittedCount} more did not fit. Narrow the search.`;
+  const guideCount = searchHits.filter(isGuideHit).length;
+  const counts = [
+    ...(guideCount < parts.length || guideCount === 0
+      ? [pluralize(parts.length - guideCount, 'entry', 'entries')]
+      : []),
+    ...(guideCount > 0 ? [pluralize(guideCount, 'guide')] : []),
+  ];
   return [
-    `${parts.length} ${parts.length === 1 ? 'entry' : 'entries'}, ${orderDescription}.${omittedNote}${weakNote === undefined ? '' : ` ${weakNote}`} Read them in full by ID with get_team_entries. ${describeTrust(
-      hits.map(({ entry }) => entry),
+    `${counts.join(' and ')}, ${orderDescription}.${omittedNote}${weakNote === undefined ? '' : ` ${weakNote}`} Read them in full by ID with get_team_entries. ${describeTrust(
+      hits.flatMap(({ entry }) => (isGuideView(entry) ? [] : entry)),
       reportHint,
     )}`,
     '',
@@ -178,11 +194,12 @@ function describeEarlierVersion({ id, superseded_by: newerId, stage, number }: R
 }
 
 export function formatFullEntries(
-  entries: readonly ResultEntry[],
+  results: readonly (ResultEntry | RequestedGuide)[],
   missingIds: readonly string[],
   reportHint = FLAG_HINT,
 ): string {
-  const bytesPerEntry = Math.floor(MAX_ENTRIES_BYTES / Math.max(1, entries.length)) - 300;
+  const entries = results.filter((result) => result.type !== 'guide');
+  const bytesPerEntry = Math.floor(MAX_ENTRIES_BYTES / Math.max(1, results.length)) - 300;
   const outdatedLines = entries.flatMap(describeEarlierVersion);
   const missingLines =
     missingIds.length === 0
@@ -193,7 +210,9 @@ export function formatFullEntries(
     '',
     ...missingLines,
     ...outdatedLines,
-    ...entries.map((entry) => formatFullEntry(entry, bytesPerEntry)),
+    ...results.map((result) =>
+      result.type === 'guide' ? formatFullGuide(result, bytesPerEntry) : formatFullEntry(result, bytesPerEntry),
+    ),
   ]
     .join('\n')
     .trimEnd();

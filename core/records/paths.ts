@@ -102,9 +102,11 @@ export const isOwnFolder = (folder: string): boolean =>
   !AGENT_FOLDER.test(`${folder}/`) &&
   !isRuleFile(`${folder}/any.md`);
 
+export const SETTINGS_FILE = '.context/project.yml';
+
 /** Whether a file may name a folder of records. */
 export const isRecordSetting = (file: string): boolean =>
-  file === '.context/project.yml' ||
+  file === SETTINGS_FILE ||
   (/(?:^|\/)(?:\.adr-dir|\.log4brains\.ya?ml|catalog-info\.ya?ml)$/.test(file) && isProjectFolder(file));
 
 /** Whether discovery looks at a file although no setting names its folder. */

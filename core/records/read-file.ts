@@ -18,7 +18,7 @@ import { convertToMarkdown } from './formats/markup-to-markdown';
 import { makeKeysUnique, type ParsedEntry } from './formats/parsed-entries';
 import { createLinkResolver } from './formats/rewrite-links';
 import { findHeadings } from './formats/section-tree';
-import { normalizeText } from './formats/source-text';
+import { isOnlyPointer, normalizeText } from './formats/source-text';
 import { getLogNumber } from './number';
 import { getName, getParent, isSerialName } from './paths';
 import { readAbout, readAuthors } from './properties';
@@ -44,9 +44,6 @@ export interface FileFacts {
   readonly isIndex: boolean;
   readonly isTemplate: boolean;
 }
-
-/** Matches a page that only includes another file, and a symlink that was checked out as text. */
-const ONLY_A_POINTER = /^(?:(?:\.\. (?:md)?include::|include::|--8<--|\{[%{][# ]?include).*|[\w./-]+\.md)$/;
 
 type Exists = (file: string) => boolean;
 type Location = Pick<Candidate, 'path' | 'name' | 'mayBeLog'>;
@@ -149,7 +146,7 @@ export function readRecordFile(location: Location, fileText: string, exists: Exi
   }
   const { facts, record, sections } = readRecord(location, markdown, exists);
   return {
-    records: markdown.trim() === '' || ONLY_A_POINTER.test(text.trim()) ? [] : [facts],
+    records: markdown.trim() === '' || isOnlyPointer(text) ? [] : [facts],
     sections,
     isLog: false,
     isIndex: isIndexText(facts.document),

@@ -46,7 +46,7 @@ async function selectFolders(candidates: readonly Candidate[], reader: FileReade
   }));
   await reader.load(folders.flatMap(({ sample }) => sample));
   const accepted: (readonly Candidate[])[] = [];
-  const doubtful: RecordNote[] = [];
+  const doubted: (readonly Candidate[])[] = [];
   for (const { files, sample } of folders) {
     const [first] = files;
     if (first === undefined) continue;
@@ -56,14 +56,10 @@ async function selectFolders(candidates: readonly Candidate[], reader: FileReade
       readFiles.length === 0 && sample.length > 0 && first.kind !== 'other' && first.kind !== 'designs';
     const verdict = isUnreadable ? 'records' : judgeFolder(first, readFiles);
     if (verdict === 'records') accepted.push(files);
-    else if (verdict === 'doubtful')
-      doubtful.push({
-        path: first.home || '.',
-        message: "It may hold decision records, but ctx isn't sure, so it was left out.",
-      });
+    else if (verdict === 'doubtful') doubted.push(files);
   }
   await reader.load(accepted.flat().filter(mayBeRecord));
-  return { accepted, doubtful };
+  return { accepted, doubted };
 }
 
 function selectFiles(
@@ -186,7 +182,7 @@ export async function readRecords(
     ({ kind }) => folders.length === 0 || namedPaths.has('') || kind === 'named',
   );
   const reader = new FileReader(tree, cache);
-  const { accepted, doubtful } = await selectFolders(candidates, reader);
+  const { accepted, doubted } = await selectFolders(candidates, reader);
   const selected = await reader.addMetadata(accepted.flatMap((files) => selectFiles(files, reader, skipped)));
   const groups = [...groupBy(selected, ({ home }) => home).values()];
   const homes = new Set(groups.flatMap(([first]) => first?.home ?? []));
@@ -206,7 +202,14 @@ export async function readRecords(
   return {
     records: linked.records.map((record) => toRecord(record, origins?.get(record.source), notes)),
     folders: [...homes].sort(compareStrings),
-    doubtful,
+    doubtful: doubted.map(([first]) => ({
+      path: (first?.home ?? '') || '.',
+      message: "It may hold decision records, but ctx isn't sure, so it was left out.",
+    })),
+    files: {
+      taken: [...selected, ...skipped.filter(({ isError }) => isError)].map(({ path }) => path),
+      doubtful: doubted.flat().map(({ path }) => path),
+    },
     skipped: [...listEmptyFolders(named, candidates), ...skipped],
     notes: [...new Map(notes.map((note) => [`${note.path}\n${note.message}`, note])).values()],
   };

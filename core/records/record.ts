@@ -60,6 +60,14 @@ export interface SkippedFile extends RecordNote {
   readonly isError: boolean;
 }
 
+/** The paths that discovery has a claim on. */
+export interface RecordFiles {
+  /** Those of the records, including any that can't be read. */
+  readonly taken: readonly string[];
+  /** Those that may be records, but were left out. */
+  readonly doubtful: readonly string[];
+}
+
 export interface RecordCollection {
   /** Sorted by path. */
   readonly records: readonly DecisionRecord[];
@@ -68,6 +76,7 @@ export interface RecordCollection {
   /** The folders that may hold records, but were left out. Naming one includes it. */
   readonly doubtful: readonly RecordNote[];
   readonly skipped: readonly SkippedFile[];
+  readonly files: RecordFiles;
   /** Guesses that the user should check, such as a status that ctx doesn't know. */
   readonly notes: readonly RecordNote[];
 }

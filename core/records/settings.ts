@@ -1,13 +1,24 @@
 /** Parses and updates `.context/project.yml` as people type and paste it. No I/O. */
-import { type Document, isMap, isScalar, isSeq, parseDocument } from 'yaml';
+import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
 
-const KEYS = ['name', 'origin', 'folder', 'defaultBranch', 'records', 'decisions'] as const;
+const KEYS = ['name', 'origin', 'folder', 'defaultBranch', 'records', 'decisions', 'guides', 'excludeGuides'] as const;
 export type SettingKey = (typeof KEYS)[number];
+
+const LIST_KEYS: readonly SettingKey[] = ['records', 'guides', 'excludeGuides'];
+
+export interface SettingItem {
+  /** Undefined if the item is empty, or isn't text. */
+  readonly text: string | undefined;
+  readonly line: number;
+}
 
 export interface Settings {
   readonly get: (key: SettingKey) => string | undefined;
   /** Reads a setting that has one value or a list of them. */
   readonly list: (key: SettingKey) => readonly string[];
+  /** Like `list`, for a caller that reports unusable items. */
+  readonly listItems: (key: SettingKey) => readonly SettingItem[];
+  readonly unknownKeys: readonly SettingItem[];
   /** The keys that ctx doesn't know, or whose values it can't use. */
   readonly ignoredKeys: readonly string[];
 }
@@ -30,14 +41,25 @@ const normalize = (text: string): string =>
     )
     .replaceAll(/(?<=[:-] )[“„‘]([^\n"“„‘”’]*)[”“’]/g, '"$1"');
 
-function parse(bytes: Uint8Array): Document | undefined {
+interface ParsedFile {
+  readonly document: Document;
+  readonly toItem: (node: unknown) => SettingItem;
+}
+
+function parse(bytes: Uint8Array): ParsedFile | undefined {
   const text = normalize(decode(bytes));
   // A pasted line often brings an indent along.
   for (const candidate of [text, text.replaceAll(/^ +(?=[\w-]+: )/gm, '')]) {
+    const lineCounter = new LineCounter();
     // The failsafe schema reads every value as text, including a name such as 2048.
-    const document = parseDocument(candidate, { schema: 'failsafe' });
+    const document = parseDocument(candidate, { schema: 'failsafe', lineCounter });
+    const toItem = (node: unknown): SettingItem => ({
+      // An unquoted `!glob` is a tag.
+      text: isNode(node) && node.tag?.startsWith('!') === true ? undefined : toText(node),
+      line: lineCounter.linePos((isNode(node) ? node.range?.[0] : undefined) ?? 0).line,
+    });
     if (document.errors.length === 0 && (isMap(document.contents) || toText(document.contents) === undefined))
-      return document;
+      return { document, toItem };
   }
   return undefined;
 }
@@ -45,18 +67,31 @@ function parse(bytes: Uint8Array): Document | undefined {
 const toText = (node: unknown): string | undefined =>
   (isScalar(node) && typeof node.value === 'string' && node.value.trim()) || undefined;
 
-const listPairs = ({ contents }: Document): readonly (readonly [name: string, value: unknown])[] =>
-  isMap(contents) ? contents.items.map(({ key, value }) => [toText(key) ?? '', value]) : [];
+const listPairs = ({ contents }: Document): readonly (readonly [name: string, value: unknown, key: unknown])[] =>
+  isMap(contents) ? contents.items.map(({ key, value }) => [toText(key) ?? '', value, key]) : [];
+
+/** Finds the line that makes {@link parseSettings} reject a file. */
+export function findSyntaxErrorLine(bytes: Uint8Array): number {
+  const toName = (node: unknown): string | undefined => toKey(toText(node) ?? '') ?? toText(node);
+  const uniqueKeys = (a: unknown, b: unknown): boolean => toName(a) === toName(b);
+  const [error] = parseDocument(normalize(decode(bytes)).trimEnd(), { schema: 'failsafe', uniqueKeys }).errors;
+  return error?.linePos?.[0].line ?? 1;
+}
 
 /** @returns undefined if the file isn't valid YAML */
 export function parseSettings(bytes: Uint8Array): Settings | undefined {
-  const document = parse(bytes);
-  if (document === undefined) return undefined;
+  const parsed = parse(bytes);
+  if (parsed === undefined) return undefined;
+  const { document, toItem } = parsed;
+  const items = new Map<SettingKey, readonly SettingItem[]>();
+  const unknownKeys: SettingItem[] = [];
   const values = new Map<SettingKey, readonly string[]>();
   const ignoredKeys: string[] = [];
-  for (const [name, value] of listPairs(document)) {
+  for (const [name, value, keyNode] of listPairs(document)) {
     const key = toKey(name);
-    const nodes = key === 'records' && isSeq(value) ? value.items : [value];
+    const nodes = key !== undefined && LIST_KEYS.includes(key) && isSeq(value) ? value.items : [value];
+    if (key === undefined) unknownKeys.push(toItem(keyNode));
+    else items.set(key, [...(items.get(key) ?? []), ...nodes.map(toItem)]);
     if (key === undefined || !nodes.every(isScalar)) ignoredKeys.push(name);
     else if (values.has(key)) return undefined;
     else
@@ -65,7 +100,13 @@ export function parseSettings(bytes: Uint8Array): Settings | undefined {
         nodes.flatMap((node) => toText(node) ?? []),
       );
   }
-  return { get: (key) => values.get(key)?.[0], list: (key) => values.get(key) ?? [], ignoredKeys };
+  return {
+    get: (key) => values.get(key)?.[0],
+    list: (key) => values.get(key) ?? [],
+    listItems: (key) => items.get(key) ?? [],
+    unknownKeys,
+    ignoredKeys,
+  };
 }
 
 /**
@@ -76,7 +117,7 @@ export function updateSettings(
   bytes: Uint8Array,
   changes: Readonly<Partial<Record<SettingKey, string | undefined>>>,
 ): string | undefined {
-  const document = parse(bytes);
+  const document = parse(bytes)?.document;
   if (document === undefined) return undefined;
   if (!isMap(document.contents)) document.contents = document.createNode({});
   for (const [key, value] of Object.entries(changes)) {

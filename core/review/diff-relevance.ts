@@ -9,7 +9,7 @@ import {
   type CorpusStats,
   extractQueryTerms,
   type Query,
-  type Searchable,
+  type SearchableEntry,
   searchInMemory,
   toSearchTerms,
   computeTermWeight,
@@ -94,7 +94,7 @@ const MIN_RELEVANCE = 3;
  * a decision usually applies only to its own project. The same higher threshold applies to documentation-only changes,
  * which mention many topics without affecting them.
  */
-export function findRelatedEntries<E extends Searchable>(
+export function findRelatedEntries<E extends SearchableEntry>(
   topic: DiffTopic,
   entries: readonly E[],
   corpusStats: CorpusStats,
@@ -138,7 +138,7 @@ export function findRelatedEntries<E extends Searchable>(
 }
 
 /** An entry to mention in the review. */
-interface RelatedEntry extends Pick<Searchable, 'type' | 'origin' | 'content'> {
+interface RelatedEntry extends Pick<SearchableEntry, 'type' | 'origin' | 'content'> {
   readonly about: ReviewFinding<unknown>['about'];
   /** Where to read the entry. */
   readonly location: string;

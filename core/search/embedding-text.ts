@@ -2,7 +2,7 @@
 import { blankFencedCode } from '../base/code-fence';
 import { getTitle } from '../entry/entry';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
-import type { Searchable } from './rank';
+import type { SearchableEntry } from './rank';
 import { FIELD_LABEL, METADATA_LABEL } from './snippet';
 import { parseRecordContent, splitDocument } from '../entry/record-content';
 
@@ -29,7 +29,7 @@ export function looksEnglish(text: string): boolean {
   return words.length > 0 && otherCount <= count((word) => ENGLISH_WORDS.has(word));
 }
 
-type Embeddable = Pick<Searchable, 'id' | 'type' | 'content' | 'supersedes'>;
+type Embeddable = Pick<SearchableEntry, 'id' | 'type' | 'content' | 'supersedes'>;
 
 function toPlainText(text: string): string {
   const lines = text

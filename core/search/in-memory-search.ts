@@ -5,6 +5,7 @@ import {
   type Candidate,
   type SearchFilter,
   type Hit,
+  getProjectFactor,
   getSearchLabels,
   EMPTY_CORPUS_STATS,
   type CorpusStats,
@@ -35,7 +36,11 @@ const CORRECTION_DISCOUNT = 0.5;
 const NAME_SCORES = { title: 27_000, projectAndNumber: 9_000, ownNumber: 3_000, number: 1_000 } as const;
 
 /** Returns the postings of each group of terms. The terms in a group count as one. */
-function collectPostings(termGroups: readonly (readonly string[])[], entries: readonly Searchable[]): number[][] {
+function collectPostings(
+  termGroups: readonly (readonly string[])[],
+  entries: readonly Searchable[],
+  termCounts?: CorpusStats['termCounts'],
+): number[][] {
   const groupPostings = termGroups.map((): number[] => []);
   if (termGroups.length === 0) return groupPostings;
   const postingsByTerm = new Map(
@@ -51,6 +56,11 @@ function collectPostings(termGroups: readonly (readonly string[])[], entries: re
     }
   };
   for (const [entryIndex, entry] of entries.entries()) {
+    const counts = termCounts?.get(entry);
+    if (counts !== undefined) {
+      for (const [group, count] of counts.entries()) if (count > 0) groupPostings[group]?.push(entryIndex, count);
+      continue;
+    }
     const [headline, body] = splitSearchFields(entry.content);
     countTerms(entryIndex, headline, HEADLINE_BOOST);
     countTerms(entryIndex, body, 1);
@@ -83,6 +93,7 @@ class Search<E extends Searchable> {
     this.postings = collectPostings(
       query.terms.map((term) => [term]),
       entries,
+      corpusStats.termCounts,
     );
     this.typed = scoreEntries(this.postings, this.entryLengths, corpusStats);
   }
@@ -98,7 +109,8 @@ class Search<E extends Searchable> {
     const { minMatchFraction = STRONG_MATCH_FRACTION } = filter;
     const [strongMatches, weakMatches, otherIndexes]: [Candidate[], Candidate[], number[]] = [[], [], []];
     for (const [entryIndex, entry] of this.entries.entries()) {
-      const score = (typed.scores[entryIndex] ?? 0) + CORRECTION_DISCOUNT * (corrected.scores[entryIndex] ?? 0);
+      const wordScore = (typed.scores[entryIndex] ?? 0) + CORRECTION_DISCOUNT * (corrected.scores[entryIndex] ?? 0);
+      const score = wordScore * getProjectFactor(entry, filter);
       const typedWeight = typed.matchedWeights[entryIndex] ?? 0;
       const weight = typedWeight + (corrected.matchedWeights[entryIndex] ?? 0);
       const isStrong =
@@ -120,6 +132,8 @@ class Search<E extends Searchable> {
   }
 
   private scoreName({ type, content, origin = this.filter.ownProject }: E): number {
+    // Many pages are called "Authentication", and they would bury the answer.
+    if (type === 'guide') return 0;
     const { titleKey = '', numbers = [] } = this.query;
     if (titleKey !== '' && toTitleKey(getTitle(content)) === titleKey) return NAME_SCORES.title;
     if (type !== 'decision' || !hasRecordNumber(content, numbers)) return 0;

@@ -3,7 +3,15 @@ import { getTitle } from '../entry/entry';
 import type { SimilarEntries } from '../protocol/semantic-search';
 import { looksEnglish, toEmbeddingText } from './embedding-text';
 import { createTermFinder, extractQueryTerms, parseStrictQuery, parseQuery } from './query';
-import { type Hit, matchesFilter, rankCandidates, type Searchable, type SearchFilter, NO_KEYWORDS } from './rank';
+import {
+  type Hit,
+  isEntry,
+  matchesFilter,
+  rankCandidates,
+  type Searchable,
+  type SearchFilter,
+  NO_KEYWORDS,
+} from './rank';
 
 /** The keyword score that a similarity of 1 is worth. */
 const SIMILARITY_WEIGHT = 30;
@@ -70,6 +78,7 @@ export function searchWithMeaning<E extends Numbered>(
     similarities.get(sequence ?? shared_as.findLast((version) => similarities.has(version)) ?? 0);
   /** Whether the hub compared this text with the query, even if it's not among the most similar. */
   const wasCompared = (entry: E): boolean =>
+    isEntry(entry) &&
     (entry.sequence !== undefined || entry.share_state === 'shared') &&
     (getSimilarity(entry) !== undefined || (!similar.indexing && toEmbeddingText(entry) !== undefined));
   const similarEntries = entries
@@ -100,6 +109,8 @@ export function searchWithMeaning<E extends Numbered>(
   const fixedHits: { readonly hit: Hit<E>; readonly position: number }[] = [];
   for (const [index, hit] of keywordHits.entries()) {
     if (index < limit && (hit.isNamed === true || isExactMatch(hit))) fixedHits.push({ hit, position: index });
+    // The model never sees guides, so it has no reason to move them down.
+    else if (!isEntry(hit.entry)) fixedHits.push({ hit, position: index });
     else if (wasCompared(hit.entry)) movableHits.push(hit);
     // Without a vector, an entry would sink below every other. Every third place is left for the model's choice.
     else fixedHits.push({ hit, position: index + Math.floor(index / 2) });

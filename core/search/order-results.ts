@@ -6,7 +6,7 @@ import type { Query } from './query';
 import type { CorpusStats, Hit, Searchable, SearchFilter } from './rank';
 import { putReplacementsFirst } from './replacements-first';
 
-export function orderResults<E extends Searchable & EntryReports>(
+export function orderResults<E extends Searchable & Pick<EntryReports, 'replaced_for'>>(
   query: Query,
   entries: readonly E[],
   filter: SearchFilter,

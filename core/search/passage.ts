@@ -6,7 +6,7 @@ import { toSingleLine } from '../entry/untrusted-text';
 import { isBookkeepingField } from '../markdown/field-table';
 import { removeQuestions } from '../markdown/metadata-fields';
 import { extractSentences } from './excerpts';
-import type { Hit, Match, Searchable } from './rank';
+import type { Hit, Match, SearchableEntry } from './rank';
 import { type Sentence, readSentences } from './sentences';
 
 /** The first results get a passage of up to this many characters. The others get one line. */
@@ -20,7 +20,7 @@ const MAX_SCANNED_LENGTH = 64 * 1024;
 const TITLE_TERM_FACTOR = 0.5;
 const CODE_FACTOR = 0.6;
 /** Outweighs all terms together. */
-const PHRASE_WEIGHT = 1_000;
+export const PHRASE_WEIGHT = 1_000;
 /** The first pattern that matches a passage's headings says how likely it is to hold what applies now. */
 const SECTION_FACTORS: readonly (readonly [RegExp, number])[] = [
   [/^(?:status|date|source|links|references|related|see also|(?:table of )?contents)\b/i, 0.3],
@@ -40,7 +40,7 @@ interface Passage {
 const toComparable = (text: string): string => text.toLowerCase().replaceAll(/[\s\p{P}]+/gu, '');
 
 /** Returns the sentences from `start` on that fit, within one section. */
-function takeSentences(sentences: readonly Sentence[], start: number, maxLength: number): readonly Sentence[] {
+export function takeSentences(sentences: readonly Sentence[], start: number, maxLength: number): readonly Sentence[] {
   const { headings, isCode, text = '' } = sentences[start] ?? {};
   let [end, length] = [start + 1, text.length];
   for (let next = sentences[end]; next !== undefined; next = sentences[++end]) {
@@ -50,15 +50,27 @@ function takeSentences(sentences: readonly Sentence[], start: number, maxLength:
   return sentences.slice(start, end);
 }
 
-function findBestPassage(sentences: readonly Sentence[], match: Match, maxLength: number): Passage | undefined {
-  const { findTerms, weights, phrases, content } = match;
+export const getPassageLength = (position: number): number => PASSAGE_LENGTHS[position] ?? LINE_LENGTH;
+
+/** Returns a function that says how strongly some of the query's terms point to a passage. */
+export function weighTerms({ findTerms, weights, content }: Match): (terms?: readonly string[]) => number {
   const titleTerms = new Set(findTerms(getTitle(content)));
-  const termsBySentence = new Map(sentences.map((sentence) => [sentence, findTerms(sentence.text)]));
-  const weigh = (terms: readonly string[] = []): number =>
+  return (terms = []) =>
     [...new Set(terms)].reduce(
       (sum, term) => sum + (weights.get(term) ?? 0) * (titleTerms.has(term) ? TITLE_TERM_FACTOR : 1),
       0,
     );
+}
+
+export function findBestPassage(
+  sentences: readonly Sentence[],
+  match: Match,
+  maxLength: number,
+  sectionFactors = SECTION_FACTORS,
+): Passage | undefined {
+  const { findTerms, phrases } = match;
+  const termsBySentence = new Map(sentences.map((sentence) => [sentence, findTerms(sentence.text)]));
+  const weigh = weighTerms(match);
   let best: Passage | undefined;
   for (const [start, first] of sentences.entries()) {
     const phraseCount = phrases.filter((phrase) => phrase.test(first.text)).length;
@@ -69,7 +81,7 @@ function findBestPassage(sentences: readonly Sentence[], match: Match, maxLength
     // A standard heading such as "Context" says nothing about the topic, and the finder ignores it as a label.
     const headingTerms = findTerms(`\n**${first.headings.at(-1) ?? ''}**:`);
     const weight = weigh([...headingTerms, ...taken.flatMap((sentence) => termsBySentence.get(sentence) ?? [])]);
-    const [, factor = 1] = SECTION_FACTORS.find(([pattern]) => first.headings.some((name) => pattern.test(name))) ?? [];
+    const [, factor = 1] = sectionFactors.find(([pattern]) => first.headings.some((name) => pattern.test(name))) ?? [];
     // A section that is named after the subject says more than a line that mentions it.
     const leadWeight = Math.max(ownWeight / 4, startsSection ? weigh(headingTerms) / 3 : 0);
     const score = (weight + leadWeight) * factor * (first.isCode ? CODE_FACTOR : 1);
@@ -79,7 +91,7 @@ function findBestPassage(sentences: readonly Sentence[], match: Match, maxLength
 }
 
 /** The headings come first, so that a rejected option or an old state can't pass for the decision. */
-function formatPassage(sentences: readonly Sentence[], maxLength: number): string {
+export function formatPassage(sentences: readonly Sentence[], maxLength: number): string {
   const { headings = [], leadIns = [] } = sentences[0] ?? {};
   const names = [...headings, ...leadIns.map(({ text }) => text.replace(/[:.]$/, ''))];
   const heading = names.map((name) => toSingleLine(name, MAX_HEADING_LENGTH)).join(' › ');
@@ -90,7 +102,7 @@ function formatPassage(sentences: readonly Sentence[], maxLength: number): strin
   return (heading === '' ? '' : `${heading}: `) + toSingleLine(texts.join(' '), maxLength + sentences.length);
 }
 
-function listExcerpts({ entry, match }: Hit<Searchable>, position: number): string[] {
+function listExcerpts({ entry, match }: Hit<SearchableEntry>, position: number): string[] {
   const content = getPreviewText(getEntryKind(entry), match.content);
   const [title, record] = [getTitle(content), parseRecordContent(content)];
   const hasConclusion =
@@ -102,7 +114,7 @@ function listExcerpts({ entry, match }: Hit<Searchable>, position: number): stri
   const sentences = readSentences(body.slice(0, MAX_SCANNED_LENGTH)).filter(
     ({ text, isCode }) => (isCode || !HEADER_FIELD.test(text)) && !shownText.includes(toComparable(text)),
   );
-  const maxLength = PASSAGE_LENGTHS[position] ?? LINE_LENGTH;
+  const maxLength = getPassageLength(position);
   const opening = sentences.findIndex(({ headings }) => !isBookkeepingField(headings.at(-1)?.toLowerCase() ?? ''));
   const passage =
     findBestPassage(sentences, match, maxLength)?.sentences ??
@@ -114,5 +126,5 @@ function listExcerpts({ entry, match }: Hit<Searchable>, position: number): stri
  * Returns up to two escaped lines to show below a result's title.
  * @param position the result's place in its list, from 0
  */
-export const describeHit = (hit: Hit<Searchable>, position: number): string[] =>
+export const describeHit = (hit: Hit<SearchableEntry>, position: number): string[] =>
   listExcerpts(hit, position).map((text) => (hit.match.isDraft === true ? `(draft) ${text}` : text));

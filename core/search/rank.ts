@@ -8,10 +8,10 @@ import { containsPhrases } from './field-labels';
 import type { Alternative } from './spelling';
 import type { Keyword, TermFinder } from './query';
 
-/** The entry fields that search uses. */
+/** The fields of an entry or a guide that search uses. */
 export interface Searchable extends ShareFields, LifecycleFields {
   readonly id: string;
-  readonly type: EntryType;
+  readonly type: EntryType | 'guide';
   readonly supersedes?: string | undefined;
   /** The first line is the title. */
   readonly content: string;
@@ -29,6 +29,12 @@ export interface Searchable extends ShareFields, LifecycleFields {
   readonly flag?: Flag | undefined;
 }
 
+export interface SearchableEntry extends Searchable {
+  readonly type: EntryType;
+}
+
+export const isEntry = (result: Searchable): result is SearchableEntry => result.type !== 'guide';
+
 export interface SearchFilter {
   readonly types?: readonly EntryType[] | undefined;
   /** Unlike `types`, this tells rules from conventions. */
@@ -36,6 +42,8 @@ export interface SearchFilter {
   readonly project?: string | undefined;
   /** The project of the entries that have no origin. */
   readonly ownProject?: string | undefined;
+  /** Puts that project first when two results fit about equally. */
+  readonly favorsOwnProject?: boolean | undefined;
   /** Limits results to these projects. */
   readonly origins?: ReadonlySet<string> | undefined;
   /** Limits results to this date (`YYYY-MM-DD`) or later. */
@@ -119,7 +127,13 @@ const DOUBT_DISCOUNT = 0.5;
 const getDiscount = (entry: Searchable): number =>
   entry.flag !== undefined || entry.archived === true || isLeftBehind(entry)
     ? DOUBT_DISCOUNT
-    : STAGE_DISCOUNTS[getStage(entry)];
+    : STAGE_DISCOUNTS[isEntry(entry) ? getStage(entry) : 'current'];
+
+const OWN_PROJECT_FACTOR = 1.5;
+
+/** Returns what a result's keyword score is multiplied by, for the project that it comes from. */
+export const getProjectFactor = ({ origin }: Searchable, { ownProject, favorsOwnProject }: SearchFilter): number =>
+  favorsOwnProject === true && (origin ?? ownProject) === ownProject ? OWN_PROJECT_FACTOR : 1;
 
 /** Returns the searchable text outside an entry's content: its project, section and tags. */
 export const getSearchLabels = ({
@@ -130,8 +144,8 @@ export const getSearchLabels = ({
 
 export function matchesFilter(entry: Searchable, phrases: readonly RegExp[], filter: SearchFilter): boolean {
   const { types, kind, project, origins, since, includesSuperseded = false } = filter;
-  if (filter.isMatch?.(entry) === false || types?.includes(entry.type) === false) return false;
-  if (kind !== undefined && getEntryKind(entry) !== kind) return false;
+  if (filter.isMatch?.(entry) === false || types?.some((type) => type === entry.type) === false) return false;
+  if (kind !== undefined && (!isEntry(entry) || getEntryKind(entry) !== kind)) return false;
   if (project !== undefined && entry.origin !== project) return false;
   if (origins?.has(entry.origin ?? '') === false) return false;
   if (since !== undefined && (entry.date ?? '') < since) return false;
@@ -248,7 +262,9 @@ export function splitSearchFields(content: string): readonly [headline: string, 
 /** A term's postings, as flat pairs of entry index and term frequency. */
 export type Postings = readonly number[];
 
-/** Describes the local entries that were left out of a search's candidates, so that this changes no score. */
+export const listPositions = (postings: Postings): number[] => postings.filter((_, offset) => offset % 2 === 0);
+
+/** Describes the local entries and guides that were left out of a search's candidates, so that this changes no score. */
 export interface OmittedStats {
   readonly entries: number;
   readonly length: number;
@@ -266,6 +282,8 @@ export interface CorpusStats {
   readonly knownTerms?: ReadonlySet<string>;
   /** The document frequencies of the terms that an unfinished or mistyped word may stand for. */
   readonly alternativeFrequencies?: ReadonlyMap<string, number>;
+  /** How often a candidate has each of the query's terms, if an index knows. Its text then needn't be read. */
+  readonly termCounts?: ReadonlyMap<Searchable, readonly number[]>;
   readonly omitted?: OmittedStats | undefined;
 }
 

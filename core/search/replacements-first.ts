@@ -1,14 +1,14 @@
 /** Orders search results so that an entry comes after the entry that replaced it. No I/O. */
 import type { EntryReports } from '../entry/entry-warnings';
 import { getStage, type RelatedEntry } from '../entry/stage';
-import type { Hit, Searchable } from './rank';
+import { type Hit, isEntry, type Searchable } from './rank';
 
 /**
  * Moves the best current replacement of each hit directly above it. The replaced entry drops by only one position, so a
  * project can't bury another project's entry by replacing it. An entry that was asked for by name stays first.
  * @param project the project of entries that have no origin
  */
-export function putReplacementsFirst<E extends Searchable & EntryReports>(
+export function putReplacementsFirst<E extends Searchable & Pick<EntryReports, 'replaced_for'>>(
   hits: readonly Hit<E>[],
   project = '',
 ): Hit<E>[] {
@@ -18,12 +18,12 @@ export function putReplacementsFirst<E extends Searchable & EntryReports>(
     remainingHits.delete(hit);
     const { replaced_for: otherReplacements = [], successor } = hit.entry;
     const replacesHit = ({ entry, isNamed }: Hit<E>): boolean => {
-      const isEntry = (other: RelatedEntry): boolean =>
+      const isSame = (other: RelatedEntry): boolean =>
         other.id === entry.id && other.project === (entry.origin ?? project);
-      if (hit.isNamed === true && isNamed !== true) return false;
-      if (successor !== undefined && isEntry(successor)) return true;
+      if (!isEntry(entry) || (hit.isNamed === true && isNamed !== true)) return false;
+      if (successor !== undefined && isSame(successor)) return true;
       const applies = entry.flag === undefined && entry.archived !== true && getStage(entry) === 'current';
-      return applies && otherReplacements.some(isEntry);
+      return applies && otherReplacements.some(isSame);
     };
     const replacement = (successor ?? otherReplacements[0]) && [...remainingHits].find(replacesHit);
     if (replacement !== undefined) {

@@ -25,7 +25,7 @@ export {
   type Hit,
   type CorpusStats,
   splitSearchFields,
-  type Searchable,
+  type SearchableEntry,
   computeTermWeight,
 } from './rank';
 export { searchInMemory } from './in-memory-search';

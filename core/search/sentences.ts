@@ -12,6 +12,7 @@ export interface Sentence {
   /** For a list item, the sentences that introduce it, such as "We rejected:". */
   readonly leadIns: readonly Sentence[];
   readonly isCode: boolean;
+  readonly block: MarkdownBlock;
 }
 
 /** A bold label or line is a heading below all real ones. */
@@ -39,17 +40,17 @@ class SentenceReader {
   read(block: MarkdownBlock, markdown: string): void {
     const text = markdown.slice(block.start, block.end);
     if (block.kind === 'heading') this.startSection(block.level, markdown.slice(block.textStart, block.textEnd));
-    else if (block.kind === 'code') this.add(removeFenceLines(text).split('\n'), block.depth, true);
-    else if (block.kind === 'html' && !block.isComment) this.readParagraph(text.replaceAll(/<[^<>]*>/g, ' '), 1);
+    else if (block.kind === 'code') this.add(removeFenceLines(text).split('\n'), block, block.depth);
+    else if (block.kind === 'html' && !block.isComment) this.readParagraph(text.replaceAll(/<[^<>]*>/g, ' '), block, 1);
     else if (block.kind === 'paragraph')
-      for (const part of text.split(/\n(?=\*\*)/)) this.readParagraph(part, block.depth);
+      for (const part of text.split(/\n(?=\*\*)/)) this.readParagraph(part, block, block.depth);
   }
 
-  private readParagraph(text: string, depth: number): void {
+  private readParagraph(text: string, block: MarkdownBlock, depth: number): void {
     const [label = '', name] = (depth === 0 ? LABEL.exec(text) : null) ?? [];
     // A label such as "Pros:" stays under a bold line such as "Option 2".
     if (name !== undefined) this.startSection(LABEL_LEVEL + Number(/:\**$/.test(label)), name);
-    const added = this.add(splitParagraph(text.slice(label.length).trim()), depth, false);
+    const added = this.add(splitParagraph(text.slice(label.length).trim()), block, depth);
     const last = added.at(-1);
     this.leadIns = this.leadIns.slice(0, depth);
     this.leadIns[depth] = depth > 0 ? added[0] : last?.text.endsWith(':') === true ? last : undefined;
@@ -62,18 +63,21 @@ class SentenceReader {
     this.leadIns = [];
   }
 
-  private add(texts: readonly string[], depth: number, isCode: boolean): Sentence[] {
+  private add(texts: readonly string[], block: MarkdownBlock, depth: number): Sentence[] {
     const leadIns = this.leadIns.slice(0, depth).filter((sentence) => sentence !== undefined);
     const added = texts
       .filter((text) => /[^\s|:{}[\](),-]/.test(text))
-      .map((text) => ({ text: text.trim(), headings: this.headings, leadIns, isCode }));
+      .map((text) => ({ text: text.trim(), headings: this.headings, leadIns, isCode: block.kind === 'code', block }));
     for (const sentence of added) this.sentences.push(sentence);
     return added;
   }
 }
 
-export function readSentences(markdown: string): readonly Sentence[] {
+export function readSentences(
+  markdown: string,
+  blocks: readonly MarkdownBlock[] = scanBlocks(markdown),
+): readonly Sentence[] {
   const reader = new SentenceReader();
-  for (const block of scanBlocks(markdown)) reader.read(block, markdown);
+  for (const block of blocks) reader.read(block, markdown);
   return reader.sentences;
 }

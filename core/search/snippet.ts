@@ -2,7 +2,7 @@
 import { getTitle } from '../entry/entry';
 import { containsPhrases, removeLineLabel } from './field-labels';
 import type { TermFinder } from './query';
-import type { Hit, Searchable } from './rank';
+import type { Hit, SearchableEntry } from './rank';
 import { splitWords } from './words';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
 import { toProse } from '../entry/record-content';
@@ -28,7 +28,7 @@ function createLineFilter(content: string, findTerms: TermFinder): (line: string
 }
 
 /** Returns the line with the most matching terms, choosing the first in a tie. */
-export function findBestLine({ entry, match, via }: Hit<Searchable>): string {
+export function findBestLine({ entry, match, via }: Hit<SearchableEntry>): string {
   const { phrases, findTerms, isDraft = false } = match;
   const content = toProse(getPreviewText(getEntryKind(entry), match.content));
   const isInformative = createLineFilter(content, findTerms);

@@ -3,6 +3,7 @@ import type { Correction } from '../entry/search-corrections';
 import { isStopWord, MAX_WORD_LENGTH, type QueryWord } from './query';
 import { toWordTerm } from './terms';
 import { foldWord, splitCamelCase, splitWords } from './words';
+import type { TermClassifier } from './term-table';
 
 /** Each word takes hundreds of lookups. */
 export const MAX_CORRECTED_WORDS = 4;
@@ -54,6 +55,12 @@ export function listShorterTerms({ text }: QueryWord): readonly string[] {
   for (let length = Math.max(MIN_STEM_LENGTH, text.length - MAX_ENDING_LENGTH); length <= text.length; length++)
     terms.push(text.slice(0, length), toWordTerm(text.slice(0, length)));
   return terms;
+}
+
+/** Groups the terms that an unfinished or mistyped word may stand for. The ranking decides which do. */
+export function classifyAlternatives(word: QueryWord, mayBeMistyped: boolean): TermClassifier {
+  const terms = new Set([...listShorterTerms(word), ...(mayBeMistyped ? listRespelledTerms(word) : [])]);
+  return (term) => (term !== word.term && (terms.has(term) || term.startsWith(word.text)) ? [0] : undefined);
 }
 
 /** Lists the lowercase words of some texts, including the parts of camelCase names, most frequent first. */

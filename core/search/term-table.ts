@@ -31,7 +31,7 @@ const listGermanTerms = memoizeByWord((word): readonly string[] => {
 });
 
 /** Counts the terms that `createTermFinder` can find in an entry, with the weights of a search. */
-export function countEntryTerms(entry: Searchable): TermCounts {
+export function countEntryTerms(entry: Pick<Searchable, 'content' | 'origin' | 'section' | 'tags'>): TermCounts {
   const counts = new Map<string, number>();
   const count = (labeledText: string, weight: number): void => {
     const text = removeLabels(labeledText);
@@ -48,19 +48,31 @@ export function countEntryTerms(entry: Searchable): TermCounts {
   return counts;
 }
 
-/** @param readRow is called once for each row, so that only one row's terms are in memory at a time */
-export function buildTermTable(rowCount: number, readRow: (row: number) => TermCounts): TermTable {
-  const indexesByTerm = new Map<string, number>();
-  const [cells, rowEnds]: [number[], number[]] = [[], []];
-  for (let row = 0; row < rowCount; row++) {
-    for (const [term, count] of readRow(row)) {
+export class TermTableBuilder {
+  private readonly indexesByTerm = new Map<string, number>();
+  private readonly cells: number[] = [];
+  private readonly rowEnds: number[] = [];
+
+  addRow(counts: TermCounts): void {
+    const { indexesByTerm, cells } = this;
+    for (const [term, count] of counts) {
       let index = indexesByTerm.get(term);
       if (index === undefined) indexesByTerm.set(term, (index = indexesByTerm.size));
       cells.push(index * (MAX_COUNT + 1) + Math.min(count, MAX_COUNT));
     }
-    rowEnds.push(cells.length);
+    this.rowEnds.push(cells.length);
   }
-  return { vocabulary: [...indexesByTerm.keys()], cells: Uint32Array.from(cells), rowEnds };
+
+  build(): TermTable {
+    return { vocabulary: [...this.indexesByTerm.keys()], cells: Uint32Array.from(this.cells), rowEnds: this.rowEnds };
+  }
+}
+
+/** @param readRow is called once for each row, so that only one row's terms are in memory at a time */
+export function buildTermTable(rowCount: number, readRow: (row: number) => TermCounts): TermTable {
+  const builder = new TermTableBuilder();
+  for (let row = 0; row < rowCount; row++) builder.addRow(readRow(row));
+  return builder.build();
 }
 
 export const readTermCounts = ({ vocabulary, cells, rowEnds }: TermTable, row: number): TermCounts =>

@@ -56,5 +56,5 @@ export function describeWeakMatch(hits: readonly Hit<Searchable>[]): string | un
     .map((word) => `"${toSingleLine(word, 40)}"`);
   if (words === undefined) return undefined;
   const list = [words.slice(0, -1).join(', '), words.at(-1)].filter(Boolean).join(' or ');
-  return `Only weak matches: the best one doesn't mention ${list}. ctx searches entries and decision records, not code or guides.`;
+  return `Only weak matches: the best one doesn't mention ${list}. ctx searches entries, decision records and guides, not code.`;
 }

@@ -52,6 +52,10 @@ export interface EntryQuery extends Filters {
 export const listActiveFilters = (query: EntryQuery): FilterName[] =>
   (Object.keys(FILTERS) as FilterName[]).filter((name) => query[name] !== undefined);
 
+/** A guide has no type, date, stage or author, so it can't meet those filters. */
+export const allowsGuides = (query: EntryQuery): boolean =>
+  listActiveFilters(query).every((name) => name === 'source' || name === 'project');
+
 const bindFilter =
   <Name extends FilterName>(name: Name, value: FilterValues[Name] | undefined) =>
   (entry: EntryView, project: string): boolean =>

@@ -20,7 +20,7 @@ import { buildVersionChains } from '../../core/entry/version-chains';
 import {
   parseAllWordsQuery,
   parseQuery,
-  type Searchable,
+  type SearchableEntry,
   searchInMemory,
   extractTopic,
 } from '../../core/search/search';
@@ -36,7 +36,7 @@ const draft = (type: EntryType, more: Partial<Draft> = {}): Draft => ({
   ...more,
 });
 
-const entryOf = (content: string): Searchable & { title: string; date: string } => ({
+const entryOf = (content: string): SearchableEntry & { title: string; date: string } => ({
   ...{ id: 'e-1', type: 'decision', title: getTitle(content), content, date: '2026-01-01' },
 });
 const SENDER = { origin: 'other', client: 'ada@laptop', sequence: 1 };

@@ -9,13 +9,13 @@ import { describeVersion } from '../../lifecycle/lifecycle';
 import { EntryReader, type CheckoutFacts } from '../../machine/cache-db/entry-reader';
 import { type CacheView, createExportLineLookup } from '../../machine/cache-db/queries';
 import type { Sqlite } from '../../machine/database/sqlite';
-import type { Env } from '../../machine/files/platform';
+import { type Env, userHome } from '../../machine/files/platform';
 import type { EntryQuery } from '../../view/entry-query';
 import { type ShareFacts, type EntryView, type FileEntry, buildEntryView, toFileVersion } from '../../view/entry-view';
 import { getExportPath } from '../cache/markdown-export';
 import { findProjectCache, buildCacheView } from '../cache/project-cache';
 import { LocalIndex } from '../local-index/local-index';
-import type { ProjectPaths } from '../project/project-directory';
+import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
 import { findHubFolder, ensureHubFolder } from '../state/hub-folder';
 import { readComparedStates, type ComparedStates, createCheckoutEntries } from './checkout-entries';
 import { loadRuleEntries, type RuleMode, findUnlistedRules } from './rule-entries';
@@ -24,6 +24,10 @@ import { createSnapshot, type Snapshot, type SnapshotQuery } from './snapshot';
 import { RecordIndex } from '../local-index/record-index';
 import { checkRecords, type RecordSet } from '../records/load-records';
 import { isReadOnlyProject } from '../setup/reader-project';
+import type { ProgressListener } from '../guides/indexed-guide';
+import { loadGuideIndex } from '../local-index/guide-index';
+import { findRepository } from '../records/find-project';
+import { CheckoutGuides } from './checkout-guides';
 
 export interface CatalogOptions {
   readonly paths: ProjectPaths;
@@ -34,6 +38,7 @@ export interface CatalogOptions {
   readonly reader?: ProjectPaths | undefined;
   /** Receives warnings about the project's files and its cache, each of them once. */
   readonly onWarning?: ((message: string) => void) | undefined;
+  readonly onProgress?: ProgressListener | undefined;
   /** Where the user is. A record's path may start there, and of the records with one number, the nearest is meant. */
   readonly cwd?: string | undefined;
   /** The project's records, if the caller has just checked them. */
@@ -64,6 +69,17 @@ export class CatalogSource {
   readonly checkRecords = lazy(async () => {
     const { paths, env, records } = this.options;
     return isReadOnlyProject(paths, env) ? undefined : (records ?? checkRecords(paths, env));
+  });
+
+  /** Guides don't make a repository a project, so a user who has only joined a hub may be in one that has them. */
+  readonly loadGuides = lazy(async () => {
+    const { paths, project, env, cwd, onProgress } = this.options;
+    const records = await this.checkRecords();
+    const checkout = records ? paths : cwd === undefined ? undefined : findRepository(cwd, userHome(env));
+    if (checkout === undefined) return undefined;
+    const index = await loadGuideIndex(checkout, env, records ?? (await checkRecords(checkout, env)), onProgress);
+    index.warnings.forEach(this.warn);
+    return new CheckoutGuides(project || getDefaultProjectName(checkout.root), checkout.root, index);
   });
 
   private readonly loadFiles = lazy(async () => {

@@ -44,6 +44,10 @@ import { loadRelatedEntries, type RelatedEntries } from './related-entries';
 import type { RuleMode } from './rule-entries';
 import { preloadDatabase } from '../../machine/database/database';
 import { listSequences } from './snapshot';
+import { type GuideView, parseGuideReference } from '../../guides/guide';
+import { isImportable } from '../../records/formats/source-locations';
+import { isGuideHit, listEntryHits, type MixedHit } from '../../search/guide-hits';
+import { type MixedQuery, searchEntriesAndGuides } from './mixed-search';
 
 function listOpenFlags(reader: EntryReader, { project, client }: Connection): FlaggedView[] {
   return reader
@@ -100,16 +104,40 @@ export class Catalog {
     );
   }
 
-  /** @returns the best match first @throws HubError if nothing matches and the cache is unusable */
+  /** Searches only entries. @returns the best match first @throws HubError if nothing matches and the cache is unusable */
   async search(text: Query, query: EntryQuery = {}, options: SearchOptions = {}): Promise<Hit<EntryView>[]> {
-    const listEntriesOf = (hits: readonly Hit<EntryView>[]): EntryView[] => hits.map(({ entry }) => entry);
-    const hits = await this.source.withRuleStates(
-      () => searchEntries(this.source, text, query, options),
-      listEntriesOf,
-    );
-    if (hits.length === 0) await this.warnAboutDoubts(query);
+    return listEntryHits(await this.runSearch(query, () => searchEntries(this.source, text, query, options)));
+  }
+
+  /**
+   * Like {@link search}, for a question that a person or an agent asks. It also finds guides, and favors this project.
+   * @returns the best `limit` results, and then the entries whose places the guides took
+   */
+  searchWithGuides(text: Query, query: MixedQuery = {}, options: SearchOptions = {}): Promise<MixedHit<EntryView>[]> {
+    return this.runSearch(query, () => searchEntriesAndGuides(this.source, text, query, options));
+  }
+
+  private async runSearch(
+    query: EntryQuery,
+    search: () => Promise<MixedHit<EntryView>[]>,
+  ): Promise<MixedHit<EntryView>[]> {
+    const listEntriesOf = (hits: readonly MixedHit<EntryView>[]): EntryView[] =>
+      listEntryHits(hits).map(({ entry }) => entry);
+    const hits = await this.source.withRuleStates(search, listEntriesOf);
+    if (listEntriesOf(hits).length === 0) await this.warnAboutDoubts(query);
     const mark = await this.checkSources(listEntriesOf(hits));
-    return hits.map((hit) => ({ ...hit, entry: mark(hit.entry) }));
+    return hits.map((hit) => (isGuideHit(hit) ? hit : { ...hit, entry: mark(hit.entry) }));
+  }
+
+  /** Finds a guide by its place, such as `shop/docs/jobs.md:41`. @throws HubError if that guide was left out */
+  async getGuide(reference: string): Promise<GuideView | undefined> {
+    const { name } = parseGuideReference(reference);
+    return isImportable(name) ? (await this.source.loadGuides())?.find(name, this.options.cwd) : undefined;
+  }
+
+  /** Counts this checkout's guides. */
+  async countGuides(): Promise<number> {
+    return (await this.source.loadGuides())?.count ?? 0;
   }
 
   /** Loads what a search would rank, for a caller that ranks in its own way. */

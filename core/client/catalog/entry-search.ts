@@ -72,14 +72,30 @@ export async function findCandidates(
   });
 }
 
-/** @throws HubError if the project has a cache that cannot be opened */
-async function requireUsableCache(source: CatalogSource): Promise<void> {
+/** @throws HubError if a search had to do without a cache that cannot be opened */
+export async function requireUsableCache(
+  source: CatalogSource,
+  query: EntryQuery,
+  { wasCacheSearched }: Candidates,
+): Promise<void> {
+  if (query.source === 'local' || wasCacheSearched) return;
   const cache = await source.findCache().catch(onHubError(() => undefined));
   await cache?.entries.progress().catch(
     onHubError((cause) => {
       throw new HubError(cause.code, `Cannot search entries from other projects. ${cause.message}`, { cause });
     }),
   );
+}
+
+/** Creates the filter that tells the ranking which candidates can be results. */
+export function toResultFilter({ entries }: Candidates, query: EntryQuery, ownProject: string) {
+  const matches = new Set<Searchable>(entries.filter(createEntryTest(query, ownProject)));
+  return {
+    isMatch: (entry: Searchable) => matches.has(entry),
+    includesSuperseded: true,
+    limit: query.limit,
+    ownProject,
+  };
 }
 
 /** @throws HubError if nothing matches and the cache is unusable, since an empty result would be misleading */
@@ -89,11 +105,9 @@ export async function searchEntries(
   query: EntryQuery,
   options: SearchOptions,
 ): Promise<Hit<EntryView>[]> {
-  const { project } = source.options;
-  const { entries, corpusStats, wasCacheSearched } = await findCandidates(source, [text], query, options);
-  const matches = new Set<Searchable>(entries.filter(createEntryTest(query, project)));
-  const filter = { isMatch: (entry: Searchable) => matches.has(entry), includesSuperseded: true, limit: query.limit };
-  const hits = orderResults(text, entries, { ...filter, ownProject: project }, corpusStats, options.meaning);
-  if (hits.length === 0 && query.source !== 'local' && !wasCacheSearched) await requireUsableCache(source);
+  const candidates = await findCandidates(source, [text], query, options);
+  const filter = toResultFilter(candidates, query, source.options.project);
+  const hits = orderResults(text, candidates.entries, filter, candidates.corpusStats, options.meaning);
+  if (hits.length === 0) await requireUsableCache(source, query, candidates);
   return hits;
 }

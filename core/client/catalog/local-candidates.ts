@@ -5,13 +5,14 @@ import {
   type OmittedStats,
   type Postings,
   getSearchLabels,
+  listPositions,
   scoreEntries,
   EMPTY_CORPUS_STATS,
   OBSOLETE_DISCOUNT,
 } from '../../search/rank';
 import { hasRecordNumber } from '../../records/number';
-import { MAX_CORRECTED_WORDS, listShorterTerms, listRespelledTerms } from '../../search/spelling';
-import { classifyByTerms, type TermClassifier } from '../../search/term-table';
+import { MAX_CORRECTED_WORDS, classifyAlternatives } from '../../search/spelling';
+import { classifyByTerms } from '../../search/term-table';
 import type { EntryView } from '../../view/entry-view';
 import type { ProjectPaths } from '../project/project-directory';
 import type { Snapshot } from './snapshot';
@@ -34,8 +35,6 @@ export interface CandidateRequest {
   /** The sequence numbers of the entries that the hub's model found. */
   readonly similarSequences?: ReadonlySet<number> | undefined;
 }
-
-const listPositions = (postings: Postings): number[] => postings.filter((_, offset) => offset % 2 === 0);
 
 /** One selection. An entry is described only when its turn comes, and is known by its position in `localEntries`. */
 class Selection {
@@ -105,7 +104,7 @@ class Selection {
     const unknownWords = words.filter(isUnknown).slice(-MAX_CORRECTED_WORDS);
     const lastWords = words.filter(({ isLast }) => isLast && foundCount < this.request.maxCandidates);
     for (const word of new Set([...unknownWords, ...lastWords])) {
-      const postings = this.findAlternatives(word, unknownWords.includes(word));
+      const [postings = []] = this.snapshot.findPostings(1, classifyAlternatives(word, unknownWords.includes(word)));
       this.addBest(this.rank([postings, ...typedPostings], listPositions(postings)));
     }
   }
@@ -117,14 +116,6 @@ class Selection {
     const { localEntries, getShare } = this.snapshot;
     for (const [position, entry] of localEntries.entries())
       if ([entry, ...getShare(entry).versions].some(({ id }) => ids.has(id))) this.selected.add(position);
-  }
-
-  /** Finds the entries with a term that an unfinished or mistyped word may stand for. The ranking decides which do. */
-  private findAlternatives(word: QueryWord, mayBeMistyped: boolean): Postings {
-    const terms = new Set([...listShorterTerms(word), ...(mayBeMistyped ? listRespelledTerms(word) : [])]);
-    const classify: TermClassifier = (term) =>
-      term !== word.term && (terms.has(term) || term.startsWith(word.text)) ? [0] : undefined;
-    return this.snapshot.findPostings(1, classify)[0] ?? [];
   }
 
   private getPostings(term: string): Postings {

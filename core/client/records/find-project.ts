@@ -13,7 +13,7 @@ const lookupChecks = new WeakMap<ProjectPaths, RecordSet>();
 export const getFoundRecords = (paths: ProjectPaths): RecordSet | undefined => lookupChecks.get(paths);
 
 /** A repository that holds the whole home folder isn't a project. */
-function findRepository(cwd: string, home: string): ProjectPaths | undefined {
+export function findRepository(cwd: string, home: string): ProjectPaths | undefined {
   const root = findRepositoryRoot(cwd);
   const holdsHome = root !== undefined && isInsideFolder(toRelativePath(root, path.resolve(home)));
   const isInHome = isInsideFolder(toRelativePath(path.resolve(home), path.resolve(cwd)));

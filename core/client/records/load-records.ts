@@ -11,7 +11,8 @@ import { readHistoryHead } from './record-history';
 import { digestProjectFile, refreshStamps } from './watched-paths';
 
 /** What is known about the records without parsing them. */
-export interface RecordSet extends Pick<TreeSummary, 'count' | 'warnings' | 'doubts' | 'stamp'> {
+export interface RecordSet extends Pick<TreeSummary, 'count' | 'recordFiles' | 'warnings' | 'doubts' | 'stamp'> {
+  readonly documents: DocumentList;
   readonly read: () => Promise<TreeReading>;
 }
 
@@ -39,12 +40,13 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Recor
   const documents = await listDocuments(paths, env);
   // The parsers are slow to load.
   const read = lazy(async () => (await import('./read-tree')).readTree(paths, env, documents));
-  if (!documents.mayHaveRecords) return { count: 0, warnings: [], doubts: [], stamp: '', read };
+  if (!documents.mayHaveRecords)
+    return { count: 0, recordFiles: { taken: [], doubtful: [] }, warnings: [], doubts: [], stamp: '', documents, read };
   const listDigest = sha256Hex([...documents.files, ...documents.unreadableFolders].join('\0'));
   const saved = await findValidSummary(paths, env, documents, listDigest);
   const summary = saved ?? (await read()).summary;
   if (saved === undefined) await SAVED_SUMMARIES.write(paths, env, { ...summary, listDigest });
-  return { ...summary, read };
+  return { ...summary, documents, read };
 }
 
 /** Parses only the files that have changed since the last call, in any process. */

@@ -5,7 +5,7 @@ import { sha256Hex } from '../../machine/files/sha256';
 import type { CachedFile, FactsCache } from '../../records/file-reader';
 import { isDecisionsName, isUnsupportedFormat } from '../../records/formats/source-locations';
 import { readRecords } from '../../records/read-records';
-import type { FileTree, RecordCollection, RecordNote } from '../../records/record';
+import type { FileTree, RecordCollection, RecordFiles, RecordNote } from '../../records/record';
 import { readVersions } from '../outbox/entry-versions';
 import { wasRetracted } from '../outbox/share-ledger';
 import type { ProjectPaths } from '../project/project-directory';
@@ -20,6 +20,7 @@ import { getName } from '../../records/paths';
 
 export interface TreeSummary {
   readonly count: number;
+  readonly recordFiles: RecordFiles;
   /** About the records and settings that can't be read. */
   readonly warnings: readonly string[];
   /** About what may be records, but was left out. */
@@ -142,7 +143,7 @@ export async function readTree(paths: ProjectPaths, env: Env, documents: Documen
   const { length: count } = collection.records;
   if (tree.hasNewFacts || facts.length < tree.facts.size) await SAVED_FACTS.write(paths, env, facts, count > 0);
   const summary = {
-    ...{ count, ...listProblems(collection, documents) },
+    ...{ count, recordFiles: collection.files, ...listProblems(collection, documents) },
     stamp: sha256Hex(collection.records.map((record) => sha256Hex(JSON.stringify(record))).join()),
     ...{ files: [...tree.watched.values()], lookups: [...tree.lookups], head: tree.head },
   };

@@ -10,7 +10,7 @@ import {
 } from '../state/connection-file';
 import { readJoinedHubs } from '../state/joined-hubs';
 import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
-import { findReadableProject } from '../records/find-project';
+import { findReadableProject, findRepository } from '../records/find-project';
 
 const getReadOnlyRoot = (env: Env): string => ctxHome(env, 'anywhere');
 
@@ -74,4 +74,25 @@ export async function requireReadableProject(
   onWarning?: (message: string) => void,
 ): Promise<ProjectPaths> {
   return (await findReadableProject(cwd, env, onWarning)) ?? requireHubProject(cwd, env);
+}
+
+export interface SearchScope {
+  readonly paths: ProjectPaths;
+  /** Set in a repository that isn't a project. Throw it unless one of the repository's guides matches. */
+  readonly noProjectError?: HubError;
+}
+
+/** Like {@link requireReadableProject}, but for commands that also find guides, which any repository may have. */
+export async function requireSearchScope(
+  cwd: string,
+  env: Env,
+  onWarning?: (message: string) => void,
+): Promise<SearchScope> {
+  try {
+    return { paths: await requireReadableProject(cwd, env, onWarning) };
+  } catch (error) {
+    const paths = findRepository(cwd, userHome(env));
+    if (paths === undefined || !(error instanceof HubError) || error.code !== 'config') throw error;
+    return { paths, noProjectError: error };
+  }
 }

@@ -24,3 +24,7 @@ export function decodeSource(bytes: Uint8Array): string {
 /** Normalizes insignificant differences in how editors save text. */
 export const normalizeText = (text: string): string =>
   normalizeMarkerSpaces(toLf(text.replace(/^\uFEFF/, '')).replaceAll(/[\u2028\u2029]/g, '\n'));
+
+/** Whether a page only includes another file, or is a symlink that was checked out as text. */
+export const isOnlyPointer = (text: string): boolean =>
+  /^(?:(?:\.\. (?:md)?include::|include::|--8<--|\{[%{][# ]?include).*|[\w./-]+\.md)$/.test(text.trim());

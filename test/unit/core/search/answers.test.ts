@@ -4,18 +4,22 @@ import type { DecisionRecord } from '../../../../core/records/record';
 import { orderResults } from '../../../../core/search/order-results';
 import { describeHit } from '../../../../core/search/passage';
 import { EMPTY_CORPUS_STATS } from '../../../../core/search/rank';
-import { parseQuery, type Searchable } from '../../../../core/search/search';
+import { parseQuery, type SearchableEntry } from '../../../../core/search/search';
 import { describeWeakMatch, findMissingWords } from '../../../../core/search/weak-match';
 import { recordContent } from '../../../support/record-content';
 
-const record = (id: string, facts: Partial<DecisionRecord>, fields: Partial<Searchable> = {}): Searchable => ({
+const record = (
+  id: string,
+  facts: Partial<DecisionRecord>,
+  fields: Partial<SearchableEntry> = {},
+): SearchableEntry => ({
   id,
   type: 'decision',
   origin: 'shop',
   content: recordContent(facts),
   ...fields,
 });
-const search = (text: string, entries: readonly Searchable[], limit = 20) =>
+const search = (text: string, entries: readonly SearchableEntry[], limit = 20) =>
   orderResults(parseQuery(text), entries, { limit, ownProject: 'web' }, EMPTY_CORPUS_STATS, undefined);
 const findIds = (...args: Parameters<typeof search>) => search(...args).map(({ entry }) => entry.id);
 

@@ -11,7 +11,7 @@ import {
   parseAllWordsQuery,
   parseQuery,
   parseStrictQuery,
-  type Searchable,
+  type SearchableEntry,
   type SearchFilter,
   searchInMemory,
 } from '../../../../core/search/search';
@@ -41,7 +41,7 @@ const ENTRIES = Object.entries(CONTENTS).map(([id, content]) => ({
   ...({ id, type: 'decision', content, origin: id === 'secret' ? 'board' : 'shop' } as const),
 }));
 const READER: SearchFilter = { origins: new Set(['shop']) };
-const listIds = (hits: readonly Hit<Searchable>[]): string[] => hits.map(({ entry }) => entry.id);
+const listIds = (hits: readonly Hit<SearchableEntry>[]): string[] => hits.map(({ entry }) => entry.id);
 
 for (const source of ['memory', 'the index']) {
   describe(`corrections in ${source}`, () => {
@@ -54,7 +54,7 @@ for (const source of ['memory', 'the index']) {
     });
     after(removeTempDirs);
 
-    async function search(text: string, filter = READER): Promise<readonly Hit<Searchable>[]> {
+    async function search(text: string, filter = READER): Promise<readonly Hit<SearchableEntry>[]> {
       const query = parseQuery(text);
       if (source === 'memory') return searchInMemory(query, ENTRIES, filter);
       const view = { localSequences: [], types: ENTRY_TYPES };

@@ -3,7 +3,7 @@
  * entries must rank near the top.
  */
 import assert from 'node:assert/strict';
-import { parseQuery, type Searchable, searchInMemory } from '../../../../core/search/search';
+import { parseQuery, type SearchableEntry, searchInMemory } from '../../../../core/search/search';
 
 /** [project, title, remaining text] */
 const KNOWN: readonly (readonly [string, string, string])[] = [
@@ -57,7 +57,7 @@ const QUESTIONS: readonly (readonly [question: string, answer: string])[] = [
 ];
 
 describe('search relevance', () => {
-  const entries = KNOWN.map(([origin, title, text], at): Searchable => ({
+  const entries = KNOWN.map(([origin, title, text], at): SearchableEntry => ({
     ...{ id: `e-${at}`, type: 'learning', origin, content: `${title}\n\n**Context**: ${text}` },
   }));
   const titles = (question: string): string[] =>

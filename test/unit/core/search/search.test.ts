@@ -11,18 +11,18 @@ import {
   splitWords,
   type SearchFilter,
   type Query,
-  type Searchable,
+  type SearchableEntry,
 } from '../../../../core/search/search';
 import { createTermFinder } from '../../../../core/search/query';
 import { findBestLine } from '../../../../core/search/snippet';
 
 let made = 0;
-const entry = (content: string, more: Partial<Searchable> = {}): Searchable => ({
+const entry = (content: string, more: Partial<SearchableEntry> = {}): SearchableEntry => ({
   ...{ id: `e-${++made}`, type: 'decision', origin: `p-${made}`, date: '2026-01-31', content },
   ...more,
 });
 
-function found(entries: readonly Searchable[], question: Query | string, filter: SearchFilter = {}): string[] {
+function found(entries: readonly SearchableEntry[], question: Query | string, filter: SearchFilter = {}): string[] {
   const asked = typeof question === 'string' ? parseQuery(question) : question;
   return searchInMemory(asked, entries, filter).map(({ entry: { content } }) => content.split('\n')[0] ?? '');
 }

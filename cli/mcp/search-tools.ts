@@ -1,0 +1,92 @@
+/** The MCP tools that search and read entries and guides. */
+import * as z from 'zod';
+import type { RequestedGuide } from '../../core/agent/guide-results';
+import { orderByPrecedence } from '../../core/agent/precedence';
+import { type READ_INPUT, SEARCH_INPUT } from '../../core/agent/tool-definitions';
+import { formatFullEntries, formatHitList, formatNothingFound, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
+import { HubError } from '../../core/base/errors';
+import { checkProjectName } from '../../core/client/catalog/catalog';
+import { getRequestedVersion } from '../../core/client/catalog/find-entry';
+import { resolveTitles } from '../../core/client/catalog/reference-titles';
+import { AGENT_POLICY } from '../../core/client/operations/change';
+import { ENTRY_TYPES } from '../../core/entry/entry';
+import { isRuleReference } from '../../core/entry/rule-id';
+import { parseGuideReference } from '../../core/guides/guide';
+import { insertGuideHits, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
+import { parseQuery } from '../../core/search/search';
+import type { EntryView } from '../../core/view/entry-view';
+import { parseSinceTime } from '../common/parse-since';
+import type { KnowledgeBase } from './knowledge-base';
+import { searchByPath } from './path-search';
+import type { ToolArgs } from './register-tool';
+
+export const LOCAL_SEARCH_INPUT = {
+  ...SEARCH_INPUT,
+  type: z
+    .enum([...ENTRY_TYPES, 'guide'])
+    .optional()
+    .describe('only results of this type'),
+};
+
+/** The minimum number of results to fetch, so that a local entry is found even if many others match better. */
+const MIN_CANDIDATES = 30;
+
+export async function runSearchTool(
+  { query, type, project, since, limit, folder }: ToolArgs<typeof LOCAL_SEARCH_INPUT>,
+  knowledgeBase: KnowledgeBase,
+): Promise<string> {
+  const { catalog, freshnessNote: syncNote, noProjectError } = await knowledgeBase.openWithGuides(folder);
+  const isGuidesOnly = type === 'guide';
+  const entryQuery = {
+    types: type === undefined || isGuidesOnly ? undefined : [type],
+    isGuidesOnly,
+    project,
+    limit: Math.max(limit, MIN_CANDIDATES),
+    since: since === undefined ? undefined : parseSinceTime(since, new Date()),
+  };
+  const pathResult =
+    isGuidesOnly || noProjectError ? { hits: [], note: '' } : await searchByPath(catalog, query, entryQuery);
+  const fileHits = pathResult.hits.slice(0, limit);
+  const freshnessNote = pathResult.note + syncNote;
+  const isNew = ({ entry }: MixedHit<EntryView>): boolean =>
+    !fileHits.some((hit) => hit.entry.id === entry.id && hit.entry.origin === entry.origin);
+  const ranked = (await catalog.searchWithGuides(parseQuery(query), entryQuery, { rules: 'in effect' })).filter(isNew);
+  if (ranked.length === 0 && noProjectError !== undefined) throw noProjectError;
+  const wordLimit = limit - fileHits.length;
+  const entryHits = orderByPrecedence(listEntryHits(ranked), wordLimit);
+  const hits = [...fileHits, ...insertGuideHits(entryHits, ranked.slice(0, wordLimit))];
+  const isReordered = new Set(entryHits.map(({ entry }) => entry.source === 'hub')).size > 1;
+  const firstLabel = fileHits.length > 0 ? 'those about this file' : isReordered ? "this project's" : undefined;
+  const orderLabel = `${firstLabel === undefined ? '' : `${firstLabel} first, then `}most relevant first`;
+  if (hits.length > 0) return `${formatHitList(hits, orderLabel)}\n\n${freshnessNote}`;
+  const projectWarning = project === undefined ? undefined : await checkProjectName(catalog, project);
+  return `${formatNothingFound(projectWarning)} ${freshnessNote}`;
+}
+
+export async function runReadTool(
+  { ids, folder }: ToolArgs<typeof READ_INPUT>,
+  knowledgeBase: KnowledgeBase,
+): Promise<string> {
+  const { catalog, connectionProblem, noProjectError } = await knowledgeBase.openWithGuides(folder);
+  const ruleQuery = { types: ['convention'], kind: 'rule' } as const;
+  const rules = ids.some(isRuleReference) ? (await catalog.list(ruleQuery, 'in effect')).entries : [];
+  const findRule = (id: string) => rules.find((entry) => entry.rule !== undefined && (entry.name ?? entry.id) === id);
+  // The rule in effect takes precedence over its copy on the hub.
+  const otherIds = ids.filter((id) => findRule(id) === undefined);
+  const results = await catalog.get(otherIds, AGENT_POLICY);
+  const entriesByPosition = ids.map((id) => {
+    const found = results[otherIds.indexOf(id)];
+    return findRule(id) ?? (found && getRequestedVersion(id, found));
+  });
+  const foundEntries = entriesByPosition.flatMap((entry) => entry ?? []);
+  const guides: RequestedGuide[] = [];
+  const missingIds: string[] = [];
+  for (const id of ids.filter((_, index) => entriesByPosition[index] === undefined)) {
+    const guide = await catalog.getGuide(id);
+    if (guide === undefined) missingIds.push(id);
+    else guides.push({ ...guide, line: parseGuideReference(id).line });
+  }
+  if (missingIds.length === ids.length)
+    throw noProjectError ?? new HubError('bad_data', [NO_SUCH_ENTRY, connectionProblem].join(' ').trimEnd());
+  return formatFullEntries([...(await resolveTitles(catalog, foundEntries)), ...guides], missingIds);
+}

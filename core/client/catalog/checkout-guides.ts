@@ -1,0 +1,66 @@
+/** The guides of the checkout that the user is in. */
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { getAt } from '../../base/get-at';
+import { pluralize } from '../../base/units';
+import { escapeLine } from '../../entry/untrusted-text';
+import { type GuideView, toGuideView } from '../../guides/guide';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { type GuideCandidates, type GuideCorpus, selectGuideCandidates } from '../../search/guide-candidates';
+import type { Query } from '../../search/query';
+import { findPostings } from '../../search/term-table';
+import { type GuideIndex, type IndexedGuide, toGuide } from '../guides/indexed-guide';
+
+const foldPath = (file: string): string => file.normalize().toLowerCase();
+
+export class CheckoutGuides {
+  constructor(
+    readonly project: string,
+    private readonly root: string,
+    private readonly index: GuideIndex,
+  ) {}
+
+  get count(): number {
+    return this.index.guides.length;
+  }
+
+  selectCandidates(query: Query, limit: number | undefined): GuideCandidates {
+    const { guides, readTerms } = this.index;
+    const corpus: GuideCorpus = {
+      lengths: guides.map(({ length }) => length),
+      findPostings: (groupCount, classify) => findPostings(readTerms(), [...guides.keys()], groupCount, classify),
+      load: (position) => this.describe(getAt(guides, position)),
+    };
+    return selectGuideCandidates(corpus, query, limit);
+  }
+
+  /**
+   * @param name a path from `cwd` or from the project's root, which may start with the project's name
+   * @throws HubError `bad_data` if that guide was left out
+   */
+  find(name: string, cwd = this.root): GuideView | undefined {
+    const { guides, skipped } = this.index;
+    const readings = [cwd, this.root].map((folder) => toRelativePath(this.root, path.resolve(folder, name)));
+    if (foldPath(name).startsWith(`${this.project}/`)) readings.push(name.slice(this.project.length + 1));
+    for (const reading of readings) {
+      const problem = skipped.find((file) => file.path === reading);
+      if (problem) throw new HubError('bad_data', escapeLine(`The guide ${reading} was left out. ${problem.message}`));
+      const guide =
+        guides.find((file) => file.path === reading) ??
+        guides.find((file) => foldPath(file.path) === foldPath(reading));
+      if (guide !== undefined) return this.describe(guide);
+    }
+    return undefined;
+  }
+
+  /** Says that the answer may be in a guide that couldn't be read. */
+  describeUnread(): string | undefined {
+    const [first, ...others] = this.index.skipped.filter(({ isError }) => isError);
+    const more = others.length === 0 ? '' : ` "ctx doctor" lists ${pluralize(others.length, 'more guide')}.`;
+    return first && `Skipped the guide ${first.path}. ${first.message}${more}`;
+  }
+
+  private describe(guide: IndexedGuide): GuideView {
+    return toGuideView(toGuide(guide), this.project, path.join(this.root, guide.path));
+  }
+}

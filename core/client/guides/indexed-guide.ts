@@ -1,0 +1,29 @@
+/** What is known about a working tree's guides without reading their files. */
+import type { Guide } from '../../guides/guide';
+import type { SkippedFile } from '../../records/record';
+import type { TermTable } from '../../search/term-table';
+import type { WatchedPath } from '../records/watched-paths';
+
+export interface IndexedGuide {
+  readonly path: string;
+  /** The length of the text that is searched, in characters. */
+  readonly length: number;
+  /** A search needs the text of few guides, so it is decoded on demand. See {@link toGuide}. */
+  readonly readJson: () => string;
+}
+
+export interface GuideIndex {
+  readonly guides: readonly IndexedGuide[];
+  /** Has a row for each guide. */
+  readonly readTerms: () => TermTable;
+  readonly skipped: readonly SkippedFile[];
+  /** About the settings and the limits. */
+  readonly warnings: readonly string[];
+  /** The files that all of this was read from. */
+  readonly files: readonly WatchedPath[];
+}
+
+/** Called while so many guides are read that the user has to wait. The last call has `done` equal to `total`. */
+export type ProgressListener = (done: number, total: number) => void;
+
+export const toGuide = ({ readJson }: IndexedGuide): Guide => JSON.parse(readJson()) as Guide;

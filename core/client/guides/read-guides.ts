@@ -1,0 +1,118 @@
+/** Reads a working tree's guides, and counts their terms. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { setImmediate as yieldToEvents } from 'node:timers/promises';
+import { HubError } from '../../base/errors';
+import { SETTINGS_FILE } from '../../records/paths';
+import { fitToLimits } from '../../guides/budget';
+import { findGuides, type FoundGuides } from '../../guides/find-guides';
+import { toSearchableText } from '../../guides/guide';
+import { MAX_GUIDE_BYTES } from '../../guides/limits';
+import { parseGuide } from '../../guides/parse-guide';
+import { toRelativePath } from '../../machine/files/relative-path';
+import type { FileTree, SkippedFile } from '../../records/record';
+import { countEntryTerms, readTermCounts, TermTableBuilder } from '../../search/term-table';
+import type { ProjectPaths } from '../project/project-directory';
+import type { RecordSet } from '../records/load-records';
+import { readOnDemand, readRecordBytes } from '../records/record-bytes';
+import { digestProjectFile, readStamp, type WatchedPath } from '../records/watched-paths';
+import { isInsideFolder } from '../rules/rule-projects';
+import type { GuideIndex, IndexedGuide, ProgressListener } from './indexed-guide';
+
+/** Fewer and smaller guides are read in about half a second. */
+const MIN_SLOW_COUNT = 200;
+const MIN_SLOW_BYTES = 1024 * 1024;
+
+export function findCheckoutGuides(
+  { root }: ProjectPaths,
+  { documents, recordFiles }: RecordSet,
+): Promise<FoundGuides> {
+  const tree: FileTree = {
+    paths: fs.existsSync(path.join(root, SETTINGS_FILE)) ? [SETTINGS_FILE, ...documents.files] : documents.files,
+    read: (files, maxBytes) => readOnDemand(files, (file) => readRecordBytes(root, file, maxBytes)),
+  };
+  return findGuides(tree, recordFiles);
+}
+
+function readSize(file: string): number {
+  try {
+    return fs.lstatSync(file).size;
+  } catch {
+    return 0; // Reading the file reports the cause.
+  }
+}
+
+/** A link within the project is harmless, because its target is judged under its own name. @returns undefined for other files */
+export function describeLink(root: string, file: string): SkippedFile | undefined {
+  try {
+    if (!fs.lstatSync(path.join(root, file)).isSymbolicLink()) return undefined;
+    const target = toRelativePath(fs.realpathSync(root), fs.realpathSync(path.join(root, file)));
+    return isInsideFolder(target)
+      ? { path: file, message: `It is only a link to ${target || '.'}.`, isError: false }
+      : { path: file, message: "It is a link out of the project, which ctx doesn't follow.", isError: true };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Call this before reading the files, so that a change in between is noticed next time. */
+function watchFiles(root: string, names: readonly string[], known: ReadonlyMap<string, WatchedPath>): WatchedPath[] {
+  return names.map((name) => {
+    const stamp = readStamp(path.join(root, name));
+    const watched = known.get(name);
+    return stamp !== '' && stamp === watched?.[1] ? watched : [name, stamp, digestProjectFile(path.join(root, name))];
+  });
+}
+
+/** @param known supplies the guides whose files haven't changed */
+export async function readGuides(
+  project: ProjectPaths,
+  records: RecordSet,
+  known: GuideIndex | undefined,
+  onProgress?: ProgressListener,
+): Promise<GuideIndex> {
+  const { root } = project;
+  const getSize = (file: string): number => readSize(path.join(root, file));
+  const found = await findCheckoutGuides(project, records);
+  const { paths, warning = [] } = fitToLimits(found.paths, getSize);
+  const knownFiles = new Map(known?.files.map((watched) => [watched[0], watched]));
+  // The first file that doesn't fit may shrink.
+  const files = watchFiles(root, found.paths.slice(0, paths.length + 1), knownFiles);
+  const unchanged = new Set(files.flatMap(([name, , digest]) => (knownFiles.get(name)?.[2] === digest ? name : [])));
+  const guides: IndexedGuide[] = [];
+  const terms = new TermTableBuilder();
+  const knownRows = new Map(known?.guides.map((guide, row) => [guide.path, { guide, row }]));
+  const unread = new Set(paths.filter((file) => !unchanged.has(file) || !knownRows.has(file)));
+  const unreadBytes = [...unread].reduce((sum, file) => sum + Math.min(getSize(file), MAX_GUIDE_BYTES), 0);
+  const report = unread.size >= MIN_SLOW_COUNT || unreadBytes >= MIN_SLOW_BYTES ? onProgress : undefined;
+  const skipped: SkippedFile[] = [];
+  let readCount = 0;
+  for (const file of paths) {
+    const kept = unread.has(file) ? undefined : knownRows.get(file);
+    if (known && kept) {
+      guides.push(kept.guide);
+      terms.addRow(readTermCounts(known.readTerms(), kept.row));
+      continue;
+    }
+    report?.(readCount++, unread.size);
+    // The editor and the MCP server have other work to do.
+    await yieldToEvents();
+    try {
+      const guide = parseGuide(file, readRecordBytes(root, file, MAX_GUIDE_BYTES));
+      if (guide === undefined) {
+        skipped.push({ path: file, message: 'It has no text of its own.', isError: false });
+        continue;
+      }
+      const text = toSearchableText(guide);
+      guides.push({ path: file, length: text.content.length, readJson: () => JSON.stringify(guide) });
+      terms.addRow(countEntryTerms(text));
+    } catch (error) {
+      if (!(error instanceof HubError)) throw error;
+      skipped.push(describeLink(root, file) ?? { path: file, message: error.message, isError: true });
+    }
+  }
+  report?.(readCount, unread.size);
+  const table = terms.build();
+  const ignored = found.errors.map((error) => `Ignored a setting. ${error}`);
+  return { guides, readTerms: () => table, skipped, warnings: [ignored, found.notes, warning].flat(), files };
+}

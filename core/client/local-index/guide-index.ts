@@ -1,0 +1,62 @@
+/** A working tree's guides, with their search terms. Like `LocalIndex`, it is disposable. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { SETTINGS_FILE } from '../../records/paths';
+import type { Env } from '../../machine/files/platform';
+import { sha256Hex } from '../../machine/files/sha256';
+import type { GuideIndex, IndexedGuide, ProgressListener } from '../guides/indexed-guide';
+import type { ProjectPaths } from '../project/project-directory';
+import type { RecordSet } from '../records/load-records';
+import { digestProjectFile, refreshStamps } from '../records/watched-paths';
+import { getIndexPath, saveInIndexFolder } from '../state/index-folder';
+import { encodeTextStore, readTextStore, type TextStore } from './text-store';
+
+interface SavedIndex extends GuideIndex {
+  /** Identifies what decides which files are guides. */
+  readonly key: string;
+}
+
+interface Header extends Omit<SavedIndex, 'guides' | 'readTerms'> {
+  readonly guides: readonly (Omit<IndexedGuide, 'readJson'> & { readonly byteLength: number })[];
+}
+
+/** Less text is quick to read, so it isn't worth creating the user's ctx folder to cache it. */
+const MIN_SLOW_LENGTH = 8 * 1024;
+
+function restore({ header, readTerms, takeText }: TextStore): SavedIndex | undefined {
+  const { guides, ...index } = header as Header;
+  const restored = guides.map((guide) => Object.assign(guide, { readJson: takeText(guide.byteLength) }));
+  return readTerms && { ...index, guides: restored, readTerms };
+}
+
+const encode = ({ guides, readTerms, ...index }: SavedIndex): Buffer =>
+  encodeTextStore(readTerms(), (addText): Header => ({
+    ...index,
+    guides: guides.map(({ readJson, ...guide }) => ({ ...guide, byteLength: addText(readJson()) })),
+  }));
+
+/** An editor searches at every keystroke. */
+const indexesByFile = new Map<string, SavedIndex>();
+
+/** Reads only the guides that have changed since the last call, in any process. */
+export async function loadGuideIndex(
+  paths: ProjectPaths,
+  env: Env,
+  records: RecordSet,
+  onProgress?: ProgressListener,
+): Promise<GuideIndex> {
+  const file = getIndexPath(paths, env, 'guides');
+  const settingsDigest = digestProjectFile(path.join(paths.root, SETTINGS_FILE));
+  const key = sha256Hex(JSON.stringify([settingsDigest, records.documents.files, records.recordFiles]));
+  const known = indexesByFile.get(file) ?? readTextStore(file, restore);
+  const files = known?.key === key ? refreshStamps(paths.root, known.files, digestProjectFile) : undefined;
+  // The parsers are slow to load.
+  const read = async () => (await import('../guides/read-guides')).readGuides(paths, records, known, onProgress);
+  const index = known && files ? { ...known, files } : { ...(await read()), key };
+  indexesByFile.set(file, index);
+  if (index.files !== known?.files && (records.documents.files.length > 0 || fs.existsSync(file))) {
+    const isSlow = index.guides.reduce((sum, { length }) => sum + length, 0) >= MIN_SLOW_LENGTH;
+    await saveInIndexFolder(file, () => encode(index), isSlow);
+  }
+  return index;
+}

@@ -1,0 +1,59 @@
+/** A guide is a page that ctx finds and shows. It is never a decision, never news, and never in the hub's log. */
+import type { LineMap } from './line-map';
+
+export interface Guide {
+  /** Relative to the project, with `/` separators. */
+  readonly path: string;
+  /** One line of plain text. */
+  readonly title: string;
+  /** Markdown with LF line ends, without the title, front matter and comments. */
+  readonly document: string;
+  /** Where the document's lines are in the file. */
+  readonly lineMap: LineMap;
+}
+
+/** A guide as a search ranks it and a reader gets it. */
+export interface GuideView extends Guide {
+  readonly type: 'guide';
+  readonly project: string;
+  /** The absolute path, if the guide is in this checkout. */
+  readonly file: string | undefined;
+  /** The project, if the guide isn't in this checkout. */
+  readonly origin: string | undefined;
+  /** What `ctx show` and agents call it. */
+  readonly id: string;
+  /** The title, and then the document. */
+  readonly content: string;
+  /** The path without its extension, whose words are searched too. */
+  readonly section: string;
+}
+
+export const toSearchableText = ({ path, title, document }: Guide): Pick<GuideView, 'content' | 'section'> => ({
+  content: `${title}\n\n${document}`,
+  section: path.replace(/\.\w+$/, ''),
+});
+
+export const toGuideView = (guide: Guide, project: string, file?: string): GuideView => ({
+  ...guide,
+  ...toSearchableText(guide),
+  type: 'guide',
+  project,
+  file,
+  origin: file === undefined ? project : undefined,
+  id: file === undefined ? `${project}/${guide.path}` : guide.path,
+});
+
+export const isGuideView = (result: { readonly type: string }): result is GuideView => result.type === 'guide';
+
+export interface GuideReference {
+  /** With `/` separators. It may start with a project's name. */
+  readonly name: string;
+  readonly line: number | undefined;
+}
+
+/** Accepts a place as a result prints it or a link has it: `docs/jobs.md:41` or `docs\jobs.md#retries`. */
+export function parseGuideReference(text: string): GuideReference {
+  const place = text.trim().replaceAll('\\', '/');
+  const [suffix = '', line] = /(?::(\d{1,9})|#[^#/.]*)$/.exec(place) ?? [];
+  return { name: place.slice(0, place.length - suffix.length), line: line === undefined ? undefined : Number(line) };
+}

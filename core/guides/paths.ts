@@ -1,0 +1,113 @@
+/** What a path alone says about guides. No I/O. */
+import { isAgentInstructions, isImportable, isProjectFolder } from '../records/formats/source-locations';
+import { findHome, getName, getParent } from '../records/paths';
+
+const anyOf = (...alternatives: readonly string[]): RegExp => new RegExp(`^(?:${alternatives.join('|')})$`);
+
+const LANGUAGES =
+  'ar|bg|bn|cn|cs|da|de|el|es|fa|fi|fr|he|hi|hu|id|it|ja|jp|ko|kr|nb|nl|pl|pt|ro|ru|sk|sv|th|tr|tw|uk|vi|zh';
+const LANGUAGE = `(?:${LANGUAGES})(?:[-_ ](?:[a-z]{2}|han[st]))?`;
+const LANGUAGE_FOLDER = anyOf(LANGUAGE);
+const LANGUAGE_SUFFIX = new RegExp(`[._-]${LANGUAGE}(?=\\.\\w+$)`, 'i');
+
+const GUIDE_FOLDER = anyOf(
+  '(?:\\w+ |tech|dev)?(?:docs?|documentation|guides?|handbook|runbooks?|manual)(?: (?:src|site|dev|internal))?',
+  'wiki|how ?tos?|guidelines|contribut(?:e|ing)|architecture',
+);
+const PRIVATE_FOLDER =
+  /(?:^| )(?:private|confidential)(?: (?:docs?|notes))?$|^(?:hr|personal|personnel|salaries|hiring)$/;
+/** These hold what was true once, copies, or text that isn't the team's advice. */
+const SKIPPED_FOLDER = anyOf(
+  'v\\d+|(?:v|version |release )?\\d+ (?:\\d+|x)(?: .*)?|(?:19|20)\\d\\d(?: .*)?|versions|versioned \\w+',
+  'i18n|l10n|locales?|translations?',
+  '(?:\\w+ )?archive[ds]?|(?:archived|old) docs?|old|attic|deprecated|obsolete|legacy|drafts?|tmp|generated',
+  'blogs?|posts|news|change ?logs?|changes|release ?notes|releases|licen[cs]es|meetings?|meeting notes|minutes',
+  '(?:\\w+ )?(?:examples?|samples?|fixtures?)|templates?|test ?data',
+  '(?:\\w+ )?plans?|planning|tasks?|todos?',
+  'vendor(?:ed)?|(?:third|3rd) ?party|node modules|site packages|bower components',
+);
+/** Among code, these hold other people's. In a manual, they are topics. */
+const FOREIGN_FOLDER = anyOf(
+  'deps|extern(?:als?)?|pods|vendors|themes?|static|public|fonts|skills|prompts|stubs|mocks|snapshots|\\w+ templates?',
+);
+const SKIPPED_NAME = anyOf(
+  '(?:\\w+ )?change ?log(?: .*)?|changes|history|news|releases|release ?notes(?: .*)?',
+  '(?:third ?party |mit )?(?:(?:un)?licen[cs]es?|notices?)|licen[cs]e (?:mit|apache|\\w?gpl|bsd).*|copying|copyright|patents|cla|dco',
+  'code of conduct|authors|contributors|credits|thanks|sponsors|backers|adopters',
+  '(?:.* )?template|skill|sidebar|navbar|toc|404',
+);
+const WORKING_NOTE = anyOf('todos?|backlog|(?:.* )?implementation (?:plan|summary)|plan|progress');
+const DATED_NAME =
+  /(?<!\d)(?:(?:19|20)\d\d([-_.]?)[01]\d\1[0-3]\d|\d\d[-_.]\d\d[-_.]20\d\d)|^(?:19|20)\d\d[-_][01]\d\D/;
+const README = /^readme\.\w+$/i;
+
+/** `Tech_docs` becomes `tech docs`, and `release-notes.html.md` becomes `release notes`. */
+const toWords = (name: string): string =>
+  (isImportable(name) ? name.replace(/(?:\.html)?\.\w+$/, '') : name)
+    .toLowerCase()
+    .replaceAll(/[-_. ]+/g, ' ')
+    .trim();
+
+const listFolders = (file: string): readonly string[] => file.split('/').slice(0, -1);
+
+/** Lists the parts of a path that keep it out even if a glob matches it, unless the glob spells them out. */
+export function listGuardedNames(file: string): readonly string[] {
+  const name = getName(file);
+  const isOtherKind = name.startsWith('.') || SKIPPED_NAME.test(toWords(name)) || isAgentInstructions(file);
+  return [
+    ...listFolders(file).filter((folder) => folder.startsWith('.') || PRIVATE_FOLDER.test(toWords(folder))),
+    ...(isOtherKind || /^\w+\.local\.md$/i.test(name) ? [name] : []),
+  ];
+}
+
+/** Where guides are looked for. If a project has too many, those from the first places are read. */
+export const GUIDE_PLACES = ['root', 'manual', 'component'] as const;
+export type GuidePlace = (typeof GUIDE_PLACES)[number];
+
+/** @returns undefined if a file isn't a guide by default */
+export function findGuidePlace(file: string): GuidePlace | undefined {
+  // Code hosts show these as if they were at the root.
+  if (/^\.github\/(?:readme|contributing|security)\.md$/i.test(file)) return 'root';
+  const name = getName(file);
+  if (!isImportable(file) || /\.(?:asc|rest)$/i.test(name) || listGuardedNames(file).length > 0) return undefined;
+  if (DATED_NAME.test(name) || WORKING_NOTE.test(toWords(name))) return undefined;
+  const folders = listFolders(file);
+  if (folders.length === 0) return 'root';
+  const folderWords = folders.map(toWords);
+  if (folderWords.some((words) => SKIPPED_FOLDER.test(words)) || /(?:^|\/)_(?:build|site)\//.test(file))
+    return undefined;
+  // What lies among records is their index, their template or a note about one.
+  if (['adr', 'decisions'].includes(findHome(getParent(file))?.kind ?? '')) return undefined;
+  const manualIndex = folderWords.findIndex((words) => GUIDE_FOLDER.test(words));
+  if (manualIndex === 0) return 'manual';
+  if (manualIndex === -1 && !README.test(name)) return undefined;
+  const component = manualIndex === -1 ? folders : folders.slice(0, manualIndex);
+  // A test suite's own README says how to run it. Those below it belong to test data.
+  const isOwn = isProjectFolder(`${component.join('/')}/`) || /^(?:tests?|e2e)$/i.test(getParent(file));
+  return isOwn && !component.some((folder) => FOREIGN_FOLDER.test(toWords(folder))) ? 'component' : undefined;
+}
+
+/**
+ * Creates a test for translated copies. A name such as `it` or `de` counts as a language only beside an original, so a
+ * team that writes in one language keeps its guides.
+ */
+export function createTranslationTest(files: readonly string[]): (file: string) => boolean {
+  const withoutEnglish = (file: string): string => file.replace(/(?<=^|\/)en(?:[-_]\w\w)?\/|\.en(?=\.\w+$)/i, '');
+  const originals = new Set(files.map(withoutEnglish));
+  const findLanguageFolder = (file: string): string | undefined => {
+    const folders = listFolders(file);
+    const index = folders.findIndex((folder) => LANGUAGE_FOLDER.test(folder.toLowerCase()));
+    return index === -1 ? undefined : folders.slice(0, index + 1).join('/');
+  };
+  /** How many more of a folder's pages have an original than have none. */
+  const balances = new Map<string | undefined, number>();
+  for (const file of files) {
+    const folder = findLanguageFolder(file);
+    if (folder === undefined) continue;
+    const hasOriginal = originals.has((getParent(folder) + file.slice(folder.length)).replace(/^\//, ''));
+    balances.set(folder, (balances.get(folder) ?? 0) + (hasOriginal ? 1 : -1));
+  }
+  return (file) =>
+    (balances.get(findLanguageFolder(file)) ?? 0) > 0 ||
+    (LANGUAGE_SUFFIX.test(file) && originals.has(file.replace(LANGUAGE_SUFFIX, '')));
+}

@@ -1,0 +1,94 @@
+/** Narrows a set of guides to the best candidates for a search, from their stored terms. No I/O. */
+import type { GuideView } from '../guides/guide';
+import { containsPhrases } from './field-labels';
+import type { Query } from './query';
+import {
+  type CorpusStats,
+  EMPTY_CORPUS_STATS,
+  getSearchLabels,
+  listPositions,
+  type Postings,
+  scoreEntries,
+  type Searchable,
+} from './rank';
+import { classifyAlternatives, MAX_CORRECTED_WORDS } from './spelling';
+import { classifyByTerms, type TermClassifier } from './term-table';
+
+/** Guides that are known by their position. */
+export interface GuideCorpus {
+  readonly lengths: readonly number[];
+  readonly findPostings: (groupCount: number, classify: TermClassifier) => readonly Postings[];
+  readonly load: (position: number) => GuideView;
+}
+
+/** The statistics are those of all guides in the corpus. */
+export interface GuideCandidates extends Pick<CorpusStats, 'entries' | 'length' | 'documentFrequencies'> {
+  /** Each candidate, with how often it has each of the query's terms. */
+  readonly termCounts: ReadonlyMap<GuideView, readonly number[]>;
+}
+
+/** The final ranking also counts the entries' terms, which changes the order a little. */
+const SPARE_CANDIDATES = 5;
+
+function rank({ lengths }: GuideCorpus, postings: readonly Postings[], positions: Iterable<number>): number[] {
+  const { scores } = scoreEntries(postings, lengths, EMPTY_CORPUS_STATS);
+  return [...new Set(positions)].sort((a, b) => (scores[b] ?? 0) - (scores[a] ?? 0) || a - b);
+}
+
+function countAt(postings: Postings): (position: number) => number {
+  const counts = new Map(listPositions(postings).map((position, index) => [position, postings[2 * index + 1]]));
+  return (position) => counts.get(position) ?? 0;
+}
+
+export function selectGuideCandidates(corpus: GuideCorpus, query: Query, limit = Infinity): GuideCandidates {
+  const { terms, phrases, words = [] } = query;
+  const selected = new Map<number, GuideView>();
+  const addBest = (ranked: readonly number[]): void => {
+    let count = 0;
+    for (const position of ranked) {
+      const guide = selected.get(position) ?? corpus.load(position);
+      if (phrases.length > 0 && !containsPhrases(`${guide.content}\n${getSearchLabels(guide)}`, phrases)) continue;
+      selected.set(position, guide);
+      if (++count >= limit + SPARE_CANDIDATES) return;
+    }
+  };
+  const postings = corpus.findPostings(terms.length, classifyByTerms(terms));
+  // A phrase can match parts of words, so a guide may match even if it contains none of the terms.
+  addBest(rank(corpus, postings, phrases.length > 0 ? corpus.lengths.keys() : postings.flatMap(listPositions)));
+  const unknownWords = words.filter(({ term }) => !postings[terms.indexOf(term)]?.length).slice(-MAX_CORRECTED_WORDS);
+  const lastWords = words.filter(({ isLast }) => isLast && selected.size < limit);
+  for (const word of new Set([...unknownWords, ...lastWords])) {
+    const [alternatives = []] = corpus.findPostings(1, classifyAlternatives(word, unknownWords.includes(word)));
+    addBest(rank(corpus, [alternatives, ...postings], listPositions(alternatives)));
+  }
+  const counters = postings.map(countAt);
+  return {
+    termCounts: new Map([...selected].map(([position, guide]) => [guide, counters.map((count) => count(position))])),
+    entries: corpus.lengths.length,
+    length: corpus.lengths.reduce((sum, length) => sum + length, 0),
+    documentFrequencies: postings.map(({ length }) => length / 2),
+  };
+}
+
+/** Makes the guides part of a corpus, so that their scores and those of its entries are comparable. */
+export function addGuideStats(stats: CorpusStats, guides: GuideCandidates, { terms }: Query): CorpusStats {
+  const { omitted = EMPTY_CORPUS_STATS, knownTerms = [], termCounts = [] } = stats;
+  const candidates = [...guides.termCounts];
+  const addFrequencies = (others: readonly number[]): number[] =>
+    guides.documentFrequencies.map((frequency, index) => frequency + (others[index] ?? 0));
+  return {
+    ...stats,
+    entries: stats.entries + guides.entries,
+    length: stats.length + guides.length,
+    documentFrequencies: addFrequencies(stats.documentFrequencies),
+    knownTerms: new Set([...knownTerms, ...terms.filter((_, index) => guides.documentFrequencies[index] !== 0)]),
+    termCounts: new Map<Searchable, readonly number[]>([...termCounts, ...candidates]),
+    omitted: {
+      entries: omitted.entries + guides.entries - candidates.length,
+      length: candidates.reduce((rest, [{ content }]) => rest - content.length, omitted.length + guides.length),
+      documentFrequencies: addFrequencies(omitted.documentFrequencies).map(
+        (frequency, index) => frequency - candidates.filter(([, counts]) => counts[index] !== 0).length,
+      ),
+    },
+  };
+}

@@ -1,0 +1,69 @@
+/** Finds the passage of a guide that matches a search best, and its line in the file. No I/O. */
+import { getLineNumberAt, type MarkdownBlock, scanBlocks } from '../base/blocks';
+import type { GuideView } from '../guides/guide';
+import { toFileLine, toLetters } from '../guides/line-map';
+import { findBestPassage, formatPassage, getPassageLength, PHRASE_WEIGHT, takeSentences, weighTerms } from './passage';
+import { stripInlineMarkup } from './plain-text';
+import type { Hit, Match } from './rank';
+import { readSentences, type Sentence } from './sentences';
+
+export interface GuidePassage {
+  /** One escaped line, which starts with the section's headings. */
+  readonly passage: string;
+  readonly line: number;
+}
+
+/** Splitting a long page into sentences is slow, so only its most promising sections are split. */
+const MAX_SECTIONS = 4;
+const SECTION_FACTORS = [[/^(?:links|references|related|see also|(?:table of )?contents)$/i, 0.3]] as const;
+/** A line in a table of contents has the right words, but no answer. Neither has a badge. */
+const NAVIGATION = /^\[[^[\]]*\]\(#[^()]*\)$|^\[!\[/;
+
+function splitSections(document: string): MarkdownBlock[][] {
+  const sections: MarkdownBlock[][] = [];
+  for (const block of scanBlocks(document)) {
+    if (block.kind === 'item' || NAVIGATION.test(document.slice(block.start, block.end))) continue;
+    if (block.kind === 'heading' || sections.length === 0) sections.push([]);
+    sections.at(-1)?.push(block);
+  }
+  return sections;
+}
+
+/** Returns the blocks of the best sections, and the headings that they stand under. */
+function selectBlocks(document: string, match: Match): MarkdownBlock[] {
+  const weigh = weighTerms(match);
+  const weighText = (text: string): number =>
+    weigh(match.findTerms(text)) + PHRASE_WEIGHT * match.phrases.filter((phrase) => phrase.test(text)).length;
+  let parents: readonly Extract<MarkdownBlock, { kind: 'heading' }>[] = [];
+  const sections = splitSections(document).flatMap((blocks) => {
+    const heading = blocks[0]?.kind === 'heading' ? blocks[0] : undefined;
+    if (heading) parents = [...parents.filter(({ level }) => level < heading.level), heading];
+    if (heading && blocks.length === 1) return [];
+    const texts = blocks.map(({ start, end }) => document.slice(start, end));
+    const weight = weighText(texts.join('\n')) + (heading ? weighText(texts[0] ?? '') : 0);
+    return { blocks: [...parents, ...blocks], weight };
+  });
+  const best = sections.sort((a, b) => b.weight - a.weight).slice(0, MAX_SECTIONS);
+  return [...new Set(best.flatMap(({ blocks }) => blocks))].sort((a, b) => a.start - b.start);
+}
+
+/** Returns the line of the document on which a sentence starts. */
+function findLine(document: string, { text, block }: Sentence): number {
+  const lines = document.slice(block.start, block.end).split('\n').map(stripInlineMarkup).map(toLetters);
+  let offset = lines.join('').indexOf(toLetters(text));
+  const index = lines.findIndex(({ length }) => (offset -= length) < 0);
+  return getLineNumberAt(document, block.start) + Math.max(0, index);
+}
+
+/** @param position the result's place in its list, from 0 */
+export function findGuidePassage({ entry, match }: Hit<GuideView>, position: number): GuidePassage {
+  const { document, lineMap } = entry;
+  const sentences = readSentences(document, selectBlocks(document, match));
+  const maxLength = getPassageLength(position);
+  const best =
+    findBestPassage(sentences, match, maxLength, SECTION_FACTORS)?.sentences ?? takeSentences(sentences, 0, maxLength);
+  return {
+    passage: formatPassage(best, maxLength),
+    line: best[0] === undefined ? 1 : toFileLine(lineMap, findLine(document, best[0])),
+  };
+}
