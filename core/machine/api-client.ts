@@ -42,8 +42,15 @@ export interface ApiOptions {
   readonly pageSizeParameter?: string;
 }
 
-const isRateLimited = ({ status, headers }: ApiResponse): boolean =>
-  status === 429 || (status === 403 && (headers.has('retry-after') || headers.get('x-ratelimit-remaining') === '0'));
+/** Only its text may tell GitHub's secondary rate limit, once called abuse detection, from a lack of permissions. */
+function isRateLimited({ status, headers, text }: ApiResponse): boolean {
+  if (status !== 403) return status === 429;
+  return (
+    headers.has('retry-after') ||
+    headers.get('x-ratelimit-remaining') === '0' ||
+    /rate limit|abuse detection/i.test(text)
+  );
+}
 
 const isServerFailure = ({ status }: ApiResponse): boolean => status === 0 || status >= 500;
 

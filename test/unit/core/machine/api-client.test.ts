@@ -23,6 +23,18 @@ describe("a code host's rate limit", () => {
     removeTempDirs();
   });
 
+  for (const message of [
+    'You have exceeded a secondary rate limit.',
+    'You have triggered an abuse detection mechanism.',
+  ]) {
+    it(`recognizes "${message}" without a header`, async () => {
+      // The last attempt is reported without a wait.
+      for (let attempt = 1; attempt <= 3; attempt++) host.failures.push([429, {}, { 'retry-after': '0' }]);
+      const reply: ApiReply = [403, { message }, { 'x-ratelimit-remaining': '9', 'x-ratelimit-reset': toEpoch(55) }];
+      await assert.rejects(post(reply), { code: 'rate_limited', retryAfterMs: 60_000 });
+    });
+  }
+
   const replies: Record<string, (minutes: number) => ApiReply> = {
     "GitHub's reset time": (minutes) => [
       403,
