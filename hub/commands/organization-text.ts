@@ -19,7 +19,7 @@ import {
 
 const MAX_DETAILS = 3;
 
-type Findings = Pick<OrganizationPlan, 'leftOut' | 'problems' | 'unusedGlobs'>;
+type Findings = Pick<OrganizationPlan, 'hiddenCount' | 'leftOut' | 'problems' | 'unusedGlobs'>;
 
 /** Pairs a text with whether it applies. */
 const select = (...items: readonly (readonly [applies: boolean, text: string])[]): string[] =>
@@ -35,7 +35,7 @@ function formatSettings({ include, exclude, includesPrivate }: Organization): st
   ].join(', ');
 }
 
-function formatFindings({ leftOut, problems, unusedGlobs }: Findings): string[] {
+function formatFindings({ hiddenCount = 0, leftOut, problems, unusedGlobs }: Findings): string[] {
   const reasons: readonly (readonly [readonly string[], string])[] = [
     [leftOut.empty, 'without records or .context'],
     [leftOut.private, 'private (--private includes them)'],
@@ -47,6 +47,10 @@ function formatFindings({ leftOut, problems, unusedGlobs }: Findings): string[] 
   return [
     ...select([counts.length > 0, `Left out: ${counts.join(', ')}`]),
     ...select([leftOut.empty.length > 0, `  Without records: ${toSingleLine(leftOut.empty.join(', '), 300)}`]),
+    ...select([
+      hiddenCount > 0,
+      `Not listed: ${pluralize(hiddenCount, 'repository', 'repositories')} that the hub can't read`,
+    ]),
     ...unusedGlobs.map((glob) => `Warning: no repository matches ${glob}.`),
     ...formatList(
       'Not mirrored:',
@@ -93,7 +97,7 @@ function formatChange({ project, kinds, name, member }: MemberChange): string {
 
 /** Lists every repository, because the operator decides about all of them at once. */
 export function formatOrganizationPreview(preview: OrganizationPreview): string {
-  const { organization, repositoryCount, additions, changes } = preview;
+  const { organization, repositoryCount, additions, changes, publicAccess } = preview;
   const readers = [...new Set(additions.flatMap((addition) => addition.preview.readers))].sort();
   const isUnencrypted = organization.tokenFile !== undefined && organization.url.startsWith('http:');
   return formatLines(`Mirror ${organization.url}: ${formatSettings(organization)}`, [
@@ -105,6 +109,14 @@ export function formatOrganizationPreview(preview: OrganizationPreview): string 
     ...select(
       [additions.length > 0, formatReaders(readers)],
       [organization.includesPrivate, 'Readers get private repositories too, even without access to them.'],
+      [
+        publicAccess === 'sign_in',
+        `This server requires sign-in, so its "public" repositories aren't public. Readers get them even without an account.`,
+      ],
+      [
+        publicAccess === 'unknown',
+        `The hub couldn't check whether this server requires sign-in. If it does, its "public" repositories aren't public.`,
+      ],
       [organization.tokenFile === undefined, "Without --token-file, the host doesn't list private repositories."],
       [isUnencrypted, 'The address starts with http:, so the token travels unencrypted.'],
     ),
@@ -153,11 +165,13 @@ const toSettingsJson = ({ url, host, tokenFile, include, exclude, includesPrivat
 
 const toFindingsJson = ({
   repositoryCount,
+  hiddenCount,
   leftOut,
   problems,
   unusedGlobs,
 }: Findings & Pick<OrganizationPlan, 'repositoryCount'>) => ({
   repositories: repositoryCount,
+  not_listed: hiddenCount,
   left_out: leftOut,
   unused_globs: unusedGlobs,
   problems,
@@ -174,6 +188,7 @@ export const toOrganizationJson = ({ organization, state, failure, outcome }: Or
 export const toOrganizationPreviewJson = (preview: OrganizationPreview): object => ({
   ...toSettingsJson(preview.organization),
   ...toFindingsJson(preview),
+  public_access: preview.publicAccess,
   previews: preview.additions.map((addition) => toPreviewJson(addition.preview)),
   changes: preview.changes.map(({ project, name, kinds }) => ({ project, name, kinds })),
 });

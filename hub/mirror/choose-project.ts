@@ -12,6 +12,10 @@ export interface Newcomer {
   readonly token: string;
   /** Whether a name is another repository's. Copies of a template have the same history, but aren't the same. */
   readonly isReserved: (project: string) => boolean;
+  /** Whether another repository is about to get a name. */
+  readonly isPlanned: (project: string) => boolean;
+  /** Replaces the repository's own name if that is taken. */
+  readonly fallbackName: string | undefined;
 }
 
 /** A repository can't be mirrored until an operator chooses its project. */
@@ -33,6 +37,20 @@ const getRepository = ({ repository, mirror }: ClientRecord): string | undefined
 
 /** @param hasEntries whether a project has ever shared anything */
 export async function chooseProject(
+  info: ProjectInfo,
+  clients: ClientDirectory,
+  hasEntries: (project: string) => Promise<boolean>,
+  newcomer: Newcomer | undefined,
+): Promise<string> {
+  try {
+    return await requireFreeProject(info, clients, hasEntries, newcomer);
+  } catch (error) {
+    if (!(error instanceof ProjectTakenError) || newcomer?.fallbackName === undefined) throw error;
+    return requireFreeProject({ ...info, defaultName: newcomer.fallbackName }, clients, hasEntries, newcomer);
+  }
+}
+
+async function requireFreeProject(
   { repositories, recordedName, defaultName, isCopy }: ProjectInfo,
   clients: ClientDirectory,
   hasEntries: (project: string) => Promise<boolean>,
@@ -62,7 +80,8 @@ export async function chooseProject(
     const advice = `If it has moved, pass --project ${project}. If it is a fork, pass another name.`;
     throw askForProject(`It has the same history as ${project}, which is already mirrored.`, advice);
   }
-  if (mirror !== undefined) throw askForProject(`${project} already has another mirror.`);
+  if (mirror !== undefined || newcomer?.isPlanned(project) === true)
+    throw askForProject(`${project} already has another mirror.`);
   if (!isFree(project)) throw askForProject(`${project} is the name of another repository.`);
   if (usedNames.includes(project)) return project;
   if (records.some((record) => record.project === project && record.repository !== undefined))

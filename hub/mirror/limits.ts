@@ -13,6 +13,10 @@ const MAX_QUIET_INTERVAL_MS = 5 * CHECK_INTERVAL_MS;
 export const getQuietIntervalMs = (mirrorCount: number): number =>
   Math.min(MAX_QUIET_INTERVAL_MS, CHECK_INTERVAL_MS * Math.max(1, mirrorCount / CHECKS_PER_INTERVAL));
 
+/** How long the hub leaves a server alone after Git has reached its rate limit. */
+export const MIN_BACKOFF_MS = 5 * 60_000;
+export const MAX_BACKOFF_MS = 60 * 60_000;
+
 export const CHECK_TIMEOUT_MS = 30_000;
 export const FETCH_TIMEOUT_MS = 10 * 60_000;
 export const READ_TIMEOUT_MS = 3 * 60_000;

@@ -10,7 +10,7 @@ export interface BranchTip {
 
 export interface Remote {
   readonly url: string;
-  /** An organization's token, or '' if it has none. Otherwise, Git uses the credentials of the hub's user. */
+  /** An organization's token, or '' for no credentials at all. Otherwise, Git uses the credentials of the hub's user. */
   readonly token?: string | undefined;
 }
 

@@ -18,7 +18,10 @@ export const createAction =
     });
 
 export const createMirrorActions = (service: MirrorService): Readonly<Record<string, ControlAction>> => ({
-  mirror_preview: createAction(previewRequestSchema, (request) => service.preview(request)),
+  mirror_preview: createAction(previewRequestSchema, (request) => {
+    service.context.process.backoff.reset();
+    return service.preview(request);
+  }),
   mirror_discard: createAction(previewRequestSchema, (request) => service.discard(request).then(() => ({}))),
   mirror_add: createAction(mirrorSettingsSchema, async (settings) => ({ mirrors: await service.add(settings) })),
   mirror_allow: createAction(inProjectSchema.extend({ id: z.string(), key: z.string() }), async (held) => ({

@@ -5,8 +5,18 @@ import { getErrorMessage, HubError } from '../../core/base/errors';
 import { formatSeconds } from '../../core/base/program-io';
 import { withTimeout } from '../../core/machine/deadline';
 import { type Env, isWindows } from '../../core/machine/files/platform';
+import { GitBackoff } from './git-backoff';
 import { CHECK_TIMEOUT_MS, FETCH_TIMEOUT_MS, READ_TIMEOUT_MS } from './limits';
-import type { Call, CallName, CallOutcome, CallRequest, CallResult, HubMessage, ProcessMessage } from './messages';
+import type {
+  Call,
+  CallName,
+  CallOutcome,
+  CallRequest,
+  CallResult,
+  HubMessage,
+  ProcessMessage,
+  Remote,
+} from './messages';
 import { Slots } from './slots';
 
 /** A process that takes this long to cancel a call or to exit is hung. */
@@ -45,6 +55,7 @@ interface Child {
 }
 
 export class MirrorProcess {
+  readonly backoff = new GitBackoff();
   private child: Child | undefined;
   private callCount = 0;
   /** A server that hangs costs nothing, so its call gives up the slot after a moment. */
@@ -59,8 +70,10 @@ export class MirrorProcess {
     const { timeoutMs, problem } = TIME_LIMITS[name];
     const createTimeoutError = (): HubError => new HubError('timeout', `${problem} ${formatSeconds(timeoutMs)}.`);
     const send = (limitedSignal: AbortSignal): Promise<unknown> => this.send({ name, request } as Call, limitedSignal);
-    const slots = TIME_LIMITS[name] === READ_LIMIT ? this.readSlots : this.networkSlots;
-    return slots.run(() => withTimeout(timeoutMs, createTimeoutError, signal, send)) as Promise<CallResult<Name>>;
+    const run = (): Promise<CallResult<Name>> =>
+      withTimeout(timeoutMs, createTimeoutError, signal, send) as Promise<CallResult<Name>>;
+    if (TIME_LIMITS[name] === READ_LIMIT) return this.readSlots.run(run);
+    return this.networkSlots.run(() => this.backoff.run(request as Remote, run));
   }
 
   /** Ends the process. A later call starts another one. */

@@ -11,7 +11,7 @@ export const describeRestore = (subject: string): CallFailure => ({
 export const PAUSE_REASONS: Readonly<Record<Pause, string>> = {
   missing: "was deleted or moved, or the token can't see it",
   private: 'is private',
-  excluded: 'no longer matches --include and --exclude',
+  excluded: 'no longer matches --include and --exclude, or is a fork',
 };
 
 export function describePause({ project, paused, member }: StoredMirror): CallFailure | undefined {

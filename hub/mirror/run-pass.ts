@@ -107,9 +107,9 @@ export async function runPass(
   const request = { ...tip, ...(await getRemote(context, mirror)), clone };
   return retryWithNewClone(clone, async () => {
     const { commit } = await process.call('fetch', request, signal).catch(onHubError(delayNextFetch));
-    const lastCommit = findLastCommit(context, project);
-    if (member !== undefined && commit !== lastCommit)
-      await organizations.verify(url, member, lastCommit === undefined, signal);
+    // A fetch without credentials proves that the repository is public, and a host allows few API requests without them.
+    if (member !== undefined && request.token !== '' && commit !== findLastCommit(context, project))
+      await organizations.verify(url, member, signal);
     return publishClone(context, mirror, commit, signal);
   });
 }

@@ -41,6 +41,15 @@ story(`a Gitea organization${FORGE_HINT}`, function () {
     await push(name, files);
   }
 
+  /** Five in a row are enough to leave one page of the list empty. */
+  async function createUnreadable(): Promise<void> {
+    const teams = await gitea.api<{ id: number; name: string }[]>('operator', 'GET /orgs/acme/teams');
+    const { id, name } = teams.find((team) => team.name === 'writers') ?? assert.fail();
+    await gitea.api('operator', `PATCH /teams/${id}`, { name, permission: 'write', includes_all_repositories: false });
+    for (let number = 1; number <= 5; number++) await gitea.createRepository(`board-${number}`);
+    assert.equal((await gitea.request('bot', 'GET /repos/acme/board-1')).status, 404);
+  }
+
   async function read(): Promise<string[]> {
     await reader.print('sync');
     const { entries } = await reader.json<{ entries: { origin: string; title: string; archived?: true }[] }>('list');
@@ -68,7 +77,7 @@ story(`a Gitea organization${FORGE_HINT}`, function () {
     removeTempDirs();
   });
 
-  it('is mirrored with one command', async () => {
+  it("is mirrored with one command, although the token can't read some repositories", async () => {
     for (const name of ['shop', 'billing', 'legacy']) await create(name, withRecord(`Build ${name}`));
     await create('payroll', withRecord('Pay monthly'), true);
     await create('site', { 'blog/0001-hello.md': '# Hello\n' });
@@ -76,14 +85,19 @@ story(`a Gitea organization${FORGE_HINT}`, function () {
     await gitea.createRepository('empty', false);
     await gitea.api('operator', 'POST /repos/acme/shop/forks', {});
     await gitea.api('operator', 'POST /repos/operator/shop/forks', { organization: 'acme', name: 'shop-fork' });
+    await createUnreadable();
     await saveNewToken('hub');
     const { stderr } = succeeded(await mirror('--org', `${gitea.url}/acme`, '--token-file', tokenFile, '--yes'));
     assert.match(stderr, /Found: 8 repositories[^]*Left out: 3 without records or .context, 1 private .*, 1 fork\n/);
+    assert.match(stderr, /Not listed: 5 repositories that the hub can't read/);
+    assert.doesNotMatch(stderr, /sign-in/);
     assert.deepEqual(await read(), ['billing: Build billing', 'legacy: Build legacy', 'shop: Build shop']);
   });
 
   it('follows a creation, a first record, a rename and an archive', async () => {
-    await create('mobile', withRecord('Use Swift'));
+    await gitea.createRepository('mobile', false);
+    await gitea.api('operator', 'PUT /repos/acme/mobile/teams/writers');
+    await push('mobile', withRecord('Use Swift'));
     await push('tools', withRecord('Use Go'));
     await push('shop', withRecord('Use a queue', 2));
     await edit('shop', { name: 'store' });
@@ -125,5 +139,15 @@ story(`a Gitea organization${FORGE_HINT}`, function () {
     await saveNewToken('next');
     succeeded(await mirror('--now'));
     await expectHealthy(hub);
+  });
+
+  it('reports its new name, under which it keeps its projects', async () => {
+    const entries = await read();
+    await gitea.api('operator', 'POST /orgs/acme/rename', { new_name: 'apex' });
+    assert.match((await mirror('--now')).stdout, /acme was renamed to http:\S+\/apex/);
+    await mirror('--org', `${gitea.url}/apex`, '--token-file', tokenFile, '--yes');
+    assert.match(succeeded(await mirror('--remove', `${gitea.url}/acme`)).stdout, /removed 0 mirrors/);
+    succeeded(await mirror('--now'));
+    assert.deepEqual(await read(), entries);
   });
 });

@@ -1,8 +1,9 @@
 /** Asks a code host about an organization. */
 import { HubError, onHubError } from '../../../core/base/errors';
+import { shellCommand } from '../../../core/base/shell-quote';
 import { ApiClient } from '../../../core/machine/api-client';
 import type { Organization } from '../../data-dir/organization-list';
-import { isBelow } from './address';
+import { isBelow, isSameAddress } from './address';
 import { type HostedRepository, HOSTS, isGitHubCloud } from './hosts';
 
 export type Location = Pick<Organization, 'url' | 'host' | 'serverUrl'>;
@@ -11,6 +12,23 @@ export interface Repository extends HostedRepository {
   /** Its path within the organization. */
   readonly name: string;
 }
+
+export interface Listing {
+  readonly repositories: readonly Repository[];
+  /** How many more the host has counted, which the account can't see. */
+  readonly hiddenCount: number;
+}
+
+interface HostList {
+  readonly listed: ReadonlyMap<number, HostedRepository>;
+  /** 0 if the host doesn't count them. */
+  readonly total: number;
+}
+
+/** Whether anyone can read the repositories that a server calls public. */
+export type PublicAccess = 'open' | 'sign_in' | 'unknown';
+
+const ACCESS_TIMEOUT_MS = 10_000;
 
 const createPartialError = (detail: string): HubError =>
   new HubError('unreachable', `The list of repositories is incomplete (${detail}), so nothing was changed.`);
@@ -58,12 +76,15 @@ export class HostClient {
    * @param known the names of the mirrored repositories by ID. If one is missing, the host must confirm that.
    * @throws HubError if the list is empty or incomplete
    */
-  async listRepositories(known: ReadonlyMap<number, string>): Promise<readonly Repository[]> {
-    // Gitea lists the last changed repository first, so a push between two pages is enough to miss one.
-    const listed = (await this.readList()) ?? (await this.readList());
-    if (listed === undefined) throw createPartialError('it has fewer than the host has counted');
+  async listRepositories(known: ReadonlyMap<number, string>): Promise<Listing> {
+    const explainDenial = async (error: HubError): Promise<never> => {
+      await this.requireSameName();
+      throw error;
+    };
+    const { listed, total } = await this.readWholeList().catch(onHubError(explainDenial, 'forbidden'));
     const repositories = [...listed.values()].flatMap((repository) => this.addName(repository));
     if (repositories.length === 0) {
+      await this.requireSameName();
       throw new HubError('bad_data', `${this.location.url} lists no repositories, so nothing was changed.`, {
         advice:
           this.token === ''
@@ -74,11 +95,33 @@ export class HostClient {
     for (const [id, name] of known)
       if (!listed.has(id) && (await this.findRepository(id, name)) !== undefined)
         throw createPartialError(`it lacks ${name}`);
-    return repositories.sort((a, b) => a.id - b.id);
+    return { repositories: repositories.sort((a, b) => a.id - b.id), hiddenCount: Math.max(0, total - listed.size) };
   }
 
-  /** @returns undefined if the host has counted more repositories than it has listed */
-  private async readList(): Promise<ReadonlyMap<number, HostedRepository> | undefined> {
+  /** After a rename, GitHub no longer knows the old name, while GitLab and Gitea lead to the new one. */
+  private async requireSameName(): Promise<void> {
+    const { url, serverUrl } = this.location;
+    const name = await this.findName();
+    if (name !== undefined && isSameAddress(name, this.name)) return;
+    const change =
+      name === undefined ? 'renamed or deleted, or the hub can no longer see it' : `renamed to ${serverUrl}/${name}`;
+    throw new HubError('config', `${url} was ${change}, so nothing was changed.`, {
+      advice: `To keep its projects after a rename, add the new address with --org and the same options. Then run: ${shellCommand`ctx hub mirror --remove ${url}`}`,
+    });
+  }
+
+  private async readWholeList(): Promise<HostList> {
+    const first = await this.readList();
+    if (first.listed.size >= first.total) return first;
+    // Gitea lists the last changed repository first, so a push between two pages is enough to miss one.
+    const second = await this.readList();
+    if (second.listed.size >= second.total) return second;
+    if (HOSTS[this.location.host].countsHidden !== true)
+      throw createPartialError('it has fewer than the host has counted');
+    return { listed: new Map([...first.listed, ...second.listed]), total: second.total };
+  }
+
+  private async readList(): Promise<HostList> {
     const { getOrganizationRoute, listRoute, repositorySchema } = HOSTS[this.location.host];
     const route = getOrganizationRoute(this.name) + listRoute;
     const repositories = new Map<number, HostedRepository>();
@@ -87,13 +130,29 @@ export class HostClient {
       for (const repository of items) repositories.set(repository.id, repository);
       expectedCount = total;
     }
-    return repositories.size < expectedCount ? undefined : repositories;
+    return { listed: repositories, total: expectedCount || 0 };
   }
 
   private addName(repository: HostedRepository): readonly Repository[] {
     return isBelow(repository.path, this.name) && repository.isDeleted !== true
       ? [{ ...repository, name: repository.path.slice(this.name.length + 1) }]
       : [];
+  }
+}
+
+/** Asks for a public repository without the token. A server that requires sign-in rejects that, or sends its login page. */
+export async function checkPublicAccess(
+  location: Location,
+  { id, name }: Repository,
+  signal: AbortSignal,
+): Promise<PublicAccess> {
+  if (location.serverUrl === 'https://github.com') return 'open';
+  const client = new HostClient(location, '', AbortSignal.any([signal, AbortSignal.timeout(ACCESS_TIMEOUT_MS)]));
+  try {
+    return (await client.findRepository(id, name)) === undefined ? 'sign_in' : 'open';
+  } catch (error) {
+    signal.throwIfAborted();
+    return error instanceof HubError && ['forbidden', 'bad_data'].includes(error.code) ? 'sign_in' : 'unknown';
   }
 }
 

@@ -13,6 +13,8 @@ export interface HostedRepository {
   readonly isFork: boolean;
   /** GitLab keeps a deleted project in the list for some days. */
   readonly isDeleted?: boolean;
+  /** GitLab also lists a project whose code the account can't read. */
+  readonly isUnreadable?: boolean;
 }
 
 interface HostApi {
@@ -23,6 +25,8 @@ interface HostApi {
   readonly nameSchema: z.ZodType<string>;
   /** Follows the organization's route. The oldest come first, so that a new repository doesn't shift the pages. */
   readonly listRoute: string;
+  /** Whether the list's count includes the repositories that the account can't see. */
+  readonly countsHidden?: boolean;
   readonly getRepositoryRoute: (repository: Pick<HostedRepository, 'id' | 'path'>) => string;
   readonly repositorySchema: z.ZodType<HostedRepository>;
 }
@@ -37,6 +41,9 @@ const branchSchema = z
   .transform((name) => (name === '' || name === null ? undefined : name));
 
 const commonFields = { id: z.number(), default_branch: branchSchema, archived: z.boolean().default(false) };
+
+/** GitHub doesn't mark a security advisory's temporary private fork as a fork. It holds an undisclosed fix. */
+const ADVISORY_FORK = /-ghsa(?:-[a-z\d]{4}){3}(?:-\d+)?$/i;
 
 /** Gitea's API follows GitHub's. In Gitea, a repository is only as public as its owner. */
 const restRepositorySchema = z
@@ -54,13 +61,16 @@ const restRepositorySchema = z
     defaultBranch: fields.default_branch,
     isPrivate: fields.private || fields.visibility !== 'public' || fields.owner.visibility !== 'public',
     isArchived: fields.archived,
-    isFork: fields.fork,
+    isFork: fields.fork || (fields.private && ADVISORY_FORK.test(fields.full_name)),
   }));
 
 /** Without a token, GitLab lists only public projects, and may leave out fields. */
 const gitLabProjectSchema = z
   .object({
     ...commonFields,
+    // GitLab omits this if the account can't read the code. For an empty repository, it may be null.
+    default_branch: z.string().nullish(),
+    empty_repo: z.boolean().optional(),
     path_with_namespace: pathSchema,
     visibility: z.string().default('public'),
     repository_access_level: z.string().default('enabled'),
@@ -70,7 +80,12 @@ const gitLabProjectSchema = z
   .transform((fields) => ({
     id: fields.id,
     path: fields.path_with_namespace,
-    defaultBranch: fields.repository_access_level === 'disabled' ? undefined : fields.default_branch,
+    defaultBranch:
+      fields.repository_access_level === 'disabled' ? undefined : branchSchema.parse(fields.default_branch),
+    isUnreadable:
+      fields.repository_access_level !== 'disabled' &&
+      !fields.default_branch &&
+      !(fields.empty_repo ?? fields.default_branch !== undefined),
     isPrivate: fields.visibility !== 'public' || fields.repository_access_level === 'private',
     isArchived: fields.archived,
     isFork: Boolean(fields.forked_from_project),
@@ -93,6 +108,7 @@ export const HOSTS: Readonly<Record<Organization['host'], HostApi>> = {
     pageSizeParameter: 'limit',
     nameSchema: z.object({ username: pathSchema }).transform(({ username }) => username),
     listRoute: '/repos',
+    countsHidden: true,
   },
   gitlab: {
     getApiUrl: (serverUrl) => `${serverUrl}/api/v4`,

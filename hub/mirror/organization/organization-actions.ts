@@ -25,6 +25,7 @@ export function createOrganizationActions(
   return {
     mirror_list: createAction(noSchema, async () => withOrganizations(await mirrors.list())),
     mirror_update: createAction(noSchema, async () => {
+      mirrors.context.process.backoff.reset();
       const earlierPasses = new Set(mirrors.passes.listPasses());
       await organizations.update();
       return withOrganizations(await mirrors.update(undefined, earlierPasses));

@@ -12,6 +12,7 @@ import type { MirrorService } from '../mirror-service';
 import { isArchived, toCallFailure, toHubError } from '../pass-context';
 import { describeRestore } from '../pauses';
 import { applyPlan } from './apply';
+import { checkPublicAccess, type PublicAccess } from './host-client';
 import type { Organizations } from './organizations';
 import { type Finding, type OrganizationPlan, planOrganization } from './plan';
 import { Progress } from './progress';
@@ -20,7 +21,7 @@ import { type OrganizationRequest, resolveSettings } from './settings';
 /** The pause before a listing that comes early, because one has failed or a mirror has. */
 const RETRY_MS = 5 * CHECK_INTERVAL_MS;
 
-type Outcome = Pick<OrganizationPlan, 'repositoryCount' | 'leftOut' | 'problems' | 'unusedGlobs'> & {
+type Outcome = Pick<OrganizationPlan, 'repositoryCount' | 'hiddenCount' | 'leftOut' | 'problems' | 'unusedGlobs'> & {
   readonly checkedAt: string;
 };
 
@@ -34,6 +35,8 @@ export interface OrganizationStatus {
 
 export interface OrganizationPreview extends Omit<OrganizationPlan, 'selection'> {
   readonly planId: string;
+  /** Set if the organization has a token and public repositories. */
+  readonly publicAccess?: PublicAccess | undefined;
 }
 
 /** What has happened to an organization since the hub started. */
@@ -89,10 +92,13 @@ export class OrganizationService {
 
   preview(request: OrganizationRequest): Promise<OrganizationPreview> {
     return this.enqueue(async () => {
+      this.mirrors.context.process.backoff.reset();
       const organization = await resolveSettings(this.organizations, request, this.closing.signal);
       this.pending = { ...(await this.plan(organization, true)), planId: randomUUID() };
-      const { selection: _, ...preview } = this.pending;
-      return preview;
+      const { selection, ...preview } = this.pending;
+      const example = selection.find(({ isPrivate }) => !isPrivate);
+      if (example === undefined || organization.tokenFile === undefined) return preview;
+      return { ...preview, publicAccess: await checkPublicAccess(organization, example, this.closing.signal) };
     });
   }
 
@@ -179,7 +185,7 @@ export class OrganizationService {
   }
 
   private async apply(plan: OrganizationPlan): Promise<void> {
-    const { organization, selection, repositoryCount, leftOut, unusedGlobs, changes, additions } = plan;
+    const { organization, selection, repositoryCount, hiddenCount, leftOut, unusedGlobs, changes, additions } = plan;
     const { url } = organization;
     // A waiting preview would repeat or undo these changes.
     if (changes.length + additions.length > 0 && this.pending?.organization.url === url) this.pending = undefined;
@@ -201,8 +207,8 @@ export class OrganizationService {
     for (const { name, message } of problems)
       if (!knownProblems.has(name)) this.log.warn({ repository: name }, `repository not mirrored: ${message}`);
     this.activities.set(url, {
-      outcome: { repositoryCount, leftOut, problems, unusedGlobs, checkedAt: new Date().toISOString() },
-      dueAtMs: performance.now() + HOUR_MS,
+      outcome: { repositoryCount, hiddenCount, leftOut, problems, unusedGlobs, checkedAt: new Date().toISOString() },
+      dueAtMs: performance.now() + (problems.some(({ code }) => code === 'rate_limited') ? RETRY_MS : HOUR_MS),
       retryAtMs: performance.now() + RETRY_MS,
       failingProjects: new Set(this.listFailingProjects(url)),
     });

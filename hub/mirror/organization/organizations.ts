@@ -45,10 +45,8 @@ export class Organizations implements OrganizationAccess {
   }
 
   /** Git may still read a repository that has turned private, or another one at its address, before the next listing. */
-  async verify(url: string, member: Membership, isFirstPass: boolean, signal: AbortSignal): Promise<void> {
+  async verify(url: string, member: Membership, signal: AbortSignal): Promise<void> {
     const organization = await this.require(member);
-    // Without a token, a host allows too few requests to repeat what the listing has just said.
-    if (isFirstPass && organization.tokenFile === undefined) return;
     const client = new HostClient(organization, await this.readToken(member), signal);
     const name = getRepositoryName(organization, url);
     const repository = await client.findRepository(member.id, name);

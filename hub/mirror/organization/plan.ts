@@ -1,9 +1,7 @@
 /** Works out what following an organization would change. It changes nothing but private clones. */
-import path from 'node:path';
 import { type ErrorCode, HubError } from '../../../core/base/errors';
 import { shellCommand } from '../../../core/base/shell-quote';
 import { pluralize } from '../../../core/base/units';
-import { toProjectName } from '../../../core/entry/entry';
 import type { Organization } from '../../data-dir/organization-list';
 import { ProjectTakenError } from '../choose-project';
 import type { MirrorService } from '../mirror-service';
@@ -18,8 +16,9 @@ import {
   type Omission,
   planMemberChange,
 } from './compare';
-import { HostClient, type Repository } from './host-client';
+import { HostClient, type Listing, type Repository } from './host-client';
 import type { Progress } from './progress';
+import { ProjectNames } from './project-names';
 import { surveyRepository, type SurveyResult } from './survey';
 import { readTokenFile } from './token-file';
 
@@ -39,6 +38,8 @@ export interface Addition {
 export interface OrganizationPlan {
   readonly organization: Organization;
   readonly repositoryCount: number;
+  /** How many more the host counts, but doesn't list. A hub of 0.8.0 leaves it out. */
+  readonly hiddenCount?: number | undefined;
   /** The repositories that its settings allow. */
   readonly selection: readonly Repository[];
   readonly additions: readonly Addition[];
@@ -55,6 +56,9 @@ export interface Finding {
   readonly problem?: RepositoryProblem;
 }
 
+/** Undefined if the repository has nothing to publish. */
+type Outcome = MirrorPreview | RepositoryProblem | undefined;
+
 export interface PlanOptions {
   /** Whether an operator confirms the plan. */
   readonly isRequested: boolean;
@@ -64,7 +68,10 @@ export interface PlanOptions {
   readonly signal: AbortSignal;
 }
 
-const getDefaultProject = ({ name }: Repository): string => toProjectName(path.posix.basename(name));
+const describeUnreadable = (token: string): string =>
+  token === ''
+    ? "Its code isn't public, or it has no repository. To read it, pass --token-file and --private."
+    : "The token can't read its code. Give the token's account the Reporter role, or leave it out with --exclude.";
 
 export function describeFailure(organization: Organization, name: string, error: unknown): RepositoryProblem {
   const { code, message } = toHubError(error);
@@ -92,7 +99,7 @@ class Planner {
 
   async plan(): Promise<OrganizationPlan> {
     const { organization, options } = this;
-    const repositories = await this.listRepositories();
+    const { repositories, hiddenCount } = await this.listRepositories();
     const unusedGlobs = listUnusedGlobs(organization, repositories);
     const { include } = organization;
     if (options.isRequested && include.length > 0 && include.every((glob) => unusedGlobs.includes(glob)))
@@ -120,29 +127,22 @@ class Planner {
       empty: [],
       removed: [],
     };
-    const orphans = await this.listOrphans();
+    const projects = new Set(pairs.flatMap(({ mirror, repository }) => (repository ? mirror.project : [])));
+    const names = new ProjectNames(organization.url, repositories, projects, await this.listOrphans());
     const newcomers = repositories.filter((repository) => {
       if (mirrored.has(repository)) return false;
-      const isRemoved = organization.mirroredIds.includes(repository.id) && !orphans.has(getDefaultProject(repository));
+      const isRemoved = organization.mirroredIds.includes(repository.id) && names.findOrphan(repository) === undefined;
       const reason = findOmission(repository) ?? (isRemoved ? 'removed' : undefined);
       if (reason !== undefined) leftOut[reason].push(repository.name);
       return reason === undefined;
     });
-    const reservedNames = new Set([
-      ...repositories.map(getDefaultProject),
-      ...pairs.flatMap(({ mirror, repository }) => (repository === undefined ? [] : mirror.project)),
-    ]);
-    const outcomes = await options.progress.map(newcomers, (repository) =>
-      this.examine(repository, reservedNames, orphans).catch((error: unknown) =>
-        describeFailure(organization, repository.name, error),
-      ),
-    );
+    const outcomes = await this.examineAll(newcomers, names);
     options.signal.throwIfAborted();
 
     const additions = new Map<string, Addition>();
     const problems: RepositoryProblem[] = [];
-    for (const [index, repository] of newcomers.entries()) {
-      const outcome = outcomes[index];
+    for (const repository of newcomers) {
+      const outcome = outcomes.get(repository);
       if (outcome === undefined) leftOut.empty.push(repository.name);
       else if (!('settings' in outcome)) problems.push(outcome);
       else if (!additions.has(outcome.settings.project))
@@ -153,6 +153,7 @@ class Planner {
     return {
       organization,
       repositoryCount: repositories.length,
+      hiddenCount,
       selection,
       additions: [...additions.values()],
       changes,
@@ -162,7 +163,7 @@ class Planner {
     };
   }
 
-  private listRepositories(): Promise<readonly Repository[]> {
+  private listRepositories(): Promise<Listing> {
     const { organization } = this;
     const known = this.mirrors.context.mirrors.all.flatMap(({ url, member }) =>
       member?.organization === organization.url && member.pause !== 'missing'
@@ -182,15 +183,29 @@ class Planner {
     );
   }
 
-  /** @returns undefined if the repository has nothing to publish */
-  private async examine(
-    repository: Repository,
-    reservedNames: ReadonlySet<string>,
-    orphans: ReadonlySet<string>,
-  ): Promise<MirrorPreview | RepositoryProblem | undefined> {
+  private async examineAll(
+    repositories: readonly Repository[],
+    names: ProjectNames,
+  ): Promise<ReadonlyMap<Repository, Outcome>> {
+    const { organization } = this;
+    const { findings, progress } = this.options;
+    // Those that had no records come last, or a rate limit would stop every listing at the same repository.
+    const getRank = ({ name }: Repository): number =>
+      Number(findings.get(getCloneUrl(organization, name))?.survey.isProject === false);
+    const sorted = [...repositories].sort((a, b) => getRank(a) - getRank(b));
+    const outcomes = await progress.map(sorted, (repository) =>
+      names
+        .enqueue(repository, () => this.examine(repository, names))
+        .catch((error: unknown) => describeFailure(organization, repository.name, error)),
+    );
+    return new Map(sorted.map((repository, index) => [repository, outcomes[index]]));
+  }
+
+  private async examine(repository: Repository, names: ProjectNames): Promise<Outcome> {
     const { mirrors, organization, token } = this;
     const { findings, isRequested, signal } = this.options;
     const { id, name, defaultBranch } = repository;
+    if (repository.isUnreadable === true) return { name, message: describeUnreadable(token) };
     if (defaultBranch === undefined) return undefined;
     const url = getCloneUrl(organization, name);
     const previous = findings.get(url);
@@ -203,14 +218,11 @@ class Planner {
       // The address was another repository's until that was renamed or deleted.
       const namesake = mirrors.context.mirrors.all.find((mirror) => isSameAddress(mirror.url, url));
       if (namesake !== undefined) throw createTakenError(namesake.project);
-      const project = getDefaultProject(repository);
-      const request = { url, folder: '', ...(orphans.has(project) && { project, continues: true }) };
+      const project = names.findOrphan(repository);
+      const request = { url, folder: '', ...(project !== undefined && { project, continues: true }) };
       const member = { organization: organization.url, id };
-      const preview = await mirrors.preview(request, {
-        member,
-        token,
-        isReserved: (other) => reservedNames.has(other),
-      });
+      const preview = await mirrors.preview(request, { member, token, ...names.getChoices(repository) });
+      names.planned.add(preview.settings.project);
       const loss = isRequested ? undefined : describeLoss(preview);
       if (loss === undefined) return preview;
       const problem = {

@@ -122,7 +122,8 @@ export async function fetchBranch(
     return await download(request, signal, maxBytes);
   } catch (error) {
     const mayRetry = hadClone && error instanceof HubError && ['unreachable', 'too_large'].includes(error.code);
-    const isIntact = mayRetry && CONNECTION_FAILURE.test(error.problem);
+    const isLimited = hadClone && error instanceof HubError && error.code === 'rate_limited';
+    const isIntact = isLimited || (mayRetry && CONNECTION_FAILURE.test(error.problem));
     await (isIntact ? removePartialPacks(clone) : removeClone(clone));
     if (isIntact || !mayRetry) throw error;
     return fetchBranch(request, signal, maxBytes);

@@ -9,6 +9,7 @@ import { addGitSettings, encodeGitLogin, getGitAuthSettings } from '../../../cor
 import type { Env } from '../../../core/machine/files/platform';
 import { MIB } from '../limits';
 import type { Remote } from '../messages';
+import { createAnonymousEnv } from './anonymous-git';
 
 /** The hub cancels a call long before this. */
 const TIMEOUT_MS = 60 * 60_000;
@@ -16,7 +17,11 @@ const MAX_OUTPUT_BYTES = 16 * MIB;
 
 /** GitHub needs this name for an app's token. GitLab and Gitea accept any. */
 const GIT_USER = 'x-access-token';
-const TOKEN_ADVICE = "Check that the organization's token is valid, and can read the repository's contents.";
+const TOKEN_ADVICE =
+  "Check that the organization's token is valid, and can read the repository's contents. A token needs Git 2.31 or later.";
+const ANONYMOUS_ADVICE =
+  'The repository may have been renamed, deleted or made private. Without --token-file, the hub reads only public ones.';
+const MOVED_ADVICE = 'The repository or its organization may have been renamed, deleted or made private.';
 
 /**
  * After one 401, Git tells its credential helpers to erase the token, and nobody is there to type it again. This helper
@@ -51,6 +56,8 @@ const GIT_VARIABLES = {
 };
 
 const ACCESS_DENIED = /permission denied \(|could not read (?:username|password)|authentication failed|error: 40[13]/i;
+const MOVED = /repository .*not found|error: 30[1278]/i;
+const RATE_LIMITED = /(?:error:|HTTP) 429|^remote:.*(?:rate limit|too many requests)|^fatal: rate limited/im;
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/host key/i, "Add the server's host key to ~/.ssh/known_hosts of the hub's user."],
   [/cannot run ssh|ssh: (?:command )?not found/i, "Install an SSH client on the hub's machine."],
@@ -66,6 +73,12 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/resolve|connect/i, "Check the address, and that the hub's machine can reach it."],
 ];
 
+function findAdvice(stderr: string, token: string | undefined): string | undefined {
+  if (token !== undefined && ACCESS_DENIED.test(stderr)) return token === '' ? ANONYMOUS_ADVICE : TOKEN_ADVICE;
+  if (token !== undefined && MOVED.test(stderr)) return MOVED_ADVICE;
+  return ADVICE.find(([pattern]) => pattern.test(stderr))?.[1];
+}
+
 function createGitError(stderr: string, token: string | undefined): HubError {
   const secrets = token ? [token, encodeGitLogin(GIT_USER, token)] : [];
   const lines = secrets
@@ -73,10 +86,8 @@ function createGitError(stderr: string, token: string | undefined): HubError {
     .split('\n')
     .filter((line) => !/^(?:Please make sure|and the repository exists|hint:)/.test(line));
   const reason = toSingleLine(hideLogins([...new Set(lines)].join(' ')), 400).replace(/\.?$/, '.');
-  const advice =
-    token !== undefined && ACCESS_DENIED.test(stderr)
-      ? TOKEN_ADVICE
-      : ADVICE.find(([pattern]) => pattern.test(stderr))?.[1];
+  if (RATE_LIMITED.test(stderr)) return new HubError('rate_limited', `Git failed: ${reason}`);
+  const advice = findAdvice(stderr, token);
   return new HubError('unreachable', `Git failed: ${reason}`, advice === undefined ? {} : { advice });
 }
 
@@ -111,10 +122,13 @@ export async function runGit(
   return stdout.toString();
 }
 
-/** Git would send the header to the target of a redirect too, so it follows none. */
-function addToken(url: string, token: string): Env {
+/** Git would send an organization's token to the target of a redirect too, so it follows none. */
+async function createRemoteEnv(cwd: string, { url, token }: Remote, signal: AbortSignal): Promise<Env> {
+  if (token === undefined) return process.env;
+  const env =
+    token === '' ? createAnonymousEnv(await runGit(cwd, ['config', '--list', '--null'], signal), cwd) : process.env;
   const server = { serverUrl: new URL(url).origin, gitUser: GIT_USER };
-  return addGitSettings(process.env, [...getGitAuthSettings(server, token), [`http.${url}.followRedirects`, 'false']]);
+  return addGitSettings(env, [...getGitAuthSettings(server, token), [`http.${url}.followRedirects`, 'false']]);
 }
 
 /** The addresses whose certificate authority is only in the system's folder of certificates. */
@@ -136,13 +150,18 @@ export async function runRemoteGit(
 ): Promise<string> {
   const helpers = ['', ...(token === undefined ? [KEEPING_HELPER] : [])];
   const allArgs = [...helpers.flatMap((helper) => ['-c', `credential.helper=${helper}`]), ...args];
-  const baseEnv = token === undefined ? process.env : addToken(url, token);
+  const baseEnv = await createRemoteEnv(cwd, { url, token }, signal);
   const run = (env: Env): Promise<string> => runGit(cwd, allArgs, signal, { env, input, token });
   if (!url.startsWith('https:') || urlsNeedingCaFolder.has(url)) return run(baseEnv);
   try {
     return await run({ ...baseEnv, GIT_SSL_CAPATH: cwd });
   } catch (error) {
-    if (!(error instanceof HubError) || !/certificate|ssl|tls|\bCA\b/i.test(error.problem)) throw error;
+    if (
+      !(error instanceof HubError) ||
+      error.code === 'rate_limited' ||
+      !/certificate|ssl|tls|\bCA\b/i.test(error.problem)
+    )
+      throw error;
     const output = await run(baseEnv);
     urlsNeedingCaFolder.add(url);
     return output;

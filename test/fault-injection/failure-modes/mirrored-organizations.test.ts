@@ -32,6 +32,7 @@ function setUp(kind: 'github' | 'gitlab') {
   const world = {
     acme,
     tokenFile,
+    home: tempDir('ctx-home'),
     token: acme.createToken(),
     hub: undefined as unknown as HubProcess,
     clock: undefined as unknown as RemoteClock,
@@ -45,7 +46,7 @@ function setUp(kind: 'github' | 'gitlab') {
         .join(', '),
     async start(dataDir = path.join(tempDir('ctx-hub'), 'data')): Promise<void> {
       world.clock = new RemoteClock();
-      world.hub = await startHub({ dataDir, env: world.clock.env });
+      world.hub = await startHub({ dataDir, env: { ...world.clock.env, HOME: world.home } });
     },
   };
   // As Windows PowerShell saves it.
@@ -77,6 +78,7 @@ story('a GitHub organization', () => {
     acme.create('notes', { '.context/DECISIONS.md': '# Decisions\n' });
     acme.create('payroll', withRecord('Pay monthly'), { visibility: 'internal' });
     acme.create('react', withRecord('Use hooks'), { isFork: true });
+    acme.create('shop-ghsa-2c3f-4g5h-6j7m', withRecord('Fix the exploit'), { visibility: 'private' });
     acme.create('Sandbox-1', withRecord('Try things'));
     acme.create('search', withRecord('Use Lucene'));
     const stranger = newUpstream('search');
@@ -99,7 +101,8 @@ story('a GitHub organization', () => {
     );
     assert.deepEqual([code, logOf(hub), await readStates()], [64, [], '']);
     assert.match(stderr, /To mirror: 3\n +shop: 1 decision record\n +legacy: 1 decision record, archived\n +notes/);
-    assert.match(stderr, /Left out: 101 without records or .context, 1 private .*, 1 fork, 1 by --include/);
+    assert.match(stderr, /Left out: 101 without records or .context, 1 private .*, 2 forks, 1 by --include/);
+    assert.match(stderr, /This server requires sign-in/);
     assert.match(stderr, /Not mirrored:\n +search: Another repository shares as search.*--project <name>\n +Readers/);
 
     await follow('--exclude', 'sandbox-*');
@@ -285,6 +288,90 @@ story('an organization that nobody watches', () => {
   });
 });
 
+story('a public organization without a token', () => {
+  const getWorld = useWorld('github');
+
+  it('publishes a merge without asking the API', async () => {
+    const { acme, clock, mirror, tokenFile, isPublished } = getWorld();
+    acme.requiresSignIn = false;
+    acme.fillerCount = 0;
+    const { upstream } = acme.create('shop', withRecord('Run jobs with cron'));
+    const preview = succeeded(await mirror('--org', acme.url, '--token-file', tokenFile, '--dry-run'));
+    assert.doesNotMatch(preview.stdout, /sign-in/);
+    succeeded(await mirror('--org', acme.url, '--yes'));
+    acme.apiRequestCount = 0;
+    upstream.merge(withRecord('Use a queue', 2));
+    await clock.jump(60_000);
+    await until('the merge is published', () => isPublished('Use a queue'));
+    assert.equal(acme.apiRequestCount, 0);
+  });
+
+  it("FM-77: doesn't read a repository that has turned private with the credentials of the hub's user", async () => {
+    const { acme, home, token, mirror, isPublished } = getWorld();
+    const shop = acme.get('shop');
+    const url = `${acme.url}/shop.git`;
+    acme.serve({ ...shop, visibility: 'private' });
+    shop.upstream.merge(withRecord('Overcharge Initech', 3));
+    // No listing can pause the mirror.
+    acme.intercept = () => [429, {}, { 'retry-after': '1800' }];
+    const header = `extraHeader = Authorization: Bearer ${token}`;
+    const logins = [
+      ['.netrc', `machine 127.0.0.1 login hub password ${token}`],
+      ['.gitconfig', `[http]\n${header}`],
+      ['.gitconfig', `[http "${url}"]\n${header}`],
+      ['.gitconfig', `[url "${url.replace('//', `//hub:${token}@`)}"]\ninsteadOf = ${url}`],
+      ['.gitconfig', `[credential]\nhelper = "!f() { echo username=hub; echo password=${token}; }; f"`],
+    ] as const;
+    for (const [name, text] of logins) {
+      fs.writeFileSync(path.join(home, name), `${text}\n`);
+      assert.match((await mirror('--now')).stdout, /shop: failing[^]*reads only public ones/, text);
+      fs.rmSync(path.join(home, name));
+    }
+    assert.equal(isPublished('Overcharge'), false);
+    acme.intercept = undefined;
+    acme.serve(shop);
+  });
+
+  it('keeps its clone if a fetch reaches the rate limit', async () => {
+    const { acme, hub, mirror } = getWorld();
+    acme.host.refuseGit = (body) => (body.includes('command=fetch') ? 429 : undefined);
+    assert.match((await mirror('--now')).stdout, /shop: failing[^]*rate limit/);
+    assert.equal(fs.readdirSync(path.join(hub.dataDir, 'mirrors')).length, 1);
+  });
+
+  it("leaves the server alone after Git's 429, waits longer after the next, and then catches up", async () => {
+    const { acme, clock, mirror, isPublished } = getWorld();
+    const tool = acme.create('tool', {});
+    for (let id = 1; id <= 5; id++) acme.serve({ ...tool, id: 2_000 + id }, `tool-${id}`);
+    acme.create('billing', withRecord('Round half to even'));
+    let refusedCount = 0;
+    acme.host.refuseGit = () => {
+      refusedCount++;
+      return 429;
+    };
+    const { code, stdout } = await mirror('--now');
+    assert.match(stdout, /billing: .*rate limit.*waits 5 minutes/);
+    assert.equal(code, 69);
+    assert.ok(refusedCount > 0 && refusedCount <= 5, `${refusedCount} requests`);
+    await clock.jump(6 * 60_000);
+    await until('the wait doubles', async () =>
+      /billing: .*waits 10 minutes[^]*shop: failing[^]*waits 10/.test((await mirror()).stdout),
+    );
+    acme.host.refuseGit = undefined;
+    await clock.jump(11 * 60_000);
+    await until('the hub catches up', () => isPublished('Round half') && isPublished('Overcharge'));
+  });
+
+  it("doesn't blame a token if the organization's name is gone", async () => {
+    const { acme, mirror } = getWorld();
+    succeeded(await mirror('--now'));
+    acme.host.failures.push([404, {}], [404, {}]);
+    const { code, stdout } = await mirror('--now');
+    assert.match(stdout, /acme was renamed or deleted[^]*add the new address/);
+    assert.deepEqual([code, /token/.test(stdout)], [78, false]);
+  });
+});
+
 story('a GitLab group', () => {
   const getWorld = useWorld('gitlab');
 
@@ -307,16 +394,37 @@ story('a GitLab group', () => {
     }
   });
 
-  it('reads subgroups, gives a name to only one of two repositories, and tells copies of a template apart', async () => {
+  it('reads subgroups, gives each of two namesakes a project, and tells copies of a template apart', async () => {
     const { acme, follow, readStates } = getWorld();
     const template = acme.create('web/api', withRecord('Page with cursors')).upstream;
     acme.create('data/api', withRecord('Use Parquet'));
     acme.create('fork', withRecord('Use hooks'), { isFork: true });
     acme.create('hr/payroll', withRecord('Pay monthly'), { visibility: 'private' });
-    assert.match((await follow()).stderr, /web\/api as api[^]*1 private.*1 fork[^]*data\/api: api already has another/);
+    assert.match((await follow()).stderr, /web\/api as api:[^]*data\/api as data-api:[^]*1 private.*1 fork/);
+    acme.create('api', withRecord('Version by date'));
+    succeeded(await getWorld().mirror('--now'));
+    assert.equal(await readStates(), 'acme-api ok, api ok, data-api ok');
+    succeeded(await getWorld().mirror('--remove', 'acme-api'));
+    acme.remove('api');
     copyHistory(template, acme.create('web/orders', {}));
     await follow('--exclude', 'data');
     assert.equal(await readStates(), 'api ok, orders ok');
+  });
+
+  it("tells a project whose code the token can't read from an empty one", async () => {
+    const { acme, mirror } = getWorld();
+    const projects = {
+      guest: { empty_repo: false },
+      terse: {},
+      blank: { empty_repo: true },
+      tracker: { empty_repo: false, repository_access_level: 'disabled' },
+    };
+    for (const [name, fields] of Object.entries(projects))
+      acme.create(name, {}, { fields: { default_branch: undefined, ...fields } });
+    assert.match(
+      succeeded(await mirror('--now')).stdout,
+      /102 without records[^]*guest: The token can't read its code.*\n +terse: The token/,
+    );
   });
 
   it('notices a list that is shorter than its count', async () => {
@@ -329,6 +437,7 @@ story('a GitLab group', () => {
   it("doesn't send the token after a redirect, and takes over the stale mirrors of a node that is gone", async () => {
     const world = getWorld();
     const { acme, mirror, follow, readStates } = world;
+    await follow('--exclude', '');
     let visitCount = 0;
     const elsewhere = http.createServer((_, response) => response.writeHead(500).end(String(visitCount++)));
     await once(elsewhere.listen(0, '127.0.0.1'), 'listening');
@@ -341,7 +450,7 @@ story('a GitLab group', () => {
     await world.hub.stop();
     for (const name of ['mirrors.json', 'organizations.json']) fs.rmSync(path.join(world.hub.dataDir, name));
     await world.start(world.hub.dataDir);
-    assert.match((await follow('--include', 'web')).stderr, /takes over another node's stale mirror/);
-    assert.equal(await readStates(), 'api ok, orders ok');
+    assert.match((await follow('--include', 'web,data')).stderr, /data-api: .*takes over another node's stale mirror/);
+    assert.equal(await readStates(), 'api ok, data-api ok, orders ok');
   });
 });

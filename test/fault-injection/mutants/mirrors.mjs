@@ -67,6 +67,12 @@ export const mirrorPassMutants = [
     edits: [['Organizations.verify', '!repository.isPrivate', 'true']],
   },
   {
+    name: "mirror: an organization without a token uses the credentials of the hub's user",
+    tests: ['test/fault-injection/failure-modes/mirrored-organizations.test.ts'],
+    grep: 'turned private with the credentials',
+    edits: [['createRemoteEnv', "token === ''", 'false']],
+  },
+  {
     name: 'mirror: an incomplete list pauses the repositories that it lacks',
     tests: ['test/fault-injection/failure-modes/mirrored-organizations.test.ts'],
     grep: 'FM-78',

@@ -134,6 +134,8 @@ export class FakeHost {
   gitEnv: Record<string, string> = {};
   /** The server that Git's requests are redirected to. */
   gitRedirect: string | undefined;
+  /** Returns a status to send instead of handling a request from Git. */
+  refuseGit: ((body: string) => number | undefined) | undefined;
   private readonly servers: http.Server[] = [];
   private lastId = 0;
 
@@ -229,6 +231,8 @@ export class FakeHost {
     body: Buffer,
     response: http.ServerResponse,
   ): void {
+    const refusal = this.refuseGit?.(body.toString());
+    if (refusal !== undefined) return void response.writeHead(refusal).end();
     if (this.gitRedirect !== undefined)
       return void response.writeHead(301, { location: this.gitRedirect + url.pathname + url.search }).end();
     const [name = '', action = ''] = url.pathname.slice(1).split('.git/');

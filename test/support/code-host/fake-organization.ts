@@ -16,6 +16,8 @@ export interface Member {
   isFork: boolean;
   /** GitLab lists a deleted project for some days. */
   isDeleted?: boolean;
+  /** Replace those in the API's description. */
+  fields?: object;
 }
 
 type Traits = Partial<Omit<Member, 'id' | 'upstream' | 'name'>>;
@@ -53,6 +55,9 @@ export class FakeOrganization {
   fillerCount = 100;
   /** Replaces the reply for a page of the list. */
   intercept: ((page: number) => ApiReply | undefined) | undefined;
+  /** Whether public repositories need the token too. Set it before creating them. */
+  requiresSignIn = true;
+  apiRequestCount = 0;
   private readonly readable: string[] = [];
 
   constructor(private readonly kind: keyof typeof FORMATS) {}
@@ -87,24 +92,29 @@ export class FakeOrganization {
     return member;
   }
 
-  /** Adds a repository, or brings one back under another name. Git needs the token for all of them. */
+  /** Adds a repository, or brings one back under another name. */
   serve(member: Member, name = member.name): void {
     this.members.set(name, Object.assign(member, { name }));
     this.readable.push(`acme/${name}`);
     const dir = fs.realpathSync(path.join(member.upstream.dir, '.git'));
-    this.host.repositories.set(`acme/${name}`, new FakeRepository(name, dir, member.id));
+    const repository = new FakeRepository(name, dir, member.id);
+    repository.isPublic = !this.requiresSignIn && member.visibility === 'public';
+    this.host.repositories.set(`acme/${name}`, repository);
   }
 
   private reply(request: ApiRequest): ApiReply {
     const { route, url, token } = request;
+    this.apiRequestCount++;
     const isGitHub = this.kind === 'github';
     const [base, owner] = isGitHub ? ['GET /api/v3', '/orgs/acme'] : ['GET /api/v4', '/groups/acme'];
     const notFound = [404, { message: 'Not Found' }] as const;
     if (!route.startsWith(base)) return notFound;
-    if (token === undefined) return [401, { message: 'Bad credentials' }];
+    if (token === undefined && this.requiresSignIn) return [401, { message: 'Bad credentials' }];
     const [resource, format] = [route.slice(base.length).toLowerCase(), FORMATS[this.kind]];
     if (resource === owner) return [200, isGitHub ? { login: 'acme', id: 65 } : { full_path: 'acme', id: 65 }];
-    const members = [...this.members.values()];
+    const members = [...this.members.values()].filter(
+      ({ visibility }) => token !== undefined || visibility === 'public',
+    );
     const member = members.find(({ id, name }) => resource === (isGitHub ? `/repos/acme/${name}` : `/projects/${id}`));
     if (member !== undefined) return [200, format(member, false)];
     if (resource !== `${owner}/${isGitHub ? 'repos' : 'projects'}`) return notFound;
@@ -113,7 +123,9 @@ export class FakeOrganization {
     const filler = { visibility: 'public', isArchived: false, isFork: false } as Member;
     const items = [
       ...Array.from({ length: this.fillerCount }, (_, id) => format({ ...filler, id, name: `empty-${id}` }, true)),
-      ...members.filter(({ name }) => hasSubgroups || !name.includes('/')).map((listed) => format(listed, false)),
+      ...members
+        .filter(({ name }) => hasSubgroups || !name.includes('/'))
+        .map((listed) => ({ ...format(listed, false), ...listed.fields })),
     ];
     return this.intercept?.(Number(url.searchParams.get('page'))) ?? replyWithPage(items, request, isGitHub ? 30 : 20);
   }

@@ -65,7 +65,7 @@ describe("a mirror's limits", () => {
     assert.deepEqual(selectGitVariables({ ...needed, ...others }), needed);
   });
 
-  it("trusts an authority that is only in Git's folder of certificates, and no unknown one", async function () {
+  it("trusts an authority that is only in Git's folder of certificates or settings, and no unknown one", async function () {
     if (process.platform !== 'linux') return;
     const [upstream, folder, caFolder] = [newUpstream('shop'), tempDir('ctx-tls'), tempDir('ctx-authorities')];
     const authority = await makeAuthority(folder, 'company');
@@ -77,8 +77,8 @@ describe("a mirror's limits", () => {
     );
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/shop`;
-    const check = () =>
-      checkBranch({ clone: path.join(tempDir(), 'shop'), url, branch: 'main' }, new AbortController().signal);
+    const check = (token?: string) =>
+      checkBranch({ clone: path.join(tempDir(), 'shop'), url, token, branch: 'main' }, new AbortController().signal);
     const { env } = process;
     process.env = { ...env, GIT_SSL_CAPATH: caFolder };
     try {
@@ -87,6 +87,14 @@ describe("a mirror's limits", () => {
       // Only a Git that uses OpenSSL needs this.
       spawnSync('openssl', ['rehash', caFolder]);
       assert.equal((await check()).commit, upstream.git('rev-parse', 'HEAD').trim());
+      // An organization without a token ignores most of the user's settings.
+      process.env = { PATH: env['PATH'], HOME: folder };
+      await assert.rejects(check(''), /certificate authority/);
+      fs.writeFileSync(
+        path.join(folder, '.gitconfig'),
+        `[http "${url}"]\nsslCAInfo = ~/${path.basename(authority.file)}\n`,
+      );
+      await check('');
     } finally {
       process.env = env;
       server.close();

@@ -1,0 +1,45 @@
+/** Keeps all mirrors away from a server that has told one of them to slow down. */
+import { HubError, onHubError } from '../../core/base/errors';
+import { pluralize } from '../../core/base/units';
+import { MAX_BACKOFF_MS, MIN_BACKOFF_MS } from './limits';
+import type { Remote } from './messages';
+
+interface Backoff {
+  readonly durationMs: number;
+  readonly endsAtMs: number;
+}
+
+/** A server limits each account separately. */
+const getKey = ({ url, token }: Remote): string => JSON.stringify([/^\w+:\/\/[^/]+/.exec(url)?.[0] ?? url, token]);
+
+function createLimitError({ endsAtMs }: Backoff): HubError {
+  const minutes = Math.max(1, Math.round((endsAtMs - performance.now()) / 60_000));
+  return new HubError('rate_limited', "Git has reached the server's rate limit.", {
+    advice: `The hub waits ${pluralize(minutes, 'minute')} before it fetches from that server again.`,
+  });
+}
+
+export class GitBackoff {
+  private readonly backoffs = new Map<string, Backoff>();
+
+  /** @throws HubError `rate_limited` during a backoff, without running `work` */
+  async run<T>(remote: Remote, work: () => Promise<T>): Promise<T> {
+    const key = getKey(remote);
+    const previous = this.backoffs.get(key);
+    if (previous !== undefined && performance.now() < previous.endsAtMs) throw createLimitError(previous);
+    const backOff = (): never => {
+      // Git doesn't report the Retry-After header, so the wait doubles for as long as the limit keeps coming back.
+      const isRepeated = previous !== undefined && performance.now() < previous.endsAtMs + 2 * previous.durationMs;
+      const durationMs = isRepeated ? Math.min(MAX_BACKOFF_MS, 2 * previous.durationMs) : MIN_BACKOFF_MS;
+      const backoff = { durationMs, endsAtMs: performance.now() + durationMs };
+      this.backoffs.set(key, backoff);
+      throw createLimitError(backoff);
+    };
+    return work().catch(onHubError(backOff, 'rate_limited'));
+  }
+
+  /** An operator's command tries again immediately. */
+  reset(): void {
+    this.backoffs.clear();
+  }
+}
