@@ -106,6 +106,8 @@ const helloSchema = () =>
     sharing: z.array(z.string()).optional(),
     /** Present if the hub offers semantic search. `machine` is a hash of its host name. */
     semantic_search: z.object({ machine: z.string().max(64) }).optional(),
+    /** Likewise, if mirrors publish guides. */
+    guide_search: z.object({ machine: z.string().max(64) }).optional(),
     /** Present if every node accepts `meta.draft`, or `unknown` if this node hasn't heard from all of them. */
     drafts: z.enum(['supported', 'unknown']).optional().catch(undefined),
     /** Set if the client's project is mirrored. `status` has the details. */

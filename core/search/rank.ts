@@ -130,10 +130,15 @@ const getDiscount = (entry: Searchable): number =>
     : STAGE_DISCOUNTS[isEntry(entry) ? getStage(entry) : 'current'];
 
 const OWN_PROJECT_FACTOR = 1.5;
+/** An organization has many more guides than decisions, and most are about one project's details. */
+const OTHER_GUIDE_FACTOR = 0.8;
 
 /** Returns what a result's keyword score is multiplied by, for the project that it comes from. */
-export const getProjectFactor = ({ origin }: Searchable, { ownProject, favorsOwnProject }: SearchFilter): number =>
-  favorsOwnProject === true && (origin ?? ownProject) === ownProject ? OWN_PROJECT_FACTOR : 1;
+export function getProjectFactor({ origin, type }: Pick<Searchable, 'origin' | 'type'>, filter: SearchFilter): number {
+  const { ownProject, favorsOwnProject = false } = filter;
+  if (favorsOwnProject && (origin ?? ownProject) === ownProject) return OWN_PROJECT_FACTOR;
+  return type === 'guide' ? OTHER_GUIDE_FACTOR : 1;
+}
 
 /** Returns the searchable text outside an entry's content: its project, section and tags. */
 export const getSearchLabels = ({

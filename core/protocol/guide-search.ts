@@ -1,0 +1,101 @@
+/** The requests for mirrored guides (docs/reference/protocol/wire.md#guides). Every search loads this, so it has no schemas. */
+import { isProjectName } from '../entry/entry';
+
+export const GUIDE_SEARCH_PATH = '/v1/guides/search';
+export const GUIDE_READ_PATH = '/v1/guides/read';
+export const MAX_GUIDE_QUERY_LENGTH = 1_000;
+export const MAX_GUIDE_RESULTS = 100;
+/** A hub leaves out the weakest candidates to stay within this size. */
+export const MAX_GUIDE_RESPONSE_BYTES = 4 * 1024 * 1024;
+/** How many hex digits of a path's SHA-256 stand for it. */
+export const PATH_HASH_LENGTH = 10;
+
+export interface GuideSearchRequest {
+  readonly query: string;
+  /** Whether every word must occur, as with `--all-words`. */
+  readonly all_words?: boolean | undefined;
+  readonly limit: number;
+  /** The only projects to search. */
+  readonly projects?: readonly string[] | undefined;
+  /** The asking project, and the guides that its checkout has itself, which the hub leaves out. */
+  readonly checkout?: { readonly project: string; readonly path_hashes: readonly string[] } | undefined;
+}
+
+export interface GuideReadRequest {
+  readonly project: string;
+  readonly path: string;
+}
+
+export interface WireGuide extends GuideReadRequest {
+  readonly title: string;
+  readonly document: string;
+  readonly line_map: readonly (readonly [number, number])[];
+}
+
+export interface GuideCoverage {
+  /** The requested projects whose guides this node can't search now, for example because another node has them. */
+  readonly unsearched: readonly string[];
+}
+
+/** Candidates for the client to rank. The statistics count only the guides that were searched. */
+export interface GuideSearchResponse extends GuideCoverage {
+  /** The query's terms, to which `counts` and `frequencies` refer by position. */
+  readonly terms: readonly string[];
+  readonly guides: readonly (WireGuide & { readonly counts: readonly number[] })[];
+  /** How many guides have each term. */
+  readonly frequencies: readonly number[];
+  readonly total: number;
+  /** The length of all guides together, in characters. */
+  readonly length: number;
+}
+
+export interface GuideReadResponse extends GuideCoverage {
+  /** Null if there is no such guide, or the reader may not see it. */
+  readonly guide: WireGuide | null;
+}
+
+type Test = (value: unknown) => boolean;
+
+const isText: Test = (value) => typeof value === 'string';
+const isProject: Test = (value) => typeof value === 'string' && isProjectName(value);
+const isCount: Test = (value) => Number.isSafeInteger(value) && Number(value) >= 0;
+const listOf =
+  (test: Test): Test =>
+  (value) =>
+    Array.isArray(value) && value.every(test);
+const hasFields = (value: unknown, tests: Readonly<Record<string, Test>>): boolean =>
+  Object.entries(tests).every(([name, test]) => test((value as Record<string, unknown> | null | undefined)?.[name]));
+
+const GUIDE_FIELDS = {
+  project: isProject,
+  path: isText,
+  title: isText,
+  document: isText,
+  line_map: listOf((pair) => Array.isArray(pair) && pair.length === 2 && pair.every(Number.isSafeInteger)),
+};
+
+export const isGuideSearchResponse = (value: unknown): value is GuideSearchResponse =>
+  hasFields(value, {
+    unsearched: listOf(isProject),
+    terms: listOf(isText),
+    guides: listOf((guide) => hasFields(guide, { ...GUIDE_FIELDS, counts: listOf(isCount) })),
+    frequencies: listOf(isCount),
+    total: isCount,
+    length: isCount,
+  });
+
+export const isGuideReadResponse = (value: unknown): value is GuideReadResponse =>
+  hasFields(value, {
+    unsearched: listOf(isProject),
+    guide: (guide) => guide === null || hasFields(guide, GUIDE_FIELDS),
+  });
+
+const MAX_NAMED_PROJECTS = 5;
+
+/** @returns undefined if nothing was left out */
+export function describeUnsearched(projects: readonly string[]): string | undefined {
+  if (projects.length === 0) return undefined;
+  const more = projects.length > MAX_NAMED_PROJECTS ? ` and ${projects.length - MAX_NAMED_PROJECTS} more` : '';
+  const names = projects.slice(0, MAX_NAMED_PROJECTS).join(', ') + more;
+  return `Couldn't search the guides of ${names}. They are on another node of the hub, or aren't indexed yet.`;
+}
