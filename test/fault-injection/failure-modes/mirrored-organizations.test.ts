@@ -368,7 +368,7 @@ story('a public organization without a token', () => {
     acme.host.failures.push([404, {}], [404, {}]);
     const { code, stdout } = await mirror('--now');
     assert.match(stdout, /acme was renamed or deleted[^]*add the new address/);
-    assert.deepEqual([code, /token/.test(stdout)], [78, false]);
+    assert.deepEqual([code, stdout.includes('token')], [78, false]);
   });
 });
 
