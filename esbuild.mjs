@@ -140,6 +140,19 @@ function escapeNonAscii(file) {
   fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replaceAll(/[\u0080-\uFFFF]/g, escape));
 }
 
+/** esbuild copies all properties of a built-in module for each file that imports it. This makes the files share a copy. */
+const shareBuiltIns = {
+  name: 'share-built-ins',
+  setup(build) {
+    build.onResolve({ filter: /^node:(fs|fs\/promises|path)$/, namespace: 'file' }, ({ path: name, kind }) =>
+      kind === 'import-statement' ? { path: name, namespace: 'built-in' } : undefined,
+    );
+    build.onLoad({ filter: /./, namespace: 'built-in' }, ({ path: name }) => ({
+      contents: `export * from '${name}'; export { default } from '${name}';`,
+    }));
+  },
+};
+
 /**
  * Builds the shipped bundles into `outdir`. Use `plugins` to modify the sources and `define` to override constants.
  * @returns the paths of all bundled source files
@@ -184,6 +197,7 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
     esbuild.build({
       ...options,
       entryPoints: commandLine,
+      plugins: [...plugins, shareBuiltIns],
       supported: { 'dynamic-import': false, 'template-literal': false },
     }),
   ]);

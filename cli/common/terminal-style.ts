@@ -11,8 +11,10 @@ export const measureWidth = (text: string): number =>
 export function fitToWidth(text: string, width: number): string {
   if (width === Infinity || measureWidth(text) <= width) return text;
   let fittedText = '';
+  let usedWidth = 0;
   for (const character of text) {
-    if (measureWidth(fittedText + character) >= width) break;
+    usedWidth += measureWidth(character);
+    if (usedWidth >= width) break;
     fittedText += character;
   }
   return `${fittedText.trimEnd()}…`;
