@@ -20,7 +20,7 @@ export type TermCounts = Iterable<readonly [term: string, count: number]>;
 
 const COUNT_BITS = 8;
 /** A term's score has long stopped growing at this count. */
-const MAX_COUNT = 2 ** COUNT_BITS - 1;
+export const MAX_COUNT = 2 ** COUNT_BITS - 1;
 
 /** Marks the forms of a German word. Unicode private use characters never occur in search terms. */
 const GERMAN_PREFIX = '\uE002';
@@ -125,4 +125,24 @@ export function findPostings(
     }
   }
   return postings;
+}
+
+/** Formats one text's counts as lines, in which a term can be found without parsing the others. */
+export function formatTermCounts(counts: TermCounts): string {
+  let lines = '';
+  for (const [term, count] of counts) lines += `\n${term}\t${count}`;
+  return lines;
+}
+
+/** Creates a function that reads the count of each search term from the result of {@link formatTermCounts}. */
+export function createCountReader(terms: readonly string[]): (lines: string) => number[] {
+  const classify = classifyByTerms(terms);
+  // Terms have no ASCII punctuation, so they need no escaping.
+  const linePattern = new RegExp(`\n(${[...terms, `${GERMAN_PREFIX}[^\t]*`].join('|')})\t(\\d+)`, 'g');
+  return (lines) => {
+    const counts = terms.map(() => 0);
+    for (const [, term = '', count] of lines.matchAll(linePattern))
+      for (const group of classify(term) ?? []) counts[group] = (counts[group] ?? 0) + Number(count);
+    return counts;
+  };
 }

@@ -244,7 +244,7 @@ export class EntryIndex {
   >();
 
   constructor(file: string) {
-    this.cache = new EntryCache(file);
+    this.cache = new EntryCache(file, undefined, { storesTermCounts: false });
   }
 
   /** Opens the index. @returns the index's log cursor and the first indexed sequence number */

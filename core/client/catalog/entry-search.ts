@@ -8,6 +8,7 @@ import type { Query } from '../../search/query';
 import { type CorpusStats, EMPTY_CORPUS_STATS, type Hit, type Searchable } from '../../search/rank';
 import { type EntryQuery, listActiveFilters, createEntryTest } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
+import { type CandidateCounts, countReceivedTerms } from './candidate-counts';
 import type { CatalogSource } from './catalog-source';
 import { toSearchFilter } from './list-entries';
 import { selectLocalCandidates } from './local-candidates';
@@ -64,9 +65,17 @@ export async function findCandidates(
       ...EMPTY_CORPUS_STATS,
       knownTerms: new Set(knownWords?.map(({ term }) => term)),
     };
+    const allRows = reader.inCheckout.addRelated(rows);
+    const received = snapshot.describeReceived(allRows);
+    const countTerms = (): CandidateCounts =>
+      new Map([
+        ...local.countTerms(),
+        ...(wasCacheSearched ? countReceivedTerms(sql, allRows, received, texts[0].terms) : []),
+      ]);
     return {
-      entries: mergeRules([...local.entries, ...snapshot.describeReceived(reader.inCheckout.addRelated(rows))]),
-      corpusStats: { ...cacheStats, omitted: local.omitted },
+      entries: mergeRules([...local.entries, ...received]),
+      // A caller with several texts ranks in its own way.
+      corpusStats: { ...cacheStats, omitted: local.omitted, ...(texts.length === 1 && { termCounts: countTerms() }) },
       wasCacheSearched,
     };
   });

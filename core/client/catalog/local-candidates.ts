@@ -15,6 +15,7 @@ import { MAX_CORRECTED_WORDS, classifyAlternatives } from '../../search/spelling
 import { classifyByTerms } from '../../search/term-table';
 import type { EntryView } from '../../view/entry-view';
 import type { ProjectPaths } from '../project/project-directory';
+import { type CandidateCounts, countLocalTerms } from './candidate-counts';
 import type { Snapshot } from './snapshot';
 import { sortInFileOrder } from './list-entries';
 import { getAt } from '../../base/get-at';
@@ -25,6 +26,8 @@ export interface LocalCandidates {
   /** Counts the entries that have a term and could be results, up to a limit. */
   readonly countMatches: (term: string, limit: number) => number;
   readonly omitted: OmittedStats;
+  /** Looks up the first query's terms. */
+  readonly countTerms: () => CandidateCounts;
 }
 
 export interface CandidateRequest {
@@ -67,17 +70,23 @@ class Selection {
     this.addSuccessors();
     const positions = [...this.selected].sort((a, b) => a - b);
     this.describe(positions);
-    const viewsByEntry = new Map(positions.map((at) => [getAt(localEntries, at), this.views[at]]));
+    const viewsByEntry = new Map(positions.map((at) => [getAt(localEntries, at), getAt(this.views, at)]));
+    const [{ terms }] = queries;
     const isOmitted = (position: number): boolean => !this.selected.has(position);
     return {
       entries: sortInFileOrder([...viewsByEntry.keys()], paths).flatMap((entry) => viewsByEntry.get(entry) ?? []),
       countMatches: (term, limit) => this.takeMatching(listPositions(this.getPostings(term)), limit).length,
+      countTerms: () =>
+        countLocalTerms(
+          localEntries,
+          viewsByEntry,
+          terms,
+          terms.map((term) => this.getPostings(term)),
+        ),
       omitted: {
         entries: localEntries.length - positions.length,
         length: this.lengths.reduce((sum, length, position) => sum + (isOmitted(position) ? length : 0), 0),
-        documentFrequencies: queries[0].terms.map(
-          (term) => listPositions(this.getPostings(term)).filter(isOmitted).length,
-        ),
+        documentFrequencies: terms.map((term) => listPositions(this.getPostings(term)).filter(isOmitted).length),
       },
     };
   }
@@ -164,17 +173,28 @@ function countInTexts(entries: readonly EntryView[], term: string, limit: number
   return count;
 }
 
-/** A project with up to this many entries needs no table, because all of them can be candidates. */
+/** A project with up to this many entries needs no selection, because all of them can be candidates. */
 const MAX_UNINDEXED_ENTRIES = 50;
+/** Up to this many characters in all are scored about as quickly without a table. */
+const MAX_UNCOUNTED_LENGTH = 50_000;
 
 export function selectLocalCandidates(
   snapshot: Snapshot,
   paths: ProjectPaths,
   request: CandidateRequest,
 ): LocalCandidates {
-  if (snapshot.localEntries.length > MAX_UNINDEXED_ENTRIES) return new Selection(snapshot, request).run(paths);
-  const entries = snapshot.describeLocal(sortInFileOrder(snapshot.localEntries, paths));
+  const { localEntries } = snapshot;
+  if (localEntries.length > MAX_UNINDEXED_ENTRIES) return new Selection(snapshot, request).run(paths);
+  const sortedEntries = sortInFileOrder(localEntries, paths);
+  const entries = snapshot.describeLocal(sortedEntries);
+  const countTerms = (): CandidateCounts => {
+    if (localEntries.reduce((sum, { length }) => sum + length, 0) <= MAX_UNCOUNTED_LENGTH) return new Map();
+    const [{ terms }] = request.queries;
+    const viewsByEntry = new Map(sortedEntries.map((entry, index) => [entry, getAt(entries, index)]));
+    const postings = snapshot.findPostings(terms.length, classifyByTerms(terms));
+    return countLocalTerms(localEntries, viewsByEntry, terms, postings);
+  };
   const countMatches = (term: string, limit: number): number =>
     countInTexts(entries.filter(request.isMatch), term, limit);
-  return { entries, countMatches, omitted: NOTHING_OMITTED };
+  return { entries, countMatches, countTerms, omitted: NOTHING_OMITTED };
 }

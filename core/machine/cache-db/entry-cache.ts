@@ -18,6 +18,7 @@ import { addToIndex, markStatusChecked, removeFromIndex, updateIndex, updateInde
 import { CLEAR_STATEMENTS, CACHE_SCHEMA } from './schema';
 import { getUtcTimestamp } from '../../entry/entry-time';
 import { parseStoredEntry, serializeEntry } from './stored-line';
+import { updateTermCounts } from './term-counts';
 
 /** The cache's position in the hub's log, and the range that was requested. */
 export interface SyncProgress {
@@ -289,9 +290,11 @@ async function retryWhileReindexing<T>(runTransaction: () => Promise<T | typeof 
 export class EntryCache {
   private readonly database: Database;
 
+  /** @param options.storesTermCounts trades disk space and indexing time for a faster search in a new process */
   constructor(
     readonly file: string,
     onNotice?: (message: string) => void,
+    private readonly options = { storesTermCounts: true },
   ) {
     this.database = new Database({
       file,
@@ -312,6 +315,10 @@ export class EntryCache {
     return retryWhileReindexing(() => this.database.write((sql) => (updateIndex(sql) ? work(sql) : REINDEXING)));
   }
 
+  private countTerms(sql: Sqlite, addedCount: number): void {
+    if (this.options.storesTermCounts) updateTermCounts(sql, addedCount);
+  }
+
   progress(): Promise<SyncProgress | undefined> {
     return this.read(selectSyncProgress);
   }
@@ -328,6 +335,7 @@ export class EntryCache {
       if (isSeeded(selectSyncProgress(sql))) sql.exec(CLEAR_STATEMENTS);
       const progress = { ...(selectSyncProgress(sql) ?? createProgress({ since })), ...syncTime };
       saveProgress(sql, progress);
+      this.countTerms(sql, 0);
       return progress;
     });
   }
@@ -374,6 +382,7 @@ export class EntryCache {
       for (const appliedMark of appliedMarks) applyMark(sql, appliedMark);
       const removals = appliedMarks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
       for (const origin of new Set(removals.map((removal) => removal.origin))) relinkVersions(sql, origin);
+      this.countTerms(sql, entries.length);
       saveProgress(sql, { ...progress, cursor, at: new Date().toISOString() });
       return 'taken';
     });

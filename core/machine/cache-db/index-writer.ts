@@ -5,8 +5,8 @@ import type { Sqlite, SqlRow } from '../database/sqlite';
 import { buildBasicIndexText, buildExtraIndexText } from './full-text-index';
 import { CHECKED_COUNT_SCHEMA, CHECKED_STATUSES_SCHEMA, EXTRA_TERMS_SCHEMA } from './schema';
 
-/** Increase this number when the extra terms or the rules for statuses change, so that caches are reindexed. */
-const INDEX_VERSION = 4;
+/** Increase this number when the extra terms, the term counts or the rules for statuses change, to reindex caches. */
+export const INDEX_VERSION = 4;
 /** Erasing an entry is much slower than indexing it, so rebuild the index if more than this fraction is out of date. */
 const MAX_STALE_FRACTION = 0.05;
 /**

@@ -89,3 +89,17 @@ export const EXTRA_TERMS_SCHEMA = `
     delete from extra_terms where sequence = old.sequence;
     update index_state set entries = entries - 1;
   end;`;
+
+/**
+ * Holds the term counts of long entries, and the sequence number up to which entries were counted. This isn't a
+ * migration either. The trigger erases an entry's counts whichever version of ctx deletes it, and makes the counting
+ * start over once the cache is cleared.
+ */
+export const TERM_COUNTS_SCHEMA = `
+  create table term_counts (sequence integer primary key, counts text not null);
+  create table term_counts_state (version integer not null, sequence integer not null);
+  insert into term_counts_state values (0, 0);
+  create trigger erase_term_counts after delete on entries begin
+    delete from term_counts where sequence = old.sequence;
+    update term_counts_state set sequence = 0 where not exists (select 1 from entries);
+  end;`;

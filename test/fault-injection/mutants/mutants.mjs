@@ -899,6 +899,11 @@ export const mutants = [
     edits: [['updateIndex', '!isOutdated && indexedCount >= totalCount', '!isOutdated']],
   },
   {
+    name: "a retraction leaves an entry's term counts in the cache",
+    tests: ['test/unit/core/machine/cache-db/term-counts.test.ts'],
+    edits: [['TERM_COUNTS_SCHEMA', 'delete from term_counts where sequence = old.sequence;', '']],
+  },
+  {
     name: 'a command forgets the addresses that a hub advertises',
     tests: ['test/fault-injection/failure-modes/advertised-addresses.test.ts'],
     edits: [['saveAdvertisedAddresses', 'filterUsableAddresses(hello.cluster)', '[]']],

@@ -120,6 +120,21 @@ describe('the index of local entries', () => {
     }
   });
 
+  it('scores a few long entries from their counts, unless a count is too high to store', async () => {
+    const { paths, openCatalog } = createProject();
+    const sections = [3, 40, 400].map(
+      (count) => `## [2026-01-02-120000] Item${count}\n\n${'retry '.repeat(count)}${'parcel '.repeat(3_000)}\n\n`,
+    );
+    fs.writeFileSync(paths.files.decision, sections.join(''));
+    const query = parseQuery('retry');
+    const { entries, corpusStats } = await openCatalog(true).findCandidates([query], {});
+    assert.equal(corpusStats.termCounts?.size, 2);
+    assert.deepEqual(
+      searchInMemory(query, entries, {}, corpusStats).map(({ score }) => score),
+      searchInMemory(query, entries).map(({ score }) => score),
+    );
+  });
+
   it("notices an edit that keeps the file's size and modification time", async () => {
     const { paths, openCatalog } = createProject();
     const [file, time] = [paths.files.decision, new Date('2026-01-02T12:00:00Z')];

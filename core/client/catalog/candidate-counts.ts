@@ -1,0 +1,61 @@
+/** Looks up how often a search's candidates have its terms. A candidate that is left out is scored from its text. */
+import type { CachedEntry } from '../../machine/cache-db/queries';
+import { selectTermCounts } from '../../machine/cache-db/term-counts';
+import type { Sqlite } from '../../machine/database/sqlite';
+import { getAt } from '../../base/get-at';
+import { createTermFinder } from '../../search/query';
+import { getSearchLabels, listPositions, type Postings } from '../../search/rank';
+import { MAX_COUNT } from '../../search/term-table';
+import type { EntryView, ReceivedView } from '../../view/entry-view';
+import type { IndexedEntry } from '../local-index/indexed-entry';
+
+export type CandidateCounts = ReadonlyMap<EntryView, readonly number[]>;
+
+export function countReceivedTerms(
+  sql: Sqlite,
+  rows: readonly CachedEntry[],
+  views: readonly ReceivedView[],
+  terms: readonly string[],
+): CandidateCounts {
+  const texts = new Map(rows.map(({ entry }) => [entry.sequence, entry.content]));
+  const countsBySequence = selectTermCounts(sql, [...texts.keys()], terms);
+  const countsByView = new Map<EntryView, readonly number[]>();
+  for (const view of views) {
+    const counts = countsBySequence.get(view.sequence);
+    // The view of a draft edit has an earlier version's text.
+    if (counts !== undefined && view.content === texts.get(view.sequence)) countsByView.set(view, counts);
+  }
+  return countsByView;
+}
+
+/** @param postings those of each term, with positions in `entries` */
+export function countLocalTerms(
+  entries: readonly IndexedEntry[],
+  viewsByEntry: ReadonlyMap<IndexedEntry, EntryView>,
+  terms: readonly string[],
+  postings: readonly Postings[],
+): CandidateCounts {
+  const columns = postings.map(
+    (values) => new Map(listPositions(values).map((position, index) => [position, getAt(values, 2 * index + 1)])),
+  );
+  const findTerms = createTermFinder(terms);
+  const countInLabels = (entry: IndexedEntry | EntryView): number[] => {
+    const foundTerms = findTerms(getSearchLabels(entry));
+    return terms.map((term) => foundTerms.filter((found) => found === term).length);
+  };
+  const countsByView = new Map<EntryView, readonly number[]>();
+  for (const [position, entry] of entries.entries()) {
+    const view = viewsByEntry.get(entry);
+    if (view === undefined || view.content !== entry.readText()) continue;
+    const counts = columns.map((column) => column.get(position) ?? 0);
+    if (counts.some((count) => count >= MAX_COUNT)) continue;
+    // The table has the file's labels, but a record that the hub has too is labeled with its project.
+    const inFile = countInLabels(entry);
+    const inView = countInLabels(view);
+    countsByView.set(
+      view,
+      counts.map((count, index) => count - getAt(inFile, index) + getAt(inView, index)),
+    );
+  }
+  return countsByView;
+}
