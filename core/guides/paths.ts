@@ -14,6 +14,8 @@ const GUIDE_FOLDER = anyOf(
   '(?:\\w+ |tech|dev)?(?:docs?|documentation|guides?|handbook|runbooks?|manual)(?: (?:src|site|dev|internal))?',
   'wiki|how ?tos?|guidelines|contribut(?:e|ing)|architecture',
 );
+/** Deeper down, a name such as `guides` is more often the product's content. */
+const COMPONENT_GUIDE_FOLDER = anyOf('docs?|documentation|runbooks?');
 const PRIVATE_FOLDER =
   /(?:^| )(?:private|confidential)(?: (?:docs?|notes))?$|^(?:hr|personal|personnel|salaries|hiring)$/;
 /** These hold what was true once, copies, or text that isn't the team's advice. */
@@ -78,8 +80,8 @@ export function findGuidePlace(file: string): GuidePlace | undefined {
     return undefined;
   // What lies among records is their index, their template or a note about one.
   if (['adr', 'decisions'].includes(findHome(getParent(file))?.kind ?? '')) return undefined;
-  const manualIndex = folderWords.findIndex((words) => GUIDE_FOLDER.test(words));
-  if (manualIndex === 0) return 'manual';
+  if (GUIDE_FOLDER.test(folderWords[0] ?? '')) return 'manual';
+  const manualIndex = folderWords.findIndex((words) => COMPONENT_GUIDE_FOLDER.test(words));
   if (manualIndex === -1 && !README.test(name)) return undefined;
   const component = manualIndex === -1 ? folders : folders.slice(0, manualIndex);
   // A test suite's own README says how to run it. Those below it belong to test data.
