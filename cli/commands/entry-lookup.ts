@@ -6,12 +6,13 @@ import { userHome } from '../../core/machine/files/platform';
 import { describeRenumberedLink, parseEntryLink } from '../../core/protocol/entry-link';
 import { HubError } from '../../core/base/errors';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
-import { createNoticePrinter, sanitizeLine } from '../common/output';
+import { createNoticePrinter, type JsonFlag, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
 import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';
 import type { GuideView } from '../../core/guides/guide';
+import { requestQueryAccess } from '../common/query-consent';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
@@ -56,7 +57,11 @@ export async function resolveEntry(reference: string, { io }: IoContext): Promis
 }
 
 /** Like {@link resolveEntryOrLink}, but finds a guide if no entry has the name. */
-export async function resolveEntryOrGuide(reference: string, { io }: IoContext): Promise<ResolvedEntry | GuideView> {
+export async function resolveEntryOrGuide(
+  reference: string,
+  flags: JsonFlag,
+  { io }: IoContext,
+): Promise<ResolvedEntry | GuideView> {
   if (parseEntryLink(reference) !== undefined) return resolveEntryOrLink(reference, { io });
   const onWarning = createOncePrinter(io);
   const { paths, noProjectError } = await requireSearchScope(io.cwd, io.env, onWarning);
@@ -64,7 +69,7 @@ export async function resolveEntryOrGuide(reference: string, { io }: IoContext):
   const catalog = await openCatalog(paths, io, { ...options, reader: await syncBeforeRead(paths, io) });
   const [found] = noProjectError === undefined ? await catalog.get([reference]) : [];
   if (found !== undefined) return { ...found, catalog };
-  const guide = await catalog.getGuide(reference);
+  const guide = await catalog.getGuide(reference, () => requestQueryAccess(catalog.reader, 'guide-search', flags, io));
   if (guide === undefined && noProjectError !== undefined) throw noProjectError;
   return guide ?? rejectUnknownId(catalog, reference, { io });
 }

@@ -204,7 +204,7 @@ async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Pr
 }
 
 async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
-  const resolved = await resolveEntryOrGuide(id, { io });
+  const resolved = await resolveEntryOrGuide(id, options, { io });
   if (!('entry' in resolved)) return (await import('./show-guide')).showGuide(resolved, options, io);
   const { catalog, ...found } = resolved;
   const { entry: newestEntry, version } = found;

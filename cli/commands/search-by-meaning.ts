@@ -1,32 +1,21 @@
 /** The part of `ctx search` that involves the hub's model: asks for consent, and limits how long the search waits. */
-import { readSemanticAccess, getSemanticAccess, type SemanticAccess } from '../../core/client/catalog/semantic-access';
+import { readQueryAccess, type QueryAccess } from '../../core/client/catalog/query-access';
 import type { SimilarResponse } from '../../core/client/catalog/similar-request';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { resolveReaderProject } from '../../core/client/setup/reader-project';
-import { explainConsent, saveConsent } from '../../core/client/state/semantic-consent';
+import { CONSENT_COMMANDS } from '../../core/client/state/query-consent';
 import type { ProgramIo } from '../../core/base/program-io';
-import { escapeLine } from '../../core/entry/untrusted-text';
 import type { InputFlags } from '../../core/machine/terminal/prompts';
 import { isSemanticQuery } from '../../core/search/meaning';
 import type { EntryQuery } from '../../core/view/entry-query';
+import { requestQueryAccess } from '../common/query-consent';
 
 /** How much longer than a keyword search the user waits. */
 const MAX_WAIT_MS = 200;
-const CONSENT_COMMAND = 'ctx connection semantic-search';
 
 export interface MeaningResult extends SimilarResponse {
   /** How to get more results, for a search that finds nothing. */
   readonly hint?: string;
-}
-
-async function askForConsent(access: SemanticAccess, flags: InputFlags, io: ProgramIo): Promise<SemanticAccess> {
-  const prompter = (await import('../../core/machine/terminal/prompts')).createPrompter(flags, io);
-  if (prompter === undefined) return access;
-  io.stderr(`${escapeLine(explainConsent(access.connection))}\n`);
-  const isAllowed = await prompter.confirm('Send your search queries to this hub?');
-  await saveConsent(io.env, access.connection, isAllowed);
-  io.stderr(`To change this later: ${CONSENT_COMMAND} ${isAllowed ? 'off' : 'on'}\n`);
-  return getSemanticAccess(access.connection, io.env);
 }
 
 /**
@@ -41,7 +30,7 @@ export async function syncAndFindSimilar(
 ): Promise<[ProjectPaths, MeaningResult]> {
   if (!isSemanticQuery(text)) return [await sync(), {}];
   const deadline = new AbortController();
-  const send = async (access: SemanticAccess): Promise<() => Promise<SimilarResponse>> => {
+  const send = async (access: QueryAccess): Promise<() => Promise<SimilarResponse>> => {
     const { requestSimilar } = await import('../../core/client/catalog/similar-request');
     const response = requestSimilar(access, text, query, deadline.signal);
     return () => {
@@ -49,17 +38,18 @@ export async function syncAndFindSimilar(
       return response.finally(() => clearTimeout(timer));
     };
   };
-  const knownAccess = await readSemanticAccess(await resolveReaderProject(paths, io.env), io.env);
+  const knownAccess = await readQueryAccess(await resolveReaderProject(paths, io.env), io.env, 'semantic-search');
   const waitForResponse = knownAccess?.state === 'on' ? await send(knownAccess) : undefined;
   const reader = await sync();
   if (waitForResponse !== undefined) return [reader, await waitForResponse()];
   // The sync may have learned that the hub now offers semantic search.
-  let access = await readSemanticAccess(reader, io.env);
-  if (access?.state === 'unanswered') access = await askForConsent(access, flags, io);
+  const access = await requestQueryAccess(reader, 'semantic-search', flags, io);
   if (access?.state === 'on') return [reader, await (await send(access))()];
   if (access?.state !== 'unanswered') return [reader, {}];
   return [
     reader,
-    { hint: `Your hub can also search by meaning, if you let it see your queries: ${CONSENT_COMMAND} on` },
+    {
+      hint: `Your hub can also search by meaning, if you let it see your queries: ${CONSENT_COMMANDS[access.purpose]} on`,
+    },
   ];
 }

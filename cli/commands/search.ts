@@ -1,4 +1,4 @@
-/** `ctx search`: searches local and received entries, and guides. Only semantic search sends the query to the hub. */
+/** `ctx search`: searches local and received entries, and guides. */
 import type { Command } from 'commander';
 import { requireSearchScope } from '../../core/client/setup/reader-project';
 import { entryKey } from '../../core/entry/entry';
@@ -19,7 +19,7 @@ import {
 } from '../common/entry-options';
 import { formatEntryRows } from '../common/entry-output';
 import { getTerminalStyle, wrapParts } from '../common/terminal-style';
-import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
+import { isBackingOff, syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
 import { addCommand, formatJsonOutput, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { syncAndFindSimilar } from './search-by-meaning';
@@ -34,6 +34,8 @@ import { formatResults } from './search-text';
 import { isGuideHit, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
 import { findGuidePassage } from '../../core/search/guide-passage';
 import { allowsGuides } from '../../core/view/entry-query';
+import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
+import { requestQueryAccess } from '../common/query-consent';
 
 interface SearchOptions extends BrowseOptions, FilterOptions {
   readonly type?: string;
@@ -116,7 +118,23 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     onProgress: createProgressPrinter(io),
   });
   const [words, rules] = [(options.allWords === true ? parseAllWordsQuery : parseQuery)(text), toRuleMode(query)];
-  const allHits = await catalog.searchWithGuides(words, query, { rules, meaning: similar && { text, similar } });
+  const access =
+    source !== 'local' && allowsGuides(query)
+      ? await requestQueryAccess(reader, 'guide-search', options, io)
+      : undefined;
+  const hubGuides =
+    access &&
+    new HubGuideSearch(access, {
+      text,
+      isAllWords: options.allWords,
+      isOffline: isBackingOff(io.env, access.connection),
+    });
+  const allHits = await catalog.searchWithGuides(words, query, {
+    rules,
+    hubGuides,
+    meaning: similar && { text, similar },
+  });
+  if (hubGuides?.notice !== undefined) onWarning(hubGuides.notice);
   const hits = allHits.slice(0, limit);
   if (hits.length === 0 && noProjectError !== undefined) {
     if (allowsGuides(query) && source !== 'hub' && options.json !== true && (await catalog.countGuides()) > 0)
@@ -127,12 +145,16 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   if (source !== 'local' && projectFilter !== catalog.project && (hits.length === 0 || wantsOnlyOthers))
     await warnIfNeverConnected(paths, io);
   const projectWarning =
-    hits.length === 0 && projectFilter !== undefined ? await checkProjectName(catalog, projectFilter) : undefined;
+    hits.length === 0 && projectFilter !== undefined && hubGuides?.mayHaveGuides !== true
+      ? await checkProjectName(catalog, projectFilter)
+      : undefined;
   if (projectWarning !== undefined) onWarning(projectWarning);
   if (options.json === true) {
     const entryHits = listEntryHits(allHits).slice(0, limit);
     const hasDisplaced = listEntryHits(allHits).length > limit && !entryHits.every(isKeywordMatch);
-    const keywordHits = hasDisplaced ? await catalog.searchWithGuides({ ...words, words: [] }, query, { rules }) : [];
+    const keywordHits = hasDisplaced
+      ? await catalog.searchWithGuides({ ...words, words: [] }, query, { rules, hubGuides })
+      : [];
     const displacedHits = findDisplacedHits(entryHits, listEntryHits(keywordHits));
     io.stdout(formatJsonOutput('entries', toSearchJson([...entryHits, ...displacedHits], hits)));
     return;
@@ -168,7 +190,8 @@ An exact title or a number such as ADR-12 comes first. Results show what was
 decided and the best passage. Text in "double quotes" must match exactly.
 
 If the hub offers semantic search, results include related entries that use
-other words. See "ctx connection semantic-search --help".
+other words. See "ctx connection semantic-search --help". For other projects'
+guides, see "ctx connection guide-search --help".
 
 Examples:
   $ ctx search how do we store dates and time zones

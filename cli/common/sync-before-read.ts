@@ -47,6 +47,10 @@ function isRecent(file: string, maxAgeMs: number): boolean {
   return Date.now() - mtimeMs < maxAgeMs;
 }
 
+/** Whether a sync has just timed out. */
+export const isBackingOff = (env: Env, connection: Connection): boolean =>
+  isRecent(getBackoffPath(env, connection), BACKOFF_MS);
+
 /** A killed listener leaves its heartbeat file behind, and on Windows, even SIGTERM kills it outright. */
 function isListenerAlive(markerFile: string): boolean {
   if (!isRecent(markerFile, 2 * LIVE_MARKER_INTERVAL_MS)) return false;
@@ -103,7 +107,7 @@ export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs
   };
   if (await isSyncedByAnotherProcess(paths, io.env, connection)) return promote();
   const backoffFile = getBackoffPath(io.env, connection);
-  let failure = isRecent(backoffFile, BACKOFF_MS) ? fs.readFileSync(backoffFile, 'utf8') : undefined;
+  let failure = isBackingOff(io.env, connection) ? fs.readFileSync(backoffFile, 'utf8') : undefined;
   if (failure === undefined) {
     // Ignore errors here, because the sync below reports them.
     const lastSync = await loadLastSync(

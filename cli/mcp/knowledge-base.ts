@@ -14,6 +14,7 @@ import { escapeLine } from '../../core/entry/untrusted-text';
 import { type Env, userHome } from '../../core/machine/files/platform';
 import { describeCacheAge } from '../common/sync-before-read';
 import type { CacheFreshness } from '../common/hub-operations';
+import { LEADERLESS_WARNING } from '../../core/sync/sync-state';
 
 interface KnowledgeOptions {
   /** Any folder inside the project. Individual requests can specify a different folder. */
@@ -28,6 +29,7 @@ export interface SyncedCatalog {
   readonly catalog: Catalog;
   /** Explains why entries from other projects are missing, if the cause is the project's connection. */
   readonly connectionProblem: string | undefined;
+  readonly isOffline: boolean;
   /** Tells the agent how current the entries from other projects are, or why there are none. */
   readonly freshnessNote: string;
 }
@@ -76,6 +78,7 @@ export class KnowledgeBase {
     return {
       catalog: new Catalog({ paths, project, reader, cwd: directory, env, onWarning }),
       connectionProblem,
+      isOffline: !isCurrent && failure !== LEADERLESS_WARNING,
       freshnessNote:
         connectionProblem ?? (failure === undefined ? ageNote : `${ageNote} Syncing failed: ${escapeLine(failure)}`),
     };

@@ -4,9 +4,11 @@ import type { RequestedGuide } from '../../core/agent/guide-results';
 import { orderByPrecedence } from '../../core/agent/precedence';
 import { type READ_INPUT, SEARCH_INPUT } from '../../core/agent/tool-definitions';
 import { formatFullEntries, formatHitList, formatNothingFound, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
-import { HubError } from '../../core/base/errors';
-import { checkProjectName } from '../../core/client/catalog/catalog';
+import { HubError, onHubError } from '../../core/base/errors';
+import { type Catalog, checkProjectName } from '../../core/client/catalog/catalog';
 import { getRequestedVersion } from '../../core/client/catalog/find-entry';
+import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
+import { type QueryAccess, readQueryAccess } from '../../core/client/catalog/query-access';
 import { resolveTitles } from '../../core/client/catalog/reference-titles';
 import { AGENT_POLICY } from '../../core/client/operations/change';
 import { ENTRY_TYPES } from '../../core/entry/entry';
@@ -31,11 +33,14 @@ export const LOCAL_SEARCH_INPUT = {
 /** The minimum number of results to fetch, so that a local entry is found even if many others match better. */
 const MIN_CANDIDATES = 30;
 
+const readAccess = ({ reader, options }: Catalog): Promise<QueryAccess | undefined> =>
+  readQueryAccess(reader, options.env, 'agent-guide-search');
+
 export async function runSearchTool(
   { query, type, project, since, limit, folder }: ToolArgs<typeof LOCAL_SEARCH_INPUT>,
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
-  const { catalog, freshnessNote: syncNote, noProjectError } = await knowledgeBase.openWithGuides(folder);
+  const { catalog, freshnessNote: syncNote, isOffline, noProjectError } = await knowledgeBase.openWithGuides(folder);
   const isGuidesOnly = type === 'guide';
   const entryQuery = {
     types: type === undefined || isGuidesOnly ? undefined : [type],
@@ -47,10 +52,14 @@ export async function runSearchTool(
   const pathResult =
     isGuidesOnly || noProjectError ? { hits: [], note: '' } : await searchByPath(catalog, query, entryQuery);
   const fileHits = pathResult.hits.slice(0, limit);
-  const freshnessNote = pathResult.note + syncNote;
+  const access = await readAccess(catalog);
+  const hubGuides = access && new HubGuideSearch(access, { text: query, isOffline });
   const isNew = ({ entry }: MixedHit<EntryView>): boolean =>
     !fileHits.some((hit) => hit.entry.id === entry.id && hit.entry.origin === entry.origin);
-  const ranked = (await catalog.searchWithGuides(parseQuery(query), entryQuery, { rules: 'in effect' })).filter(isNew);
+  const ranked = (
+    await catalog.searchWithGuides(parseQuery(query), entryQuery, { rules: 'in effect', hubGuides })
+  ).filter(isNew);
+  const freshnessNote = [pathResult.note + syncNote, hubGuides?.notice].join(' ').trimEnd();
   if (ranked.length === 0 && noProjectError !== undefined) throw noProjectError;
   const wordLimit = limit - fileHits.length;
   const entryHits = orderByPrecedence(listEntryHits(ranked), wordLimit);
@@ -59,7 +68,8 @@ export async function runSearchTool(
   const firstLabel = fileHits.length > 0 ? 'those about this file' : isReordered ? "this project's" : undefined;
   const orderLabel = `${firstLabel === undefined ? '' : `${firstLabel} first, then `}most relevant first`;
   if (hits.length > 0) return `${formatHitList(hits, orderLabel)}\n\n${freshnessNote}`;
-  const projectWarning = project === undefined ? undefined : await checkProjectName(catalog, project);
+  const projectWarning =
+    project === undefined || hubGuides?.mayHaveGuides === true ? undefined : await checkProjectName(catalog, project);
   return `${formatNothingFound(projectWarning)} ${freshnessNote}`;
 }
 
@@ -81,12 +91,18 @@ export async function runReadTool(
   const foundEntries = entriesByPosition.flatMap((entry) => entry ?? []);
   const guides: RequestedGuide[] = [];
   const missingIds: string[] = [];
+  const problems: string[] = [];
   for (const id of ids.filter((_, index) => entriesByPosition[index] === undefined)) {
-    const guide = await catalog.getGuide(id);
+    const guide = await catalog
+      .getGuide(id, () => readAccess(catalog))
+      .catch(onHubError(({ message }) => void problems.push(message)));
     if (guide === undefined) missingIds.push(id);
     else guides.push({ ...guide, line: parseGuideReference(id).line });
   }
+  const [problem] = problems;
+  if (missingIds.length === ids.length && problem !== undefined) throw new HubError('bad_data', problem);
   if (missingIds.length === ids.length)
     throw noProjectError ?? new HubError('bad_data', [NO_SUCH_ENTRY, connectionProblem].join(' ').trimEnd());
-  return formatFullEntries([...(await resolveTitles(catalog, foundEntries)), ...guides], missingIds);
+  const text = formatFullEntries([...(await resolveTitles(catalog, foundEntries)), ...guides], missingIds);
+  return problem === undefined ? text : `${text}\n\n${problem}`;
 }

@@ -49,6 +49,11 @@ export interface EntryQuery extends Filters {
   readonly limit?: number | undefined;
 }
 
+/** A query for a search that also finds guides. */
+export interface MixedQuery extends EntryQuery {
+  readonly isGuidesOnly?: boolean | undefined;
+}
+
 export const listActiveFilters = (query: EntryQuery): FilterName[] =>
   (Object.keys(FILTERS) as FilterName[]).filter((name) => query[name] !== undefined);
 

@@ -1,10 +1,10 @@
 /** Semantic search in the editor: asking the hubs, asking the user for consent, and turning it on for the local hub. */
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
-import { allowQueries, readSemanticAccess, type SemanticAccess } from '../../core/client/catalog/semantic-access';
+import { allowQueries, readQueryAccess, type QueryAccess } from '../../core/client/catalog/query-access';
 import { requestSimilar, type SimilarResponse } from '../../core/client/catalog/similar-request';
 import { updateConnection } from '../../core/client/state/connection-file';
-import { explainConsent, forgetConsent } from '../../core/client/state/semantic-consent';
+import { explainConsent, forgetConsent } from '../../core/client/state/query-consent';
 import { hashHostName } from '../../core/machine/host-name-hash';
 import { isSemanticQuery } from '../../core/search/meaning';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
@@ -15,8 +15,8 @@ import type { App } from './app';
 const TIMEOUT_MS = 2_000;
 
 /** The extension doesn't contact a hub in Restricted Mode. */
-const readAccess = async ({ paths }: Project): Promise<SemanticAccess | undefined> =>
-  vscode.workspace.isTrusted ? readSemanticAccess(paths, process.env) : undefined;
+const readAccess = async ({ paths }: Project): Promise<QueryAccess | undefined> =>
+  vscode.workspace.isTrusted ? readQueryAccess(paths, process.env, 'semantic-search') : undefined;
 
 /** Returns the responses for the projects whose hub may see the query. */
 export async function findSimilar(
@@ -35,7 +35,7 @@ export async function findSimilar(
   return responses;
 }
 
-const isLocalHub = async (app: App, { connection }: SemanticAccess): Promise<boolean> =>
+const isLocalHub = async (app: App, { connection }: QueryAccess): Promise<boolean> =>
   connection.hub_id === (await app.hub.localId()) && (await app.hub.find()) !== undefined;
 
 /** Returns a project for which the search should offer semantic search. */
@@ -56,26 +56,26 @@ const LOCAL_HUB_DETAIL =
   'Search will also find English entries that say the same in other words. Your local hub restarts, downloads a ' +
   '23 MB model from huggingface.co, and uses about 400 MB more memory. The model runs on this machine.';
 
-async function toggleLocalHub(app: App, { paths }: Project, { connection, state }: SemanticAccess): Promise<boolean> {
+async function toggleLocalHub(app: App, { paths }: Project, { connection, state }: QueryAccess): Promise<boolean> {
   const isOn = state === 'on';
   const isConfirmed = isOn
     ? await showConfirmation('Turn off semantic search?', 'Your local hub restarts without the model.', 'Turn Off')
     : await showConfirmation('Turn on semantic search?', LOCAL_HUB_DETAIL, 'Turn On');
   if (!isConfirmed) return false;
-  await forgetConsent(process.env, connection);
+  await forgetConsent(process.env, connection, 'semantic-search');
   await app.hub.setSemanticSearch(!isOn);
   // The project would learn this when it reconnects, but the user may search before that.
   await updateConnection(paths, process.env, connection, { semantic_machine: isOn ? undefined : hashHostName() });
   return true;
 }
 
-async function toggleConsent({ connection, state }: SemanticAccess): Promise<boolean> {
+async function toggleConsent({ connection, state, purpose }: QueryAccess): Promise<boolean> {
   const isConfirmed =
     state === 'on'
       ? await showConfirmation('Turn off semantic search?', 'Your queries will no longer go to the hub.', 'Turn Off')
-      : await showConfirmation('Send your search queries to this hub?', explainConsent(connection), 'Turn On');
+      : await showConfirmation('Send your search queries to this hub?', explainConsent(connection, purpose), 'Turn On');
   // Canceling the first question counts as no, so that it isn't asked again.
-  await allowQueries(process.env, connection, isConfirmed ? state !== 'on' : state === 'on');
+  await allowQueries(process.env, connection, purpose, isConfirmed ? state !== 'on' : state === 'on');
   return isConfirmed;
 }
 

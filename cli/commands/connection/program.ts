@@ -28,6 +28,7 @@ import { findDroppedEntries, formatDroppedEntries } from './dropped-entries';
 import { addShareCommand } from './share';
 import { addRegisterCommand } from './register';
 import { addConnectionStatusCommand, addStatusCommand } from './status';
+import { addGuideSearchCommand } from './guide-search';
 import { addSemanticSearchCommand } from './semantic-search';
 import { addSubscribeCommands } from './subscription';
 import { summarizeUnshared } from './unshared-summary';
@@ -245,6 +246,7 @@ export function addTo(program: Command, context: CommandContext): void {
   addStatusCommand(program, context);
   addConnectionStatusCommand(connectionCommand, context);
   addSubscribeCommands(connectionCommand, context);
+  addGuideSearchCommand(connectionCommand, context);
   addSemanticSearchCommand(connectionCommand, context);
   addJsonCommand(connectionCommand, 'move', 'Reconnect after moving or copying the project', MOVE_HELP, runMove);
   addJsonCommand(
@@ -255,6 +257,16 @@ export function addTo(program: Command, context: CommandContext): void {
     runUnregister,
   );
   groupCommands(connectionCommand, {
-    Commands: ['register', 'status', 'subscribe', 'unsubscribe', 'semantic-search', 'listen', 'move', 'unregister'],
+    Commands: [
+      'register',
+      'status',
+      'subscribe',
+      'unsubscribe',
+      'guide-search',
+      'semantic-search',
+      'listen',
+      'move',
+      'unregister',
+    ],
   });
 }

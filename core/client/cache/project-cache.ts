@@ -61,10 +61,10 @@ export function getCachePath(env: Env, connection: Connection): string {
 export const getBackoffPath = (env: Env, connection: Connection): string => `${getCachePath(env, connection)}-away`;
 
 /**
- * Part of the records that let a command skip its own session. Versions before 0.8.0 share the cache, but don't store
- * which projects are archived, so this version can't rely on their sessions.
+ * Part of the records that let a command skip its own session. Versions before 0.9.0 share the cache, but don't store
+ * whether the hub offers guides, so this version can't rely on their sessions.
  */
-export const SESSION_FORMAT = 2;
+export const SESSION_FORMAT = 3;
 
 /**
  * Returns the path of a heartbeat file that is written every few seconds while a process listens to the hub. Each token

@@ -123,6 +123,8 @@ export class SyncSession {
     await connection.saveDraftSupport(session);
     const semantic_machine = session.hello.semantic_search?.machine;
     if (connection.value?.semantic_machine !== semantic_machine) await connection.save({ semantic_machine });
+    const guides_machine = session.hello.guide_search?.machine;
+    if (connection.value?.guides_machine !== guides_machine) await connection.save({ guides_machine });
     const isAwaitingApproval = access?.pending === true;
     if (isAwaitingApproval && status.state.isAwaitingApproval !== true)
       log(formatPendingApproval(getClientId(writer.connection)));

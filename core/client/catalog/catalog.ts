@@ -23,7 +23,7 @@ import type { Cursor } from '../../protocol/log-line';
 import type { Query } from '../../search/query';
 import type { Hit } from '../../search/rank';
 import { describeUnknownProject } from '../../search/unknown-project';
-import type { EntryQuery } from '../../view/entry-query';
+import type { EntryQuery, MixedQuery } from '../../view/entry-query';
 import type { FlaggedView, EntryView, FileEntry, ReceivedView } from '../../view/entry-view';
 import { createProjectCache } from '../cache/project-cache';
 import { toFileEntry } from '../local-index/indexed-entry';
@@ -47,7 +47,9 @@ import { listSequences } from './snapshot';
 import { type GuideView, parseGuideReference } from '../../guides/guide';
 import { isImportable } from '../../records/formats/source-locations';
 import { isGuideHit, listEntryHits, type MixedHit } from '../../search/guide-hits';
-import { type MixedQuery, searchEntriesAndGuides } from './mixed-search';
+import { type MixedOptions, searchEntriesAndGuides } from './mixed-search';
+import { readHubGuide } from './hub-guides';
+import type { QueryAccess } from './query-access';
 
 function listOpenFlags(reader: EntryReader, { project, client }: Connection): FlaggedView[] {
   return reader
@@ -113,7 +115,7 @@ export class Catalog {
    * Like {@link search}, for a question that a person or an agent asks. It also finds guides, and favors this project.
    * @returns the best `limit` results, and then the entries whose places the guides took
    */
-  searchWithGuides(text: Query, query: MixedQuery = {}, options: SearchOptions = {}): Promise<MixedHit<EntryView>[]> {
+  searchWithGuides(text: Query, query: MixedQuery = {}, options: MixedOptions = {}): Promise<MixedHit<EntryView>[]> {
     return this.runSearch(query, () => searchEntriesAndGuides(this.source, text, query, options));
   }
 
@@ -129,15 +131,22 @@ export class Catalog {
     return hits.map((hit) => (isGuideHit(hit) ? hit : { ...hit, entry: mark(hit.entry) }));
   }
 
-  /** Finds a guide by its place, such as `shop/docs/jobs.md:41`. @throws HubError if that guide was left out */
-  async getGuide(reference: string): Promise<GuideView | undefined> {
+  /**
+   * Finds a guide by its place, such as `shop/docs/jobs.md:41`.
+   * @param getAccess called if the checkout has no such guide, to find out whether the hub may be asked
+   * @throws HubError if that guide was left out, or the hub couldn't be asked
+   */
+  async getGuide(reference: string, getAccess: () => Promise<QueryAccess | undefined>): Promise<GuideView | undefined> {
     const { name } = parseGuideReference(reference);
-    return isImportable(name) ? (await this.source.loadGuides())?.find(name, this.options.cwd) : undefined;
+    if (!isImportable(name)) return undefined;
+    const guide = (await this.source.loadGuides())?.find(name, this.options.cwd);
+    const access = guide === undefined && name.includes('/') ? await getAccess() : undefined;
+    return access === undefined ? guide : readHubGuide(access, name);
   }
 
   /** Counts this checkout's guides. */
   async countGuides(): Promise<number> {
-    return (await this.source.loadGuides())?.count ?? 0;
+    return (await this.source.loadGuides())?.paths.length ?? 0;
   }
 
   /** Loads what a search would rank, for a caller that ranks in its own way. */

@@ -20,8 +20,8 @@ export class CheckoutGuides {
     private readonly index: GuideIndex,
   ) {}
 
-  get count(): number {
-    return this.index.guides.length;
+  get paths(): string[] {
+    return this.index.guides.map((guide) => guide.path);
   }
 
   selectCandidates(query: Query, limit: number | undefined): GuideCandidates {

@@ -1,15 +1,14 @@
 /** The search that people and agents ask for: entries and guides, ranked as one corpus. */
-import { isGuideView } from '../../guides/guide';
+import { type GuideView, isGuideView } from '../../guides/guide';
 import { addGuideStats } from '../../search/guide-candidates';
 import { limitHits, type MixedHit } from '../../search/guide-hits';
 import { orderResults } from '../../search/order-results';
 import type { Query } from '../../search/query';
 import { EMPTY_CORPUS_STATS, type Searchable } from '../../search/rank';
 import { findMissingWords } from '../../search/weak-match';
-import { allowsGuides, type EntryQuery } from '../../view/entry-query';
+import { allowsGuides, type MixedQuery } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
 import type { CatalogSource } from './catalog-source';
-import type { CheckoutGuides } from './checkout-guides';
 import {
   type Candidates,
   findCandidates,
@@ -17,35 +16,44 @@ import {
   type SearchOptions,
   toResultFilter,
 } from './entry-search';
+import type { HubGuideSearch } from './hub-guides';
 
-export interface MixedQuery extends EntryQuery {
-  readonly isGuidesOnly?: boolean | undefined;
+export interface MixedOptions extends SearchOptions {
+  /** Adds other projects' guides. Without it, the query stays on this machine. */
+  readonly hubGuides?: HubGuideSearch | undefined;
 }
 
 const NO_ENTRIES: Candidates = { entries: [], corpusStats: EMPTY_CORPUS_STATS, wasCacheSearched: false };
-
-async function loadOwnGuides(source: CatalogSource, query: EntryQuery): Promise<CheckoutGuides | undefined> {
-  const guides = allowsGuides(query) && query.source !== 'hub' ? await source.loadGuides() : undefined;
-  return query.project === undefined || query.project === guides?.project ? guides : undefined;
-}
 
 /** @throws HubError if nothing matches and the cache is unusable */
 export async function searchEntriesAndGuides(
   source: CatalogSource,
   text: Query,
   query: MixedQuery,
-  options: SearchOptions,
+  options: MixedOptions,
 ): Promise<MixedHit<EntryView>[]> {
   const { limit = Infinity, isGuidesOnly = false } = query;
-  const candidates = isGuidesOnly ? NO_ENTRIES : await findCandidates(source, [text], query, options);
-  const ownGuides = await loadOwnGuides(source, query);
-  const selection = ownGuides?.selectCandidates(text, limit);
-  const guides = [...(selection?.termCounts.keys() ?? [])];
-  const stats = selection ? addGuideStats(candidates.corpusStats, selection, text) : candidates.corpusStats;
+  const checkout = allowsGuides(query) ? await source.loadGuides() : undefined;
+  const isOwnWanted = query.source !== 'hub' && (query.project === undefined || query.project === checkout?.project);
+  const ownGuides = isOwnWanted ? checkout : undefined;
+  if (allowsGuides(query) && query.source !== 'local') options.hubGuides?.start(query, checkout);
+  const searchLocally = async () => ({
+    candidates: isGuidesOnly ? NO_ENTRIES : await findCandidates(source, [text], query, options),
+    ownSelection: ownGuides?.selectCandidates(text, limit) ?? [],
+  });
+  // The request must end even if the local search fails.
+  const { candidates, ownSelection } = await searchLocally().finally(() => options.hubGuides?.finish(limit));
+  const selections = [ownSelection, options.hubGuides?.listCandidates(text) ?? []].flat();
+  const guides = selections.flatMap(({ termCounts }) => [...termCounts.keys()]);
+  const stats = selections.reduce((sum, selection) => addGuideStats(sum, selection, text), candidates.corpusStats);
+  // The hub can't tell which project a clone is if it isn't connected, and its folder has another name.
+  const isCopy = ({ origin, path, content }: GuideView): boolean =>
+    origin !== undefined &&
+    guides.some((own) => own.origin === undefined && own.path === path && own.content === content);
   const entryFilter = toResultFilter(candidates, query, source.options.project);
   const filter = {
     ...entryFilter,
-    isMatch: (result: Searchable) => isGuideView(result) || entryFilter.isMatch(result),
+    isMatch: (result: Searchable) => (isGuideView(result) ? !isCopy(result) : entryFilter.isMatch(result)),
     limit: limit + guides.length,
     favorsOwnProject: true,
   };

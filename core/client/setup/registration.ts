@@ -213,6 +213,7 @@ async function saveRegistration(
     trust,
     admin_token_file: issuedToken.adminTokenFile,
     semantic_machine: hello.semantic_search?.machine,
+    guides_machine: hello.guide_search?.machine,
     drafts: hello.drafts === 'supported' || undefined,
     mirrored: hello.mirrored === true || undefined,
     ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),

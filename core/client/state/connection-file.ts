@@ -54,6 +54,8 @@ export interface Connection extends Subscription {
   readonly access?: ClientAccess | undefined;
   /** Set if the hub last reported that it offers semantic search: a hash of its host name. */
   readonly semantic_machine?: string | undefined;
+  /** Likewise, if it offers mirrored guides. */
+  readonly guides_machine?: string | undefined;
   /** Set if the hub last reported that it accepts drafts. */
   readonly drafts?: true | undefined;
   /** Set if the hub last reported that the project is mirrored, so that everything shared from here is a draft. */

@@ -886,7 +886,7 @@ export const mutants = [
   {
     name: 'sends a query to a hub on another machine without consent',
     tests: ['test/integration/hub/semantic-fallbacks.test.ts'],
-    edits: [['getSemanticAccess', ' && isOnThisMachine(connection)', '']],
+    edits: [['getQueryAccess', ' && isOnThisMachine(connection)', '']],
   },
   {
     name: 'finds an accented word only if the query has the accent',

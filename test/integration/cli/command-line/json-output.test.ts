@@ -195,6 +195,11 @@ const ROWS: Readonly<Record<string, Row>> = {
     run: inProject('connection', 'subscribe', 'decision', 'learning'),
     wrong: ['decision'],
   },
+  'connection guide-search': {
+    kind: 'guide_search',
+    run: inProject('connection', 'guide-search', 'off'),
+    wrong: ['maybe'],
+  },
   'connection semantic-search': {
     kind: 'semantic_search',
     run: inProject('connection', 'semantic-search', 'off'),

@@ -1,0 +1,155 @@
+/** The guides that a hub's mirrors publish. Clients keep no copy of them, so each search and each read asks the hub. */
+import { HubError } from '../../base/errors';
+import { isProjectName } from '../../entry/entry';
+import { type GuideView, toGuideView } from '../../guides/guide';
+import { sha256Hex } from '../../machine/files/sha256';
+import {
+  GUIDE_READ_PATH,
+  GUIDE_SEARCH_PATH,
+  type GuideCoverage,
+  type GuideSearchRequest,
+  type GuideSearchResponse,
+  isGuideReadResponse,
+  isGuideSearchResponse,
+  MAX_GUIDE_QUERY_LENGTH,
+  MAX_GUIDE_RESULTS,
+  PATH_HASH_LENGTH,
+  type WireGuide,
+} from '../../protocol/guide-search';
+import type { GuideCandidates } from '../../search/guide-candidates';
+import type { Query } from '../../search/query';
+import type { MixedQuery } from '../../view/entry-query';
+import { CONSENT_COMMANDS } from '../state/query-consent';
+import type { CheckoutGuides } from './checkout-guides';
+import type { GuideRequest, GuideResponses } from './guide-requests';
+import type { QueryAccess } from './query-access';
+
+/** How long a search waits for the hub, once its own work is done. */
+const SEARCH_WAIT_MS = 1_000;
+/** A read has nothing else to show. */
+const READ_WAIT_MS = 10_000;
+
+const toView = ({ project, path, title, document, line_map: lineMap }: WireGuide): GuideView =>
+  toGuideView({ path, title, document, lineMap }, project);
+
+/** Terms are matched by name, because another version of ctx may split a query differently. */
+function toCandidates(response: GuideSearchResponse, { terms }: Query): GuideCandidates {
+  const align = (values: readonly number[]): number[] => terms.map((term) => values[response.terms.indexOf(term)] ?? 0);
+  return {
+    termCounts: new Map(response.guides.map((guide) => [toView(guide), align(guide.counts)])),
+    entries: response.total,
+    length: response.length,
+    documentFrequencies: align(response.frequencies),
+  };
+}
+
+function describeMissingConsent({ purpose }: QueryAccess): string {
+  const advice = purpose === 'agent-guide-search' ? 'Only the user may allow that' : 'To allow that';
+  return `Other projects' guides weren't searched, because the hub would see the query. ${advice}: ${CONSENT_COMMANDS[purpose]} on`;
+}
+
+/** Starts a request. @returns a function that waits for it, for a limited time */
+function startRequest<T extends GuideCoverage>(
+  access: QueryAccess,
+  request: GuideRequest<T>,
+  waitMs: number,
+): () => Promise<GuideResponses<T>> {
+  const deadline = new AbortController();
+  // The HTTP client is slow to load.
+  const responses = import('./guide-requests').then(({ requestGuides }) =>
+    requestGuides(access, request, deadline.signal),
+  );
+  return () => {
+    const timer = setTimeout(() => deadline.abort(), waitMs);
+    return responses.finally(() => clearTimeout(timer));
+  };
+}
+
+export interface HubSearchOptions {
+  /** The query as it was typed. */
+  readonly text: string;
+  readonly isAllWords?: boolean | undefined;
+  /** Set if the hub has just failed to respond, so that the search doesn't wait for it again. */
+  readonly isOffline?: boolean | undefined;
+}
+
+/** The hub's part of one search. The query is sent once, however often its results are ranked. */
+export class HubGuideSearch {
+  /** After the search, says which guides it couldn't search. */
+  notice: string | undefined;
+  private responses: readonly GuideSearchResponse[] = [];
+  private wait: (() => Promise<GuideResponses<GuideSearchResponse>>) | undefined;
+
+  constructor(
+    private readonly access: QueryAccess,
+    private readonly options: HubSearchOptions,
+  ) {}
+
+  /** @param checkout its files beat the mirror's versions of them */
+  start({ project, limit = Infinity, isGuidesOnly }: MixedQuery, checkout: CheckoutGuides | undefined): void {
+    const { access, options } = this;
+    const { state, connection } = access;
+    // A user who said no needs a reminder only when asking for nothing but guides.
+    if (state === 'unanswered' || (state === 'off' && isGuidesOnly === true))
+      this.notice = describeMissingConsent(access);
+    if (state !== 'on' || (project !== undefined && !isProjectName(project))) return;
+    if (options.isOffline === true) {
+      this.notice = "Couldn't search other projects' guides. The hub isn't responding.";
+      return;
+    }
+    const subscribed = connection.origins && [...connection.origins, connection.project].filter(isProjectName);
+    const buildBody = (
+      projects = project === undefined ? subscribed : ([project] as readonly string[]),
+    ): GuideSearchRequest => ({
+      query: options.text.slice(0, MAX_GUIDE_QUERY_LENGTH).toWellFormed(),
+      all_words: options.isAllWords,
+      limit: Math.min(limit, MAX_GUIDE_RESULTS),
+      projects,
+      checkout: checkout && {
+        project: checkout.project,
+        path_hashes: checkout.paths.map((path) => sha256Hex(path).slice(0, PATH_HASH_LENGTH)),
+      },
+    });
+    this.wait ??= startRequest(
+      access,
+      { path: GUIDE_SEARCH_PATH, buildBody, isResponse: isGuideSearchResponse },
+      SEARCH_WAIT_MS,
+    );
+  }
+
+  async finish(limit: number): Promise<void> {
+    if (this.wait === undefined) return;
+    const { responses, notice } = await this.wait();
+    const isCut = limit > MAX_GUIDE_RESULTS + 1 && responses.some(({ guides }) => guides.length >= MAX_GUIDE_RESULTS);
+    this.notice =
+      notice ?? (isCut ? `The hub sent only about ${MAX_GUIDE_RESULTS} of the guides that match.` : undefined);
+    this.responses = responses;
+  }
+
+  listCandidates(query: Query): GuideCandidates[] {
+    return this.responses.map((response) => toCandidates(response, query));
+  }
+
+  /** After the search, whether the hub may have guides that meet its filters. */
+  get mayHaveGuides(): boolean {
+    return this.notice !== undefined || this.responses.some(({ total }) => total > 0);
+  }
+}
+
+/**
+ * @param name a project's name, a slash and a path
+ * @throws HubError if the hub may have the guide, but couldn't be asked
+ */
+export async function readHubGuide(access: QueryAccess, name: string): Promise<GuideView | undefined> {
+  const [, typedProject = '', path = ''] = /^([^/]+)\/(.+)$/.exec(name) ?? [];
+  const project = typedProject.toLowerCase();
+  if (access.state === 'not_offered' || !isProjectName(project)) return undefined;
+  const fail = (reason: string): HubError =>
+    new HubError('bad_data', `No entry or local guide has this name. ${reason}`);
+  if (access.state !== 'on') throw fail(describeMissingConsent(access));
+  const request = { path: GUIDE_READ_PATH, buildBody: () => ({ project, path }), isResponse: isGuideReadResponse };
+  const { responses, notice } = await startRequest(access, request, READ_WAIT_MS)();
+  const [guide] = responses.flatMap((response) => response.guide ?? []);
+  if (guide === undefined && notice !== undefined) throw fail(notice);
+  return guide && toView(guide);
+}

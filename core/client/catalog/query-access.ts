@@ -1,0 +1,53 @@
+/** Decides whether a search may send its query to the hub, and to which of its addresses. */
+import { type Env } from '../../machine/files/platform';
+import { hashHostName } from '../../machine/host-name-hash';
+import { isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
+import type { ProjectPaths } from '../project/project-directory';
+import { type Connection, readConnection } from '../state/connection-file';
+import { forgetConsent, type QueryPurpose, readConsent, saveConsent } from '../state/query-consent';
+
+export interface QueryAccess {
+  readonly state: 'not_offered' | 'unanswered' | 'off' | 'on';
+  readonly purpose: QueryPurpose;
+  readonly connection: Connection;
+  /** Where queries may go. Empty unless the state is `on`. */
+  readonly addresses: readonly string[];
+}
+
+const getMachine = (connection: Connection, purpose: QueryPurpose): string | undefined =>
+  purpose === 'semantic-search' ? connection.semantic_machine : connection.guides_machine;
+
+/** A hub on this machine needs no consent, because the query doesn't leave the machine. */
+const isOnThisMachine = (connection: Connection, purpose: QueryPurpose): boolean =>
+  getMachine(connection, purpose) === hashHostName() && isLoopbackHost(parseHubAddress(connection.hub_addr).host);
+
+export const allowQueries = (
+  env: Env,
+  connection: Connection,
+  purpose: QueryPurpose,
+  isAllowed: boolean,
+): Promise<void> =>
+  isAllowed && isOnThisMachine(connection, purpose)
+    ? forgetConsent(env, connection, purpose)
+    : saveConsent(env, connection, purpose, isAllowed);
+
+export async function getQueryAccess(connection: Connection, env: Env, purpose: QueryPurpose): Promise<QueryAccess> {
+  const { hub_addr, peers = [] } = connection;
+  const access = { purpose, connection, addresses: [] };
+  if (getMachine(connection, purpose) === undefined) return { ...access, state: 'not_offered' };
+  const consent = await readConsent(env, connection, purpose);
+  if (consent === true) return { ...access, state: 'on', addresses: [...new Set([hub_addr, ...peers])] };
+  if (consent === undefined && isOnThisMachine(connection, purpose))
+    return { ...access, state: 'on', addresses: [hub_addr] };
+  return { ...access, state: consent === false ? 'off' : 'unanswered' };
+}
+
+/** @returns undefined without a usable connection. Reading the entries reports that. */
+export async function readQueryAccess(
+  reader: ProjectPaths,
+  env: Env,
+  purpose: QueryPurpose,
+): Promise<QueryAccess | undefined> {
+  const connection = await readConnection(reader, env).catch(() => undefined);
+  return connection && getQueryAccess(connection, env, purpose);
+}
