@@ -20,7 +20,17 @@ export const A40B16B_PORT = 10260;
 const TURN_PORT = 10159;
 
 /** The released commits, oldest first. */
-const RELEASES = ['21d5981', 'a40b16b', '160c66d', '1f1beb0', '43802b8', '529f3d2', '9576f88', 'ca7918b', 'cfabd05'] as const;
+const RELEASES = [
+  '21d5981',
+  'a40b16b',
+  '160c66d',
+  '1f1beb0',
+  '43802b8',
+  '529f3d2',
+  '9576f88',
+  'ca7918b',
+  'cfabd05',
+] as const;
 /** The releases to run beside this version. The oldest needs a process for each command, so only the campaign runs it. */
 export const MIXED_RELEASES = RELEASES.slice(scaled(1, 0));
 export const RELEASES_BEFORE_RULES = ['21d5981', 'a40b16b'] as const;

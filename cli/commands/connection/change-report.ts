@@ -32,7 +32,9 @@ type ListedEntry = Pick<ProjectItem, 'id' | 'type' | 'title'> & {
 };
 
 /** Returns a status suffix such as ` (done)`, or an empty string if the entry is current. */
-export function formatEntryState(entry: Pick<PublishedEntry, 'id' | 'type' | 'content'>): string {
+export function formatEntryState(
+  entry: Pick<PublishedEntry, 'id' | 'type' | 'content'> & Pick<ProjectItem, 'standing'>,
+): string {
   if (getEntryStatus(entry) === 'past') {
     if (getEntryKind(entry) === 'rule') return ' (deleted)';
     const [, state = 'retired'] = /^\*\*Status\*\*: (Done|Skipped)$/m.exec(entry.content) ?? [];
@@ -42,12 +44,15 @@ export function formatEntryState(entry: Pick<PublishedEntry, 'id' | 'type' | 'co
 }
 
 /** Lists an entry with the status that sharing would give it. */
-export const toEditRow = ({ id, type, title, content, versions }: ProjectItem): ListedEntry => ({
+export const toEditRow = ({ id, type, title, content, versions, standing }: ProjectItem): ListedEntry => ({
   id,
   versions,
   type,
   title,
-  suffix: content === undefined ? ' (deleted)' : formatEntryState({ id, type, content }),
+  // A status is slow to work out, and only the first rows are shown.
+  get suffix(): string {
+    return content === undefined ? ' (deleted)' : formatEntryState({ id, type, content, standing });
+  },
 });
 
 export function formatEntryList(entries: readonly ListedEntry[]): string[] {

@@ -10,7 +10,8 @@ import { withSession } from '../../../core/client/transport/hub-session';
 import { openProjectSession } from '../../../core/client/transport/address-failover';
 import { explainWorktreeName } from '../../../core/client/project/worktree-name';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
-import { type ProjectStates, readProjectStates, usesRules } from '../../../core/client/share-states/project-states';
+import { type ProjectStates, usesRules } from '../../../core/client/share-states/project-states';
+import { readUnsettledStates } from '../../../core/client/share-states/unsettled-states';
 import { readCursor } from '../../../core/client/cache/project-cache';
 import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { getPersonName, getTitle } from '../../../core/entry/entry';
@@ -80,7 +81,7 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   const wasProbeInterrupted =
     'history' in probeResult && probeResult.history instanceof HubError && probeResult.history.code !== 'diverged';
   const hub = wasProbeInterrupted ? (probeResult.history as HubError) : probeResult;
-  const readStates = (): Promise<ProjectStates> => readProjectStates(folder, connection.project);
+  const readStates = (): Promise<ProjectStates> => readUnsettledStates(folder, connection.project);
   // A teammate or CI job may already have shared these changes, and a new machine has no sharing history yet.
   const needsFreshHistory =
     isBrief || (cursor === undefined && (await readStates()).items.some(({ state }) => state === 'local'));

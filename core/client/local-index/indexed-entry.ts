@@ -6,16 +6,18 @@ import { getEntryStatus } from '../../entry/status';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
 import { findHiddenTextProblems } from '../../markdown/diagnose';
-import { getSharedContent } from '../../markdown/parse';
 import { type FileEntry, describeRecord, type EntryView } from '../../view/entry-view';
 import { type ContextFile, readContextFile } from '../project/context-file';
-import { getLocalId } from '../project/local-entries';
+import { getTextForms } from '../project/legacy-text';
+import { describeConflict, getLocalId } from '../project/local-entries';
 
 export interface IndexedEntry extends Omit<FileEntry, 'content'>, Pick<EntryView, 'label' | 'path'> {
   /** Set if the file has no ID comment for it. */
   readonly isIdDerived?: true | undefined;
   /** The hash of the text that would be shared. */
   readonly sha256: string;
+  /** The hash of its legacy form, if it has one (see `TextForms`). That text may quote a retracted entry. */
+  readonly legacySha256?: string | undefined;
   /** The length of the text, in characters. */
   readonly length: number;
   /** Set if the text may have a `Replaces` field. */
@@ -33,12 +35,20 @@ export interface IndexedFile {
   readonly sha256: string;
   /** Why some or all of its text isn't read. */
   readonly warning?: string | undefined;
+  /** Set if it isn't UTF-8. */
+  readonly isSkipped?: true | undefined;
+  /** The message about its merge conflict. */
+  readonly conflict?: string | undefined;
   readonly entries: readonly IndexedEntry[];
   /** Set if retracted entries were left out when the index was saved. */
   readonly isPartial?: true | undefined;
 }
 
-export const toFileEntry = (entry: IndexedEntry): FileEntry => ({ ...entry, content: entry.readText() });
+export const toFileEntry = (entry: IndexedEntry): FileEntry & { readonly hasLegacyForm: boolean } => ({
+  ...entry,
+  content: entry.readText(),
+  hasLegacyForm: entry.legacySha256 !== undefined,
+});
 
 /** Identifies everything that an entry's status and terms depend on. */
 export const getTextKey = ({ type, sha256, length, section = '', tags }: IndexedEntry): string =>
@@ -67,16 +77,18 @@ export async function readIndexedFile(
   if (contextFile === undefined) return { ...name, sha256: '', entries: [] };
   if (contextFile === 'not UTF-8') {
     const warning = `${file} is not UTF-8 text and was skipped. Save it as UTF-8 in your editor.`;
-    return { ...name, sha256: '', entries: [], warning };
+    return { ...name, sha256: '', entries: [], warning, isSkipped: true };
   }
   const knownEntries = new Map(known?.entries.map((entry) => [getTextKey(entry), entry]));
   const getLineNumber = createLineCounter(contextFile.text);
   const entries = contextFile.document.entries.map((entry): IndexedEntry => {
     const { title, date, content, section, state, tags } = entry;
+    const forms = getTextForms(entry);
     const unclassified = {
       ...{ id: getLocalId(entry, project), type, title, date, section, state, tags },
       ...{ file, line: getLineNumber(entry.span.start) },
-      ...{ sha256: sha256Hex(getSharedContent(entry)), length: content.length, readText: () => content },
+      ...{ sha256: sha256Hex(forms.content), length: content.length, readText: () => content },
+      legacySha256: forms.legacyContent === undefined ? undefined : sha256Hex(forms.legacyContent),
       isIdDerived: entry.id === undefined || undefined,
       mayReplace: content.includes('**Replaces') || undefined,
       standing: 'holds',
@@ -86,5 +98,6 @@ export async function readIndexedFile(
     const { label, path } = knownEntry ?? describeRecord({ type, content }) ?? {};
     return { ...unclassified, standing, label, path };
   });
-  return { ...name, sha256: sha256Hex(contextFile.text), warning: describeHiddenText(contextFile), entries };
+  const conflict = describeConflict(file, contextFile.text, contextFile.document.conflicts)?.message;
+  return { ...name, sha256: sha256Hex(contextFile.text), warning: describeHiddenText(contextFile), conflict, entries };
 }

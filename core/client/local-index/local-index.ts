@@ -143,6 +143,10 @@ export class LocalIndex {
     return index;
   }
 
+  get files(): readonly IndexedFile[] {
+    return this.data.files;
+  }
+
   listWarnings(types: readonly EntryType[]): string[] {
     return this.data.files.flatMap(({ type, warning }) => (types.includes(type) ? (warning ?? []) : []));
   }

@@ -25,3 +25,16 @@ export function describeDuplicateId(group: readonly Occurrence[]): string {
     : [`the same ID (${id})`, 'Remove the ID comment from the copy.'];
   return `${group.length} entries in ${fileList} have ${cause}, so sharing one would replace the other. ${advice}`;
 }
+
+/**
+ * Finds the IDs of entries that differ from each other, because the hub would take one as an edit of the other.
+ * @param getKey identifies an entry's type and text
+ * @returns a message for each ID
+ */
+export function findClashingIds<E extends Occurrence>(
+  entries: readonly E[],
+  getKey: (entry: E) => string,
+): ReadonlyMap<string, string> {
+  const groups = findDuplicateIds(entries).filter((group) => new Set(group.map(getKey)).size > 1);
+  return new Map(groups.map((group) => [group[0]?.id ?? '', describeDuplicateId(group)]));
+}

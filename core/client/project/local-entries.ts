@@ -7,7 +7,7 @@ import { getEntryHeading, getSharedContent } from '../../markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { sha256 } from '../../machine/files/sha256';
 import { type ContextFile, readContextFiles, updateContextFiles } from './context-file';
-import { describeDuplicateId, findDuplicateIds } from './duplicate-ids';
+import { findClashingIds } from './duplicate-ids';
 import type { ProjectPaths } from './project-directory';
 
 export interface LocalEntry {
@@ -61,14 +61,13 @@ export async function readLocalEntries(
   return blockDuplicates(localEntries);
 }
 
-/** Blocks entries that have the same ID but different text, because the hub would take one as an edit of the other. */
+/** Blocks entries that have the same ID but different text. */
 function blockDuplicates(entries: readonly LocalEntry[]): LocalEntry[] {
   const errorsById = new Map<string, HubError>();
   // Both sides of a merge conflict usually have the same ID.
-  for (const group of findDuplicateIds(entries.filter(({ blocker }) => blocker === undefined))) {
-    if (new Set(group.map(({ entry }) => `${entry.type} ${getSharedContent(entry)}`)).size === 1) continue;
-    errorsById.set(group[0]?.id ?? '', new HubError('bad_data', describeDuplicateId(group)));
-  }
+  const candidates = entries.filter(({ blocker }) => blocker === undefined);
+  for (const [id, message] of findClashingIds(candidates, ({ entry }) => `${entry.type} ${getSharedContent(entry)}`))
+    errorsById.set(id, new HubError('bad_data', message));
   return entries.map((localEntry) => {
     const blocker = localEntry.blocker ?? errorsById.get(localEntry.id);
     return blocker === localEntry.blocker ? localEntry : { ...localEntry, blocker };

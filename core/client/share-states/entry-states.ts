@@ -22,13 +22,15 @@ import { isWithheldText } from '../outbox/build-version';
 import { parseRecordContent } from '../../entry/record-content';
 import { isMirrored } from '../state/connection-file';
 
-interface ComparedEntry {
+export interface ComparedEntry {
   readonly id: string;
   readonly type: EntryType;
   readonly title: string;
   readonly content: string;
   readonly date?: string | undefined;
   readonly state?: TaskState | undefined;
+  /** If this is false, no file has to be parsed to look for that form. See `TextForms`. */
+  readonly hasLegacyForm?: boolean;
 }
 
 export interface StateQuery {
@@ -166,7 +168,11 @@ export async function readEntryStates(query: StateQuery): Promise<readonly Proje
     const { id, type, title, date } = entry;
     const item = { id, type, title, date, content: getSharedContent(entry), versions: query.versions.get(id) ?? [] };
     const isSettled = isUnchanged(item) && item.versions.at(-1)?.redacted !== true;
-    givenItems.push(isSettled ? item : { ...item, legacyContent: await history.findLegacyContent(item) });
+    givenItems.push(
+      isSettled || entry.hasLegacyForm === false
+        ? item
+        : { ...item, legacyContent: await history.findLegacyContent(item) },
+    );
   }
   const fileItems = await addRecords(query, givenItems);
   const differingItems = new Set(fileItems.filter((item) => !isUnchanged(item)));

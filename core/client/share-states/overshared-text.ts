@@ -5,6 +5,7 @@ import { findCommentedOutEntries, findCommentedOutItems } from '../../markdown/e
 import { hasHeadingEntries } from '../../markdown/parse';
 import { removeReferenceTitles } from '../../markdown/reference-titles';
 import { sha256Hex } from '../../machine/files/sha256';
+import type { IndexedEntry } from '../local-index/indexed-entry';
 import type { VersionIndex } from '../outbox/entry-versions';
 import { getTextForms } from '../project/legacy-text';
 import type { LocalEntry } from '../project/local-entries';
@@ -21,7 +22,16 @@ function containsHiddenEntry(type: EntryType, text: string): boolean {
   return text.includes('<!--') && findHidden(text, { start: 0, end: text.length }, scanBlocks(text)).length > 0;
 }
 
-export function findOversharedEntries(entries: readonly LocalEntry[], versions: VersionIndex): OversharedEntry[] {
+/** Whether {@link findOversharedEntries} may report an entry, which tells if its file is worth parsing. */
+export const mayBeOvershared = ({ id, type, legacySha256 }: IndexedEntry, versions: VersionIndex): boolean =>
+  (versions.get(id) ?? []).some(
+    ({ sha256, entry }) => sha256 === legacySha256 || containsHiddenEntry(type, entry?.content ?? ''),
+  );
+
+export function findOversharedEntries(
+  entries: readonly Pick<LocalEntry, 'id' | 'entry'>[],
+  versions: VersionIndex,
+): OversharedEntry[] {
   return entries.flatMap(({ id, entry }) => {
     const readableVersions = (versions.get(id) ?? []).filter(({ redacted }) => redacted !== true);
     if (readableVersions.length === 0) return [];

@@ -1,5 +1,6 @@
 import type { EntryType } from '../../entry/entry';
 import type { NewerVersion, ShareState } from '../../entry/share-state';
+import type { EntryStatus } from '../../entry/status';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { DecisionRecord } from '../../records/record';
 
@@ -44,6 +45,8 @@ export interface ProjectItem extends ItemFacts {
   readonly draft?: string | undefined;
   /** Set for a decision record in the working tree, such as an ADR. */
   readonly record?: DecisionRecord | undefined;
+  /** The status of an unshared entry's text, if the index has it. */
+  readonly standing?: EntryStatus | undefined;
   /** Undefined if no file has the item. */
   readonly location?: ItemLocation | undefined;
   /** Why it can't be shared: its file has a merge conflict, or another entry has its ID. */

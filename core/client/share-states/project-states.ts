@@ -11,7 +11,7 @@ import { readImportHistory } from '../project/import-history';
 import { type LocalEntry, readLocalEntries } from '../project/local-entries';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import type { HubFolder } from '../state/hub-folder';
-import { readEntryStates } from './entry-states';
+import { type ComparedEntry, readEntryStates, type StateQuery } from './entry-states';
 import { findMovedEntries } from './moved-entries';
 import { findOversharedEntries, type OversharedEntry } from './overshared-text';
 import { getComparedText } from './state-resolver';
@@ -28,6 +28,8 @@ export interface ProjectStates {
   readonly conflicts: readonly string[];
   readonly overshared?: readonly OversharedEntry[] | undefined;
 }
+
+type EntryFacts = ComparedEntry & Pick<ProjectItem, 'location' | 'blocker' | 'standing'>;
 
 /** Whether the project has rule files or has ever shared a rule or an adoption entry. */
 export async function usesRules(folder: HubFolder): Promise<boolean> {
@@ -79,33 +81,31 @@ async function findNewSuccessorRecords(
 /** Adds what only the files show. @param states the state of each of the entries, in order, and then of missing ones */
 function addFileFacts(
   states: readonly ProjectItem[],
-  localEntries: readonly LocalEntry[],
+  entries: readonly EntryFacts[],
   newRecords: readonly ProjectItem[],
 ): ProjectItem[] {
   const itemsById = new Map([...newRecords, ...states].map((item) => [item.id, item]));
   return states.map((item, index) => {
     if (item.record !== undefined) return item.awaitedId === undefined ? item : { ...item, hasUnsharedEdit: false };
-    const { location, blocker } = localEntries[index] ?? {};
-    const isUnsent = item.versions.length > 0 && !['shared', 'pending', 'retracted'].includes(item.state);
+    const { location, blocker, standing } = entries[index] ?? {};
+    if (item.versions.length === 0) return { ...item, location, blocker, standing };
+    const isUnsent = !['shared', 'pending', 'retracted'].includes(item.state);
     const awaitedId = isUnsent ? findAwaitedId(item, itemsById) : undefined;
-    return { ...item, location, blocker: blocker?.message, ...(awaitedId && { awaitedId, hasUnsharedEdit: false }) };
+    return { ...item, location, blocker, ...(awaitedId && { awaitedId, hasUnsharedEdit: false }) };
   });
 }
 
-/** Like {@link readProjectStates}, but without the rules. @param known what the caller has already read */
-export async function readProjectEntryStates(
-  folder: HubFolder,
-  project: string,
-  known?: { readonly localEntries: readonly LocalEntry[]; readonly versions: VersionIndex },
+/** Determines the states of a project's entries, whether they were parsed or come from the index. */
+export async function compareEntries(
+  query: Omit<StateQuery, 'types' | 'entries'>,
+  entries: readonly EntryFacts[],
 ): Promise<ProjectStates> {
-  const localEntries = known?.localEntries ?? (await readLocalEntries(folder.project, project));
-  const entries = localEntries.map(({ entry, id }) => ({ ...entry, id }));
-  const versions = known?.versions ?? (await readVersions(folder));
-  const entryStates = await readEntryStates({ folder, project, versions, entries, types: ENTRY_TYPES });
-  const states = addFileFacts(entryStates, localEntries, await findNewSuccessorRecords(folder, entryStates, versions));
-  const blockedEntries = localEntries.filter(({ blocker }) => blocker !== undefined);
+  const { folder, project, versions } = query;
+  const entryStates = await readEntryStates({ ...query, entries, types: ENTRY_TYPES });
+  const states = addFileFacts(entryStates, entries, await findNewSuccessorRecords(folder, entryStates, versions));
+  const blockedEntries = entries.filter(({ blocker }) => blocker !== undefined);
   // Deleted entries can't be detected reliably while a file has a merge conflict or a duplicate ID.
-  const blockedTypes = new Set(blockedEntries.map(({ entry }) => entry.type));
+  const blockedTypes = new Set(blockedEntries.map(({ type }) => type));
   const missingEntries = states
     .filter(({ content, type, state }) => content === undefined && state !== 'pending' && !blockedTypes.has(type))
     .map((item) => ({ ...item, ids: listVersionIds(item, item.versions) }));
@@ -121,9 +121,26 @@ export async function readProjectEntryStates(
       .filter((item) => !isBlocked(item))
       .map((item) => (isLocalGuideline(item) ? { ...item, isLocalGuideline: true } : item)),
     blockedItems: states.filter(isBlocked),
-    overshared: findOversharedEntries(localEntries, versions),
-    conflicts: [...new Set(blockedEntries.flatMap(({ blocker }) => blocker?.message ?? [])), ...moveMessages.values()],
+    conflicts: [...new Set(blockedEntries.flatMap(({ blocker }) => blocker ?? [])), ...moveMessages.values()],
   };
+}
+
+/** Like {@link readProjectStates}, but without the rules. @param known what the caller has already read */
+export async function readProjectEntryStates(
+  folder: HubFolder,
+  project: string,
+  known?: { readonly localEntries: readonly LocalEntry[]; readonly versions: VersionIndex },
+): Promise<ProjectStates> {
+  const localEntries = known?.localEntries ?? (await readLocalEntries(folder.project, project));
+  const entries = localEntries.map(({ entry, id, location, blocker }) => ({
+    ...entry,
+    id,
+    location,
+    blocker: blocker?.message,
+  }));
+  const versions = known?.versions ?? (await readVersions(folder));
+  const states = await compareEntries({ folder, project, versions }, entries);
+  return { ...states, overshared: findOversharedEntries(localEntries, versions) };
 }
 
 export async function addRuleStates(folder: HubFolder, entryStates: ProjectStates): Promise<ProjectStates> {

@@ -816,7 +816,7 @@ export const mutants = [
   ...[
     ['a copy replaces the original', 'by a copy', 'readLocalEntries', 'blockDuplicates(localEntries)', 'localEntries'],
     ['the editor shares a copy', 'by a copy', 'planWholeText', 'blocker !== undefined &&', 'false &&'],
-    ['a moved entry is retired', 'when moved, with an', 'readProjectEntryStates', ', ...moveMessages.keys()', ''],
+    ['a moved entry is retired', 'when moved, with an', 'compareEntries', ', ...moveMessages.keys()', ''],
   ].map(([name, grep, ...edit]) => ({
     name: `entry files: ${name}`,
     tests: ['test/integration/cli/sharing/copied-and-moved-entries.test.ts'],
