@@ -149,7 +149,39 @@ export interface IndexRows {
 }
 
 export type IndexList = IndexRows & Pick<EntryList, 'incomplete'>;
-export type ProjectHome = IndexList & Pick<ProjectRow, 'mirror'>;
+
+export interface ProjectHome extends IndexList, Pick<ProjectRow, 'mirror'>, Pick<EntryList, 'guide_notice'> {
+  /** Ordered by path. Absent if there are none. A project can have guides and no `rows`. */
+  readonly guides?: readonly GuideLink[] | undefined;
+}
+
+/** A mirrored guide. Its page is `/g/<project>/<path>`, with each segment percent-encoded. */
+export interface GuideLink {
+  readonly project: string;
+  /** Exactly as in the repository, so escape invisible characters before showing it. */
+  readonly path: string;
+  readonly title: string;
+}
+
+export interface GuideRow extends Omit<GuideLink, 'title'>, Pick<EntryRow, 'title' | 'passage' | 'corrections'> {
+  /** The place in the whole list of entries and guides, from 1. */
+  readonly position: number;
+  /** The passage's line in the file. */
+  readonly line: number;
+}
+
+/**
+ * The response to `GET /v1/guide?project=…&path=…`. The status is 404 if there is no such guide or the reader may not
+ * see it, and 503 with a message if this node doesn't have the project's guides.
+ */
+export interface GuideDetail extends GuideLink, Pick<ProjectRow, 'mirror'> {
+  /** Untrusted Markdown without the title. Invisible characters are escaped. */
+  readonly document: string;
+  /** Where the document's lines are in the file. See `core/guides/line-map.ts`. */
+  readonly line_map: readonly (readonly [number, number])[];
+  /** All of the project's guides, ordered by path. Relative links can lead to them. */
+  readonly guides: readonly GuideLink[];
+}
 
 /** A full entry. Invisible characters in untrusted text are escaped. */
 export interface EntryDetail extends EntryLink, LifecycleFields {
@@ -195,6 +227,8 @@ export interface WebQuery {
   /** Unlike `type`, this tells rules from conventions. */
   readonly kind?: EntryKind | undefined;
   readonly project?: string | undefined;
+  /** `guides=only` leaves out the entries. A type, a kind or a date leaves out the guides, and so does an empty `q`. */
+  readonly guides?: 'only' | undefined;
   /** An inclusive date range, as `YYYY-MM-DD`. */
   readonly from?: string | undefined;
   readonly to?: string | undefined;
@@ -212,6 +246,15 @@ export interface EntryList {
   readonly kinds: readonly (readonly [EntryKind, number])[];
   readonly projects: readonly (readonly [string, number])[];
   readonly rows: readonly EntryRow[];
+  /**
+   * The guides among a search's best results. They all come with the first page, and `after` counts only `rows`. With
+   * `guides=only`, `rows` is empty, `total` is 0, and `after` counts guides. Absent if the reader has no guides to search.
+   */
+  readonly guides?: readonly GuideRow[] | undefined;
+  /** How many guides `guides=only` finds, up to {@link MAX_SEARCH_RESULTS}. The other counts leave guides out. */
+  readonly guide_total?: number | undefined;
+  /** Which projects' guides this node couldn't search. */
+  readonly guide_notice?: string | undefined;
   /** The full entry for the first row, included to save a request. */
   readonly first?: EntryDetail | undefined;
   /** True while the hub is still reading its log, which means that a search may miss entries. */
@@ -238,6 +281,8 @@ export interface ProjectRow {
   readonly last_at: string;
   /** When the project last shared an entry. An imported record can be years older than that. */
   readonly last_received_at: string;
+  /** The number of guides, if any. A project with only guides has a `total` of 0, and the dates of its mirror's creation. */
+  readonly guides?: number | undefined;
   /** Set for a mirrored project. */
   readonly mirror?: Pick<MirrorInfo, 'branch' | 'commit' | 'checked_at' | 'stale' | 'archived'> | undefined;
 }

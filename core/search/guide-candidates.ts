@@ -19,6 +19,8 @@ export interface GuideCorpus {
   readonly lengths: readonly number[];
   readonly findPostings: (groupCount: number, classify: TermClassifier) => readonly Postings[];
   readonly load: (position: number) => GuideView;
+  /** Lists the guides that may have the query's phrases, if there are too many to read them all. */
+  readonly listPhraseCandidates?: () => Iterable<number>;
 }
 
 /** The statistics are those of all guides in the corpus. */
@@ -54,7 +56,8 @@ export function selectGuideCandidates(corpus: GuideCorpus, query: Query, limit =
   };
   const postings = corpus.findPostings(terms.length, classifyByTerms(terms));
   // A phrase can match parts of words, so a guide may match even if it contains none of the terms.
-  addBest(rank(corpus, postings, phrases.length > 0 ? corpus.lengths.keys() : postings.flatMap(listPositions)));
+  const { listPhraseCandidates = () => corpus.lengths.keys() } = corpus;
+  addBest(rank(corpus, postings, phrases.length > 0 ? listPhraseCandidates() : postings.flatMap(listPositions)));
   const unknownWords = words.filter(({ term }) => !postings[terms.indexOf(term)]?.length).slice(-MAX_CORRECTED_WORDS);
   const lastWords = words.filter(({ isLast }) => isLast && selected.size < limit);
   for (const word of new Set([...unknownWords, ...lastWords])) {

@@ -179,7 +179,7 @@ function buildQuery(text: string, phrases: readonly string[]): Query {
   };
 }
 
-const QUOTED_PHRASE = /"[^"]*"|[“„][^“”„]*[“”]|«[^«»]*»|»[^«»]*«/g;
+export const QUOTED_PHRASE = /"[^"]*"|[“„][^“”„]*[“”]|«[^«»]*»|»[^«»]*«/g;
 
 /** Parses a text that describes a task. It finds only strong matches, and only for the words as they are. */
 export function parseStrictQuery(text: string): Query {

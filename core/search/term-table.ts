@@ -18,7 +18,7 @@ export interface TermTable {
 
 export type TermCounts = Iterable<readonly [term: string, count: number]>;
 
-const COUNT_BITS = 8;
+export const COUNT_BITS = 8;
 /** A term's score has long stopped growing at this count. */
 export const MAX_COUNT = 2 ** COUNT_BITS - 1;
 

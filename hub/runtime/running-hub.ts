@@ -18,6 +18,7 @@ import { findAdvertisedAddresses, findWebAddress } from '../network/advertised-a
 import { dataFiles } from '../data-dir/data-directory';
 import { readFreeBytes } from '../data-dir/disk';
 import { LogSummary } from '../engine/log-summary';
+import { GuideStore } from '../guides/guide-store';
 import { adminTokenPath, createAdminToken } from './admin-token';
 import { createControlActions } from './control-actions';
 import type { OpenedEngine } from './open-engine';
@@ -115,6 +116,7 @@ export class RunningHub {
   private readonly sessions: SessionTable;
   private readonly server: HubServer;
   private readonly semantic: SemanticService | undefined;
+  private readonly guides: GuideStore;
   private readonly mirrors: MirrorService;
   private readonly organizations: OrganizationService;
   private readonly trustCheckTimer = setInterval(() => {
@@ -154,6 +156,9 @@ export class RunningHub {
       { nodes: () => this.getNodeSamples(), log: engine, listeners: () => this.feed.counts().listeners },
       crash,
     );
+    this.guides = new GuideStore(config.dataDir, engine.clients, (err) =>
+      log.error({ err }, 'the guide index worker failed; it will restart on the next query'),
+    );
     const context = this.createContext(stats);
     const searchIndex = new IndexService({
       file: dataFiles(config.dataDir).searchIndex,
@@ -180,7 +185,7 @@ export class RunningHub {
       routes: this.createRoutes(context, webUi),
     });
     const { gate, lastSeen, quota } = context;
-    this.components = [gate, lastSeen, quota, searchIndex, semantic, stats, this.feed];
+    this.components = [gate, lastSeen, quota, searchIndex, this.guides, semantic, stats, this.feed];
     this.registerMetrics(gate);
     watchMirrors(engine.clients, this.mirrors, this.organizations, alerts, this.metrics);
     alerts.addSource(() => this.getSessionAlerts());

@@ -24,10 +24,10 @@ import type { AlertCause } from '../monitoring/alerts';
 import { readFreeBytes } from '../data-dir/disk';
 import { findWithheldParents } from '../engine/withheld-parents';
 import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
-import type { AgentSearch, IndexReader } from './entry-index';
+import type { AgentSearch, EntryIndex, IndexReader } from './entry-index';
 import { findMeaningForAgent, findMeaningForList } from './query-meaning';
 import type { SimilarFinder } from '../../core/protocol/semantic-search';
-import { IndexWorker } from './worker-client';
+import { IndexWorker } from '../worker/worker-client';
 
 /** The number of log bytes indexed per step. An incoming query waits for at most one step. */
 const PAGE_BYTES = 256 * 1024;
@@ -64,7 +64,7 @@ interface IndexServiceDeps {
 }
 
 export class IndexService {
-  private readonly worker: IndexWorker;
+  private readonly worker: IndexWorker<EntryIndex>;
   /** How far the index has read the log, or undefined if not known yet. */
   private cursor: Cursor | undefined;
   /** Entries before this sequence number are not in the index yet. */
@@ -81,7 +81,7 @@ export class IndexService {
 
   constructor(private readonly deps: IndexServiceDeps) {
     const { file, log, warn } = deps;
-    this.worker = new IndexWorker(file, (error) => {
+    this.worker = new IndexWorker({ kind: 'entries', path: file }, (error) => {
       this.cursor = undefined;
       warn(error);
     });

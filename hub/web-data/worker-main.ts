@@ -1,19 +1,23 @@
 /**
- * The entry point for the index worker thread. This file is bundled separately as `page-index.js`, without the rest of
+ * The entry point for the index worker threads. This file is bundled separately as `page-index.js`, without the rest of
  * the hub, to keep the thread's memory use low.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { HubError } from '../../core/base/errors';
+import { GuideIndex } from '../guides/guide-index';
 import { EntryIndex } from './entry-index';
-import type { WorkerResponse, WorkerRequest } from './worker-client';
+import type { WorkerResponse, WorkerRequest, WorkerTarget } from '../worker/worker-client';
 
-const index = new EntryIndex(workerData as string) as unknown as Readonly<
+const target = workerData as WorkerTarget;
+const index = (target.kind === 'guides'
+  ? new GuideIndex(target.path)
+  : new EntryIndex(target.path)) as unknown as Readonly<
   Record<WorkerRequest['kind'], (...args: readonly unknown[]) => Promise<unknown>>
 >;
 
 async function handleRequest({ kind, args }: WorkerRequest): Promise<Omit<WorkerResponse, 'callId'>> {
   try {
-    return { result: await index[kind](...args) };
+    return { result: await index[kind]?.(...args) };
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
     return { error: { code: error.code, message: error.message } };

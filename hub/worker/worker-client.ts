@@ -1,28 +1,21 @@
-/** Runs the entry index in a worker thread, so that searches don't block the hub. */
+/** Runs an index in a worker thread, so that searches don't block the hub. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { HubError } from '../../core/base/errors';
-import type { EntryIndex } from './entry-index';
 import { toRestartError } from '../../core/machine/files/installed-files';
 
-type IndexMethod =
-  | 'open'
-  | 'reset'
-  | 'indexLines'
-  | 'backfill'
-  | 'list'
-  | 'entry'
-  | 'mentions'
-  | 'project'
-  | 'projects'
-  | 'overview'
-  | 'searchForAgent'
-  | 'readForAgent';
+/** Which index a thread runs, and its file or folder. */
+export interface WorkerTarget {
+  readonly kind: 'entries' | 'guides';
+  readonly path: string;
+}
+
+type Methods<Index> = Record<keyof Index, (...args: never[]) => unknown>;
 
 export interface WorkerRequest {
   readonly callId: number;
-  readonly kind: IndexMethod;
+  readonly kind: string;
   readonly args: readonly unknown[];
 }
 
@@ -39,7 +32,7 @@ interface PendingCall {
 
 const STOPPING_ERROR = new HubError('going_away', 'The hub is stopping. Try again in a moment.');
 
-export class IndexWorker {
+export class IndexWorker<Index extends Methods<Index>> {
   private worker: Worker | undefined;
   private isClosed = false;
   private callCount = 0;
@@ -47,7 +40,7 @@ export class IndexWorker {
 
   /** @param onCrash called when the worker dies. The next call starts a new worker. */
   constructor(
-    private readonly file: string,
+    private readonly target: WorkerTarget,
     private readonly onCrash: (error: unknown) => void,
   ) {}
 
@@ -56,16 +49,16 @@ export class IndexWorker {
   }
 
   /** Calls an index method in the worker. Buffers are transferred, not copied. @throws HubError */
-  call<K extends IndexMethod>(kind: K, ...args: Parameters<EntryIndex[K]>): ReturnType<EntryIndex[K]> {
+  call<K extends keyof Index & string>(kind: K, ...args: Parameters<Index[K]>): Promise<Awaited<ReturnType<Index[K]>>> {
     // A worker started during shutdown would keep the process alive.
-    if (this.isClosed) return Promise.reject(STOPPING_ERROR) as ReturnType<EntryIndex[K]>;
+    if (this.isClosed) return Promise.reject(STOPPING_ERROR);
     const worker = (this.worker ??= this.start());
     const callId = ++this.callCount;
     const buffers = args.flatMap((arg: unknown) => (arg instanceof Uint8Array ? [arg.buffer as ArrayBuffer] : []));
     return new Promise<unknown>((resolve, reject) => {
       this.pendingCalls.set(callId, { resolve, reject });
       worker.postMessage({ callId, kind, args } satisfies WorkerRequest, buffers);
-    }) as ReturnType<EntryIndex[K]>;
+    }) as Promise<Awaited<ReturnType<Index[K]>>>;
   }
 
   /** Stops the worker. The next call restarts it. */
@@ -89,9 +82,9 @@ export class IndexWorker {
   private start(): Worker {
     // Remove any stale lock. Only this worker uses the file, and a crashed worker may have left a lock that contains
     // this process's ID.
-    fs.rmSync(`${this.file}-lock`, { force: true });
+    fs.rmSync(`${this.target.path}-lock`, { force: true });
     const worker = new Worker(path.join(__dirname, 'page-index.js'), {
-      workerData: this.file,
+      workerData: this.target,
       resourceLimits: { maxYoungGenerationSizeMb: 2 },
     });
     worker.on('message', ({ callId, result, error }: WorkerResponse) => {

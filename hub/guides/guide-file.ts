@@ -1,0 +1,77 @@
+/**
+ * The file with one project's guides: a checksum, a line of JSON, the term table's cells and the texts. Every change
+ * replaces the whole file, so no removed text or term stays behind.
+ */
+import { createHash } from 'node:crypto';
+import fs from 'node:fs';
+import type { Guide } from '../../core/guides/guide';
+import type { TermTable } from '../../core/search/term-table';
+
+/** Increase this when the layout or the search terms change. Other formats then fail the checksum, and are rebuilt. */
+const FORMAT = 1;
+const CHECKSUM_BYTES = 32;
+
+export interface GuideInfo extends Pick<Guide, 'path' | 'title'> {
+  readonly hash: string;
+  /** The length of the searchable text, in characters. */
+  readonly length: number;
+}
+
+export interface GuideFile {
+  readonly stamp: string | undefined;
+  /** In the order of the table's rows. */
+  readonly guides: readonly { readonly info: GuideInfo; readonly json: Buffer }[];
+  readonly terms: TermTable;
+}
+
+interface Header extends Omit<TermTable, 'cells'>, Pick<GuideFile, 'stamp'> {
+  readonly guides: readonly (readonly [info: GuideInfo, byteLength: number])[];
+}
+
+export interface TextRange {
+  readonly start: number;
+  readonly byteLength: number;
+}
+
+const computeChecksum = (parts: readonly Uint8Array[]): Buffer =>
+  parts.reduce((hash, part) => hash.update(part), createHash('sha256').update(`guides ${FORMAT}\n`)).digest();
+
+export const encodeGuide = ({ path, title, document, lineMap }: Guide): Buffer =>
+  Buffer.from(JSON.stringify({ path, title, document, lineMap }));
+
+/** Doesn't wait for the disk, because the checksum reveals a torn file. */
+export function writeGuideFile(file: string, { stamp, guides, terms: { cells, ...table } }: GuideFile): void {
+  const header: Header = { ...table, stamp, guides: guides.map(({ info, json }) => [info, json.length]) };
+  const texts = guides.map(({ json }) => json);
+  const parts = [Buffer.from(`${JSON.stringify(header)}\n`), new Uint8Array(cells.buffer), ...texts];
+  fs.writeFileSync(file, Buffer.concat([computeChecksum(parts), ...parts]), { mode: 0o600 });
+}
+
+/** @throws if the file is missing or corrupt */
+export function readGuideFile(file: string): GuideFile & { readonly ranges: readonly TextRange[] } {
+  const bytes = fs.readFileSync(file);
+  if (!computeChecksum([bytes.subarray(CHECKSUM_BYTES)]).equals(bytes.subarray(0, CHECKSUM_BYTES)))
+    throw new Error(`${file} is corrupt.`);
+  const cellsStart = bytes.indexOf('\n', CHECKSUM_BYTES) + 1;
+  const header = JSON.parse(bytes.toString('utf8', CHECKSUM_BYTES, cellsStart)) as Header;
+  const { stamp, vocabulary, rowEnds } = header;
+  const cells = new Uint32Array(rowEnds.at(-1) ?? 0);
+  let end = cellsStart + bytes.copy(new Uint8Array(cells.buffer), 0, cellsStart);
+  const ranges: TextRange[] = [];
+  const guides = header.guides.map(([info, byteLength]) => {
+    ranges.push({ start: end, byteLength });
+    end += byteLength;
+    return { info, json: bytes.subarray(end - byteLength, end) };
+  });
+  return { stamp, guides, ranges, terms: { vocabulary, cells, rowEnds } };
+}
+
+export function readGuide(file: string, { start, byteLength }: TextRange): Guide {
+  const descriptor = fs.openSync(file, 'r');
+  try {
+    const bytes = Buffer.allocUnsafe(byteLength);
+    return JSON.parse(bytes.toString('utf8', 0, fs.readSync(descriptor, bytes, 0, byteLength, start))) as Guide;
+  } finally {
+    fs.closeSync(descriptor);
+  }
+}

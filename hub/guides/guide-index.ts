@@ -1,0 +1,166 @@
+/** Indexes and searches the mirrored guides, in a worker thread. Terms are in memory, and texts stay on disk. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { setImmediate as yieldToQueries } from 'node:timers/promises';
+import { getErrorMessage, HubError } from '../../core/base/errors';
+import { getAt } from '../../core/base/get-at';
+import { type Guide, type GuideView, toGuideView } from '../../core/guides/guide';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { type GuideCoverage, type GuideSearchRequest, PATH_HASH_LENGTH } from '../../core/protocol/guide-search';
+import { type GuideCandidates, type GuideCorpus, selectGuideCandidates } from '../../core/search/guide-candidates';
+import { parseAllWordsQuery, parseQuery, QUOTED_PHRASE } from '../../core/search/query';
+import { countEntryTerms, readTermCounts, TermTableBuilder } from '../../core/search/term-table';
+import {
+  encodeGuide,
+  type GuideFile,
+  type GuideInfo,
+  readGuide,
+  readGuideFile,
+  type TextRange,
+  writeGuideFile,
+} from './guide-file';
+import { listPhraseCandidates } from './phrase-filter';
+import { TermIndex } from './term-index';
+
+export interface GuideChanges {
+  /** The added and changed guides, each with any hash that identifies its source. */
+  readonly changed: readonly (Guide & { readonly hash: string })[];
+  readonly removed: readonly string[];
+  /** Any text that tells the mirror what the index was built from. */
+  readonly stamp: string | undefined;
+}
+
+export interface IndexedProject extends Pick<GuideChanges, 'stamp'> {
+  /** The source hashes, by path. */
+  readonly hashes: ReadonlyMap<string, string>;
+}
+
+export interface FoundGuides extends GuideCandidates, GuideCoverage {
+  readonly terms: readonly string[];
+}
+
+interface LoadedProject extends Pick<GuideChanges, 'stamp'> {
+  /** Changes when the file does. */
+  readonly version: string;
+  readonly guides: readonly GuideInfo[];
+  readonly ranges: readonly TextRange[];
+}
+
+export class GuideIndex {
+  private readonly files = new Map<string, LoadedProject>();
+  private readonly terms = new TermIndex();
+
+  constructor(private readonly folder: string) {}
+
+  describe(project: string): IndexedProject | undefined {
+    const loaded = this.load(project);
+    return loaded && { stamp: loaded.stamp, hashes: new Map(loaded.guides.map((guide) => [guide.path, guide.hash])) };
+  }
+
+  /** The caller must not change the same project again until this has finished. */
+  async apply(project: string, { changed, removed, stamp }: GuideChanges): Promise<void> {
+    const file = path.join(this.folder, project);
+    const replacedPaths = new Set([...removed, ...changed.map((guide) => guide.path)]);
+    const builder = new TermTableBuilder();
+    const guides: GuideFile['guides'][number][] = [];
+    try {
+      const previous = this.load(project) && readGuideFile(file);
+      for (const [row, guide] of previous?.guides.entries() ?? []) {
+        if (previous === undefined || replacedPaths.has(guide.info.path)) continue;
+        builder.addRow(readTermCounts(previous.terms, row));
+        guides.push(guide);
+      }
+      for (const guide of changed) {
+        await yieldToQueries();
+        const view = toGuideView(guide, project);
+        builder.addRow(countEntryTerms(view));
+        const info = { path: guide.path, title: guide.title, hash: guide.hash, length: view.content.length };
+        guides.push({ info, json: encodeGuide(guide) });
+      }
+      fs.mkdirSync(this.folder, { recursive: true, mode: 0o700 });
+      writeGuideFile(file, { stamp, guides, terms: builder.build() });
+    } catch (error) {
+      // The old file may have a guide that had to go.
+      this.remove(project);
+      throw new HubError('io_failed', `Cannot store the guides of ${project}: ${getErrorMessage(error)}`);
+    }
+    this.forget(project);
+    this.load(project);
+  }
+
+  remove(project: string): void {
+    this.forget(project);
+    fs.rmSync(path.join(this.folder, project), { force: true, recursive: true });
+  }
+
+  /** @returns undefined if the project has no usable index */
+  list(project: string): readonly GuideInfo[] | undefined {
+    return this.load(project)?.guides;
+  }
+
+  count(projects: readonly string[]): ReadonlyMap<string, number> {
+    return new Map(projects.map((project) => [project, this.list(project)?.length ?? 0]));
+  }
+
+  /** @returns null if there is no such guide, and undefined if the project has no usable index */
+  read(project: string, guidePath: string): GuideView | null | undefined {
+    const loaded = this.load(project);
+    if (loaded === undefined) return undefined;
+    const range = loaded.ranges[loaded.guides.findIndex((guide) => guide.path === guidePath)];
+    return range === undefined ? null : this.readView(project, range);
+  }
+
+  /** Other projects have no effect on the result, not even on its statistics. */
+  search(projects: readonly string[], { query: text, all_words, limit, checkout }: GuideSearchRequest): FoundGuides {
+    const ownHashes = new Set(checkout?.path_hashes);
+    const places: (readonly [project: string, range: TextRange])[] = [];
+    const lengths: number[] = [];
+    const rows = new Map<string, (number | undefined)[]>();
+    for (const project of projects) {
+      const loaded = this.load(project);
+      const positions = loaded?.guides.map((guide, row) => {
+        if (project === checkout?.project && ownHashes.has(sha256Hex(guide.path).slice(0, PATH_HASH_LENGTH)))
+          return undefined;
+        places.push([project, getAt(loaded.ranges, row)]);
+        return lengths.push(guide.length) - 1;
+      });
+      if (positions !== undefined) rows.set(project, positions);
+    }
+    const exactText = all_words === true ? text : (text.match(QUOTED_PHRASE)?.join(' ') ?? '');
+    const corpus: GuideCorpus = {
+      lengths,
+      findPostings: (groupCount, classify) => this.terms.findPostings(rows, lengths.length, groupCount, classify),
+      load: (position) => this.readView(...getAt(places, position)),
+      listPhraseCandidates: () => listPhraseCandidates(corpus, exactText),
+    };
+    const query = all_words === true ? parseAllWordsQuery(text) : parseQuery(text);
+    const unsearched = projects.filter((project) => !rows.has(project));
+    return { ...selectGuideCandidates(corpus, query, limit), terms: query.terms, unsearched };
+  }
+
+  private readView(project: string, range: TextRange): GuideView {
+    return toGuideView(readGuide(path.join(this.folder, project), range), project);
+  }
+
+  private forget(project: string): void {
+    this.files.delete(project);
+    this.terms.delete(project);
+  }
+
+  /** Reads a project's file, unless it is unchanged. @returns undefined if it is missing or corrupt */
+  private load(project: string): LoadedProject | undefined {
+    const file = path.join(this.folder, project);
+    try {
+      const { size, ctimeMs } = fs.statSync(file);
+      const version = `${size} ${ctimeMs}`;
+      if (this.files.get(project)?.version !== version) {
+        const { stamp, guides, ranges, terms } = readGuideFile(file);
+        this.terms.set(project, terms);
+        this.files.set(project, { version, stamp, ranges, guides: guides.map(({ info }) => info) });
+      }
+    } catch {
+      this.forget(project);
+    }
+    return this.files.get(project);
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * The guides that this node's mirrors publish: one disposable file for each project, outside the log, backups and
+ * snapshots. The store keeps no decisions. The mirrors remember the opt-in and what an operator has hidden or redacted.
+ */
+import fs from 'node:fs/promises';
+import path from 'node:path';
+import { HubError } from '../../core/base/errors';
+import { SerialQueue } from '../../core/base/serial-queue';
+import { ignoreMissing } from '../data-dir/disk';
+import type { ClientDirectory } from '../state/client-directory';
+import { IndexWorker } from '../worker/worker-client';
+import type { GuideChanges, GuideIndex, IndexedProject } from './guide-index';
+
+export class GuideStore {
+  /** Starts on first use, so a hub without guides never has this thread. */
+  readonly worker: IndexWorker<GuideIndex>;
+  private readonly folder: string;
+  private publishers: ReadonlyMap<string, string> = new Map();
+  private readonly queues = new Map<string, SerialQueue>();
+  /** The projects whose mirrors were last told of an index, and so send only what has changed. */
+  private readonly indexedProjects = new Set<string>();
+
+  constructor(
+    dataDir: string,
+    private readonly clients: Pick<ClientDirectory, 'findMirror'>,
+    onCrash: (error: unknown) => void,
+  ) {
+    this.folder = path.join(dataDir, 'guides');
+    this.worker = new IndexWorker({ kind: 'guides', path: this.folder }, onCrash);
+  }
+
+  /**
+   * Sets the mirrors whose guides this node publishes. All other guides are no longer served when this returns, and are
+   * deleted when it resolves. Call it at startup, because nothing is served before that, and after every change. Leave
+   * out a project that is hidden (`hide --project`), archived or private.
+   */
+  async setProjects(mirrors: readonly { readonly project: string; readonly publisher: string }[]): Promise<void> {
+    const previous = [...this.publishers.keys()];
+    this.publishers = new Map(mirrors.map(({ project, publisher }) => [project, publisher]));
+    const removeOthers = (projects: readonly string[]): Promise<unknown> =>
+      Promise.all(
+        projects
+          .filter((name) => !this.publishers.has(name))
+          .map((name) => this.enqueue(name, () => this.remove(name))),
+      );
+    await removeOthers(previous);
+    await removeOthers((await ignoreMissing(fs.readdir(this.folder))) ?? []);
+  }
+
+  /** Whether this node serves the project's guides. That ends when any node archives, removes or replaces its mirror. */
+  isPublished(project: string): boolean {
+    const mirror = this.clients.findMirror(project);
+    return mirror !== undefined && mirror.id === this.publishers.get(project) && mirror.archived_at === undefined;
+  }
+
+  /**
+   * Says what is stored for a project. It is cheap enough for every check of a repository.
+   * @returns undefined if the index is missing or corrupt, so that all guides must be applied again
+   */
+  describe(project: string): Promise<IndexedProject | undefined> {
+    return this.enqueue(project, async () => {
+      const indexed = this.publishers.has(project) ? await this.worker.call('describe', project) : undefined;
+      if (indexed === undefined) this.indexedProjects.delete(project);
+      else this.indexedProjects.add(project);
+      return indexed;
+    });
+  }
+
+  /**
+   * Applies the changes since {@link describe}, and indexes only the changed guides. Call it even if a project has no
+   * guides, because it counts as unsearched until then. It does nothing for a project that {@link setProjects} left out.
+   * @throws HubError `io_failed`, after which the project has no index
+   */
+  apply(project: string, changes: GuideChanges): Promise<void> {
+    return this.enqueue(project, async () => {
+      if (!this.publishers.has(project)) return;
+      if (this.indexedProjects.has(project) && (await this.worker.call('describe', project)) === undefined)
+        throw new HubError('io_failed', `The index of ${project}'s guides was lost. The next pass rebuilds it.`);
+      await this.worker.call('apply', project, changes);
+    });
+  }
+
+  /**
+   * Deletes a guide without a pass, and clears the stamp. A later {@link apply} can add it again, so filter the changes
+   * of a pass that is under way just before applying them.
+   * @returns whether the guide was stored
+   */
+  withdraw(project: string, guidePath: string): Promise<boolean> {
+    return this.enqueue(project, async () => {
+      if (!this.publishers.has(project)) return false;
+      const indexed = await this.worker.call('describe', project);
+      // A corrupt file may still have the text.
+      if (indexed === undefined) await this.remove(project);
+      if (indexed?.hashes.has(guidePath) !== true) return false;
+      await this.worker.call('apply', project, { changed: [], removed: [guidePath], stamp: undefined });
+      return true;
+    });
+  }
+
+  close(): Promise<void> {
+    return this.worker.close();
+  }
+
+  private remove(project: string): Promise<void> {
+    if (this.worker.isRunning) return this.worker.call('remove', project);
+    return fs.rm(path.join(this.folder, project), { force: true, recursive: true });
+  }
+
+  private enqueue<T>(project: string, job: () => Promise<T>): Promise<T> {
+    const queue = this.queues.get(project) ?? new SerialQueue();
+    this.queues.set(project, queue);
+    return queue.run(job);
+  }
+}

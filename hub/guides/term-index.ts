@@ -1,0 +1,95 @@
+/**
+ * Finds terms in the guides of many projects. The projects share one vocabulary, because they use mostly the same words,
+ * and a search has to look at every word. No I/O.
+ */
+import { getAt } from '../../core/base/get-at';
+import type { Postings } from '../../core/search/rank';
+import { COUNT_BITS, MAX_COUNT, type TermClassifier, type TermTable } from '../../core/search/term-table';
+
+/** A project's term table, ordered by term instead of by row. */
+interface ProjectTerms {
+  /** Each term's index in the shared vocabulary. */
+  termIds: Uint32Array;
+  /** Where each term's cells start, and then where the last one's end. */
+  readonly starts: Uint32Array;
+  /** Each cell has a row, and the term's count in the lowest byte. */
+  readonly cells: Uint32Array;
+}
+
+/** For each project to search, the position that each row has in the postings. A row without one is left out. */
+export type RowPositions = ReadonlyMap<string, readonly (number | undefined)[]>;
+
+function invert({ vocabulary, cells, rowEnds }: TermTable): Omit<ProjectTerms, 'termIds'> {
+  const starts = new Uint32Array(vocabulary.length + 1);
+  for (const cell of cells) starts[cell >>> COUNT_BITS] = (starts[cell >>> COUNT_BITS] ?? 0) + 1;
+  for (let term = 1; term < starts.length; term++) starts[term] = (starts[term] ?? 0) + (starts[term - 1] ?? 0);
+  // Each term's range is filled from its end, which leaves its start behind.
+  const inverted = new Uint32Array(cells.length);
+  for (const [row, end] of rowEnds.entries()) {
+    for (const cell of cells.subarray(rowEnds[row - 1] ?? 0, end)) {
+      const offset = (starts[cell >>> COUNT_BITS] ?? 0) - 1;
+      starts[cell >>> COUNT_BITS] = offset;
+      inverted[offset] = (row << COUNT_BITS) | (cell & MAX_COUNT);
+    }
+  }
+  return { starts, cells: inverted };
+}
+
+function addCounts(cells: Uint32Array, positions: readonly (number | undefined)[], counts: Uint32Array): void {
+  for (const cell of cells) {
+    const position = positions[cell >>> COUNT_BITS];
+    if (position !== undefined) counts[position] = (counts[position] ?? 0) + (cell & MAX_COUNT);
+  }
+}
+
+function toPostings(counts: Uint32Array): Postings {
+  const postings: number[] = [];
+  counts.forEach((count, position) => count > 0 && postings.push(position, count));
+  return postings;
+}
+
+export class TermIndex {
+  private readonly projects = new Map<string, ProjectTerms>();
+  private idsByTerm = new Map<string, number>();
+  private compactSize = 0;
+
+  set(project: string, table: TermTable): void {
+    const termIds = new Uint32Array(table.vocabulary.map((term) => this.toId(term)));
+    this.projects.set(project, { ...invert(table), termIds });
+    if (this.idsByTerm.size > 2 * this.compactSize) this.dropUnusedTerms();
+  }
+
+  delete(project: string): void {
+    this.projects.delete(project);
+  }
+
+  findPostings(rows: RowPositions, positionCount: number, groupCount: number, classify: TermClassifier): Postings[] {
+    const countsByGroup = Array.from({ length: groupCount }, () => new Uint32Array(positionCount));
+    const groupsById = [...this.idsByTerm.keys()].map(classify);
+    for (const [project, { termIds, starts, cells }] of this.projects) {
+      const positions = rows.get(project);
+      if (positions === undefined) continue;
+      for (let term = 0; term < termIds.length; term++) {
+        const groups = groupsById[termIds[term] ?? 0];
+        if (groups === undefined) continue;
+        for (const group of groups)
+          addCounts(cells.subarray(starts[term], starts[term + 1]), positions, getAt(countsByGroup, group));
+      }
+    }
+    return countsByGroup.map(toPostings);
+  }
+
+  private toId(term: string): number {
+    let id = this.idsByTerm.get(term);
+    if (id === undefined) this.idsByTerm.set(term, (id = this.idsByTerm.size));
+    return id;
+  }
+
+  private dropUnusedTerms(): void {
+    const vocabulary = [...this.idsByTerm.keys()];
+    this.idsByTerm = new Map();
+    for (const terms of this.projects.values())
+      terms.termIds = terms.termIds.map((id) => this.toId(getAt(vocabulary, id)));
+    this.compactSize = this.idsByTerm.size;
+  }
+}
