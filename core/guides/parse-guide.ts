@@ -67,7 +67,8 @@ export function parseGuide(path: string, bytes: Uint8Array): Guide | undefined {
   if (source.includes('\0')) throw new HubError('bad_data', "It isn't text. Save it as UTF-8.");
   if (findConflicts(source).length > 0) throw new HubError('bad_data', 'It has an unresolved merge conflict.');
   const isMdx = /\.mdx$/i.test(path);
-  const text = normalizeText(source);
+  // Editors don't count these as line ends.
+  const text = normalizeText(source.replaceAll(/[\u2028\u2029]/g, ' '));
   const markdown = removeDocumentComments(isMdx ? text : convertToMarkdown(path, text).markdown, isMdx);
   if (markdown.trim() === '' || isOnlyPointer(source)) return undefined;
   const { title, body } = splitTitle(path, omitImageData(markdown));

@@ -703,7 +703,7 @@ export const mutants = [
   {
     name: 'finds nothing instead of reporting a cache that cannot be opened',
     tests: ['test/integration/cli/connection/sqlite-fallback.test.ts'],
-    edits: [['searchEntries', '!wasCacheSearched', 'false']],
+    edits: [['requireUsableCache', '|| wasCacheSearched', '|| true']],
   },
   ...[
     ['reopens a hub that nobody was invited to', 'stays private', ['chooseHost', '|| isNeeded', '|| true']],

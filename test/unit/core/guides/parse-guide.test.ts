@@ -1,0 +1,125 @@
+/** A guide's title, its passage, and the line that a result points to. */
+import assert from 'node:assert/strict';
+import fc from 'fast-check';
+import { formatFullGuide } from '../../../../core/agent/guide-results';
+import { HubError } from '../../../../core/base/errors';
+import { toGuideView } from '../../../../core/guides/guide';
+import { parseGuide } from '../../../../core/guides/parse-guide';
+import { findGuidePassage } from '../../../../core/search/guide-passage';
+import { parseQuery, searchInMemory } from '../../../../core/search/search';
+import { scaled } from '../../../support/scale';
+
+const parse = (path: string, text: string | Buffer) =>
+  toGuideView(parseGuide(path, Buffer.from(text)) ?? assert.fail(path), 'shop');
+
+function findPassage(path: string, text: string | Buffer, query = 'failed job parked') {
+  const [hit] = searchInMemory(parseQuery(query), [parse(path, text)]);
+  return findGuidePassage(hit ?? assert.fail('no result'), 0);
+}
+
+const ANSWER = 'A failed job is parked.';
+const PAGES = {
+  'plain.md': `# Jobs\n\n- [Failed job parked](#retries)\n\n## Retries\n\nWorkers share\none queue.\n${ANSWER}\n`,
+  'site.md': `---\ntitle: "Jobs"\nweight: 2\n---\n\n<!--\nA failed job was parked by hand.\n-->\nIntro.\n\n<!-- a\nb -->\n## Retries\n\n${ANSWER}\n`,
+  'page.mdx': `import Tabs from 'tabs';\n\n# Jobs\n\n{/* a\nb */}\n\n## Retries\n\n${ANSWER}\n`,
+  'page.rst': `.. _jobs:\n\n====\nJobs\n====\n\n.. note::\n\n   Read this.\n\nRetries\n-------\n\n${ANSWER}\n`,
+  'page.adoc': `= Jobs\n:toc:\n\n// hidden\n[source,sh]\n----\nrun\n----\n\n== Retries\n\n${ANSWER}\n`,
+  'long.md': `# Jobs\n\n${'## Queue\n\nEach job waits its turn here.\n\n'.repeat(2_000)}## Retries\n\n${ANSWER}\n`,
+};
+
+describe('reading a guide', () => {
+  for (const [path, text] of Object.entries(PAGES))
+    it(`points to the answer's line in ${path}, however it was saved`, () => {
+      const expected = { passage: `Retries: ${ANSWER}`, line: text.split('\n').indexOf(ANSWER) + 1 };
+      const utf16 = () => Buffer.from(`\uFEFF${text}`, 'utf16le');
+      for (const bytes of [
+        text,
+        `\uFEFF${text.replaceAll('\n', '\r\n')}`,
+        text.replaceAll('\n', '\r'),
+        utf16(),
+        utf16().swap16(),
+      ]) {
+        assert.equal(parse(path, bytes).title, 'Jobs');
+        assert.deepEqual(findPassage(path, bytes), expected);
+      }
+    });
+
+  it('finds the title that a reader sees, or else uses the name', () => {
+    const rows = [
+      ['[![CI](a.svg)](b)\n\n# **Shop** `api` [![x](y)](z) {#top}\n\nText.', 'Shop api'],
+      ['<h1 align="center">\n<img src="a.png"> Shop\n</h1>\n\n# Install', 'Shop'],
+      ["+++\ntitle = 'Shop'\n+++\nText.", 'Shop'],
+      ['Shop\n====\n\nText.', 'Shop'],
+      ['## Shop\n\n### Install', 'Shop'],
+      ['## Install\n\n## Run', 'Load tests'],
+      ['```sh\n# comment\n```', 'Load tests'],
+    ];
+    for (const [text = '', title] of rows) assert.equal(parse('load_tests/README.md', text).title, title, text);
+  });
+
+  it('rejects what is not text, and skips a page without text of its own', () => {
+    const conflict = Buffer.from('<<<<<<< HEAD\na\n=======\nb\n>>>>>>> other\n');
+    for (const bytes of [Buffer.from('Größe', 'latin1'), Buffer.from('Jobs', 'utf16le'), conflict])
+      assert.throws(() => parseGuide('a.md', bytes), { code: 'bad_data' });
+    for (const text of ['', '<!-- later -->', '../README.md'])
+      assert.equal(parseGuide('a.md', Buffer.from(text)), undefined);
+  });
+
+  it('lets an agent read a long guide in parts, without losing a line', () => {
+    const lines = Array.from({ length: 300 }, (_, index) => `Step ${index}.`);
+    const guide = parse('a.md', `# Steps\n\n${lines.join('\n<!-- a\nb -->\n')}`);
+    const seen = new Set<string>();
+    for (let line = 1, parts = 0; line > 0; parts++) {
+      const text = formatFullGuide({ ...guide, line }, 500);
+      assert.ok(text.length < 600 && parts < 20);
+      for (const step of text.match(/^Step \d+\.$/gm) ?? []) seen.add(step);
+      line = Number(/end its ID with :(\d+)/.exec(text)?.[1] ?? 0);
+    }
+    assert.deepEqual([...seen], lines);
+  });
+
+  it('gives any text a one-line title and a line inside its file', () => {
+    const pieces = [
+      '\n',
+      '\n\n',
+      '# ',
+      '---',
+      '===',
+      '```',
+      '<!--',
+      '-->',
+      '<h1>',
+      '</h1>',
+      'title: ',
+      '"',
+      '| ',
+      '- ',
+      '.. ',
+      '::',
+      '[',
+      '](#',
+      ')',
+      'job ',
+      'é',
+      '\u2028',
+    ];
+    const property = fc.property(
+      fc.constantFrom('md', 'mdx', 'rst', 'adoc'),
+      fc.array(fc.constantFrom(...pieces), { size: 'medium' }),
+      (extension, parts) => {
+        const text = `Start.\n${parts.join('')}`.slice(parts.length % 2 === 0 ? 0 : 7);
+        const path = `job.${extension}`;
+        try {
+          if (parseGuide(path, Buffer.from(text)) === undefined) return;
+        } catch (error) {
+          if (error instanceof HubError) return;
+          throw error;
+        }
+        assert.match(parse(path, text).title, /^.+$/);
+        const { line } = findPassage(path, text, 'job');
+        assert.ok(line >= 1 && line <= text.split('\n').length, `line ${line}`);
+      },
+    );
+    fc.assert(property, { seed: 1, numRuns: scaled(400, 20_000) });
+  });
+});
