@@ -4,7 +4,7 @@ export const SUMMARIES = {
   add: 'Add a decision, learning, convention, task or rule',
   edit: 'Change an entry or rule in your editor',
   feed: 'Show what is new since you last looked',
-  search: 'Search entries from all projects',
+  search: 'Search entries and guides from all projects',
   why: 'Show the entries about a file',
   show: 'Show an entry',
   status: 'Show pending entries and unshared changes',
