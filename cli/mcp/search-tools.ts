@@ -1,8 +1,7 @@
 /** The MCP tools that search and read entries and guides. */
-import * as z from 'zod';
 import type { RequestedGuide } from '../../core/agent/guide-results';
 import { orderByPrecedence } from '../../core/agent/precedence';
-import { type READ_INPUT, SEARCH_INPUT } from '../../core/agent/tool-definitions';
+import type { READ_INPUT, SEARCH_INPUT } from '../../core/agent/tool-definitions';
 import { formatFullEntries, formatHitList, formatNothingFound, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
 import { HubError, onHubError } from '../../core/base/errors';
 import { type Catalog, checkProjectName } from '../../core/client/catalog/catalog';
@@ -11,7 +10,6 @@ import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
 import { type QueryAccess, readQueryAccess } from '../../core/client/catalog/query-access';
 import { resolveTitles } from '../../core/client/catalog/reference-titles';
 import { AGENT_POLICY } from '../../core/client/operations/change';
-import { ENTRY_TYPES } from '../../core/entry/entry';
 import { isRuleReference } from '../../core/entry/rule-id';
 import { parseGuideReference } from '../../core/guides/guide';
 import { insertGuideHits, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
@@ -22,14 +20,6 @@ import type { KnowledgeBase } from './knowledge-base';
 import { searchByPath } from './path-search';
 import type { ToolArgs } from './register-tool';
 
-export const LOCAL_SEARCH_INPUT = {
-  ...SEARCH_INPUT,
-  type: z
-    .enum([...ENTRY_TYPES, 'guide'])
-    .optional()
-    .describe('only results of this type'),
-};
-
 /** The minimum number of results to fetch, so that a local entry is found even if many others match better. */
 const MIN_CANDIDATES = 30;
 
@@ -37,7 +27,7 @@ const readAccess = ({ reader, options }: Catalog): Promise<QueryAccess | undefin
   readQueryAccess(reader, options.env, 'agent-guide-search');
 
 export async function runSearchTool(
-  { query, type, project, since, limit, folder }: ToolArgs<typeof LOCAL_SEARCH_INPUT>,
+  { query, type, project, since, limit, folder }: ToolArgs<typeof SEARCH_INPUT>,
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
   const { catalog, freshnessNote: syncNote, isOffline, noProjectError } = await knowledgeBase.openWithGuides(folder);

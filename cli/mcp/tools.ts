@@ -12,7 +12,7 @@ import { findProject } from '../../core/client/project/project-directory';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
 import { formatHitList } from '../../core/agent/tool-results';
-import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_TOOL } from '../../core/agent/tool-definitions';
+import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
 import {
   type AddedItem,
   type ChangeResult,
@@ -45,7 +45,7 @@ import { type ToolArgs, createToolRegistrar, openAgentCheckout, requireMatch, re
 import { findIgnoredFiles } from '../../core/client/project/ignored-files';
 import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
 import { sortNewestFirst } from '../../core/view/entry-query';
-import { LOCAL_SEARCH_INPUT, runReadTool, runSearchTool } from './search-tools';
+import { runReadTool, runSearchTool } from './search-tools';
 
 declare const CTX_VERSION: string;
 
@@ -270,10 +270,10 @@ export function createMcpServer(io: ProgramIo, project?: string, sync = createBa
   const registerTool = createToolRegistrar(server, resolveProject, knowledgeBase, io);
   const searchTool = {
     ...SEARCH_TOOL,
-    description: `${SEARCH_TOOL.description} Also finds guides (READMEs, docs). A file's path finds its entries.`,
+    description: `${SEARCH_TOOL.description} A file's path finds its entries.`,
   };
   const registerGuideTool = createToolRegistrar(server, () => resolveProject(true), knowledgeBase, io);
-  registerGuideTool('search_team_knowledge', searchTool, LOCAL_SEARCH_INPUT, runSearchTool);
+  registerGuideTool('search_team_knowledge', searchTool, SEARCH_INPUT, runSearchTool);
   registerGuideTool('get_team_entries', READ_TOOL, READ_INPUT, runReadTool);
   registerTool('recent_team_knowledge', RECENT_TOOL, RECENT_INPUT, runRecentTool);
   registerTool('add_team_entry', ADD_TOOL, ADD_INPUT, runAddTool);

@@ -9,12 +9,16 @@ Call it before you choose a design, library, name, format or API style, \
 and whenever something behaves unexpectedly: another project may have solved it.
 
 Use many search terms: words from the task, synonyms and technology names ("date time timestamp timezone UTC ISO 8601"). \
-Any term can match, and rare terms rank highest. Text in "double quotes" must match exactly.`;
+Any term can match, and rare terms rank highest. Text in "double quotes" must match exactly. \
+Also finds guides (READMEs, docs).`;
 
 export const SEARCH_TOOL = { title: 'Search team knowledge', description: SEARCH_HELP, annotations: READ_ONLY };
 export const SEARCH_INPUT = {
   query: z.string().min(1).max(1_000).describe('search terms, as many as are relevant'),
-  type: z.enum(ENTRY_TYPES).optional().describe('only entries of this type'),
+  type: z
+    .enum([...ENTRY_TYPES, 'guide'])
+    .optional()
+    .describe('only results of this type'),
   project: z.string().max(100).optional().describe('only entries from this project'),
   since: z.iso.date().optional().describe('only entries since this date, YYYY-MM-DD'),
   limit: z.int().min(1).max(50).default(8).describe('maximum number of entries'),

@@ -14,6 +14,8 @@ import type { GuideChanges, GuideIndex, IndexedProject } from './guide-index';
 export class GuideStore {
   /** Starts on first use, so a hub without guides never has this thread. */
   readonly worker: IndexWorker<GuideIndex>;
+  /** Called when a mirror starts or stops publishing guides. */
+  onChange: ((project: string, publisher: string) => void) | undefined;
   private readonly folder: string;
   private publishers: ReadonlyMap<string, string> = new Map();
   private readonly queues = new Map<string, SerialQueue>();
@@ -35,15 +37,17 @@ export class GuideStore {
    * out a project that is hidden (`hide --project`), archived or private.
    */
   async setProjects(mirrors: readonly { readonly project: string; readonly publisher: string }[]): Promise<void> {
-    const previous = [...this.publishers.keys()];
+    const previous = this.publishers;
     this.publishers = new Map(mirrors.map(({ project, publisher }) => [project, publisher]));
+    for (const [project, publisher] of new Map([...previous, ...this.publishers]))
+      if (previous.get(project) !== this.publishers.get(project)) this.onChange?.(project, publisher);
     const removeOthers = (projects: readonly string[]): Promise<unknown> =>
       Promise.all(
         projects
           .filter((name) => !this.publishers.has(name))
           .map((name) => this.enqueue(name, () => this.remove(name))),
       );
-    await removeOthers(previous);
+    await removeOthers([...previous.keys()]);
     await removeOthers((await ignoreMissing(fs.readdir(this.folder))) ?? []);
   }
 

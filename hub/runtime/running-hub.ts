@@ -19,6 +19,8 @@ import { dataFiles } from '../data-dir/data-directory';
 import { readFreeBytes } from '../data-dir/disk';
 import { LogSummary } from '../engine/log-summary';
 import { GuideStore } from '../guides/guide-store';
+import { ReadableGuides } from '../guides/readable-guides';
+import { NO_ACCESS } from '../../core/protocol/read-access';
 import { adminTokenPath, createAdminToken } from './admin-token';
 import { createControlActions } from './control-actions';
 import type { OpenedEngine } from './open-engine';
@@ -160,6 +162,7 @@ export class RunningHub {
       log.error({ err }, 'the guide index worker failed; it will restart on the next query'),
     );
     const context = this.createContext(stats);
+    this.guides.onChange = (project, publisher) => context.mirrorAdmin.reportGuides(project, publisher);
     const searchIndex = new IndexService({
       file: dataFiles(config.dataDir).searchIndex,
       log: engine,
@@ -173,7 +176,13 @@ export class RunningHub {
     const organizations = new Organizations(config.dataDir);
     this.mirrors = new MirrorService(context, organizations, config.dataDir, log);
     this.organizations = new OrganizationService(organizations, this.mirrors, log);
-    const webUi = new WebUiRoutes(context, searchIndex, semantic, () => this.getOverview(context, stats));
+    const webUi = new WebUiRoutes(
+      context,
+      searchIndex,
+      semantic,
+      (identity) => this.getGuides(identity),
+      () => this.getOverview(context, stats),
+    );
     this.server = new HubServer({
       sessions,
       limits: config.limits,
@@ -230,7 +239,7 @@ export class RunningHub {
       feed,
       clientAdmin,
       peopleAdmin,
-      mirrorAdmin: new MirrorAdmin(context),
+      mirrorAdmin: new MirrorAdmin(context, (project) => this.guides.isPublished(project)),
       entryMarker: new EntryMarker(context),
       auditReader: new AuditReader(context, key.trust, () => this.getSigningKey()),
       keys: this.providerKeys,
@@ -256,6 +265,14 @@ export class RunningHub {
   private getSigningKey(): string {
     const { key, config } = this.deps;
     return `${key.key}\n${config.cluster?.secret ?? this.adminToken.digest}`;
+  }
+
+  private getGuides(identity: SessionIdentity): ReadableGuides {
+    const { auth, guides, deps } = this;
+    // A user may be removed while their request waits.
+    return new ReadableGuides(guides, deps.openedEngine.engine.clients, () =>
+      auth.findOwner(identity) === undefined ? NO_ACCESS : auth.getReadFilter(identity),
+    );
   }
 
   private getPublicAddress(): PublicAddress {
@@ -437,6 +454,7 @@ export class RunningHub {
       ...(isLeaderless === true && { leaderless: true }),
       ...(gaps.length > 0 && { gaps }),
       ...(this.semantic && { semantic_search: { machine: hashHostName() } }),
+      ...(this.getGuides(identity).listProjects().length > 0 && { guide_search: { machine: hashHostName() } }),
       drafts: getDraftSupport(engine.listRunningNodes?.() ?? []),
       ...(identity.kind === 'client' && engine.clients.findMirror(identity.project) && { mirrored: true }),
       ...(archived.length > 0 && { archived }),

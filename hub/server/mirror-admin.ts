@@ -18,7 +18,10 @@ interface PassReport {
 type PublisherKind = 'token' | 'link' | 'mirror';
 
 export class MirrorAdmin {
-  constructor(private readonly context: Pick<HubContext, 'engine' | 'audit'>) {}
+  constructor(
+    private readonly context: Pick<HubContext, 'engine' | 'audit'>,
+    private readonly publishesGuides: (project: string) => boolean,
+  ) {}
 
   /**
    * Makes a new mirror the project's only publisher.
@@ -83,10 +86,30 @@ export class MirrorAdmin {
     const { engine } = this.context;
     const mirror = engine.clients.findMirror(project);
     if (mirror === undefined) return;
-    const { has_failed = false, succeeded_at = '', commit: lastCommit } = mirror.last_pass ?? {};
+    const { has_failed = false, succeeded_at = '', commit: lastCommit, has_guides = false } = mirror.last_pass ?? {};
     const isRecent = Math.abs(Date.now() - Date.parse(succeeded_at)) < PASS_RECORD_INTERVAL_MS;
-    if ((commit ?? lastCommit) === lastCommit && (ok ? !has_failed && isRecent : has_failed)) return;
-    await executeCommand(engine, { kind: 'mirror_pass', project, ok, commit, at: new Date().toISOString() }, 'applied');
+    const guides = this.publishesGuides(project);
+    const isSame = (commit ?? lastCommit) === lastCommit && guides === has_guides;
+    if (isSame && (ok ? !has_failed && isRecent : has_failed)) return;
+    await executeCommand(
+      engine,
+      { kind: 'mirror_pass', project, ok, commit, guides, at: new Date().toISOString() },
+      'applied',
+    );
+  }
+
+  /** Tells the other nodes between two passes whether a mirror publishes guides, by repeating its last report. */
+  reportGuides(project: string, publisher: string): void {
+    const { engine } = this.context;
+    const { id, last_pass } = engine.clients.findMirror(project) ?? {};
+    if (id !== publisher || last_pass === undefined) return;
+    const { has_failed = false, has_guides = false, succeeded_at: at = new Date().toISOString() } = last_pass;
+    const guides = this.publishesGuides(project);
+    if (guides === has_guides) return;
+    // If this fails, the next report makes up for it.
+    executeCommand(engine, { kind: 'mirror_pass', project, ok: !has_failed, guides, at }, 'applied').catch(
+      () => undefined,
+    );
   }
 
   private findRepositoryClient(project: string): ClientRecord | undefined {

@@ -6,7 +6,7 @@ import { type AccessRule, ADMIN_REQUESTS } from './admin-requests';
 import type { Credential, Identity, SessionIdentity } from './authenticator';
 
 /** Actions that are requested over HTTP rather than in a session, for example by the web UI or a monitoring system. */
-type HttpAction = 'page_entries' | 'page_hub' | 'mcp' | 'similar' | 'figures';
+type HttpAction = 'page_entries' | 'page_hub' | 'mcp' | 'similar' | 'guides' | 'figures';
 type Action = RequestKind | HttpAction;
 
 const ACCESS_RULES: Readonly<Record<Action, AccessRule>> = {
@@ -27,6 +27,7 @@ const ACCESS_RULES: Readonly<Record<Action, AccessRule>> = {
   // The web UI cookie isn't accepted, because other programs can make a browser send it.
   mcp: { permissions: { client: 'reader', machine: 'reader', agent: 'reader' } },
   similar: { permissions: { client: 'reader', machine: 'reader', agent: 'reader' } },
+  guides: { permissions: { client: 'reader', machine: 'reader', agent: 'reader' } },
   figures: { permissions: { client: 'reader', machine: 'reader', agent: 'reader', admin: 'reader', page: 'reader' } },
 };
 

@@ -10,6 +10,7 @@ import {
   type WebQuery,
   type HubOverview,
   WEB_UI_HOST,
+  PROJECT_WEEKS,
   type ProjectHome,
   type ProjectRow,
   type SignedIn,
@@ -43,6 +44,10 @@ import { getRequestCost, hasPermission, requirePermission } from './permissions'
 import type { SessionContext } from './session';
 import { HubError } from '../../core/base/errors';
 import { formatPendingApproval } from '../../core/protocol/read-access';
+import { GUIDE_READ_PATH, GUIDE_SEARCH_PATH } from '../../core/protocol/guide-search';
+import type { ReadableGuides } from '../guides/readable-guides';
+import { findGuideDetail, listProjectGuides } from '../web-data/query-guides';
+import { answerGuideRead, answerGuideSearch, MAX_GUIDE_REQUEST_BYTES } from './guide-requests';
 import { describeMirror } from '../state/mirrors';
 
 /** The page that a browser gets for an unknown URL. It has no script, so it works without signing in. */
@@ -68,9 +73,9 @@ declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonl
 declare const CTX_DIAGRAMS_URL: string;
 
 /** The paths that return the app shell. Routing within the app happens in the browser. */
-const SHELL_PATH = /^\/(?:e\/\d{1,16}|overview|projects(?:\/[\w.-]+)?|rules|hub|join)?$/;
+const SHELL_PATH = /^\/(?:e\/\d{1,16}|g\/[\w.-]+\/.+|overview|projects(?:\/[\w.-]+)?|rules|hub|join)?$/;
 const DATA_PATH =
-  /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16}(?:\/mentions)?)?|overview|projects(?:\/[\w.-]+)?|rules|hub)$/;
+  /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16}(?:\/mentions)?)?|overview|projects(?:\/[\w.-]+)?|guide|rules|hub)$/;
 const WEB_SIGN_IN_PATH = '/v1/page/sign-in';
 const MAX_QUERY_LENGTH = 400;
 const MAX_BODY_BYTES = 16 * 1024;
@@ -78,8 +83,8 @@ const MAX_BODY_BYTES = 16 * 1024;
 const MAX_QUEUED_QUERIES = 32;
 
 /** Per user. An editor sends a query whenever its user pauses while typing. */
-const SEMANTIC_QUERY_BURST = 120;
-const SEMANTIC_QUERIES_PER_SECOND = 10;
+const QUERY_BURST = 120;
+const QUERIES_PER_SECOND = 10;
 
 const SIMILAR_REQUEST = similarRequestSchema();
 
@@ -156,23 +161,36 @@ function parseQuery(params: URLSearchParams): WebQuery | undefined {
   const [type, kind, project, from, to] = ['type', 'kind', 'project', 'from', 'to'].map(
     (name) => params.get(name) ?? undefined,
   );
+  const guides = params.get('guides') ?? undefined;
+  if (guides !== undefined && guides !== 'only') return undefined;
   const after = Number(params.get('after') ?? 0);
   if (type !== undefined && !isEntryType(type)) return undefined;
   if (kind !== undefined && !isEntryKind(kind)) return undefined;
   if ((project !== undefined && !isProjectName(project)) || !Number.isSafeInteger(after) || after < 0) return undefined;
   if (![from, to].every((day) => day === undefined || /^\d{4}-\d{2}-\d{2}$/.test(day))) return undefined;
-  return { from, to, q: (params.get('q') ?? '').slice(0, MAX_QUERY_LENGTH), type, kind, project, after };
+  return { from, to, q: (params.get('q') ?? '').slice(0, MAX_QUERY_LENGTH), type, kind, project, guides, after };
 }
+
+const toEmptyRow = (project: string, createdAt: string): Omit<ProjectRow, 'people'> => ({
+  project,
+  total: 0,
+  types: [],
+  kinds: [],
+  weeks: Array.from({ length: PROJECT_WEEKS }, () => 0),
+  last_at: createdAt.slice(0, 10),
+  last_received_at: createdAt,
+});
 
 export class WebUiRoutes {
   private readonly userQueue = new PerUserQueue(MAX_QUEUED_QUERIES);
-  private readonly queryLimiter = new RateLimiter(SEMANTIC_QUERY_BURST, SEMANTIC_QUERIES_PER_SECOND);
+  private readonly queryLimiter = new RateLimiter(QUERY_BURST, QUERIES_PER_SECOND);
   private readonly adoptionIndex: AdoptionIndex;
 
   constructor(
     private readonly context: SessionContext,
     private readonly searchIndex: IndexService,
     private readonly semantic: SemanticService | undefined,
+    private readonly getGuides: (identity: SessionIdentity) => ReadableGuides,
     private readonly getOverview: () => Promise<HubOverview>,
   ) {
     this.adoptionIndex = new AdoptionIndex(context.engine, context.hiddenEntries.sequences);
@@ -184,6 +202,8 @@ export class WebUiRoutes {
     const send = (replyPromise: Promise<Reply>): void => sendReply(replyPromise, request, response, this.context.crash);
     if (path === '/mcp') send(this.handleMcp(request, response));
     else if (path === SIMILAR_PATH) send(this.handleSimilar(request, response));
+    else if (path === GUIDE_SEARCH_PATH) send(this.handleGuides(answerGuideSearch, request, response));
+    else if (path === GUIDE_READ_PATH) send(this.handleGuides(answerGuideRead, request, response));
     else if (DATA_PATH.test(path)) send(this.handleData(path, new URLSearchParams(queryString), request, response));
     else if (SHELL_PATH.test(path)) this.serveShell(request, response);
     else if (path === CTX_DIAGRAMS_URL) send(serveDiagramScript(request, response));
@@ -227,13 +247,13 @@ export class WebUiRoutes {
     if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
     // Look up read access when the query runs, because it can change while the query is queued.
     const runQuery = (): Promise<Reply> =>
-      this.runQuery(path, query, { ...auth.getReadFilter(identity), isOperator }, this.createSimilarFinder(identity));
+      this.runQuery(path, query, { ...auth.getReadFilter(identity), isOperator }, identity);
     return this.userQueue.run(identity.person ?? identity.id, runQuery);
   }
 
   /** Checks a POST request from a program that reads with a token. @returns its identity, or the status to reject it with */
   private async identifyReader(
-    action: 'mcp' | 'similar',
+    action: 'mcp' | 'similar' | 'guides',
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<SessionIdentity | RejectionStatus> {
@@ -273,6 +293,19 @@ export class WebUiRoutes {
     return findSimilar(query, [filter]);
   }
 
+  private async handleGuides(
+    answer: (readable: ReadableGuides, body: unknown) => Promise<Reply>,
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<Reply> {
+    const identity = await this.identifyReader('guides', request, response);
+    if (typeof identity === 'number') return identity;
+    const body = await readJsonBody(request, MAX_GUIDE_REQUEST_BYTES);
+    if (body === undefined) return 413;
+    this.queryLimiter.spend(identity, 1, performance.now());
+    return this.userQueue.run(identity.person ?? identity.id, () => answer(this.getGuides(identity), body));
+  }
+
   private async handleMcp(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
     const { auth, lastSeen } = this.context;
     const identity = await this.identifyReader('mcp', request, response);
@@ -285,7 +318,12 @@ export class WebUiRoutes {
     const { handleMcpRequest } = await import('../mcp/mcp-route');
     const runQuery: AgentQuery = (query) =>
       this.userQueue.run(identity.person ?? identity.id, () =>
-        this.searchIndex.queryForAgent(query, auth.getReadFilter(identity), this.createSimilarFinder(identity)),
+        this.searchIndex.queryForAgent(
+          query,
+          auth.getReadFilter(identity),
+          this.getGuides(identity),
+          this.createSimilarFinder(identity),
+        ),
       );
     return handleMcpRequest(runQuery, request, message, response);
   }
@@ -311,40 +349,59 @@ export class WebUiRoutes {
     path: string,
     query: URLSearchParams,
     reader: WebReader,
-    findSimilar?: SimilarFinder,
+    identity: SessionIdentity,
   ): Promise<Reply> {
-    if (path === '/v1/projects') return this.listProjects(reader);
+    const guides = this.getGuides(identity);
+    if (path === '/v1/guide') return this.describeGuide(query, guides);
+    if (path === '/v1/projects') return this.listProjects(reader, guides);
     if (path === '/v1/rules') {
       const [source, rule, project] = ['source', 'rule', 'project'].map((name) => query.get(name) ?? undefined);
       return this.adoptionIndex.report({ source, rule, project }, reader);
     }
     if (path === '/v1/overview') return this.searchIndex.overview(reader);
     const [, , collection, name, part] = path.split('/');
-    if (name !== undefined && collection === 'projects') return this.describeProject(name, reader);
+    if (name !== undefined && collection === 'projects') return this.describeProject(name, reader, guides);
     if (part === 'mentions') return (await this.searchIndex.mentions(Number(name), reader)) ?? 404;
     if (name !== undefined) return (await this.searchIndex.entry(Number(name), reader)) ?? 404;
     const entryQuery = parseQuery(query);
-    return entryQuery === undefined ? 400 : this.searchIndex.list(entryQuery, reader, findSimilar);
+    return entryQuery === undefined
+      ? 400
+      : this.searchIndex.list(entryQuery, reader, guides, this.createSimilarFinder(identity));
   }
 
-  private async listProjects(reader: WebReader): Promise<readonly ProjectRow[]> {
+  private async listProjects(reader: WebReader, guides: ReadableGuides): Promise<readonly ProjectRow[]> {
     const rows = await this.searchIndex.projects(reader);
+    const guideCounts = await guides.count();
+    // A project whose guides are on another node has no count. Its page says where they are.
+    const guideOnlyRows = guides
+      .listProjects()
+      .filter((project) => guideCounts.get(project) !== 0 && !rows.some((row) => row.project === project))
+      .map((project) => toEmptyRow(project, this.context.engine.clients.findMirror(project)?.created_at ?? ''));
     const listUsers = (project: string): readonly string[] =>
       this.context.engine.clients
         .listProjectUsers(project)
         .filter((client) => !isRepositoryClient({ client, project }))
         .map(getPersonName);
-    return rows.map((row) => ({
+    return [...rows, ...guideOnlyRows].map((row) => ({
       ...row,
+      guides: guideCounts.get(row.project) === 0 ? undefined : guideCounts.get(row.project),
       people: [...new Set(listUsers(row.project))],
       mirror: this.findMirror(row.project),
     }));
   }
 
   /** A project that the reader can't read looks like one that doesn't exist. */
-  private async describeProject(project: string, reader: WebReader): Promise<ProjectHome> {
+  private async describeProject(project: string, reader: WebReader, guides: ReadableGuides): Promise<ProjectHome> {
     const list = await this.searchIndex.project(project, reader);
-    return { ...list, mirror: list.rows.length === 0 ? undefined : this.findMirror(project) };
+    const guideList = await listProjectGuides(project, guides);
+    const isEmpty = list.rows.length === 0 && guideList.guides === undefined;
+    return { ...list, ...guideList, mirror: isEmpty ? undefined : this.findMirror(project) };
+  }
+
+  private async describeGuide(query: URLSearchParams, guides: ReadableGuides): Promise<Reply> {
+    const project = query.get('project') ?? '';
+    const guide = await findGuideDetail({ project, path: query.get('path') ?? '' }, guides);
+    return guide === undefined ? 404 : { ...guide, mirror: this.findMirror(project) };
   }
 
   private findMirror(project: string): ProjectRow['mirror'] {

@@ -127,6 +127,8 @@ export const commandSchema = z.discriminatedUnion('kind', [
     project: projectSchema,
     ok: z.boolean(),
     commit: commitSchema.optional(),
+    /** Earlier versions ignore this. It needs no command version, because it only causes a notice. */
+    guides: z.boolean().optional(),
     at: timestampSchema,
   }),
 ]);

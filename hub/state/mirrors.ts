@@ -64,8 +64,13 @@ export function withPass(table: ClientTable, command: CommandFields<'mirror_pass
   const mirror = findMirror(table, command.project);
   if (mirror === undefined) return table;
   const commit = command.commit ?? mirror.last_pass?.commit;
-  const result = command.ok ? { succeeded_at: command.at } : { ...mirror.last_pass, has_failed: true as const };
-  const last_pass = { ...result, ...(commit !== undefined && { commit }) };
+  const { has_guides: _, ...previous } = mirror.last_pass ?? {};
+  const result = command.ok ? { succeeded_at: command.at } : { ...previous, has_failed: true as const };
+  const last_pass = {
+    ...result,
+    ...(commit !== undefined && { commit }),
+    ...(command.guides === true && { has_guides: true as const }),
+  };
   const records = table.records.map((record) => (record === mirror ? { ...record, last_pass } : record));
   return { version: table.version + 1, records, people: table.people };
 }

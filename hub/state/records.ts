@@ -75,6 +75,8 @@ const storedRecordSchema = z.looseObject({
     .object({
       commit: z.string().exactOptional(),
       succeeded_at: z.string().exactOptional(),
+      /** Whether the mirror's node publishes guides. Other nodes then say that they couldn't search them. */
+      has_guides: z.literal(true).exactOptional(),
       has_failed: z.literal(true).exactOptional(),
     })
     .exactOptional(),

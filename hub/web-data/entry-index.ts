@@ -1,7 +1,7 @@
 /**
  * The entry index behind the web UI's timeline, search and project views. Users never see entries that they aren't
  * allowed to read, even in counts or as related entries. Each node builds the index file from its log, using the same
- * full-text index as clients. The index runs in a worker thread (see worker-client.ts).
+ * full-text index as clients. The index runs in a worker thread (see hub/worker).
  */
 import type * as z from 'zod';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
@@ -73,7 +73,11 @@ import { selectNewsTime } from './news-time';
 import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
 import { buildTextDetails } from './text-details';
-import { orderResults } from '../../core/search/order-results';
+import { rankGuides, rankWithGuides, toGuideRows } from './guide-rows';
+import type { GuideLookup } from './query-guides';
+import { describeUnsearched } from '../../core/protocol/guide-search';
+import type { GuideCandidates } from '../../core/search/guide-candidates';
+import { isGuideHit, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
 import { getStage } from '../../core/entry/stage';
 import { getUtcTimestamp } from '../../core/entry/entry-time';
 import { EntryReader } from '../../core/machine/cache-db/entry-reader';
@@ -116,6 +120,8 @@ export interface AgentResult {
 /** What a reader may see, and what the hub knows about projects besides its log. */
 export interface IndexReader extends ReadFilter {
   readonly archivedProjects?: readonly string[];
+  /** The readable projects that publish guides. */
+  readonly guideProjects?: readonly string[];
 }
 
 /** One reader's view of the index during a query. */
@@ -147,8 +153,9 @@ function search(
   view: ReaderView,
   searchQuery: Query,
   entryFilter: EntryFilter,
+  guides: GuideCandidates | undefined,
   limit = entryFilter.after + MAX_SEARCH_RESULTS,
-): Hit<ShownEntry>[] {
+): MixedHit<ShownEntry>[] {
   const { sql, reader, meaning } = view;
   const { kind, type = kind && toEntryType(kind), project, from: since, to } = entryFilter;
   // Append `~`, which sorts after any time of day, so that the range includes the entire end date.
@@ -165,7 +172,10 @@ function search(
     .filter(({ entry }) => canRead(reader, entry) && isWithinDays(getUtcTimestamp(entry).slice(0, 10), entryFilter))
     .map(({ entry }) => toShownEntry(view, entry))
     .filter(({ dormant }) => dormant !== true);
-  return orderResults(searchQuery, entries, { ...filter, since: undefined }, corpusStats, meaning);
+  return rankWithGuides(searchQuery, { entries, corpusStats, meaning }, type === undefined ? guides : undefined, {
+    ...filter,
+    since: undefined,
+  });
 }
 
 function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
@@ -284,7 +294,12 @@ export class EntryIndex {
     return this.cache.backfill(skipWithheldVersions(parseLogLines(lines).receivedEntries, withheld));
   }
 
-  list(query: WebQuery, reader: IndexReader, meaning?: Meaning): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
+  list(
+    query: WebQuery,
+    reader: IndexReader,
+    meaning?: Meaning,
+    guides?: GuideCandidates,
+  ): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
     const { q, type, kind, project, after } = query;
     const searchQuery = parseQuery(q);
     const isSearch = searchQuery.terms.length > 0 || searchQuery.phrases.length > 0;
@@ -292,22 +307,27 @@ export class EntryIndex {
       const view = createReaderView(sql, reader, meaning);
       const allCounts = this.getEntryCounts(sql, reader);
       const numberedEntry = selectNumberedEntry(sql, q, reader);
-      const findHits = (entryFilter: EntryFilter): readonly Hit<StoredEntry>[] => {
-        const textHits = search(view, searchQuery, entryFilter);
+      const findHits = (entryFilter: EntryFilter): readonly MixedHit<StoredEntry>[] => {
+        const textHits = search(view, searchQuery, entryFilter, guides);
         if (numberedEntry === undefined || !matchesFilter(toEntryCount(numberedEntry), entryFilter)) return textHits;
-        const otherHits = textHits.filter(({ entry }) => entry.sequence !== numberedEntry.sequence);
+        const otherHits = textHits.filter((hit) => isGuideHit(hit) || hit.entry.sequence !== numberedEntry.sequence);
         return [toNamedHit(numberedEntry), ...otherHits];
       };
       const getCounts = (entryFilter: EntryFilter): readonly EntryCount[] =>
         isSearch
-          ? findHits(entryFilter).map(({ entry }) => toEntryCount(entry))
+          ? listEntryHits(findHits(entryFilter)).map(({ entry }) => toEntryCount(entry))
           : allCounts.filter((entryCount) => matchesFilter(entryCount, entryFilter));
-      const hits = isSearch ? findHits(query) : undefined;
+      const isGuidesOnly = query.guides === 'only';
+      const guideHits = rankGuides(searchQuery, guides, MAX_SEARCH_RESULTS);
+      const mixedHits = isGuidesOnly ? guideHits : isSearch ? findHits(query) : undefined;
+      const hits = mixedHits && listEntryHits<StoredEntry>(mixedHits);
       const matchingEntries = hits?.map(({ entry }) => entry);
       const counts = matchingEntries?.map(toEntryCount) ?? getCounts(query);
       const rows = matchingEntries?.slice(after, after + OVERVIEW_ROWS) ?? selectRecentEntries(sql, query, reader);
       const anyKindCounts =
-        (type ?? kind) === undefined ? counts : getCounts({ ...query, type: undefined, kind: undefined });
+        (type ?? kind ?? query.guides) === undefined
+          ? counts
+          : getCounts({ ...query, type: undefined, kind: undefined });
       const firstEntry = after === 0 ? rows[0] : undefined;
       return {
         total: sumEntryCounts(counts),
@@ -316,7 +336,12 @@ export class EntryIndex {
         kinds: sumByKind(anyKindCounts),
         projects: sumByKey(project === undefined ? counts : getCounts({ ...query, project: undefined }), getOrigin),
         rows: rows.map(createRowBuilder(view, isSearch ? searchQuery : undefined, hits ?? [])),
-        weak_notice: hits && describeWeakMatch(hits),
+        ...(guides !== undefined &&
+          guides.entries > 0 && {
+            guides: isGuidesOnly || after === 0 ? toGuideRows(mixedHits ?? [], after, OVERVIEW_ROWS) : [],
+            guide_total: guideHits.length,
+          }),
+        weak_notice: mixedHits && describeWeakMatch(mixedHits),
         first: firstEntry === undefined ? undefined : this.buildEntryDetail(view, firstEntry),
       };
     });
@@ -348,36 +373,51 @@ export class EntryIndex {
 
   /** Runs an agent's search and returns the same text as `ctx mcp`. */
   searchForAgent(
-    { query, since: from, limit, ...entryFilter }: AgentSearch,
+    { query, since: from, limit, type, project }: AgentSearch,
     reader: IndexReader,
     meaning?: Meaning,
+    guides?: GuideCandidates,
   ): Promise<AgentResult> {
     return this.read((sql) => {
       const view = createReaderView(sql, reader, meaning);
-      const searchHits = search(view, parseQuery(query), { ...entryFilter, from, after: 0 }, limit);
-      const hits = searchHits.map((hit) => ({
-        ...hit,
-        entry: { ...toAgentEntry(view, hit.entry), isRelated: hit.via === 'meaning' },
-      }));
-      const { project } = entryFilter;
+      const searchHits =
+        type === 'guide'
+          ? rankGuides(parseQuery(query), guides, limit)
+          : search(view, parseQuery(query), { type, project, from, after: 0 }, guides, limit);
+      const hits = searchHits.map((hit: MixedHit<ShownEntry>) =>
+        isGuideHit(hit)
+          ? hit
+          : {
+              ...hit,
+              entry: { ...toAgentEntry(view, hit.entry), isRelated: hit.via === 'meaning' },
+            },
+      );
+      const { guideProjects = [] } = reader;
       const projectWarning =
         hits.length === 0 && project !== undefined
-          ? describeUnknownProject(project, [...new Set(this.getEntryCounts(sql, reader).map(getOrigin))])
+          ? describeUnknownProject(project, [
+              ...new Set([...this.getEntryCounts(sql, reader).map(getOrigin), ...guideProjects]),
+            ])
           : undefined;
       const text =
         hits.length === 0
           ? formatNothingFound(projectWarning)
           : formatHitList(hits, 'most relevant first', TELL_USER_HINT);
-      return { text, sequences: hits.map(({ entry }) => entry.sequence) };
+      return { text, sequences: listEntryHits<ShownEntry>(searchHits).map(({ entry }) => entry.sequence) };
     });
   }
 
   /**
    * Returns the full entries that an agent requested.
    * @param ids entry IDs or numbers
+   * @param lookups what each ID stands for if it isn't an entry's
    * @throws HubError `bad_data` if none of the entries is visible to the reader
    */
-  readForAgent(ids: readonly string[], reader: IndexReader): Promise<AgentResult> {
+  readForAgent(
+    ids: readonly string[],
+    reader: IndexReader,
+    lookups: readonly GuideLookup[] = [],
+  ): Promise<AgentResult> {
     return this.read((sql) => {
       const view = createReaderView(sql, reader);
       const matchesById = ids.map((id) => resolveReference(view, id));
@@ -389,10 +429,13 @@ export class EntryIndex {
         const entry = toAgentEntry(view, toShownEntry(view, newestVersion ?? version));
         return { ...entry, content: addReferenceTitles(sql, entry, reader) };
       });
-      if (entries.length === 0) throw new HubError('bad_data', NO_SUCH_ENTRY);
-      const missingIds = ids.filter((_, index) => matchesById[index]?.length === 0);
+      const otherLookups = lookups.filter((_, index) => matchesById[index]?.length === 0);
+      const results = [...entries, ...otherLookups.flatMap(({ guide }) => guide ?? [])];
+      const notice = describeUnsearched([...new Set(otherLookups.flatMap(({ unsearched }) => unsearched))]);
+      if (results.length === 0) throw new HubError('bad_data', [NO_SUCH_ENTRY, notice].filter(Boolean).join(' '));
+      const missingIds = ids.filter((_, index) => matchesById[index]?.length === 0 && !lookups[index]?.guide);
       return {
-        text: formatFullEntries(entries, missingIds, TELL_USER_HINT),
+        text: [formatFullEntries(results, missingIds, TELL_USER_HINT), notice].filter(Boolean).join('\n\n'),
         sequences: entries.map(({ sequence }) => sequence),
       };
     });

@@ -24,7 +24,10 @@ import type { AlertCause } from '../monitoring/alerts';
 import { readFreeBytes } from '../data-dir/disk';
 import { findWithheldParents } from '../engine/withheld-parents';
 import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
-import type { AgentSearch, EntryIndex, IndexReader } from './entry-index';
+import type { AgentResult, AgentSearch, EntryIndex, IndexReader } from './entry-index';
+import { findGuidesForAgent, findGuidesForList, lookUpGuide } from './query-guides';
+import { describeUnsearched } from '../../core/protocol/guide-search';
+import type { ReadableGuides } from '../guides/readable-guides';
 import { findMeaningForAgent, findMeaningForList } from './query-meaning';
 import type { SimilarFinder } from '../../core/protocol/semantic-search';
 import { IndexWorker } from '../worker/worker-client';
@@ -96,9 +99,19 @@ export class IndexService {
     if (fs.existsSync(file)) void this.update();
   }
 
-  async list(query: WebQuery, reader: ReadFilter, findSimilar?: SimilarFinder): Promise<EntryList> {
+  async list(
+    query: WebQuery,
+    reader: ReadFilter,
+    readable: ReadableGuides,
+    findSimilar?: SimilarFinder,
+  ): Promise<EntryList> {
     const { meaning, notice } = await findMeaningForList(query, findSimilar);
-    const entryList = await this.runQuery(() => this.worker.call('list', query, this.toIndexReader(reader), meaning));
+    const entryList = await this.runQuery(async () => {
+      const guides = await findGuidesForList(query, readable);
+      const list = await this.worker.call('list', query, this.toIndexReader(reader), meaning, guides);
+      const showsGuides = guides !== undefined && (query.type ?? query.kind) === undefined;
+      return { ...list, guide_notice: showsGuides ? describeUnsearched(guides.unsearched) : undefined };
+    });
     const { hiddenSequences } = this.deps;
     const isIncomplete = this.isIncomplete();
     const rows = entryList.rows.filter(({ sequence }) => !hiddenSequences.has(sequence));
@@ -141,19 +154,29 @@ export class IndexService {
   async queryForAgent(
     query: AgentSearch | readonly string[],
     reader: ReadFilter,
+    readable: ReadableGuides,
     findSimilar?: SimilarFinder,
   ): Promise<string> {
     const { meaning, notice } = 'query' in query ? await findMeaningForAgent(query, findSimilar) : {};
-    const { text, sequences } = await this.runQuery(() =>
-      'query' in query
-        ? this.worker.call('searchForAgent', query, this.toIndexReader(reader), meaning)
-        : this.worker.call('readForAgent', query, this.toIndexReader(reader)),
-    );
+    const {
+      text,
+      sequences,
+      unsearched = [],
+    } = await this.runQuery<AgentResult & { unsearched?: readonly string[] | undefined }>(async () => {
+      const indexReader = { ...this.toIndexReader(reader), guideProjects: readable.listProjects() };
+      if (!('query' in query)) {
+        const lookups = await Promise.all(query.map((id) => lookUpGuide(id, readable)));
+        return this.worker.call('readForAgent', query, indexReader, lookups);
+      }
+      const guides = await findGuidesForAgent(query, readable);
+      const result = await this.worker.call('searchForAgent', query, indexReader, meaning, guides);
+      return { ...result, unsearched: guides?.unsearched };
+    });
     // An entry may have been hidden while the query was running.
     if (sequences.some((sequence) => this.deps.hiddenSequences.has(sequence)))
       throw new HubError('going_away', STILL_INDEXING_MESSAGE);
     const note = this.firstSequence > 1 ? STILL_INDEXING_MESSAGE : notice;
-    return note === undefined ? text : `${text}\n\n${note}`;
+    return [text, note, describeUnsearched(unsearched)].filter(Boolean).join('\n\n');
   }
 
   async close(): Promise<void> {

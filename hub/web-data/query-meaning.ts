@@ -47,5 +47,10 @@ export function findMeaningForList({ q, type, kind, project, from, to }: WebQuer
   );
 }
 
-export const findMeaningForAgent = ({ query, type, project, since }: AgentSearch, findSimilar?: SimilarFinder) =>
-  findMeaning(query, [{ types: toList(type), origins: toList(project), since }], findSimilar);
+export const findMeaningForAgent = (
+  { query, type, project, since }: AgentSearch,
+  findSimilar?: SimilarFinder,
+): Promise<QueryMeaning> =>
+  type === 'guide'
+    ? Promise.resolve({})
+    : findMeaning(query, [{ types: toList(type), origins: toList(project), since }], findSimilar);

@@ -1,0 +1,76 @@
+/** The guides that one reader may see. Every route reads through this, so other guides affect no response. */
+import { HubError } from '../../core/base/errors';
+import type { GuideView } from '../../core/guides/guide';
+import type { GuideCoverage, GuideReadRequest, GuideSearchRequest } from '../../core/protocol/guide-search';
+import type { ReadFilter } from '../../core/protocol/read-access';
+import type { ClientDirectory } from '../state/client-directory';
+import type { GuideInfo } from './guide-file';
+import type { FoundGuides } from './guide-index';
+import type { GuideStore } from './guide-store';
+
+const NO_GUIDES = { terms: [], termCounts: new Map(), entries: 0, length: 0, documentFrequencies: [] };
+
+export class ReadableGuides {
+  /** @param getFilter is called for each query, because access can change while a request waits */
+  constructor(
+    private readonly store: GuideStore,
+    private readonly clients: Pick<ClientDirectory, 'listMirrors'>,
+    private readonly getFilter: () => ReadFilter,
+  ) {}
+
+  /** Lists the projects whose guides any node publishes. */
+  listProjects(): readonly string[] {
+    const { types, origins } = this.getFilter();
+    // A guide has no type, so it could say what the excluded types do.
+    if (types !== undefined) return [];
+    return this.clients
+      .listMirrors()
+      .filter(({ project, archived_at }) => archived_at === undefined && origins?.has(project) !== false)
+      .filter(({ project, last_pass }) => last_pass?.has_guides === true || this.store.isPublished(project))
+      .map(({ project }) => project)
+      .sort();
+  }
+
+  async search(request: GuideSearchRequest): Promise<FoundGuides> {
+    const requested = request.projects && new Set(request.projects);
+    const projects = this.listProjects().filter((project) => requested?.has(project) !== false);
+    const here = projects.filter((project) => this.store.isPublished(project));
+    if (here.length === 0) return { ...NO_GUIDES, unsearched: projects };
+    const found = await this.store.worker.call('search', here, request);
+    this.requireStillReadable(here);
+    return { ...found, unsearched: projects.filter((name) => !here.includes(name) || found.unsearched.includes(name)) };
+  }
+
+  async read({ project, path }: GuideReadRequest): Promise<GuideCoverage & { readonly guide: GuideView | undefined }> {
+    const { result, unsearched } = await this.ask(project, () => this.store.worker.call('read', project, path));
+    return { guide: result ?? undefined, unsearched };
+  }
+
+  async list(project: string): Promise<GuideCoverage & { readonly guides: readonly GuideInfo[] }> {
+    const { result = [], unsearched } = await this.ask(project, () => this.store.worker.call('list', project));
+    return { guides: result, unsearched };
+  }
+
+  /** Counts the guides of each project on this node. */
+  async count(): Promise<ReadonlyMap<string, number>> {
+    const here = this.listProjects().filter((project) => this.store.isPublished(project));
+    return here.length === 0 ? new Map() : this.store.worker.call('count', here);
+  }
+
+  private async ask<T>(
+    project: string,
+    query: () => Promise<T | undefined>,
+  ): Promise<GuideCoverage & { readonly result?: T }> {
+    if (!this.listProjects().includes(project)) return { unsearched: [] };
+    const result = this.store.isPublished(project) ? await query() : undefined;
+    if (result === undefined) return { unsearched: [project] };
+    this.requireStillReadable([project]);
+    return { result, unsearched: [] };
+  }
+
+  private requireStillReadable(projects: readonly string[]): void {
+    const readable = new Set(this.listProjects());
+    if (!projects.every((project) => readable.has(project) && this.store.isPublished(project)))
+      throw new HubError('going_away', 'The available guides changed during the request. Try again.');
+  }
+}

@@ -1,0 +1,57 @@
+/** Answers the requests for guides that programs send with a token (docs/reference/protocol/wire.md#guides). */
+import * as z from 'zod';
+import type { GuideView } from '../../core/guides/guide';
+import { MAX_GUIDES } from '../../core/guides/limits';
+import {
+  type GuideReadResponse,
+  type GuideSearchResponse,
+  MAX_GUIDE_QUERY_LENGTH,
+  MAX_GUIDE_RESPONSE_BYTES,
+  MAX_GUIDE_RESULTS,
+  PATH_HASH_LENGTH,
+  type WireGuide,
+} from '../../core/protocol/guide-search';
+import { parseWithSchema } from '../../core/protocol/schemas';
+import type { ReadableGuides } from '../guides/readable-guides';
+
+/** Fits the hashes of a checkout's guides, and the names of all mirrors. */
+export const MAX_GUIDE_REQUEST_BYTES = 128 * 1024;
+
+const SEARCH_REQUEST = z.object({
+  query: z.string().max(MAX_GUIDE_QUERY_LENGTH),
+  all_words: z.boolean().optional(),
+  limit: z.int().min(1).max(MAX_GUIDE_RESULTS),
+  projects: z.array(z.string()).optional(),
+  checkout: z
+    .object({ project: z.string(), path_hashes: z.array(z.string().length(PATH_HASH_LENGTH)).max(MAX_GUIDES) })
+    .optional(),
+});
+const READ_REQUEST = z.object({ project: z.string(), path: z.string() });
+
+const toWireGuide = ({ project, path, title, document, lineMap }: GuideView): WireGuide => ({
+  project,
+  path,
+  title,
+  document,
+  line_map: lineMap,
+});
+
+/** Includes the comma or line end that follows the value. */
+const measureJson = (value: object): number => Buffer.byteLength(JSON.stringify(value)) + 1;
+
+export async function answerGuideSearch(readable: ReadableGuides, body: unknown): Promise<GuideSearchResponse> {
+  const found = await readable.search(parseWithSchema(SEARCH_REQUEST, body, 'invalid', 'Invalid request'));
+  const { terms, documentFrequencies: frequencies, entries: total, length, unsearched } = found;
+  const response = { terms, guides: [], frequencies, total, length, unsearched };
+  const candidates = [...found.termCounts].map(([guide, counts]) => ({ ...toWireGuide(guide), counts }));
+  let bytes = measureJson(response);
+  return {
+    ...response,
+    guides: candidates.filter((guide) => (bytes += measureJson(guide)) <= MAX_GUIDE_RESPONSE_BYTES),
+  };
+}
+
+export async function answerGuideRead(readable: ReadableGuides, body: unknown): Promise<GuideReadResponse> {
+  const { guide, unsearched } = await readable.read(parseWithSchema(READ_REQUEST, body, 'invalid', 'Invalid request'));
+  return { guide: guide === undefined ? null : toWireGuide(guide), unsearched };
+}

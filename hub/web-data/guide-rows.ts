@@ -1,0 +1,55 @@
+/** Ranks guides among entries, and presents them in the web UI's search results. No I/O. */
+import type { EntryReports } from '../../core/entry/entry-warnings';
+import { listCorrections } from '../../core/entry/search-corrections';
+import { toTitleLine } from '../../core/entry/untrusted-text';
+import type { GuideRow } from '../../core/protocol/web-api';
+import { addGuideStats, type GuideCandidates } from '../../core/search/guide-candidates';
+import { isGuideHit, limitHits, type MixedHit } from '../../core/search/guide-hits';
+import { findGuidePassage } from '../../core/search/guide-passage';
+import type { Meaning } from '../../core/search/meaning';
+import { orderResults } from '../../core/search/order-results';
+import { highlightTerms, type Query } from '../../core/search/query';
+import { type CorpusStats, EMPTY_CORPUS_STATS, type Searchable, type SearchFilter } from '../../core/search/rank';
+
+interface EntryCandidates<E> {
+  readonly entries: readonly E[];
+  readonly corpusStats: CorpusStats;
+  readonly meaning?: Meaning | undefined;
+}
+
+export function rankWithGuides<E extends Searchable & Pick<EntryReports, 'replaced_for'>>(
+  query: Query,
+  { entries, corpusStats, meaning }: EntryCandidates<E>,
+  guides: GuideCandidates | undefined,
+  filter: SearchFilter,
+): MixedHit<E>[] {
+  if (guides === undefined || guides.entries === 0) return orderResults(query, entries, filter, corpusStats, meaning);
+  const { limit = Infinity } = filter;
+  // Guides are searched only if all types are.
+  const mixedFilter = { ...filter, types: undefined, limit: limit + guides.termCounts.size };
+  const stats = addGuideStats(corpusStats, guides, query);
+  const hits = orderResults(query, [...entries, ...guides.termCounts.keys()], mixedFilter, stats, meaning);
+  return limitHits(hits as MixedHit<E>[], limit);
+}
+
+export const rankGuides = (query: Query, guides: GuideCandidates | undefined, limit: number): MixedHit<never>[] =>
+  rankWithGuides<never>(query, { entries: [], corpusStats: EMPTY_CORPUS_STATS }, guides, { limit });
+
+/** Returns the rows of the guides that are among `count` hits, from the index `start` on. */
+export const toGuideRows = (hits: readonly MixedHit<Searchable>[], start: number, count: number): GuideRow[] =>
+  hits.slice(start, start + count).flatMap((hit, offset) => {
+    if (!isGuideHit(hit)) return [];
+    const { project, path, title } = hit.entry;
+    const terms = new Set(hit.match.weights.keys());
+    const { passage, line } = findGuidePassage(hit, start + offset);
+    const corrections = listCorrections([hit]);
+    return {
+      project,
+      path,
+      line,
+      position: start + offset + 1,
+      title: highlightTerms(toTitleLine(title), terms),
+      passage: highlightTerms(passage, terms),
+      ...(corrections.length > 0 && { corrections }),
+    };
+  });

@@ -1,0 +1,66 @@
+/** Gets the guides for a request from the web UI or `/mcp`. */
+import type { RequestedGuide } from '../../core/agent/guide-results';
+import { HubError } from '../../core/base/errors';
+import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
+import { parseGuideReference } from '../../core/guides/guide';
+import { compareStrings } from '../../core/markdown/fields';
+import { describeUnsearched, type GuideCoverage, type GuideReadRequest } from '../../core/protocol/guide-search';
+import { type GuideDetail, MAX_SEARCH_RESULTS, type ProjectHome, type WebQuery } from '../../core/protocol/web-api';
+import type { FoundGuides } from '../guides/guide-index';
+import type { ReadableGuides } from '../guides/readable-guides';
+import type { AgentSearch } from './entry-index';
+
+const toProjects = (project: string | undefined): string[] | undefined =>
+  project === undefined ? undefined : [project];
+
+/** The list also counts the guides while another kind is selected. */
+export async function findGuidesForList(
+  { q, project, from, to }: WebQuery,
+  readable: ReadableGuides,
+): Promise<FoundGuides | undefined> {
+  if (q.trim() === '' || (from ?? to) !== undefined) return undefined;
+  return readable.search({ query: q, limit: MAX_SEARCH_RESULTS, projects: toProjects(project) });
+}
+
+export async function findGuidesForAgent(
+  { query, type = 'guide', project, since, limit }: AgentSearch,
+  readable: ReadableGuides,
+): Promise<FoundGuides | undefined> {
+  if (type !== 'guide' || since !== undefined) return undefined;
+  return readable.search({ query, limit, projects: toProjects(project) });
+}
+
+/** What an ID such as `shop/docs/jobs.md:41` stands for, unless an entry has that name. */
+export interface GuideLookup extends GuideCoverage {
+  readonly guide: RequestedGuide | undefined;
+}
+
+export async function lookUpGuide(id: string, readable: ReadableGuides): Promise<GuideLookup> {
+  const { name, line } = parseGuideReference(id);
+  const [project = '', ...segments] = name.split('/');
+  const { guide, unsearched } = await readable.read({ project, path: segments.join('/') });
+  return { guide: guide && { ...guide, line }, unsearched };
+}
+
+export async function listProjectGuides(
+  project: string,
+  readable: ReadableGuides,
+): Promise<Pick<ProjectHome, 'guides' | 'guide_notice'>> {
+  const { guides, unsearched } = await readable.list(project);
+  if (guides.length === 0) return { guide_notice: describeUnsearched(unsearched) };
+  const links = guides.map(({ path, title }) => ({ project, path, title: toTitleLine(title) }));
+  return { guides: links.sort((a, b) => compareStrings(a.path, b.path)) };
+}
+
+/** @throws HubError `going_away` if this node doesn't have the project's guides */
+export async function findGuideDetail(
+  request: GuideReadRequest,
+  readable: ReadableGuides,
+): Promise<GuideDetail | undefined> {
+  const { guides = [], guide_notice } = await listProjectGuides(request.project, readable);
+  if (guide_notice !== undefined) throw new HubError('going_away', guide_notice);
+  const { guide } = await readable.read(request);
+  if (guide === undefined) return undefined;
+  const { title, document, lineMap } = guide;
+  return { ...request, title: toTitleLine(title), document: escapeInvisible(document), line_map: lineMap, guides };
+}
