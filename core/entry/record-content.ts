@@ -12,6 +12,8 @@ const FIELD =
   /^\*\*(Status|Replaces|About|Record|Date|Authors|Decision|Links|Source|Confirmed|Not confirmed)\*\*: (.+)$/;
 /** A label is printed where ctx names an entry, so it must not be able to say anything else. */
 const LABEL = /^\p{L}[\p{L}\d]{0,11}(?:-[\p{L}\d.]{1,14}){1,3}$/u;
+/** Most labels match this, which is far quicker to compile. */
+const PLAIN_LABEL = /^[A-Z]{1,12}-\d{1,14}$/;
 
 /** All of it is untrusted text. */
 export interface RecordContent {
@@ -40,9 +42,10 @@ function parse(content: string): RecordContent | undefined {
   }
   const quotedLines = content.slice(start + DOCUMENT_START.length - 1, end);
   if (title.includes('\n') || /\n(?!>)/.test(quotedLines)) return undefined;
+  const label = fields.get('Record');
   return {
     title,
-    label: LABEL.exec(fields.get('Record') ?? '')?.[0],
+    label: label !== undefined && (PLAIN_LABEL.test(label) || LABEL.test(label)) ? label : undefined,
     path: fields.get('Source') ?? '',
     date: /^\d{4}-\d\d-\d\d$/.exec(fields.get('Date') ?? '')?.[0],
     authors: fields.get('Authors')?.split(AUTHOR_SEPARATOR) ?? [],

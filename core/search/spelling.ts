@@ -1,9 +1,9 @@
 /** Finds the words that a user may have meant by an unfinished or mistyped word. No I/O. */
+import { lazy } from '../base/lazy';
 import type { Correction } from '../entry/search-corrections';
 import { isStopWord, MAX_WORD_LENGTH, type QueryWord } from './query';
 import { toWordTerm } from './terms';
 import { foldWord, splitCamelCase, splitWords } from './words';
-import type { TermClassifier } from './term-table';
 
 /** Each word takes hundreds of lookups. */
 export const MAX_CORRECTED_WORDS = 4;
@@ -58,9 +58,13 @@ export function listShorterTerms({ text }: QueryWord): readonly string[] {
 }
 
 /** Groups the terms that an unfinished or mistyped word may stand for. The ranking decides which do. */
-export function classifyAlternatives(word: QueryWord, mayBeMistyped: boolean): TermClassifier {
-  const terms = new Set([...listShorterTerms(word), ...(mayBeMistyped ? listRespelledTerms(word) : [])]);
-  return (term) => (term !== word.term && (terms.has(term) || term.startsWith(word.text)) ? [0] : undefined);
+export function classifyAlternatives(
+  word: QueryWord,
+  mayBeMistyped: boolean,
+): (term: string) => readonly number[] | undefined {
+  // Respelling is slow, and the table may be empty.
+  const getTerms = lazy(() => new Set([...listShorterTerms(word), ...(mayBeMistyped ? listRespelledTerms(word) : [])]));
+  return (term) => (term !== word.term && (getTerms().has(term) || term.startsWith(word.text)) ? [0] : undefined);
 }
 
 /** Lists the lowercase words of some texts, including the parts of camelCase names, most frequent first. */

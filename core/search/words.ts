@@ -6,6 +6,7 @@
  * from its index. Add new kinds of terms in terms.ts instead.
  */
 import { stemmer } from 'stemmer';
+import { lazy } from '../base/lazy';
 
 const UNICODE_LETTER_OR_DIGIT = String.raw`[\p{L}\p{M}\p{N}]`;
 /**
@@ -23,17 +24,17 @@ const buildCamelCasePatterns = (uppercaseClass: string, lowercaseClass: string) 
   part: new RegExp(`(?:[${uppercaseClass}](?![${lowercaseClass}]))+|[${uppercaseClass}]?[^${uppercaseClass}]+`, 'gu'),
 });
 const ASCII_CAMEL_CASE = buildCamelCasePatterns('A-Z', 'a-z');
-const UNICODE_CAMEL_CASE = buildCamelCasePatterns(String.raw`\p{Lu}`, String.raw`\p{Ll}`);
+const getUnicodeCamelCase = lazy(() => buildCamelCasePatterns(String.raw`\p{Lu}`, String.raw`\p{Ll}`));
 /**
  * Writing systems that don't separate words with spaces, or that attach suffixes to words (Hangul). Text in these
  * writing systems is indexed as character bigrams.
  */
 const UNSPACED_SCRIPTS = String.raw`\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{scx=Hangul}\p{scx=Thai}\p{scx=Lao}\p{scx=Khmer}\p{scx=Myanmar}`;
-const UNSPACED_CHARACTER = new RegExp(`[${UNSPACED_SCRIPTS}]`, 'u');
+const getUnspacedPattern = lazy(() => new RegExp(`[${UNSPACED_SCRIPTS}]`, 'u'));
 /** Rules out Latin text and its punctuation before that slow pattern is compiled. */
 const MAY_BE_UNSPACED = /[^\0-\u00B6\u00B8-\u024F\u2000-\u2BFF]/;
-export const isUnspaced = (text: string): boolean => MAY_BE_UNSPACED.test(text) && UNSPACED_CHARACTER.test(text);
-const SCRIPT_RUN = new RegExp(`[${UNSPACED_SCRIPTS}]+|[^${UNSPACED_SCRIPTS}]+`, 'gu');
+export const isUnspaced = (text: string): boolean => MAY_BE_UNSPACED.test(text) && getUnspacedPattern().test(text);
+const getScriptRunPattern = lazy(() => new RegExp(`[${UNSPACED_SCRIPTS}]+|[^${UNSPACED_SCRIPTS}]+`, 'gu'));
 /** Matches the words to stem. Words longer than 30 letters are assumed to be hashes or other data. */
 const ENGLISH_WORD = /^[a-z]{3,30}$/;
 
@@ -85,7 +86,7 @@ export const splitWords = createSplitter((letter) => `${letter}+`);
 
 /** Splits a camelCase name into its parts. Any other word has one part. */
 export function splitCamelCase(word: string): readonly string[] {
-  const { boundary, part } = ASCII_ONLY.test(word) ? ASCII_CAMEL_CASE : UNICODE_CAMEL_CASE;
+  const { boundary, part } = ASCII_ONLY.test(word) ? ASCII_CAMEL_CASE : getUnicodeCamelCase();
   return boundary.test(word) ? (word.match(part) ?? []) : [word];
 }
 
@@ -98,7 +99,7 @@ function toBigrams(run: string): string[] {
 /** Returns the search terms for a word in a query. */
 export function toBasicQueryTerms(word: string): readonly string[] {
   if (!isUnspaced(word)) return [stemWord(word)];
-  return (word.match(SCRIPT_RUN) ?? []).flatMap((run) => {
+  return (word.match(getScriptRunPattern()) ?? []).flatMap((run) => {
     const bigrams = isUnspaced(run) ? toBigrams(run) : [];
     return bigrams.length === 0 ? [stemWord(run)] : bigrams;
   });
@@ -110,10 +111,10 @@ const UMLAUT = /[äöü]/gi;
 /** Returns the terms for a word: the word itself, alternative spellings, and any camelCase parts. */
 function findTerms(word: string): readonly string[] {
   if (isUnspaced(word)) {
-    const runs = word.match(SCRIPT_RUN) ?? [];
+    const runs = word.match(getScriptRunPattern()) ?? [];
     return runs.flatMap((run) => (isUnspaced(run) ? [...Array.from(run), ...toBigrams(run)] : findTerms(run)));
   }
-  const { boundary, part } = ASCII_ONLY.test(word) ? ASCII_CAMEL_CASE : UNICODE_CAMEL_CASE;
+  const { boundary, part } = ASCII_ONLY.test(word) ? ASCII_CAMEL_CASE : getUnicodeCamelCase();
   const expandedWord = word.replaceAll(UMLAUT, '$&e');
   return [
     word,
