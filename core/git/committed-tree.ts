@@ -30,6 +30,18 @@ export async function listTreeEntries(
   });
 }
 
+/** Returns the sizes of blobs in bytes, without reading them. */
+export async function readBlobSizes(
+  repository: string,
+  blobs: readonly string[],
+): Promise<ReadonlyMap<string, number>> {
+  const input = blobs.map((blob) => `${blob}\n`).join('');
+  const output = await readGit(repository, ['cat-file', '--batch-check'], { input });
+  return new Map(
+    [...output.toString().matchAll(/^(\w+) blob (\d+)$/gm)].map(([, blob = '', size]) => [blob, Number(size)]),
+  );
+}
+
 export class CommittedTree {
   private readonly entriesByPath: ReadonlyMap<string, TreeEntry>;
 

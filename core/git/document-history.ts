@@ -5,6 +5,7 @@ import { PLAIN_LOG } from './query';
 import { readGit, splitNul } from './stream';
 
 const DOCUMENT_EXTENSIONS = ['md', 'markdown', 'mdown', 'mkd', 'mdx', 'mdc', 'adoc', 'asciidoc', 'asc', 'rst', 'rest'];
+const PATHSPECS = DOCUMENT_EXTENSIONS.map((extension) => `:(icase)*.${extension}`);
 const MAX_HISTORY_BYTES = 64 * 1024 * 1024;
 
 /** Follows renames, which must be added newest first. */
@@ -47,9 +48,8 @@ export type HistoryReader = (files: readonly string[]) => Promise<DocumentHistor
  * @param prefix the project's folder with a trailing slash, or ''. All paths are relative to it.
  */
 export function createHistoryReader(repository: string, prefix: string): HistoryReader {
-  const pathspecs = DOCUMENT_EXTENSIONS.map((extension) => `:(icase)*.${extension}`);
   const options = ['--topo-order', '-M', '-z', '--name-status', '--diff-filter=AR', '--format=%as %an'];
-  const args = [...PLAIN_LOG, ...options, `--relative=${prefix}`, 'HEAD', '--', ...pathspecs];
+  const args = [...PLAIN_LOG, ...options, `--relative=${prefix}`, 'HEAD', '--', ...PATHSPECS];
   const readFields = lazy(async () => splitNul(await readGit(repository, args, { maxBytes: MAX_HISTORY_BYTES })));
   return async (files) => {
     const formerPaths = new FormerNames(files);
@@ -67,4 +67,21 @@ export function createHistoryReader(repository: string, prefix: string): History
     }
     return { formerPaths: formerPaths.byName, origins };
   };
+}
+
+/** Lists every content that a document has had in the history of `HEAD`. For `prefix`, see {@link createHistoryReader}. */
+export async function listDocumentVersions(
+  repository: string,
+  prefix: string,
+): Promise<readonly { readonly path: string; readonly blob: string }[]> {
+  const options = ['--raw', '--no-abbrev', '--no-renames', '-z', '--format=', `--relative=${prefix}`];
+  const output = await readGit(repository, [...PLAIN_LOG, ...options, 'HEAD', '--', ...PATHSPECS], {
+    maxBytes: MAX_HISTORY_BYTES,
+  });
+  const fields = splitNul(output);
+  // A merge's changes aren't listed, so its result appears only as the old side of a later change.
+  return fields.flatMap((field, index) => {
+    const blobs = /^\s*:\d+ \d+ (\w+) (\w+) \w$/.exec(field)?.slice(1) ?? [];
+    return blobs.map((blob) => ({ path: fields[index + 1] ?? '', blob }));
+  });
 }

@@ -10,7 +10,7 @@ import { formatOrganization, toOrganizationJson } from './organization-text';
 
 export type MirrorFlags = CommandFlags<
   'project' | 'branch' | 'folder' | 'allow' | 'remove' | 'archive' | 'org' | 'tokenFile',
-  'now' | 'resume' | 'reread' | 'yes' | 'dryRun' | 'findRecords' | 'private'
+  'now' | 'resume' | 'reread' | 'yes' | 'dryRun' | 'findRecords' | 'private' | 'guides'
 > &
   Readonly<Partial<Record<'records' | 'include' | 'exclude', readonly string[]>>>;
 export type MirrorRun = CommandRun<MirrorFlags>;
@@ -55,4 +55,16 @@ export async function confirm({ io, flags }: MirrorRun, question: string, action
   if (flags.yes === true) return true;
   if (io.stdinIsTty) return promptConfirm(`${question} [y/N] `, io.signal);
   throw new HubError('usage', `Nothing was changed. To ${action} without a prompt, pass --yes.`);
+}
+
+export const createOldHubError = (): HubError =>
+  new HubError('config', 'The hub still runs an older version of ctx. Restart it, and try again.');
+
+/** `--yes` is no answer to this, because scripts pass it. @returns undefined if there is nobody to ask */
+export async function askAboutGuides({ io, flags }: MirrorRun, guides: string): Promise<boolean | undefined> {
+  if (flags.yes === true || flags.resume === true || flags.reread === true || !io.stdinIsTty) return undefined;
+  return promptConfirm(
+    `Also publish ${guides}, such as READMEs and pages in docs/, to the same readers? [y/N] `,
+    io.signal,
+  );
 }

@@ -3,7 +3,7 @@ import { formatUtcTime, pluralize, shortenCommit } from '../../core/base/units';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { shellCommand } from '../../core/base/shell-quote';
 import { hasLogin, hideLogins } from '../../core/git/remote-url';
-import type { CallFailure, FileProblem, PassReport } from '../mirror/messages';
+import type { CallFailure, FileProblem, GuideReport, PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorPreview } from '../mirror/preview';
 import type { MirrorSettings } from '../data-dir/mirror-list';
@@ -52,6 +52,23 @@ const formatFindings = ({ held, problems }: PassReport): string[] => [
   ...formatList('Problems (readers keep what they had):', problems.map(formatProblem)),
 ];
 
+export const formatGuideFindings = ({ held, skipped, errors, notes }: GuideReport, limit = MAX_LISTED): string[] => [
+  ...formatList('No guides are published:', errors, limit),
+  ...formatList('Guides held back:', held.map(formatProblem), limit),
+  ...formatList('Guides skipped:', skipped.map(formatProblem), limit),
+  ...formatList('Notes about guides:', notes, limit),
+];
+
+function formatGuides(guides: GuideReport | undefined, isPublished = true): string[] {
+  if (guides === undefined) return [];
+  if (isPublished) return [`Publishes ${pluralize(guides.count, 'guide')}`, ...formatGuideFindings(guides)];
+  return guides.count === 0 ? [] : [`Not published without --guides: ${pluralize(guides.count, 'guide')}`];
+}
+
+/** The last pass may be from before the guides were turned off. */
+const findGuideReport = ({ settings, lastPass }: Omit<MirrorStatus, 'state'>): GuideReport | undefined =>
+  settings?.guides === true ? lastPass?.guides : undefined;
+
 export const formatLines = (heading: string, lines: readonly string[]): string =>
   [heading, ...lines.map((line) => `  ${line}`)].map((line) => `${escapeLine(line)}\n`).join('');
 
@@ -96,6 +113,7 @@ export function formatPreview(preview: MirrorPreview, isReread: boolean): string
     ...formatOmissions(preview, settings),
     ...formatChanges(preview),
     ...formatFindings(preview),
+    ...formatGuides(preview.guides, settings.guides === true),
     ...formatList('Notes:', notes.map(formatProblem)),
     formatReaders(readers),
     ...(replaces === undefined || isReread ? [] : [REPLACED_PUBLISHERS[replaces]]),
@@ -126,6 +144,8 @@ function formatNotices({ project, settings, otherDefaultBranch }: MirrorStatus):
 export function isUneventful(status: MirrorStatus): boolean {
   const { held = [], problems = [], leftOut = [], waiting = [] } = status.lastPass ?? {};
   const findingCount = held.length + problems.length + leftOut.length + waiting.length + formatNotices(status).length;
+  const guides = findGuideReport(status);
+  if (guides !== undefined && formatGuideFindings(guides).length > 0) return false;
   return findingCount === 0 && status.failure === undefined && !status.stale;
 }
 
@@ -145,6 +165,7 @@ export function formatMirror(status: MirrorStatus, isUpdate: boolean): string {
     ...formatNotices(status),
     ...(lastPass && settings ? formatOmissions(lastPass, settings) : []),
     ...(lastPass === undefined ? [] : formatFindings(lastPass)),
+    ...formatGuides(findGuideReport(status)),
   ]);
 }
 
@@ -153,7 +174,10 @@ export function summarizeMirror(status: Omit<MirrorStatus, 'state'>): string {
   const { project, branch, commit, checked_at, stale, archived, lastPass } = status;
   const { held = [], problems = [] } = lastPass ?? {};
   const since = checked_at === undefined ? '' : ` since ${formatUtcTime(checked_at)}`;
+  const guides = findGuideReport(status);
   const findings = [
+    ...(guides ? [pluralize(guides.count, 'guide')] : []),
+    ...(guides && guides.held.length > 0 ? [`${pluralize(guides.held.length, 'guide')} held back`] : []),
     ...(archived ? ['archived'] : []),
     ...(stale ? [`stale${since}`] : []),
     ...(held.length > 0 ? [`${countEntries(held.length)} held back`] : []),
@@ -174,6 +198,19 @@ export function summarizeMirrors(mirrors: readonly Omit<MirrorStatus, 'state'>[]
 export const toErrorJson = ({ code, problem, advice = '' }: CallFailure): object => ({
   code,
   message: `${problem} ${advice}`.trim(),
+});
+
+const toGuidesJson = (enabled: boolean | undefined, report: GuideReport | undefined): object => ({
+  enabled,
+  ...(report && {
+    count: report.count,
+    more_than_readme: report.isMoreThanReadme,
+    indexed: report.indexedCount,
+    held: report.held.map(({ file, reason, message }) => ({ file, reason, message })),
+    skipped: report.skipped,
+    errors: report.errors,
+    notes: report.notes,
+  }),
 });
 
 function toReportJson(report: PassReport) {
@@ -207,6 +244,7 @@ export function toMirrorJson(status: MirrorStatus): object {
     error: failure && toErrorJson(failure),
     organization: settings?.member?.organization,
     other_default_branch: status.otherDefaultBranch,
+    guides: settings?.guides === undefined ? undefined : toGuidesJson(settings.guides, findGuideReport(status)),
     last_pass: lastPass && toReportJson(lastPass),
   };
 }
@@ -224,6 +262,7 @@ export function toPreviewJson(preview: MirrorPreview): object {
     replaces,
     readers,
     unrelated: preview.isUnrelated,
+    guides: toGuidesJson(settings.guides, preview.guides),
     converted: preview.rereadCount,
     ...toReportJson(preview),
   };

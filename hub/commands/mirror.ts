@@ -12,16 +12,27 @@ import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { MirrorPreview, PreviewRequest } from '../mirror/preview';
 import { addHubCommand, type HubCommandContext } from './command-helpers';
 import { addOrganization, runOrganization, runRemoveOrganization } from './mirror-organization';
-import { confirm, type MirrorFlags, type MirrorRun, NO_MIRRORS, printMirrors, request } from './mirror-run';
+import {
+  askAboutGuides,
+  confirm,
+  createOldHubError,
+  type MirrorFlags,
+  type MirrorRun,
+  NO_MIRRORS,
+  printMirrors,
+  request,
+} from './mirror-run';
 import { formatPreview, toPreviewJson } from './mirror-text';
+import { pluralize } from '../../core/base/units';
 
 const requestMirrors = async (run: MirrorRun, action: string, parameters?: object): Promise<readonly MirrorStatus[]> =>
   (await request<MirrorList>(run, action, parameters)).mirrors;
 
 async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<MirrorPreview> {
   const preview = await request<MirrorPreview>(run, 'preview', source);
+  if (source.guides === true && preview.guides === undefined) throw createOldHubError();
   if (source.reread !== true || preview.baseline !== undefined) return preview;
-  throw new HubError('config', 'The hub still runs an older version of ctx. Restart it, and try again.');
+  throw createOldHubError();
 }
 
 /** The hub keeps the mirror's other options. */
@@ -34,6 +45,9 @@ const toRepeatRequest = ({ url, folder, project }: MirrorSettings): PreviewReque
 
 const createNotMirroredError = (project: string): HubError =>
   new HubError('usage', `${project} isn't mirrored. To list the projects and organizations: ctx hub mirror`);
+
+const createOtherNodeError = (): HubError =>
+  new HubError('config', 'Nothing was changed. Run this command on the node where the mirror was added.');
 
 /** Shows what a mirror would do, asks, and adds it. @returns nothing in a dry run */
 async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readonly MirrorStatus[]> {
@@ -57,7 +71,11 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   const [question, verb] = isReread ? ['Publish this?', 'reread'] : ['Mirror it?', 'add'];
   if (!(await confirm(run, question, `${verb} the mirror`)))
     return giveUp(new HubError('usage', 'Nothing was changed.'));
-  return requestMirrors(run, 'add', preview.settings);
+  const { settings, guides: found } = preview;
+  const guides =
+    settings.guides ??
+    (found?.isMoreThanReadme === true ? await askAboutGuides(run, pluralize(found.count, 'guide')) : undefined);
+  return requestMirrors(run, 'add', { ...settings, guides });
 }
 
 /** Some hosts take a token as the user name, and an address is stored. */
@@ -78,16 +96,37 @@ async function chooseFolder(run: MirrorRun, project: string | undefined): Promis
   return mirror?.settings?.folder ?? mirror?.folder ?? '';
 }
 
+/** Needs no fetch, so it works while the code host is down. */
+async function stopGuides(run: MirrorRun, project: string): Promise<readonly MirrorStatus[]> {
+  await request(run, 'stop_guides', { project });
+  run.io.stderr(`Stopped publishing the guides of ${project}.\n`);
+  return (await requestMirrors(run, 'list')).filter((mirror) => mirror.project === project);
+}
+
 async function runAdd(run: MirrorRun, address: string): Promise<void> {
-  const { branch, dryRun, findRecords, reread } = run.flags;
+  const { branch, dryRun, findRecords, reread, guides } = run.flags;
   const records = findRecords === true ? [] : run.flags.records;
   const url = parseAddress(run, address);
   const project = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
   const root = await chooseFolder(run, project);
+  if (guides === false && dryRun !== true) {
+    const { settings } =
+      (await requestMirrors(run, 'list')).find((mirror) =>
+        project === undefined
+          ? mirror.settings?.folder === root && normalizeRemoteUrl(mirror.settings.url) === normalizeRemoteUrl(url)
+          : mirror.project === project,
+      ) ?? {};
+    if (settings?.guides === true) {
+      const mirrors = await stopGuides(run, settings.project);
+      if (settings.url === url && settings.folder === root && (branch ?? records ?? reread) === undefined)
+        return printMirrors(run, { mirrors }, false);
+    }
+  }
   const mirrors = await addMirror(run, {
     url,
     folder: root,
     reread,
+    guides,
     project,
     branch: branch === undefined ? undefined : parseBranchName(branch),
     // People also give the path from the repository's root.
@@ -96,6 +135,21 @@ async function runAdd(run: MirrorRun, address: string): Promise<void> {
       .map((file) => (root !== '' && file.startsWith(`${root}/`) ? file.slice(root.length + 1) : file)),
   });
   if (dryRun !== true) printMirrors(run, { mirrors }, true);
+}
+
+/** Handles `--guides` and `--no-guides` for a mirror that is named by its project. */
+async function runGuides(run: MirrorRun, name: string, guides: boolean): Promise<void> {
+  const project = requireProjectName(name);
+  const mirror = (await requestMirrors(run, 'list')).find((status) => status.project === project);
+  if (mirror === undefined) throw createNotMirroredError(project);
+  if (mirror.settings === undefined) throw createOtherNodeError();
+  if (!guides) return printMirrors(run, { mirrors: await stopGuides(run, project) }, false);
+  if (mirror.state === 'paused' || mirror.state === 'archived')
+    throw new HubError(
+      'config',
+      `Nothing was changed, because ${project} is ${mirror.state}. For details: ctx hub mirror`,
+    );
+  return printMirrors(run, { mirrors: await addMirror(run, { ...toRepeatRequest(mirror.settings), guides }) }, true);
 }
 
 /** Reports a failure that doesn't stop the command. */
@@ -135,8 +189,7 @@ async function listMirrorsToReread(run: MirrorRun): Promise<readonly MirrorStatu
   const name = run.flags.project === undefined ? undefined : requireProjectName(run.flags.project);
   const mirrors = (await requestMirrors(run, 'list')).filter(({ project }) => project === (name ?? project));
   if (mirrors.length === 0) throw name === undefined ? new HubError('usage', NO_MIRRORS) : createNotMirroredError(name);
-  if (mirrors.every(({ state }) => state === 'elsewhere'))
-    throw new HubError('config', 'Nothing was changed. Run this command on the node where the mirror was added.');
+  if (mirrors.every(({ state }) => state === 'elsewhere')) throw createOtherNodeError();
   return mirrors;
 }
 
@@ -163,10 +216,16 @@ async function runReread(run: MirrorRun): Promise<void> {
   else run.printResult('hub_mirrors', { mirrors: [] }, '');
 }
 
+/** A guide's ID is its path. */
+const listReleasable = (pass: MirrorStatus['lastPass']) => [
+  ...(pass?.held ?? []),
+  ...(pass?.guides?.held ?? []).flatMap(({ file, key }) => (key === undefined ? [] : { id: file, file, key })),
+];
+
 async function runAllow(run: MirrorRun, name: string): Promise<void> {
   const heldEntries = (await requestMirrors(run, 'list')).flatMap(({ project, lastPass }) =>
     run.flags.project === undefined || requireProjectName(run.flags.project) === project
-      ? (lastPass?.held.map((held) => ({ ...held, project })) ?? [])
+      ? listReleasable(lastPass).map((held) => ({ ...held, project }))
       : [],
   );
   const exactMatches = heldEntries.filter(({ project, id, file }) => [id, `${project}/${id}`, file].includes(name));
@@ -183,7 +242,8 @@ async function runAllow(run: MirrorRun, name: string): Promise<void> {
   }
   const mirrors = await requestMirrors(run, 'allow', held);
   printMirrors(run, { mirrors }, true);
-  if (!mirrors.some(({ lastPass, failure }) => !failure && lastPass?.held.some(({ id }) => id === held.id))) return;
+  if (!mirrors.some(({ lastPass, failure }) => !failure && listReleasable(lastPass).some(({ id }) => id === held.id)))
+    return;
   run.io.stderr(`ctx: ${held.id} has changed since it was held back. Check the new text, and allow it again.\n`);
   run.exit.code = ERROR_CODE_INFO.bad_data.exit;
 }
@@ -245,7 +305,19 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
     throw new HubError('usage', '--token-file, --include, --exclude and --private need --org.');
   if (dryRun === true && count(address, org, reread) === 0)
     throw new HubError('usage', '--dry-run works only with an address, --org or --reread. Nothing was changed.');
-  const settings = [(allow ?? reread) === undefined ? project : undefined, branch, folder, records, findRecords];
+  if (
+    flags.guides !== undefined &&
+    count(address, org) === 0 &&
+    (project === undefined || count(reread, now, resume, allow, archive, remove) > 0)
+  )
+    throw new HubError('usage', 'Use --guides and --no-guides with an address, with --org, or with only --project.');
+  const settings = [
+    (allow ?? reread ?? (org === undefined ? flags.guides : undefined)) === undefined ? project : undefined,
+    branch,
+    folder,
+    records,
+    findRecords,
+  ];
   if (address === undefined && count(...settings) > 0)
     throw new HubError(
       'usage',
@@ -254,11 +326,12 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
 }
 
 async function runMirror(run: MirrorRun, address?: string): Promise<void> {
-  const { org, now, resume, reread, allow, archive, remove } = run.flags;
+  const { org, now, resume, reread, allow, archive, remove, project, guides } = run.flags;
   checkFlags(run.flags, address);
   if (org !== undefined) return runOrganization(run, org);
   if (archive !== undefined) return runArchive(run, archive);
   if (address !== undefined) return runAdd(run, address);
+  if (project !== undefined && guides !== undefined) return runGuides(run, project, guides);
   if (allow !== undefined) return runAllow(run, allow);
   if (remove !== undefined) return runRemove(run, remove);
   if (reread === true) return runReread(run);
@@ -276,6 +349,7 @@ Examples:
   $ ctx hub mirror git@github.com:acme/shop.git
   $ ctx hub mirror git@github.com:acme/mono.git --folder services/api
   $ ctx hub mirror --org https://github.com/acme --token-file token.txt
+  $ ctx hub mirror --project shop --guides
   $ ctx hub mirror --now
   $ ctx hub mirror --archive shop
 `;
@@ -288,6 +362,8 @@ export function addMirrorCommand(hub: Command, context: HubCommandContext): void
     .option('--folder <path>', "The project's folder in a monorepo")
     .option('--records <path>', 'ADR folder to read instead of the usual ones (repeatable)', collectValues)
     .option('--find-records', 'Read the usual ADR folders again, after --records')
+    .option('--guides', 'Also publish guides, such as READMEs and docs/')
+    .option('--no-guides', 'Stop publishing guides')
     .option('--org <url>', 'Mirror a GitHub or Gitea organization, or a GitLab group')
     .option('--token-file <file>', 'File with a read-only token for --org')
     .option('--include <glob>', 'With --org, only these repositories (repeatable)', collectValues)
@@ -297,7 +373,7 @@ export function addMirrorCommand(hub: Command, context: HubCommandContext): void
     .option('--dry-run', 'Only show what the mirror would do')
     .option('--yes', "Don't ask for confirmation")
     .option('--now', 'Update all mirrors, wait, and fail if one fails')
-    .option('--allow <id>', 'Publish an entry that is held back')
+    .option('--allow <id>', 'Publish an entry or guide that is held back')
     .option('--archive <project>', 'Label its entries as archived, and stop fetching')
     .option('--remove <project>', 'Stop mirroring a project or organization. Entries stay')
     .option('--reread', 'Convert the ADRs that an older ctx published')

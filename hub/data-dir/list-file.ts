@@ -14,13 +14,14 @@ export interface ListFile<Item> {
   readonly getKey: (item: Item) => string;
   /** The effect of an invalid file, for the error message. */
   readonly consequence: string;
+  readonly advice?: string;
 }
 
 const getPath = (dataDir: string, name: string): string => path.join(dataDir, `${name}.json`);
 
 /** @throws HubError `bad_data` if the file is invalid */
 export async function readListFile<Item>(
-  { name, format, itemSchema, consequence }: ListFile<Item>,
+  { name, format, itemSchema, consequence, advice }: ListFile<Item>,
   disk: Disk,
   dataDir: string,
 ): Promise<readonly Item[]> {
@@ -31,7 +32,7 @@ export async function readListFile<Item>(
   const items = z.array(itemSchema).safeParse(fields?.[name]).data;
   if (items !== undefined) return items;
   throw new HubError('bad_data', `${file} is corrupt, or was written by a newer ctx, so ${consequence}.`, {
-    advice: `Copy it from a backup, or delete it and add the ${name} again.`,
+    advice: advice ?? `Copy it from a backup, or delete it and add the ${name} again.`,
   });
 }
 

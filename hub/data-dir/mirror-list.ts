@@ -45,6 +45,8 @@ export const mirrorSettingsSchema = z.object({
   /** Version 0.7.0 stores none. */
   baseline: baselineSchema.optional(),
   member: membershipSchema.optional(),
+  /** Whether it publishes guides. Undefined means no, and that an operator hasn't been asked. */
+  guides: z.boolean().optional(),
 });
 export type MirrorSettings = Readonly<z.infer<typeof mirrorSettingsSchema>>;
 

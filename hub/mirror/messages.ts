@@ -2,6 +2,8 @@
 import type { ErrorCode } from '../../core/base/errors';
 import type { PublishedEntry } from '../../core/entry/entry';
 import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
+import type { GuideHold } from '../data-dir/guide-holds';
+import type { GuideChanges } from '../guides/guide-index';
 
 export interface BranchTip {
   readonly branch: string;
@@ -49,6 +51,39 @@ export interface HeldEntry {
   readonly key: string;
 }
 
+export interface HeldGuide extends FileProblem, Pick<HeldEntry, 'reason'> {
+  /** Identifies this text, if an operator may release it. */
+  readonly key?: string;
+}
+
+export interface GuideReport {
+  /** How many guides readers get. For a mirror without `--guides`, how many files would be read. */
+  readonly count: number;
+  readonly isMoreThanReadme: boolean;
+  /** How many of them are new or changed. */
+  readonly indexedCount: number;
+  readonly held: readonly HeldGuide[];
+  readonly skipped: readonly FileProblem[];
+  /** Why none are published. */
+  readonly errors: readonly string[];
+  readonly notes: readonly string[];
+}
+
+export interface GuideRequest {
+  /** What the index has, by path. */
+  readonly hashes: ReadonlyMap<string, string>;
+  readonly holds: readonly GuideHold[];
+  /** Why none may be published. */
+  readonly refusal: string | undefined;
+}
+
+export interface GuideUpdate extends Omit<GuideChanges, 'stamp'> {
+  /** The guides that entries came from. */
+  readonly sources: readonly GuideHold[];
+  /** Whether the index may not exist yet. */
+  readonly isFirst: boolean;
+}
+
 /** The command may get this from a hub of 0.7.0 that is still running, which leaves out the optional fields. */
 export interface PassReport {
   /** What the tip has. */
@@ -69,9 +104,11 @@ export interface PassReport {
   readonly problems: readonly FileProblem[];
   /** Files that aren't records, and guesses that a conversion had to make. */
   readonly notes: readonly FileProblem[];
+  readonly guides?: GuideReport;
 }
 
-export interface PassPlan extends Required<PassReport> {
+export interface PassPlan extends Required<Omit<PassReport, 'guides'>>, Pick<PassReport, 'guides'> {
+  readonly guideUpdate?: GuideUpdate;
   readonly versions: readonly PublishedEntry[];
 }
 
@@ -86,6 +123,8 @@ export interface PlanRequest extends InClone {
   readonly allowed: readonly string[];
   /** The last commit that any mirror of the project has published in full. */
   readonly lastCommit?: string | undefined;
+  /** Without this, the plan leaves guides out. */
+  readonly guides?: GuideRequest | undefined;
   readonly reread?: boolean | undefined;
   /** Whether the project's mirror may have had `--records`, which only the node that ran it knows. */
   readonly mayLackRecords?: boolean | undefined;

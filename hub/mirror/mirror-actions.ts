@@ -27,6 +27,9 @@ export const createMirrorActions = (service: MirrorService): Readonly<Record<str
   mirror_allow: createAction(inProjectSchema.extend({ id: z.string(), key: z.string() }), async (held) => ({
     mirrors: await service.allow(held.project, held),
   })),
+  mirror_stop_guides: createAction(inProjectSchema, ({ project }) =>
+    service.setGuides([project], false).then(() => ({})),
+  ),
   mirror_archive: createAction(inProjectSchema, async ({ project }) => ({ archived: await service.archive(project) })),
   mirror_remove: createAction(inProjectSchema, async ({ project }) => ({ removed: await service.remove(project) })),
 });

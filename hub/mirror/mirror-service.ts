@@ -33,6 +33,8 @@ import { type MirrorPreview, previewMirror, type PreviewRequest } from './previe
 import { ProjectLines } from './project-lines';
 import type { PassResult } from './run-pass';
 import { loadOnce, StoredList } from './stored-list';
+import type { GuideStore } from '../guides/guide-store';
+import { PublishedGuides } from './published-guides';
 
 /** Spreads the mirrors' checks after a start. */
 const START_GAP_MS = 250;
@@ -49,14 +51,26 @@ export interface MirrorStatus extends MirrorInfo {
   readonly otherDefaultBranch?: string | undefined;
 }
 
+const withoutChanges = (pass: PassResult): PassResult => ({
+  ...pass,
+  publishedIds: [],
+  retired: [],
+  ...(pass.guides && { guides: { ...pass.guides, indexedCount: 0 } }),
+});
+
 export class MirrorService {
   readonly context: PassContext;
   readonly passes: PassScheduler;
   private readonly closing = new AbortController();
 
+  private readonly loadLists = loadOnce(async () => {
+    await this.context.mirrors.load();
+    await this.context.guides.load().catch((error: unknown) => this.logError(error));
+  });
+
   readonly load = loadOnce(async () => {
     const { mirrors, clones } = this.context;
-    await mirrors.load();
+    await this.loadLists();
     // A preview that was never answered leaves its clone behind.
     await clones.removeAllExcept(mirrors.all);
     for (const [index, { project }] of mirrors.all.entries()) this.passes.start(project, index * START_GAP_MS);
@@ -65,6 +79,7 @@ export class MirrorService {
   constructor(
     hub: PassContext['hub'],
     organizations: OrganizationAccess,
+    guideStore: GuideStore,
     dataDir: string,
     private readonly log: Logger,
   ) {
@@ -77,13 +92,26 @@ export class MirrorService {
       mirrors: new StoredList(
         () => readMirrorList(nodeDisk, dataDir),
         (mirrors) => writeMirrorList(nodeDisk, dataDir, mirrors),
+        () => this.context.guides.selectProjects(),
+      ),
+      guides: new PublishedGuides(
+        hub,
+        guideStore,
+        () => this.context.mirrors.all,
+        dataDir,
+        (error) => this.logError(error),
       ),
     };
     this.passes = new PassScheduler(this.context, log);
   }
 
+  /** Call this before the hub takes requests, so that none finds a guide that must go. {@link start} reports a failure. */
+  prepare(): Promise<void> {
+    return this.loadLists().catch(() => undefined);
+  }
+
   start(): void {
-    this.load().catch((error: unknown) => this.log.error(toHubError(error).message));
+    this.load().catch((error: unknown) => this.logError(error));
   }
 
   async list(): Promise<readonly MirrorStatus[]> {
@@ -136,6 +164,12 @@ export class MirrorService {
       this.passes.start(project);
       return [...others, { ...settings, publisher, position: context.hub.engine.head(), allowed, paused: false }];
     });
+    if ((settings.guides === true) !== (previous?.guides === true))
+      context.hub.audit.note('mirror_guides', {
+        by: 'control',
+        project,
+        guides: settings.guides === true ? 'on' : 'off',
+      });
     if (previous !== undefined) await this.discard(previous);
     return this.update([project]);
   }
@@ -162,7 +196,7 @@ export class MirrorService {
     await Promise.all(this.context.mirrors.all.filter(isSelected).map(({ project }) => this.passes.runNow(project)));
     return (await this.list()).filter(isSelected).map(({ lastPass, ...status }) => ({
       ...status,
-      lastPass: lastPass && earlierPasses.has(lastPass) ? { ...lastPass, publishedIds: [], retired: [] } : lastPass,
+      lastPass: lastPass && earlierPasses.has(lastPass) ? withoutChanges(lastPass) : lastPass,
     }));
   }
 
@@ -173,6 +207,16 @@ export class MirrorService {
     this.context.hub.audit.note('mirror_allow', { by: 'control', project, entry_id: id });
     this.passes.markOutdated(project);
     return this.update([project]);
+  }
+
+  /** Changes whether these mirrors publish guides, without a pass. */
+  async setGuides(projects: readonly string[], guides: boolean | undefined): Promise<void> {
+    await this.load();
+    await this.context.mirrors.update((all) =>
+      all.map((mirror) => (projects.includes(mirror.project) ? { ...mirror, guides } : mirror)),
+    );
+    for (const project of projects)
+      this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides === true ? 'on' : 'off' });
   }
 
   /** @returns whether the project is mirrored */
@@ -211,13 +255,17 @@ export class MirrorService {
     this.closing.abort(new HubError('going_away', 'The hub is stopping.'));
     this.passes.close();
     await process.stop();
-    await Promise.all([clones.settled(), mirrors.settled()]);
+    await Promise.all([clones.settled(), mirrors.settled(), this.context.guides.settled()]);
+  }
+
+  private logError(error: unknown): void {
+    this.log.error(toHubError(error).message);
   }
 
   private describe(mirror: StoredMirror, knownInfo: MirrorInfo | undefined): MirrorStatus {
-    const { project, url, branch, followsDefault, folder, records, member } = mirror;
+    const { project, url, branch, followsDefault, folder, records, member, guides } = mirror;
     const info = knownInfo ?? { project, branch, stale: true };
-    const settings = { project, url, branch, followsDefault, folder, records, member };
+    const settings = { project, url, branch, followsDefault, folder, records, member, guides };
     if (info.archived) return { ...info, state: 'archived', settings };
     const { lastPass, failure, otherDefaultBranch, succeededAt = info.checked_at } = this.passes.find(project) ?? {};
     const pause = describePause(mirror);

@@ -8,6 +8,7 @@ import type { CallFailure, Remote } from './messages';
 import type { MirrorProcess } from './mirror-process';
 import type { ProjectLines } from './project-lines';
 import type { StoredList } from './stored-list';
+import type { PublishedGuides } from './published-guides';
 
 /** What a mirror needs from the organization that its repository belongs to. */
 export interface OrganizationAccess {
@@ -25,6 +26,7 @@ export interface PassContext {
   readonly lines: ProjectLines;
   readonly clones: Clones;
   readonly mirrors: StoredList<StoredMirror>;
+  readonly guides: PublishedGuides;
   readonly organizations: OrganizationAccess;
 }
 

@@ -135,6 +135,7 @@ export class PassScheduler {
       const isPaused = findMirror(context, project)?.paused === true || mirror.member?.pause !== undefined;
       return isPaused ? mirrorAdmin.report({ project, ok: false }) : this.publish(mirror, activity);
     }
+    if (mirror.guides === true) await context.guides.selectProjects();
     return removeClone(context.clones.getPath(mirror));
   }
 

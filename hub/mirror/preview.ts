@@ -18,6 +18,7 @@ export const previewRequestSchema = z.object({
   /** `HEAD` is the default branch. */
   branch: z.string().optional(),
   records: z.array(z.string()).readonly().optional(),
+  guides: z.boolean().optional(),
   reread: z.boolean().optional(),
   /** Whether the mirror only continues. An operator hasn't named the address, and so hasn't confirmed a new history. */
   continues: z.boolean().optional(),
@@ -118,15 +119,19 @@ export async function previewMirror(
   const hasEntries = async (name: string): Promise<boolean> => (await lines.count(name)).versions > 0;
   const project = namedProject ?? (await chooseProject(info, clients, hasEntries, newcomer));
   const baseline = existing && findBaseline(context, existing);
-  const settings = { ...source, project, branch, followsDefault, records, repository: repositories.at(-1), baseline };
   const isUnrelated =
     previous?.repository !== undefined && repositories.length > 0 && !repositories.includes(previous.repository);
+  // The operator's yes was for the other repository.
+  const guides = request.guides ?? (isUnrelated ? undefined : existing?.guides);
+  const repository = repositories.at(-1);
+  const settings = { ...source, project, branch, followsDefault, records, repository, baseline, guides };
   if (isUnrelated && request.continues === true) throw createUnrelatedError(settings);
   const planRequest = {
     clone: context.clones.getPath(source),
     settings,
     log: await lines.read(project, await lines.count(project)),
     allowed: existing?.allowed ?? [],
+    guides: await context.guides.prepare(project),
     lastCommit: findLastCommit(context, project),
     // Other folders would have no effect while their files wait.
     reread: request.reread === true || records.join('\n') !== (existing?.records ?? records).join('\n'),
@@ -134,7 +139,11 @@ export async function previewMirror(
   };
   const plan = (): Promise<PassPlan> => process.call('plan', planRequest, signal);
   const fetchAndPlan = (): Promise<PassPlan> => fetchBranch(context, remote, choice, signal).then(plan);
-  const { versions: _, ...report } = await retryWithNewClone(planRequest.clone, plan, fetchAndPlan);
+  const {
+    versions: _,
+    guideUpdate: _update,
+    ...report
+  } = await retryWithNewClone(planRequest.clone, plan, fetchAndPlan);
   return {
     ...report,
     settings: { ...settings, baseline: report.baseline },

@@ -16,6 +16,7 @@ export interface PassResult extends PassReport {
   readonly commit: string;
   /** The state of the log that needs no further pass. */
   readonly counts: LineCounts;
+  readonly guideRevision: number;
 }
 
 export const findLastCommit = ({ hub }: PassContext, project: string): string | undefined =>
@@ -90,7 +91,7 @@ export async function findTip(
   return { ...(await check(branch)), otherDefaultBranch: head?.branch };
 }
 
-/** @param previous is returned as it is if neither the tip nor the log has changed since */
+/** @param previous is returned as it is if the tip, the log and the guides' index and holds haven't changed since */
 export async function runPass(
   context: PassContext,
   mirror: StoredMirror,
@@ -98,18 +99,28 @@ export async function runPass(
   previous: PassResult | undefined,
   signal: AbortSignal,
 ): Promise<PassResult> {
-  const { process, lines, organizations } = context;
+  const { process, lines, organizations, guides } = context;
   const { project, url, member } = mirror;
   const { versions, marks } = await lines.count(project);
-  if (previous?.commit === tip.commit && previous.counts.versions === versions && previous.counts.marks === marks)
+  const hasGuides = previous?.guideRevision === guides.getRevision(project) && !(await guides.lacksIndex(mirror));
+  if (
+    hasGuides &&
+    previous.commit === tip.commit &&
+    previous.counts.versions === versions &&
+    previous.counts.marks === marks
+  )
     return previous;
   const clone = context.clones.getPath(mirror);
   const request = { ...tip, ...(await getRemote(context, mirror)), clone };
+  const clearGuides = async (error: HubError): Promise<never> => {
+    await guides.clear(project);
+    throw error;
+  };
   return retryWithNewClone(clone, async () => {
     const { commit } = await process.call('fetch', request, signal).catch(onHubError(delayNextFetch));
     // A fetch without credentials proves that the repository is public, and a host allows few API requests without them.
     if (member !== undefined && request.token !== '' && commit !== findLastCommit(context, project))
-      await organizations.verify(url, member, signal);
+      await organizations.verify(url, member, signal).catch(onHubError(clearGuides, 'forbidden'));
     return publishClone(context, mirror, commit, signal);
   });
 }
@@ -126,16 +137,26 @@ async function publishClone(
   const [retired, publishedIds] = [new Map<string, PassReport['retired'][number]>(), new Set<string>()];
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
     await hub.engine.catchUp();
+    const guideRevision = context.guides.getRevision(project);
+    const guides = mirror.guides === true ? await context.guides.prepare(project) : undefined;
     const counts = await lines.count(project);
     const log = await lines.read(project, counts);
-    const request = { clone, settings: mirror, log, allowed, lastCommit: findLastCommit(context, project) };
-    const { versions, ...report } = await process.call('plan', request, signal);
+    const request = { clone, settings: mirror, log, allowed, guides, lastCommit: findLastCommit(context, project) };
+    const { versions, guideUpdate, ...report } = await process.call('plan', request, signal);
+    const isCurrent = !guideUpdate || (await context.guides.apply(project, guideUpdate, guideRevision, signal));
     const storedCount = await publish(context, mirror, versions, counts, signal);
     for (const entry of report.retired) retired.set(entry.id, entry);
     for (const id of report.publishedIds) publishedIds.add(id);
     if (storedCount < versions.length) continue;
+    if (!isCurrent) continue;
     const totals = { publishedIds: [...publishedIds], retired: [...retired.values()] };
-    return { ...report, ...totals, commit, counts: { ...counts, versions: counts.versions + storedCount } };
+    return {
+      ...report,
+      ...totals,
+      commit,
+      guideRevision,
+      counts: { ...counts, versions: counts.versions + storedCount },
+    };
   }
   throw new HubError('timeout', "The project's entries kept changing during the pass. The hub will try again.");
 }

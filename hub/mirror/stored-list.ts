@@ -8,6 +8,7 @@ export class StoredList<Item> {
   constructor(
     private readonly read: () => Promise<readonly Item[]>,
     private readonly write: (items: readonly Item[]) => Promise<void>,
+    private readonly onChange?: () => Promise<void>,
   ) {}
 
   get all(): readonly Item[] {
@@ -23,6 +24,7 @@ export class StoredList<Item> {
       const items = await change(this.items);
       await this.write(items);
       this.items = items;
+      await this.onChange?.();
     });
   }
 

@@ -174,7 +174,7 @@ export class RunningHub {
     });
     const semantic = (this.semantic = this.startSemanticSearch());
     const organizations = new Organizations(config.dataDir);
-    this.mirrors = new MirrorService(context, organizations, config.dataDir, log);
+    this.mirrors = new MirrorService(context, organizations, this.guides, config.dataDir, log);
     this.organizations = new OrganizationService(organizations, this.mirrors, log);
     const webUi = new WebUiRoutes(
       context,
@@ -354,6 +354,7 @@ export class RunningHub {
   }
 
   async listen(host: string, port: number): Promise<number> {
+    await this.mirrors.prepare();
     const boundPort = await this.server.listen(host, port);
     this.address = createHubAddress(host, boundPort);
     this.mirrors.start();

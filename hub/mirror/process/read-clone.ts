@@ -4,7 +4,7 @@ import { readCheckoutCommit } from '../../../core/client/history/checkout-commit
 import { CONTEXT_DIR, transliterate } from '../../../core/client/project/project-directory';
 import { normalizeProjectName } from '../../../core/client/project/project-name';
 import { isProjectName, type StoredEntry, toProjectName } from '../../../core/entry/entry';
-import { findRecordPath } from '../../../core/entry/record-source';
+import { findRecordPath, getSourcePath } from '../../../core/entry/record-source';
 import { findLinkFolder } from '../../../core/markdown/linked-paths';
 import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
 import { createHistoryReader, type HistoryReader } from '../../../core/git/document-history';
@@ -24,6 +24,7 @@ import { isDerivedId } from '../../../core/markdown/model';
 import { LF } from '../../../core/protocol/log-line';
 import type { CallRequest, FileProblem, PassPlan, PlanRequest, ProjectInfo, ProjectLog } from '../messages';
 import { matchEntries } from './match-entries';
+import { planGuides } from './plan-guides';
 import { planPass } from './plan-pass';
 import { readTipEntries } from './read-entries';
 import { readTipRecords } from './read-records';
@@ -68,7 +69,8 @@ function parseLog({ lines, withheldIds }: ProjectLog): ProjectChains {
   for (let start = 0, end = bytes.indexOf(LF); end !== -1; start = end + 1, end = bytes.indexOf(LF, start)) {
     const version = JSON.parse(bytes.toString('utf8', start, end)) as StoredEntry;
     const isWithheld = withheld.has(version.id);
-    versions.push({ ...version, content: isWithheld ? '' : version.content, isWithheld });
+    const withheldSource = isWithheld ? getSourcePath(version.content) : undefined;
+    versions.push({ ...version, content: isWithheld ? '' : version.content, isWithheld, withheldSource });
   }
   return new ProjectChains(versions);
 }
@@ -249,5 +251,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
         plan.problems,
       ].flat(),
     ),
+    ...(request.guides &&
+      (await planGuides({ request, prefix: toPrefix(folder), tip, items, chains, readHistory }, request.guides))),
   };
 }

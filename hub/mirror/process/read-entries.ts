@@ -4,7 +4,7 @@ import { createLineCounter } from '../../../core/base/blocks';
 import { HubError } from '../../../core/base/errors';
 import { groupBy } from '../../../core/base/group-by';
 import { describeDuplicateId } from '../../../core/client/project/duplicate-ids';
-import { parseImportHistory } from '../../../core/client/project/import-history';
+import { type ImportHistory, parseImportHistory } from '../../../core/client/project/import-history';
 import { getLocalId } from '../../../core/client/project/local-entries';
 import { CONTEXT_DIR, isEntryFileName } from '../../../core/client/project/project-directory';
 import { ENTRY_TYPES, type EntryType, getTitle, isEntryId } from '../../../core/entry/entry';
@@ -32,6 +32,7 @@ export interface TipEntries {
   readonly items: readonly TipItem[];
   /** The path that each imported decision came from, by ID. */
   readonly copyPaths: ReadonlyMap<string, string>;
+  readonly importHistory: ImportHistory;
   readonly problems: readonly FileProblem[];
   /** For each type, a problem that may hide some of its entries. */
   readonly doubts: ReadonlyMap<EntryType, FileProblem>;
@@ -130,5 +131,5 @@ export async function readTipEntries(files: TipFiles, project: string): Promise<
       return item.type === 'decision' && file !== undefined ? [[item.id, file] as const] : [];
     }),
   );
-  return { items, copyPaths, problems, doubts, findMove };
+  return { items, copyPaths, importHistory: history, problems, doubts, findMove };
 }

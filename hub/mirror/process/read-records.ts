@@ -1,7 +1,7 @@
 /** Reads a commit's decision records, and sorts what the reader reports into problems and notes. */
 import path from 'node:path';
 import { readRecords } from '../../../core/records/read-records';
-import type { DecisionRecord, FileTree, RecordNote } from '../../../core/records/record';
+import type { DecisionRecord, FileTree, RecordFiles, RecordNote } from '../../../core/records/record';
 import { isDecisionsName, isIndexFile } from '../../../core/records/formats/source-locations';
 import type { FileProblem } from '../messages';
 import { requireItemCount } from './tip';
@@ -10,6 +10,7 @@ import { isInFolder, listParents } from '../../../core/records/paths';
 
 export interface TipRecords {
   readonly all: readonly DecisionRecord[];
+  readonly files: RecordFiles;
   readonly folders: readonly string[];
   /** The folders that may hold records, but aren't read. */
   readonly leftOut: readonly FileProblem[];
@@ -50,10 +51,14 @@ export async function readTipRecords(
   namedPaths: readonly string[],
   findOrigins: NonNullable<FileTree['findOrigins']>,
 ): Promise<TipRecords> {
-  const { records, folders, doubtful, skipped, notes } = await readRecords(
-    { paths: files.paths, exists: files.exists, read: (paths, maxBytes) => files.read(paths, maxBytes), findOrigins },
-    { folders: namedPaths },
-  );
+  const {
+    records,
+    folders,
+    doubtful,
+    skipped,
+    notes,
+    files: found,
+  } = await readRecords({ ...files.toTree(), findOrigins }, { folders: namedPaths });
   requireItemCount(records.length);
   const links = listLinkedFolders(files, namedPaths);
   const errors = skipped.filter((skip) => skip.isError && !links.some(({ file }) => file === skip.path));
@@ -62,6 +67,7 @@ export async function readTipRecords(
   const failures = skipped.filter((skip) => skip.isError || !recordFiles.has(skip.path));
   return {
     all: records,
+    files: found,
     folders,
     leftOut: doubtful.map(toProblem),
     failures: new Map(failures.map((skip) => [skip.path, skip.message])),

@@ -6,6 +6,7 @@ import { readGitBlobs } from '../../../core/git/changes';
 import { listTreeEntries, type TreeEntry } from '../../../core/git/committed-tree';
 import { MAX_LISTING_BYTES, MAX_TIP_BYTES, MIB } from '../limits';
 import { listParents } from '../../../core/records/paths';
+import type { FileTree } from '../../../core/records/record';
 
 export const LINK_MESSAGE = "It is a symbolic link, which a mirror doesn't follow. Commit the files themselves.";
 
@@ -88,6 +89,10 @@ export class TipFiles {
       }
     }
     return contents;
+  }
+
+  toTree(): FileTree {
+    return { paths: this.paths, exists: this.exists, read: (files, maxBytes) => this.read(files, maxBytes) };
   }
 
   async readOne(file: string, maxBytes: number): Promise<(() => Buffer) | undefined> {

@@ -1,0 +1,94 @@
+/** Finds the guides that are an entry's source, or a held-back file, even under another name. */
+import { groupBy } from '../../../core/base/group-by';
+import { getSourcePath } from '../../../core/entry/record-source';
+import { type HistoryReader, listDocumentVersions } from '../../../core/git/document-history';
+import { sha256 } from '../../../core/machine/files/sha256';
+import { deriveRecordId } from '../../../core/records/identity';
+import { readRecords } from '../../../core/records/read-records';
+import type { GuideHold } from '../../data-dir/guide-holds';
+import type { GuideRequest, PlanRequest } from '../messages';
+import type { Tip } from './doubts';
+import type { ProjectChains, TipItem } from './tip';
+
+/** What a pass has read for its entries. */
+export interface PassFacts {
+  readonly request: PlanRequest;
+  readonly prefix: string;
+  readonly tip: Tip;
+  readonly items: readonly TipItem[];
+  readonly chains: ProjectChains;
+  readonly readHistory: HistoryReader;
+}
+
+/** A redacted version no longer names its file, but the entry in the repository may. */
+const listStatedSources = ({ chains, items, tip }: PassFacts) =>
+  [
+    ...chains.versions.map(({ id, content, withheldSource }) => ({
+      id,
+      path: withheldSource ?? getSourcePath(content),
+    })),
+    ...items.map(({ id, kind, file, content }) => ({ id, path: kind === 'entry' ? getSourcePath(content) : file })),
+    ...[...tip.entries.importHistory].map(([id, { source }]) => ({ id, path: source })),
+  ].flatMap(({ id, path }) => (path === undefined ? [] : { id, path }));
+
+/** Lists each guide's path, its former paths, and those of the files that have or had the same bytes. */
+async function listAliases(facts: PassFacts, paths: readonly string[], readsHistory: boolean) {
+  const { files } = facts.tip;
+  const { formerPaths } = await facts.readHistory(readsHistory ? paths : []);
+  const versions = [
+    ...files.paths.map((path) => ({ path, blob: files.getBlob(path) })),
+    ...(readsHistory ? await listDocumentVersions(facts.request.clone, facts.prefix) : []),
+  ];
+  const byBlob = groupBy(versions, ({ blob }) => blob);
+  return paths.map((path) => {
+    const copies = byBlob.get(files.getBlob(path))?.map((copy) => copy.path) ?? [];
+    return { path, names: [...new Set([...copies, ...(formerPaths.get(path) ?? [])])] };
+  });
+}
+
+/**
+ * @param changedPaths the guides that no earlier pass has published as they are
+ * @returns the holds that apply to these guides now, and one for each version that came from a guide
+ */
+export async function traceGuides(
+  facts: PassFacts,
+  paths: readonly string[],
+  changedPaths: readonly string[],
+  { holds }: GuideRequest,
+): Promise<{ readonly active: ReadonlyMap<string, GuideHold>; readonly sources: readonly GuideHold[] }> {
+  const {
+    chains,
+    tip: { files },
+    request: {
+      settings: { project },
+    },
+  } = facts;
+  const stated = groupBy(listStatedSources(facts), ({ path }) => path);
+  const hasWithheld = chains.versions.some(({ isWithheld }) => isWithheld);
+  const readsHistory = hasWithheld || holds.length > 0 || [...stated.keys()].some((path) => !files.exists(path));
+  // In a decision log, a record's ID depends on its heading too.
+  const { records } =
+    hasWithheld && changedPaths.length > 0
+      ? await readRecords({ ...files.toTree(), paths: changedPaths }, { folders: changedPaths })
+      : { records: [] };
+  const recordsByPath = groupBy(records, ({ path }) => path);
+  const holdsByPath = groupBy(holds, ({ path }) => path);
+  const active = new Map<string, GuideHold>();
+  const sources: GuideHold[] = [];
+  for (const { path, names } of await listAliases(facts, paths, readsHistory)) {
+    const keys = ['', ...(recordsByPath.get(path) ?? []).map(({ key }) => key)];
+    for (const hold of names.flatMap((name) => holdsByPath.get(name) ?? [])) active.set(path, hold);
+    const ids = names.flatMap((name) => [
+      ...(stated.get(name) ?? []).map(({ id }) => id),
+      ...keys.map((key) => deriveRecordId({ path: name, key }, sha256)),
+    ]);
+    for (const { versions } of new Set(ids.flatMap((id) => chains.find(id) ?? []))) {
+      for (const { id, isWithheld } of versions) {
+        const hold = { project, path, cause: 'source', entry: id } as const;
+        sources.push(hold);
+        if (isWithheld) active.set(path, hold);
+      }
+    }
+  }
+  return { active, sources };
+}

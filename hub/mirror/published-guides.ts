@@ -1,0 +1,173 @@
+/** Keeps the guide store in step with the mirrors, their passes and the holds. Taking a guide away needs no pass. */
+import { entryKey, isFlagKind, type StoredEntry } from '../../core/entry/entry';
+import { getSourcePath } from '../../core/entry/record-source';
+import { SerialQueue } from '../../core/base/serial-queue';
+import { nodeDisk } from '../data-dir/disk';
+import {
+  addHolds,
+  ALL_GUIDES,
+  applyGuideMark,
+  type GuideHold,
+  type GuideMark,
+  readGuideHolds,
+  writeGuideHolds,
+} from '../data-dir/guide-holds';
+import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
+import type { GuideStore } from '../guides/guide-store';
+import type { HubContext } from '../server/hub-context';
+import { type LogLine, parseMark } from '../store/log-reader';
+import type { GuideRequest, GuideUpdate } from './messages';
+import { loadOnce, StoredList } from './stored-list';
+import { getErrorMessage } from '../../core/base/errors';
+
+export class PublishedGuides {
+  private readonly holds: StoredList<GuideHold>;
+  private hasHolds = false;
+  /** The projects whose guides the store may have. */
+  private projects: ReadonlySet<string> = new Set();
+  private readonly revisions = new Map<string, number>();
+  private readonly logEvents = new SerialQueue();
+
+  /** @throws HubError if the holds can't be read, in which case nothing is published */
+  readonly load = loadOnce(async () => {
+    await this.holds.load();
+    this.hasHolds = true;
+    await this.selectProjects();
+    // An entry or a guide may have been marked while this process was stopped.
+    for (const project of this.projects) await this.enforce(project);
+  });
+
+  constructor(
+    private readonly hub: Pick<HubContext, 'engine' | 'hiddenEntries'>,
+    private readonly store: GuideStore,
+    private readonly listMirrors: () => readonly StoredMirror[],
+    dataDir: string,
+    private readonly onError: (error: unknown) => void,
+  ) {
+    this.holds = new StoredList(
+      () => readGuideHolds(nodeDisk, dataDir),
+      (holds) => writeGuideHolds(nodeDisk, dataDir, holds),
+    );
+    hub.engine.onCommit((lines) => {
+      for (const line of this.projects.size > 0 ? lines : []) this.follow(line);
+    });
+  }
+
+  /** Stops serving, and deletes, the guides of every mirror that may not publish them now. */
+  async selectProjects(): Promise<void> {
+    const stopped = new Set([
+      ...this.hub.engine.clients.listArchivedProjects(),
+      ...this.holds.all.flatMap(({ project, path }) => (path === ALL_GUIDES ? project : [])),
+    ]);
+    // Without a token, a repository that has turned private looks missing, so every pause counts.
+    const mirrors = (this.hasHolds ? this.listMirrors() : []).filter(
+      ({ project, guides, paused, member }) =>
+        guides === true && !paused && member?.pause === undefined && !stopped.has(project),
+    );
+    this.projects = new Set(mirrors.map(({ project }) => project));
+    await this.store.setProjects(mirrors).catch(this.onError);
+  }
+
+  /** Changes whenever a plan of the project's guides becomes outdated. */
+  getRevision(project: string): number {
+    return this.revisions.get(project) ?? 0;
+  }
+
+  /** @returns undefined if the project has no index */
+  async listPaths(project: string): Promise<readonly string[] | undefined> {
+    const indexed = await this.store.describe(project);
+    return indexed && [...indexed.hashes.keys()];
+  }
+
+  async lacksIndex({ project, guides }: MirrorSettings): Promise<boolean> {
+    if (guides === true && !this.hasHolds) return true;
+    return this.projects.has(project) && (await this.store.describe(project)) === undefined;
+  }
+
+  listActiveHolds(project: string): readonly GuideHold[] {
+    const { keys } = this.hub.hiddenEntries;
+    return this.holds.all.filter(
+      (hold) =>
+        hold.project === project &&
+        (hold.entry === undefined || keys.has(entryKey({ origin: project, id: hold.entry }))),
+    );
+  }
+
+  /** Gathers what the mirror process needs to plan a project's guides. */
+  async prepare(project: string): Promise<GuideRequest> {
+    const loadError = await this.load().then(() => undefined, getErrorMessage);
+    await this.settled();
+    const holds = this.listActiveHolds(project);
+    const isHidden = holds.some(({ path }) => path === ALL_GUIDES);
+    return {
+      holds,
+      hashes: (await this.store.describe(project))?.hashes ?? new Map(),
+      refusal: isHidden ? `The project is hidden. To undo that: ctx hub unhide --project ${project}` : loadError,
+    };
+  }
+
+  /** @returns false if the update was planned before the present revision, and so wasn't applied */
+  async apply(project: string, update: GuideUpdate, revision: number, signal: AbortSignal): Promise<boolean> {
+    const { changed, removed, sources, isFirst } = update;
+    await this.noteSources(sources);
+    signal.throwIfAborted();
+    if (revision !== this.getRevision(project)) return false;
+    if (isFirst || changed.length + removed.length > 0)
+      await this.store.apply(project, { changed, removed, stamp: undefined });
+    return true;
+  }
+
+  /** Takes all of a project's guides away until its next successful pass. */
+  async clear(project: string): Promise<void> {
+    this.outdate(project);
+    const removed = (await this.listPaths(project)) ?? [];
+    if (removed.length > 0) await this.store.apply(project, { changed: [], removed, stamp: undefined });
+  }
+
+  async mark(mark: GuideMark): Promise<void> {
+    await this.load();
+    await this.holds.update((holds) => applyGuideMark(holds, mark));
+    this.outdate(mark.project);
+    await this.selectProjects();
+    await this.enforce(mark.project);
+  }
+
+  /** Resolves when the log's lines so far have taken effect. */
+  settled(): Promise<void> {
+    return this.logEvents.settled();
+  }
+
+  private outdate(project: string): void {
+    this.revisions.set(project, this.getRevision(project) + 1);
+  }
+
+  private async enforce(project: string): Promise<void> {
+    const paths = new Set(this.listActiveHolds(project).map(({ path }) => path));
+    await Promise.all([...paths].map((path) => this.store.withdraw(project, path)));
+  }
+
+  private async noteSources(sources: readonly GuideHold[]): Promise<void> {
+    if (sources.length > 0 && addHolds(this.holds.all, sources).length > this.holds.all.length)
+      await this.holds.update((holds) => addHolds(holds, sources));
+  }
+
+  /** An entry can be shared and retracted between two passes, and through any node. */
+  private follow(line: LogLine): void {
+    const mark = line.type === 'mark' ? parseMark(line) : undefined;
+    const { origin: project } = mark ?? line;
+    if (!this.projects.has(project)) return;
+    if (mark === undefined) {
+      const { id, content } = JSON.parse(Buffer.from(line.bytes).toString()) as StoredEntry;
+      const path = getSourcePath(content);
+      if (path === undefined) return;
+      const noteIfGuide = async (): Promise<void> => {
+        if ((await this.listPaths(project))?.includes(path) === true)
+          await this.noteSources([{ project, path, cause: 'source', entry: id }]);
+      };
+      this.logEvents.run(noteIfGuide).catch(this.onError);
+    } else if (!isFlagKind(mark.kind) && mark.kind !== 'unflagged') {
+      this.outdate(project);
+      this.logEvents.run(() => this.enforce(project)).catch(this.onError);
+    }
+  }
+}
