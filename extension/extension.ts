@@ -14,6 +14,7 @@ import { offerFirstImport } from './commands/import-entries';
 import { watchImports } from './commands/stale-imports';
 import { completeWalkthroughStep } from './commands/walkthrough';
 import { provideEntryPages } from './feed/entry-page-editor';
+import { provideGuidePages } from './feed/guide-page-editor';
 import { OpenPages, reopenPreviewTabs } from './feed/open-pages';
 import { provideVersionDocuments } from './feed/version-documents';
 import { provideEntryWarnings } from './feed/entry-warning-lenses';
@@ -167,6 +168,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     ...[
       pages,
       provideEntryPages(projects, context.extensionUri),
+      provideGuidePages(projects, context.extensionUri),
       provideVersionDocuments(projects),
       provideWritingView(),
     ],

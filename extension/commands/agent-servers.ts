@@ -1,13 +1,20 @@
 /** Registers a `ctx mcp` server for each workspace project, so that the editor's agents work without configuration. */
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
+import { findRepository } from '../../core/client/records/find-project';
+import { userHome } from '../../core/machine/files/platform';
 import { getEditorProxyVariables } from '../../core/machine/proxy-settings';
 import { toProjectName } from '../../core/entry/entry';
 import type { HubService } from '../hub/hub-service';
+import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { CursorServers } from './editor-forks';
 
 const getServerEnv = () => ({ ...getEditorProxyVariables(), ELECTRON_RUN_AS_NODE: '1' });
+
+/** Nearly every repository has a guide, and finding out would mean reading them all whenever a window opens. */
+const isSearchable = ({ hasContent, paths }: Project): boolean =>
+  hasContent || findRepository(paths.root, userHome(process.env)) !== undefined;
 
 export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.McpStdioServerDefinition> {
   private readonly changeEmitter = new vscode.EventEmitter<void>();
@@ -83,6 +90,6 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
 
   /** The projects for which an MCP server is registered. The list is empty in Restricted Mode. */
   private get servedProjects(): WorkspaceProjects['all'] {
-    return vscode.workspace.isTrusted ? this.projects.all.filter(({ hasContent }) => hasContent) : [];
+    return vscode.workspace.isTrusted ? this.projects.all.filter(isSearchable) : [];
   }
 }

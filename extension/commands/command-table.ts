@@ -23,6 +23,7 @@ import { copyLink } from './entry-links';
 import * as feed from './feed-commands';
 import { filterFeed, setProjectHidden } from './filter-feed';
 import * as follow from './follow-rules';
+import { toggleGuideSearch } from './guide-search';
 import * as hub from './hub-commands';
 import { runImport } from './import-entries';
 import { mirrorRepository } from './mirror';
@@ -93,6 +94,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.searchSelection': () => showSearch(app, true),
     'ctxHub.showFileEntries': () => app.fileEntries.show(),
     'ctxHub.toggleSemanticSearch': inConnectedProject(toggleSemanticSearch),
+    'ctxHub.toggleGuideSearch': inConnectedProject((_, project) => toggleGuideSearch(project)),
     'ctxHub.startSharing': inNamedProject(connectToLocalHub),
     'ctxHub.connectProject': inNamedProject((_, project) => ensureConnected(app, project)),
     // When the user opens an invite link, this command receives the invite code as its argument.

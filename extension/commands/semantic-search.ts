@@ -1,22 +1,19 @@
 /** Semantic search in the editor: asking the hubs, asking the user for consent, and turning it on for the local hub. */
-import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
-import { allowQueries, readQueryAccess, type QueryAccess } from '../../core/client/catalog/query-access';
+import type { QueryAccess } from '../../core/client/catalog/query-access';
 import { requestSimilar, type SimilarResponse } from '../../core/client/catalog/similar-request';
 import { updateConnection } from '../../core/client/state/connection-file';
-import { explainConsent, forgetConsent } from '../../core/client/state/query-consent';
+import { forgetConsent } from '../../core/client/state/query-consent';
 import { hashHostName } from '../../core/machine/host-name-hash';
 import { isSemanticQuery } from '../../core/search/meaning';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
+import { readAccess } from '../project/query-access';
 import type { App } from './app';
+import { toggleConsent } from './query-consent';
 
 /** Keyword results are already on the screen, so this can be longer than in the CLI. */
 const TIMEOUT_MS = 2_000;
-
-/** The extension doesn't contact a hub in Restricted Mode. */
-const readAccess = async ({ paths }: Project): Promise<QueryAccess | undefined> =>
-  vscode.workspace.isTrusted ? readQueryAccess(paths, process.env, 'semantic-search') : undefined;
 
 /** Returns the responses for the projects whose hub may see the query. */
 export async function findSimilar(
@@ -26,7 +23,7 @@ export async function findSimilar(
 ): Promise<ReadonlyMap<Project, SimilarResponse>> {
   const responses = new Map<Project, SimilarResponse>();
   const ask = async (project: Project): Promise<void> => {
-    const access = await readAccess(project);
+    const access = await readAccess(project, 'semantic-search');
     if (access?.state !== 'on') return;
     const requestSignal = AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]);
     responses.set(project, await requestSimilar(access, text, {}, requestSignal));
@@ -45,7 +42,7 @@ export async function findProjectToOffer(
   hasResults: boolean,
 ): Promise<Project | undefined> {
   for (const project of projects) {
-    const access = await readAccess(project);
+    const access = await readAccess(project, 'semantic-search');
     if (access?.state === 'unanswered') return project;
     if (access?.state === 'not_offered' && !hasResults && (await isLocalHub(app, access))) return project;
   }
@@ -69,18 +66,8 @@ async function toggleLocalHub(app: App, { paths }: Project, { connection, state 
   return true;
 }
 
-async function toggleConsent({ connection, state, purpose }: QueryAccess): Promise<boolean> {
-  const isConfirmed =
-    state === 'on'
-      ? await showConfirmation('Turn off semantic search?', 'Your queries will no longer go to the hub.', 'Turn Off')
-      : await showConfirmation('Send your search queries to this hub?', explainConsent(connection, purpose), 'Turn On');
-  // Canceling the first question counts as no, so that it isn't asked again.
-  await allowQueries(process.env, connection, purpose, isConfirmed ? state !== 'on' : state === 'on');
-  return isConfirmed;
-}
-
 export async function toggleSemanticSearch(app: App, project: Project): Promise<void> {
-  const access = await readAccess(project);
+  const access = await readAccess(project, 'semantic-search');
   if (access === undefined) throw new HubError('config', `${project.name} is not connected to a hub.`);
   const { state } = access;
   const restartsHub = (state === 'on' || state === 'not_offered') && (await isLocalHub(app, access));
@@ -88,6 +75,8 @@ export async function toggleSemanticSearch(app: App, project: Project): Promise<
     return void showInfo(
       "Your hub doesn't offer semantic search. Its operator can add --semantic-search to ctx hub start.",
     );
-  const isChanged = restartsHub ? await toggleLocalHub(app, project, access) : await toggleConsent(access);
+  const isChanged = restartsHub
+    ? await toggleLocalHub(app, project, access)
+    : await toggleConsent(access, 'Turn off semantic search?', 'The hub will no longer get your queries for this.');
   if (isChanged) showSuccess(`Semantic search is ${state === 'on' ? 'off' : 'on'}`);
 }

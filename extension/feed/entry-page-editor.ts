@@ -10,13 +10,10 @@ import { hasDiagram, renderPageHtml } from './entry-page-html';
 import { readEntry } from './entry-reader';
 import { describePage } from './entry-renderer';
 import { ENTRY_PAGE_EDITOR, MISSING_ENTRY_MESSAGE, parseEntryUri } from './entry-uri';
+import { highlightCode } from './highlight-code';
 import { PAGE_COMMANDS } from './page-links';
 
 const REFRESH_MS = 300;
-
-/** Borrows the highlighter of VS Code's Markdown preview, which may be disabled. */
-const highlightCode = (fence: string): Thenable<string | undefined> =>
-  vscode.commands.executeCommand<string>('markdown.api.render', fence).then(undefined, () => undefined);
 
 async function loadPageHtml(projects: WorkspaceProjects, uri: vscode.Uri, search: CitingSearch): Promise<string> {
   const address = parseEntryUri(uri);

@@ -6,11 +6,12 @@ import { listFrontMatterRows } from '../../core/entry/front-matter-rows';
 import type { PageLinks } from './inline-html';
 import { createMarked, escapeHtml } from './page-html';
 import type { EntryBody, PageParts } from './page-markdown';
+import { findBlockAt } from './page-blocks';
 import { lexPage } from '../../core/entry/page-tokens';
 import { type Heading, renderComment, TextRenderer } from './text-html';
 
 /** Renders a fenced code block as HTML, if it can. */
-type Highlighter = (fence: string) => PromiseLike<string | undefined>;
+export type Highlighter = (fence: string) => PromiseLike<string | undefined>;
 
 /** A shorter text fits on about two screens. */
 const MIN_OUTLINED_LENGTH = 3_000;
@@ -90,6 +91,7 @@ export async function renderPageHtml(parts: PageParts, links: PageLinks, highlig
   const highlighted = await highlightBlocks(tokens, highlight);
   const renderer = new TextRenderer(tokens, {
     ...{ links, isRecord: body.isRecord },
+    passage: body.passageLine === undefined ? undefined : findBlockAt(tokens, body.text, body.passageLine),
     renderCode: (code) => renderCode(code, highlighted.get(code)),
   });
   const [facts, text] = [renderFacts(body, renderer), renderer.render()];

@@ -82,18 +82,18 @@ button:hover { background: var(--vscode-button-hoverBackground); }
 button:disabled { opacity: 0.5; cursor: default; }
 `;
 
-/** A script's code, or the address of the one that draws diagrams. */
-type PageScript = string | { readonly url: string };
+/** A script's code, or the address of the one that draws diagrams, with any code to run after it. */
+type PageScript = string | { readonly url: string; readonly code?: string };
 
 /** Wraps HTML in a document that can't load anything, or run any script but the given one. */
 export function toHtmlDocument(body: string, script?: PageScript): string {
   const nonce = randomUUID();
   // The worker that lays out diagrams inherits this policy.
   const workerPolicy = typeof script === 'object' ? '; worker-src blob:' : '';
-  const scriptTag =
-    typeof script === 'object'
-      ? `<script nonce="${nonce}" src="${escapeHtml(script.url)}"></script>`
-      : script && `<script nonce="${nonce}">${script}</script>`;
+  const code = typeof script === 'object' ? script.code : script;
+  const scriptTags =
+    (typeof script === 'object' ? `<script nonce="${nonce}" src="${escapeHtml(script.url)}"></script>` : '') +
+    (code === undefined ? '' : `<script nonce="${nonce}">${code}</script>`);
   return `<!DOCTYPE html>
 <html lang="en">
 <head>
@@ -103,7 +103,7 @@ export function toHtmlDocument(body: string, script?: PageScript): string {
 </head>
 <body>
 ${body}
-${scriptTag ?? ''}
+${scriptTags}
 </body>
 </html>`;
 }

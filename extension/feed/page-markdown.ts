@@ -36,6 +36,8 @@ export interface EntryBody {
   readonly fields: readonly (readonly [name: string, value: string])[];
   readonly frontMatter: string;
   readonly text: string;
+  /** The line of the text that a search has found, from 1. */
+  readonly passageLine?: number;
 }
 
 /** The strings are sanitized Markdown. A part that has nothing to say is empty. */

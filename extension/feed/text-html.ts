@@ -10,6 +10,7 @@ import { splitAtReferences } from '../../core/lifecycle/references';
 import { splitField } from './entry-markdown';
 import { type ElementToken, nestElements } from '../../core/entry/html-tokens';
 import { type PageLinks, renderCodeSpan, renderEntryLink, renderImage, renderLink, renderText } from './inline-html';
+import type { PageBlock } from './page-blocks';
 import { codeToHtml, escapeHtml } from './page-html';
 import type { FootnoteToken, VerbatimToken } from '../../core/entry/page-tokens';
 
@@ -29,6 +30,8 @@ interface TextOptions {
   readonly links: PageLinks;
   /** A record keeps its own outline, and a bold label in it is only text. */
   readonly isRecord: boolean;
+  /** Gets the class `passage`. */
+  readonly passage?: PageBlock | undefined;
   readonly renderCode: (code: Tokens.Code) => string;
 }
 
@@ -101,8 +104,12 @@ export class TextRenderer {
 
   private renderTokens(tokens: readonly Token[] | undefined, scope: Scope): string {
     return nestElements(tokens ?? [])
-      .map((token) => this.renderToken(token, scope))
+      .map((token) => this.markPassage(token, this.renderToken(token, scope)))
       .join('');
+  }
+
+  private markPassage(block: PageBlock, html: string): string {
+    return block === this.options.passage ? `<div class="passage">${html}</div>` : html;
   }
 
   private renderToken(token: Token, scope: Scope): string {
@@ -204,7 +211,10 @@ export class TextRenderer {
 
   private renderList({ ordered, start, items }: Tokens.List, scope: Scope): string {
     const html = items
-      .map(({ task, tokens }) => `<li${task ? ' class="task"' : ''}>${this.renderTokens(tokens, scope)}</li>`)
+      .map(
+        (item) =>
+          `<li${item.task ? ' class="task"' : ''}>${this.markPassage(item, this.renderTokens(item.tokens, scope))}</li>`,
+      )
       .join('');
     return ordered ? `<ol start="${start === '' ? 1 : start}">${html}</ol>` : `<ul>${html}</ul>`;
   }
@@ -214,7 +224,8 @@ export class TextRenderer {
       const tag = isHeader ? 'th' : 'td';
       return `<${tag}${align === null ? '' : ` align="${align}"`}>${this.renderTokens(tokens, scope)}</${tag}>`;
     };
-    const renderRow = (cells: readonly Tokens.TableCell[]): string => `<tr>${cells.map(renderCell).join('')}</tr>`;
+    const renderRow = (cells: readonly Tokens.TableCell[]): string =>
+      `<tr${cells === this.options.passage ? ' class="passage"' : ''}>${cells.map(renderCell).join('')}</tr>`;
     return `<table tabindex="0"><thead>${renderRow(header)}</thead><tbody>${rows.map(renderRow).join('')}</tbody></table>`;
   }
 

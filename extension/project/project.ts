@@ -63,6 +63,8 @@ interface ProjectServices {
   readonly emit: (project: Project, event: FeedEvent) => void;
 }
 
+export type CatalogListeners = Pick<Catalog['options'], 'onProgress' | 'onWarning'>;
+
 const { env } = process;
 
 /** The read-only view of a project that other modules use. */
@@ -142,12 +144,13 @@ export class OpenProject {
   }
 
   /** Opens the local and received entries as they are now. The log gets each warning once. */
-  openCatalog(): Catalog {
+  openCatalog(listeners: CatalogListeners = {}): Catalog {
     const onWarning = (message: string): void => {
       if (!this.warnings.has(message)) this.logInfo(message);
       this.warnings.add(message);
+      listeners.onWarning?.(message);
     };
-    return new Catalog({ paths: this.paths, project: this.origin, env, onWarning });
+    return new Catalog({ paths: this.paths, project: this.origin, env, onWarning, onProgress: listeners.onProgress });
   }
 
   /**

@@ -118,7 +118,7 @@ export class Driver {
         if (!(await this.openQuickInput('F1'))) return false;
         await this.page.keyboard.insertText(`${category}: ${title}`);
         if (await isIn(row, 'visible', PALETTE_TIMEOUT_MS)) return true;
-        // Another command can match too and come first, as Search Shared Entries does for Share Entries.
+        // Another command can match too and come first.
         await this.page.keyboard.press('ArrowDown');
         if (await isIn(row, 'visible', MENU_TIMEOUT_MS)) return true;
         // An open palette doesn't pick up commands from a newly installed extension, so close it and try again.

@@ -41,7 +41,7 @@ story('the life of a decision', function () {
     await window.palette('Close All Editors', 'View');
     // A replaced entry has no row in the feed.
     if (isReplaced) {
-      await window.palette('Search Shared Entries');
+      await window.palette('Search Entries and Guides');
       await window.page.locator('.quick-input-widget input[placeholder^="Search entries"]').fill('#1');
       await window.page.keyboard.press('Enter');
     } else await window.clickRow(entryRow(window, title));

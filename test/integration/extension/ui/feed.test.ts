@@ -281,11 +281,11 @@ story('a feed with many projects', function () {
 
   it('opens an entry by its number, and remembers the last query', async () => {
     const search = shop.page.locator('.quick-input-widget input[placeholder^="Search entries"]');
-    await shop.palette('Search Shared Entries');
+    await shop.palette('Search Entries and Guides');
     await search.fill(`#${TOPICS.length + 3}`);
     await shop.page.keyboard.press('Enter');
     await shop.webview.locator('h1', { hasText: '(billing 2)' }).waitFor();
-    await shop.palette('Search Shared Entries');
+    await shop.palette('Search Entries and Guides');
     await until('the query is there', async () => (await search.inputValue()) === `#${TOPICS.length + 3}`);
     await shop.page.keyboard.press('Escape');
     await shop.palette('Close All Editors', 'View');
@@ -295,7 +295,7 @@ story('a feed with many projects', function () {
     const { page } = shop;
     const hits = page.locator('.quick-input-list .monaco-list-row');
     const tab = (title: string): ReturnType<typeof page.locator> => page.locator('.tab.active', { hasText: title });
-    await shop.clickViewAction('Feed', 'Search Shared Entries');
+    await shop.clickViewAction('Feed', 'Search Entries and Guides');
     // The command palette has its own input, which may still be open.
     const search = page.locator('.quick-input-widget input[placeholder^="Search entries"]');
     await search.waitFor();
@@ -321,7 +321,7 @@ story('a feed with many projects', function () {
     assert.ok(second.startsWith('Retry webhooks'), second);
     await page.keyboard.press('Escape');
     await tab('Retry webhooks').waitFor({ state: 'detached' });
-    await shop.palette('Search Shared Entries');
+    await shop.palette('Search Entries and Guides');
     await search.waitFor();
     await page.keyboard.insertText('UTC everywhere');
     await hits.filter({ hasText: 'Use UTC everywhere' }).first().waitFor();
@@ -329,7 +329,7 @@ story('a feed with many projects', function () {
     await shop.webview.getByRole('link', { name: 'Edit' }).waitFor();
     await shop.screenshot('42-search-own');
     // Even if the user presses Enter before the results update, the top result for the full query opens.
-    await shop.palette('Search Shared Entries');
+    await shop.palette('Search Entries and Guides');
     await search.waitFor();
     await page.keyboard.insertText('UTC everywhere');
     await hits.filter({ hasText: 'Use UTC everywhere' }).first().waitFor();

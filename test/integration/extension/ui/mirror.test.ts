@@ -110,7 +110,7 @@ story('a repository with ADRs', function () {
       await window.viewRow(view, 'ADR-2').filter({ hasText: 'archived' }).waitFor();
     await window.viewRow('Projects', 'shop').filter({ hasText: 'archived' }).waitFor();
     await window.hover('ADR-2', 'Its project is archived');
-    await window.palette('Search Shared Entries');
+    await window.palette('Search Entries and Guides');
     await window.input.fill('queue');
     await window.page.locator('.quick-input-list .monaco-list-row', { hasText: /Use a queue.*archived/ }).waitFor();
     await window.page.keyboard.press('Enter');

@@ -25,7 +25,7 @@ story('semantic search in the editor (not run if the model cannot be downloaded)
 
   async function search(text: string): Promise<void> {
     const input = shop.page.locator('.quick-input-widget input[placeholder^="Search entries"]');
-    if (!(await input.isVisible())) await shop.palette('Search Shared Entries');
+    if (!(await input.isVisible())) await shop.palette('Search Entries and Guides');
     await input.clear();
     await findRow(UTC).waitFor({ state: 'detached' });
     await input.fill(text);

@@ -310,7 +310,7 @@ story('a team hub', function () {
     await both.answer([[ADDRESS_STEP, team.typed]]);
     await both.toasts(`epsilon now shares with ${team.typed}. Entries already shared with 127.0.0.1`).waitFor();
     // Search doesn't prompt for a project.
-    await both.palette('Search Shared Entries');
+    await both.palette('Search Entries and Guides');
     await both.page.locator('.quick-input-widget input[placeholder^="Search entries"]').waitFor();
     await both.page.keyboard.insertText('only for the hub');
     for (const folder of ['delta', 'epsilon'])

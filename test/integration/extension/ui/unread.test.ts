@@ -69,7 +69,7 @@ story("a reader's window", function () {
     await share('Zeppelins carry the mail');
     await share('Walruses guard the door');
     await showsUnread(2);
-    await bob.palette('Search Shared Entries');
+    await bob.palette('Search Entries and Guides');
     const search = bob.page.locator('.quick-input-widget input[placeholder^="Search entries"]');
     await search.fill('zeppelins');
     await bob.webview.locator('h1', { hasText: 'Zeppelins' }).waitFor();

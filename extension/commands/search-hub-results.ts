@@ -1,0 +1,97 @@
+/** Adds what only a hub can find to the results on the screen: related entries, and other projects' guides. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type * as vscode from 'vscode';
+import type { HubGuideSearch } from '../../core/client/catalog/hub-guides';
+import { parseQuery } from '../../core/search/search';
+import type { Project } from '../project/project';
+import type { App } from './app';
+import { prepareGuideSearches, toggleGuideSearch } from './guide-search';
+import { MAX_SEARCH_HITS } from './search-batches';
+import { describeResults, type HitItem, toActionItem, toHitItem } from './search-items';
+import { findProjectToOffer, findSimilar, toggleSemanticSearch } from './semantic-search';
+import { ENTRY_NUMBER, type ProjectHit, type WindowSearch } from './window-search';
+
+/** A query goes to the hub only once the user pauses. */
+const PAUSE_MS = 150;
+
+interface HubResults {
+  /** The whole list in its new order. Empty if no hub was asked. */
+  readonly hits: readonly ProjectHit[];
+  readonly notices: readonly string[];
+}
+
+async function askHubs(
+  windowSearch: WindowSearch,
+  text: string,
+  guideSearches: ReadonlyMap<Project, HubGuideSearch>,
+  signal: AbortSignal,
+): Promise<HubResults> {
+  const query = parseQuery(text);
+  const [responses, keywordHits] = await Promise.all([
+    findSimilar(windowSearch.projects, text, signal),
+    guideSearches.size === 0
+      ? []
+      : windowSearch.search(query, (project) => ({ hubGuides: guideSearches.get(project) })),
+  ]);
+  const notices = [...guideSearches.values(), ...responses.values()].flatMap(({ notice }) => notice ?? []);
+  if (signal.aborted || ![...responses.values()].some(({ similar }) => similar)) return { hits: keywordHits, notices };
+  const hits = await windowSearch.search(query, (project) => {
+    const similar = responses.get(project)?.similar;
+    return { hubGuides: guideSearches.get(project), meaning: similar && { text, similar } };
+  });
+  return { hits, notices };
+}
+
+const offerGuides = (project: Project): HitItem =>
+  toActionItem(
+    "Search Other Projects' Guides…",
+    'Also find the READMEs and docs that your hub mirrors',
+    'library',
+    () => toggleGuideSearch(project),
+  );
+
+const offerSemanticSearch = (app: App, project: Project): HitItem =>
+  toActionItem('Turn On Semantic Search…', 'Also find entries that say the same in other words', 'sparkle', () =>
+    toggleSemanticSearch(app, project),
+  );
+
+const getItemKey = ({ uri, label }: HitItem): string => `${uri?.toString() ?? ''} ${label}`;
+
+/**
+ * Ranks the list again with the hubs' results, or offers to turn those on.
+ * @returns the notices about what couldn't be searched
+ */
+export async function addHubResults(
+  app: App,
+  windowSearch: WindowSearch,
+  pick: vscode.QuickPick<HitItem>,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const { projects } = windowSearch;
+  const text = pick.value;
+  if (text.trim() === '' || ENTRY_NUMBER.test(text)) return [];
+  const { searches, projectToOffer } = await prepareGuideSearches(projects, text);
+  if (pick.value === text && pick.items.length === 0 && searches.size > 0)
+    pick.title = "Searching other projects' guides…";
+  const hasPaused = await delay(PAUSE_MS, true, { signal }).catch(() => false);
+  if (!hasPaused) return [];
+  const { hits, notices } = await askHubs(windowSearch, text, searches, signal);
+  const semanticProject = await findProjectToOffer(app, projects, pick.items.length + hits.length > 0);
+  if (signal.aborted) return [];
+  const shownItems = new Map(pick.items.map((item) => [getItemKey(item), item]));
+  const rankedItems = hits
+    .slice(0, MAX_SEARCH_HITS)
+    .map(toHitItem)
+    .map((item) => shownItems.get(getItemKey(item)) ?? item);
+  const items = [...new Set([...rankedItems, ...pick.items])].slice(0, MAX_SEARCH_HITS);
+  pick.title = notices[0] ?? describeResults(items);
+  if (projectToOffer !== undefined) items.push(offerGuides(projectToOffer));
+  if (semanticProject !== undefined) items.push(offerSemanticSearch(app, semanticProject));
+  if (items.some((item, index) => item !== pick.items[index])) {
+    // Keep the highlight only if the user has moved it.
+    const activeItems = pick.activeItems.filter((item) => item !== pick.items[0]);
+    pick.items = items;
+    if (activeItems.length > 0) pick.activeItems = activeItems;
+  }
+  return notices;
+}

@@ -1,0 +1,98 @@
+/** The rows and the title of the search quick pick. */
+import * as vscode from 'vscode';
+import { formatLabeledTitle } from '../../core/code-links/link-text';
+import { getKindInfo } from '../../core/entry/entry-kind';
+import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
+import { describeCorrections } from '../../core/entry/search-corrections';
+import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
+import type { GuideView } from '../../core/guides/guide';
+import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
+import { findGuidePassage } from '../../core/search/guide-passage';
+import { describeHit } from '../../core/search/passage';
+import type { Hit } from '../../core/search/search';
+import { findMissingWords } from '../../core/search/weak-match';
+import { type EntryView, getShortName } from '../../core/view/entry-view';
+import { toQuickPickText, withoutIcons } from '../common/safe-text';
+import { entryUri, showEntry, showLocalEntry } from '../feed/entry-uri';
+import { guideUri, showGuide } from '../feed/guide-page-editor';
+import type { Project } from '../project/project';
+import type { ProjectHit } from './window-search';
+
+export interface HitItem extends vscode.QuickPickItem {
+  readonly hit?: MixedHit<EntryView>;
+  /** The URI to open: a page, or a guide's file. Absent for an action. */
+  readonly uri?: vscode.Uri;
+  readonly show: (preserveFocus: boolean) => Promise<void>;
+}
+
+export function describeResults(items: readonly HitItem[]): string | undefined {
+  const hits = items.flatMap(({ hit }) => hit ?? []);
+  if (hits.length === 0) return 'No results. Try different keywords.';
+  const missingWords = findMissingWords(hits);
+  // A title has room for about 80 characters.
+  if (missingWords !== undefined)
+    return `Only weak matches. The best one lacks: ${toSingleLine(missingWords.join(', '), 40)}`;
+  return describeCorrections(hits) || undefined;
+}
+
+/** A row has room for one excerpt: the passage that matches, or else the decision. */
+const getExcerpt = (hit: Hit<EntryView>, position: number): string =>
+  (describeHit(hit, position).at(-1) ?? '').replace(/^Decision(?: Outcome)? › |^Chosen option: /i, '');
+
+function toEntryItem(project: Project, hit: Hit<EntryView>, position: number): HitItem {
+  const { entry, via } = hit;
+  const { kind, origin = project.origin, date } = entry;
+  const labels = listLabels(entry, getWarnings(entry));
+  // The label says enough about an archived project, so its entries keep their excerpts.
+  const warnings = getWarnings({ ...entry, archived: undefined });
+  if (via === 'meaning') labels.unshift('related');
+  const excerpts = warnings.length === 0 ? [getExcerpt(hit, position)] : warnings.map(formatWarning);
+  const day = date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
+  const label = entry.label && getShortName(entry, project.origin);
+  const uri = entryUri(project.id, { ...entry, origin });
+  return {
+    uri,
+    hit,
+    show: (preserveFocus) => showEntry(uri, preserveFocus),
+    label: toQuickPickText(formatLabeledTitle({ ...entry, label })),
+    description: labels.join(' · '),
+    detail: withoutIcons(
+      [...(label === undefined ? [origin, day] : []), ...excerpts].filter((text) => text !== '').join(' · '),
+    ),
+    iconPath: new vscode.ThemeIcon(warnings.length === 0 ? getKindInfo(kind).icon : 'warning'),
+    // Without `alwaysShow`, VS Code hides items that don't contain the typed text.
+    alwaysShow: true,
+  };
+}
+
+/** A longer title would push the word "guide" out of its row. */
+const MAX_GUIDE_TITLE_LENGTH = 60;
+
+function toGuideItem(project: Project, hit: Hit<GuideView>, position: number): HitItem {
+  const { entry: guide } = hit;
+  const { file } = guide;
+  const { passage, line } = findGuidePassage(hit, position);
+  const uri = file === undefined ? guideUri(project.id, guide, line) : vscode.Uri.file(file);
+  return {
+    uri,
+    hit,
+    show: (preserveFocus) =>
+      file === undefined ? showGuide(uri, preserveFocus) : showLocalEntry({ file, line }, preserveFocus),
+    label: withoutIcons(toSingleLine(guide.title, MAX_GUIDE_TITLE_LENGTH)),
+    description: withoutIcons(escapeLine(`guide · ${guide.project} · ${guide.path}:${line}`)),
+    detail: withoutIcons(passage),
+    iconPath: new vscode.ThemeIcon('file-text'),
+    alwaysShow: true,
+  };
+}
+
+export const toHitItem = ({ project, hit }: ProjectHit, position: number): HitItem =>
+  isGuideHit(hit) ? toGuideItem(project, hit, position) : toEntryItem(project, hit, position);
+
+export const toActionItem = (label: string, detail: string, icon: string, show: () => Promise<void>): HitItem => ({
+  label,
+  detail,
+  iconPath: new vscode.ThemeIcon(icon),
+  alwaysShow: true,
+  show,
+});
