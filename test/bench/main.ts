@@ -20,6 +20,7 @@ import { promptsGroup } from './groups/prompts';
 import { publishGroup } from './groups/publish';
 import { recallGroup } from './groups/recall';
 import { recordsGroup } from './groups/records';
+import { checkoutGuidesGroup } from './groups/checkout-guides';
 import { recoveryGroup } from './groups/recovery';
 import { replayGroup } from './groups/replay';
 import { searchGroup } from './groups/search';
@@ -42,6 +43,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   editor: editorGroup,
   search: searchGroup,
   records: recordsGroup,
+  'checkout-guides': checkoutGuidesGroup,
   recall: recallGroup,
   semantic: semanticGroup,
   prompts: promptsGroup,
