@@ -1,6 +1,6 @@
 /**
- * Checks the shape of parsed JSON, for the few files that every search reads. Everything else uses zod, which is slow to
- * load.
+ * Checks the shape of parsed JSON, for the few files and responses that every search reads. Everything else uses zod,
+ * which is slow to load.
  */
 
 type Guard<T> = (value: unknown) => value is T;

@@ -1,4 +1,5 @@
 /** The requests for mirrored guides (docs/reference/protocol/wire.md#guides). Every search loads this, so it has no schemas. */
+import { arrayOf, isString, objectOf } from '../base/shape';
 import { isProjectName } from '../entry/entry';
 
 export const GUIDE_SEARCH_PATH = '/v1/guides/search';
@@ -54,41 +55,32 @@ export interface GuideReadResponse extends GuideCoverage {
   readonly guide: WireGuide | null;
 }
 
-type Test = (value: unknown) => boolean;
-
-const isText: Test = (value) => typeof value === 'string';
-const isProject: Test = (value) => typeof value === 'string' && isProjectName(value);
-const isCount: Test = (value) => Number.isSafeInteger(value) && Number(value) >= 0;
-const listOf =
-  (test: Test): Test =>
-  (value) =>
-    Array.isArray(value) && value.every(test);
-const hasFields = (value: unknown, tests: Readonly<Record<string, Test>>): boolean =>
-  Object.entries(tests).every(([name, test]) => test((value as Record<string, unknown> | null | undefined)?.[name]));
+const isProject = (value: unknown): value is string => isString(value) && isProjectName(value);
+const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && Number(value) >= 0;
+const isPair = (value: unknown): value is readonly [number, number] =>
+  Array.isArray(value) && value.length === 2 && value.every(Number.isSafeInteger);
 
 const GUIDE_FIELDS = {
   project: isProject,
-  path: isText,
-  title: isText,
-  document: isText,
-  line_map: listOf((pair) => Array.isArray(pair) && pair.length === 2 && pair.every(Number.isSafeInteger)),
+  path: isString,
+  title: isString,
+  document: isString,
+  line_map: arrayOf(isPair),
 };
 
-export const isGuideSearchResponse = (value: unknown): value is GuideSearchResponse =>
-  hasFields(value, {
-    unsearched: listOf(isProject),
-    terms: listOf(isText),
-    guides: listOf((guide) => hasFields(guide, { ...GUIDE_FIELDS, counts: listOf(isCount) })),
-    frequencies: listOf(isCount),
-    total: isCount,
-    length: isCount,
-  });
+export const isGuideSearchResponse = objectOf<GuideSearchResponse>({
+  unsearched: arrayOf(isProject),
+  terms: arrayOf(isString),
+  guides: arrayOf(objectOf({ ...GUIDE_FIELDS, counts: arrayOf(isCount) })),
+  frequencies: arrayOf(isCount),
+  total: isCount,
+  length: isCount,
+});
 
-export const isGuideReadResponse = (value: unknown): value is GuideReadResponse =>
-  hasFields(value, {
-    unsearched: listOf(isProject),
-    guide: (guide) => guide === null || hasFields(guide, GUIDE_FIELDS),
-  });
+export const isGuideReadResponse = objectOf<GuideReadResponse>({
+  unsearched: arrayOf(isProject),
+  guide: (value): value is WireGuide | null => value === null || objectOf<WireGuide>(GUIDE_FIELDS)(value),
+});
 
 const MAX_NAMED_PROJECTS = 5;
 
