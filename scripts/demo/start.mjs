@@ -1,5 +1,6 @@
 // `npm start`: a tour of the main features. One project shares a decision, which appears in another project's feed, and
-// then a rule, which `ctx check` applies there. A third is mirrored, so its ADR arrives when it is merged.
+// then a rule, which `ctx check` applies there. A third is mirrored, so its ADR arrives when it is merged, and
+// one of its guides answers a question.
 // `npm start -- --keep` leaves everything running.
 import { execFileSync, spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -124,6 +125,14 @@ A timeout made us charge a customer twice.
 
 Every retry of a payment sends the key of its first attempt.
 `;
+const GUIDE = `# Background jobs
+
+Workers run from one queue.
+
+## Failures
+
+A failed job runs again five times, and then goes to the dead queue.
+`;
 const QUERY = 'how do we store timestamps';
 
 /** Mirrors a repository that has never seen ctx, and merges an ADR into it. */
@@ -151,9 +160,16 @@ async function showMerge(reader) {
   fs.mkdirSync(dir);
   git('init', '--initial-branch=main');
   commit('README.md', '# Payments\n');
+  commit('docs/jobs.md', GUIDE);
 
-  printStep('Mirror a third repository, "payments". It has no .context, and its team doesn\'t use ctx.');
-  await runAndPrint(['hub', 'mirror', 'payments', '--yes'], tourDir);
+  printStep('Ask a question in a third repository, "payments". It has no .context, but a guide has the answer.');
+  await runAndPrint(['search', 'what happens to a failed job'], dir);
+
+  printStep('Mirror "payments" with its guides. Its team doesn\'t have to use ctx.');
+  await runAndPrint(['hub', 'mirror', 'payments', '--guides', '--yes'], tourDir);
+
+  printStep('Now "billing" finds that guide too, without a clone.');
+  await runAndPrint(['search', 'has anyone set up a dead queue'], reader);
 
   printStep('Its team merges an ADR, which reaches "billing". The hub checks once a minute, and --now skips the wait.');
   git('switch', '--create', 'retries');
