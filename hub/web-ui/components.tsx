@@ -14,6 +14,7 @@ const ICONS = {
   convention: 'M8 3.8C6.5 2.8 4 2.6 1.5 3v9.6c2.5-.4 5-.2 6.5.8 1.5-1 4-1.2 6.5-.8V3C12 2.6 9.5 2.8 8 3.8Zm0 0v9.6',
   task: 'm1.5 3.8 1 1 2-2M1.5 8.8l1 1 2-2M7 4h7.5M7 8.5h7.5M7 13h7.5M2 13h1.5',
   rule: SHIELD,
+  guide: 'M3 1.5h6.5L13 5v9.5H3ZM9.5 1.5V5H13M5.5 8.5h5M5.5 11.3h5',
   entries: 'M2 3.5h12M2 8h12M2 12.5h8',
   overview: 'M2 13.5V9M6 13.5V5M10 13.5v-6M14 13.5v-11',
   projects: 'M2.5 2.5h4.5v4.5H2.5ZM9 2.5h4.5v4.5H9ZM2.5 9h4.5v4.5H2.5ZM9 9h4.5v4.5H9Z',

@@ -12,15 +12,18 @@ import {
   type LinkedHub,
 } from '../../core/protocol/entry-link';
 import { listCredits } from '../../core/entry/stage-notes';
-import { formatAuthor } from '../../core/entry/untrusted-text';
+import { shellCommand } from '../../core/base/shell-quote';
+import { escapeLine, formatAuthor } from '../../core/entry/untrusted-text';
 import { OperatorActions } from './dialogs';
 import { EntryBody } from './entry-body';
 import { FacetMenu } from './facets';
+import { GuideArticle, GuideResult } from './guides';
 import { History } from './history';
 import {
   EntryBrief,
   getWrittenTime,
   omitInventedTime,
+  formatCount,
   formatEntryCount,
   Icon,
   Link,
@@ -104,7 +107,8 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
 function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element {
   const { q, ...otherFilters } = state.filters.value;
   const isFiltered = Object.values(otherFilters).some((value) => value !== undefined);
-  return totalCount === 0 ? (
+  const { notice, guides, guide_notice: guideNotice } = state.entryList.value ?? {};
+  return totalCount === 0 && (guides ?? guideNotice) === undefined ? (
     <div class="nothing">
       <h2>No shared entries yet</h2>
       <p>To share one, run this in a project folder:</p>
@@ -113,7 +117,7 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
   ) : (
     <div class="nothing">
       <p>{q === '' ? 'No entries match the filter.' : 'No results. Try other keywords, such as a technology name.'}</p>
-      {state.entryList.value?.notice === undefined ? null : <p>{state.entryList.value.notice}</p>}
+      {[notice, guideNotice].map((text) => text && <p key={text}>{text}</p>)}
       {isFiltered ? <Link href={`/?${new URLSearchParams({ q }).toString()}`}>Clear filters</Link> : null}
     </div>
   );
@@ -123,14 +127,24 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
 function Results(): JSX.Element {
   const list = state.entryList.value;
   if (!list) return <></>;
-  const { total, rows, incomplete, all } = list;
-  if (total === 0 && !incomplete) return <EmptyState all={all} />;
+  const { total, rows, guides = [], incomplete, all } = list;
+  if (total + guides.length === 0 && !incomplete) return <EmptyState all={all} />;
   const isSearch = state.filters.value.q !== '';
   const newCount = rows.filter(state.isNew).length;
-  const hasMore = rows.length < total;
-  const correctionNote = [list.weak_notice, describeCorrections(rows)].join(' ').trim();
+  const counts = state.countRows(list);
+  const hasMore = counts.loaded < counts.total;
+  const correctionNote = [list.weak_notice, describeCorrections(state.results.value), list.guide_notice]
+    .join(' ')
+    .trim();
   const isLoading = state.isListLoading.value;
-  const resultCount = total < MAX_SEARCH_RESULTS ? `${formatEntryCount(total)}, most relevant first` : 'Most relevant';
+  const guideCount = formatCount(guides.length, 'guide');
+  const found =
+    guides.length === 0
+      ? formatEntryCount(total)
+      : total === 0
+        ? guideCount
+        : `${formatEntryCount(total)} and ${guideCount}`;
+  const resultCount = total < MAX_SEARCH_RESULTS ? `${found}, most relevant first` : 'Most relevant';
   const notice = incomplete ? '. The hub is still indexing…' : list.notice === undefined ? '' : `. ${list.notice}`;
   const listSummary = isSearch ? (
     <>
@@ -153,9 +167,13 @@ function Results(): JSX.Element {
           </p>
         )}
         <ul aria-busy={isLoading}>
-          {rows.map((row) => (
-            <Row key={row.sequence} row={row} isSearch={isSearch} />
-          ))}
+          {state.results.value.map((row) =>
+            'sequence' in row ? (
+              <Row key={row.sequence} row={row} isSearch={isSearch} />
+            ) : (
+              <GuideResult key={state.guidePage(row)} row={row} />
+            ),
+          )}
         </ul>
       </section>
       {hasMore ? (
@@ -234,6 +252,11 @@ export function copyLink(): void {
   const entry = state.selectedEntry.peek();
   if (entry)
     void copy('link', formatEntryLink(getLinkedHub(), entry.number ?? entry.sequence, entry.title, entry.first_id));
+  const guide = state.guideResponse.peek()?.guide;
+  if (!guide) return;
+  const { webAddress } = getLinkedHub();
+  const command = shellCommand`ctx show ${escapeLine(`${guide.project}/${guide.path}`)}`;
+  void copy('link', webAddress === undefined ? command : webAddress + state.guidePage(guide));
 }
 
 /** Returns the status, unless it is too long for a label, and is among the fields. */
@@ -370,6 +393,20 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   );
 }
 
+const CopyLinkButton = (): JSX.Element => (
+  <button type="button" onClick={copyLink} aria-keyshortcuts="c">
+    <Icon name="link" />
+    <span>{copiedButtonId.value === 'link' ? 'Copied' : 'Copy link'}</span>
+  </button>
+);
+
+const BackLink = (): JSX.Element => (
+  <Link href={state.listHref()} class="back">
+    <Icon name="back" />
+    <span class="unseen">Back to the list</span>
+  </Link>
+);
+
 function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   return (
     <>
@@ -377,10 +414,7 @@ function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         <Icon name={entry.kind} />
         {entry.label ?? `${getKindInfo(entry.kind).name} #${entry.number ?? entry.sequence}`}
       </span>
-      <button type="button" onClick={copyLink} aria-keyshortcuts="c">
-        <Icon name="link" />
-        <span>{copiedButtonId.value === 'link' ? 'Copied' : 'Copy link'}</span>
-      </button>
+      <CopyLinkButton />
       <button type="button" onClick={() => void copy('markdown', toMarkdown(entry))}>
         <Icon name="copy" />
         <span>{copiedButtonId.value === 'markdown' ? 'Copied' : 'Markdown'}</span>
@@ -401,10 +435,7 @@ function EntryPane(): JSX.Element {
   return (
     <section class="entry" aria-label="Entry" ref={pane}>
       <header>
-        <Link href={state.listHref()} class="back">
-          <Icon name="back" />
-          <span class="unseen">Back to the list</span>
-        </Link>
+        <BackLink />
         {entry === null ? null : <Actions entry={entry} />}
       </header>
       {entry === null ? (
@@ -420,9 +451,32 @@ function EntryPane(): JSX.Element {
   );
 }
 
+function GuidePane(): JSX.Element {
+  const response = state.guideResponse.value;
+  if (!response) return <section class="entry" aria-label="Guide" />;
+  const { guide } = response;
+  const problem =
+    guide === null
+      ? 'This guide doesn’t exist, or you don’t have access to it.'
+      : 'The hub can’t show this guide now. It may be on another node, or not be indexed yet.';
+  return (
+    <section class="entry" aria-label="Guide">
+      <header>
+        <BackLink />
+        <span class="kind">
+          <Icon name="guide" />
+          Guide
+        </span>
+        {guide ? <CopyLinkButton /> : null}
+      </header>
+      {guide ? <GuideArticle guide={guide} /> : <p class="nothing">{problem}</p>}
+    </section>
+  );
+}
+
 export const EntriesScreen = (): JSX.Element => (
   <main class="reading">
     <List />
-    <EntryPane />
+    {state.openGuidePage.value === undefined ? <EntryPane /> : <GuidePane key={state.openGuidePage.value} />}
   </main>
 );

@@ -7,14 +7,16 @@ import type { EntryDetail, EntryField } from '../../core/protocol/web-api';
 import { TitleLink } from './components';
 import type * as EntryText from './entry-text';
 import { RuleFields } from './rule-page';
+import { entryPage } from './state';
+import type { PageText } from './text-links';
 
 const textModule = signal<typeof EntryText | undefined>(undefined);
 
 const MAX_COLLAPSED_LENGTH = 64 * 1024;
 
-function MarkdownText({
+export function MarkdownText({
   text,
-  entry,
+  source,
   isRecord = false,
 }: EntryText.TextProps & { readonly isRecord?: boolean }): JSX.Element {
   const isExpanded = useSignal(false);
@@ -22,10 +24,11 @@ function MarkdownText({
   useEffect(() => {
     if (textModule.peek() === undefined) void import('./entry-text').then((loaded) => (textModule.value = loaded));
   }, []);
-  const visibleText = isExpanded.value ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
+  const visibleText =
+    isExpanded.value || (source.passageOffset ?? 0) > MAX_COLLAPSED_LENGTH ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
   return (
     <div class={isRecord ? 'text record' : 'text'}>
-      {View === undefined ? <p>{visibleText}</p> : <View text={visibleText} entry={entry} />}
+      {View === undefined ? <p>{visibleText}</p> : <View text={visibleText} source={source} />}
       {visibleText.length < text.length ? (
         <button type="button" onClick={() => (isExpanded.value = true)}>
           Show all ({Math.ceil(text.length / 1024)} KiB)
@@ -37,13 +40,13 @@ function MarkdownText({
 
 const FieldValue = ({
   field: { text, parts },
-  entry,
+  source,
 }: {
   readonly field: EntryField;
-  readonly entry: EntryDetail;
+  readonly source: PageText;
 }): JSX.Element =>
   parts === undefined ? (
-    <MarkdownText text={text} entry={entry} />
+    <MarkdownText text={text} source={source} />
   ) : (
     <div class="text">
       <p>{parts.map((part, index) => (typeof part === 'string' ? part : <TitleLink key={index} entry={part} />))}</p>
@@ -64,21 +67,22 @@ function listFields({ fields, warnings }: EntryDetail): readonly EntryField[] {
 
 export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { rule } = entry;
+  const source = { ...entry, page: entryPage(entry.sequence) };
   const fields = listFields(entry);
   // Only a record has authors. Its first field is its document.
   const isRecord = entry.authors !== undefined;
   return (
     <>
       {rule === undefined ? null : (
-        <RuleFields entry={entry} rule={rule} renderMarkdown={(text) => <MarkdownText text={text} entry={entry} />} />
+        <RuleFields entry={entry} rule={rule} renderMarkdown={(text) => <MarkdownText text={text} source={source} />} />
       )}
       {rule !== undefined || fields.length === 0 ? null : (
         <div class="fields">
-          {isRecord ? <MarkdownText text={omitImageData(fields[0]?.text ?? '')} entry={entry} isRecord /> : null}
+          {isRecord ? <MarkdownText text={omitImageData(fields[0]?.text ?? '')} source={source} isRecord /> : null}
           {fields.slice(isRecord ? 1 : 0).map((field, index) => (
             <section key={index} class={field.name === '' ? 'unnamed' : undefined}>
               {field.name === '' ? <h2 class="unseen">Text</h2> : <h2>{field.name}</h2>}
-              <FieldValue field={field} entry={entry} />
+              <FieldValue field={field} source={source} />
             </section>
           ))}
         </div>
@@ -87,7 +91,7 @@ export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Eleme
         <div class="fields">
           <section>
             <h2>Proposed text</h2>
-            <MarkdownText text={entry.proposed_text} entry={entry} />
+            <MarkdownText text={entry.proposed_text} source={source} />
           </section>
         </div>
       )}

@@ -8,16 +8,15 @@ import { omitImageData } from '../../core/entry/embedded-images';
 import { listFrontMatterRows } from '../../core/entry/front-matter-rows';
 import { toAnchorId } from '../../core/entry/page-anchors';
 import { lexPage, toVerbatim } from '../../core/entry/page-tokens';
-import type { EntryDetail } from '../../core/protocol/web-api';
 import { renderTokens, type Scope } from './markdown';
 import { SectionLink, useSectionScrolling } from './text-anchors';
-import { createTextLinks } from './text-links';
+import { createTextLinks, type PageText } from './text-links';
 import { type Heading, TextStructure } from './text-structure';
 
 export interface TextProps {
   /** The part of the field that is shown, which is all of it unless it is very long. */
   readonly text: string;
-  readonly entry: EntryDetail;
+  readonly source: PageText;
 }
 
 const DEFINITION = /^ {0,3}\[[^[\]\n]+\]:\s*\S.*/gm;
@@ -33,15 +32,15 @@ const listDefinitions = (texts: readonly string[]): string =>
     .slice(0, MAX_DEFINITIONS)
     .join('\n\n');
 
-const createScope = (entry: EntryDetail, tokens: Token[], isRecord: boolean): Scope => ({
+const createScope = (source: PageText, tokens: Token[], isRecord: boolean): Scope => ({
   depth: 0,
   isInLink: false,
-  links: createTextLinks(entry, isRecord),
+  links: createTextLinks(source, isRecord),
   structure: new TextStructure(tokens),
 });
 
 /** Reads one field. Its links may be defined in another, usually the last. */
-function lexField(text: string, { fields }: EntryDetail): Token[] {
+function lexField(text: string, { fields }: PageText): Token[] {
   const lexer = new BoundedLexer();
   const tokens = lexer.blockTokens(text, []);
   // This also reads the inline text of the blocks above.
@@ -49,12 +48,12 @@ function lexField(text: string, { fields }: EntryDetail): Token[] {
   return tokens;
 }
 
-export function FieldText({ text, entry }: TextProps): JSX.Element {
+export function FieldText({ text, source }: TextProps): JSX.Element {
   try {
-    return renderTokens(lexField(text, entry), createScope(entry, [], false));
+    return renderTokens(lexField(text, source), createScope(source, [], false));
   } catch {
     // The lexer throws on some input, such as a thousand nested block quotes.
-    return renderTokens([toVerbatim(text, 'complex')], createScope(entry, [], false));
+    return renderTokens([toVerbatim(text, 'complex')], createScope(source, [], false));
   }
 }
 
@@ -85,7 +84,7 @@ function renderFootnotes(scope: Scope): JSX.Element | null {
         <li key={index} id={toAnchorId(`fn-${index + 1}`)}>
           {renderTokens(token.tokens ?? [], scope)}{' '}
           {isUsed ? (
-            <SectionLink sequence={scope.links.entry.sequence} section={`fnref-${index + 1}`} label="Back to the text">
+            <SectionLink page={scope.links.source.page} section={`fnref-${index + 1}`} label="Back to the text">
               ↩︎
             </SectionLink>
           ) : null}
@@ -96,7 +95,7 @@ function renderFootnotes(scope: Scope): JSX.Element | null {
 }
 
 /** Lists two levels of headings. A narrow pane shows only the first. */
-function renderOutline(headings: readonly Heading[], sequence: number): JSX.Element | null {
+function renderOutline(headings: readonly Heading[], page: string): JSX.Element | null {
   const isMain = (limit: number): boolean => headings.filter(({ level }) => level <= limit).length >= MIN_OUTLINE_ITEMS;
   const mainLevel = [0, 1].find(isMain);
   if (mainLevel === undefined) return null;
@@ -110,7 +109,7 @@ function renderOutline(headings: readonly Heading[], sequence: number): JSX.Elem
           .filter(({ level, text }) => level <= mainLevel + 1 && text.trim() !== '')
           .map(({ level, section, text }, index) => (
             <li key={index} class={level > mainLevel ? 'minor' : undefined}>
-              <SectionLink sequence={sequence} section={section}>
+              <SectionLink page={page} section={section}>
                 {text}
               </SectionLink>
             </li>
@@ -131,22 +130,36 @@ function MarkdownSource({ text }: { readonly text: string }): JSX.Element {
   );
 }
 
-export function RecordText({ text, entry }: TextProps): JSX.Element {
-  const { sequence, front_matter: frontMatter, fields } = entry;
+/** Adds a mark above the last block that starts before the offset. */
+function markPassage(tokens: readonly Token[], text: string, offset: number): Token[] {
+  let end = 0;
+  let markIndex = 0;
+  for (const [index, { type, raw }] of tokens.entries()) {
+    const start = type === 'space' ? -1 : text.indexOf(raw.trim(), end);
+    if (start >= offset) break;
+    if (start === -1) continue;
+    end = start + raw.trim().length;
+    markIndex = index;
+  }
+  return tokens.toSpliced(markIndex, 0, { type: 'passage', raw: '' });
+}
+
+export function RecordText({ text, source }: TextProps): JSX.Element {
+  const { page, front_matter: frontMatter, fields, passageOffset } = source;
   const wholeText = fields[0]?.text ?? '';
   const tokens = useMemo(() => {
     const body = text.split('\n').slice(frontMatter?.split('\n').length ?? 0);
     return lexPage(`${listDefinitions([omitImageData(wholeText).slice(text.length)])}\n\n${body.join('\n')}`);
   }, [text, wholeText, frontMatter]);
-  useSectionScrolling(sequence);
-  const scope = createScope(entry, tokens, true);
-  const content = renderTokens(tokens, scope);
+  useSectionScrolling(page, passageOffset);
+  const scope = createScope(source, tokens, true);
+  const content = renderTokens(passageOffset === undefined ? tokens : markPassage(tokens, text, passageOffset), scope);
   return (
     <>
       {frontMatter === undefined
         ? null
-        : renderFrontMatter(frontMatter.slice(0, text.length), createScope(entry, [], true))}
-      {text.length < MIN_OUTLINED_LENGTH ? null : renderOutline(scope.structure.headings, sequence)}
+        : renderFrontMatter(frontMatter.slice(0, text.length), createScope(source, [], true))}
+      {text.length < MIN_OUTLINED_LENGTH ? null : renderOutline(scope.structure.headings, page)}
       {content}
       {renderFootnotes(scope)}
       <MarkdownSource text={wholeText} />

@@ -1,7 +1,7 @@
 /** The type and project filters. They appear beside the entry list on large screens and above it on small screens. */
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
+import { getKindInfo } from '../../core/entry/entry-kind';
 import { Icon, Link, formatNumber } from './components';
 import * as state from './state';
 
@@ -21,7 +21,13 @@ export function Facets(): JSX.Element {
     if (value === activeFilters[key]) return state.listHref({ [key]: undefined });
     return key === 'project' && isBrowsing ? state.projectHref(value) : state.listHref({ [key]: value });
   };
-  const renderFacet = (key: Facet, value: string, count: number, name: string, icon?: EntryKind): JSX.Element => (
+  const renderFacet = (
+    key: Facet,
+    value: string,
+    count: number,
+    name: string,
+    icon?: state.ResultKind,
+  ): JSX.Element => (
     <li key={value}>
       <Link href={getHref(key, value)} current={value === activeFilters[key]}>
         {icon && <Icon name={icon} />}
@@ -33,7 +39,10 @@ export function Facets(): JSX.Element {
   return (
     <div class="facets">
       <h2>Type</h2>
-      <ul>{list.kinds.map(([kind, count]) => renderFacet('type', kind, count, getKindInfo(kind).plural, kind))}</ul>
+      <ul>
+        {list.kinds.map(([kind, count]) => renderFacet('type', kind, count, getKindInfo(kind).plural, kind))}
+        {(list.guide_total ?? 0) > 0 && renderFacet('type', 'guide', list.guide_total ?? 0, 'Guides', 'guide')}
+      </ul>
       <h2>Project</h2>
       <ul>
         {visibleProjects.map(([project, count]) => renderFacet('project', project, count, project))}
@@ -52,7 +61,7 @@ export function Facets(): JSX.Element {
 /** The filter menu for small screens, which closes when the user selects a filter. */
 export function FacetMenu(): JSX.Element {
   const { type, project } = state.filters.value;
-  const filterSummary = `${type === undefined ? 'All types' : getKindInfo(type).plural}, ${project ?? 'all projects'}`;
+  const filterSummary = `${type === undefined ? 'All types' : type === 'guide' ? 'Guides' : getKindInfo(type).plural}, ${project ?? 'all projects'}`;
   return (
     <details class="menu" key={filterSummary}>
       <summary>{filterSummary}</summary>

@@ -135,20 +135,23 @@ function moveSelection(offset: number): void {
 }
 
 function selectRow(offset: number): void {
-  const rows = state.entryList.peek()?.rows ?? [];
-  const index = rows.findIndex(({ sequence }) => sequence === state.selectedEntry.peek()?.sequence);
+  const rows = state.results.peek();
+  const index = rows.findIndex(state.isSelected);
   const nextRow = rows[Math.max(0, index + offset)];
   if (nextRow === undefined) return;
-  state.navigate(state.entryHref(nextRow.sequence), true);
+  state.navigate(state.resultHref(nextRow), true);
   if (index + offset > rows.length - 5) void state.loadMore();
   requestAnimationFrame(() => document.querySelector('.row[aria-current]')?.scrollIntoView({ block: 'nearest' }));
 }
 
-const focusOn = (selector: string): void => document.querySelector<HTMLElement>(selector)?.focus();
+const focusOn = (selector: string): void =>
+  document.querySelector<HTMLElement>(selector)?.focus({ preventScroll: state.guideLine.peek() > 0 });
 
 function openSelectedEntry(): void {
   const entry = state.selectedEntry.peek();
+  const row = state.results.peek().find(state.isSelected);
   if (entry) state.navigate(state.entryHref(entry.sequence));
+  else if (row) state.navigate(state.resultHref(row));
   requestAnimationFrame(() => focusOn('#title'));
 }
 
@@ -190,7 +193,7 @@ addEventListener('keydown', (event) => {
     else requestAnimationFrame(() => focusOn('#title'));
   } else if (key === 'Escape') {
     if (!inField) {
-      if (state.selectedSequence.peek() > 0) state.navigate(state.listHref());
+      if (state.isPageOpen.peek()) state.navigate(state.listHref());
       requestAnimationFrame(() => focusOn('#search'));
     } else if (target.value === '' || state.screen.peek() !== 'entries') target.blur();
     else state.navigate(state.listHref({ q: '' }), true);
@@ -220,8 +223,9 @@ const invitation = isInvitationTo(hubNames, linkCode.peek()) ? linkCode.peek() :
 function Page(): JSX.Element {
   const currentScreen = SCREENS.find(({ screen }) => screen === state.screen.value);
   const project = state.openProject.value;
+  const openPage = state.selectedEntry.value ?? state.guideResponse.value?.guide;
   useEffect(() => {
-    const title = currentScreen?.screen === 'entries' ? state.selectedEntry.value?.title : project;
+    const title = currentScreen?.screen === 'entries' ? openPage?.title : project;
     document.title = `${title ?? currentScreen?.name ?? 'Sign in'} · ctx Hub`;
   });
   if (invitation !== undefined) return <InvitationScreen line={invitation} />;
@@ -229,7 +233,7 @@ function Page(): JSX.Element {
   if (state.isForbidden.value) return <AwaitingApproval />;
   const { View } = currentScreen ?? SCREENS[0];
   return (
-    <div class={state.selectedSequence.value > 0 ? 'frame open' : 'frame'}>
+    <div class={state.isPageOpen.value ? 'frame open' : 'frame'}>
       <Sidebar />
       {project === undefined ? <View /> : <ProjectHomeScreen key={project} project={project} />}
       {state.dialog.value}

@@ -185,7 +185,7 @@ function renderFootnoteUse({ label, raw }: FootnoteToken, { structure, links, is
       {isInLink ? (
         number
       ) : (
-        <SectionLink sequence={links.entry.sequence} section={`fn-${number}`} id={id} label={`Footnote ${number}`}>
+        <SectionLink page={links.source.page} section={`fn-${number}`} id={id} label={`Footnote ${number}`}>
           {number}
         </SectionLink>
       )}
@@ -237,6 +237,8 @@ function renderToken(token: Token, outerScope: Scope): ComponentChildren {
           <pre class="verbatim">{token.raw.trim()}</pre>
         </>
       );
+    case 'passage':
+      return <span id="passage" />;
     case 'br':
       return <br />;
     case 'hr':

@@ -6,8 +6,9 @@ import { ENTRY_KINDS, getKindInfo } from '../../core/entry/entry-kind';
 import { describeMirrorState } from '../../core/entry/mirror-notes';
 import type { Stage } from '../../core/entry/stage';
 import type { IndexRow, ProjectHome } from '../../core/protocol/web-api';
-import { formatEntryCount, formatNumber, Icon, Link } from './components';
+import { formatCount, formatEntryCount, formatNumber, Icon, Link } from './components';
 import { EntryIndex, getStageName, STAGE_NAMES } from './entry-index';
+import { GuideFolders } from './guides';
 import * as state from './state';
 
 interface HomeProps {
@@ -98,7 +99,7 @@ function Sections({ project, home }: HomeProps): JSX.Element {
     void (lastOpenedHref = (target as Element).closest('a')?.getAttribute('href') ?? undefined);
   return (
     <div onClickCapture={remember}>
-      {rows.length === 0 ? <p class="summary">No entries match the filter.</p> : null}
+      {rows.length === 0 && stage !== undefined ? <p class="summary">No entries match the filter.</p> : null}
       <EntryIndex title="Open proposals" class="proposals" rows={rows.filter(isOpen)} getHref={getHref} />
       {listSections(
         rows.filter((row) => !isOpen(row)),
@@ -106,6 +107,7 @@ function Sections({ project, home }: HomeProps): JSX.Element {
       ).map(([title, sectionRows]) => (
         <EntryIndex key={title} title={title} rows={sectionRows} getHref={getHref} isArchived={isArchived} />
       ))}
+      {stage === undefined ? <GuideFolders guides={home.guides ?? []} /> : null}
     </div>
   );
 }
@@ -113,7 +115,7 @@ function Sections({ project, home }: HomeProps): JSX.Element {
 export function ProjectHomeScreen({ project }: { readonly project: string }): JSX.Element {
   const home = state.projectHome.value;
   if (home === undefined) return <main class="wide-screen" />;
-  if (home === null || home.rows.length === 0)
+  if (home === null || (home.rows.length === 0 && (home.guides ?? home.guide_notice) === undefined))
     return (
       <main class="wide-screen">
         <h1>{project}</h1>
@@ -123,22 +125,24 @@ export function ProjectHomeScreen({ project }: { readonly project: string }): JS
         </p>
       </main>
     );
-  const { rows, omitted, mirror, incomplete } = home;
+  const { rows, omitted, mirror, incomplete, guides, guide_notice: guideNotice } = home;
   return (
     <main class="wide-screen home">
       <h1>{project}</h1>
       <p class="summary">
         {formatEntryCount(rows.length + omitted)}
+        {guides && ` and ${formatCount(guides.length, 'guide')}`}
         {mirror && <span class={mirror.stale ? 'stale' : ''}>, {describeMirrorState(mirror)}</span>} ·{' '}
         <Link href={`/?project=${project}`}>Recent activity</Link>
       </p>
       {mirror?.archived && <p class="notice">This project is archived, so its entries may no longer apply.</p>}
       {incomplete ? <p class="notice">The hub is still indexing, so some entries are missing.</p> : null}
+      {guideNotice === undefined ? null : <p class="notice">{guideNotice}</p>}
       {omitted === 0 ? null : (
         <p class="notice">This index leaves out {formatNumber(omitted)} older entries. Search to find them.</p>
       )}
       <div class="tools">
-        <StageFilter project={project} home={home} />
+        {rows.length === 0 ? null : <StageFilter project={project} home={home} />}
         <ProjectSearch project={project} />
       </div>
       <Sections project={project} home={home} />

@@ -45,7 +45,7 @@ function summarizeActivity(rows: readonly ProjectRow[]): string {
 }
 
 const Row = ({
-  row: { project, weeks, total, kinds, people, last_received_at, mirror },
+  row: { project, weeks, total, kinds, guides, people, last_received_at, mirror },
 }: {
   readonly row: ProjectRow;
 }): JSX.Element => (
@@ -61,6 +61,7 @@ const Row = ({
     <td class="kinds">
       {kinds
         .map(([kind, count]) => formatCount(count, getKindInfo(kind).name, getKindInfo(kind).plural).toLowerCase())
+        .concat(guides === undefined ? [] : formatCount(guides, 'guide'))
         .join(', ')}
     </td>
     <td class="people">{people.join(', ')}</td>

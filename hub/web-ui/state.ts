@@ -36,12 +36,16 @@ export const projectHref = (project: string, stage?: Stage): string =>
   `/projects/${project}${toQueryString({ stage })}`;
 
 /** To a user, a rule is a type like any other, so `type` in the page's URL is the API's `kind`. */
-type Filters = Omit<page.WebQuery, 'after' | 'type' | 'kind'> & { readonly type?: EntryKind | undefined };
+type Filters = Omit<page.WebQuery, 'after' | 'type' | 'kind' | 'guides'> & { readonly type?: ResultKind | undefined };
+export type ResultKind = EntryKind | 'guide';
 
 export const filters = computed<Filters>(() => {
   const params = currentUrl.value.searchParams;
   const [project, from, to] = ['project', 'from', 'to'].map((name) => params.get(name) ?? undefined);
-  return { q: params.get('q') ?? '', type: ENTRY_KINDS.find((type) => type === params.get('type')), project, from, to };
+  const q = params.get('q') ?? '';
+  // Only a search has guides.
+  const kinds: readonly ResultKind[] = q === '' ? ENTRY_KINDS : [...ENTRY_KINDS, 'guide'];
+  return { q, type: kinds.find((type) => type === params.get('type')), project, from, to };
 });
 
 function toQueryString(filter: Readonly<Record<string, string | undefined>>): string {
@@ -49,11 +53,19 @@ function toQueryString(filter: Readonly<Record<string, string | undefined>>): st
   return params.length === 0 ? '' : `?${new URLSearchParams(params as [string, string][]).toString()}`;
 }
 
-const toApiQuery = ({ type: kind, ...otherFilters }: Filters): string => toQueryString({ ...otherFilters, kind });
+const toApiQuery = ({ type: kind, ...otherFilters }: Filters): string =>
+  toQueryString({ ...otherFilters, ...(kind === 'guide' ? { guides: 'only' } : { kind }) });
 
 export const listHref = (changes: Partial<Filters> = {}): string =>
   `/${toQueryString({ ...filters.value, ...changes })}`;
-export const entryHref = (sequence: number): string => `/e/${sequence}${toQueryString(filters.value)}`;
+export const pageHref = (path: string, line?: number): string =>
+  path + toQueryString({ ...filters.value, line: line?.toString() });
+export const entryPage = (sequence: number): string => `/e/${sequence}`;
+export const entryHref = (sequence: number): string => pageHref(entryPage(sequence));
+export const guidePage = ({ project, path }: Pick<page.GuideLink, 'project' | 'path'>): string =>
+  `/g/${project}/${path.split('/').map(encodeURIComponent).join('/')}`;
+/** Whether the URL names an entry or a guide. */
+export const isPageOpen = computed(() => selectedSequence.value > 0 || currentUrl.value.pathname.startsWith('/g/'));
 
 /** The Rules screen's location: a source, a list or drill-down, and the list's filters. */
 type RulesView = Readonly<
@@ -98,8 +110,43 @@ const latestAdoption = responseFor<{ readonly query: string; readonly report: Ad
 export const adoptionReport = computed(() =>
   latestAdoption.value?.query === adoptionQuery.value ? latestAdoption.value.report : undefined,
 );
+
+type Result = page.EntryRow | page.GuideRow;
+
+/** The rows on screen, with the guides in their places. */
+export const results = computed(() => {
+  const rows: Result[] = [...(entryList.value?.rows ?? [])];
+  for (const guide of entryList.value?.guides ?? []) rows.splice(guide.position - 1, 0, guide);
+  return rows;
+});
+export const resultHref = (row: Result): string =>
+  'sequence' in row ? entryHref(row.sequence) : pageHref(guidePage(row), row.line);
+export const isSelected = (row: Result): boolean =>
+  'sequence' in row ? row.sequence === selectedEntry.value?.sequence : guidePage(row) === openGuidePage.value;
+
+const topGuide = computed(() => {
+  const [first] = screen.value !== 'entries' || isPageOpen.value ? [] : results.value;
+  return first === undefined || 'sequence' in first ? undefined : first;
+});
+/** The open guide: the one in the URL, or the top search result. */
+export const openGuidePage = computed(() =>
+  topGuide.value ? guidePage(topGuide.value) : /^\/g\/.+/.exec(currentUrl.value.pathname)?.[0],
+);
+/** The line of its file to show, or 0. */
+export const guideLine = computed(() => topGuide.value?.line ?? Number(currentUrl.value.searchParams.get('line')));
+const GUIDE_PATH = '/v1/guide';
+/** Only the latest guide is kept, because no message tells a tab that one has changed or was withdrawn. */
+const latestGuide = responseFor<{ readonly page: string; readonly guide: page.GuideDetail | null | undefined }>(
+  GUIDE_PATH,
+);
+/** Undefined while it loads. Its `guide` is null if there is none, and undefined if the request failed. */
+export const guideResponse = computed(() =>
+  latestGuide.value?.page === openGuidePage.value ? latestGuide.value : undefined,
+);
+
 /** The open entry: the one in the URL, or the top search result. */
 const requestedEntry = computed(() => {
+  if (openGuidePage.value !== undefined) return undefined;
   const sequence = selectedSequence.value || (entryList.value?.first?.sequence ?? 0);
   return responses.value.get(getEntryPath(sequence)) as page.EntryDetail | null | undefined;
 });
@@ -238,22 +285,43 @@ async function loadList(): Promise<void> {
   if (incomplete) setTimeout(() => signal.aborted || void loadList(), RETRY_MS);
 }
 
+async function loadGuide(): Promise<void> {
+  const requested = openGuidePage.peek();
+  if (requested === undefined) return storeResponse(GUIDE_PATH, undefined);
+  // The segments are already percent-encoded, unless the address was typed.
+  const [, , project = '', ...segments] = requested.replaceAll(/[&+]/g, encodeURIComponent).split('/');
+  const guide = await getJson<page.GuideDetail>(`${GUIDE_PATH}?project=${project}&path=${segments.join('/')}`);
+  if (requested === openGuidePage.peek() && currentUser.peek() !== null)
+    storeResponse(GUIDE_PATH, { page: requested, guide });
+}
+
+/** A list pages through its entries, unless it has only guides. */
+export function countRows({ rows, total, guides = [], guide_total = 0 }: page.EntryList): {
+  loaded: number;
+  total: number;
+} {
+  return filters.value.type === 'guide'
+    ? { loaded: guides.length, total: guide_total }
+    : { loaded: rows.length, total };
+}
+
 let isLoadingMore = false;
 
 export async function loadMore(): Promise<void> {
   const previousList = entryList.peek();
-  if (isLoadingMore || !previousList || previousList.rows.length >= previousList.total) return;
+  if (isLoadingMore || !previousList) return;
+  const { loaded, total } = countRows(previousList);
+  if (loaded >= total) return;
   isLoadingMore = true;
   const query = toApiQuery(filters.peek());
-  const nextPage = await getJson<page.EntryList>(
-    `${ENTRIES_PATH}${query}${query === '' ? '?' : '&'}after=${previousList.rows.length}`,
-  );
+  const nextPage = await getJson<page.EntryList>(`${ENTRIES_PATH}${query}${query === '' ? '?' : '&'}after=${loaded}`);
   isLoadingMore = false;
   // Discard the response if the list changed, because new entries may have shifted the offsets.
   if (!nextPage || entryList.peek() !== previousList) return;
   const loadedSequences = new Set(previousList.rows.map(({ sequence }) => sequence));
   const rows = [...previousList.rows, ...nextPage.rows.filter(({ sequence }) => !loadedSequences.has(sequence))];
-  storeResponse(ENTRIES_PATH, { ...previousList, total: nextPage.total, rows });
+  const guides = [...(previousList.guides ?? []), ...(nextPage.guides ?? [])];
+  storeResponse(ENTRIES_PATH, { ...previousList, total: nextPage.total, rows, guides });
 }
 
 async function loadAdoption(): Promise<void> {
@@ -287,6 +355,7 @@ export async function startApp(): Promise<void> {
   selectedSequence.subscribe((sequence) => {
     if (sequence > 0 && !responses.peek().has(getEntryPath(sequence))) void loadResource(getEntryPath(sequence));
   });
+  openGuidePage.subscribe(() => void loadGuide());
   selectedEntry.subscribe((entry) => {
     if (entry && currentUrl.peek().searchParams.has(LATEST_PARAM))
       navigate(entryHref((entry.replaced_by ?? entry).sequence), true);
@@ -384,6 +453,7 @@ function receive({ kind, head, entries = [] }: ServerMessage): void {
       path.startsWith(getEntryPath('')) || path.startsWith(getProjectPath());
     responses.value = new Map([...responses.value].filter(([path]) => isOpen(path) || !mayBeStale(path)));
     if (selectedSequence.peek() > 0) void loadResource(getEntryPath(selectedSequence.peek()));
+    void loadGuide();
     listedQuery = undefined;
     if (screen.peek() !== 'rules') storeResponse(RULES_PATH, undefined);
   } else if (openProject.peek() !== undefined && entries.every(({ origin }) => origin !== openProject.peek())) return;

@@ -1,21 +1,27 @@
-/** Links to a place in a record. The URL names the place in its query, because a fragment is read as a sign-in code. */
+/** Links to a place in a record or a guide. The URL names the place in its query, because a fragment is read as a sign-in code. */
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { toAnchorId } from '../../core/entry/page-anchors';
-import { entryHref, navigate } from './state';
+import { navigate, pageHref } from './state';
 
 const SECTION_PARAM = 'section';
 
 /** @param section a link's fragment, without the `#` */
-export function sectionHref(sequence: number, section: string): string {
-  const url = new URL(entryHref(sequence), location.href);
+export function sectionHref(page: string, section: string): string {
+  const url = new URL(pageHref(page), location.href);
   if (section !== '') url.searchParams.set(SECTION_PARAM, new URLSearchParams(`s=${section}`).get('s') ?? '');
   return url.pathname + url.search;
 }
 
+/** Leaves the focus where it is, because the user may still be typing the search. */
+function scrollToPassage(): void {
+  const top = document.getElementById('passage')?.getBoundingClientRect().top;
+  if (top !== undefined && (top < 0 || top > innerHeight * 0.6)) document.getElementById('passage')?.scrollIntoView();
+}
+
 function scrollToSection(): void {
   const section = new URLSearchParams(location.search).get(SECTION_PARAM);
-  if (section === null) return;
+  if (section === null) return scrollToPassage();
   // The hub doesn't send the title as a heading, so a link to it has no anchor.
   const target = document.getElementById(toAnchorId(section)) ?? document.getElementById('title');
   if (target === null) return;
@@ -29,7 +35,7 @@ function scrollToSection(): void {
 const getPane = (): Element | null => document.querySelector('.entry');
 
 /** Scrolls to the URL's section when the record appears, and back to the reader's place on Back. */
-export function useSectionScrolling(sequence: number): void {
+export function useSectionScrolling(page: string, passageOffset: number | undefined): void {
   useEffect(() => {
     // The pane scrolls to its top in an effect that runs after this one.
     const frame = requestAnimationFrame(scrollToSection);
@@ -40,19 +46,19 @@ export function useSectionScrolling(sequence: number): void {
       cancelAnimationFrame(frame);
       removeEventListener('popstate', onPopState);
     };
-  }, [sequence]);
+  }, [page, passageOffset]);
 }
 
 interface SectionLinkProps {
-  readonly sequence: number;
+  readonly page: string;
   readonly section: string;
   readonly id?: string | undefined;
   readonly label?: string;
 }
 
 /** A link within the open record. */
-export function SectionLink({ sequence, section, label, ...props }: RenderableProps<SectionLinkProps>): JSX.Element {
-  const href = sectionHref(sequence, section || 'top');
+export function SectionLink({ page, section, label, ...props }: RenderableProps<SectionLinkProps>): JSX.Element {
+  const href = sectionHref(page, section || 'top');
   const onClick = (event: MouseEvent): void => {
     if (event.metaKey || event.ctrlKey || event.shiftKey || event.button !== 0) return;
     event.preventDefault();

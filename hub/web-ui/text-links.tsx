@@ -9,10 +9,21 @@ import { splitAtPaths } from '../../core/entry/path-words';
 import { toSafeLink } from '../../core/entry/untrusted-markdown';
 import type { EntryDetail, EntryLink } from '../../core/protocol/web-api';
 import { Link } from './components';
+import { entryPage } from './state';
 import { sectionHref, SectionLink } from './text-anchors';
 
+/** The entry or guide that a text belongs to. */
+export interface PageText
+  extends Pick<EntryDetail, 'origin' | 'fields'>, Partial<Pick<EntryDetail, 'front_matter' | 'paths' | 'citations'>> {
+  /** The path of its URL. */
+  readonly page: string;
+  readonly findGuide?: (href: string) => string | undefined;
+  /** Where the line ends that a search result points to. */
+  readonly passageOffset?: number | undefined;
+}
+
 export interface TextLinks {
-  readonly entry: EntryDetail;
+  readonly source: PageText;
   readonly isRecord: boolean;
   readonly paths: ReadonlyMap<string, EntryLink | string>;
   readonly citations: ReadonlyMap<string, EntryLink>;
@@ -26,9 +37,11 @@ export interface Destination {
   readonly text: string;
 }
 
-export const createTextLinks = (entry: EntryDetail, isRecord: boolean): TextLinks => ({
-  ...{ entry, isRecord },
-  ...{ paths: new Map(entry.paths), citations: new Map(entry.citations) },
+export const createTextLinks = (source: PageText, isRecord: boolean): TextLinks => ({
+  source,
+  isRecord,
+  paths: new Map(source.paths),
+  citations: new Map(source.citations),
 });
 
 export const renderNote = (text: string): JSX.Element => <span class="host"> {text}</span>;
@@ -43,7 +56,7 @@ const renderExternalLink = (href: string, children: ComponentChildren): JSX.Elem
 );
 
 const renderEntryLink = ({ sequence, title }: EntryLink, children: ComponentChildren, section = ''): JSX.Element => (
-  <Link href={sectionHref(sequence, section)} title={title}>
+  <Link href={sectionHref(entryPage(sequence), section)} title={title}>
     {children}
   </Link>
 );
@@ -59,14 +72,14 @@ export function renderPath(children: ComponentChildren, target: EntryLink | stri
 /** Splits a text between words, because `findCitations` takes a very long line for data. */
 const TEXT_PART = /[^]{1,1500}(?!\S)|[^]{1,1500}/g;
 
-function linkCitations(text: string, { citations, entry }: TextLinks): ComponentChildren {
+function linkCitations(text: string, { citations, source }: TextLinks): ComponentChildren {
   if (citations.size === 0) return text;
   return (text.match(TEXT_PART) ?? []).map((part) => {
     const children: ComponentChildren[] = [];
     let offset = 0;
     for (const citation of findCitations([part])) {
       const target = citations.get(citation.text);
-      if (target === undefined || citation.column < offset || isExternalNumber(citation, part, entry.origin)) continue;
+      if (target === undefined || citation.column < offset || isExternalNumber(citation, part, source.origin)) continue;
       children.push(part.slice(offset, citation.column), renderEntryLink(target, citation.text));
       offset = citation.column + citation.text.length;
     }
@@ -87,10 +100,12 @@ function renderRecordLink(link: Destination, children: ComponentChildren, links:
   const [file = '', section = ''] = href.split('#', 2);
   if (href.startsWith('#'))
     return (
-      <SectionLink sequence={links.entry.sequence} section={section}>
+      <SectionLink page={links.source.page} section={section}>
         {children}
       </SectionLink>
     );
+  const guidePage = links.source.findGuide?.(file);
+  if (guidePage !== undefined) return <Link href={sectionHref(guidePage, section)}>{children}</Link>;
   const target = links.paths.get(href);
   // A link written for the project's website, such as `0023-queue.html`, names no file.
   const record = typeof target === 'object' ? target : URL.canParse(href) ? undefined : links.citations.get(file);
