@@ -21,7 +21,7 @@ const formatHostile = (url: string, run = `fetch('${url}/script')`): string =>
     `<img src="${url}/img" onerror="${run}"><iframe src="${url}/frame"></iframe>`,
     `<style>@import url(${url}/style);</style><meta http-equiv="refresh" content="0;url=${url}/go">`,
     `<details open ontoggle="${run}"><summary onclick="${run}">More</summary>\n\nText\n\n</details>`,
-    `[one](javascript:alert(1)) <a href="javascript:alert(1)">two</a> ![three](${url}/image) [four](//other/docs/jobs.md)`,
+    `[one](javascript:alert(1)) <a href="javascript:alert(1)">two</a> ![three](${url}/image) [four](//other/README.md)`,
   ].join('\n\n');
 
 describe('guides in the web UI', () => {
@@ -106,7 +106,7 @@ describe('guides in the web UI', () => {
 
   it('runs and loads nothing for a hostile guide', async () => {
     const page = await open(`/g/shop/${HOSTILE_PATH.split('/').map(encodeURIComponent).join('/')}?q=hostile`);
-    await page.locator('.fields summary', { hasText: 'More' }).click();
+    await page.getByText('Markdown source').click();
     await page.locator('.row', { hasText: '<iframe' }).waitFor();
     assert.equal(
       await page.locator('main :is(.fields a, script, style, meta, iframe, img, [ontoggle], [onclick])').count(),
