@@ -37,9 +37,7 @@ export async function readBlobSizes(
 ): Promise<ReadonlyMap<string, number>> {
   const input = blobs.map((blob) => `${blob}\n`).join('');
   const output = await readGit(repository, ['cat-file', '--batch-check'], { input });
-  return new Map(
-    [...output.toString().matchAll(/^(\w+) blob (\d+)$/gm)].map(([, blob = '', size]) => [blob, Number(size)]),
-  );
+  return new Map([...output.matchAll(/^(\w+) blob (\d+)$/gm)].map(([, blob = '', size]) => [blob, Number(size)]));
 }
 
 export class CommittedTree {

@@ -185,8 +185,13 @@ const markReportSchema = () =>
      * After a redaction, the readable entries that quote the redacted title or text. Older hubs don't send this field.
      */
     copies: z.array(markedEntrySchema()).optional(),
+    /** What happened to a mirrored guide or, without `path`, to all of a project's. */
+    guides: z
+      .object({ path: z.string().optional(), unchanged: z.boolean().optional(), notice: z.string().optional() })
+      .optional(),
   });
 export type MarkReport = InferLazy<typeof markReportSchema>;
+export type GuideMarkReport = NonNullable<MarkReport['guides']>;
 
 const clientInfoSchema = () =>
   z.object({

@@ -27,7 +27,18 @@ interface Pass {
   readonly problems: readonly unknown[];
 }
 
+interface Guides {
+  /** Undefined until the user has answered. */
+  readonly enabled?: boolean;
+  readonly count?: number;
+  readonly more_than_readme?: boolean;
+  readonly held?: readonly unknown[];
+  readonly skipped?: readonly unknown[];
+  readonly errors?: readonly unknown[];
+}
+
 interface Preview extends Pass {
+  readonly guides?: Guides;
   readonly project: string;
   readonly branch: string;
   readonly readers: readonly string[];
@@ -36,7 +47,11 @@ interface Preview extends Pass {
 }
 
 interface Added {
-  readonly mirrors: readonly { readonly last_pass?: Pass; readonly error?: { readonly message: string } }[];
+  readonly mirrors: readonly {
+    readonly last_pass?: Pass;
+    readonly guides?: Guides;
+    readonly error?: { readonly message: string };
+  }[];
 }
 
 function listSome(names: readonly string[]): string {
@@ -45,13 +60,14 @@ function listSome(names: readonly string[]): string {
 }
 
 function describePreview(
-  { branch, found, retired, readers, replaces, left_out = [] }: Preview,
+  { branch, found, retired, readers, replaces, left_out = [], guides }: Preview,
   isShared: boolean,
 ): string {
   const counts = [
     pluralize(found.records, 'decision record'),
     pluralize(found.entries, 'entry', 'entries'),
     pluralize(found.rules, 'rule'),
+    pluralize(guides?.enabled === true ? (guides.count ?? 0) : 0, 'guide'),
   ];
   const contents = new Intl.ListFormat('en').format(counts.filter((count) => !count.startsWith('0 '))) || 'nothing';
   const retiredTitles = listSome(retired.map(({ title }) => title));
@@ -67,6 +83,19 @@ function describePreview(
   ]
     .filter((sentence) => sentence !== false)
     .join(' ');
+}
+
+/** @returns the options that record the answer, or undefined if the user cancels */
+async function askAboutGuides({ enabled, count = 0, more_than_readme }: Guides = {}): Promise<
+  readonly string[] | undefined
+> {
+  if (enabled !== undefined || more_than_readme !== true) return [];
+  const detail =
+    "Guides are READMEs and the pages in folders such as docs. The project's readers can then search and read them.";
+  const publish = { title: 'Publish Guides', options: ['--guides'] };
+  const decline = { title: 'Leave Them Out', options: ['--no-guides'] };
+  const question = `Also publish ${pluralize(count, 'guide')}?`;
+  return (await vscode.window.showWarningMessage(question, { modal: true, detail }, publish, decline))?.options;
 }
 
 /** Whether the user's hub is one that this editor can't give a mirror. */
@@ -122,13 +151,17 @@ async function addMirror(app: App, clone: Project, url: string, folder: string):
   const { project } = preview;
   const detail = describePreview(preview, await isLocalHubShared(app));
   if (!(await showConfirmation(`Mirror this repository as ${project}?`, detail, 'Mirror'))) return;
-  const [mirror] = (await run<Added>(`Mirroring ${project}`, ['--project', project, '--yes'])).mirrors;
+  const guideOptions = await askAboutGuides(preview.guides);
+  if (guideOptions === undefined) return;
+  const [mirror] = (await run<Added>(`Mirroring ${project}`, ['--project', project, ...guideOptions, '--yes'])).mirrors;
   if (connection === undefined) await registerWithLocalHub(app, clone, project);
   completeWalkthroughStep(app, 'share');
-  const { last_pass: pass, error } = mirror ?? {};
+  const { last_pass: pass, error, guides = {} } = mirror ?? {};
   if (pass === undefined)
     return void showWarning(`The first pass failed, and the hub will retry. ${error?.message ?? ''}`);
-  const summary = `Mirrored ${project}, and published ${pluralize(pass.published, 'entry', 'entries')}`;
-  if (pass.held.length + pass.problems.length === 0) showSuccess(summary);
+  const { count = 0, held = [], skipped = [], errors = [] } = guides;
+  const andGuides = count === 0 ? '' : ` and ${pluralize(count, 'guide')}`;
+  const summary = `Mirrored ${project}, and published ${pluralize(pass.published, 'entry', 'entries')}${andGuides}`;
+  if ([pass.held, pass.problems, held, skipped, errors].flat().length === 0) showSuccess(summary);
   else void showWarning(`${summary}. Some files were held back or can't be read. To list them, run "ctx hub mirror".`);
 }

@@ -10,7 +10,7 @@ import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { OrganizationPreview } from '../mirror/organization/organization-service';
 import type { Progress } from '../mirror/organization/progress';
 import type { OrganizationRequest } from '../mirror/organization/settings';
-import { confirm, type MirrorRun, printMirrors, request } from './mirror-run';
+import { askAboutGuides, confirm, createOldHubError, type MirrorRun, printMirrors, request } from './mirror-run';
 import { formatOrganizationPreview, toOrganizationPreviewJson } from './organization-text';
 
 const POLL_MS = 1_000;
@@ -42,14 +42,20 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
   const { io, flags } = run;
   if (io.stderrIsTty) io.stderr('Listing the repositories…\n');
   const preview = await requestWithProgress<OrganizationPreview>(run, 'Looking for records', 'org_preview', settings);
-  const { planId } = preview;
+  const { planId, organization, additions, guideOnlyCount = 0 } = preview;
+  if (settings.guides === true && organization.guides !== true) throw createOldHubError();
   if (flags.dryRun === true) {
     run.printResult('hub_organization_preview', toOrganizationPreviewJson(preview), formatOrganizationPreview(preview));
     return undefined;
   }
   io.stderr(formatOrganizationPreview(preview));
+  const hasGuides =
+    guideOnlyCount > 0 || additions.some((addition) => addition.preview.guides?.isMoreThanReadme === true);
+  const guides = organization.guides === undefined && hasGuides ? await askAboutGuides(run, 'guides') : undefined;
+  // That makes more repositories projects, so it needs another preview.
+  if (guides === true) return addOrganization(run, { ...settings, guides });
   if (await confirm(run, 'Mirror the organization?', 'mirror the organization'))
-    return requestWithProgress<MirrorList>(run, 'Publishing', 'org_add', { planId });
+    return requestWithProgress<MirrorList>(run, 'Publishing', 'org_add', { planId, declinesGuides: guides === false });
   await request(run, 'org_discard', { planId });
   throw new HubError('usage', 'Nothing was changed.');
 }
@@ -62,9 +68,22 @@ function resolveTokenFile({ io }: MirrorRun, name: string): string {
 }
 
 export async function runOrganization(run: MirrorRun, address: string): Promise<void> {
-  const { tokenFile, include, exclude } = run.flags;
+  const { tokenFile, include, exclude, guides, dryRun } = run.flags;
+  const url = parseOrganizationAddress(address);
+  if (
+    guides === false &&
+    dryRun !== true &&
+    (await request<{ readonly stopped: boolean }>(run, 'org_stop_guides', { url })).stopped
+  ) {
+    run.io.stderr(`Stopped publishing the guides of ${url}.\n`);
+    if ((tokenFile ?? include ?? exclude ?? run.flags.private) === undefined) {
+      printMirrors(run, await request<MirrorList>(run, 'list'), false);
+      return;
+    }
+  }
   const list = await addOrganization(run, {
-    url: parseOrganizationAddress(address),
+    url,
+    guides,
     tokenFile: tokenFile && resolveTokenFile(run, tokenFile),
     include: include && parseGlobs(include),
     exclude: exclude && parseGlobs(exclude),

@@ -118,8 +118,10 @@ async function runAdd(run: MirrorRun, address: string): Promise<void> {
       ) ?? {};
     if (settings?.guides === true) {
       const mirrors = await stopGuides(run, settings.project);
-      if (settings.url === url && settings.folder === root && (branch ?? records ?? reread) === undefined)
-        return printMirrors(run, { mirrors }, false);
+      if (settings.url === url && settings.folder === root && (branch ?? records ?? reread) === undefined) {
+        printMirrors(run, { mirrors }, false);
+        return;
+      }
     }
   }
   const mirrors = await addMirror(run, {
@@ -143,13 +145,13 @@ async function runGuides(run: MirrorRun, name: string, guides: boolean): Promise
   const mirror = (await requestMirrors(run, 'list')).find((status) => status.project === project);
   if (mirror === undefined) throw createNotMirroredError(project);
   if (mirror.settings === undefined) throw createOtherNodeError();
-  if (!guides) return printMirrors(run, { mirrors: await stopGuides(run, project) }, false);
-  if (mirror.state === 'paused' || mirror.state === 'archived')
+  if (guides && (mirror.state === 'paused' || mirror.state === 'archived'))
     throw new HubError(
       'config',
       `Nothing was changed, because ${project} is ${mirror.state}. For details: ctx hub mirror`,
     );
-  return printMirrors(run, { mirrors: await addMirror(run, { ...toRepeatRequest(mirror.settings), guides }) }, true);
+  const source = { ...toRepeatRequest(mirror.settings), guides };
+  printMirrors(run, { mirrors: await (guides ? addMirror(run, source) : stopGuides(run, project)) }, guides);
 }
 
 /** Reports a failure that doesn't stop the command. */

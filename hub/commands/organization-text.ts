@@ -8,6 +8,7 @@ import type { OrganizationPreview, OrganizationStatus } from '../mirror/organiza
 import type { Addition, OrganizationPlan } from '../mirror/organization/plan';
 import { PAUSE_REASONS } from '../mirror/pauses';
 import {
+  formatGuideFindings,
   formatLines,
   formatList,
   formatReaders,
@@ -25,12 +26,13 @@ type Findings = Pick<OrganizationPlan, 'hiddenCount' | 'leftOut' | 'problems' | 
 const select = (...items: readonly (readonly [applies: boolean, text: string])[]): string[] =>
   items.flatMap(([applies, text]) => (applies ? text : []));
 
-function formatSettings({ include, exclude, includesPrivate }: Organization): string {
+function formatSettings({ include, exclude, includesPrivate, guides }: Organization): string {
   return [
     includesPrivate ? 'public and private repositories' : 'public repositories',
     ...select(
       [include.length > 0, `matching ${include.join(', ')}`],
       [exclude.length > 0, `except ${exclude.join(', ')}`],
+      [guides === true, 'with guides'],
     ),
   ].join(', ');
 }
@@ -59,12 +61,16 @@ function formatFindings({ hiddenCount = 0, leftOut, problems, unusedGlobs }: Fin
   ];
 }
 
+const countGuides = ({ guides }: Addition['preview']): number => guides?.count ?? 0;
+
 function formatAddition({ repository: { name, isArchived, isPrivate }, preview }: Addition): string {
   const { settings, found, retired, held, problems, leftOut = [], replaces } = preview;
+  const guideCount = settings.guides === true ? countGuides(preview) : 0;
   const facts = select(
-    [found.records > 0 || found.entries + found.rules === 0, pluralize(found.records, 'decision record')],
+    [found.records > 0 || found.entries + found.rules + guideCount === 0, pluralize(found.records, 'decision record')],
     [found.entries > 0, pluralize(found.entries, 'entry', 'entries')],
     [found.rules > 0, pluralize(found.rules, 'rule')],
+    [guideCount > 0, pluralize(guideCount, 'guide')],
     [isPrivate, 'private'],
     [isArchived, 'archived'],
     [retired.length > 0, `retires ${retired.length} that the branch doesn't have`],
@@ -79,6 +85,31 @@ function formatAddition({ repository: { name, isArchived, isPrivate }, preview }
 
 const listDetails = ({ preview: { held, problems, leftOut = [] } }: Addition): string[] =>
   [...held, ...problems, ...leftOut].slice(0, MAX_DETAILS).map(({ file, message }) => `  ${file}: ${message}`);
+
+const listGuideDetails = ({ preview: { settings, guides } }: Addition): string[] =>
+  (settings.guides === true && guides ? formatGuideFindings(guides, MAX_DETAILS) : []).map((line) => `  ${line}`);
+
+function formatGuideChanges(preview: OrganizationPreview): string[] {
+  const { organization, additions, guideStarts = [], guideOptOuts = [], guideOnlyCount = 0 } = preview;
+  const count = additions.reduce((sum, addition) => sum + countGuides(addition.preview), 0);
+  const unpublished = select(
+    [organization.guides !== true && count > 0, pluralize(count, 'guide')],
+    [guideOnlyCount > 0, `${pluralize(guideOnlyCount, 'repository', 'repositories')} with only guides`],
+  );
+  const starts = guideStarts.flatMap((start) => [
+    `${start.preview.settings.project}: ${pluralize(countGuides(start.preview), 'guide')}`,
+    ...listGuideDetails(start),
+  ]);
+  return [
+    ...formatList('Already mirrored, and now with guides:', starts, Infinity),
+    ...formatList(
+      'Still without guides (to change that: ctx hub mirror --project <name> --guides):',
+      guideOptOuts,
+      Infinity,
+    ),
+    ...select([unpublished.length > 0, `Not published without --guides: ${unpublished.join(', and ')}`]),
+  ];
+}
 
 function formatChange({ project, kinds, name, member }: MemberChange): string {
   const reason = member.pause && PAUSE_REASONS[member.pause];
@@ -98,16 +129,20 @@ function formatChange({ project, kinds, name, member }: MemberChange): string {
 /** Lists every repository, because the operator decides about all of them at once. */
 export function formatOrganizationPreview(preview: OrganizationPreview): string {
   const { organization, repositoryCount, additions, changes, publicAccess } = preview;
-  const readers = [...new Set(additions.flatMap((addition) => addition.preview.readers))].sort();
+  const publishing = [...additions, ...(preview.guideStarts ?? [])];
+  const readers = [...new Set(publishing.flatMap((addition) => addition.preview.readers))].sort();
   const isUnencrypted = organization.tokenFile !== undefined && organization.url.startsWith('http:');
   return formatLines(`Mirror ${organization.url}: ${formatSettings(organization)}`, [
     `Found: ${pluralize(repositoryCount, 'repository', 'repositories')}`,
     `To mirror: ${additions.length}`,
-    ...additions.flatMap((addition) => [formatAddition(addition), ...listDetails(addition)]).map((line) => `  ${line}`),
+    ...additions
+      .flatMap((addition) => [formatAddition(addition), ...listDetails(addition), ...listGuideDetails(addition)])
+      .map((line) => `  ${line}`),
     ...formatList(`To change: ${changes.length}`, changes.map(formatChange), Infinity),
+    ...formatGuideChanges(preview),
     ...formatFindings(preview),
     ...select(
-      [additions.length > 0, formatReaders(readers)],
+      [publishing.length > 0, formatReaders(readers)],
       [organization.includesPrivate, 'Readers get private repositories too, even without access to them.'],
       [
         publicAccess === 'sign_in',
@@ -154,13 +189,14 @@ export function formatOrganization(
   ]);
 }
 
-const toSettingsJson = ({ url, host, tokenFile, include, exclude, includesPrivate }: Organization) => ({
+const toSettingsJson = ({ url, host, tokenFile, include, exclude, includesPrivate, guides }: Organization) => ({
   url,
   host,
   token_file: tokenFile,
   include,
   exclude,
   private: includesPrivate,
+  guides,
 });
 
 const toFindingsJson = ({
@@ -190,5 +226,6 @@ export const toOrganizationPreviewJson = (preview: OrganizationPreview): object 
   ...toFindingsJson(preview),
   public_access: preview.publicAccess,
   previews: preview.additions.map((addition) => toPreviewJson(addition.preview)),
+  guide_previews: preview.guideStarts?.map((start) => toPreviewJson(start.preview)),
   changes: preview.changes.map(({ project, name, kinds }) => ({ project, name, kinds })),
 });

@@ -1,7 +1,8 @@
 /** `ctx hub redact`, `hide` and `unhide`: moderation commands for operators. */
+import fs from 'node:fs/promises';
 import type { Command } from 'commander';
 import { entryKey, isEntryId, isTimestamp } from '../../core/entry/entry';
-import { HubError } from '../../core/base/errors';
+import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { normalizeProjectName } from '../../core/client/project/project-name';
 import { REMAINING_COPIES_NOTICE, describeQuotingEntries } from '../../core/client/operations/find-quoting-entries';
@@ -14,6 +15,11 @@ import { resolveDataDir } from '../config/config';
 import { dataFiles } from '../data-dir/data-directory';
 import { removeVectors } from '../semantic/vector-file';
 import { addHubCommand, type HubCommandContext, CommandRun } from './command-helpers';
+import { nodeDisk } from '../data-dir/disk';
+import { applyGuideMark, readGuideHolds, writeGuideHolds } from '../data-dir/guide-holds';
+import { findGuideMark, parseGuidePath } from '../engine/guide-selection';
+import type { LogEngine } from '../engine/log-engine';
+import { getGuideFolder } from '../guides/guide-store';
 
 type MarkFlags = HubFlags<'in' | 'reason' | 'project' | 'person' | 'since'>;
 
@@ -43,17 +49,33 @@ function parseSelection(entryRef: string | undefined, { project, person, since }
   if ((project ?? person ?? since) === undefined) {
     if (ENTRY_NUMBER.test(entryRef)) return { id: entryRef.replace(/^#?/, '#') };
     if (origin !== '' && id !== '' && extraParts.length === 0) return { origin, id };
+    const path = [id, ...extraParts].join('/');
+    if (origin !== '' && parseGuidePath(path) !== undefined) return { origin, id: path };
     if (isEntryId(entryRef)) return { id: ANY_PROJECT + entryRef };
   }
   throw new HubError(
     'usage',
-    'Specify one entry by its number or as PROJECT/ID, such as 12 or shop/0198a2c4, without --project, --person or --since.',
+    'Specify one entry by its number or as PROJECT/ID, such as 12 or shop/0198a2c4, or a guide as PROJECT/PATH, without --project, --person or --since.',
   );
 }
 
 /** Sends a mark request. The timeout is long because the hub may have to scan the whole log. */
 export const requestMark = (run: CommandRun<HubFlags>, request: MarkRequest): Promise<MarkReport> =>
   requestHub(run, { kind: 'mark', ...request }, 'marked', 60_000);
+
+async function redactInFolder(engine: LogEngine, dataDir: string, request: MarkRequest): Promise<MarkReport> {
+  const guideMark = await findGuideMark(engine, request);
+  if (guideMark === undefined) return markEntries(engine, new Set(), request, OPERATOR);
+  const { project, path } = guideMark;
+  if (engine.clients.findMirror(project) === undefined)
+    throw new HubError('invalid', `${escapeLine(project)} isn't mirrored, so it has no guides. Write PROJECT/PATH.`);
+  await writeGuideHolds(nodeDisk, dataDir, applyGuideMark(await readGuideHolds(nodeDisk, dataDir), guideMark));
+  const notice = "The hub isn't running, so the path wasn't checked. For an ADR, give its number instead.";
+  return { count: 0, entries: [], others: [], guides: { path, notice } };
+}
+
+const GUIDE_COPIES_NOTICE =
+  "The repository and the hub's clone of it still have the text. If it is a secret, rotate it.\n";
 
 const PAST_TENSE = { redacted: 'Redacted', hidden: 'Hid', shown: 'Unhid' } as const;
 
@@ -63,33 +85,47 @@ const createMarkAction =
     const { flags } = run;
     const request = { mark, reason: flags.reason ?? '', of: parseSelection(entryRef, flags) };
     const clusterAdvice = 'Start the node and run the command without --in.';
-    const { count, entries, copies } =
+    const { count, entries, copies, guides } =
       flags.in === undefined
         ? await requestMark(run, request)
         : await new CommandRun(run, { dataDir: flags.in }).withStoppedHub(clusterAdvice, (engine) =>
-            markEntries(engine, new Set(), request, OPERATOR),
+            redactInFolder(engine, resolveDataDir(flags.in, run.io), request),
           );
-    // A stopped hub has no model process that could erase single vectors.
-    if (flags.in !== undefined && mark === 'redacted')
-      removeVectors(dataFiles(resolveDataDir(flags.in, run.io)).vectors);
+    // A stopped hub has no workers that could erase single vectors or guides.
+    if (flags.in !== undefined && mark === 'redacted') {
+      const dataDir = resolveDataDir(flags.in, run.io);
+      removeVectors(dataFiles(dataDir).vectors);
+      await fs.rm(getGuideFolder(dataDir), { recursive: true, force: true });
+    }
+    if (guides?.notice !== undefined) run.io.stderr(`ctx: ${escapeLine(guides.notice)}\n`);
+    if (guides?.unchanged === true && mark === 'hidden') run.exit.code = ERROR_CODE_INFO.config.exit;
+    const json = { mark, count, entries, copies, guides };
+    if (guides?.path !== undefined) {
+      const text = `${PAST_TENSE[mark]} the guide ${escapeLine(`${request.of.origin}/${guides.path}`)}.\n`;
+      run.printResult('hub_marked', json, mark === 'redacted' ? text + GUIDE_COPIES_NOTICE : text);
+      return;
+    }
+    const guideLabel = guides === undefined || guides.unchanged === true ? '' : " and the project's guides";
     const notices = mark === 'redacted' ? describeQuotingEntries(copies ?? []) + REMAINING_COPIES_NOTICE : '';
     // A mistyped number still selects an entry, so show which one it was.
     const [firstEntry] = entryRef?.includes('/') === false ? entries : [];
     const entryLabel = firstEntry === undefined ? '' : ` (${escapeLine(entryKey(firstEntry))})`;
     run.printResult(
       'hub_marked',
-      { mark, count, entries, copies },
-      `${PAST_TENSE[mark]} ${pluralize(count, 'entry', 'entries')}${entryLabel}.\n${notices}`,
+      json,
+      `${PAST_TENSE[mark]} ${pluralize(count, 'entry', 'entries')}${entryLabel}${guideLabel}.\n${notices}`,
     );
   };
 
 const HIDE_HELP = `
 Hides every version of the matching entries. Clients delete their copies, and
-the hub stops serving the entries until you unhide them.
+the hub stops serving the entries until you unhide them. It also takes a
+mirrored guide's path, and --project alone hides all of a project's guides.
 
 Examples:
   $ ctx hub hide 12
   $ ctx hub hide shop/0198a2c4
+  $ ctx hub hide shop/docs/deploy.md
   $ ctx hub hide --project shop --since 7d
   $ ctx hub hide --person mallory`;
 
@@ -98,10 +134,11 @@ const UNHIDE_HELP = '\nExample:\n  $ ctx hub unhide shop/0198a2c4';
 const REDACT_HELP = `
 Erases the text of every version of an entry, regardless of its author. This
 can't be undone. Clients delete their copies immediately, or when they next
-connect.
+connect. A mirrored guide's path is never published again.
 
 Examples:
   $ ctx hub redact shop/0198a2c4
+  $ ctx hub redact shop/docs/deploy.md
   $ ctx hub redact shop/0198a2c4 --in /backups/monday`;
 
 export function addMarkCommands(hub: Command, context: HubCommandContext): void {

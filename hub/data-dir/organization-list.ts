@@ -13,6 +13,8 @@ const organizationSchema = z.object({
   include: z.array(z.string()).readonly(),
   exclude: z.array(z.string()).readonly(),
   includesPrivate: z.boolean(),
+  /** Whether new mirrors publish guides. Undefined means no, and that an operator hasn't been asked. */
+  guides: z.boolean().optional(),
   /** The repositories that it has mirrored. If one has no mirror, an operator has removed that. */
   mirroredIds: z.array(z.number()).readonly(),
   paused: z.boolean(),

@@ -297,7 +297,7 @@ function createNoEntriesError({ origin, id, person }: Selection): HubError {
     });
   if (id !== undefined) return createUnknownEntryError(origin ?? '', id);
   const criteria = [origin && `from project ${origin}`, person && `by ${person}`].filter(Boolean).join(' ');
-  return new HubError('invalid', `This hub has no entries ${criteria}.`);
+  return new HubError('invalid', `This hub has no entries ${criteria}.`, { subcode: 'unknown_entry' });
 }
 
 /** After a restore, reapplies the marks from the replaced log. @returns the number of marked entries */

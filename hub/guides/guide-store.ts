@@ -11,6 +11,8 @@ import type { ClientDirectory } from '../state/client-directory';
 import { IndexWorker } from '../worker/worker-client';
 import type { GuideChanges, GuideIndex, IndexedProject } from './guide-index';
 
+export const getGuideFolder = (dataDir: string): string => path.join(dataDir, 'guides');
+
 export class GuideStore {
   /** Starts on first use, so a hub without guides never has this thread. */
   readonly worker: IndexWorker<GuideIndex>;
@@ -27,7 +29,7 @@ export class GuideStore {
     private readonly clients: Pick<ClientDirectory, 'findMirror'>,
     onCrash: (error: unknown) => void,
   ) {
-    this.folder = path.join(dataDir, 'guides');
+    this.folder = getGuideFolder(dataDir);
     this.worker = new IndexWorker({ kind: 'guides', path: this.folder }, onCrash);
   }
 

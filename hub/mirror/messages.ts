@@ -133,6 +133,8 @@ export interface PlanRequest extends InClone {
 /** Whether a commit has anything to publish. */
 export interface Survey {
   readonly isProject: boolean;
+  /** Whether it has more guides than a README, if it has nothing else. */
+  readonly hasGuides?: boolean;
   /** Why an operator may still want to mirror it. */
   readonly hint?: string | undefined;
   /** The blobs that decide it. If there are any, the survey must be repeated with them. */

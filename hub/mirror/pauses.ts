@@ -14,12 +14,13 @@ export const PAUSE_REASONS: Readonly<Record<Pause, string>> = {
   excluded: 'no longer matches --include and --exclude, or is a fork',
 };
 
-export function describePause({ project, paused, member }: StoredMirror): CallFailure | undefined {
+export function describePause({ project, paused, member, guides }: StoredMirror): CallFailure | undefined {
   if (member?.pause === undefined) return paused ? describeRestore('mirror') : undefined;
   const remedy = member.pause === 'private' ? 'add the organization with --private' : 'wait until it is back';
+  const kept = guides === true ? 'its entries (but no guides)' : 'what they had';
   return {
     code: 'config',
     problem: `The mirror is paused, because its repository ${PAUSE_REASONS[member.pause]}.`,
-    advice: `To continue, ${remedy}. To stop, run "ctx hub mirror --archive ${project}". Readers keep what they had, unless you run "ctx hub hide --project ${project}".`,
+    advice: `To continue, ${remedy}. To stop, run "ctx hub mirror --archive ${project}". Readers keep ${kept}, unless you run "ctx hub hide --project ${project}".`,
   };
 }

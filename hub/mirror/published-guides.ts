@@ -64,7 +64,9 @@ export class PublishedGuides {
       ({ project, guides, paused, member }) =>
         guides === true && !paused && member?.pause === undefined && !stopped.has(project),
     );
+    const previous = this.projects;
     this.projects = new Set(mirrors.map(({ project }) => project));
+    for (const project of previous) if (!this.projects.has(project)) this.outdate(project);
     await this.store.setProjects(mirrors).catch(this.onError);
   }
 

@@ -6,7 +6,7 @@ import type { PublishedEntry } from '../../core/entry/entry';
 import type { Baseline, StoredMirror } from '../data-dir/mirror-list';
 import { handlePublish } from '../server/publish';
 import type { BranchTip, PassReport } from './messages';
-import { getRemote, type PassContext, retryWithNewClone } from './pass-context';
+import { getRemote, type PassContext, retryWithNewClone, toHubError } from './pass-context';
 import type { LineCounts } from './project-lines';
 
 /** A user can take a version's ID, or retract an entry, between planning and publishing. */
@@ -143,12 +143,15 @@ async function publishClone(
     const log = await lines.read(project, counts);
     const request = { clone, settings: mirror, log, allowed, guides, lastCommit: findLastCommit(context, project) };
     const { versions, guideUpdate, ...report } = await process.call('plan', request, signal);
-    const isCurrent = !guideUpdate || (await context.guides.apply(project, guideUpdate, guideRevision, signal));
+    // A failure of the guides doesn't keep the entries from readers.
+    const applied =
+      guideUpdate && (await context.guides.apply(project, guideUpdate, guideRevision, signal).catch(toHubError));
     const storedCount = await publish(context, mirror, versions, counts, signal);
     for (const entry of report.retired) retired.set(entry.id, entry);
     for (const id of report.publishedIds) publishedIds.add(id);
     if (storedCount < versions.length) continue;
-    if (!isCurrent) continue;
+    if (applied instanceof HubError) throw applied;
+    if (applied === false) continue;
     const totals = { publishedIds: [...publishedIds], retired: [...retired.values()] };
     return {
       ...report,

@@ -26,6 +26,8 @@ export type AuditLog = Readonly<ReturnType<typeof openAuditLog>>;
  */
 export const ACCESS_STATE = 'access_state';
 export const MARK_STATE = 'mark_state';
+/** The event for a guide that is hidden, unhidden or redacted, which a restore also replays. */
+export const GUIDE_MARK = 'guide_mark';
 /** The events whose effects are also captured in recovery records. */
 export const ACCESS_EVENTS: ReadonlySet<string> = new Set([
   ...['register', 'revoke', 'grant', 'approve'],

@@ -64,6 +64,7 @@ import { handleSignIn } from '../server/sign-in-routes';
 import { proveIdentity } from '../server/identity-route';
 import type { PublicAddress } from '../../core/protocol/public-address';
 import { getDraftSupport } from '../engine/batch';
+import { MirrorGuideMarker } from '../mirror/mark-guides';
 
 export interface RunningHubDeps {
   readonly config: HubConfig;
@@ -240,7 +241,7 @@ export class RunningHub {
       clientAdmin,
       peopleAdmin,
       mirrorAdmin: new MirrorAdmin(context, (project) => this.guides.isPublished(project)),
-      entryMarker: new EntryMarker(context),
+      entryMarker: new EntryMarker(context, new MirrorGuideMarker(() => this.mirrors)),
       auditReader: new AuditReader(context, key.trust, () => this.getSigningKey()),
       keys: this.providerKeys,
       getAddress: () => this.getPublicAddress(),

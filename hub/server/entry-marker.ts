@@ -2,17 +2,40 @@
 import { HubError } from '../../core/base/errors';
 import { checkReason } from '../../core/protocol/secret-scanner';
 import type { MarkRequest } from '../../core/protocol/requests';
-import type { MarkReport } from '../../core/protocol/responses';
+import type { GuideMarkReport, MarkReport } from '../../core/protocol/responses';
 import { PerUserQueue } from './per-user-queue';
 import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
 import { type Identity, getAuditName } from './authenticator';
 import type { HubContext } from './hub-context';
+import type { GuideMark } from '../data-dir/guide-holds';
+import { findGuideMark } from '../engine/guide-selection';
 
 /**
  * The number of entries that one user can redact remotely per hour. The limit prevents an attacker with a stolen token
  * from wiping the log, even if the attacker creates additional users by issuing invitations.
  */
 const MAX_REMOTE_REDACTIONS = 20;
+
+/** Guides aren't in the log, so the mirrors keep their marks. */
+export interface GuideMarker {
+  readonly markGuide: (mark: GuideMark, actor: string) => Promise<GuideMarkReport>;
+  /** @returns undefined if the project has no guides */
+  readonly markProject: (
+    project: string,
+    mark: 'hidden' | 'shown',
+    actor: string,
+  ) => Promise<GuideMarkReport | undefined>;
+  /** Starts a pass, and waits for one that brings guides back. */
+  readonly update: (mark: Omit<GuideMark, 'path'>) => Promise<void>;
+  /** Resolves when the sources of the entries that were marked so far are no longer served. */
+  readonly settled: () => Promise<void>;
+}
+
+const NO_ENTRIES: MarkReport = { count: 0, entries: [], others: [] };
+
+/** Only an operator may, and only one who can read them. */
+const mayMarkGuides = ({ ownership, readFilter }: MarkAuthor, project: string): boolean =>
+  ownership === undefined && readFilter.types === undefined && readFilter.origins?.has(project) !== false;
 
 export class EntryMarker {
   /**
@@ -21,12 +44,38 @@ export class EntryMarker {
    */
   private readonly userQueue = new PerUserQueue();
 
-  constructor(private readonly context: HubContext) {}
+  constructor(
+    private readonly context: HubContext,
+    private readonly guides: GuideMarker,
+  ) {}
 
   /** Applies a mark. The caller must have checked permissions. @throws HubError see {@link markEntries} */
   async mark(request: MarkRequest, identity: Identity): Promise<MarkReport> {
-    const { engine, hiddenEntries, summary, audit } = this.context;
     checkReason(request.reason);
+    const {
+      mark,
+      of: { origin: project, id, type, person, since },
+    } = request;
+    if (project === undefined || !mayMarkGuides(this.toMarkAuthor(identity), project))
+      return this.markInLog(request, identity);
+    const guideMark = await findGuideMark(this.context.engine, request);
+    if (guideMark !== undefined)
+      return { ...NO_ENTRIES, guides: await this.guides.markGuide(guideMark, getAuditName(identity)) };
+    if ((id ?? type ?? person ?? since) !== undefined || (mark !== 'hidden' && mark !== 'shown'))
+      return this.markInLog(request, identity);
+    const guides = await this.guides.markProject(project, mark, getAuditName(identity));
+    if (guides === undefined) return this.markInLog(request, identity);
+    const report = await this.markInLog(request, identity).catch((error: unknown) => {
+      // A project may have only guides.
+      if (error instanceof HubError && error.subcode === 'unknown_entry') return NO_ENTRIES;
+      throw error;
+    });
+    await this.guides.update({ project, mark });
+    return { ...report, guides };
+  }
+
+  private async markInLog(request: MarkRequest, identity: Identity): Promise<MarkReport> {
+    const { engine, hiddenEntries, summary, audit } = this.context;
     const actor = getAuditName(identity);
     const applyMark = () => markEntries(engine, hiddenEntries.sequences, request, this.toMarkAuthor(identity), summary);
     const report = await this.userQueue.run(actor, applyMark);
@@ -40,6 +89,7 @@ export class EntryMarker {
       count: report.count,
       ...(Object.fromEntries(selectionFields) as object),
     });
+    await this.guides.settled();
     return report;
   }
 

@@ -19,6 +19,7 @@ import { openRecoveredLog } from './integrity/interrupted-writes';
 import { concatLines, type LogLine, parseMark } from './log-reader';
 import { redactCopy, getRedactedSequences, readRedactedSequences } from './redaction';
 import { shellQuote } from '../../core/base/shell-quote';
+import { readMergedGuideHolds, writeGuideHolds } from '../data-dir/guide-holds';
 
 const AUDIT_FILE_PATTERN = /^audit\.jsonl(\.\d)?$/;
 const BACKUP_FILE_PATTERN = /^(hub\.(id|key)|(clients|meta|mirrors)\.json|entries\.jsonl|audit\.jsonl(\.\d)?)$/;
@@ -65,6 +66,7 @@ async function copyAudit(disk: Disk, sourceDir: string, targetDir: string): Prom
 /** The mirrors are paused, because a hub can also be started in the backup's folder, without a restore. */
 async function copyMirrors(disk: Disk, sourceDir: string, targetDir: string): Promise<void> {
   await writeMirrorList(disk, targetDir, await readPausedMirrors(disk, sourceDir));
+  await writeGuideHolds(disk, targetDir, await readMergedGuideHolds(disk, sourceDir));
   await writeOrganizationList(disk, targetDir, await readPausedOrganizations(disk, sourceDir));
 }
 

@@ -24,6 +24,14 @@ import { requireIntact } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
 import { readAuditHistory, listRotatedFiles } from './replay/audit-history';
 import type { RedoItem } from './replay/redo';
+import {
+  addHolds,
+  applyGuideMark,
+  guideMarkSchema,
+  readMergedGuideHolds,
+  writeGuideHolds,
+} from '../data-dir/guide-holds';
+import { GUIDE_MARK } from '../monitoring/audit-log';
 
 function listAuditFiles(folder: string): readonly string[] {
   const file = auditPath(folder);
@@ -97,10 +105,11 @@ export async function planRestore(
   const history =
     otherFiles.length === 0 ? localHistory : await readAuditHistory([...new Set([...localFiles, ...otherFiles])]);
   const localLines = new Set(localHistory.lines.map((line) => JSON.stringify(line)));
+  const backupTime = await findBackupTime(backupDir, meta, backupClients);
   const access = restoreAccess({
     hubId: meta.hub_id,
     backupTable: backupClients,
-    backupTime: await findBackupTime(backupDir, meta, backupClients),
+    backupTime,
     survivingClients: survivingClients && { table: survivingClients, isNode },
     history,
     otherLines: history.lines.filter((line) => !localLines.has(JSON.stringify(line))),
@@ -120,6 +129,11 @@ export async function planRestore(
   const mirrors = (await readPausedMirrors(disk, backupDir, ...(isSameHub ? [dataDir] : []))).filter(({ project }) =>
     mirrorRecords.some((record) => record.project === project),
   );
+  const guideMarks = history.lines.flatMap((line) =>
+    line.event === GUIDE_MARK && line.at >= backupTime ? (guideMarkSchema.safeParse(line).data ?? []) : [],
+  );
+  const backupHolds = await readMergedGuideHolds(disk, backupDir);
+  const replayedHolds = guideMarks.reduce((holds, mark) => applyGuideMark(holds, mark), backupHolds);
   const accessSource = history.lastTime === '' ? 'the backup' : 'the backup and the audit log';
   return {
     backupFiles,
@@ -130,6 +144,7 @@ export async function planRestore(
     key: isKeyReplaced ? undefined : key,
     clients: access.table,
     mirrors,
+    guideHolds: addHolds(replayedHolds, isSameHub ? await readMergedGuideHolds(disk, dataDir) : []),
     organizations: await readPausedOrganizations(disk, backupDir, ...(isSameHub ? [dataDir] : [])),
     clientsSource: survivingClients === undefined ? accessSource : 'the replaced hub',
     redoItems: [
@@ -163,6 +178,7 @@ export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Pr
   if (key !== undefined) await replaceWholeFile(disk, targetFiles.hubKey, key);
   await writeClients(disk, targetFiles, clients);
   await writeMirrorList(disk, targetFiles.folder, mirrors);
+  await writeGuideHolds(disk, targetFiles.folder, plan.guideHolds);
   await writeOrganizationList(disk, targetFiles.folder, plan.organizations);
   const log_inode = (await disk.stat(targetFiles.entries))?.inode;
   const changes = { raft: undefined, closed: true, watermark: end, log_inode, clients: clients.version };

@@ -20,11 +20,13 @@ export class Mirror {
   readonly log: StoredEntry[] = [];
   readonly allowed: string[] = [];
   readonly withheldIds: string[] = [];
+  /** The published guides' hashes, by path. */
+  readonly guides = new Map<string, string>();
   baseline: Baseline | undefined;
 
   constructor(
     files: Files,
-    private readonly settings: { folder?: string; records?: string[] } = {},
+    private readonly settings: { folder?: string; records?: string[]; guides?: boolean } = {},
   ) {
     this.upstream = newUpstream('shop', files);
   }
@@ -34,6 +36,8 @@ export class Mirror {
     if (files !== undefined) this.upstream.merge(files);
     const plan = await this.plan(reread);
     this.baseline = plan.baseline;
+    for (const path of plan.guideUpdate?.removed ?? []) this.guides.delete(path);
+    for (const { path, hash } of plan.guideUpdate?.changed ?? []) this.guides.set(path, hash);
     for (const version of plan.versions) this.store(version, 'repository@@shop');
     assert.deepEqual((await this.plan()).versions, []);
     return plan;
@@ -78,6 +82,7 @@ export class Mirror {
       clone: dir,
       settings: { ...settings, baseline: this.baseline },
       reread,
+      guides: settings.guides === true ? { hashes: this.guides, holds: [], refusal: undefined } : undefined,
       log: { lines, withheldIds: this.withheldIds },
       allowed: this.allowed,
     });

@@ -52,7 +52,7 @@ async function change(mirrors: MirrorService, { kinds, project, url, folder, mem
 /** @returns the repositories that failed */
 export async function applyPlan(
   mirrors: MirrorService,
-  { organization, changes, additions }: OrganizationPlan,
+  { organization, changes, additions, guideStarts = [] }: OrganizationPlan,
   progress: Progress,
   signal: AbortSignal,
 ): Promise<readonly RepositoryProblem[]> {
@@ -69,5 +69,11 @@ export async function applyPlan(
       return [describeFailure(organization, name, error)];
     }
   });
+  // An operator may have said no since the preview.
+  const starting = guideStarts
+    .map(({ preview }) => preview.settings.project)
+    .filter((project) => findMirror(mirrors.context, project)?.guides === undefined);
+  if (starting.length > 0) await mirrors.setGuides(starting, true);
+  await progress.map(starting, (project) => mirrors.passes.runNow(project));
   return problems.flat();
 }

@@ -33,10 +33,16 @@ export function createOrganizationActions(
     mirror_org_preview: createAction(organizationRequestSchema, (request) => organizations.preview(request)),
     mirror_org_progress: createAction(noSchema, () => Promise.resolve(organizations.progress)),
     mirror_org_discard: createAction(planSchema, ({ planId }) => organizations.discard(planId).then(() => ({}))),
-    mirror_org_add: createAction(planSchema, async ({ planId }) => {
-      const projects = new Set(await organizations.add(planId));
-      return withOrganizations((await mirrors.list()).filter(({ project }) => projects.has(project)));
-    }),
+    mirror_org_add: createAction(
+      planSchema.extend({ declinesGuides: z.boolean().optional() }),
+      async ({ planId, declinesGuides }) => {
+        const projects = new Set(await organizations.add(planId, declinesGuides));
+        return withOrganizations((await mirrors.list()).filter(({ project }) => projects.has(project)));
+      },
+    ),
+    mirror_org_stop_guides: createAction(z.object({ url: z.string() }), async ({ url }) => ({
+      stopped: await organizations.stopGuides(url),
+    })),
     mirror_org_remove: createAction(z.object({ url: z.string() }), async ({ url }) => ({
       projects: await organizations.remove(url),
     })),

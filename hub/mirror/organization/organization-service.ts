@@ -17,6 +17,7 @@ import type { Organizations } from './organizations';
 import { type Finding, type OrganizationPlan, planOrganization } from './plan';
 import { Progress } from './progress';
 import { type OrganizationRequest, resolveSettings } from './settings';
+import { loadOnce } from '../stored-list';
 
 /** The pause before a listing that comes early, because one has failed or a mirror has. */
 const RETRY_MS = 5 * CHECK_INTERVAL_MS;
@@ -57,6 +58,19 @@ export class OrganizationService {
   /** The plan that waits for an operator's answer. */
   private pending: (OrganizationPlan & { readonly planId: string }) | undefined;
 
+  /** Version 0.8.0 drops the opt-in to guides from every mirror, but rarely rewrites an organization. */
+  private readonly load = loadOnce(async () => {
+    await this.organizations.load();
+    for (const organization of this.organizations.all.filter(({ guides }) => guides === true)) {
+      await this.mirrors.load();
+      const members = this.listMembers(organization.url).filter(
+        ({ project }) => !isArchived(this.mirrors.context, project),
+      );
+      if (members.length > 0 && members.every(({ guides }) => guides === undefined))
+        await this.organizations.save({ ...organization, guides: undefined });
+    }
+  });
+
   constructor(
     private readonly organizations: Organizations,
     private readonly mirrors: MirrorService,
@@ -86,7 +100,7 @@ export class OrganizationService {
   }
 
   async list(): Promise<readonly OrganizationStatus[]> {
-    await this.organizations.load();
+    await this.load();
     return this.describe();
   }
 
@@ -103,17 +117,41 @@ export class OrganizationService {
   }
 
   /** Does what a preview has shown. @returns the projects that it has added or changed */
-  add(planId: string): Promise<readonly string[]> {
+  add(planId: string, declinesGuides = false): Promise<readonly string[]> {
     return this.enqueue(async () => {
       const plan = this.pending;
       if (plan?.planId !== planId)
         throw new HubError('config', 'Nothing was changed, because the preview is outdated. Run the command again.');
       this.pending = undefined;
-      await this.organizations.save(plan.organization);
+      const organization = { ...plan.organization, ...(declinesGuides && { guides: false }) };
+      await this.organizations.save(organization);
       const visibility = plan.organization.includesPrivate ? 'private' : 'public';
       this.mirrors.context.hub.audit.note('mirror_organization', { by: 'control', visibility });
-      await this.apply(plan);
-      return [...plan.changes, ...plan.additions.map(({ preview }) => preview.settings)].map(({ project }) => project);
+      await this.apply({ ...plan, organization });
+      const previewed = [...plan.additions, ...(plan.guideStarts ?? [])];
+      return [...plan.changes, ...previewed.map(({ preview }) => preview.settings)].map(({ project }) => project);
+    });
+  }
+
+  /** Needs no listing, so it works while the code host is down. @returns whether the organization is followed */
+  async stopGuides(address: string): Promise<boolean> {
+    await Promise.all([this.organizations.load(), this.mirrors.load()]);
+    const stopMembers = (): Promise<void> => {
+      const members = this.listMembers(this.organizations.find(address)?.url ?? '');
+      return this.mirrors.setGuides(
+        members.flatMap(({ project, guides }) => (guides === true ? project : [])),
+        undefined,
+      );
+    };
+    // A listing that is under way can take minutes, and may add more mirrors.
+    await stopMembers();
+    return this.enqueue(async () => {
+      const organization = this.organizations.find(address);
+      if (organization === undefined) return false;
+      this.pending = undefined;
+      await this.organizations.save({ ...organization, guides: false });
+      await stopMembers();
+      return true;
     });
   }
 
@@ -160,7 +198,7 @@ export class OrganizationService {
   }
 
   private enqueue<T>(work: () => Promise<T>): Promise<T> {
-    return this.queue.run(() => this.organizations.load().then(work));
+    return this.queue.run(() => this.load().then(work));
   }
 
   private listMembers(url: string): readonly StoredMirror[] {

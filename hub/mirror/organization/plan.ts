@@ -21,6 +21,7 @@ import type { Progress } from './progress';
 import { ProjectNames } from './project-names';
 import { surveyRepository, type SurveyResult } from './survey';
 import { readTokenFile } from './token-file';
+import type { StoredMirror } from '../../data-dir/mirror-list';
 
 /** A repository that isn't mirrored, although an operator may expect it to be. */
 export interface RepositoryProblem {
@@ -44,6 +45,12 @@ export interface OrganizationPlan {
   readonly selection: readonly Repository[];
   readonly additions: readonly Addition[];
   readonly changes: readonly MemberChange[];
+  /** The present mirrors that start to publish guides. A hub of 0.8.0 leaves this and the next two out. */
+  readonly guideStarts?: readonly Addition[];
+  /** The projects whose own `--no-guides` stays in effect. */
+  readonly guideOptOuts?: readonly string[];
+  /** How many repositories are left out that `--guides` would make projects. */
+  readonly guideOnlyCount?: number;
   /** The names of the repositories that are left out, for each reason. */
   readonly leftOut: Readonly<Record<Omission | 'empty' | 'removed', readonly string[]>>;
   readonly problems: readonly RepositoryProblem[];
@@ -90,6 +97,8 @@ function describeLoss({ retired, replaces, settings: { project } }: MirrorPrevie
 }
 
 class Planner {
+  private guideOnlyCount = 0;
+
   constructor(
     private readonly mirrors: MirrorService,
     private readonly organization: Organization,
@@ -150,7 +159,12 @@ class Planner {
       else problems.push(describeFailure(organization, repository.name, createTakenError(outcome.settings.project)));
     }
     const selection = repositories.filter((repository) => findOmission(repository) === undefined);
+    const members = pairs.flatMap(({ mirror, repository }) =>
+      repository && selection.includes(repository) ? { mirror, repository } : [],
+    );
     return {
+      ...(await this.planGuides(members, names, problems)),
+      guideOnlyCount: this.guideOnlyCount,
       organization,
       repositoryCount: repositories.length,
       hiddenCount,
@@ -161,6 +175,40 @@ class Planner {
       problems,
       unusedGlobs,
     };
+  }
+
+  /** A mirror that was added without guides gets them only when an operator confirms it. */
+  private async planGuides(
+    members: readonly { readonly mirror: StoredMirror; readonly repository: Repository }[],
+    names: ProjectNames,
+    problems: RepositoryProblem[],
+  ): Promise<Pick<OrganizationPlan, 'guideStarts' | 'guideOptOuts'>> {
+    const { mirrors, organization, options, token } = this;
+    if (organization.guides !== true || !options.isRequested) return {};
+    const undecided = members.filter(
+      ({ mirror }) => mirror.guides === undefined && !isArchived(mirrors.context, mirror.project),
+    );
+    const starts = await options.progress.map(undecided, async ({ mirror: { folder, project }, repository }) => {
+      const request = {
+        url: getCloneUrl(organization, repository.name),
+        folder,
+        project,
+        continues: true,
+        guides: true,
+      };
+      const member = { organization: organization.url, id: repository.id };
+      try {
+        return [
+          { repository, preview: await mirrors.preview(request, { member, token, ...names.getChoices(repository) }) },
+        ];
+      } catch (error) {
+        const { message, ...problem } = describeFailure(organization, repository.name, error);
+        problems.push({ ...problem, message: `Its guides stay off until you run this command again. ${message}` });
+        return [];
+      }
+    });
+    const guideOptOuts = members.flatMap(({ mirror }) => (mirror.guides === false ? mirror.project : []));
+    return { guideStarts: starts.flat(), guideOptOuts };
   }
 
   private listRepositories(): Promise<Listing> {
@@ -213,13 +261,18 @@ class Planner {
     // A preview downloads the history, so it isn't repeated every hour.
     if (survey === previous?.survey && previous.problem !== undefined && !isRequested) return previous.problem;
     findings.set(url, { survey });
-    if (!survey.isProject) return survey.hint === undefined ? undefined : { name, message: survey.hint };
+    // An organization's no isn't the mirror's own, so that a later yes applies to it.
+    const guides = organization.guides === true ? true : undefined;
+    if (!survey.isProject && !(guides && survey.hasGuides === true)) {
+      if (survey.hasGuides === true) this.guideOnlyCount++;
+      return survey.hint === undefined ? undefined : { name, message: survey.hint };
+    }
     try {
       // The address was another repository's until that was renamed or deleted.
       const namesake = mirrors.context.mirrors.all.find((mirror) => isSameAddress(mirror.url, url));
       if (namesake !== undefined) throw createTakenError(namesake.project);
       const project = names.findOrphan(repository);
-      const request = { url, folder: '', ...(project !== undefined && { project, continues: true }) };
+      const request = { url, folder: '', guides, ...(project !== undefined && { project, continues: true }) };
       const member = { organization: organization.url, id };
       const preview = await mirrors.preview(request, { member, token, ...names.getChoices(repository) });
       names.planned.add(preview.settings.project);

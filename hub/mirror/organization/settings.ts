@@ -13,6 +13,7 @@ export const organizationRequestSchema = z.object({
   tokenFile: z.string().optional(),
   include: z.array(z.string()).readonly().optional(),
   exclude: z.array(z.string()).readonly().optional(),
+  guides: z.boolean().optional(),
   includesPrivate: z.boolean().optional(),
 });
 export type OrganizationRequest = Readonly<z.infer<typeof organizationRequestSchema>>;
@@ -51,6 +52,7 @@ export async function resolveSettings(
     include: request.include?.map(toRelative) ?? existing?.include ?? [],
     exclude: request.exclude?.map(toRelative) ?? existing?.exclude ?? [],
     includesPrivate,
+    guides: request.guides ?? existing?.guides,
     mirroredIds: existing?.mirroredIds ?? [],
     paused: false,
   };

@@ -9,6 +9,7 @@ import type { GuideHold } from '../../data-dir/guide-holds';
 import type { GuideRequest, PlanRequest } from '../messages';
 import type { Tip } from './doubts';
 import type { ProjectChains, TipItem } from './tip';
+import type { FileTree, RecordLocation } from '../../../core/records/record';
 
 /** What a pass has read for its entries. */
 export interface PassFacts {
@@ -18,6 +19,11 @@ export interface PassFacts {
   readonly items: readonly TipItem[];
   readonly chains: ProjectChains;
   readonly readHistory: HistoryReader;
+}
+
+interface Aliases {
+  readonly path: string;
+  readonly names: readonly string[];
 }
 
 /** A redacted version no longer names its file, but the entry in the repository may. */
@@ -32,7 +38,11 @@ const listStatedSources = ({ chains, items, tip }: PassFacts) =>
   ].flatMap(({ id, path }) => (path === undefined ? [] : { id, path }));
 
 /** Lists each guide's path, its former paths, and those of the files that have or had the same bytes. */
-async function listAliases(facts: PassFacts, paths: readonly string[], readsHistory: boolean) {
+async function listAliases(
+  facts: PassFacts,
+  paths: readonly string[],
+  readsHistory: boolean,
+): Promise<readonly Aliases[]> {
   const { files } = facts.tip;
   const { formerPaths } = await facts.readHistory(readsHistory ? paths : []);
   const versions = [
@@ -44,6 +54,23 @@ async function listAliases(facts: PassFacts, paths: readonly string[], readsHist
     const copies = byBlob.get(files.getBlob(path))?.map((copy) => copy.path) ?? [];
     return { path, names: [...new Set([...copies, ...(formerPaths.get(path) ?? [])])] };
   });
+}
+
+/** In a decision log, a record's ID depends on its heading too. A file's name decides whether it is such a log. */
+async function readAsRecords(files: Tip['files'], guides: readonly Aliases[]): Promise<readonly RecordLocation[]> {
+  const pathsByName = new Map(guides.flatMap(({ path, names }) => names.map((name) => [name, path] as const)));
+  const getPath = (name: string): string => pathsByName.get(name) ?? '';
+  const read: FileTree['read'] = async (names, maxBytes) => {
+    const contents = await files.read(names.map(getPath), maxBytes);
+    return new Map(
+      names.flatMap((name) => {
+        const content = contents.get(getPath(name));
+        return content === undefined ? [] : [[name, content] as const];
+      }),
+    );
+  };
+  const paths = [...pathsByName.keys()];
+  return (await readRecords({ paths, read }, { folders: paths })).records;
 }
 
 /**
@@ -66,21 +93,20 @@ export async function traceGuides(
   const stated = groupBy(listStatedSources(facts), ({ path }) => path);
   const hasWithheld = chains.versions.some(({ isWithheld }) => isWithheld);
   const readsHistory = hasWithheld || holds.length > 0 || [...stated.keys()].some((path) => !files.exists(path));
-  // In a decision log, a record's ID depends on its heading too.
-  const { records } =
-    hasWithheld && changedPaths.length > 0
-      ? await readRecords({ ...files.toTree(), paths: changedPaths }, { folders: changedPaths })
-      : { records: [] };
+  const aliases = await listAliases(facts, paths, readsHistory);
+  const records = await readAsRecords(
+    files,
+    hasWithheld ? aliases.filter(({ path }) => changedPaths.includes(path)) : [],
+  );
   const recordsByPath = groupBy(records, ({ path }) => path);
   const holdsByPath = groupBy(holds, ({ path }) => path);
   const active = new Map<string, GuideHold>();
   const sources: GuideHold[] = [];
-  for (const { path, names } of await listAliases(facts, paths, readsHistory)) {
-    const keys = ['', ...(recordsByPath.get(path) ?? []).map(({ key }) => key)];
+  for (const { path, names } of aliases) {
     for (const hold of names.flatMap((name) => holdsByPath.get(name) ?? [])) active.set(path, hold);
     const ids = names.flatMap((name) => [
       ...(stated.get(name) ?? []).map(({ id }) => id),
-      ...keys.map((key) => deriveRecordId({ path: name, key }, sha256)),
+      ...[{ path: name, key: '' }, ...(recordsByPath.get(name) ?? [])].map((place) => deriveRecordId(place, sha256)),
     ]);
     for (const { versions } of new Set(ids.flatMap((id) => chains.find(id) ?? []))) {
       for (const { id, isWithheld } of versions) {

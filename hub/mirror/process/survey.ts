@@ -1,4 +1,4 @@
-/** Decides whether a repository has records or a `.context` folder, from as little of its tip as possible. */
+/** Decides whether a repository has records, guides or a `.context` folder, from as little of its tip as possible. */
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
 import { listCandidates } from '../../../core/records/candidates';
 import { isImportable } from '../../../core/records/formats/source-locations';
@@ -7,6 +7,8 @@ import { readRecords } from '../../../core/records/read-records';
 import type { FileTree } from '../../../core/records/record';
 import type { CallRequest, Survey } from '../messages';
 import { TipFiles } from './tip-files';
+import { findGuides } from '../../../core/guides/find-guides';
+import { isMoreThanReadme } from './plan-guides';
 
 /** A setting can name any folder. */
 function listNeededFiles(paths: readonly string[]): ReadonlySet<string> {
@@ -30,12 +32,14 @@ export async function surveyTip({ clone, hasBlobs }: CallRequest<'survey'>): Pro
       paths.filter((file) => neededFiles.has(file)),
       maxBytes,
     );
-  const { records, doubtful, skipped } = await readRecords({ paths: files.paths, exists: files.exists, read });
+  const tree = { ...files.toTree(), read };
+  const { records, doubtful, skipped, files: recordFiles } = await readRecords(tree);
   if (records.length > 0) return { isProject: true };
   const [hint] = [
     ...files.nestedProjects.map((folder) => `${folder} is a nested project. Mirror it with --folder.`),
     ...skipped.filter(({ isError }) => isError).map(({ path, message }) => `${path}: ${message}`),
     ...doubtful.map(({ path }) => `${path} may hold decision records. Mirror it with --records.`),
   ];
-  return { isProject: false, hint };
+  const guides = (await findGuides(tree, recordFiles)).paths.filter((file) => !files.isLink(file));
+  return { isProject: false, hasGuides: isMoreThanReadme(guides), hint };
 }

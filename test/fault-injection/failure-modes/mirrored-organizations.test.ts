@@ -13,10 +13,12 @@ import { expectHealth, expectHealthy } from '../../support/hub-health';
 import { backupTarget, hubCommand } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { operate } from '../../support/people';
-import { type Finished, removeTempDirs, tempDir, until } from '../../support/processes';
+import { type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
 import { connect, logOf, succeeded } from '../../support/projects';
 import { story } from '../../support/story';
 import { formatAdr, type MirrorList, newUpstream, type Upstream } from '../../support/upstream';
+import { formatGuide, listServedGuides } from '../../support/served-guides';
+import { hasTerminal, startOnTerminal } from '../../support/terminal';
 
 const HOUR_MS = 3_600_000;
 const withRecord = (title: string, number = 1) => ({ [`docs/adr/000${number}-record.md`]: formatAdr(title) });
@@ -452,5 +454,73 @@ story('a GitLab group', () => {
     await world.start(world.hub.dataDir);
     assert.match((await follow('--include', 'web,data')).stderr, /data-api: .*takes over another node's stale mirror/);
     assert.equal(await readStates(), 'api ok, data-api ok, orders ok');
+  });
+});
+
+story("an organization's guides", () => {
+  const getWorld = useWorld('github');
+  const withGuide = (name: string) => ({ 'docs/a.md': formatGuide(name) });
+  const listServed = (): Promise<string> => listServedGuides(getWorld().hub);
+
+  it('are counted, but not published, with only --yes', async () => {
+    const { acme, follow, readStates } = getWorld();
+    acme.create('shop', { ...withRecord('Use cron'), ...withGuide('Shop') });
+    acme.create('handbook', withGuide('Handbook'));
+    acme.create('tool', {});
+    assert.match((await follow()).stderr, /without --guides: 2 guides, and 1 repository with only guides/);
+    assert.deepEqual([await readStates(), await listServed()], ['shop ok', '']);
+  });
+
+  it('make a project of each repository with more than a README, now and later', async () => {
+    const { acme, hub, home, follow, mirror, readStates } = getWorld();
+    if (hasTerminal) {
+      const terminal = startOnTerminal(['hub', 'mirror', '--org', acme.url, '--data-dir', hub.dataDir], {
+        cwd: home,
+        env: userEnv(home),
+      });
+      await terminal.says(/Also publish guides/);
+      terminal.type('y\r');
+      await terminal.says(/handbook: 2 guides[^]*shop: 2 guides[^]*Mirror the organization\?/);
+      terminal.type('y\r');
+      succeeded(await terminal.finished);
+    } else await follow('--guides');
+    assert.equal(await listServed(), 'handbook/docs/a.md shop/docs/a.md');
+    acme.create('wiki', withGuide('Wiki'));
+    assert.match(succeeded(await mirror('--now')).stdout, /wiki, main at \w+, 2 guides/);
+    assert.equal(await readStates(), 'handbook ok, shop ok, wiki ok');
+  });
+
+  it('can be hidden in a project without entries', async () => {
+    const { hub } = getWorld();
+    await operate(hub, 'hide', '--project', 'wiki');
+    assert.doesNotMatch(await listServed(), /wiki/);
+    await operate(hub, 'unhide', '--project', 'wiki');
+    assert.match(await listServed(), /wiki/);
+  });
+
+  it("stop with --no-guides, and one mirror's no outlasts the organization's yes", async () => {
+    const { acme, follow, mirror } = getWorld();
+    succeeded(await mirror('--project', 'wiki', '--no-guides'));
+    succeeded(await mirror('--org', acme.url, '--no-guides'));
+    assert.equal(await listServed(), '');
+    assert.match((await follow('--guides')).stderr, /Still without guides.*\n +wiki/);
+    assert.equal(await listServed(), 'handbook/docs/a.md shop/docs/a.md');
+  });
+
+  it('stop when their repository turns private', async () => {
+    const { acme, mirror } = getWorld();
+    acme.get('shop').visibility = 'private';
+    await mirror('--now');
+    assert.equal(await listServed(), 'handbook/docs/a.md');
+  });
+
+  it("need a new yes once an older hub has dropped the mirrors' opt-in", async () => {
+    const world = getWorld();
+    await world.hub.stop();
+    const file = path.join(world.hub.dataDir, 'mirrors.json');
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replaceAll('"guides"', '"dropped"'));
+    await world.start(world.hub.dataDir);
+    await world.follow();
+    assert.equal(await listServed(), '');
   });
 });

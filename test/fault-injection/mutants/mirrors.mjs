@@ -20,6 +20,18 @@ export const mirrorPassMutants = [
     edits: [['addBestMatches', 'archivedProjects.has(origin)', 'false']],
   },
   {
+    name: 'mirrored guides: a withheld record returns as a guide',
+    tests: ['test/unit/hub/mirror/guides.test.ts'],
+    grep: 'redacted record',
+    edits: [['traceGuides', 'if (isWithheld)', 'if (false)']],
+  },
+  {
+    name: 'mirrored guides: a pass that is under way brings a hidden guide back',
+    tests: ['test/fault-injection/failure-modes/mirror-guide-holds.test.ts'],
+    grep: 'under way',
+    edits: [['PublishedGuides.apply', 'revision !== this.getRevision(project)', 'false']],
+  },
+  {
     name: 'mirror: a pass follows a symbolic link as if it were text',
     tests,
     grep: 'symbolic link',

@@ -104,6 +104,15 @@ story('a repository with ADRs', function () {
     assert.match(read('docs/adr/0001-cron.md'), /Superseded by .*0004-use-timers\.md/);
   });
 
+  it('asks about guides once there is more than a README', async () => {
+    upstream.merge({ 'docs/scans.md': '# Virus scans\n\nUploads wait in quarantine.\n' });
+    await window.palette('Mirror This Repository');
+    await window.clickDialog('Mirror');
+    await window.dialog('Also publish 2 guides?').waitFor();
+    await window.clickDialog('Publish Guides');
+    await window.status(/Mirrored shop.* and 2 guides/);
+  });
+
   it('labels its rows, pages, hovers and search results as soon as it is archived', async () => {
     succeeded(await clone.ctx(['hub', 'mirror', '--archive', 'shop']));
     for (const view of ['Feed', 'Decision Records'])

@@ -1,0 +1,24 @@
+/** Tells a request to mark a guide from one for an entry. Both are named as `project/…`. */
+import path from 'node:path';
+import { parseGuideReference } from '../../core/guides/guide';
+import type { MarkRequest } from '../../core/protocol/requests';
+import { isImportable } from '../../core/records/formats/source-locations';
+import { type GuideMark, guideMarkSchema } from '../data-dir/guide-holds';
+import type { LogEngine } from './log-engine';
+
+/** Accepts a path as a search prints it, with a line number. @returns undefined if no guide can have this path */
+export function parseGuidePath(text: string): string | undefined {
+  const { name } = parseGuideReference(text);
+  return isImportable(name) ? path.posix.normalize(name) : undefined;
+}
+
+/** An entry's ID wins over a guide's path. */
+export async function findGuideMark(
+  engine: LogEngine,
+  { mark, of: { origin, id = '' } }: MarkRequest,
+): Promise<GuideMark | undefined> {
+  const guideMark = guideMarkSchema.safeParse({ project: origin, path: parseGuidePath(id), mark }).data;
+  if (guideMark === undefined) return undefined;
+  await engine.catchUp();
+  return (await engine.find({ origin: guideMark.project, id })) === undefined ? guideMark : undefined;
+}

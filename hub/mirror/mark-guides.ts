@@ -1,0 +1,105 @@
+/** What `ctx hub hide`, `unhide` and `redact` do to guides. Only the node that runs a mirror has them. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { HubError } from '../../core/base/errors';
+import { toSingleLine } from '../../core/entry/untrusted-text';
+import type { GuideMarkReport } from '../../core/protocol/responses';
+import { ALL_GUIDES, type GuideMark } from '../data-dir/guide-holds';
+import { GUIDE_MARK } from '../monitoring/audit-log';
+import type { GuideMarker } from '../server/entry-marker';
+import type { MirrorService } from './mirror-service';
+import { findMirror, isPublisher, toHubError } from './pass-context';
+
+/** The command's own time limit is longer. */
+const PASS_WAIT_MS = 20_000;
+
+const describeOtherNode = (project: string): string =>
+  `The guides of ${project} weren't changed, because another node runs its mirror. Run this command on the node where the mirror was added.`;
+
+export class MirrorGuideMarker implements GuideMarker {
+  constructor(private readonly getService: () => MirrorService) {}
+
+  /** Any error but a `HubError` would stop the hub. */
+  markGuide(request: GuideMark, actor: string): Promise<GuideMarkReport> {
+    return this.markPath(request, actor).catch((error: unknown) => {
+      throw toHubError(error);
+    });
+  }
+
+  private async markPath(request: GuideMark, actor: string): Promise<GuideMarkReport> {
+    const { project, path, mark } = request;
+    const { context, passes } = this.getService();
+    const place = await this.locate(project);
+    if (place === 'elsewhere') throw new HubError('invalid', describeOtherNode(project));
+    const name = toSingleLine(`${project}/${path}`, 300);
+    const holds = context.guides.listActiveHolds(project).filter((hold) => hold.path === path);
+    const paths = await context.guides.listPaths(project);
+    const { held = [], skipped = [] } = passes.find(project)?.lastPass?.guides ?? {};
+    const isKnown =
+      holds.length > 0 || paths?.includes(path) === true || [...held, ...skipped].some(({ file }) => file === path);
+    // Without an index, any path will do, because an operator repeats redactions before resuming a restored mirror.
+    if (!isKnown && (paths !== undefined || place === 'nowhere'))
+      throw new HubError('invalid', `This hub has no guide ${name}. For an ADR or another entry, give its number.`);
+    if (mark === 'shown' && holds.some(({ cause }) => cause === 'redacted'))
+      throw new HubError('invalid', `${name} was redacted, which can't be undone.`);
+    await this.apply(request, actor);
+    await this.update(request);
+    if (mark !== 'shown')
+      return isKnown
+        ? { path }
+        : {
+            path,
+            notice: `${project} publishes no guides now, so the path wasn't checked. For an ADR, give its number instead.`,
+          };
+    const isBack = (await context.guides.listPaths(project))?.includes(path) === true;
+    return isBack ? { path } : { path, notice: "Readers don't get it yet. To see why: ctx hub mirror" };
+  }
+
+  async markProject(project: string, mark: 'hidden' | 'shown', actor: string): Promise<GuideMarkReport | undefined> {
+    const { context } = this.getService();
+    await context.hub.engine.catchUp();
+    const hasGuides = context.hub.engine.clients.findMirror(project)?.last_pass?.has_guides === true;
+    const markHere = async (): Promise<GuideMarkReport | undefined> => {
+      const place = await this.locate(project);
+      const isHidden = context.guides.listActiveHolds(project).some(({ path }) => path === ALL_GUIDES);
+      if (place === 'here' || isHidden) await this.apply({ project, path: ALL_GUIDES, mark }, actor);
+      if (place !== 'elsewhere') return findMirror(context, project)?.guides === true ? {} : undefined;
+      // Other nodes can't tell a project whose guides are hidden from one without any.
+      if (mark === 'shown')
+        return hasGuides
+          ? undefined
+          : {
+              unchanged: true,
+              notice: `If the guides of ${project} are hidden, also run this on the node where its mirror was added.`,
+            };
+      return hasGuides ? { unchanged: true, notice: describeOtherNode(project) } : undefined;
+    };
+    // A corrupt list must not keep the entries from being hidden.
+    return markHere().catch((error: unknown) => ({ unchanged: true, notice: toHubError(error).message }));
+  }
+
+  async update({ project, mark }: Omit<GuideMark, 'path'>): Promise<void> {
+    const { context, passes } = this.getService();
+    if (findMirror(context, project)?.guides !== true) return;
+    const pass = passes.runNow(project, false);
+    if (mark === 'shown') await Promise.race([pass, delay(PASS_WAIT_MS, undefined, { ref: false })]);
+  }
+
+  settled(): Promise<void> {
+    return this.getService().context.guides.settled();
+  }
+
+  private async locate(project: string): Promise<'here' | 'elsewhere' | 'nowhere'> {
+    const { context, load } = this.getService();
+    await load();
+    await context.guides.load();
+    const mirror = findMirror(context, project);
+    if (mirror !== undefined && (mirror.paused || isPublisher(context, mirror))) return 'here';
+    return context.hub.engine.clients.findMirror(project) === undefined ? 'nowhere' : 'elsewhere';
+  }
+
+  private async apply(request: GuideMark, actor: string): Promise<void> {
+    const { guides, hub } = this.getService().context;
+    await guides.mark(request);
+    hub.audit.note(GUIDE_MARK, { by: actor, ...request });
+  }
+}

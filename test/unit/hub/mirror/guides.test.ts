@@ -1,0 +1,85 @@
+/** Which files a pass publishes as guides. */
+import assert from 'node:assert/strict';
+import { MAX_GUIDE_BYTES } from '../../../../core/guides/limits';
+import { Mirror } from '../../../support/mirror-passes';
+import { removeTempDirs } from '../../../support/processes';
+import { secretSamples } from '../../../support/secret-samples';
+import { formatGuide } from '../../../support/served-guides';
+import { type Files, formatAdr } from '../../../support/upstream';
+
+const ADR = 'docs/adr/0001-initech.md';
+const TEXT = formatAdr('Chase Initech');
+const PAGE = 'docs/customers.md';
+const SETTINGS = '.context/project.yml';
+
+const listGuides = ({ guides }: Mirror): string[] => [...guides.keys()].sort();
+
+function redactAll(mirror: Mirror): void {
+  assert.ok(mirror.log.length > 0);
+  mirror.retractAll();
+  for (const version of mirror.log) Object.assign(version, { content: '' });
+}
+
+describe("a mirror's guides", () => {
+  after(removeTempDirs);
+
+  it('are read only when they change, and go with their files', async () => {
+    const mirror = new Mirror({ 'docs/a.md': formatGuide('A'), 'docs/b.md': formatGuide('B') }, { guides: true });
+    await mirror.pass();
+    const { guideUpdate } = await mirror.pass({ 'docs/a.md': formatGuide('New'), 'docs/b.md': undefined });
+    assert.deepEqual(
+      [guideUpdate?.changed.map(({ title }) => title), guideUpdate?.removed, mirror.log],
+      [['New'], ['docs/b.md'], []],
+    );
+  });
+
+  it('have no secrets, comments, links or unreadable files, and the report says why', async () => {
+    const secret = secretSamples(1)[0]?.text ?? '';
+    const mirror = new Mirror({ 'docs/key.md': formatGuide('Keys') }, { guides: true });
+    await mirror.pass();
+    const plan = await mirror.pass({
+      'docs/key.md': formatGuide('Keys', secret),
+      'docs/comment.md': formatGuide('Notes', '<!-- Initech -->'),
+      'docs/large.md': 'a '.repeat(MAX_GUIDE_BYTES),
+      'docs/link.md': { link: '../../outside.md' },
+    });
+    assert.deepEqual(listGuides(mirror), ['README.md', 'docs/comment.md']);
+    assert.match(JSON.stringify(plan.guides), /key.md.*secret.*line 5.*large.md.*larger.*link.md.*symbolic link/);
+    assert.ok(![secret, 'Initech'].some((text) => JSON.stringify(plan).includes(text)));
+  });
+
+  it('include no record, whatever --records and a glob say', async () => {
+    const files = { [ADR]: TEXT, 'public/0001-cron.md': formatAdr('Use cron'), [SETTINGS]: 'guides: ["**/*.md"]\n' };
+    const mirror = new Mirror(files, { guides: true, records: ['public'] });
+    assert.equal((await mirror.pass()).guides?.skipped[0]?.file, ADR);
+    assert.deepEqual(listGuides(mirror), ['README.md']);
+  });
+
+  it('all go while a setting is unreadable', async () => {
+    const mirror = new Mirror({ [ADR]: TEXT }, { guides: true });
+    for (const setting of ['guides:\n  - !docs/internal\n', 'excludeGuides: [\n', { link: '../README.md' }]) {
+      await mirror.pass({ [SETTINGS]: undefined });
+      assert.deepEqual(listGuides(mirror), ['README.md']);
+      assert.match((await mirror.pass({ [SETTINGS]: setting })).guides?.errors[0] ?? '', /project.yml:\d/);
+      assert.deepEqual(listGuides(mirror), []);
+    }
+  });
+
+  const log = `# Decisions\n\n${['Bill monthly', 'Chase Initech'].map((title, index) => `## Decision ${index + 1}: ${title}\n\n**Context**: It is late.\n\n**Decision**: ${title}.\n`).join('\n')}`;
+  const moves: Readonly<Record<string, readonly [Files, ...Files[]]>> = {
+    'moved and edited': [{ [ADR]: TEXT }, { [ADR]: undefined, [PAGE]: `${TEXT}\nMore.\n` }],
+    copied: [{ [ADR]: TEXT }, { [PAGE]: TEXT }],
+    'deleted and added again': [{ [ADR]: TEXT }, { [ADR]: undefined }, { [PAGE]: TEXT }],
+    'moved with its decision log': [{ 'DECISIONS.md': log }, { 'DECISIONS.md': undefined, [PAGE]: log }],
+  };
+  for (const [name, [first, ...commits]] of Object.entries(moves)) {
+    it(`never include a redacted record that was ${name}`, async () => {
+      const mirror = new Mirror(first, { guides: true });
+      await mirror.pass();
+      redactAll(mirror);
+      for (const files of commits) mirror.upstream.merge(files);
+      assert.equal((await mirror.pass()).guides?.held[0]?.file, PAGE);
+      assert.deepEqual(listGuides(mirror), ['README.md']);
+    });
+  }
+});
