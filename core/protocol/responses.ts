@@ -388,6 +388,8 @@ const messageSchemas = {
   leader: () => z.object({ kind: z.literal('leader'), leaderless: z.boolean() }),
   /** Replaces `archived` of the `hello`. Sent only to listeners that asked for it. */
   archived: () => z.object({ kind: z.literal('archived'), projects: z.array(z.string()) }),
+  /** Adds `guide_search` to a `hello` that lacked it. Sent only to listeners that asked for it. */
+  guide_search: () => z.object({ kind: z.literal('guide_search'), machine: z.string().max(64) }),
   /**
    * Sent before the hub closes the session. `addresses` lists alternative nodes. If the list is empty, the client
    * should retry later.

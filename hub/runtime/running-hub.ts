@@ -155,6 +155,15 @@ export class RunningHub {
     const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
     engine.onClients(() => sessions.recheck());
     engine.onClients(() => sessions.reportArchived());
+    engine.onClients(() =>
+      sessions.reportGuides(
+        engine.clients
+          .listMirrors()
+          .flatMap(({ project, last_pass, archived_at }) =>
+            last_pass?.has_guides === true && archived_at === undefined ? project : [],
+          ),
+      ),
+    );
     const stats = new HubStats(
       { nodes: () => this.getNodeSamples(), log: engine, listeners: () => this.feed.counts().listeners },
       crash,
@@ -253,6 +262,7 @@ export class RunningHub {
       lastSeen: new LastSeen(engine),
       clock: { now: () => Date.now(), monotonic: () => performance.now() },
       hello: (identity) => this.buildHello(identity),
+      getGuideOffer: (identity) => this.getGuideOffer(identity),
       status: (identity) => this.status(identity),
       isStopping: () => this.isStopping,
       countEvent: metrics.countEvent,
@@ -274,6 +284,10 @@ export class RunningHub {
     return new ReadableGuides(guides, deps.openedEngine.engine.clients, () =>
       auth.findOwner(identity) === undefined ? NO_ACCESS : auth.getReadFilter(identity),
     );
+  }
+
+  private getGuideOffer(identity: SessionIdentity): Hello['guide_search'] {
+    return this.getGuides(identity).listProjects().length > 0 ? { machine: hashHostName() } : undefined;
   }
 
   private getPublicAddress(): PublicAddress {
@@ -456,7 +470,7 @@ export class RunningHub {
       ...(isLeaderless === true && { leaderless: true }),
       ...(gaps.length > 0 && { gaps }),
       ...(this.semantic && { semantic_search: { machine: hashHostName() } }),
-      ...(this.getGuides(identity).listProjects().length > 0 && { guide_search: { machine: hashHostName() } }),
+      guide_search: this.getGuideOffer(identity),
       drafts: getDraftSupport(engine.listRunningNodes?.() ?? []),
       ...(identity.kind === 'client' && engine.clients.findMirror(identity.project) && { mirrored: true }),
       ...(archived.length > 0 && { archived }),

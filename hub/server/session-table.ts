@@ -20,6 +20,7 @@ const getCountKeys = ({ id, person }: SessionIdentity): readonly string[] =>
   person === undefined ? [id] : [id, `person:${person}`];
 
 export class SessionTable {
+  private guideProjects = '';
   private readonly sessions = new Set<Session>();
   /** Session counts per token and per user. */
   private readonly counts = new Map<string, number>();
@@ -79,6 +80,13 @@ export class SessionTable {
 
   reportArchived(): void {
     for (const session of this.sessions) session.reportArchived();
+  }
+
+  /** @param projects those whose mirrors publish guides. Most changes to a mirror don't affect that. */
+  reportGuides(projects: readonly string[]): void {
+    if (projects.join() === this.guideProjects) return;
+    this.guideProjects = projects.join();
+    for (const session of this.sessions) session.reportGuides();
   }
 
   closeExpired(): void {

@@ -36,6 +36,7 @@ export interface SessionContext extends AdminContext {
   readonly clock: Clock;
   readonly getWebAddress: () => string | undefined;
   readonly hello: (identity: SessionIdentity) => Hello;
+  readonly getGuideOffer: (identity: SessionIdentity) => Hello['guide_search'];
   readonly status: (identity: SessionIdentity) => StatusInfo;
   readonly isStopping: () => boolean;
   readonly countEvent: (event: 'request' | 'error' | 'refused entry', code?: ErrorCode) => void;
@@ -95,6 +96,8 @@ export class Session {
   /** What the client was last told about this node. */
   private isLeaderless = false;
   private watchesArchived = false;
+  private watchesGuides = false;
+  private knowsOfGuides = false;
   /** The archived projects that the client was last told about. */
   private reportedArchived: readonly string[] = [];
   /** The hub's whole list at the last comparison. Most changes to the client table leave it as it is. */
@@ -114,6 +117,7 @@ export class Session {
     const hello = this.context.hello(this.identity);
     this.isLeaderless = hello.leaderless === true;
     this.reportedArchived = hello.archived ?? [];
+    this.knowsOfGuides = hello.guide_search !== undefined;
     this.socket.send(encodeTextFrame(JSON.stringify(hello)));
     this.recordSeen();
   }
@@ -155,6 +159,15 @@ export class Session {
     if (!this.watchesLeader || isLeaderless === this.isLeaderless || !this.socket.isOpen()) return;
     this.isLeaderless = isLeaderless;
     this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'leader', leaderless: isLeaderless })));
+  }
+
+  /** Tells a listener that there are now guides to search. An editor may keep its session for days. */
+  reportGuides(): void {
+    if (!this.watchesGuides || this.knowsOfGuides || !this.socket.isOpen()) return;
+    const offer = this.context.getGuideOffer(this.identity);
+    if (offer === undefined) return;
+    this.knowsOfGuides = true;
+    this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'guide_search', ...offer })));
   }
 
   /** Tells a listener that a project was archived, or no longer is. No line in the log says so. */
@@ -365,8 +378,10 @@ export class Session {
     this.listener = listener;
     this.watchesLeader = request.watch_leader === true;
     this.watchesArchived = request.watch_archived === true;
-    // The list may have changed since the `hello`.
+    this.watchesGuides = request.watch_guides === true;
+    // Both may have changed since the `hello`.
     this.reportArchived();
+    this.reportGuides();
     this.respond({ kind: 'listening', request: request.request, head: engine.head() });
     // Send the starting cursor, because the client needs to know its position even if no entries follow.
     if (startCursor !== undefined && request.cursor === undefined)

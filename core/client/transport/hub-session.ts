@@ -56,7 +56,7 @@ type WithoutRequestNumber<R> = R extends Request ? Omit<R, 'request'> : never;
 export type RequestBody = WithoutRequestNumber<Request>;
 type BodyOf<K extends Request['kind']> = Omit<Extract<Request, { kind: K }>, 'kind' | 'request'>;
 type ResponseOf<K extends HubResponse['kind']> = Extract<HubResponse, { kind: K }>;
-export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor' | 'watch_leader' | 'watch_archived'>;
+export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor' | 'watch_leader' | 'watch_archived' | 'watch_guides'>;
 
 /**
  * Handles pushed entries. If the handler returns a promise, the session pauses until the promise settles. If the
@@ -123,6 +123,8 @@ export class HubSession {
   onLeaderChange: () => void = () => undefined;
   /** Called while the session is listening, when `archived` of the `hello` changes. Pauses it like an entries handler. */
   onArchived: ((projects: readonly string[]) => Promise<void>) | undefined;
+  /** Likewise, when the hub starts to offer guides. */
+  onGuides: ((machine: string) => Promise<void>) | undefined;
   private receivedHello: Hello | undefined;
   private onHello: (hello: Hello) => void = () => undefined;
   private readonly pendingRequests = new Map<number | null, PendingRequest>();
@@ -203,6 +205,8 @@ export class HubSession {
         return this.onLeaderChange();
       case 'archived':
         return this.onArchived?.(message.projects);
+      case 'guide_search':
+        return this.onGuides?.(message.machine);
       case 'going_away':
         this.suggestedAddresses = message.addresses;
         this.closeReason ??= new HubError('going_away', escapeLine(message.message));
@@ -282,7 +286,11 @@ export class HubSession {
    */
   async listen(cursor: Cursor | undefined, filter: FeedFilter | undefined, onEntries: EntriesHandler): Promise<Cursor> {
     this.onEntries = onEntries;
-    const watches = { watch_leader: true, ...(this.onArchived && { watch_archived: true }) };
+    const watches = {
+      watch_leader: true,
+      ...(this.onArchived && { watch_archived: true }),
+      ...(this.onGuides && { watch_guides: true }),
+    };
     return (await this.request({ kind: 'listen', ...filter, cursor, ...watches }, 'listening')).head;
   }
 
