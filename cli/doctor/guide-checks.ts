@@ -4,7 +4,7 @@ import path from 'node:path';
 import { groupBy } from '../../core/base/group-by';
 import type { ProgramIo } from '../../core/base/program-io';
 import { describeLink, findCheckoutGuides } from '../../core/client/guides/read-guides';
-import { loadGuideIndex } from '../../core/client/local-index/guide-index';
+import { loadGuideIndex } from '../../core/client/guides/guide-index';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { checkRecords, type RecordSet } from '../../core/client/records/load-records';
 import { isDirectory } from '../../core/machine/files/folders';

@@ -137,7 +137,9 @@ function Results(): JSX.Element {
     .join(' ')
     .trim();
   const isLoading = state.isListLoading.value;
-  const guideCount = formatCount(guides.length, 'guide');
+  const { guide_total: guideTotal = 0 } = list;
+  const guideCount =
+    guideTotal > guides.length ? `${guides.length} of ${guideTotal} guides` : formatCount(guides.length, 'guide');
   const found =
     guides.length === 0
       ? formatEntryCount(total)

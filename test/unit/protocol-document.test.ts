@@ -12,6 +12,7 @@ import { ENTRY_TYPES } from '../../core/entry/entry';
 import { CACHE_SCHEMA } from '../../core/machine/cache-db/schema';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readProtocolReference } from '../support/doc-pages';
+import { CONSENT_COMMANDS } from '../../core/client/state/query-consent';
 
 const protocol = readProtocolReference();
 
@@ -112,7 +113,7 @@ describe('the protocol reference', () => {
     const used = sourcesOf('core', 'cli', 'hub', 'extension').flatMap(
       (code) => code.match(/(?<=(?:ctxHome\([\w.]+, |getHookStateFile\(|CONVERSATIONS_DIR = )')[^']+/g) ?? [],
     );
-    assert.deepEqual(new Set(documented), new Set(used));
+    assert.deepEqual(new Set(documented), new Set([...used, ...Object.keys(CONSENT_COMMANDS)]));
   });
 
   it('lists every local cache table', () => {

@@ -25,7 +25,7 @@ import { RecordIndex } from '../local-index/record-index';
 import { checkRecords, type RecordSet } from '../records/load-records';
 import { isReadOnlyProject } from '../setup/reader-project';
 import type { ProgressListener } from '../guides/indexed-guide';
-import { loadGuideIndex } from '../local-index/guide-index';
+import { loadGuideIndex } from '../guides/guide-index';
 import { findRepository } from '../records/find-project';
 import { CheckoutGuides } from './checkout-guides';
 

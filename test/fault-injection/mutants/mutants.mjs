@@ -886,7 +886,12 @@ export const mutants = [
   {
     name: 'sends a query to a hub on another machine without consent',
     tests: ['test/integration/hub/semantic-fallbacks.test.ts'],
-    edits: [['getQueryAccess', ' && isOnThisMachine(connection)', '']],
+    edits: [['getQueryAccess', ' && isOnThisMachine(connection, purpose)', '']],
+  },
+  {
+    name: "takes one consent for another, and sends an agent's query to the hub",
+    tests: ['test/integration/cli/reading/hub-guides.test.ts'],
+    edits: [['getConsentPath', 'env, purpose,', "env, 'guide-search',"]],
   },
   {
     name: 'finds an accented word only if the query has the accent',

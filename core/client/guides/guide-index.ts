@@ -1,15 +1,14 @@
 /** A working tree's guides, with their search terms. Like `LocalIndex`, it is disposable. */
-import fs from 'node:fs';
 import path from 'node:path';
 import { SETTINGS_FILE } from '../../records/paths';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { GuideIndex, IndexedGuide, ProgressListener } from '../guides/indexed-guide';
+import type { GuideIndex, IndexedGuide, ProgressListener } from './indexed-guide';
 import type { ProjectPaths } from '../project/project-directory';
 import type { RecordSet } from '../records/load-records';
 import { digestProjectFile, refreshStamps } from '../records/watched-paths';
 import { getIndexPath, saveInIndexFolder } from '../state/index-folder';
-import { encodeTextStore, readTextStore, type TextStore } from './text-store';
+import { encodeTextStore, readTextStore, type TextStore } from '../local-index/text-store';
 
 interface SavedIndex extends GuideIndex {
   /** Identifies what decides which files are guides. */
@@ -51,10 +50,10 @@ export async function loadGuideIndex(
   const known = indexesByFile.get(file) ?? readTextStore(file, restore);
   const files = known?.key === key ? refreshStamps(paths.root, known.files, digestProjectFile) : undefined;
   // The parsers are slow to load.
-  const read = async () => (await import('../guides/read-guides')).readGuides(paths, records, known, onProgress);
+  const read = async () => (await import('./read-guides')).readGuides(paths, records, known, onProgress);
   const index = known && files ? { ...known, files } : { ...(await read()), key };
   indexesByFile.set(file, index);
-  if (index.files !== known?.files && (records.documents.files.length > 0 || fs.existsSync(file))) {
+  if (index.files !== known?.files) {
     const isSlow = index.guides.reduce((sum, { length }) => sum + length, 0) >= MIN_SLOW_LENGTH;
     await saveInIndexFolder(file, () => encode(index), isSlow);
   }
