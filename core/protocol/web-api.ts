@@ -247,7 +247,7 @@ export interface EntryList {
   readonly projects: readonly (readonly [string, number])[];
   readonly rows: readonly EntryRow[];
   /**
-   * The guides among a search's best results. They all come with the first page, and `after` counts only `rows`. With
+   * Up to 12 guides among the best results. They all come with the first page, and `after` counts only `rows`. With
    * `guides=only`, `rows` is empty, `total` is 0, and `after` counts guides. Absent if the reader has no guides to search.
    */
   readonly guides?: readonly GuideRow[] | undefined;

@@ -35,6 +35,19 @@ function invert({ vocabulary, cells, rowEnds }: TermTable): Omit<ProjectTerms, '
   return { starts, cells: inverted };
 }
 
+/** One byte for each term fits in the processor's cache, and every project's terms are looked up in it. */
+function markTerms(vocabulary: readonly string[], classify: TermClassifier): Uint8Array {
+  const marks = new Uint8Array(vocabulary.length);
+  for (let id = 0; id < marks.length; id++) if (classify(vocabulary[id] ?? '') !== undefined) marks[id] = 1;
+  return marks;
+}
+
+function listMarked(termIds: Uint32Array, marks: Uint8Array): number[] {
+  const terms: number[] = [];
+  for (let term = 0; term < termIds.length; term++) if (marks[termIds[term] ?? 0] === 1) terms.push(term);
+  return terms;
+}
+
 function addCounts(cells: Uint32Array, positions: readonly (number | undefined)[], counts: Uint32Array): void {
   for (const cell of cells) {
     const position = positions[cell >>> COUNT_BITS];
@@ -51,6 +64,7 @@ function toPostings(counts: Uint32Array): Postings {
 export class TermIndex {
   private readonly projects = new Map<string, ProjectTerms>();
   private idsByTerm = new Map<string, number>();
+  private vocabulary: string[] = [];
   private compactSize = 0;
 
   set(project: string, table: TermTable): void {
@@ -65,14 +79,12 @@ export class TermIndex {
 
   findPostings(rows: RowPositions, positionCount: number, groupCount: number, classify: TermClassifier): Postings[] {
     const countsByGroup = Array.from({ length: groupCount }, () => new Uint32Array(positionCount));
-    const groupsById = [...this.idsByTerm.keys()].map(classify);
+    const isWanted = markTerms(this.vocabulary, classify);
     for (const [project, { termIds, starts, cells }] of this.projects) {
       const positions = rows.get(project);
       if (positions === undefined) continue;
-      for (let term = 0; term < termIds.length; term++) {
-        const groups = groupsById[termIds[term] ?? 0];
-        if (groups === undefined) continue;
-        for (const group of groups)
+      for (const term of listMarked(termIds, isWanted)) {
+        for (const group of classify(getAt(this.vocabulary, termIds[term] ?? 0)) ?? [])
           addCounts(cells.subarray(starts[term], starts[term + 1]), positions, getAt(countsByGroup, group));
       }
     }
@@ -81,12 +93,13 @@ export class TermIndex {
 
   private toId(term: string): number {
     let id = this.idsByTerm.get(term);
-    if (id === undefined) this.idsByTerm.set(term, (id = this.idsByTerm.size));
+    if (id === undefined) this.idsByTerm.set(term, (id = this.vocabulary.push(term) - 1));
     return id;
   }
 
   private dropUnusedTerms(): void {
-    const vocabulary = [...this.idsByTerm.keys()];
+    const { vocabulary } = this;
+    this.vocabulary = [];
     this.idsByTerm = new Map();
     for (const terms of this.projects.values())
       terms.termIds = terms.termIds.map((id) => this.toId(getAt(vocabulary, id)));

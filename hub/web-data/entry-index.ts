@@ -73,7 +73,7 @@ import { selectNewsTime } from './news-time';
 import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
 import { buildTextDetails } from './text-details';
-import { rankGuides, rankWithGuides, toGuideRows } from './guide-rows';
+import { countGuides, rankGuides, rankWithGuides, toGuideRows } from './guide-rows';
 import type { GuideLookup } from './query-guides';
 import { describeUnsearched } from '../../core/protocol/guide-search';
 import type { GuideCandidates } from '../../core/search/guide-candidates';
@@ -318,8 +318,11 @@ export class EntryIndex {
           ? listEntryHits(findHits(entryFilter)).map(({ entry }) => toEntryCount(entry))
           : allCounts.filter((entryCount) => matchesFilter(entryCount, entryFilter));
       const isGuidesOnly = query.guides === 'only';
-      const guideHits = rankGuides(searchQuery, guides, MAX_SEARCH_RESULTS);
-      const mixedHits = isGuidesOnly ? guideHits : isSearch ? findHits(query) : undefined;
+      const mixedHits = isGuidesOnly
+        ? rankGuides(searchQuery, guides, MAX_SEARCH_RESULTS)
+        : isSearch
+          ? findHits(query)
+          : undefined;
       const hits = mixedHits && listEntryHits<StoredEntry>(mixedHits);
       const matchingEntries = hits?.map(({ entry }) => entry);
       const counts = matchingEntries?.map(toEntryCount) ?? getCounts(query);
@@ -339,7 +342,7 @@ export class EntryIndex {
         ...(guides !== undefined &&
           guides.entries > 0 && {
             guides: isGuidesOnly || after === 0 ? toGuideRows(mixedHits ?? [], after, OVERVIEW_ROWS) : [],
-            guide_total: guideHits.length,
+            guide_total: isGuidesOnly ? mixedHits?.length : countGuides(searchQuery, guides, mixedHits ?? []),
           }),
         weak_notice: mixedHits && describeWeakMatch(mixedHits),
         first: firstEntry === undefined ? undefined : this.buildEntryDetail(view, firstEntry),

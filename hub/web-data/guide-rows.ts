@@ -2,7 +2,7 @@
 import type { EntryReports } from '../../core/entry/entry-warnings';
 import { listCorrections } from '../../core/entry/search-corrections';
 import { toTitleLine } from '../../core/entry/untrusted-text';
-import type { GuideRow } from '../../core/protocol/web-api';
+import { type GuideRow, MAX_SEARCH_RESULTS } from '../../core/protocol/web-api';
 import { addGuideStats, type GuideCandidates } from '../../core/search/guide-candidates';
 import { isGuideHit, limitHits, type MixedHit } from '../../core/search/guide-hits';
 import { findGuidePassage } from '../../core/search/guide-passage';
@@ -10,6 +10,9 @@ import type { Meaning } from '../../core/search/meaning';
 import { orderResults } from '../../core/search/order-results';
 import { highlightTerms, type Query } from '../../core/search/query';
 import { type CorpusStats, EMPTY_CORPUS_STATS, type Searchable, type SearchFilter } from '../../core/search/rank';
+
+/** Finding the passage of a long page takes several milliseconds. */
+const MAX_GUIDE_ROWS = 12;
 
 interface EntryCandidates<E> {
   readonly entries: readonly E[];
@@ -35,21 +38,32 @@ export function rankWithGuides<E extends Searchable & Pick<EntryReports, 'replac
 export const rankGuides = (query: Query, guides: GuideCandidates | undefined, limit: number): MixedHit<never>[] =>
   rankWithGuides<never>(query, { entries: [], corpusStats: EMPTY_CORPUS_STATS }, guides, { limit });
 
-/** Returns the rows of the guides that are among `count` hits, from the index `start` on. */
+/** Counts what a search for only guides finds. A list that wasn't cut off already has them all. */
+export function countGuides(query: Query, guides: GuideCandidates, hits: readonly MixedHit<Searchable>[]): number {
+  const count = hits.filter(isGuideHit).length;
+  const isComplete = count === Math.min(guides.termCounts.size, MAX_SEARCH_RESULTS);
+  return isComplete ? count : rankGuides(query, guides, MAX_SEARCH_RESULTS).length;
+}
+
+/** Returns the rows of the first guides that are among `count` hits, from the index `start` on. */
 export const toGuideRows = (hits: readonly MixedHit<Searchable>[], start: number, count: number): GuideRow[] =>
-  hits.slice(start, start + count).flatMap((hit, offset) => {
-    if (!isGuideHit(hit)) return [];
-    const { project, path, title } = hit.entry;
-    const terms = new Set(hit.match.weights.keys());
-    const { passage, line } = findGuidePassage(hit, start + offset);
-    const corrections = listCorrections([hit]);
-    return {
-      project,
-      path,
-      line,
-      position: start + offset + 1,
-      title: highlightTerms(toTitleLine(title), terms),
-      passage: highlightTerms(passage, terms),
-      ...(corrections.length > 0 && { corrections }),
-    };
-  });
+  hits
+    .slice(start, start + count)
+    .filter(isGuideHit)
+    .slice(0, MAX_GUIDE_ROWS)
+    .map((hit) => {
+      const index = hits.indexOf(hit);
+      const { project, path, title } = hit.entry;
+      const terms = new Set(hit.match.weights.keys());
+      const { passage, line } = findGuidePassage(hit, index);
+      const corrections = listCorrections([hit]);
+      return {
+        project,
+        path,
+        line,
+        position: index + 1,
+        title: highlightTerms(toTitleLine(title), terms),
+        passage: highlightTerms(passage, terms),
+        ...(corrections.length > 0 && { corrections }),
+      };
+    });
