@@ -12,6 +12,7 @@ import { editorGroup } from './groups/editor';
 import { fanOutGroup } from './groups/fanout';
 import { idleGroup } from './groups/idle';
 import { memoryGroup } from './groups/memory';
+import { guidesGroup } from './groups/guides';
 import { mirrorGroup } from './groups/mirror';
 import { pageGroup } from './groups/page';
 import { postgresGroup } from './groups/postgres';
@@ -49,6 +50,7 @@ const GROUPS: Readonly<Record<string, Group>> = {
   prompts: promptsGroup,
   idle: idleGroup,
   mirror: mirrorGroup,
+  guides: guidesGroup,
   page: pageGroup,
   'project-home': projectHomeGroup,
   adoption: adoptionGroup,

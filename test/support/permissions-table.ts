@@ -26,6 +26,7 @@ import type { Layout } from './deployments';
 import { type PageVisitor, visitPage } from './web-ui-client';
 import { ctx, type Finished, tempDir, until, userEnv } from './processes';
 import { type Message, rawSession } from './raw-session';
+import { guidePermissions } from './guide-permissions';
 import { repositoryPermissions } from './repository-permissions';
 import { runCommand } from './run-command';
 import { scaled } from './scale';
@@ -587,4 +588,5 @@ export function rightsTable(layout: () => Layout): void {
   });
 
   repositoryPermissions(layout);
+  guidePermissions(layout);
 }

@@ -1,0 +1,126 @@
+/** The rows of the permissions table (T24) for mirrored guides. The first node runs the mirrors. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { requestLocalHub, sendHttpRequest } from '../../core/machine/local-hub/control-client';
+import { GUIDE_READ_PATH, GUIDE_SEARCH_PATH } from '../../core/protocol/guide-search';
+import { splitTrust } from '../../core/protocol/token';
+import { connectAgent } from './agent-client';
+import type { Layout } from './deployments';
+import { hubCommand } from './hub-log';
+import { type HubProcess, registerClient } from './hub-process';
+import { MirroredRepository } from './mirrored-repository';
+import { until } from './processes';
+import { succeeded } from './projects';
+import { story } from './story';
+import { visitPage } from './web-ui-client';
+
+export const GUIDE = { project: 'hangar', path: 'docs/mooring.md' };
+
+export async function createRepositoryWithGuide(): Promise<MirroredRepository> {
+  const repository = await MirroredRepository.create(GUIDE.project);
+  const file = path.join(repository.maintainer.cwd, GUIDE.path);
+  fs.mkdirSync(path.dirname(file));
+  fs.writeFileSync(file, '# Airships\n\nTie the zeppelin to its mast, away from trucks.\n');
+  repository.push();
+  return repository;
+}
+
+export async function mirrorGuides({ dataDir }: HubProcess, { remote, name }: MirroredRepository): Promise<void> {
+  succeeded(await hubCommand(dataDir, 'mirror', `file://${remote}`, '--project', name, '--guides', '--yes'));
+}
+
+export const sendWithToken = ({ address }: HubProcess, token: string, route: string, body?: object) =>
+  sendHttpRequest(address, route, {
+    ...splitTrust(token),
+    ...(body && { body: JSON.stringify(body) }),
+    timeoutMs: 20_000,
+  });
+
+type Reader = () => Promise<Record<string, string>>;
+
+/** Signs in. @returns a function that asks for the guide on every route, by a typo if it is a search */
+export async function createGuideReader(hub: HubProcess, token: string): Promise<Reader> {
+  const page = await until('the node knows the token', () => visitPage(hub.address, token).catch(() => undefined));
+  const query = 'zeppelim mast';
+  const post = async (route: string, body: object): Promise<string> =>
+    (await sendWithToken(hub, token, route, body)).body;
+  const callTool = async (name: string, args: Record<string, unknown>): Promise<string> => {
+    const agent = await connectAgent(hub.address, token).catch(() => undefined);
+    return (
+      agent
+        ?.call(name, args)
+        .catch(String)
+        .finally(() => agent.close()) ?? 'rejected'
+    );
+  };
+  const get = async (url: string): Promise<string> => JSON.stringify(await page.get(url));
+  return async () => ({
+    search: await post(GUIDE_SEARCH_PATH, { query, limit: 5 }),
+    'search in the project': await post(GUIDE_SEARCH_PATH, { query, limit: 5, projects: [GUIDE.project] }),
+    read: await post(GUIDE_READ_PATH, GUIDE),
+    'page: search': await get(`/v1/entries?q=${query}`),
+    'page: only guides': await get(`/v1/entries?q=${query}&guides=only`),
+    'page: guide': await get(`/v1/guide?${new URLSearchParams(GUIDE).toString()}`),
+    'page: project': await get(`/v1/projects/${GUIDE.project}`),
+    'page: projects': await get('/v1/projects'),
+    'MCP: search': await callTool('search_team_knowledge', { query }),
+    'MCP: only guides': await callTool('search_team_knowledge', { query, type: 'guide', project: GUIDE.project }),
+    'MCP: read': await callTool('get_team_entries', { ids: [`${GUIDE.project}/${GUIDE.path}:3`] }),
+    hello: String((await sendWithToken(hub, token, '/v1/hello')).body.includes('guide_search')),
+  });
+}
+
+export async function assertEveryRoute(read: Reader, pattern: RegExp): Promise<void> {
+  const { hello, 'page: projects': _, ...responses } = await read();
+  assert.equal(hello, 'true');
+  for (const [route, text] of Object.entries(responses)) assert.match(text, pattern, `${route}: ${text}`);
+}
+
+export const isWithoutGuides = async (read: Reader): Promise<boolean> =>
+  !/Airships|zeppelin|"guide(?:_\w+":|s":\d)|"unsearched":\["|Couldn't search|^true$/m.test(
+    Object.values(await read()).join('\n'),
+  );
+
+export function guidePermissions(layout: () => Layout): void {
+  story('mirrored guides', () => {
+    const unlimited: Reader[] = [];
+    const limited: Reader[] = [];
+
+    it("change no response to a reader who can't read them", async () => {
+      const { hubs } = layout();
+      const [hub] = hubs;
+      const addReader = async (name: string, readers: Reader[], change?: readonly [string, object]): Promise<void> => {
+        const { token, clientId } = await registerClient(hub, name);
+        for (const node of hubs.slice(0, 2)) readers.push(await createGuideReader(node, token));
+        if (change) await requestLocalHub(hub.dataDir, change[0], { client_id: clientId, ...change[1] });
+      };
+      await addReader('other-project', limited, ['client_grant', { origins: ['elsewhere'] }]);
+      await addReader('one-type', limited, ['client_grant', { origins: [GUIDE.project], types: ['task'] }]);
+      await addReader('revoked', limited, ['client_revoke', {}]);
+      // A node that knows this reader also knows the changes above.
+      await addReader('unlimited', unlimited);
+      const repository = await createRepositoryWithGuide();
+      succeeded(await repository.add(hub));
+      for (const read of unlimited) assert.ok(await isWithoutGuides(read));
+      const before = await Promise.all(limited.map((read) => read()));
+      await mirrorGuides(hub, repository);
+      for (const read of unlimited) await until('the node offers guides', async () => !(await isWithoutGuides(read)));
+      assert.deepEqual(await Promise.all(limited.map((read) => read())), before);
+    });
+
+    it("are found on the mirror's node, and reported as unsearched on another", async () => {
+      for (const [index, read] of unlimited.entries())
+        await assertEveryRoute(
+          read,
+          index === 0 ? /Airships/ : /"unsearched":\["hangar"\]|search the guides of hangar/,
+        );
+    });
+
+    it('are gone once any node archives the project', async () => {
+      const { hubs } = layout();
+      succeeded(await hubCommand((hubs[1] ?? hubs[0]).dataDir, 'mirror', '--archive', GUIDE.project, '--yes'));
+      for (const read of unlimited) await until('the node serves no guides', () => isWithoutGuides(read));
+    });
+  });
+}
