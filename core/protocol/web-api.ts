@@ -251,7 +251,7 @@ export interface EntryList {
    * `guides=only`, `rows` is empty, `total` is 0, and `after` counts guides. Absent if the reader has no guides to search.
    */
   readonly guides?: readonly GuideRow[] | undefined;
-  /** How many guides `guides=only` finds, up to {@link MAX_SEARCH_RESULTS}. The other counts leave guides out. */
+  /** About how many guides `guides=only` finds, up to {@link MAX_SEARCH_RESULTS}. The other counts leave guides out. */
   readonly guide_total?: number | undefined;
   /** Which projects' guides this node couldn't search. */
   readonly guide_notice?: string | undefined;

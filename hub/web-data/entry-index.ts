@@ -342,7 +342,7 @@ export class EntryIndex {
         ...(guides !== undefined &&
           guides.entries > 0 && {
             guides: isGuidesOnly || after === 0 ? toGuideRows(mixedHits ?? [], after, OVERVIEW_ROWS) : [],
-            guide_total: isGuidesOnly ? mixedHits?.length : countGuides(searchQuery, guides, mixedHits ?? []),
+            guide_total: isGuidesOnly ? mixedHits?.length : countGuides(guides, mixedHits ?? []),
           }),
         weak_notice: mixedHits && describeWeakMatch(mixedHits),
         first: firstEntry === undefined ? undefined : this.buildEntryDetail(view, firstEntry),

@@ -38,11 +38,10 @@ export function rankWithGuides<E extends Searchable & Pick<EntryReports, 'replac
 export const rankGuides = (query: Query, guides: GuideCandidates | undefined, limit: number): MixedHit<never>[] =>
   rankWithGuides<never>(query, { entries: [], corpusStats: EMPTY_CORPUS_STATS }, guides, { limit });
 
-/** Counts what a search for only guides finds. A list that wasn't cut off already has them all. */
-export function countGuides(query: Query, guides: GuideCandidates, hits: readonly MixedHit<Searchable>[]): number {
-  const count = hits.filter(isGuideHit).length;
-  const isComplete = count === Math.min(guides.termCounts.size, MAX_SEARCH_RESULTS);
-  return isComplete ? count : rankGuides(query, guides, MAX_SEARCH_RESULTS).length;
+/** Estimates what a search for only guides finds, because ranking them again would double the cost of a typo. */
+export function countGuides({ termCounts }: GuideCandidates, hits: readonly MixedHit<Searchable>[]): number {
+  const matches = [...termCounts].flatMap(([guide, counts]) => (counts.some((count) => count > 0) ? guide : []));
+  return Math.min(new Set([...matches, ...hits.filter(isGuideHit).map(({ entry }) => entry)]).size, MAX_SEARCH_RESULTS);
 }
 
 /** Returns the rows of the first guides that are among `count` hits, from the index `start` on. */
