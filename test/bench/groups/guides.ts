@@ -17,9 +17,11 @@ import { atMost, figureRow, missingRow, type Row } from '../report';
 import { median } from '../statistics';
 
 const GROUP = 'guides';
-const GUIDES_PER_PROJECT = 34;
-const PROJECT_LENGTH = 240_000;
+/** A mirror leaves out some real pages, and their comments. About 34 guides and 240 KB remain. */
+const GUIDES_PER_PROJECT = 37;
+const PROJECT_LENGTH = 280_000;
 const TIMEOUT_MS = 600_000;
+const CONCURRENT_MIRRORS = 4;
 const ROUNDS = 5;
 const QUERIES = {
   questions: [
@@ -118,13 +120,15 @@ async function measure(bench: Bench, samples: readonly string[], projectCount: n
   const { trust = '' } = splitTrust(fs.readFileSync(path.join(dataDir, 'admin.token'), 'utf8').trim());
   const hub = { ...started, token: withTrust(started.token, trust) };
   try {
-    const adding = measureCpuMs(hub, async () => {
-      for (const project of projects) {
+    const remaining = projects.values();
+    const addMirrors = async (): Promise<void> => {
+      for (const project of remaining) {
         const url = pathToFileURL(path.join(home, project)).href;
         const settings = { project, url, branch: 'main', folder: '', records: [], guides: true };
         await requestLocalHub(dataDir, 'mirror_add', settings, TIMEOUT_MS);
       }
-    });
+    };
+    const adding = measureCpuMs(hub, () => Promise.all(Array.from({ length: CONCURRENT_MIRRORS }, addMirrors)));
     const waits = await searchDuring(hub, adding);
     const { total, length, unsearched } = await search(hub, 'database');
     if (total === 0 || unsearched.length > 0) throw new Error('some projects have no guides');
