@@ -47,12 +47,10 @@ export async function createGuideReader(hub: HubProcess, token: string): Promise
     (await sendWithToken(hub, token, route, body)).body;
   const callTool = async (name: string, args: Record<string, unknown>): Promise<string> => {
     const agent = await connectAgent(hub.address, token).catch(() => undefined);
-    return (
-      agent
-        ?.call(name, args)
-        .catch(String)
-        .finally(() => agent.close()) ?? 'rejected'
-    );
+    if (agent === undefined) return 'rejected';
+    const text = await agent.call(name, args).catch(String);
+    await agent.close();
+    return text;
   };
   const get = async (url: string): Promise<string> => JSON.stringify(await page.get(url));
   return async () => ({
