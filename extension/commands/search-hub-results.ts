@@ -9,10 +9,13 @@ import { prepareGuideSearches, toggleGuideSearch } from './guide-search';
 import { MAX_SEARCH_HITS } from './search-batches';
 import { describeResults, type HitItem, toActionItem, toHitItem } from './search-items';
 import { findProjectToOffer, findSimilar, toggleSemanticSearch } from './semantic-search';
-import { ENTRY_NUMBER, type ProjectHit, type WindowSearch } from './window-search';
+import { ENTRY_NUMBER, getHitKey, type ProjectHit, type WindowSearch } from './window-search';
 
 /** A query goes to the hub only once the user pauses. */
 const PAUSE_MS = 150;
+
+/** Nobody would see the offer at the end of a long list. */
+const GUIDE_OFFER_POSITION = 5;
 
 interface HubResults {
   /** The whole list in its new order. Empty if no hub was asked. */
@@ -55,8 +58,6 @@ const offerSemanticSearch = (app: App, project: Project): HitItem =>
     toggleSemanticSearch(app, project),
   );
 
-const getItemKey = ({ uri, label }: HitItem): string => `${uri?.toString() ?? ''} ${label}`;
-
 /**
  * Ranks the list again with the hubs' results, or offers to turn those on.
  * @returns the notices about what couldn't be searched
@@ -78,14 +79,13 @@ export async function addHubResults(
   const { hits, notices } = await askHubs(windowSearch, text, searches, signal);
   const semanticProject = await findProjectToOffer(app, projects, pick.items.length + hits.length > 0);
   if (signal.aborted) return [];
-  const shownItems = new Map(pick.items.map((item) => [getItemKey(item), item]));
+  const shownItems = new Map(pick.items.map((item) => [item.key, item]));
   const rankedItems = hits
     .slice(0, MAX_SEARCH_HITS)
-    .map(toHitItem)
-    .map((item) => shownItems.get(getItemKey(item)) ?? item);
+    .map((result, position) => shownItems.get(getHitKey(result)) ?? toHitItem(result, position));
   const items = [...new Set([...rankedItems, ...pick.items])].slice(0, MAX_SEARCH_HITS);
   pick.title = notices[0] ?? describeResults(items);
-  if (projectToOffer !== undefined) items.push(offerGuides(projectToOffer));
+  if (projectToOffer !== undefined) items.splice(GUIDE_OFFER_POSITION, 0, offerGuides(projectToOffer));
   if (semanticProject !== undefined) items.push(offerSemanticSearch(app, semanticProject));
   if (items.some((item, index) => item !== pick.items[index])) {
     // Keep the highlight only if the user has moved it.

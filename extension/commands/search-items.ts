@@ -16,9 +16,11 @@ import { toQuickPickText, withoutIcons } from '../common/safe-text';
 import { entryUri, showEntry, showLocalEntry } from '../feed/entry-uri';
 import { guideUri, showGuide } from '../feed/guide-page-editor';
 import type { Project } from '../project/project';
-import type { ProjectHit } from './window-search';
+import { getHitKey, type ProjectHit } from './window-search';
 
 export interface HitItem extends vscode.QuickPickItem {
+  /** Identifies the result across searches. */
+  readonly key?: string;
   readonly hit?: MixedHit<EntryView>;
   /** The URI to open: a page, or a guide's file. Absent for an action. */
   readonly uri?: vscode.Uri;
@@ -86,8 +88,10 @@ function toGuideItem(project: Project, hit: Hit<GuideView>, position: number): H
   };
 }
 
-export const toHitItem = ({ project, hit }: ProjectHit, position: number): HitItem =>
-  isGuideHit(hit) ? toGuideItem(project, hit, position) : toEntryItem(project, hit, position);
+export const toHitItem = ({ project, hit }: ProjectHit, position: number): HitItem => ({
+  key: getHitKey({ project, hit }),
+  ...(isGuideHit(hit) ? toGuideItem(project, hit, position) : toEntryItem(project, hit, position)),
+});
 
 export const toActionItem = (label: string, detail: string, icon: string, show: () => Promise<void>): HitItem => ({
   label,

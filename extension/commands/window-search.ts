@@ -19,7 +19,7 @@ export interface ProjectHit {
   readonly hit: MixedHit<EntryView>;
 }
 
-const getHitKey = ({ project, hit }: ProjectHit): string =>
+export const getHitKey = ({ project, hit }: ProjectHit): string =>
   isGuideHit(hit)
     ? (hit.entry.file ?? `${project.connection?.hubId ?? ''} ${hit.entry.id}`)
     : entryKey({ id: hit.entry.first_id ?? hit.entry.id, origin: hit.entry.origin ?? project.origin });

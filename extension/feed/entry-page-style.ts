@@ -61,7 +61,7 @@ nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
 .entry-text th { background: color-mix(in srgb, var(--vscode-foreground) 5%, transparent); }
 .entry-text th:not([align]) { text-align: left; }
 .entry-text .footnotes { margin-top: 24px; padding-top: 8px; border-top: 1px solid var(--rule); font-size: 0.9em; }
-.passage { --mark: color-mix(in srgb, var(--vscode-editorWarning-foreground) 16%, transparent); background: var(--mark); outline: 1px dashed var(--vscode-contrastActiveBorder, transparent); outline-offset: 4px; scroll-margin-top: 35vh; }
+.passage { --mark: color-mix(in srgb, var(--vscode-editorWarning-foreground) 16%, transparent); background: var(--mark); outline: 1px dashed var(--vscode-contrastActiveBorder, transparent); outline-offset: 4px; scroll-margin-top: 50vh; }
 div.passage { border-radius: 1px; box-shadow: 0 0 0 4px var(--mark); }
 
 .diagram { margin: 12px 0; }

@@ -1,6 +1,6 @@
 /** The editor that shows another project's guide. Each page asks the hub, because this machine keeps no copy. */
 import * as vscode from 'vscode';
-import { getErrorMessage } from '../../core/base/errors';
+import { getErrorMessage, onHubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { readHubGuide } from '../../core/client/catalog/hub-guides';
 import type { GuideView } from '../../core/guides/guide';
@@ -45,8 +45,11 @@ async function loadPageHtml(projects: WorkspaceProjects, uri: vscode.Uri): Promi
   const access = await readAccess(project, 'guide-search');
   if (access === undefined)
     return `<p>Can't show the guide, because ${textToHtml(project.name)} is not connected to a hub.</p>`;
-  const guide = await readHubGuide(access, id);
-  return guide === undefined ? MISSING_GUIDE_HTML : renderGuideHtml(guide, line, highlightCode);
+  if (access.state === 'off' || access.state === 'unanswered') return "<p>Other projects' guides are turned off.</p>";
+  return readHubGuide(access, id).then(
+    (guide) => (guide === undefined ? MISSING_GUIDE_HTML : renderGuideHtml(guide, line, highlightCode)),
+    onHubError(() => "<p>Couldn't get the guide from the hub. Close this page, and try again.</p>"),
+  );
 }
 
 async function showPage(

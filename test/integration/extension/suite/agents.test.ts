@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { until } from '../../../support/processes';
-import { connectBoth, extensionApi, homeDir, project, run, show } from './host';
+import { removeTempDirs, until } from '../../../support/processes';
+import { newUpstream } from '../../../support/upstream';
+import { closeOpened, connectBoth, extensionApi, homeDir, openProject, project, run, show } from './host';
 
 describe('agents', () => {
   before(connectBoth);
@@ -29,6 +30,26 @@ describe('agents', () => {
     const input = { query: 'utc time zone' };
     const { content } = await vscode.lm.invokeTool(tool.name, { input, toolInvocationToken: undefined });
     assert.match(JSON.stringify(content), /Use UTC everywhere/);
+  });
+
+  it('can search a repository that has only guides', async () => {
+    const knownNames = vscode.lm.tools.map(({ name }) => name);
+    await openProject(newUpstream('manual', { 'docs/jobs.md': '# Jobs\n\nA job is retried five times.\n' }).dir);
+    try {
+      const findTool = async (): Promise<vscode.LanguageModelToolInformation | undefined> => {
+        await vscode.commands.executeCommand('workbench.mcp.startServer', 'ctx-hub.ctx-hub/ctx manual', {
+          autoTrustChanges: true,
+        });
+        return vscode.lm.tools.find(({ name }) => name.includes('search_team_knowledge') && !knownNames.includes(name));
+      };
+      const tool = await until('the editor knows the tool', findTool, 60_000);
+      const input = { query: 'job retries' };
+      const { content } = await vscode.lm.invokeTool(tool.name, { input, toolInvocationToken: undefined });
+      assert.match(JSON.stringify(content), /retried five times/);
+    } finally {
+      await closeOpened();
+      removeTempDirs();
+    }
   });
 
   it('outside VS Code are set up by the CLI, in the current project only', async () => {

@@ -4,10 +4,13 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { Locator } from 'playwright-core';
 import { git } from '../../../support/git';
-import { type CliProject, projectAt } from '../../../support/projects';
+import { hubCommand } from '../../../support/hub-log';
+import { type HubProcess, startHub } from '../../../support/hub-process';
+import { preloading, until } from '../../../support/processes';
+import { type CliProject, connect, projectAt, succeeded } from '../../../support/projects';
 import { story } from '../../../support/story';
 import { newUpstream } from '../../../support/upstream';
-import { Driver } from '../support/driver';
+import { Driver, isIn } from '../support/driver';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
@@ -18,6 +21,28 @@ const SHOP_FILES = {
   'docs/deploy.md': '# Deploying\n\nA failed deployment is rolled back.\n',
   ...Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`docs/page-${index}.md`, `# Page\n\n${FILLER}`])),
 };
+
+const HOSTILE_TITLE = 'Traps $(zap)';
+const OFFER = "Search Other Projects' Guides";
+
+/** @param trap an address that the page must not request */
+const createPaymentsFiles = (trap: string) => ({
+  'docs/load-tests.md': [
+    '# Load tests',
+    '```mermaid\ngraph TD\n  Runner --> Gateway --> Ledger\n```',
+    `${FILLER}## Running them`,
+    '- Book the staging cluster.\n- A failed soak test pages the `payments` team.\n- Save the report.',
+    FILLER,
+  ].join('\n\n'),
+  'docs/traps.md': [
+    `# ${HOSTILE_TITLE}`,
+    '<script>document.body.dataset.ran = 1</script>',
+    `<img src="${trap}" onerror="document.body.dataset.ran = 1"> ![chart](${trap})`,
+    `<iframe src="${trap}"></iframe><link rel="stylesheet" href="${trap}"><style>@import "${trap}";</style>`,
+    '[Run](command:ctxHub.openLog) <a href="javascript:document.body.dataset.ran = 1">this</a>',
+    'The mousetrap is set.',
+  ].join('\n\n'),
+});
 
 /** Runs in the window, because progress can be gone before a test looks. */
 const NOTE_TITLES = `{
@@ -32,6 +57,7 @@ story('guides in the editor', function () {
   let bench: Workbench;
   let clone: CliProject;
   let shop: Driver;
+  let hub: HubProcess;
 
   const findRow = (text: string): Locator => shop.page.locator('.quick-input-list .monaco-list-row', { hasText: text });
   const findTitle = (text: string): Locator => shop.page.locator('.quick-input-title:visible', { hasText: text });
@@ -48,8 +74,23 @@ story('guides in the editor', function () {
     await findInput().waitFor({ state: 'hidden' });
   }
 
+  /** A busy hub may not respond in time. */
+  async function searchHub(text: string, title: string): Promise<void> {
+    const isFound = async (): Promise<boolean> => {
+      await search('');
+      await search(text);
+      return isIn(findRow(title), 'visible', 5_000);
+    };
+    await until(`the hub finds ${title}`, isFound, 60_000);
+  }
+
+  const readConsent = async (): Promise<string> =>
+    succeeded(await clone.ctx(['connection', 'guide-search', '--json'])).stdout;
+
   before(async () => {
-    bench = await openWorkbench(setup);
+    const settings = { 'security.workspace.trust.startupPrompt': 'never' };
+    bench = await openWorkbench({ ...setup, settings, workspaceTrust: true });
+    hub = await startHub({ env: preloading('other-host.cjs') });
     const upstream = newUpstream('shop', SHOP_FILES);
     clone = projectAt(path.join(bench.dir, 'shop'), bench.home);
     git(upstream, 'clone', '-q', upstream.dir, clone.dir);
@@ -70,7 +111,7 @@ story('guides in the editor', function () {
     );
     assert.match(await shop.page.evaluate<string>('[...titles].join()'), /Indexing guides: \d+ of 203/);
     await shop.page.locator('.view-line', { hasText: /retried\sfive/ }).waitFor();
-    await shop.screenshotThemes('guides-search');
+    await shop.screenshot('guides-search');
     await leaveSearch('Escape');
     await findTab('jobs.md').waitFor({ state: 'detached' });
   });
@@ -96,5 +137,92 @@ story('guides in the editor', function () {
     await leaveSearch('Escape');
     await shop.clearToasts();
     fs.rmSync(path.join(clone.dir, 'docs/broken.md'));
+  });
+
+  it("offers a hub's first guides without reconnecting, and only once", async () => {
+    succeeded(await clone.ctx(['init']));
+    await connect(clone, hub);
+    await shop.palette('Manage Workspace Trust', 'Workspaces');
+    const trustButton = shop.trustPage.locator('.monaco-button', { hasText: /^Trust$/ });
+    await trustButton.click();
+    await shop.connected();
+    await shop.palette('Close All Editors', 'View');
+    const payments = newUpstream('payments', createPaymentsFiles(`https://${hub.address}/trap`));
+    succeeded(await hubCommand(hub.dataDir, 'mirror', `file://${payments.dir}`, '--guides', '--yes'));
+    await search('failed soak test');
+    await findRow(OFFER).waitFor();
+    assert.equal(await findRow('Load tests').count(), 0);
+    await shop.screenshot('guides-offer');
+    await findRow(OFFER).click();
+    await shop.dialog("can also search other projects' guides").waitFor();
+    await shop.clickDialog('Cancel');
+    await until('the answer is saved', async () => /"state": ?"off"/.test(await readConsent()));
+  });
+
+  it("ranks another project's guide among the local ones, and opens its page at the passage", async () => {
+    await shop.feedMenu("Turn Other Projects' Guides On or Off");
+    await shop.clickDialog('Turn On');
+    await shop.status(/now includes other projects' guides/);
+    assert.match(await readConsent(), /"agents": ?"unanswered"/);
+    await searchHub('failed soak test', 'Load tests');
+    assert.match(await findRow('Load tests').innerText(), /guide · payments · docs\/load-tests\.md:171/);
+    assert.equal(await findRow('Background jobs').count(), 1);
+    const passage = shop.webview.locator('.passage', { hasText: /^A failed soak test/ });
+    await passage.waitFor();
+    await shop.screenshot('guides-hub-search');
+    await leaveSearch('Enter');
+    await shop.webview.locator('.diagram img').waitFor();
+    await until('the passage is on the screen', async () => {
+      const { y = 0 } = (await passage.boundingBox()) ?? {};
+      return y > 0 && y < (shop.page.viewportSize()?.height ?? 0);
+    });
+    await shop.screenshotThemes('guides-page', (theme) => shop.webviewHasTheme(theme));
+    await shop.palette('Close All Editors', 'View');
+  });
+
+  it('runs and loads nothing from a hostile guide', async () => {
+    const requests: string[] = [];
+    shop.page.context().on('request', (request) => requests.push(request.url()));
+    await searchHub('mousetrap', HOSTILE_TITLE);
+    await leaveSearch('Enter');
+    await shop.webview.locator('.passage', { hasText: 'mousetrap' }).waitFor();
+    await shop.screenshot('guides-hostile');
+    const active = '[data-ran], main :is(script, img, iframe, link, style, a:not([href^="https:"]))';
+    assert.equal(await shop.webview.locator(active).count(), 0);
+    assert.deepEqual(
+      requests.filter((url) => url.endsWith('/trap')),
+      [],
+    );
+    await shop.palette('Close All Editors', 'View');
+  });
+
+  it("shows the local results while the hub hangs, and says what it couldn't search", async () => {
+    hub.process.process.kill('SIGSTOP');
+    try {
+      await search('failed deployment');
+      await findRow('Deploying').waitFor();
+      await findTitle("Couldn't search other projects' guides").waitFor();
+      await shop.screenshot('guides-offline');
+      await leaveSearch('Escape');
+    } finally {
+      hub.process.process.kill('SIGCONT');
+    }
+  });
+
+  it("doesn't ask the hub in Restricted Mode, even with consent", async () => {
+    const upstream = newUpstream('untrusted', { 'docs/deploy.md': SHOP_FILES['docs/deploy.md'] });
+    const project = projectAt(upstream.dir, bench.home);
+    succeeded(await project.ctx(['init']));
+    await connect(project, hub);
+    await shop.page.close();
+    shop = new Driver(await bench.openWindow({ open: project.dir }), shots);
+    await shop.ready();
+    await shop.page.evaluate(NOTE_TITLES);
+    await search('mousetrap');
+    await findTitle('No results').waitFor();
+    await search('failed soak test');
+    await findTab('deploy.md').waitFor();
+    assert.equal(await findRow('Load tests').count(), 0);
+    assert.doesNotMatch(await shop.page.evaluate<string>('[...titles].join()'), /other projects/);
   });
 });

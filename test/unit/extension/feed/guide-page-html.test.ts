@@ -1,0 +1,29 @@
+/** The page of another project's guide. */
+import assert from 'node:assert/strict';
+import { toGuideView } from '../../../../core/guides/guide';
+import { renderGuideHtml } from '../../../../extension/feed/guide-page-html';
+
+const render = (document: string, line: number, name = 'Jobs'): Promise<string> =>
+  renderGuideHtml(toGuideView({ path: name, title: name, document, lineMap: [] }, name), line, () =>
+    Promise.resolve(undefined),
+  );
+
+describe("a guide's page", () => {
+  const cases = [
+    ['a paragraph', 'One\n\nTwo\nlines\n\nThree', 4, /"passage"><p>Two/],
+    ['a repeated paragraph', 'Same\n\nOther\n\nSame\n\nSame', 5, /Other<\/p><div class="passage"><p>Same/],
+    ['a paragraph after link definitions', '[a]\n\n[a]: one.md\n\nTwo\n\nThree', 5, /"passage"><p>Two/],
+    ['a list item', '- One\n- Two\n  - Inner\n- Three', 3, /<li><div class="passage">Two/],
+    ['a table row', '| A |\n| - |\n| One |\n| Two |\n| Three |', 4, /"passage"><td>Two/],
+    ['the last block if the guide has become shorter', 'One\n\nTwo', 99, /"passage"><p>Two/],
+  ] as const;
+  for (const [name, document, line, expected] of cases)
+    it(`marks ${name}`, async () => assert.match(await render(document, line), expected));
+
+  it('keeps a hostile title, project, path and text inert', async () => {
+    const hostile = '<script>1</script> <img src=x onerror=1> [a](command:x) ![b](x.png)';
+    const html = await render(hostile, 1, hostile);
+    assert.match(html, /<h1>&lt;script/);
+    assert.doesNotMatch(html, /<(?:script|img|a)\b/);
+  });
+});
