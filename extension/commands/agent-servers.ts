@@ -53,7 +53,8 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
     const { script } = await this.hub.installCli();
     return servedProjects.map(({ name, paths }) => {
       const { McpStdioServerDefinition } = vscode;
-      const args = [script, 'mcp'];
+      // Without `--project`, every server would choose the window's first project.
+      const args = [script, 'mcp', '--project', paths.root];
       const server = new McpStdioServerDefinition(
         `ctx ${name}`,
         process.execPath,
