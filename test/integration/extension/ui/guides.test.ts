@@ -149,7 +149,7 @@ story('guides in the editor', function () {
     await shop.palette('Close All Editors', 'View');
     const payments = newUpstream('payments', createPaymentsFiles(`https://${hub.address}/trap`));
     succeeded(await hubCommand(hub.dataDir, 'mirror', `file://${payments.dir}`, '--guides', '--yes'));
-    await search('failed soak test');
+    await search('failed soak');
     await findRow(OFFER).waitFor();
     assert.equal(await findRow('Load tests').count(), 0);
     await shop.screenshot('guides-offer');
@@ -164,13 +164,13 @@ story('guides in the editor', function () {
     await shop.clickDialog('Turn On');
     await shop.status(/now includes other projects' guides/);
     assert.match(await readConsent(), /"agents": ?"unanswered"/);
-    await searchHub('failed soak test', 'Load tests');
+    await searchHub('failed soak', 'Load tests');
     assert.match(await findRow('Load tests').innerText(), /guide · payments · docs\/load-tests\.md:171/);
     assert.equal(await findRow('Background jobs').count(), 1);
     const passage = shop.webview.locator('.passage', { hasText: /^A failed soak test/ });
-    await passage.waitFor();
     await shop.screenshot('guides-hub-search');
-    await leaveSearch('Enter');
+    await findRow('Load tests').click();
+    await passage.waitFor();
     await shop.webview.locator('.diagram img').waitFor();
     await until('the passage is on the screen', async () => {
       const { y = 0 } = (await passage.boundingBox()) ?? {};
@@ -220,7 +220,7 @@ story('guides in the editor', function () {
     await shop.page.evaluate(NOTE_TITLES);
     await search('mousetrap');
     await findTitle('No results').waitFor();
-    await search('failed soak test');
+    await search('failed soak');
     await findTab('deploy.md').waitFor();
     assert.equal(await findRow('Load tests').count(), 0);
     assert.doesNotMatch(await shop.page.evaluate<string>('[...titles].join()'), /other projects/);
