@@ -11,8 +11,9 @@ import type { CommandContext } from './command-context';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
 import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';
-import type { GuideView } from '../../core/guides/guide';
+import { type GuideView, parseGuideReference } from '../../core/guides/guide';
 import { requestQueryAccess } from '../common/query-consent';
+import { isImportable } from '../../core/records/formats/source-locations';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
@@ -70,6 +71,8 @@ export async function resolveEntryOrGuide(
   const [found] = noProjectError === undefined ? await catalog.get([reference]) : [];
   if (found !== undefined) return { ...found, catalog };
   const guide = await catalog.getGuide(reference, () => requestQueryAccess(catalog.reader, 'guide-search', flags, io));
+  if (guide === undefined && isImportable(parseGuideReference(reference).name))
+    onWarning('No guide has this path. To make a file a guide, list it under "guides" in its .context/project.yml.');
   if (guide === undefined && noProjectError !== undefined) throw noProjectError;
   return guide ?? rejectUnknownId(catalog, reference, { io });
 }

@@ -23,6 +23,7 @@ const toTitle = (markdown = ''): string =>
   toPlainText(markdown.slice(0, 10 * MAX_TITLE_LENGTH).replaceAll(/!\[[^[\]]*\](?:\([^()]*\)|\[[^[\]]*\])/g, ''))
     .replaceAll(/\[\](?:\([^()]*\)|\[[^[\]]*\])|\{ ?[#:][^{}]*\}|<%[^%]*%>|\{\{[^{}]*\}\}|`/g, '')
     .trim()
+    .replace(/ [·|–—-]$/, '')
     .slice(0, MAX_TITLE_LENGTH)
     .toWellFormed();
 
@@ -72,7 +73,9 @@ export function parseGuide(path: string, bytes: Uint8Array): Guide | undefined {
   const markdown = removeDocumentComments(isMdx ? text : convertToMarkdown(path, text).markdown, isMdx);
   if (markdown.trim() === '' || isOnlyPointer(source)) return undefined;
   const { title, body } = splitTitle(path, omitImageData(markdown));
-  const page = isMdx ? body.replace(/^(?:\s*import .*['"];?$)+/my, '') : body;
+  // Docusaurus reads every Markdown file as MDX.
+  const page = body.replace(/^(?:\s*import .*['"];?$)+/my, '');
+  if (/^<Redirect [^<>]*>;?$/.test(page.trim())) return undefined;
   const document = page.slice(page.lastIndexOf('\n', page.search(/\S/)) + 1).trimEnd();
   return { path, title, document, lineMap: buildLineMap(document, source) };
 }

@@ -23,7 +23,7 @@ const SKIPPED_FOLDER = anyOf(
   'v\\d+|(?:v|version |release )?\\d+ (?:\\d+|x)(?: .*)?|(?:19|20)\\d\\d(?: .*)?|versions|versioned \\w+',
   'i18n|l10n|locales?|translations?',
   '(?:\\w+ )?archive[ds]?|(?:archived|old) docs?|old|attic|deprecated|obsolete|legacy|drafts?|tmp|generated',
-  'blogs?|posts|news|change ?logs?|changes|release ?notes|releases|licen[cs]es|meetings?|meeting notes|minutes',
+  'blogs?|posts|news|change ?logs?|changes|release ?notes|releases|licen[cs]es|legal|meetings?|meeting notes|minutes',
   '(?:\\w+ )?(?:examples?|samples?|fixtures?)|templates?|test ?data',
   '(?:\\w+ )?plans?|planning|tasks?|todos?',
   'vendor(?:ed)?|(?:third|3rd) ?party|node modules|site packages|bower components',
@@ -31,17 +31,21 @@ const SKIPPED_FOLDER = anyOf(
 /** Among code, these hold other people's. In a manual, they are topics. */
 const FOREIGN_FOLDER = anyOf(
   'deps|extern(?:als?)?|pods|vendors|themes?|static|public|fonts|skills|prompts|stubs|mocks|snapshots|\\w+ templates?',
+  // A code host gives this name to a downloaded repository.
+  '.+ (?:main|master)',
 );
 const SKIPPED_NAME = anyOf(
   '(?:\\w+ )?change ?log(?: .*)?|changes|history|news|releases|release ?notes(?: .*)?',
   '(?:third ?party |mit )?(?:(?:un)?licen[cs]es?|notices?)|licen[cs]e (?:mit|apache|\\w?gpl|bsd).*|copying|copyright|patents|cla|dco',
   'code of conduct|authors|contributors|credits|thanks|sponsors|backers|adopters',
-  '(?:.* )?template|skill|sidebar|navbar|toc|404',
+  // A page such as "Email template" is about a feature.
+  '(?:(?:\\d+|page|doc|guide|readme|runbook|adr|rfc|issue|pr|\\w+ request|post ?mortem|.*(?:design|proposal|report)) )?template',
+  'skill|sidebar|nav(?:bar)?|toc|404',
 );
 const WORKING_NOTE = anyOf('todos?|backlog|(?:.* )?implementation (?:plan|summary)|plan|progress');
 const DATED_NAME =
   /(?<!\d)(?:(?:19|20)\d\d([-_.]?)[01]\d\1[0-3]\d|\d\d[-_.]\d\d[-_.]20\d\d)|^(?:19|20)\d\d[-_][01]\d\D/;
-const README = /^readme\.\w+$/i;
+const README = /^readme(?:[-_][a-z]{3,})?\.\w+$/i;
 
 /** `Tech_docs` becomes `tech docs`, and `release-notes.html.md` becomes `release notes`. */
 const toWords = (name: string): string =>

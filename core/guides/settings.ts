@@ -42,7 +42,7 @@ function splitItem(key: (typeof KEYS)[number], { text }: SettingItem): readonly 
   if (text === undefined)
     throw new HubError(
       'config',
-      `"${key}" has an item that is empty or isn't text. Put a glob that starts with * or ! in quotes.`,
+      `"${key}" takes a list of globs, but this is empty or isn't one. Put a glob that starts with * or ! in quotes.`,
     );
   const globs = splitGlobList(text.replaceAll('\\', '/').replaceAll(/[\n;]/g, ',')).flatMap(splitSpacedGlobs);
   if (key === 'excludeGuides' && (ON.test(text) || globs.some((glob) => glob.startsWith('!'))))

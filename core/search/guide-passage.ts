@@ -18,6 +18,8 @@ const MAX_SECTIONS = 4;
 const SECTION_FACTORS = [[/^(?:links|references|related|see also|(?:table of )?contents)$/i, 0.3]] as const;
 /** A line in a table of contents has the right words, but no answer. Neither has a badge. */
 const NAVIGATION = /^\[[^[\]]*\]\(#[^()]*\)$|^\[!\[/;
+/** Site generators put a note between such lines. */
+const CALLOUT_MARKER = /^:{3,}\w*/gm;
 
 function splitSections(document: string): MarkdownBlock[][] {
   const sections: MarkdownBlock[][] = [];
@@ -55,15 +57,27 @@ function findLine(document: string, { text, block }: Sentence): number {
   return getLineNumberAt(document, block.start) + Math.max(0, index);
 }
 
+/** In a guide, the answer is often the command that follows the matching words. */
+function addCode(passage: readonly Sentence[], sentences: readonly Sentence[], maxLength: number): readonly Sentence[] {
+  const last = passage.at(-1);
+  if (last === undefined || last.isCode) return passage;
+  const start = sentences.indexOf(last) + 1;
+  const next = sentences[start];
+  const room = passage.reduce((rest, { text }) => rest - text.length, maxLength);
+  const fits = next?.isCode === true && next.headings === last.headings && next.text.length <= room;
+  return fits ? [...passage, ...takeSentences(sentences, start, room)] : passage;
+}
+
 /** @param position the result's place in its list, from 0 */
 export function findGuidePassage({ entry, match }: Hit<GuideView>, position: number): GuidePassage {
-  const { document, lineMap } = entry;
+  const { lineMap } = entry;
+  const document = entry.document.replaceAll(CALLOUT_MARKER, '');
   const sentences = readSentences(document, selectBlocks(document, match));
   const maxLength = getPassageLength(position);
   const best =
     findBestPassage(sentences, match, maxLength, SECTION_FACTORS)?.sentences ?? takeSentences(sentences, 0, maxLength);
   return {
-    passage: formatPassage(best, maxLength),
+    passage: formatPassage(addCode(best, sentences, maxLength), maxLength),
     line: best[0] === undefined ? 1 : toFileLine(lineMap, findLine(document, best[0])),
   };
 }

@@ -33,7 +33,7 @@ const FIELD = /^:([^\s:`][^:`]{0,80}):(?: +|$)/;
 const DIRECTIVE = /^\.\. +([\w:+.-]{1,60}?) ?::(?: +|$)/;
 const FOOTNOTE = /^\.\. +\[([#*]?[\w.-]{0,60})\](?: +|$)/;
 
-const CODE_DIRECTIVE = /^(?:code(?:-block)?|sourcecode|doctest|testcode|ipython)$/;
+const CODE_DIRECTIVE = /^(?:code(?:-block)?|sourcecode|doctest|testcode|ipython|prompt)$/;
 const VERBATIM_DIRECTIVE = /^(?:parsed-literal|math|graphviz|digraph|mermaid|uml|plantuml|productionlist)$/;
 const ADMONITION = /^(?:attention|caution|danger|error|hint|important|note|tip|warning|seealso|todo)$/;
 const VERSION_NOTE = /^(?:deprecated|version-?(?:added|changed|removed))$/;

@@ -69,6 +69,7 @@ describe("a checkout's guides", () => {
       'status',
     ])
       assert.equal((await shop.run(...args.split(' '))).code, 78, args);
+    assert.match((await shop.run('show', 'docs/other.md')).stderr, /No guide has this path/);
   });
 
   it('applies the filters, and leaves the limit to the entries', async () => {

@@ -16,6 +16,7 @@ function find(paths: readonly string[], settings: string | Buffer = '', records 
 const GUIDES = split(`README.md CONTRIBUTING.rst Architecture.adoc .github/CONTRIBUTING.md docs/jobs.md Doc/a/b/c.MD
   documentation/x.markdown guides/x.mdx handbook/x.md runbooks/x.md tech_docs/source/index.html.md developer-guide/x.md
   docs/build/cache.md docs/tests/flaky.md docs/it/laptops.md docs/agents.md docs/releasing.md docs/1-setup/db.md
+  docs/email-template.md data/README-export.md
   docs/private-link/setup.md packages/api/README.md services/pay/docs/refunds.md website/docs/intro.md test/README.md`);
 const OTHERS =
   split(`CHANGELOG.md LICENSE.md CODE_OF_CONDUCT.md AGENTS.md CLAUDE.md CLAUDE.local.md docs/AGENTS.md TODO.md
@@ -24,6 +25,7 @@ const OTHERS =
   private-docs/x.md docs/v1.2/x.md docs/2024/x.md website/versioned_docs/a/README.md docs/archive/x.md docs/blog/x.md
   docs/examples/x.md docs/plans/x.md docs/tasks/x.md docs/_build/x.md docs/adr/README.md docs/notes.txt docs/key.asc
   .github/pull_request_template.md .context/DECISIONS.md src/notes.md vendor/x/README.md deps/zlib/README.md
+  docs/legal/terms.md docs/nav.adoc lib/charts-main/README.md data/README-zh.md
   third_party/x/docs/a.md test/cases/one/README.md spec/fixtures/README.md app/views/buyer-guides/x.md`);
 
 describe('finding guides', () => {

@@ -44,11 +44,21 @@ describe('reading a guide', () => {
       }
     });
 
+  it('includes the command that a passage introduces', () => {
+    const pages = {
+      'a.md': ':::tip\nTo see a failed job:\n:::\n\n```sh\nqueue list\n```',
+      'a.rst': 'To see a failed job:\n\n.. prompt:: bash\n\n   queue list\n',
+    };
+    for (const [path, text] of Object.entries(pages))
+      assert.equal(findPassage(path, text).passage, 'To see a failed job: queue list');
+  });
+
   it('finds the title that a reader sees, or else uses the name', () => {
     const rows = [
       ['[![CI](a.svg)](b)\n\n# **Shop** `api` [![x](y)](z) {#top}\n\nText.', 'Shop api'],
       ['<h1 align="center">\n<img src="a.png"> Shop\n</h1>\n\n# Install', 'Shop'],
       ["+++\ntitle = 'Shop'\n+++\nText.", 'Shop'],
+      ['# Shop · [![x](y)](z)', 'Shop'],
       ['Shop\n====\n\nText.', 'Shop'],
       ['## Shop\n\n### Install', 'Shop'],
       ['## Install\n\n## Run', 'Load tests'],
@@ -61,7 +71,12 @@ describe('reading a guide', () => {
     const conflict = Buffer.from('<<<<<<< HEAD\na\n=======\nb\n>>>>>>> other\n');
     for (const bytes of [Buffer.from('Größe', 'latin1'), Buffer.from('Jobs', 'utf16le'), conflict])
       assert.throws(() => parseGuide('a.md', bytes), { code: 'bad_data' });
-    for (const text of ['', '<!-- later -->', '../README.md'])
+    for (const text of [
+      '',
+      '<!-- later -->',
+      '../README.md',
+      `import { Redirect } from 'router';\n\n<Redirect to="/a" />;`,
+    ])
       assert.equal(parseGuide('a.md', Buffer.from(text)), undefined);
   });
 
