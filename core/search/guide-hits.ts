@@ -10,12 +10,6 @@ export const isGuideHit = (hit: { readonly entry: Pick<Searchable, 'type'> }): h
 export const listEntryHits = <E extends Searchable>(hits: readonly MixedHit<E>[]): Hit<E>[] =>
   hits.filter((hit): hit is Hit<E> => !isGuideHit(hit));
 
-/** Keeps the first `limit` results, and then enough entries that the guides take no entry's place. */
-export function limitHits<E extends Searchable>(hits: readonly MixedHit<E>[], limit: number): MixedHit<E>[] {
-  let entryCount = 0;
-  return hits.filter((hit, index) => (isGuideHit(hit) ? index : entryCount++) < limit);
-}
-
 /** Adds the guides of a ranked list to entries that were put in another order, each at its own position. */
 export function insertGuideHits<E extends Searchable>(
   entryHits: readonly Hit<E>[],

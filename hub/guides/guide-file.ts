@@ -18,13 +18,12 @@ export interface GuideInfo extends Pick<Guide, 'path' | 'title'> {
 }
 
 export interface GuideFile {
-  readonly stamp: string | undefined;
   /** In the order of the table's rows. */
   readonly guides: readonly { readonly info: GuideInfo; readonly json: Buffer }[];
   readonly terms: TermTable;
 }
 
-interface Header extends Omit<TermTable, 'cells'>, Pick<GuideFile, 'stamp'> {
+interface Header extends Omit<TermTable, 'cells'> {
   readonly guides: readonly (readonly [info: GuideInfo, byteLength: number])[];
 }
 
@@ -40,8 +39,8 @@ export const encodeGuide = ({ path, title, document, lineMap }: Guide): Buffer =
   Buffer.from(JSON.stringify({ path, title, document, lineMap }));
 
 /** Doesn't wait for the disk, because the checksum reveals a torn file. */
-export function writeGuideFile(file: string, { stamp, guides, terms: { cells, ...table } }: GuideFile): void {
-  const header: Header = { ...table, stamp, guides: guides.map(({ info, json }) => [info, json.length]) };
+export function writeGuideFile(file: string, { guides, terms: { cells, ...table } }: GuideFile): void {
+  const header: Header = { ...table, guides: guides.map(({ info, json }) => [info, json.length]) };
   const texts = guides.map(({ json }) => json);
   const parts = [Buffer.from(`${JSON.stringify(header)}\n`), new Uint8Array(cells.buffer), ...texts];
   fs.writeFileSync(file, Buffer.concat([computeChecksum(parts), ...parts]), { mode: 0o600 });
@@ -54,7 +53,7 @@ export function readGuideFile(file: string): GuideFile & { readonly ranges: read
     throw new Error(`${file} is corrupt.`);
   const cellsStart = bytes.indexOf('\n', CHECKSUM_BYTES) + 1;
   const header = JSON.parse(bytes.toString('utf8', CHECKSUM_BYTES, cellsStart)) as Header;
-  const { stamp, vocabulary, rowEnds } = header;
+  const { vocabulary, rowEnds } = header;
   const cells = new Uint32Array(rowEnds.at(-1) ?? 0);
   let end = cellsStart + bytes.copy(new Uint8Array(cells.buffer), 0, cellsStart);
   const ranges: TextRange[] = [];
@@ -63,7 +62,7 @@ export function readGuideFile(file: string): GuideFile & { readonly ranges: read
     end += byteLength;
     return { info, json: bytes.subarray(end - byteLength, end) };
   });
-  return { stamp, guides, ranges, terms: { vocabulary, cells, rowEnds } };
+  return { guides, ranges, terms: { vocabulary, cells, rowEnds } };
 }
 
 export function readGuide(file: string, { start, byteLength }: TextRange): Guide {

@@ -26,11 +26,9 @@ export interface GuideChanges {
   /** The added and changed guides, each with any hash that identifies its source. */
   readonly changed: readonly (Guide & { readonly hash: string })[];
   readonly removed: readonly string[];
-  /** Any text that tells the mirror what the index was built from. */
-  readonly stamp: string | undefined;
 }
 
-export interface IndexedProject extends Pick<GuideChanges, 'stamp'> {
+export interface IndexedProject {
   /** The source hashes, by path. */
   readonly hashes: ReadonlyMap<string, string>;
 }
@@ -39,7 +37,7 @@ export interface FoundGuides extends GuideCandidates, GuideCoverage {
   readonly terms: readonly string[];
 }
 
-interface LoadedProject extends Pick<GuideChanges, 'stamp'> {
+interface LoadedProject {
   /** Changes when the file does. */
   readonly version: string;
   readonly guides: readonly GuideInfo[];
@@ -54,11 +52,11 @@ export class GuideIndex {
 
   describe(project: string): IndexedProject | undefined {
     const loaded = this.load(project);
-    return loaded && { stamp: loaded.stamp, hashes: new Map(loaded.guides.map((guide) => [guide.path, guide.hash])) };
+    return loaded && { hashes: new Map(loaded.guides.map((guide) => [guide.path, guide.hash])) };
   }
 
   /** The caller must not change the same project again until this has finished. */
-  async apply(project: string, { changed, removed, stamp }: GuideChanges): Promise<void> {
+  async apply(project: string, { changed, removed }: GuideChanges): Promise<void> {
     const file = path.join(this.folder, project);
     const replacedPaths = new Set([...removed, ...changed.map((guide) => guide.path)]);
     const builder = new TermTableBuilder();
@@ -78,7 +76,7 @@ export class GuideIndex {
         guides.push({ info, json: encodeGuide(guide) });
       }
       fs.mkdirSync(this.folder, { recursive: true, mode: 0o700 });
-      writeGuideFile(file, { stamp, guides, terms: builder.build() });
+      writeGuideFile(file, { guides, terms: builder.build() });
     } catch (error) {
       // The old file may have a guide that had to go.
       this.remove(project);
@@ -154,9 +152,9 @@ export class GuideIndex {
       const { size, ctimeMs } = fs.statSync(file);
       const version = `${size} ${ctimeMs}`;
       if (this.files.get(project)?.version !== version) {
-        const { stamp, guides, ranges, terms } = readGuideFile(file);
+        const { guides, ranges, terms } = readGuideFile(file);
         this.terms.set(project, terms);
-        this.files.set(project, { version, stamp, ranges, guides: guides.map(({ info }) => info) });
+        this.files.set(project, { version, ranges, guides: guides.map(({ info }) => info) });
       }
     } catch {
       this.forget(project);

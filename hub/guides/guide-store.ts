@@ -87,7 +87,7 @@ export class GuideStore {
   }
 
   /**
-   * Deletes a guide without a pass, and clears the stamp. A later {@link apply} can add it again, so filter the changes
+   * Deletes a guide without a pass. A later {@link apply} can add it again, so filter the changes
    * of a pass that is under way just before applying them.
    * @returns whether the guide was stored
    */
@@ -98,7 +98,7 @@ export class GuideStore {
       // A corrupt file may still have the text.
       if (indexed === undefined) await this.remove(project);
       if (indexed?.hashes.has(guidePath) !== true) return false;
-      await this.worker.call('apply', project, { changed: [], removed: [guidePath], stamp: undefined });
+      await this.worker.call('apply', project, { changed: [], removed: [guidePath] });
       return true;
     });
   }

@@ -77,7 +77,7 @@ export interface GuideRequest {
   readonly refusal: string | undefined;
 }
 
-export interface GuideUpdate extends Omit<GuideChanges, 'stamp'> {
+export interface GuideUpdate extends GuideChanges {
   /** The guides that entries came from. */
   readonly sources: readonly GuideHold[];
   /** Whether the index may not exist yet. */

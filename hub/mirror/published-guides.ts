@@ -114,8 +114,7 @@ export class PublishedGuides {
     await this.noteSources(sources);
     signal.throwIfAborted();
     if (revision !== this.getRevision(project)) return false;
-    if (isFirst || changed.length + removed.length > 0)
-      await this.store.apply(project, { changed, removed, stamp: undefined });
+    if (isFirst || changed.length + removed.length > 0) await this.store.apply(project, { changed, removed });
     return true;
   }
 
@@ -123,7 +122,7 @@ export class PublishedGuides {
   async clear(project: string): Promise<void> {
     this.outdate(project);
     const removed = (await this.listPaths(project)) ?? [];
-    if (removed.length > 0) await this.store.apply(project, { changed: [], removed, stamp: undefined });
+    if (removed.length > 0) await this.store.apply(project, { changed: [], removed });
   }
 
   async mark(mark: GuideMark): Promise<void> {

@@ -73,7 +73,7 @@ import { selectNewsTime } from './news-time';
 import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
 import { buildTextDetails } from './text-details';
-import { countGuides, rankGuides, rankWithGuides, toGuideRows } from './guide-rows';
+import { countGuides, rankGuides, toGuideRows } from './guide-rows';
 import type { GuideLookup } from './query-guides';
 import { describeUnsearched } from '../../core/protocol/guide-search';
 import type { GuideCandidates } from '../../core/search/guide-candidates';
@@ -88,6 +88,7 @@ import { describeWeakMatch } from '../../core/search/weak-match';
 import { toNamedHit } from '../../core/search/rank';
 import { parseRecordReferences, keepMeant } from '../../core/view/record-reference';
 import { selectReferencedRecords } from '../../core/machine/cache-db/record-queries';
+import { rankWithGuides } from '../../core/search/rank-with-guides';
 
 const MAX_OTHER_ENTRIES = 3;
 
@@ -172,8 +173,11 @@ function search(
     .filter(({ entry }) => canRead(reader, entry) && isWithinDays(getUtcTimestamp(entry).slice(0, 10), entryFilter))
     .map(({ entry }) => toShownEntry(view, entry))
     .filter(({ dormant }) => dormant !== true);
-  return rankWithGuides(searchQuery, { entries, corpusStats, meaning }, type === undefined ? guides : undefined, {
+  const hasGuides = type === undefined && guides !== undefined && guides.entries > 0;
+  return rankWithGuides(searchQuery, { entries, corpusStats, meaning }, hasGuides ? [guides] : [], {
     ...filter,
+    // Guides are searched only if all types are.
+    ...(hasGuides && { types: undefined }),
     since: undefined,
   });
 }

@@ -1,42 +1,21 @@
-/** Ranks guides among entries, and presents them in the web UI's search results. No I/O. */
-import type { EntryReports } from '../../core/entry/entry-warnings';
+/** Presents guides in the web UI's search results. No I/O. */
 import { listCorrections } from '../../core/entry/search-corrections';
 import { toTitleLine } from '../../core/entry/untrusted-text';
 import { type GuideRow, MAX_SEARCH_RESULTS } from '../../core/protocol/web-api';
-import { addGuideStats, type GuideCandidates } from '../../core/search/guide-candidates';
-import { isGuideHit, limitHits, type MixedHit } from '../../core/search/guide-hits';
+import type { GuideCandidates } from '../../core/search/guide-candidates';
+import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
 import { findGuidePassage } from '../../core/search/guide-passage';
-import type { Meaning } from '../../core/search/meaning';
-import { orderResults } from '../../core/search/order-results';
 import { highlightTerms, type Query } from '../../core/search/query';
-import { type CorpusStats, EMPTY_CORPUS_STATS, type Searchable, type SearchFilter } from '../../core/search/rank';
+import { EMPTY_CORPUS_STATS, type Searchable } from '../../core/search/rank';
+import { rankWithGuides } from '../../core/search/rank-with-guides';
 
 /** Finding the passage of a long page takes several milliseconds. */
 const MAX_GUIDE_ROWS = 12;
 
-interface EntryCandidates<E> {
-  readonly entries: readonly E[];
-  readonly corpusStats: CorpusStats;
-  readonly meaning?: Meaning | undefined;
-}
-
-export function rankWithGuides<E extends Searchable & Pick<EntryReports, 'replaced_for'>>(
-  query: Query,
-  { entries, corpusStats, meaning }: EntryCandidates<E>,
-  guides: GuideCandidates | undefined,
-  filter: SearchFilter,
-): MixedHit<E>[] {
-  if (guides === undefined || guides.entries === 0) return orderResults(query, entries, filter, corpusStats, meaning);
-  const { limit = Infinity } = filter;
-  // Guides are searched only if all types are.
-  const mixedFilter = { ...filter, types: undefined, limit: limit + guides.termCounts.size };
-  const stats = addGuideStats(corpusStats, guides, query);
-  const hits = orderResults(query, [...entries, ...guides.termCounts.keys()], mixedFilter, stats, meaning);
-  return limitHits(hits as MixedHit<E>[], limit);
-}
-
 export const rankGuides = (query: Query, guides: GuideCandidates | undefined, limit: number): MixedHit<never>[] =>
-  rankWithGuides<never>(query, { entries: [], corpusStats: EMPTY_CORPUS_STATS }, guides, { limit });
+  rankWithGuides<never>(query, { entries: [], corpusStats: EMPTY_CORPUS_STATS }, guides === undefined ? [] : [guides], {
+    limit,
+  });
 
 /** Estimates what a search for only guides finds, because ranking them again would double the cost of a typo. */
 export function countGuides({ termCounts }: GuideCandidates, hits: readonly MixedHit<Searchable>[]): number {

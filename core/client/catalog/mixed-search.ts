@@ -1,10 +1,9 @@
 /** The search that people and agents ask for: entries and guides, ranked as one corpus. */
 import { type GuideView, isGuideView } from '../../guides/guide';
-import { addGuideStats } from '../../search/guide-candidates';
-import { limitHits, type MixedHit } from '../../search/guide-hits';
-import { orderResults } from '../../search/order-results';
+import type { MixedHit } from '../../search/guide-hits';
 import type { Query } from '../../search/query';
 import { EMPTY_CORPUS_STATS, type Searchable } from '../../search/rank';
+import { rankWithGuides } from '../../search/rank-with-guides';
 import { findMissingWords } from '../../search/weak-match';
 import { allowsGuides, type MixedQuery } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
@@ -45,7 +44,6 @@ export async function searchEntriesAndGuides(
   const { candidates, ownSelection } = await searchLocally().finally(() => options.hubGuides?.finish(limit));
   const selections = [ownSelection, options.hubGuides?.listCandidates(text) ?? []].flat();
   const guides = selections.flatMap(({ termCounts }) => [...termCounts.keys()]);
-  const stats = selections.reduce((sum, selection) => addGuideStats(sum, selection, text), candidates.corpusStats);
   // The hub can't tell which project a clone is if it isn't connected, and its folder has another name.
   const isCopy = ({ origin, path, content }: GuideView): boolean =>
     origin !== undefined &&
@@ -54,12 +52,11 @@ export async function searchEntriesAndGuides(
   const filter = {
     ...entryFilter,
     isMatch: (result: Searchable) => (isGuideView(result) ? !isCopy(result) : entryFilter.isMatch(result)),
-    limit: limit + guides.length,
     favorsOwnProject: true,
   };
-  const hits = orderResults(text, [...candidates.entries, ...guides], filter, stats, options.meaning);
+  const hits = rankWithGuides(text, { ...candidates, meaning: options.meaning }, selections, filter);
   if (hits.length === 0 && !isGuidesOnly) await requireUsableCache(source, query, candidates);
   const unreadNote = ownGuides?.describeUnread();
   if (unreadNote !== undefined && (hits.length === 0 || findMissingWords(hits) !== undefined)) source.warn(unreadNote);
-  return limitHits(hits as MixedHit<EntryView>[], limit);
+  return hits;
 }

@@ -19,7 +19,7 @@ describe("the hub's guide index", () => {
       lineMap: [],
       hash: sha256Hex(document),
     }));
-    return index.apply(project, { changed, removed, stamp: 'tip' });
+    return index.apply(project, { changed, removed });
   };
   const search = (query: string, options: Partial<GuideSearchRequest> = {}) =>
     index.search(['shop'], { query, limit: 5, ...options });
@@ -45,7 +45,6 @@ describe("the hub's guide index", () => {
     await put('shop', {}, ['scans.md']);
     assert.deepEqual(filesWith(folder, 'quarantin'), []);
     assert.deepEqual(index.describe('shop'), {
-      stamp: 'tip',
       hashes: new Map([['jobs.md', sha256Hex('Cron starts them.')]]),
     });
   });
