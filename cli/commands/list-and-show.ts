@@ -7,7 +7,7 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { resolveTitles } from '../../core/client/catalog/reference-titles';
 import { parseIdentifier, getRequestedVersion } from '../../core/client/catalog/find-entry';
 import { getShareNote, renderNewerVersion } from '../../core/entry/share-notes';
-import { onHubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { isEntryType } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
 import { formatWarning, getWarnings, renderSharedEntry } from '../../core/entry/entry-warnings';
@@ -38,7 +38,7 @@ import {
   sanitizeBlock,
 } from '../common/output';
 import { type CommandContext, requireCurrentProject } from './command-context';
-import { requireEntryNumber, resolveEntryOrGuide, resolveEntryOrLink } from './entry-lookup';
+import { requireEntryNumber, resolveEntryOrGuide } from './entry-lookup';
 import { warnIfNeverConnected, syncBeforeRead } from '../common/sync-before-read';
 import { warnAboutThemes } from '../import/unimported-themes';
 import { SUMMARIES } from './summaries';
@@ -188,7 +188,10 @@ const showsNewestVersion = ({ source, share_state: state, newer_version: newerVe
   source === 'hub' || state === 'shared' || newerVersion?.content !== undefined;
 
 async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
-  const { entry: newestEntry, catalog } = await resolveEntryOrLink(id, { io });
+  const resolved = await resolveEntryOrGuide(id, options, { io });
+  if (!('entry' in resolved))
+    throw new HubError('bad_data', '--link works only for entries. To point to a guide, send its project and path.');
+  const { entry: newestEntry, catalog } = resolved;
   const sequence = requireEntryNumber(newestEntry);
   const { loadLinkedHub } = await import('../../core/client/catalog/entry-links');
   const hub = await loadLinkedHub(catalog.reader, io.env);

@@ -42,5 +42,6 @@ export function formatFullGuide(guide: RequestedGuide, maxBytes = Infinity): str
   const text = measure(part) <= maxBytes ? part : takeLines(part, Math.floor(room / 3));
   const next = start + text.split('\n').length;
   const advice = next > lines.length ? '' : ` To read on, end its ID with :${toFileLine(lineMap, next)}.`;
-  return `${render(text)}This is only a part of the guide, from line ${toFileLine(lineMap, start)}.${advice}\n\n`;
+  const cutNote = text.length < (lines[start - 1]?.length ?? 0) ? ' That line is too long, and was cut off.' : '';
+  return `${render(text)}This is only a part of the guide, from line ${toFileLine(lineMap, start)}.${cutNote}${advice}\n\n`;
 }

@@ -19,7 +19,7 @@ export const SEARCH_INPUT = {
     .enum([...ENTRY_TYPES, 'guide'])
     .optional()
     .describe('only results of this type'),
-  project: z.string().max(100).optional().describe('only entries from this project'),
+  project: z.string().max(100).optional().describe('only results from this project'),
   since: z.iso.date().optional().describe('only entries since this date, YYYY-MM-DD'),
   limit: z.int().min(1).max(50).default(8).describe('maximum number of entries'),
 };

@@ -28,7 +28,8 @@ async function readSettings(tree: FileTree): Promise<GuideSettings> {
   try {
     const bytes = (await tree.read([SETTINGS_FILE], MAX_SETTINGS_BYTES)).get(SETTINGS_FILE)?.();
     // The YAML parser and the glob engine are slow to load, and most projects need neither. A zero byte means UTF-16.
-    if (bytes === undefined || !/guide|\0/i.test(new TextDecoder().decode(bytes))) return DEFAULT_SETTINGS;
+    if (bytes === undefined || !/guide|exclud|ignore|\0/i.test(new TextDecoder().decode(bytes)))
+      return DEFAULT_SETTINGS;
     return (await import('./settings')).parseGuideSettings(bytes);
   } catch (error) {
     if (!(error instanceof HubError)) throw error;

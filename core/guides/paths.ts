@@ -62,7 +62,11 @@ export function listGuardedNames(file: string): readonly string[] {
   const isOtherKind = name.startsWith('.') || SKIPPED_NAME.test(toWords(name)) || isAgentInstructions(file);
   return [
     ...listFolders(file).filter((folder) => folder.startsWith('.') || PRIVATE_FOLDER.test(toWords(folder))),
-    ...(isOtherKind || /^\w+\.local\.md$/i.test(name) ? [name] : []),
+    ...(isOtherKind ||
+    /^(?:private|confidential|personal)(?: notes)?$/.test(toWords(name)) ||
+    /^\w+\.local\.md$/i.test(name)
+      ? [name]
+      : []),
   ];
 }
 

@@ -64,7 +64,7 @@ export function parseGuideSettings(bytes: Uint8Array): GuideSettings {
     return { isEnabled, added, excluded, problems: [{ line: findSyntaxErrorLine(bytes), message }] };
   }
   for (const { text = '', line } of settings.unknownKeys)
-    if (/guide/i.test(text))
+    if (/guide|exclud|ignore/i.test(text))
       problems.push({ line, message: `"${toSingleLine(text, 40)}" isn't a setting. Use "guides" or "excludeGuides".` });
   for (const key of KEYS) {
     for (const item of settings.listItems(key)) {

@@ -1,5 +1,5 @@
 /** The requests for mirrored guides (docs/reference/protocol/wire.md#guides). Every search loads this, so it has no schemas. */
-import { arrayOf, isString, objectOf } from '../base/shape';
+import { arrayOf, isString, objectOf, optional } from '../base/shape';
 import { isProjectName } from '../entry/entry';
 
 export const GUIDE_SEARCH_PATH = '/v1/guides/search';
@@ -45,6 +45,8 @@ export interface GuideSearchResponse extends GuideCoverage {
   readonly guides: readonly (WireGuide & { readonly counts: readonly number[] })[];
   /** How many guides have each term. */
   readonly frequencies: readonly number[];
+  /** Set if the hub reached a limit before it had as many results as were requested. */
+  readonly partial?: true | undefined;
   readonly total: number;
   /** The length of all guides together, in characters. */
   readonly length: number;
@@ -73,6 +75,7 @@ export const isGuideSearchResponse = objectOf<GuideSearchResponse>({
   terms: arrayOf(isString),
   guides: arrayOf(objectOf({ ...GUIDE_FIELDS, counts: arrayOf(isCount) })),
   frequencies: arrayOf(isCount),
+  partial: optional((value): value is true => value === true),
   total: isCount,
   length: isCount,
 });
@@ -91,3 +94,12 @@ export function describeUnsearched(projects: readonly string[]): string | undefi
   const names = projects.slice(0, MAX_NAMED_PROJECTS).join(', ') + more;
   return `Couldn't search the guides of ${names}. They are on another node of the hub, or aren't indexed yet.`;
 }
+
+export const PARTIAL_NOTICE = 'The hub left out some guides that may match. Add a rarer word, or search one project.';
+
+/** @returns undefined if a search was complete */
+export const describeGaps = ({
+  unsearched,
+  partial,
+}: Pick<GuideSearchResponse, 'unsearched' | 'partial'>): string | undefined =>
+  describeUnsearched(unsearched) ?? (partial && PARTIAL_NOTICE);

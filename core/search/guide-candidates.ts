@@ -21,12 +21,16 @@ export interface GuideCorpus {
   readonly load: (position: number) => GuideView;
   /** Lists the guides that may have the query's phrases, if there are too many to read them all. */
   readonly listPhraseCandidates?: () => Iterable<number>;
+  /** How many guides to read in search of a phrase. */
+  readonly maxReads?: number;
 }
 
 /** The statistics are those of all guides in the corpus. */
 export interface GuideCandidates extends Pick<CorpusStats, 'entries' | 'length' | 'documentFrequencies'> {
   /** Each candidate, with how often it has each of the query's terms. */
   readonly termCounts: ReadonlyMap<GuideView, readonly number[]>;
+  /** Set if guides that weren't read may have the query's phrases too. */
+  readonly partial?: true | undefined;
 }
 
 /** The final ranking also counts the entries' terms, which changes the order a little. */
@@ -45,9 +49,10 @@ function countAt(postings: Postings): (position: number) => number {
 export function selectGuideCandidates(corpus: GuideCorpus, query: Query, limit = Infinity): GuideCandidates {
   const { terms, phrases, words = [] } = query;
   const selected = new Map<number, GuideView>();
+  const { listPhraseCandidates = () => corpus.lengths.keys(), maxReads = Infinity } = corpus;
   const addBest = (ranked: readonly number[]): void => {
     let count = 0;
-    for (const position of ranked) {
+    for (const position of ranked.slice(0, maxReads)) {
       const guide = selected.get(position) ?? corpus.load(position);
       if (phrases.length > 0 && !containsPhrases(`${guide.content}\n${getSearchLabels(guide)}`, phrases)) continue;
       selected.set(position, guide);
@@ -56,8 +61,8 @@ export function selectGuideCandidates(corpus: GuideCorpus, query: Query, limit =
   };
   const postings = corpus.findPostings(terms.length, classifyByTerms(terms));
   // A phrase can match parts of words, so a guide may match even if it contains none of the terms.
-  const { listPhraseCandidates = () => corpus.lengths.keys() } = corpus;
-  addBest(rank(corpus, postings, phrases.length > 0 ? listPhraseCandidates() : postings.flatMap(listPositions)));
+  const matches = rank(corpus, postings, phrases.length > 0 ? listPhraseCandidates() : postings.flatMap(listPositions));
+  addBest(matches);
   const unknownWords = words.filter(({ term }) => !postings[terms.indexOf(term)]?.length).slice(-MAX_CORRECTED_WORDS);
   const lastWords = words.filter(({ isLast }) => isLast && selected.size < limit);
   for (const word of new Set([...unknownWords, ...lastWords])) {
@@ -70,6 +75,7 @@ export function selectGuideCandidates(corpus: GuideCorpus, query: Query, limit =
     entries: corpus.lengths.length,
     length: corpus.lengths.reduce((sum, length) => sum + length, 0),
     documentFrequencies: postings.map(({ length }) => length / 2),
+    ...(matches.length > maxReads && selected.size < limit && { partial: true }),
   };
 }
 

@@ -15,18 +15,35 @@ export interface GuidePassage {
 
 /** Splitting a long page into sentences is slow, so only its most promising sections are split. */
 const MAX_SECTIONS = 4;
+/** A longer section counts as several. */
+const MAX_SECTION_LENGTH = 8 * 1024;
 const SECTION_FACTORS = [[/^(?:links|references|related|see also|(?:table of )?contents)$/i, 0.3]] as const;
 /** A line in a table of contents has the right words, but no answer. Neither has a badge. */
 const NAVIGATION = /^\[[^[\]]*\]\(#[^()]*\)$|^\[!\[/;
 /** Site generators put a note between such lines. */
 const CALLOUT_MARKER = /^:{3,}\w*/gm;
 
+/** Cuts a long table, paragraph or code block into parts, at line ends if it has any. */
+function splitBlock(document: string, block: MarkdownBlock): MarkdownBlock[] {
+  const parts: MarkdownBlock[] = [];
+  let { start } = block;
+  while (block.kind !== 'heading' && block.end - start > MAX_SECTION_LENGTH) {
+    const length = document.slice(start, start + MAX_SECTION_LENGTH).lastIndexOf('\n') + 1 || MAX_SECTION_LENGTH;
+    parts.push({ ...block, start, end: start + length });
+    start += length;
+  }
+  return [...parts, { ...block, start }];
+}
+
 function splitSections(document: string): MarkdownBlock[][] {
   const sections: MarkdownBlock[][] = [];
   for (const block of scanBlocks(document)) {
     if (block.kind === 'item' || NAVIGATION.test(document.slice(block.start, block.end))) continue;
-    if (block.kind === 'heading' || sections.length === 0) sections.push([]);
-    sections.at(-1)?.push(block);
+    for (const part of splitBlock(document, block)) {
+      const sectionStart = sections.at(-1)?.[0]?.start ?? -Infinity;
+      if (part.kind === 'heading' || part.start - sectionStart > MAX_SECTION_LENGTH) sections.push([]);
+      sections.at(-1)?.push(part);
+    }
   }
   return sections;
 }

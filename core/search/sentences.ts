@@ -17,6 +17,8 @@ export interface Sentence {
 
 /** A bold label or line is a heading below all real ones. */
 const LABEL_LEVEL = 7;
+/** A heading is weighed with each of its sentences, and a whole paragraph above `---` is one too. */
+const MAX_HEADING_LENGTH = 400;
 const LABEL = /^\*\*([^*\n]{1,120}?)(?::\*\*|\*\*:|\*\*[ \t]*(?=\n|$))/;
 
 const toLine = (markdown: string): string => stripInlineMarkup(markdown.replaceAll(/\s+/g, ' ')).trim();
@@ -57,7 +59,7 @@ class SentenceReader {
   }
 
   private startSection(level: number, heading: string): void {
-    const name = toLine(heading).replace(/:$/, '');
+    const name = toLine(heading.slice(0, MAX_HEADING_LENGTH)).replace(/:$/, '');
     this.sections = [...this.sections.filter((section) => section.level < level), { level, name }];
     this.headings = this.sections.map((section) => section.name);
     this.leadIns = [];

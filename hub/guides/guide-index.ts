@@ -44,6 +44,9 @@ interface LoadedProject {
   readonly ranges: readonly TextRange[];
 }
 
+/** A rare phrase of common words would otherwise keep the thread busy for seconds. */
+const MAX_PHRASE_READS = 1_000;
+
 export class GuideIndex {
   private readonly files = new Map<string, LoadedProject>();
   private readonly terms = new TermIndex();
@@ -130,6 +133,7 @@ export class GuideIndex {
       findPostings: (groupCount, classify) => this.terms.findPostings(rows, lengths.length, groupCount, classify),
       load: (position) => this.readView(...getAt(places, position)),
       listPhraseCandidates: () => listPhraseCandidates(corpus, exactText),
+      maxReads: MAX_PHRASE_READS,
     };
     const query = all_words === true ? parseAllWordsQuery(text) : parseQuery(text);
     const unsearched = projects.filter((project) => !rows.has(project));

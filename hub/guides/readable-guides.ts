@@ -1,5 +1,5 @@
 /** The guides that one reader may see. Every route reads through this, so other guides affect no response. */
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import type { GuideView } from '../../core/guides/guide';
 import type { GuideCoverage, GuideReadRequest, GuideSearchRequest } from '../../core/protocol/guide-search';
 import type { ReadFilter } from '../../core/protocol/read-access';
@@ -33,11 +33,13 @@ export class ReadableGuides {
 
   async search(request: GuideSearchRequest): Promise<FoundGuides> {
     const requested = request.projects && new Set(request.projects);
-    const projects = this.listProjects().filter((project) => requested?.has(project) !== false);
+    const listRequested = (): string[] => this.listProjects().filter((project) => requested?.has(project) !== false);
+    const projects = listRequested();
     const here = projects.filter((project) => this.store.isPublished(project));
     if (here.length === 0) return { ...NO_GUIDES, unsearched: projects };
-    const found = await this.store.worker.call('search', here, request);
-    this.requireStillReadable(here);
+    const found = await this.store.worker.call('search', here, request).catch(onHubError(() => undefined));
+    // The search for entries goes on without the guides.
+    if (found === undefined || !this.areStillReadable(here)) return { ...NO_GUIDES, unsearched: listRequested() };
     return { ...found, unsearched: projects.filter((name) => !here.includes(name) || found.unsearched.includes(name)) };
   }
 
@@ -64,13 +66,13 @@ export class ReadableGuides {
     if (!this.listProjects().includes(project)) return { unsearched: [] };
     const result = this.store.isPublished(project) ? await query() : undefined;
     if (result === undefined) return { unsearched: [project] };
-    this.requireStillReadable([project]);
+    if (!this.areStillReadable([project]))
+      throw new HubError('going_away', 'The available guides changed during the request. Try again.');
     return { result, unsearched: [] };
   }
 
-  private requireStillReadable(projects: readonly string[]): void {
+  private areStillReadable(projects: readonly string[]): boolean {
     const readable = new Set(this.listProjects());
-    if (!projects.every((project) => readable.has(project) && this.store.isPublished(project)))
-      throw new HubError('going_away', 'The available guides changed during the request. Try again.');
+    return projects.every((project) => readable.has(project) && this.store.isPublished(project));
   }
 }

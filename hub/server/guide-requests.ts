@@ -40,15 +40,14 @@ const toWireGuide = ({ project, path, title, document, lineMap }: GuideView): Wi
 const measureJson = (value: object): number => Buffer.byteLength(JSON.stringify(value)) + 1;
 
 export async function answerGuideSearch(readable: ReadableGuides, body: unknown): Promise<GuideSearchResponse> {
-  const found = await readable.search(parseWithSchema(SEARCH_REQUEST, body, 'invalid', 'Invalid request'));
+  const request = parseWithSchema(SEARCH_REQUEST, body, 'invalid', 'Invalid request');
+  const found = await readable.search(request);
   const { terms, documentFrequencies: frequencies, entries: total, length, unsearched } = found;
   const response = { terms, guides: [], frequencies, total, length, unsearched };
   const candidates = [...found.termCounts].map(([guide, counts]) => ({ ...toWireGuide(guide), counts }));
-  let bytes = measureJson(response);
-  return {
-    ...response,
-    guides: candidates.filter((guide) => (bytes += measureJson(guide)) <= MAX_GUIDE_RESPONSE_BYTES),
-  };
+  let bytes = measureJson({ ...response, partial: true });
+  const guides = candidates.filter((guide) => (bytes += measureJson(guide)) <= MAX_GUIDE_RESPONSE_BYTES);
+  return { ...response, guides, partial: guides.length < Math.min(candidates.length, request.limit) || found.partial };
 }
 
 export async function answerGuideRead(readable: ReadableGuides, body: unknown): Promise<GuideReadResponse> {

@@ -26,7 +26,7 @@ import { findWithheldParents } from '../engine/withheld-parents';
 import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
 import type { AgentResult, AgentSearch, EntryIndex, IndexReader } from './entry-index';
 import { findGuidesForAgent, findGuidesForList, lookUpGuide } from './query-guides';
-import { describeUnsearched } from '../../core/protocol/guide-search';
+import { describeGaps } from '../../core/protocol/guide-search';
 import type { ReadableGuides } from '../guides/readable-guides';
 import { findMeaningForAgent, findMeaningForList } from './query-meaning';
 import type { SimilarFinder } from '../../core/protocol/semantic-search';
@@ -110,7 +110,7 @@ export class IndexService {
       const guides = await findGuidesForList(query, readable);
       const list = await this.worker.call('list', query, this.toIndexReader(reader), meaning, guides);
       const showsGuides = guides !== undefined && (query.type ?? query.kind) === undefined;
-      return { ...list, guide_notice: showsGuides ? describeUnsearched(guides.unsearched) : undefined };
+      return { ...list, guide_notice: showsGuides ? describeGaps(guides) : undefined };
     });
     const { hiddenSequences } = this.deps;
     const isIncomplete = this.isIncomplete();
@@ -158,25 +158,23 @@ export class IndexService {
     findSimilar?: SimilarFinder,
   ): Promise<string> {
     const { meaning, notice } = 'query' in query ? await findMeaningForAgent(query, findSimilar) : {};
-    const {
-      text,
-      sequences,
-      unsearched = [],
-    } = await this.runQuery<AgentResult & { unsearched?: readonly string[] | undefined }>(async () => {
-      const indexReader = { ...this.toIndexReader(reader), guideProjects: readable.listProjects() };
-      if (!('query' in query)) {
-        const lookups = await Promise.all(query.map((id) => lookUpGuide(id, readable)));
-        return this.worker.call('readForAgent', query, indexReader, lookups);
-      }
-      const guides = await findGuidesForAgent(query, readable);
-      const result = await this.worker.call('searchForAgent', query, indexReader, meaning, guides);
-      return { ...result, unsearched: guides?.unsearched };
-    });
+    const { text, sequences, guideNotice } = await this.runQuery<AgentResult & { guideNotice?: string | undefined }>(
+      async () => {
+        const indexReader = { ...this.toIndexReader(reader), guideProjects: readable.listProjects() };
+        if (!('query' in query)) {
+          const lookups = await Promise.all(query.map((id) => lookUpGuide(id, readable)));
+          return this.worker.call('readForAgent', query, indexReader, lookups);
+        }
+        const guides = await findGuidesForAgent(query, readable);
+        const result = await this.worker.call('searchForAgent', query, indexReader, meaning, guides);
+        return { ...result, guideNotice: guides && describeGaps(guides) };
+      },
+    );
     // An entry may have been hidden while the query was running.
     if (sequences.some((sequence) => this.deps.hiddenSequences.has(sequence)))
       throw new HubError('going_away', STILL_INDEXING_MESSAGE);
     const note = this.firstSequence > 1 ? STILL_INDEXING_MESSAGE : notice;
-    return [text, note, describeUnsearched(unsearched)].filter(Boolean).join('\n\n');
+    return [text, note, guideNotice].filter(Boolean).join('\n\n');
   }
 
   async close(): Promise<void> {

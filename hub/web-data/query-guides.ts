@@ -38,7 +38,7 @@ export interface GuideLookup extends GuideCoverage {
 export async function lookUpGuide(id: string, readable: ReadableGuides): Promise<GuideLookup> {
   const { name, line } = parseGuideReference(id);
   const [project = '', ...segments] = name.split('/');
-  const { guide, unsearched } = await readable.read({ project, path: segments.join('/') });
+  const { guide, unsearched } = await readable.read({ project: project.toLowerCase(), path: segments.join('/') });
   return { guide: guide && { ...guide, line }, unsearched };
 }
 

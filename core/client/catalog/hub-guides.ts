@@ -13,6 +13,7 @@ import {
   isGuideSearchResponse,
   MAX_GUIDE_QUERY_LENGTH,
   MAX_GUIDE_RESULTS,
+  PARTIAL_NOTICE,
   PATH_HASH_LENGTH,
   type WireGuide,
 } from '../../protocol/guide-search';
@@ -120,9 +121,9 @@ export class HubGuideSearch {
   async finish(limit: number): Promise<void> {
     if (this.wait === undefined) return;
     const { responses, notice } = await this.wait();
-    const isCut = limit > MAX_GUIDE_RESULTS + 1 && responses.some(({ guides }) => guides.length >= MAX_GUIDE_RESULTS);
-    this.notice =
-      notice ?? (isCut ? `The hub sent only about ${MAX_GUIDE_RESULTS} of the guides that match.` : undefined);
+    const isPartial = ({ guides, partial }: GuideSearchResponse): boolean =>
+      partial ?? (guides.length >= MAX_GUIDE_RESULTS && guides.length < limit);
+    this.notice = notice ?? (responses.some(isPartial) ? PARTIAL_NOTICE : undefined);
     this.responses = responses;
   }
 

@@ -25,7 +25,7 @@ const OTHERS =
   private-docs/x.md docs/v1.2/x.md docs/2024/x.md website/versioned_docs/a/README.md docs/archive/x.md docs/blog/x.md
   docs/examples/x.md docs/plans/x.md docs/tasks/x.md docs/_build/x.md docs/adr/README.md docs/notes.txt docs/key.asc
   .github/pull_request_template.md .context/DECISIONS.md src/notes.md vendor/x/README.md deps/zlib/README.md
-  docs/legal/terms.md docs/nav.adoc lib/charts-main/README.md data/README-zh.md
+  PRIVATE.md docs/confidential.md docs/legal/terms.md docs/nav.adoc lib/charts-main/README.md data/README-zh.md
   third_party/x/docs/a.md test/cases/one/README.md spec/fixtures/README.md app/views/buyer-guides/x.md`);
 
 describe('finding guides', () => {
@@ -102,6 +102,7 @@ describe('finding guides', () => {
       'guides:\n  a: b',
       '\nguides:',
       '\nguide: notes',
+      '\nexclude: docs',
       '\nexcludeGuides: true',
       '\nguides: ../other',
       '\nguides: a{b',

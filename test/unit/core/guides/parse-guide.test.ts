@@ -53,6 +53,24 @@ describe('reading a guide', () => {
       assert.equal(findPassage(path, text).passage, 'To see a failed job: queue list');
   });
 
+  it('reads a huge section, table or heading only a few times to find its passage', () => {
+    for (const start of [
+      'Each job waits.\n\n'.repeat(9_000),
+      '| job | waits |\n'.repeat(9_000),
+      `## ${'job '.repeat(30_000)}\n${'A job waits. '.repeat(200)}`,
+    ]) {
+      const text = `${start}\n\n${ANSWER}`;
+      const hit = searchInMemory(parseQuery('failed job parked'), [parse('a.md', text)])[0] ?? assert.fail('no result');
+      let scanned = 0;
+      const findTerms = (part: string) => {
+        scanned += part.length;
+        return hit.match.findTerms(part);
+      };
+      assert.equal(findGuidePassage({ ...hit, match: { ...hit.match, findTerms } }, 0).line, text.split('\n').length);
+      assert.ok(scanned < 2 * text.length, `${scanned} of ${text.length}`);
+    }
+  });
+
   it('finds the title that a reader sees, or else uses the name', () => {
     const rows = [
       ['[![CI](a.svg)](b)\n\n# **Shop** `api` [![x](y)](z) {#top}\n\nText.', 'Shop api'],

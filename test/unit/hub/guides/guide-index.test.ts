@@ -67,6 +67,12 @@ describe("the hub's guide index", () => {
     assert.deepEqual(find('quarantine uploads', { all_words: true }), ['scans.md']);
   });
 
+  it('says so if too many guides have the words of a phrase to read them all', async () => {
+    assert.equal(search('"wait uploads"').partial, undefined);
+    await put('shop', Object.fromEntries(Array.from({ length: 1_000 }, (_, at) => [`${at}.md`, 'Uploads wait.'])));
+    assert.deepEqual([search('"wait uploads"').partial, search('"uploads wait"').partial], [true, undefined]);
+  });
+
   it("doesn't count the guides that the checkout has", () => {
     const checkout = { project: 'shop', path_hashes: [sha256Hex('jobs.md').slice(0, PATH_HASH_LENGTH)] };
     const { entries, documentFrequencies } = search('uploads', { checkout });
