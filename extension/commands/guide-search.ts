@@ -1,30 +1,11 @@
 /** Other projects' guides in the editor: which hubs a search asks for them, and turning that on or off. */
-import { HubError, onHubError } from '../../core/base/errors';
+import { HubError } from '../../core/base/errors';
 import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
 import { allowQueries } from '../../core/client/catalog/query-access';
-import { updateConnection } from '../../core/client/state/connection-file';
-import { openProjectSession } from '../../core/client/transport/address-failover';
-import { withSession } from '../../core/client/transport/hub-session';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import { readAccess } from '../project/query-access';
 import { toggleConsent } from './query-consent';
-
-const HELLO_TIMEOUT_MS = 2_000;
-
-/** A hub says whether it has guides when a session starts, and the editor's session may be older than its first guide. */
-export async function checkForFirstGuides(project: Project): Promise<void> {
-  const { paths, status } = project;
-  if (status.kind !== 'connected' || status.sync.phase !== 'live') return;
-  const access = await readAccess(project, 'guide-search');
-  if (access?.state !== 'not_offered') return;
-  const session = openProjectSession({ paths, env: process.env }, access.connection, HELLO_TIMEOUT_MS);
-  // The status bar reports a hub that can't be reached.
-  await withSession(session, async ({ hello: { guide_search: offer } }) => {
-    if (offer !== undefined)
-      await updateConnection(paths, process.env, access.connection, { guides_machine: offer.machine });
-  }).catch(onHubError(() => undefined));
-}
 
 interface GuideSearches {
   /** For the projects whose hub may see the query. Nothing has been sent yet. */
@@ -45,7 +26,6 @@ export async function prepareGuideSearches(projects: readonly Project[], text: s
 }
 
 export async function toggleGuideSearch(project: Project): Promise<void> {
-  await checkForFirstGuides(project);
   const access = await readAccess(project, 'guide-search');
   if (access === undefined) throw new HubError('config', `${project.name} is not connected to a hub.`);
   if (access.state === 'not_offered')

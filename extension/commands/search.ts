@@ -3,7 +3,6 @@ import * as vscode from 'vscode';
 import { showInfo } from '../common/vscode-helpers';
 import { CONNECT_ACTIONS } from '../share/sharing';
 import type { App } from './app';
-import { checkForFirstGuides } from './guide-search';
 import { searchAsTyped, toSearchText } from './search-batches';
 import { addHubResults } from './search-hub-results';
 import { describeResults, type HitItem, toHitItem } from './search-items';
@@ -89,12 +88,9 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
         resultsQuery = quickPick.value;
         if (isAcceptPending) accept();
       };
-      const guideChecks = Promise.all(windowSearch.projects.map(checkForFirstGuides)).catch(reject);
       const search = async (): Promise<void> => {
         await updateResults(windowSearch, quickPick, onHits);
         const { signal } = hubRequests;
-        await guideChecks;
-        if (signal !== hubRequests.signal) return;
         const notices = await addHubResults(app, windowSearch, quickPick, signal);
         if (!signal.aborted) status.setNotices(notices);
       };

@@ -160,6 +160,7 @@ export class MirrorService {
       if (others.length >= MAX_MIRRORS)
         throw new HubError('too_large', `A hub can run at most ${MAX_MIRRORS} mirrors.`);
       previous = findMirror(context, project);
+      if (previous !== undefined) await context.guides.copyHolds(project, previous.folder, settings.folder);
       const publisher = await setPublisher(context, settings);
       this.passes.start(project);
       return [...others, { ...settings, publisher, position: context.hub.engine.head(), allowed, paused: false }];

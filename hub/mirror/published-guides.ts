@@ -1,4 +1,5 @@
 /** Keeps the guide store in step with the mirrors, their passes and the holds. Taking a guide away needs no pass. */
+import { posix } from 'node:path';
 import { entryKey, isFlagKind, type StoredEntry } from '../../core/entry/entry';
 import { getSourcePath } from '../../core/entry/record-source';
 import { SerialQueue } from '../../core/base/serial-queue';
@@ -111,7 +112,7 @@ export class PublishedGuides {
   /** @returns false if the update was planned before the present revision, and so wasn't applied */
   async apply(project: string, update: GuideUpdate, revision: number, signal: AbortSignal): Promise<boolean> {
     const { changed, removed, sources, isFirst } = update;
-    await this.noteSources(sources);
+    await this.note(sources);
     signal.throwIfAborted();
     if (revision !== this.getRevision(project)) return false;
     if (isFirst || changed.length + removed.length > 0) await this.store.apply(project, { changed, removed });
@@ -133,6 +134,16 @@ export class PublishedGuides {
     await this.enforce(mark.project);
   }
 
+  /** A hold's path starts at the mirror's folder, so the same file has another path once that folder changes. */
+  async copyHolds(project: string, oldFolder: string, newFolder: string): Promise<void> {
+    if (oldFolder === newFolder) return;
+    await this.load();
+    const holds = this.holds.all.filter((hold) => hold.project === project && hold.path !== ALL_GUIDES);
+    await this.note(
+      holds.map((hold) => ({ ...hold, path: posix.relative(`/${newFolder}`, `/${oldFolder}/${hold.path}`) })),
+    );
+  }
+
   /** Resolves when the log's lines so far have taken effect. */
   settled(): Promise<void> {
     return this.logEvents.settled();
@@ -147,9 +158,9 @@ export class PublishedGuides {
     await Promise.all([...paths].map((path) => this.store.withdraw(project, path)));
   }
 
-  private async noteSources(sources: readonly GuideHold[]): Promise<void> {
-    if (sources.length > 0 && addHolds(this.holds.all, sources).length > this.holds.all.length)
-      await this.holds.update((holds) => addHolds(holds, sources));
+  private async note(added: readonly GuideHold[]): Promise<void> {
+    if (added.length > 0 && addHolds(this.holds.all, added).length > this.holds.all.length)
+      await this.holds.update((holds) => addHolds(holds, added));
   }
 
   /** An entry can be shared and retracted between two passes, and through any node. */
@@ -163,7 +174,7 @@ export class PublishedGuides {
       if (path === undefined) return;
       const noteIfGuide = async (): Promise<void> => {
         if ((await this.listPaths(project))?.includes(path) === true)
-          await this.noteSources([{ project, path, cause: 'source', entry: id }]);
+          await this.note([{ project, path, cause: 'source', entry: id }]);
       };
       this.logEvents.run(noteIfGuide).catch(this.onError);
     } else if (!isFlagKind(mark.kind) && mark.kind !== 'unflagged') {

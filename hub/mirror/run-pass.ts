@@ -142,7 +142,14 @@ async function publishClone(
     const counts = await lines.count(project);
     const log = await lines.read(project, counts);
     const request = { clone, settings: mirror, log, allowed, guides, lastCommit: findLastCommit(context, project) };
-    const { versions, guideUpdate, ...report } = await process.call('plan', request, signal);
+    const { versions, guideUpdate, ...report } = await process.call('plan', request, signal).catch(
+      onHubError(async (error): Promise<never> => {
+        // The commit that can't be read may have deleted a guide, or turned guides off.
+        if (guides !== undefined && commit !== request.lastCommit && !error.codeInfo.retry)
+          await context.guides.clear(project);
+        throw error;
+      }),
+    );
     // A failure of the guides doesn't keep the entries from readers.
     const applied =
       guideUpdate && (await context.guides.apply(project, guideUpdate, guideRevision, signal).catch(toHubError));

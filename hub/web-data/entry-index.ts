@@ -74,8 +74,8 @@ import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
 import { buildTextDetails } from './text-details';
 import { countGuides, rankGuides, toGuideRows } from './guide-rows';
-import type { GuideLookup } from './query-guides';
-import { describeUnsearched } from '../../core/protocol/guide-search';
+import type { RequestedGuide } from '../../core/agent/guide-results';
+import { describeUnsearched, type GuideCoverage } from '../../core/protocol/guide-search';
 import type { GuideCandidates } from '../../core/search/guide-candidates';
 import { isGuideHit, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
 import { getStage } from '../../core/entry/stage';
@@ -111,6 +111,11 @@ const toEntryCount = (entry: StoredEntry): EntryCount => ({
 
 /** The parameters of an agent's search. */
 export type AgentSearch = Readonly<z.infer<z.ZodObject<typeof SEARCH_INPUT>>>;
+
+/** What an ID such as `shop/docs/jobs.md:41` stands for, unless an entry has that name. */
+export interface GuideLookup extends GuideCoverage {
+  readonly guide: RequestedGuide | undefined;
+}
 
 export interface AgentResult {
   readonly text: string;

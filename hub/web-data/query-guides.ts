@@ -1,14 +1,13 @@
 /** Gets the guides for a request from the web UI or `/mcp`. */
-import type { RequestedGuide } from '../../core/agent/guide-results';
 import { HubError } from '../../core/base/errors';
 import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
 import { parseGuideReference } from '../../core/guides/guide';
 import { compareStrings } from '../../core/markdown/fields';
-import { describeUnsearched, type GuideCoverage, type GuideReadRequest } from '../../core/protocol/guide-search';
+import { describeUnsearched, type GuideReadRequest } from '../../core/protocol/guide-search';
 import { type GuideDetail, MAX_SEARCH_RESULTS, type ProjectHome, type WebQuery } from '../../core/protocol/web-api';
 import type { FoundGuides } from '../guides/guide-index';
 import type { ReadableGuides } from '../guides/readable-guides';
-import type { AgentSearch } from './entry-index';
+import type { AgentSearch, GuideLookup } from './entry-index';
 
 const toProjects = (project: string | undefined): string[] | undefined =>
   project === undefined ? undefined : [project];
@@ -28,11 +27,6 @@ export async function findGuidesForAgent(
 ): Promise<FoundGuides | undefined> {
   if (type !== 'guide' || since !== undefined) return undefined;
   return readable.search({ query, limit, projects: toProjects(project) });
-}
-
-/** What an ID such as `shop/docs/jobs.md:41` stands for, unless an entry has that name. */
-export interface GuideLookup extends GuideCoverage {
-  readonly guide: RequestedGuide | undefined;
 }
 
 export async function lookUpGuide(id: string, readable: ReadableGuides): Promise<GuideLookup> {
