@@ -28,7 +28,6 @@ export async function syncAndFindSimilar(
   io: ProgramIo,
   sync: () => Promise<ProjectPaths>,
 ): Promise<[ProjectPaths, MeaningResult]> {
-  if (!isSemanticQuery(text)) return [await sync(), {}];
   const deadline = new AbortController();
   const send = async (access: QueryAccess): Promise<() => Promise<SimilarResponse>> => {
     const { requestSimilar } = await import('../../core/client/catalog/similar-request');
@@ -39,10 +38,12 @@ export async function syncAndFindSimilar(
     };
   };
   const knownAccess = await readQueryAccess(await resolveReaderProject(paths, io.env), io.env, 'semantic-search');
-  const waitForResponse = knownAccess?.state === 'on' ? await send(knownAccess) : undefined;
+  const waitForResponse = knownAccess?.state === 'on' && isSemanticQuery(text) ? await send(knownAccess) : undefined;
   const reader = await sync();
   if (waitForResponse !== undefined) return [reader, await waitForResponse()];
   // The sync may have learned that the hub now offers semantic search.
+  const { state = 'not_offered' } = (await readQueryAccess(reader, io.env, 'semantic-search')) ?? {};
+  if (state === 'not_offered' || !isSemanticQuery(text)) return [reader, {}];
   const access = await requestQueryAccess(reader, 'semantic-search', flags, io);
   if (access?.state === 'on') return [reader, await (await send(access))()];
   if (access?.state !== 'unanswered') return [reader, {}];
