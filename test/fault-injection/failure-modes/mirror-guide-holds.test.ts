@@ -22,6 +22,29 @@ const createShop = (): Upstream =>
     'docs/b.md': formatGuide('Bananas'),
   });
 
+describe("a mirror's folder", () => {
+  after(removeTempDirs);
+
+  it('brings back no redacted guide when it changes, and leaves none behind when it is deleted', async () => {
+    const hub = await startHub();
+    try {
+      const shop = createShop();
+      const add = (...args: string[]) =>
+        hubCommand(hub.dataDir, 'mirror', shop.dir, '--project', 'shop', '--guides', '--yes', ...args);
+      succeeded(await add());
+      succeeded(await hubCommand(hub.dataDir, 'redact', 'shop/docs/a.md'));
+      succeeded(await add('--folder', 'docs'));
+      assert.equal(await listServedGuides(hub), 'shop/b.md');
+      fs.rmSync(path.join(shop.dir, 'docs'), { recursive: true });
+      shop.merge({});
+      assert.notEqual((await hubCommand(hub.dataDir, 'mirror', '--now')).code, 0);
+      assert.equal(await listServedGuides(hub), '');
+    } finally {
+      await hub.kill9();
+    }
+  });
+});
+
 story('a mirror with guides', () => {
   let hub: HubProcess;
   let shop: Upstream;
