@@ -287,7 +287,10 @@ async function loadList(): Promise<void> {
 
 async function loadGuide(): Promise<void> {
   const requested = openGuidePage.peek();
-  if (requested === undefined) return storeResponse(GUIDE_PATH, undefined);
+  if (requested === undefined) {
+    storeResponse(GUIDE_PATH, undefined);
+    return;
+  }
   // The segments are already percent-encoded, unless the address was typed.
   const [, , project = '', ...segments] = requested.replaceAll(/[&+]/g, encodeURIComponent).split('/');
   const guide = await getJson<page.GuideDetail>(`${GUIDE_PATH}?project=${project}&path=${segments.join('/')}`);

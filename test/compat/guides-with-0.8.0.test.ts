@@ -49,7 +49,7 @@ async function run(folder: Folder, command: string): Promise<unknown> {
   const toKey = (item: { id?: string }): string => JSON.stringify(item.id ?? item);
   const normalize = (name: string, value: unknown): unknown => {
     // These have the version, the free disk space and the time of the last sync.
-    if ((command === 'doctor' && name === 'message') || /synced/.test(name)) return undefined;
+    if ((command === 'doctor' && name === 'message') || name.includes('synced')) return undefined;
     if (!command.startsWith('search')) return value;
     if (RANKING_FIELDS.includes(name)) return undefined;
     return Array.isArray(value) ? (value as object[]).toSorted((a, b) => toKey(a).localeCompare(toKey(b))) : value;
@@ -77,7 +77,7 @@ describe('the commands of 0.8.0, with and without guides', () => {
   before(async () => void (hub = await startHub()));
   after(async () => {
     await hub.stop();
-    await removeTempDirs();
+    removeTempDirs();
   });
 
   it('give the same results in a connected project', async () => {
