@@ -34,6 +34,8 @@ const CORRECTION_DISCOUNT = 0.5;
  * below it after any discount. Many projects have an ADR 12, and a title may mention another record's number.
  */
 const NAME_SCORES = { title: 27_000, projectAndNumber: 9_000, ownNumber: 3_000, number: 1_000 } as const;
+/** A title can be a megabyte long, which is slow to compare, and which nobody types. */
+const MAX_TYPED_TITLE_LENGTH = 4_000;
 
 /** Returns the postings of each group of terms. The terms in a group count as one. */
 function collectPostings(
@@ -135,7 +137,9 @@ class Search<E extends Searchable> {
     // Many pages are called "Authentication", and they would bury the answer.
     if (type === 'guide') return 0;
     const { titleKey = '', numbers = [] } = this.query;
-    if (titleKey !== '' && toTitleKey(getTitle(content)) === titleKey) return NAME_SCORES.title;
+    const title = getTitle(content);
+    if (titleKey !== '' && title.length <= MAX_TYPED_TITLE_LENGTH && toTitleKey(title) === titleKey)
+      return NAME_SCORES.title;
     if (type !== 'decision' || !hasRecordNumber(content, numbers)) return 0;
     if (origin !== undefined && ` ${titleKey} `.includes(` ${toTitleKey(origin)} `))
       return NAME_SCORES.projectAndNumber;
