@@ -39,7 +39,7 @@ function formatEntryExcerpts(hit: Hit<EntryView>, position: number, style: Termi
   return formatExcerpts([`${hit.via === 'meaning' ? '(related) ' : ''}${first}`.trimEnd(), ...others], position, style);
 }
 
-/** The place is never cut off, because people click and copy it. If there is no room, it gets a line of its own. */
+/** The place is never cut off, because people click and copy it. If it doesn't fit, it goes on its own line. */
 function formatGuide(hit: Hit<GuideView>, position: number, style: TerminalStyle): string {
   const { passage, line } = findGuidePassage(hit, position);
   const project = `${escapeLine(hit.entry.project)}  `;

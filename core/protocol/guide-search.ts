@@ -53,7 +53,7 @@ export interface GuideSearchResponse extends GuideCoverage {
 }
 
 export interface GuideReadResponse extends GuideCoverage {
-  /** Null if there is no such guide, or the reader may not see it. */
+  /** Null if the guide doesn't exist or the reader isn't allowed to see it. */
   readonly guide: WireGuide | null;
 }
 

@@ -171,7 +171,7 @@ export interface GuideRow extends Omit<GuideLink, 'title'>, Pick<EntryRow, 'titl
 }
 
 /**
- * The response to `GET /v1/guide?project=…&path=…`. The status is 404 if there is no such guide or the reader may not
+ * The response to `GET /v1/guide?project=…&path=…`. The status is 404 if the guide doesn't exist or the reader can't
  * see it, and 503 with a message if this node doesn't have the project's guides.
  */
 export interface GuideDetail extends GuideLink, Pick<ProjectRow, 'mirror'> {

@@ -4,7 +4,7 @@ import type { Token, Tokens } from 'marked';
 /** A block, a list item or a table row. */
 export type PageBlock = Token | readonly Tokens.TableCell[];
 
-/** These don't become one element in their own place, so the block before them stands in. */
+/** These aren't rendered in place as a single element, so the previous block is used instead. */
 const UNMARKABLE_TYPES: readonly string[] = ['space', 'html', 'footnote', 'verbatim'];
 const TABLE_HEADER_LINES = 2;
 

@@ -60,7 +60,7 @@ export async function confirm({ io, flags }: MirrorRun, question: string, action
 export const createOldHubError = (): HubError =>
   new HubError('config', 'The hub still runs an older version of ctx. Restart it, and try again.');
 
-/** `--yes` is no answer to this, because scripts pass it. @returns undefined if there is nobody to ask */
+/** `--yes` doesn't count as consent, because scripts pass it. @returns undefined if there is nobody to ask */
 export async function askAboutGuides({ io, flags }: MirrorRun, guides: string): Promise<boolean | undefined> {
   if (flags.yes === true || flags.resume === true || flags.reread === true || !io.stdinIsTty) return undefined;
   return promptConfirm(

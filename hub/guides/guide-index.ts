@@ -103,7 +103,7 @@ export class GuideIndex {
     return new Map(projects.map((project) => [project, this.list(project)?.length ?? 0]));
   }
 
-  /** @returns null if there is no such guide, and undefined if the project has no usable index */
+  /** @returns null if the guide doesn't exist, and undefined if the project has no usable index */
   read(project: string, guidePath: string): GuideView | null | undefined {
     const loaded = this.load(project);
     if (loaded === undefined) return undefined;

@@ -38,7 +38,7 @@ export class ReadableGuides {
     const here = projects.filter((project) => this.store.isPublished(project));
     if (here.length === 0) return { ...NO_GUIDES, unsearched: projects };
     const found = await this.store.worker.call('search', here, request).catch(onHubError(() => undefined));
-    // The search for entries goes on without the guides.
+    // Entries are still searched, even though guides can't be.
     if (found === undefined || !this.areStillReadable(here)) return { ...NO_GUIDES, unsearched: listRequested() };
     return { ...found, unsearched: projects.filter((name) => !here.includes(name) || found.unsearched.includes(name)) };
   }

@@ -34,7 +34,7 @@ const NO_GUIDES: GuideReport = {
   notes: [],
 };
 
-/** Nearly every repository has a README, so that alone is no reason to ask an operator, or to make a project. */
+/** Nearly every repository has a README, so that alone doesn't justify asking an operator or creating a project. */
 export const isMoreThanReadme = (paths: readonly string[]): boolean =>
   paths.some((path) => !/^(?:\.github\/)?readme\.\w+$/i.test(path));
 

@@ -1,4 +1,4 @@
-/** Mirrored guides in a real browser. A server on this machine stands in for an attacker's. */
+/** Mirrored guides in a real browser. A local server simulates the attacker's site. */
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import type { Browser, Page } from 'playwright-core';
