@@ -42,7 +42,8 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   await checkout.receive();
   const plan = await checkout.plan({ kind: 'delete', id: await requireOwnId(checkout, reference, 'delete', io) });
   const { item, isInGit, isShared, isQueued, canRetire, isDraft, replacementIds } = plan;
-  const [{ id, location }, kind] = [item, getEntryKind(item)];
+  const { id, location } = item;
+  const kind = getEntryKind(item);
   const prompter = createPrompter(flags, io);
   const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
   const isMirrored = await checkout.isMirrored();

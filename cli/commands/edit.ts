@@ -78,7 +78,8 @@ async function editRecord(
   flags: EditFlags,
   { io, exit }: CommandContext,
 ): Promise<void> {
-  const [{ id, title }, file] = [item, path.join(checkout.paths.root, record)];
+  const { id, title } = item;
+  const file = path.join(checkout.paths.root, record);
   const name = sanitizeLine(path.relative(io.cwd, file));
   const readText = async (): Promise<string | undefined> => (await readRegularFile(file))?.bytes.toString();
   const oldText = await readText();
@@ -119,7 +120,8 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   const checkout = await openCurrentCheckout(context);
   await checkout.receive();
   const item = await checkout.findItemToEdit(await requireOwnId(checkout, reference, 'edit', io));
-  const [{ id }, kind] = [item, getEntryKind(item)];
+  const { id } = item;
+  const kind = getEntryKind(item);
   const record = await checkout.findRecord(item);
   if (record !== undefined) return editRecord(checkout, item, record, flags, context);
   if (item.location === undefined) {

@@ -80,10 +80,12 @@ export function formatFeedRows(
   const getWidth = (getText: (item: ReceivedView) => string): number =>
     items.reduce((width, item) => Math.max(width, getText(item).length), 0);
   const numberWidth = getWidth((item) => `#${item.number}`);
-  const [kindWidth, originWidth] = [getWidth(({ kind, label }) => label ?? kind), getWidth(({ origin }) => origin)];
+  const kindWidth = getWidth(({ kind, label }) => label ?? kind);
+  const originWidth = getWidth(({ origin }) => origin);
   const formatItem = (item: ReceivedView): string => {
     const number = `  ${`#${item.number}`.padEnd(numberWidth)}  `;
-    const [kind, origin] = [`${(item.label ?? item.kind).padEnd(kindWidth)}  `, `${item.origin.padEnd(originWidth)}  `];
+    const kind = `${(item.label ?? item.kind).padEnd(kindWidth)}  `;
+    const origin = `${item.origin.padEnd(originWidth)}  `;
     const labels = listLabels(item, reader)
       .map((label) => `[${label}] `)
       .join('');

@@ -66,7 +66,8 @@ function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, now
 /** @param latestItems entries that were already read, to show in place of unread ones */
 function printFeed(page: UserFeed, latestItems: readonly ReceivedView[], filter: EntryQuery, io: ProgramIo): void {
   const { entries: items, imports, answers, flags, reader, hasMore } = page;
-  const [now, style] = [new Date(), getTerminalStyle(io)];
+  const now = new Date();
+  const style = getTerminalStyle(io);
   const shownItems = items.length > 0 ? items : latestItems;
   const flagLines = formatOpenFlags(flags, reader.project).map((line) => `${line}\n`);
   const sections = [

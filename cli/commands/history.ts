@@ -50,7 +50,8 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
     throw new HubError('bad_data', `This machine has no shared version of "${sanitizeLine(reference)}".`, { advice });
   }
   const { entry: fields, changes: history, shown } = result;
-  const [title, style] = [fields.title, getTerminalStyle(io)];
+  const title = fields.title;
+  const style = getTerminalStyle(io);
   const heading = [
     `${fields.label ?? `${getKindInfo(kind).name} #${fields.number}`} from ${origin}`,
     fields.stage,

@@ -117,7 +117,8 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     onWarning,
     onProgress: createProgressPrinter(io),
   });
-  const [words, rules] = [(options.allWords === true ? parseAllWordsQuery : parseQuery)(text), toRuleMode(query)];
+  const words = (options.allWords === true ? parseAllWordsQuery : parseQuery)(text);
+  const rules = toRuleMode(query);
   const access =
     source !== 'local' && allowsGuides(query)
       ? await requestQueryAccess(reader, 'guide-search', options, io)

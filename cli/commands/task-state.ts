@@ -61,7 +61,8 @@ export function addTo(program: Command, context: CommandContext): void {
         const update = { id: await findTaskId(checkout, words.join(' '), verb, state), state };
         const [step] = (await checkout.change({ kind: 'update', updates: [update] })).steps;
         if (step?.location === undefined) throw new Error('expected a task in a file');
-        const [{ id, title, isChanged }, { file, line }] = [step, step.location];
+        const { id, title, isChanged } = step;
+        const { file, line } = step.location;
         const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
         const text = `${isChanged ? successLabel : `Already ${state}`}: ${sanitizeLine(title)} (${location})\n`;
         printResult(flags, io, 'task_state', { id, title, state, file, line, changed: isChanged }, text);

@@ -39,7 +39,8 @@ function formatUnknownCitations({ file, lines }: CodeFile, links: readonly FileL
 
 /** Records with the same label get their paths, because a path is what resolves an ambiguous citation. */
 async function listNames(catalog: Catalog, entries: readonly EntryView[]): Promise<string[]> {
-  const [shortIds, byLabel] = [await listShortIds(catalog, entries), groupBy(entries, ({ label }) => label)];
+  const shortIds = await listShortIds(catalog, entries);
+  const byLabel = groupBy(entries, ({ label }) => label);
   return entries.map(({ label, path: file }, index) =>
     label !== undefined && file !== undefined && byLabel.get(label)?.length !== 1
       ? sanitizeLine(file)
@@ -49,7 +50,8 @@ async function listNames(catalog: Catalog, entries: readonly EntryView[]): Promi
 
 async function runWhy(typedPath: string, flags: JsonFlag, { io }: CommandContext): Promise<void> {
   const { paths, file, lines: range } = await resolveCodeLocation(typedPath, [io.cwd], io.env, createNoticePrinter(io));
-  const [{ lines, problem }, name] = [readCodeText(path.join(paths.root, file)), sanitizeLine(file)];
+  const { lines, problem } = readCodeText(path.join(paths.root, file));
+  const name = sanitizeLine(file);
   if (problem !== undefined) createNoticePrinter(io)(`${file} ${problem}, so it wasn't searched for citations.`);
   const lineCount = lines.length - Number(lines.at(-1) === '');
   if (range !== undefined && problem === undefined && range.start > lineCount)

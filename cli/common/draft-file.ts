@@ -94,7 +94,8 @@ export async function editText<T>(
   let isDraftNeeded = true;
   try {
     for (;;) {
-      const [wasSaved, startMs] = [watchForSave(file), performance.now()];
+      const wasSaved = watchForSave(file);
+      const startMs = performance.now();
       await runEditor(editor.command, file, editorOptions).catch((error: unknown) => {
         isDraftNeeded = fs.existsSync(file) && !(editor.isInTerminal && isUnchanged(fs.readFileSync(file, 'utf8')));
         throw error;

@@ -6,9 +6,12 @@ const toLines = (text: string): string[] => (text === '' ? [] : text.split(/(?<=
 
 /** Formats removed and added lines like a patch, without context. */
 export function formatLineDiff(oldText: string, newText: string): string {
-  const [oldLines, newLines] = [toLines(oldText), toLines(newText)];
+  const oldLines = toLines(oldText);
+  const newLines = toLines(newText);
   // Leave out the common start and end, or a change that is too large to compare would print the whole file.
-  let [start, oldEnd, newEnd] = [0, oldLines.length, newLines.length];
+  let start = 0;
+  let oldEnd = oldLines.length;
+  let newEnd = newLines.length;
   while (start < oldEnd && oldLines[start] === newLines[start]) start++;
   while (start < Math.min(oldEnd, newEnd) && oldLines[oldEnd - 1] === newLines[newEnd - 1]) {
     oldEnd--;

@@ -34,7 +34,8 @@ export async function openCatalog(
   io: Pick<ProgramIo, 'cwd' | 'env' | 'stderr'>,
   options: OpenOptions = {},
 ): Promise<Catalog> {
-  const [{ cwd, env }, onWarning] = [io, createNoticePrinter(io)];
+  const { cwd, env } = io;
+  const onWarning = createNoticePrinter(io);
   return new Catalog({
     paths,
     records: getFoundRecords(paths),

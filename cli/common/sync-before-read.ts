@@ -117,7 +117,8 @@ export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs
       createNoticePrinter(io),
     ).catch(() => undefined);
     if (await lastSync?.isStillCurrent(timeoutMs / 4).catch(() => false)) return promote();
-    const [startedAtMs, idleBeforeMs] = [performance.now(), performance.nodeTiming.idleTime];
+    const startedAtMs = performance.now();
+    const idleBeforeMs = performance.nodeTiming.idleTime;
     const syncResult = await (await import('./hub-operations')).trySync(paths.root, io, timeoutMs);
     const durationMs = performance.now() - startedAtMs;
     await lastSync?.record(syncResult.snapshot, performance.nodeTiming.idleTime - idleBeforeMs).catch(() => undefined);

@@ -100,7 +100,8 @@ async function measureFreeSpace(dir: string): Promise<{ readonly existingDir: st
 }
 
 export async function checkDisk({ env, cwd }: ProgramIo): Promise<CheckResult> {
-  const [projectSpace, homeSpace] = [await measureFreeSpace(cwd), await measureFreeSpace(ctxHome(env))];
+  const projectSpace = await measureFreeSpace(cwd);
+  const homeSpace = await measureFreeSpace(ctxHome(env));
   const { existingDir, bytes } = homeSpace.bytes < projectSpace.bytes ? homeSpace : projectSpace;
   if (bytes === Infinity) return skippedResult('free space unknown');
   const message = `${Math.floor(bytes / 1024 / 1024)} MiB free at ${sanitizeLine(existingDir)}`;

@@ -49,7 +49,8 @@ export async function readImportEvidence(folder: HubFolder, { entries }: ImportR
     // What an earlier job imported was never committed, so the history of `.context` can't tell which text is newer.
     // The date of the source's last commit can.
     async isSourceNewer({ id, versions }) {
-      const [sources, newestVersion] = [sourcesById.get(id), versions.at(-1)];
+      const sources = sourcesById.get(id);
+      const newestVersion = versions.at(-1);
       if (sources === undefined || newestVersion === undefined) return false;
       const commit = await readLastCommit(
         folder.project.root,

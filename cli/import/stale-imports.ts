@@ -49,7 +49,8 @@ export function listStaleSources({ entries, removedEntries, conflicts }: ImportR
   return [...groupBy(changes, ({ source }) => source)].map(([source, sourceChanges]) => {
     const countChanges = (kind: keyof StaleSource): number =>
       sourceChanges.filter((change) => change.kind === kind).length;
-    const [addedCount, changedCount] = [countChanges('added'), countChanges('changed')];
+    const addedCount = countChanges('added');
+    const changedCount = countChanges('changed');
     return {
       source,
       added: addedCount,

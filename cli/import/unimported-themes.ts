@@ -20,16 +20,15 @@ export async function describeUnimportedThemes(paths: ProjectPaths, signal: Abor
     .map((source) => ({ source, file: path.join(paths.root, source), isNamed: false }));
   if (files.length === 0) return undefined;
   // The parsers are slow to load, and `ctx list` gets here in every project.
-  const [{ readSources }, { previewImport }] = [
-    await import('./read-sources'),
-    await import('../../core/client/operations/import-entries'),
-  ];
+  const { readSources } = await import('./read-sources');
+  const { previewImport } = await import('../../core/client/operations/import-entries');
   const options = { now: formatLocalDate(new Date()), dryRun: true, skipCommitDates: true, signal };
   const { entries } = await previewImport(paths, { files, ...(await readSources(paths, files, options)) }, options);
   const newEntries = entries.filter(({ addedEntry }) => addedEntry.added);
   if (newEntries.length === 0) return undefined;
   const folders = THEME_FOLDERS.filter((folder) => newEntries.some(({ source }) => source.startsWith(`${folder}/`)));
-  const [count, folderList] = [newEntries.length, new Intl.ListFormat('en-GB').format(folders)];
+  const count = newEntries.length;
+  const folderList = new Intl.ListFormat('en-GB').format(folders);
   return {
     problem: `${pluralize(count, 'entry', 'entries')} in ${folderList} won't be listed or searched until imported`,
     advice: `Run this in the project's root: ctx import ${folders.join(' ')}`,

@@ -77,10 +77,8 @@ async function runRecentTool(
   const { catalog, freshnessNote: syncNote } = await knowledgeBase.open(folder);
   const query = { types: type && [type], since: new Date(Date.now() - days * DAY_MS) };
   const { entries, isPartial } = await catalog.list(query, 'in effect');
-  const [recentEntries, freshnessNote] = [
-    sortNewestFirst(entries),
-    syncNote + (isPartial ? ` ${OLDER_ENTRIES_NOTE}` : ''),
-  ];
+  const recentEntries = sortNewestFirst(entries);
+  const freshnessNote = syncNote + (isPartial ? ` ${OLDER_ENTRIES_NOTE}` : '');
   if (recentEntries.length === 0) return `Nothing new in ${days} days. ${freshnessNote}`;
   const mark = await catalog.checkSources(recentEntries.slice(0, MAX_CHECKED_SOURCES));
   const hits = recentEntries.map((entry) => ({ entry: mark(entry), line: '' }));

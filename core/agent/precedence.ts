@@ -6,7 +6,9 @@ import type { RuleProvenance } from '../view/entry-view';
 /** Marks a search result as a rule that is in effect in this project. */
 type RankedEntry = SearchableEntry & { readonly rule?: RuleProvenance | undefined };
 
-const [LOCAL_PRECEDENCE, FOLLOWED_PRECEDENCE, OTHER_PRECEDENCE] = [0, 1, 2];
+const LOCAL_PRECEDENCE = 0;
+const FOLLOWED_PRECEDENCE = 1;
+const OTHER_PRECEDENCE = 2;
 
 /** Returns an entry's precedence. Lower values come first. */
 export function getPrecedence({ origin, rule }: Pick<RankedEntry, 'origin' | 'rule'>): number {

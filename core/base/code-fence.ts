@@ -21,7 +21,8 @@ export const findFencedCode = (text: string): readonly OpaqueBlock[] =>
     : [];
 
 function replaceFencedCode(text: string, replace: (code: string, block: OpaqueBlock) => string): string {
-  let [result, offset] = ['', 0];
+  let result = '';
+  let offset = 0;
   for (const block of findFencedCode(text)) {
     result += text.slice(offset, block.start) + replace(text.slice(block.start, block.end), block);
     offset = block.end;

@@ -245,11 +245,9 @@ export function addGitLabInclude(pipelineText: string, file: string, name: strin
     return [pipelineText.trimEnd(), '', 'include:', `  - ${includeItem}`, ''].join(newline);
   }
   const [start, end] = includeNode.range;
-  const [textBefore, value, textAfter] = [
-    pipelineText.slice(0, start),
-    pipelineText.slice(start, end),
-    pipelineText.slice(end),
-  ];
+  const textBefore = pipelineText.slice(0, start);
+  const value = pipelineText.slice(start, end);
+  const textAfter = pipelineText.slice(end);
   if (JSON.stringify(includeNode).includes(`${file}"`)) return pipelineText;
   const indent = textBefore.slice(textBefore.lastIndexOf('\n') + 1);
   if (isSeq(includeNode) && includeNode.flow !== true)

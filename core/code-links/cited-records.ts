@@ -19,7 +19,8 @@ const PATH_DISTANCE = 2;
 
 /** Scores how much of a record's path a text has. Its name says more than its folder, and a longer path more again. */
 function scoreMention({ path = '' }: EntryView, text: string): number {
-  const [{ name }, folders] = [toCitedName(path), path.toLowerCase().split('/').slice(0, -1)];
+  const { name } = toCitedName(path);
+  const folders = path.toLowerCase().split('/').slice(0, -1);
   const hasName = /\d\D/.test(name) && text.includes(name);
   const hasFolder = text.includes(folders.length === 1 ? `${folders.join()}/` : folders.join('/'));
   return Number(hasName) + (hasFolder ? folders.length / (folders.length + 1) : 0);

@@ -25,7 +25,8 @@ export function findOnlyBlock(block: readonly string[], lines: readonly string[]
 }
 
 /** Stand for the start and the end of the file, which are context too. No line has a line break. */
-const [TOP, BOTTOM] = ['top\nedge', 'bottom\nedge'];
+const TOP = 'top\nedge';
+const BOTTOM = 'bottom\nedge';
 const SIZES = Array.from({ length: CONTEXT_LINES + 1 }, (_, size) => size);
 
 /** @returns undefined if the lines are gone, or if more than one place fits */

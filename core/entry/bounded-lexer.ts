@@ -9,7 +9,8 @@ const MAX_TABLE_CELLS = 50_000;
 const MAX_DESTINATIONS_LENGTH = 1_000_000;
 
 function countTableCells(source: string): number {
-  let [cellCount, columnCount] = [0, 0];
+  let cellCount = 0;
+  let columnCount = 0;
   for (const line of source.split('\n')) {
     if (line.trim() === '') columnCount = 0;
     else if (/^[\s>|:-]+$/.test(line)) columnCount = Math.max(columnCount, line.split('|').length - 1);

@@ -69,14 +69,17 @@ export const MAX_CREATION_DELAY_MS = DAY_MS / 2;
 
 /** Returns when a shared entry was written. Noon stands for a date without a time, which may be as late as its arrival. */
 export function getCreationTime(entry: ReceivedTimes): string {
-  const [written, received] = [getUtcTimestamp(entry), new Date(entry.received_at).toISOString()];
+  const written = getUtcTimestamp(entry);
+  const received = new Date(entry.received_at).toISOString();
   return written === `${received.slice(0, 'YYYY-MM-DD'.length)}T12:00:00.000Z` ? received : written;
 }
 
 /** Sorts entries newest first. Dates in other formats are compared as text, so undated entries come last. */
 export function compareNewestFirst(a: DatedEntry, b: DatedEntry): number {
-  const [timeA, timeB] = [getEntryTime(a), getEntryTime(b)];
+  const timeA = getEntryTime(a);
+  const timeB = getEntryTime(b);
   if (timeA !== undefined && timeB !== undefined) return timeB - timeA;
-  const [dateA, dateB] = [a.date ?? '', b.date ?? ''];
+  const dateA = a.date ?? '';
+  const dateB = b.date ?? '';
   return Number(dateB > dateA) - Number(dateB < dateA);
 }

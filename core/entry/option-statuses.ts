@@ -25,7 +25,9 @@ export function maskOptionStatuses(text: string): OptionStatuses {
   if (!text.includes('\n##')) return { maskedText: text };
   const lines = text.split('\n');
   const statusLines: number[] = [];
-  let [optionLevel, firstOption, lastHeading] = [0, -1, -1];
+  let optionLevel = 0;
+  let firstOption = -1;
+  let lastHeading = -1;
   for (const [index, line] of blankFencedCode(text).split('\n').entries()) {
     const level = HEADING.exec(line)?.[1]?.length;
     if (level !== undefined) {

@@ -55,7 +55,8 @@ export interface ArrivedEntry extends Pick<StoredEntry, 'id' | 'origin' | 'clien
 
 export function toArrivedEntry(entry: StoredEntry): ArrivedEntry {
   const { id, origin, client, sequence, supersedes, received_at } = entry;
-  const [kind, createdAt] = [getEntryKind(entry), getCreationTime(entry)];
+  const kind = getEntryKind(entry);
+  const createdAt = getCreationTime(entry);
   const isMarkedBacklog = hasBacklogMark(entry);
   return { id, kind, origin, client, sequence, supersedes, createdAt, received_at, isMarkedBacklog };
 }

@@ -89,7 +89,8 @@ function listAuthors(entry: LifecycleFields): string[] {
  * @param now without it, the time of the edit is a date
  */
 export function listCredits(entry: LifecycleFields, now?: Date): string[] {
-  const [credits, { edited }] = [listAuthors(entry), entry];
+  const credits = listAuthors(entry);
+  const { edited } = entry;
   if (edited === undefined) return credits;
   const time = now === undefined ? edited.at.slice(0, 'YYYY-MM-DD'.length) : formatTimeAgo(edited.at, now);
   return [

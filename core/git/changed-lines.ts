@@ -59,9 +59,12 @@ export async function readChangedLines(
   if (names === '') return files;
   const format = ['--no-color', '--find-renames', '--src-prefix=a/', '--dst-prefix=b/', '--inter-hunk-context=0'];
   let file: ChangedFile | undefined;
-  let [line, isInHeader, hasRemoval] = [0, true, false];
+  let line = 0;
+  let isInHeader = true;
+  let hasRemoval = false;
   for await (const row of streamGitLines(root, [...args, ...format, `--unified=${NEARBY_LINES}`, ...pathspecs])) {
-    const [sign, text] = [row[0], row.slice(1).replace(/\r$/, '')];
+    const sign = row[0];
+    const text = row.slice(1).replace(/\r$/, '');
     // An edited line is removed and added. Only a removal without an addition touches its neighbors.
     if (hasRemoval && file !== undefined && sign !== '+' && sign !== '-' && sign !== '\\')
       addLine(file, line - 1, line);

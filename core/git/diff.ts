@@ -51,7 +51,9 @@ export async function sampleDiffLines(
   onRemovedLine?: (line: string) => void,
 ): Promise<string[]> {
   const sample: string[] = [];
-  let [fileLength, totalLength, isInHeader] = [0, 0, true];
+  let fileLength = 0;
+  let totalLength = 0;
+  let isInHeader = true;
   for await (const line of streamGitLines(cwd, [...diffArgs, '--unified=0', '--', ...toPathspecs(excludedPatterns)])) {
     if (line.startsWith('diff ')) [fileLength, isInHeader] = [0, true];
     else if (line.startsWith('@@')) isInHeader = false;

@@ -95,7 +95,8 @@ export async function findRemovedFiles(cwd: string, args: readonly string[]): Pr
   // A partial clone lacks old blobs, so fall back to detecting only exact renames.
   const log = await readLog('-M').catch(() => readLog('-M100%'));
   const removedFiles: MissingFile[] = [];
-  let [day, timeMs] = ['', Date.now()];
+  let day = '';
+  let timeMs = Date.now();
   // Each commit's output starts with its date and time, followed by a status, a path and, for a rename, the new path.
   for (const [, date, seconds, kind = '', file = '', newPath] of log.matchAll(
     /^(?:\u0001(\S+) (\d+)|([DR])\d*\t([^\t\n]+)(?:\t(.+))?)$/gm,

@@ -22,7 +22,8 @@ export function listRefFiles(cwd: string): string[] {
   const repository = findRepositoryRoot(cwd);
   if (repository === undefined) return [];
   try {
-    const [gitDir, commonDir] = [findGitDir(repository), findGitCommonDir(repository)];
+    const gitDir = findGitDir(repository);
+    const commonDir = findGitCommonDir(repository);
     return [
       // With reftable, this is the only one that changes.
       ...[...new Set([gitDir, commonDir])].map((dir) => path.join(dir, 'reftable/tables.list')),

@@ -105,7 +105,8 @@ export function isSameRepository(recorded: string, url: string): boolean {
   const [recordedRemote, remote] = [recorded, url].map(parseRemoteUrl);
   if (recordedRemote === undefined || remote === undefined)
     return normalizeRemoteUrl(recorded) === normalizeRemoteUrl(url);
-  const [first, second] = [toCanonicalLocation(recordedRemote), toCanonicalLocation(remote)];
+  const first = toCanonicalLocation(recordedRemote);
+  const second = toCanonicalLocation(remote);
   const isSameHost =
     first.host === second.host ||
     isNamedAfter(first.host, second.host) ||

@@ -54,7 +54,8 @@ export function findWorktreeLayout(root: string): { readonly mainRoot: string | 
   const repository = findRepositoryRoot(root);
   if (repository === undefined || isDirectory(path.join(repository, '.git'))) return undefined;
   try {
-    const [gitDir, commonDir] = [toRealPath(findGitDir(repository)), findGitCommonDir(repository)];
+    const gitDir = toRealPath(findGitDir(repository));
+    const commonDir = findGitCommonDir(repository);
     const isListed =
       path.dirname(gitDir) === toRealPath(commonDir, 'worktrees') &&
       readLinkedWorktree(gitDir) === toRealPath(repository);

@@ -25,7 +25,8 @@ function correctStatus(
 
 /** In `.context`, an open fence would swallow the entries below it. */
 function closeFences(text: string): string {
-  let [closed, offset] = ['', 0];
+  let closed = '';
+  let offset = 0;
   for (const { start, end } of findFencedCode(text).filter(({ isClosed }) => !isClosed)) {
     const indent = text.slice(text.lastIndexOf('\n', start) + 1, start).replaceAll(/[^>\t]/g, ' ');
     closed += `${text.slice(offset, end)}\n${indent}${splitFence(text.slice(start, end))?.fence ?? ''}`;

@@ -74,7 +74,9 @@ const DRAFT_LIFETIME_MS = 30 * DAY_MS;
 export const isDraft = ({ meta }: Pick<Version, 'meta'>): boolean => meta?.draft !== undefined;
 const getNewest = (versions: Versions): Version => versions.at(-1) ?? versions[0];
 const hasStatus = (status: EntryStatus) => (version: Version) => getEntryStatus(version) === status;
-const [isAccepted, isProposed, isRetired] = [hasStatus('holds'), hasStatus('proposed'), hasStatus('past')];
+const isAccepted = hasStatus('holds');
+const isProposed = hasStatus('proposed');
+const isRetired = hasStatus('past');
 const listFinal = (versions: Versions): Version[] => versions.filter((version) => !isDraft(version));
 
 /** Whether an entry is or was more than a draft or a proposal. One that was turned down never was. */
@@ -115,7 +117,8 @@ export function findWritingVersion(versions: readonly Version[], version: Versio
 const toNumber = ([{ sequence }]: Versions): number | undefined => (Number.isFinite(sequence) ? sequence : undefined);
 
 function describeAuthorship(versions: Versions, shown: Version): LifecycleFields {
-  const [[first], newest] = [versions, getNewest(versions)];
+  const [first] = versions;
+  const newest = getNewest(versions);
   const writing = findWritingVersion(versions, shown);
   const { client, received_at: at } = writing;
   const hasFirstVersion = first.supersedes === undefined;
@@ -333,7 +336,8 @@ export class Lifecycles {
   /** Follows the successors. In a cycle, the entry that the latest step leads to is the end. */
   private findEnd(start: Versions): Versions {
     const path = new Set<Versions>();
-    let [current, end] = [start, this.ends.get(start)];
+    let current = start;
+    let end = this.ends.get(start);
     while (end === undefined && !path.has(current)) {
       path.add(current);
       const next = this.findStep(current)?.target;

@@ -63,12 +63,14 @@ function compareLines(base: string, content: string): Pick<VersionChange, 'remov
   // A status can change without the document, such as when the file is deleted.
   const isSameDocument = parseRecordContent(base)?.document === parseRecordContent(content)?.document;
   const toText = isSameDocument ? toReadableText : toWrittenText;
-  const [before, after] = [toText(base), toText(content)];
+  const before = toText(base);
+  const after = toText(content);
   return { removed: listExtraLines(before, after), added: listExtraLines(after, before) };
 }
 
 function classifyEdit(version: Version, base: Version): Change {
-  const [status, baseStatus] = [getEntryStatus(version), getEntryStatus(base)];
+  const status = getEntryStatus(version);
+  const baseStatus = getEntryStatus(base);
   if (status === baseStatus) return 'edited';
   if (status !== 'holds') return status === 'past' ? 'retired' : 'proposed';
   return baseStatus === 'past' ? 'restored' : 'accepted';

@@ -26,7 +26,8 @@ export function setEditorProxy(settings: Partial<Record<'proxy' | 'noProxy' | 'p
       .filter((item) => typeof item === 'string')
       .join(',')
       .trim();
-  const [proxy, noProxy] = [toText(settings.proxy), toText(settings.noProxy)];
+  const proxy = toText(settings.proxy);
+  const noProxy = toText(settings.noProxy);
   editorVariables =
     settings.proxySupport === 'off'
       ? undefined

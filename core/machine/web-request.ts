@@ -22,7 +22,8 @@ async function send(
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   if (!/^https?:$/.test(url.protocol)) throw new Error(`${url.protocol} addresses are not supported`);
-  const [address, isTls] = [toAddress(url), url.protocol === 'https:'];
+  const address = toAddress(url);
+  const isTls = url.protocol === 'https:';
   const proxy = findProxy(address, process.env, isTls ? 'HTTPS_PROXY' : 'HTTP_PROXY');
   const { socket, isProxied } = await openConnection({
     address,
@@ -101,7 +102,8 @@ export async function fetchUrl(
   };
   for (let redirectCount = 0; redirectCount <= MAX_REDIRECTS; redirectCount++) {
     const message = await send(request, signal);
-    const [{ statusCode: status = 0 }, { location }] = [message, message.headers];
+    const { statusCode: status = 0 } = message;
+    const { location } = message.headers;
     if (original.redirect === 'manual' || !REDIRECT_STATUSES.has(status) || location === undefined)
       return toResponse(message, signal);
     message.destroy();

@@ -201,7 +201,8 @@ function addToFile(originalFile: ParsedText, checkedDrafts: readonly CheckedDraf
   const entriesByContent = new Map(
     matchContent ? locatedEntries.map((locatedEntry) => [locatedEntry.entry.content, locatedEntry]) : [],
   );
-  const [addedDrafts, updatedDrafts] = [new Set(newDrafts), new Set(replacements)];
+  const addedDrafts = new Set(newDrafts);
+  const updatedDrafts = new Set(replacements);
   const outcomes = checkedDrafts.map(({ draft, content }): AddOutcome => {
     if (content instanceof HubError) return content;
     const sameIdMatch = entriesById.get(draft.id);

@@ -20,7 +20,8 @@ export function replaceBodyFields(
   replace: (key: string, field: ContextField) => string | undefined,
 ): string {
   const fields = readBodyFields(type, body);
-  let [text, offset] = ['', 0];
+  let text = '';
+  let offset = 0;
   for (const [index, field] of fields.entries()) {
     const newText = replace(toFieldKey(field.name), field);
     if (newText === undefined) continue;

@@ -53,7 +53,8 @@ export function removeDocumentComments(text: string, isMdx: boolean): string {
   if (starts.length === 0) return text;
   const codeRanges = findCodeRanges(blankLooseFence(text));
   const nextEnds = new Map<string, number>();
-  let [output, copiedOffset] = ['', 0];
+  let output = '';
+  let copiedOffset = 0;
   for (const [position, { 0: start, index }] of starts.entries()) {
     if (index < copiedOffset || isInside(index + start.length - 1, codeRanges)) continue;
     const end = { '<!': '-->', '{/*': '*/}' }[start] ?? '';

@@ -76,7 +76,8 @@ const CHECKBOX = /^([-*+] +\[)([ xX-])(?=\])/;
 function mergeTask(base: string, ours: string, theirs: string): string | undefined {
   const getState = (text: string): string | undefined => CHECKBOX.exec(text)?.[2];
   const removeState = (text: string): string => text.replace(CHECKBOX, '$1 ');
-  const [ourState, theirState] = [getState(ours), getState(theirs)];
+  const ourState = getState(ours);
+  const theirState = getState(theirs);
   if (getState(base) === undefined || ourState === undefined || theirState === undefined) return undefined;
   const state = pickChangedSide(getState(base), ourState, theirState);
   const text = pickChangedSide(removeState(base), removeState(ours), removeState(theirs));
@@ -137,11 +138,9 @@ export function mergeContext(
 ): MergeResult | undefined {
   const indexPieces = (text: string): ReadonlyMap<string, Piece> =>
     new Map(splitIntoPieces(type, toLf(text)).map((piece) => [piece.key, piece]));
-  const [basePieces, ourPieces, theirPieces] = [
-    indexPieces(versions.base),
-    indexPieces(versions.ours),
-    indexPieces(versions.theirs),
-  ];
+  const basePieces = indexPieces(versions.base);
+  const ourPieces = indexPieces(versions.ours);
+  const theirPieces = indexPieces(versions.theirs);
   const joinAddedLineKeys = (side: ReadonlyMap<string, Piece>): string =>
     [...side.values()].flatMap(({ key, isEntry }) => (isEntry || basePieces.has(key) ? [] : [key])).join('\n');
   const isLineChangedOnBothSides = [...basePieces.values()].some(
@@ -152,7 +151,8 @@ export function mergeContext(
   const pieces: Piece[] = [];
   let isClean = true;
   for (const piece of ourPieces.values()) {
-    const [basePiece, theirPiece] = [basePieces.get(piece.key), theirPieces.get(piece.key)];
+    const basePiece = basePieces.get(piece.key);
+    const theirPiece = theirPieces.get(piece.key);
     if (theirPiece === undefined) {
       // If one side deleted a piece and the other edited it, keep the edit.
       if (basePiece?.text !== piece.text) pieces.push(piece);

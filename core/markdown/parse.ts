@@ -290,7 +290,8 @@ function listItemEntries(text: string, type: EntryType, { blocks, managedRegions
     if (block.kind !== 'item' || (block.isOrdered && type !== 'task') || isIndexSection(section ?? '')) continue;
     let endIndex = index + 1;
     while ((blocks[endIndex]?.depth ?? 0) > 0) endIndex++;
-    const [innerBlocks, itemSection] = [blocks.slice(index + 1, endIndex), section];
+    const innerBlocks = blocks.slice(index + 1, endIndex);
+    const itemSection = section;
     const span = { start: block.start, end: block.end };
     // A comment on the item's first line is its title.
     const commentedEntries = findCommentedOutItems(text, span, innerBlocks.slice(1));

@@ -36,7 +36,8 @@ const REFERENCES = new RegExp(
 export function removeReferenceTitles(text: string): string {
   // Every command parses every entry, and few entries have such a title.
   if (!/\)\s{1,20}["“<]/.test(text)) return text;
-  let [result, offset] = ['', 0];
+  let result = '';
+  let offset = 0;
   for (const { 0: references, index } of blankFencedCode(text).matchAll(REFERENCES)) {
     result += text.slice(offset, index) + references.replaceAll(TITLED_REFERENCE, '$1');
     offset = index + references.length;

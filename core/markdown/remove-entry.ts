@@ -52,7 +52,8 @@ function listRemovals(source: ParsedText, entry: ContextEntry): Splice[] {
   const keptText = keptTexts.join(lineEnding.repeat(2));
   if (!hasHeadingEntries(type)) {
     // Without a blank line above it, a link definition would continue the previous item.
-    const [start, end] = [text.slice(0, span.start).trimEnd().length, skipBlankLines(text, span.end)];
+    const start = text.slice(0, span.start).trimEnd().length;
+    const end = skipBlankLines(text, span.end);
     const keepingSplice = {
       span: { start, end },
       text: lineEnding.repeat(start === 0 ? 0 : 2) + keptText + lineEnding.repeat(end === text.length ? 1 : 2),

@@ -312,7 +312,8 @@ const DISTINCT_PREFIX_LENGTH = 20;
 
 /** Returns the 1-based line on which an entry's secret is in the file that the entry came from. */
 export function findSecretLine(content: string, fileText: string): number | undefined {
-  const [text, source] = [removeAllInvisible(content), removeAllInvisible(fileText)];
+  const text = removeAllInvisible(content);
+  const source = removeAllInvisible(fileText);
   const offset = findFirst(text)?.offset;
   if (offset === undefined) return undefined;
   const [rest = ''] = /.+/.exec(text.slice(offset)) ?? [];

@@ -112,7 +112,8 @@ export const isRecordSetting = (file: string): boolean =>
 /** Whether discovery looks at a file although no setting names its folder. */
 export function isRecordCandidate(file: string): boolean {
   if (!isImportable(file)) return false;
-  const [folder, name] = [getParent(file), getName(file)];
+  const folder = getParent(file);
+  const name = getName(file);
   const hasName =
     /^adr[-_ ]/i.test(name) ||
     isSerialName(name) ||

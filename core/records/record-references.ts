@@ -83,7 +83,8 @@ function readReference(text: string, links: LinkResolver, isExplicit: boolean): 
 /** Reads the list of references that a text starts with. @returns them, and the length of the list */
 export function readReferences(text: string, links: LinkResolver, { isExplicit, allowsTitle }: ReadOptions) {
   const references: RecordReference[] = [];
-  let [offset, length] = [/^(?:the )?(?:(?:earlier|previous|new|newer|old) )?/i.exec(text)?.[0].length ?? 0, 0];
+  let offset = /^(?:the )?(?:(?:earlier|previous|new|newer|old) )?/i.exec(text)?.[0].length ?? 0;
+  let length = 0;
   while (references.length < MAX_REFERENCES) {
     // "ADRs 3, 4 and 7" continues with plain numbers.
     const reference = readReference(text.slice(offset), links, isExplicit || references.length > 0);

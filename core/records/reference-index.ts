@@ -106,7 +106,8 @@ export class ReferenceIndex<R extends IndexedRecord> {
   /** Finds the record behind a broken link, if one of the two files was moved, renumbered or renamed. */
   private findMoved({ title }: RecordReference, target: string, source: string): readonly R[] {
     const scopes = listScopes(source).slice(1);
-    const [slug, number] = [getSlug(target), getFileNumber(target)];
+    const slug = getSlug(target);
+    const number = getFileNumber(target);
     // A link into another folder of records doesn't mean one of this folder's.
     const isElsewhere =
       isDecisionsName(getCollection(target)) && !getCollection(source).endsWith(getCollection(target));

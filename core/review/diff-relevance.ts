@@ -52,11 +52,9 @@ function isVersionBump(lines: Texts): boolean {
 export function extractDiffTopic(files: Texts, lines: Texts, commitMessages: string, allFiles: Texts): DiffTopic {
   const messageText = commitMessages.replaceAll(/https?:\S+|^[\w-]+-by:.*/gim, '');
   const messageTerms = new Set(extractQueryTerms(messageText));
-  const [fileTermCounts, lineTermCounts, repositoryTermCounts] = [
-    countTextsPerTerm(files),
-    countTextsPerTerm(lines),
-    countTextsPerTerm(allFiles),
-  ];
+  const fileTermCounts = countTextsPerTerm(files);
+  const lineTermCounts = countTextsPerTerm(lines);
+  const repositoryTermCounts = countTextsPerTerm(allFiles);
   const weighTerm = (term: string): number => {
     const lineWeight = Math.min(1, (5 * (lineTermCounts.get(term) ?? 0)) / Math.max(lines.length, 20));
     const rarity =

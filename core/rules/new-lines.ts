@@ -35,7 +35,8 @@ export function findAddedFindings<T extends { readonly line: number }>(
       return (ids[index] ??= lineIds.get(text) ?? lineIds.set(text, lineIds.size).size - 1);
     };
   };
-  const [getCurrentId, getPreviousId] = [createIdLookup(currentFile.lines), createIdLookup(previousFile.lines)];
+  const getCurrentId = createIdLookup(currentFile.lines);
+  const getPreviousId = createIdLookup(previousFile.lines);
   const previousByKey = groupBy(previousFile.findings, getKey);
 
   return [...groupBy(currentFile.findings, getKey)].flatMap(([key, group]) => {

@@ -70,7 +70,8 @@ export function toCompoundSuffixes(word: string): readonly string[] {
 export type GermanForms = readonly [stem: string, noun: string, ...terms: string[]];
 
 export function toGermanForms(word: string): GermanForms | undefined {
-  const [stem, [noun = '']] = [toGermanStem(stemWord(word)), toCompoundSuffixes(word)];
+  const stem = toGermanStem(stemWord(word));
+  const [noun = ''] = toCompoundSuffixes(word);
   return stem === undefined ? undefined : [stem, noun, ...toSearchTerms(word)];
 }
 

@@ -109,7 +109,9 @@ class Search<E extends Searchable> {
       unknownWords.length === 0 ? [] : correctWords(unknownWords, this.getVocabulary()),
     );
     const { minMatchFraction = STRONG_MATCH_FRACTION } = filter;
-    const [strongMatches, weakMatches, otherIndexes]: [Candidate[], Candidate[], number[]] = [[], [], []];
+    const strongMatches: Candidate[] = [];
+    const weakMatches: Candidate[] = [];
+    const otherIndexes: number[] = [];
     for (const [entryIndex, entry] of this.entries.entries()) {
       const wordScore = (typed.scores[entryIndex] ?? 0) + CORRECTION_DISCOUNT * (corrected.scores[entryIndex] ?? 0);
       const score = wordScore * getProjectFactor(entry, filter);

@@ -87,7 +87,8 @@ export function searchWithMeaning<E extends Numbered>(
       return similarity !== undefined && matchesFilter(entry, [], filter) ? [{ entry, similarity }] : [];
     })
     .sort((a, b) => b.similarity - a.similarity);
-  const [best, worst] = [similarEntries[0], similarEntries.at(-1)];
+  const best = similarEntries[0];
+  const worst = similarEntries.at(-1);
   if (best === undefined || worst === undefined) return keywordHits.slice(0, limit);
 
   const matchedEntries = new Set(keywordHits.map(({ entry }) => entry));

@@ -42,7 +42,8 @@ const toComparable = (text: string): string => text.toLowerCase().replaceAll(/[\
 /** Returns the sentences from `start` on that fit, within one section. */
 export function takeSentences(sentences: readonly Sentence[], start: number, maxLength: number): readonly Sentence[] {
   const { headings, isCode, text = '' } = sentences[start] ?? {};
-  let [end, length] = [start + 1, text.length];
+  let end = start + 1;
+  let length = text.length;
   for (let next = sentences[end]; next !== undefined; next = sentences[++end]) {
     length += next.text.length + 1;
     if (next.headings !== headings || next.isCode !== isCode || length > maxLength) break;
@@ -104,7 +105,8 @@ export function formatPassage(sentences: readonly Sentence[], maxLength: number)
 
 function listExcerpts({ entry, match }: Hit<SearchableEntry>, position: number): string[] {
   const content = getPreviewText(getEntryKind(entry), match.content);
-  const [title, record] = [getTitle(content), parseRecordContent(content)];
+  const title = getTitle(content);
+  const record = parseRecordContent(content);
   const hasConclusion =
     record !== undefined || /^\*\*(?:Decision|Lesson)\*\*:/m.test(content.replace(`**Decision**: ${title}`, ''));
   const summary = hasConclusion ? extractSentences(content) : '';

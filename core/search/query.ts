@@ -72,7 +72,8 @@ export function highlightTerms(text: string, terms: ReadonlySet<string>): readon
   const findGermanMatches = createGermanMatcher([...terms]);
   const isQueryTerm = (term: string): boolean => terms.has(term);
   const parts: string[] = [];
-  let [highlightEnd, searchOffset] = [0, 0];
+  let highlightEnd = 0;
+  let searchOffset = 0;
   for (const line of normalizedText.split('\n')) {
     const isGerman = looksGerman(line);
     for (const token of splitTokens(line)) {

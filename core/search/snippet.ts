@@ -32,7 +32,9 @@ export function findBestLine({ entry, match, via }: Hit<SearchableEntry>): strin
   const { phrases, findTerms, isDraft = false } = match;
   const content = toProse(getPreviewText(getEntryKind(entry), match.content));
   const isInformative = createLineFilter(content, findTerms);
-  let [bestLine, bestPhraseCount, bestTermCount] = ['', 0, -1];
+  let bestLine = '';
+  let bestPhraseCount = 0;
+  let bestTermCount = -1;
   for (const line of content.split('\n', MAX_SCANNED_LINES).slice(1)) {
     const termCount = new Set(findTerms(removeLineLabel(line))).size;
     const phraseCount = phrases.filter((phrase) => containsPhrases(`\n${line}`, [phrase])).length;

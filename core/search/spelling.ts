@@ -25,7 +25,8 @@ export function listRespellings(word: string): ReadonlySet<string> {
   const isReplaceable = word.length >= MIN_REPLACEABLE_LENGTH;
   const respellings = new Set<string>();
   for (let index = 0; index <= word.length; index++) {
-    const [head, tail] = [word.slice(0, index), word.slice(index)];
+    const head = word.slice(0, index);
+    const tail = word.slice(index);
     respellings.add(head + tail.charAt(1) + tail.charAt(0) + tail.slice(2));
     if (isReplaceable) respellings.add(head + tail.slice(1));
     for (const letter of alphabet) {

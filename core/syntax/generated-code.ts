@@ -46,7 +46,8 @@ interface HeaderComment {
 /** Returns the comment lines above the first line of code. */
 function readHeaderComments(text: string): HeaderComment[] {
   const comments: HeaderComment[] = [];
-  let [blockEnd, isAtTop] = ['', true];
+  let blockEnd = '';
+  let isAtTop = true;
   for (const fullLine of text.slice(0, MAX_HEADER_LENGTH).split('\n', MAX_HEADER_LINES)) {
     const line = fullLine.trim();
     const [opening = '', end = blockEnd] =

@@ -111,7 +111,8 @@ const PYTHON_FORMAT = [ignore(/\\N\{|\\[^{]/), ...FORMAT_FIELD];
 const PYTHON = [
   HASH_COMMENT,
   ...['"""', "'''", '"', "'"].flatMap((quote) => {
-    const [end, lineEndTokens] = [new RegExp(quote), quote.length === 1 ? [LINE_END] : []];
+    const end = new RegExp(quote);
+    const lineEndTokens = quote.length === 1 ? [LINE_END] : [];
     return [
       string(new RegExp(`\\b(?:[rR]?[fFtT]|[fFtT][rR])${quote}`), end, ...PYTHON_FORMAT, ...lineEndTokens),
       string(new RegExp(`(?:\\b[rRbBuU]{1,2})?${quote}`), end, ESCAPE, ...lineEndTokens),
@@ -169,7 +170,8 @@ const SWIFT = [
 const DART = [
   ...NESTED_COMMENTS,
   ...['"""', "'''", '"', "'"].flatMap((quote) => {
-    const [end, lineEndTokens] = [new RegExp(quote), quote.length === 1 ? [LINE_END] : []];
+    const end = new RegExp(quote);
+    const lineEndTokens = quote.length === 1 ? [LINE_END] : [];
     return [
       string(new RegExp(`\\br${quote}`), end, ...lineEndTokens),
       string(end, end, ESCAPE, ...DOLLAR_INTERPOLATIONS, ...lineEndTokens),
@@ -200,10 +202,8 @@ const RUBY_INTERPOLATION = bracedCode(/#\{/);
 const RUBY_PERCENT_LITERALS = ['()', '[]', '{}', '<>', '||', '!!', '//'].flatMap(
   ([openingDelimiter = '', closingDelimiter = '']) => {
     const createLiteral = (prefix: string, tokens: SyntaxToken[]): SyntaxToken => {
-      const [pattern, closingPattern] = [
-        new RegExp(`%(?<![\\w)\\]]%)${prefix}\\${openingDelimiter}`),
-        new RegExp(`\\${closingDelimiter}`),
-      ];
+      const pattern = new RegExp(`%(?<![\\w)\\]]%)${prefix}\\${openingDelimiter}`);
+      const closingPattern = new RegExp(`\\${closingDelimiter}`);
       if (openingDelimiter === closingDelimiter) return string(pattern, closingPattern, ...tokens);
       return {
         pattern,

@@ -126,9 +126,11 @@ function scan(grammar: Grammar, text: string): Reading {
 /** Returns the parts of the spans that the other list has too. A span in that list without a kind matches any. */
 function intersect(spans: readonly SyntaxSpan[], others: readonly (TextSpan & Partial<SyntaxSpan>)[]): SyntaxSpan[] {
   const sharedSpans: SyntaxSpan[] = [];
-  let [index, otherIndex] = [0, 0];
+  let index = 0;
+  let otherIndex = 0;
   for (let span = spans[0], other = others[0]; span && other; span = spans[index], other = others[otherIndex]) {
-    const [start, end] = [Math.max(span.start, other.start), Math.min(span.end, other.end)];
+    const start = Math.max(span.start, other.start);
+    const end = Math.min(span.end, other.end);
     if (start < end && span.kind === (other.kind ?? span.kind)) sharedSpans.push({ kind: span.kind, start, end });
     if (span.end <= other.end) index++;
     else otherIndex++;

@@ -81,7 +81,8 @@ export function createEntryTest(query: EntryQuery, project: string): (entry: Ent
 export function sortNewestFirst<E extends EntryView>(entries: readonly E[]): E[] {
   const getOrder = (entry: E): number => getNewestSequence(entry) ?? Number.MAX_SAFE_INTEGER;
   return entries.toSorted((a, b) => {
-    const [timeA, timeB] = [a.createdAt ?? '', b.createdAt ?? ''];
+    const timeA = a.createdAt ?? '';
+    const timeB = b.createdAt ?? '';
     return Number(timeB > timeA) - Number(timeB < timeA) || getOrder(b) - getOrder(a);
   });
 }

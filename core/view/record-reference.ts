@@ -65,7 +65,8 @@ export function getScopeDepth({ path = '' }: NamedRecord, file: string): number 
 
 /** Counts the folders that a record's path and a file's have in common, from the root. */
 function countSharedFolders({ path = '' }: NamedRecord, file: string): number {
-  const [folders, otherFolders] = [path.split('/').slice(0, -1), file.split('/').slice(0, -1)];
+  const folders = path.split('/').slice(0, -1);
+  const otherFolders = file.split('/').slice(0, -1);
   const index = folders.findIndex((name, depth) => name !== otherFolders[depth]);
   return index === -1 ? folders.length : index;
 }

@@ -42,7 +42,9 @@ export async function turnOnRule(app: App, argument: unknown): Promise<void> {
   showSuccess(`Turned on ${id}`);
 }
 
-const [DELETE, DELETE_AND_SHARE, DELETE_HERE] = ['Delete', 'Delete and Tell Followers', 'Delete Only Here'];
+const DELETE = 'Delete';
+const DELETE_AND_SHARE = 'Delete and Tell Followers';
+const DELETE_HERE = 'Delete Only Here';
 
 export async function deleteRule(app: App, argument: unknown): Promise<void> {
   const rule = await requireRule(app, argument);

@@ -165,7 +165,8 @@ async function offerOrphanedEntries(project: Project, origin: string): Promise<v
 
 /** The default client names for a connection. */
 async function getConnectionNames({ paths }: Project): Promise<Omit<Registration, 'address' | 'adminToken'>> {
-  const [previous, defaults] = [await readPreviousConnection(paths, env), await getDefaultNames(paths, env)];
+  const previous = await readPreviousConnection(paths, env);
+  const defaults = await getDefaultNames(paths, env);
   const { client } = previous ?? defaults;
   const formerClient = previous === undefined ? defaults.accountClient : undefined;
   return { client, formerClient, fallbackClient: buildFolderClientName(client, paths) };

@@ -131,7 +131,8 @@ function showRemoteCommand(url: string, folder: string): Promise<void> {
 const projectsInSetup = new Set<Project>();
 
 export async function mirrorRepository(app: App, project: Project): Promise<void> {
-  const [url, folder] = [await requireRemoteUrl(project), await readFolderPrefix(project.paths.root)];
+  const url = await requireRemoteUrl(project);
+  const folder = await readFolderPrefix(project.paths.root);
   if (await usesRemoteHub(app, project)) return void showRemoteCommand(url, folder);
   if (projectsInSetup.has(project)) return;
   projectsInSetup.add(project);
@@ -139,7 +140,9 @@ export async function mirrorRepository(app: App, project: Project): Promise<void
 }
 
 async function addMirror(app: App, clone: Project, url: string, folder: string): Promise<void> {
-  const [{ hub }, { connection }, { root }] = [app, clone, clone.paths];
+  const { hub } = app;
+  const { connection } = clone;
+  const { root } = clone.paths;
   await hub.start();
   const target = [url, '--folder', folder, '--data-dir', hub.dataDir];
   const run = <T>(title: string, args: readonly string[]): Thenable<T> =>

@@ -40,7 +40,8 @@ export async function acceptEntry({ projects }: App, { source, entry }: Selected
   await saveEntryFiles(project);
   const checkout = await openEditorCheckout(project.paths);
   const plan = await checkout.plan({ kind: 'accept', id: entry.id });
-  const [name, { id, was, note, steps }] = [`"${toPlainTitle(plan.title)}"`, plan];
+  const name = `"${toPlainTitle(plan.title)}"`;
+  const { id, was, note, steps } = plan;
   if (steps.length === 0) {
     showSuccess(`${name} is already current`);
     return;

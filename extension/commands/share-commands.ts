@@ -61,7 +61,8 @@ export async function newEntry(app: App, type: EntryType, values: FieldValues): 
 /** @returns the new entry's ID, or undefined if the user canceled */
 async function saveNewEntry(project: Project, type: EntryType, values: FieldValues): Promise<string | undefined> {
   if (type === 'decision') {
-    const [{ title = '', ...fields }, checkout] = [values, await openEditorCheckout(project.paths)];
+    const { title = '', ...fields } = values;
+    const checkout = await openEditorCheckout(project.paths);
     const place = await choosePlace(checkout, { title });
     if (place === undefined) return undefined;
     if (place.folder !== undefined) return (await addRecord(project, checkout, place.folder, { title, fields })).id;

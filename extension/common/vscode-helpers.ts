@@ -59,7 +59,8 @@ interface Settings {
 /** Reads a setting, falling back to its default if the configured value has the wrong type. */
 export function getSetting<N extends keyof Settings>(name: N): Settings[N] {
   const settings = vscode.workspace.getConfiguration();
-  const [value, defaultValue] = [settings.get(name), settings.inspect(name)?.defaultValue];
+  const value = settings.get(name);
+  const defaultValue = settings.inspect(name)?.defaultValue;
   return (typeof value === typeof defaultValue ? value : defaultValue) as Settings[N];
 }
 

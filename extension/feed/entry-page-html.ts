@@ -94,7 +94,8 @@ export async function renderPageHtml(parts: PageParts, links: PageLinks, highlig
     passage: body.passageLine === undefined ? undefined : findBlockAt(tokens, body.text, body.passageLine),
     renderCode: (code) => renderCode(code, highlighted.get(code)),
   });
-  const [facts, text] = [renderFacts(body, renderer), renderer.render()];
+  const facts = renderFacts(body, renderer);
+  const text = renderer.render();
   const isLong = body.text.length >= MIN_OUTLINED_LENGTH && renderer.headings.length >= MIN_OUTLINE_HEADINGS;
   const [marginOutline, foldedOutline] = isLong ? renderOutline(renderer.headings, sections) : ['', ''];
   const renderPart = (name: string, markdown: string): string =>

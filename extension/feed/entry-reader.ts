@@ -25,7 +25,8 @@ export async function findReader(projects: WorkspaceProjects, source: SourceId):
 
 /** Loads an entry together with the project through which it is read. @returns `undefined` if it no longer exists */
 export async function readEntry(projects: WorkspaceProjects, { source, ...name }: EntryAddress) {
-  const [reader, owner] = [await findReader(projects, source), projects.findOwner(source, name.origin)];
+  const reader = await findReader(projects, source);
+  const owner = projects.findOwner(source, name.origin);
   const load = async () => reader && loadEntryPage(reader.openCatalog(), name, owner);
   // A search or a citation can find a record before the file watcher does.
   const page = (await load()) ?? (await owner?.refreshRecords().then(load));

@@ -44,7 +44,8 @@ async function loadPathLinks(
   entryFile: string | undefined,
   ownRecords: readonly ProjectRecord[] = [],
 ): Promise<ReadonlyMap<string, PathLink>> {
-  const [pathLinks, readImage] = [new Map<string, PathLink>(), createImageReader()];
+  const pathLinks = new Map<string, PathLink>();
+  const readImage = createImageReader();
   for (const [text, target] of await loadPathTargets({ paths, project, env: process.env }, entry, entryFile)) {
     const { path, url, file } = target;
     const [own, other] = ownRecords.filter((candidate) => candidate.path === path);
@@ -172,7 +173,8 @@ export async function describePage(
 ): Promise<{ readonly parts: PageParts; readonly links: PageLinks } | undefined> {
   const shown = describeEntry(entry);
   if (shown === undefined) return undefined;
-  const [{ reader, owner, shared, local }, { origin, type, id, content }] = [entry, shown];
+  const { reader, owner, shared, local } = entry;
+  const { origin, type, id, content } = shown;
   const related = await loadRelations(entry, content, search);
   const links: PageLinks = {
     resolve: await loadReferences(reader, shown),

@@ -169,7 +169,8 @@ export class FeedModel {
 
   /** @returns whether anything has changed */
   setReadState(id: SourceId, { mark, reader }: FeedReadState): boolean {
-    const [followedProjects, changedRules] = [new Set(reader.followedProjects), new Set(reader.changedRules)];
+    const followedProjects = new Set(reader.followedProjects);
+    const changedRules = new Set(reader.changedRules);
     const previous = this.sources.get(id);
     this.update(id, { mark, reader: { ...reader, followedProjects, changedRules } });
     return !isDeepStrictEqual(previous, this.sources.get(id));
@@ -216,7 +217,8 @@ export class FeedModel {
 
   /** @returns the version, for each source in which it was unread */
   markRead(version: Pick<EntryName, 'origin' | 'id'>): ReadonlyMap<SourceId, ArrivedEntry> {
-    const [key, marked] = [entryKey(version), new Map<SourceId, ArrivedEntry>()];
+    const key = entryKey(version);
+    const marked = new Map<SourceId, ArrivedEntry>();
     for (const [id, { page, mark, reader }] of this.sources) {
       const entries = [...page.items.filter((item) => 'id' in item), ...page.unread];
       const entry = entries.find((candidate) => entryKey(candidate) === key);
@@ -251,7 +253,8 @@ export class FeedModel {
 
   private toRows(id: SourceId, items: FeedPage['items']): FeedRow[] {
     const source = this.sources.get(id) ?? NEW_SOURCE;
-    const [isUnread, { hubId }] = [this.createUnreadTest(source), source.page];
+    const isUnread = this.createUnreadTest(source);
+    const { hubId } = source.page;
     return items.map((item) => {
       if ('count' in item) return { kind: 'import', key: `${hubId} ${getImportKey(item)}`, source: id, ...item };
       const needsUpdate = item.kind === 'rule' && isChangedRule(item, source.reader);

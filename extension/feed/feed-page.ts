@@ -88,8 +88,10 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
       backlog: unreadOnly ? 'skip' : 'fold',
     });
   const heldAfter = Math.min(query.heldAfter ?? lastSequence, lastSequence);
-  const [later, shown] = [await loadBetween(heldAfter, lastSequence), await loadBetween(0, heldAfter)];
-  const [laterRows, shownRows] = [await loadRows(catalog, later, query), await loadRows(catalog, shown, query)];
+  const later = await loadBetween(heldAfter, lastSequence);
+  const shown = await loadBetween(0, heldAfter);
+  const laterRows = await loadRows(catalog, later, query);
+  const shownRows = await loadRows(catalog, shown, query);
   const unread = await catalog.scanFeed({
     ...{ afterSequence: mark.upTo, upToSequence: lastSequence, limit: MAX_UNREAD_COUNT, stepSize: STEP_SIZE },
     ...({ excludedProjects: hidden, isSelected: isUnread, backlog: 'skip' } as const),

@@ -47,7 +47,8 @@ type FeedNode =
 
 /** Its arrow takes the place of an icon. With both, VS Code would indent all of its siblings. */
 function createImportItem(row: ImportRow): vscode.TreeItem {
-  const [label, project] = [`${pluralize(row.count, 'entry', 'entries')} imported`, escapeLine(row.origin)];
+  const label = `${pluralize(row.count, 'entry', 'entries')} imported`;
+  const project = escapeLine(row.origin);
   return Object.assign(new vscode.TreeItem(label, vscode.TreeItemCollapsibleState.Collapsed), {
     id: row.key,
     description: `${project} · ${formatShortAge(row.received_at, Date.now(), vscode.env.language)}`,
@@ -191,7 +192,8 @@ export class FeedView implements vscode.Disposable {
 
   private createGroupItem(group: GroupNode): vscode.TreeItem {
     const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
-    const [{ name, nodes }, { id, isOpen }] = [group, this.groupStates.update(group)];
+    const { name, nodes } = group;
+    const { id, isOpen } = this.groupStates.update(group);
     const count = nodes.reduce((sum, node) => sum + (node.kind === 'summary' ? node.count : 1), 0);
     return Object.assign(new vscode.TreeItem(name, isOpen ? Expanded : Collapsed), {
       id,
@@ -238,7 +240,8 @@ export class FeedView implements vscode.Disposable {
 
   private redraw(): void {
     const { hasDeferred, flaggedRows, filter } = this.model;
-    const [unreadCount, filterText] = [this.model.countUnread(), describeFilter(filter)];
+    const unreadCount = this.model.countUnread();
+    const filterText = describeFilter(filter);
     const unreadText = unreadCount === 0 ? '' : formatUnreadCount(unreadCount);
     this.tree.badge = unreadCount === 0 ? undefined : { value: unreadCount, tooltip: unreadText };
     const notes = [filterText, hasDeferred ? 'new entries' : '', unreadText, toSingleLine(this.offlineReason ?? '')];

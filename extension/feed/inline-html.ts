@@ -60,7 +60,8 @@ const renderPathLink = (label: string, { href, tooltip, host }: PathLink): strin
   toAnchor(label, href, tooltip) + (host === undefined ? '' : toNote(`on ${textToHtml(host)}`));
 
 function linkMentions(line: string, links: PageLinks): string {
-  let [html, offset] = ['', 0];
+  let html = '';
+  let offset = 0;
   for (const { column, text, cited } of links.findMentions?.(line) ?? []) {
     html += proseToHtml(line.slice(offset, column)) + renderEntryLink(proseToHtml(text), cited, links);
     offset = column + text.length;
@@ -85,7 +86,8 @@ export function renderText(text: string, links: PageLinks | undefined): string {
 }
 
 export function renderCodeSpan(text: string, links: PageLinks | undefined): string {
-  const [html, pathLink] = [`<code>${escapeHtml(text)}</code>`, links?.paths?.get(text)];
+  const html = `<code>${escapeHtml(text)}</code>`;
+  const pathLink = links?.paths?.get(text);
   if (pathLink !== undefined) return renderPathLink(html, pathLink);
   const [mention] = links?.findMentions?.(text) ?? [];
   return links !== undefined && mention?.text === text ? renderEntryLink(html, mention.cited, links) : html;
@@ -96,7 +98,8 @@ export function renderLink(label: string, { href, title, text }: Destination, li
   const withTitle = (tooltip: string): string => (title ? `${tooltip} (${title})` : tooltip);
   const renderAddress = (address: string): string =>
     toNote(`(${codeToHtml(title ? `${address} "${title}"` : address)})`);
-  const [url, pathLink] = [toSafeLink(href), links?.paths?.get(href)];
+  const url = toSafeLink(href);
+  const pathLink = links?.paths?.get(href);
   if (links !== undefined && href.startsWith('#'))
     return toAnchor(label, `#${toAnchorId(href.slice(1))}`, withTitle(href));
   if (links !== undefined && url !== undefined)

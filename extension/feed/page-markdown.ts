@@ -117,7 +117,8 @@ function removeStatus(body: string, status: string): string {
 }
 
 function describeStage(entry: ShownEntry, links: EntryLinks): string | undefined {
-  const [stage, successor] = [getStage(entry), findSuccessor(entry, links)];
+  const stage = getStage(entry);
+  const successor = findSuccessor(entry, links);
   if (stage === 'proposed') return "**Proposed.** It doesn't apply until it is accepted.";
   if (stage !== 'obsolete') return undefined;
   return `**Obsolete.** ${successor === undefined ? 'It no longer applies.' : `Use ${renderTitleLink(successor, links)} instead.`}`;

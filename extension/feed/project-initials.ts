@@ -15,7 +15,8 @@ function listCandidates(name: string): string[] {
 
 /** The pairs are distinct as long as the names have enough letters. */
 export function assignInitials(names: Iterable<string>): ReadonlyMap<string, string> {
-  const [initials, taken] = [new Map<string, string>(), new Set<string>()];
+  const initials = new Map<string, string>();
+  const taken = new Set<string>();
   for (const name of [...new Set(names)].sort()) {
     const candidates = listCandidates(name);
     const pair = candidates.find((candidate) => !taken.has(candidate)) ?? candidates[0] ?? '';

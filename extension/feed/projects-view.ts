@@ -157,7 +157,8 @@ export class ProjectsView implements vscode.Disposable {
     switch (node.kind) {
       case 'project': {
         const { id, origin, count, isOwn, isArchived } = node;
-        const [name, notes] = [escapeLine(origin), [isOwn ? 'this project' : [], isArchived ? 'archived' : []].flat()];
+        const name = escapeLine(origin);
+        const notes = [isOwn ? 'this project' : [], isArchived ? 'archived' : []].flat();
         return Object.assign(createParentItem(id, [name, ...notes].join(', '), count), {
           label: name,
           description: [...notes, count].join(' · '),
@@ -213,7 +214,8 @@ export class ProjectsView implements vscode.Disposable {
     for (const { id: source } of this.projects.all) {
       const { counts, archivedProjects } = this.model.getPage(source);
       for (const [origin, count] of counts) {
-        const [id, isOwn] = [this.getProjectId(source, origin), this.projects.findOwner(source, origin) !== undefined];
+        const id = this.getProjectId(source, origin);
+        const isOwn = this.projects.findOwner(source, origin) !== undefined;
         const isArchived = archivedProjects.includes(origin);
         if (count > (nodes.get(id)?.count ?? 0))
           nodes.set(id, { kind: 'project', id, source, origin, count, isOwn, isArchived });

@@ -17,7 +17,8 @@ export interface LoadedReadState extends FeedReadState {
 
 /** @returns `undefined` if the project isn't connected, or hasn't synced yet */
 export async function loadReadState(root: string): Promise<LoadedReadState | undefined> {
-  const [paths, env] = [projectPaths(root), process.env];
+  const paths = projectPaths(root);
+  const env = process.env;
   const connection = await readConnection(paths, env);
   const catalog = connection && new Catalog({ paths, project: connection.project, env });
   const page = catalog && (await loadUserFeed(catalog, { limit: 0 }));

@@ -230,11 +230,9 @@ export class TextRenderer {
   }
 
   private renderElement({ name, attributes, tokens }: ElementToken, scope: Scope): string {
-    const [href, title, anchor] = [
-      attributes.get('href'),
-      attributes.get('title'),
-      attributes.get('id') ?? attributes.get('name'),
-    ];
+    const href = attributes.get('href');
+    const title = attributes.get('title');
+    const anchor = attributes.get('id') ?? attributes.get('name');
     const target = anchor === undefined ? '' : `<span id="${escapeHtml(toAnchorId(anchor))}"></span>`;
     if (name === 'a' && href !== undefined)
       return target + this.renderLink({ href, title: title ?? null, tokens }, scope);

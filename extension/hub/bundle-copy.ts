@@ -31,7 +31,8 @@ const COMPARED_CHUNK_BYTES = 256 * 1024;
 async function haveSameContent(fileA: string, fileB: string): Promise<boolean> {
   await using handleA = await fs.open(fileA);
   await using handleB = await fs.open(fileB);
-  const [bufferA, bufferB] = [Buffer.alloc(COMPARED_CHUNK_BYTES), Buffer.alloc(COMPARED_CHUNK_BYTES)];
+  const bufferA = Buffer.alloc(COMPARED_CHUNK_BYTES);
+  const bufferB = Buffer.alloc(COMPARED_CHUNK_BYTES);
   for (;;) {
     const [a, b] = await Promise.all([handleA.read(bufferA), handleB.read(bufferB)]);
     if (!bufferA.subarray(0, a.bytesRead).equals(bufferB.subarray(0, b.bytesRead))) return false;

@@ -116,7 +116,8 @@ export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHub
   const { dataDir, port: preferredPort } = options;
   const runningHub = await findRunningHub(dataDir);
   if (runningHub !== undefined) return runningHub;
-  const [saved, isShared] = [await readSavedStart(dataDir), await isTeamHub(dataDir)];
+  const saved = await readSavedStart(dataDir);
+  const isShared = await isTeamHub(dataDir);
   const env = (await mayInheritHost(dataDir)) ? {} : { CTX_HUB_HOST: undefined };
   const startOn = async (port: number): Promise<LocalHubInfo | undefined> => {
     const args = ['hub', 'start', '--daemon', '--port', String(port), '--data-dir', dataDir];
@@ -159,7 +160,8 @@ export async function openLocalHub(plan: OpeningPlan, options: LocalHubOptions):
 /** Restarts the hub with semantic search turned on or off, and with its other options unchanged. */
 export async function restartWithSemanticSearch(isOn: boolean, options: LocalHubOptions): Promise<void> {
   const { dataDir } = options;
-  const [hub, saved] = [await ensureLocalHub(options), await readSavedStart(dataDir)];
+  const hub = await ensureLocalHub(options);
+  const saved = await readSavedStart(dataDir);
   const flag = isOn ? '--semantic-search' : '--no-semantic-search';
   if (saved === undefined || findMissingFlags(saved, process.env).length > 0) {
     const advice = `Restart it where it was started, with its options and ${flag}.`;
@@ -191,10 +193,8 @@ export async function readHubText(dataDir: string, name: 'hub.id' | 'admin.token
 
 /** Compares versions by `major.minor.patch`. A prerelease (`1.2.0-beta`) is older than its release. */
 export function isOlderVersion(version: string, otherVersion: string): boolean {
-  const [[release = '', ...prerelease], [otherRelease = '', ...otherPrerelease]] = [
-    version.split('-'),
-    otherVersion.split('-'),
-  ];
+  const [release = '', ...prerelease] = version.split('-');
+  const [otherRelease = '', ...otherPrerelease] = otherVersion.split('-');
   const order = release.localeCompare(otherRelease, 'en', { numeric: true });
   return order < 0 || (order === 0 && prerelease.length > 0 && otherPrerelease.length === 0);
 }
@@ -221,7 +221,8 @@ export async function runCtx(
       timeout: timeoutMs,
       windowsHide: true,
     });
-    let [stdout, stderr] = ['', ''];
+    let stdout = '';
+    let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
     child.once('error', reject);

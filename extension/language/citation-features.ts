@@ -18,15 +18,14 @@ import { toSingleLine } from '../../core/entry/untrusted-text';
 
 /** Reads no entries unless there is a citation at the position. */
 async function findCitedAt(document: TextDocument | undefined, position: Position) {
-  const [file, { env }] = [document && getDocumentPath(document.uri), process];
+  const file = document && getDocumentPath(document.uri);
+  const { env } = process;
   const [line = ''] = splitLines(document?.getText(Range.create(position.line, 0, position.line + 1, 0)) ?? '');
   const citation = findCitations([line], position.line + 1).find((candidate) => isAtCitation(candidate, position));
   const paths = citation && file !== undefined ? await findReadableProject(path.dirname(file), env) : undefined;
   if (citation === undefined || file === undefined || paths === undefined) return undefined;
-  const [project, reader] = [
-    await readProjectName(paths, env, () => undefined),
-    await resolveReaderProject(paths, env),
-  ];
+  const project = await readProjectName(paths, env, () => undefined);
+  const reader = await resolveReaderProject(paths, env);
   const catalog = new Catalog({ paths, project, reader, env });
   const name = toRelativePath(paths.root, file);
   const codeLinks = await CodeLinks.load(catalog, { isCandidate: createCandidateTest(name, [citation]) });

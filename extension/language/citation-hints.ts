@@ -32,7 +32,8 @@ export function describeCitedEntry(entry: EntryView, project: string): CitationH
       : listCredits(entry).slice(0, 1)),
     ...(date === undefined ? [] : [toSingleLine(date.slice(0, 'YYYY-MM-DD'.length))]),
   ];
-  const [warnings, summary] = [getWarnings(entry), extractSentences(content)];
+  const warnings = getWarnings(entry);
+  const summary = extractSentences(content);
   return { title: toPlainTitle(entry.title), warnings, summary, credits: credits.join(' · ') };
 }
 

@@ -155,7 +155,8 @@ export function getQuickFixes(
   range: Range,
   hasSnippets: boolean,
 ): CodeAction[] {
-  const [startOffset, endOffset] = [textDocument.offsetAt(range.start), textDocument.offsetAt(range.end)];
+  const startOffset = textDocument.offsetAt(range.start);
+  const endOffset = textDocument.offsetAt(range.end);
   const splicesByEntry = entries
     .filter(({ span }) => span.start <= endOffset && startOffset <= span.end)
     .map(findMissingFields);

@@ -96,7 +96,8 @@ export function buildLensCommands(
   sha256: string,
   shareCommand: Pick<LensCommand, 'command' | 'arguments'>,
 ): LensCommand[] {
-  const [state, title] = [getCurrentState(share, sha256), lensTitle(share, sha256)];
+  const state = getCurrentState(share, sha256);
+  const title = lensTitle(share, sha256);
   const tooltip = share === undefined ? title : describeShare(share, state);
   if (share?.newerVersion === undefined || state === 'edited') return [{ ...shareCommand, title, tooltip }];
   const { id, title: versionTitle = '' } = share.newerVersion;

@@ -5,7 +5,8 @@ import { getTypeInfo } from '../../core/entry/entry-types';
 import { FIELD_STEPS } from '../common/field-prompts';
 
 /** Private-use characters that mark the position of a field's tab stop. These characters don't occur in real files. */
-const [STOP_START, STOP_END] = ['\uE000', '\uE001'];
+const STOP_START = '\uE000';
+const STOP_END = '\uE001';
 const TAB_STOP = new RegExp(`${STOP_START}(\\w+)${STOP_END}`, 'g');
 
 /** Creates a draft with placeholders for missing values. {@link toSnippet} turns the rendered draft into a snippet. */

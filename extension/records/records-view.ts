@@ -36,7 +36,8 @@ export const toRecordRow = ({ id, origin }: Project, { entry, actions }: Project
 function createRecordItem(row: RecordRow): vscode.TreeItem {
   const { source, entry, actions } = row;
   const { stage, flag, first_id: id = entry.id } = entry;
-  const [title, notes] = [formatLabeledTitle(entry), [getStageLabel(entry) ?? [], flag?.kind ?? []].flat()];
+  const title = formatLabeledTitle(entry);
+  const notes = [getStageLabel(entry) ?? [], flag?.kind ?? []].flat();
   return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
     id: `${source} ${id}`,
     description: notes.join(' · '),

@@ -8,9 +8,11 @@ export const diffLines = (oldText: string, newText: string): DiffLine[] =>
 
 /** Splits a line into the words that it starts with in common with another line, the rest, and the common end. */
 export function splitAtChange(line: string, otherLine: string): readonly [start: string, change: string, end: string] {
-  const [words, otherWords] = [line.split(/\b/), otherLine.split(/\b/)];
+  const words = line.split(/\b/);
+  const otherWords = otherLine.split(/\b/);
   const maxCommon = Math.min(words.length, otherWords.length);
-  let [startCount, endCount] = [0, 0];
+  let startCount = 0;
+  let endCount = 0;
   while (startCount < maxCommon && words[startCount] === otherWords[startCount]) startCount++;
   while (startCount + endCount < maxCommon && words.at(-1 - endCount) === otherWords.at(-1 - endCount)) endCount++;
   const endIndex = words.length - endCount;

@@ -306,7 +306,8 @@ export class RuleOperations {
     if (!this.getRules(root).localRules.some((rule) => rule.name === name)) {
       throw new HubError('bad_data', `"${name}" is no longer a valid rule. Fix its file, then share it again.`);
     }
-    const [checkout, id] = [await this.open(root), toRuleEntryId(name, sha256Hex)];
+    const checkout = await this.open(root);
+    const id = toRuleEntryId(name, sha256Hex);
     const plan = await checkout.plan({ kind: 'share', ids: [id], isDeliberate: true });
     return { plan, previous: (await checkout.findItem(id))?.versions.at(-1)?.entry?.content };
   }

@@ -43,7 +43,8 @@ function dedent(lines: readonly string[]): readonly string[] {
 function renderPart({ text, line }: SelectedText, fileSpan: string | undefined, language: string): string {
   const allLines = toLf(text).trimEnd().split('\n');
   const blankLineCount = allLines.findIndex((content) => content.trim() !== '');
-  const [firstLine, lastLine] = [line + blankLineCount, line + allLines.length - 1];
+  const firstLine = line + blankLineCount;
+  const lastLine = line + allLines.length - 1;
   const rangeLabel = firstLine === lastLine ? `line ${firstLine}` : `lines ${firstLine}–${lastLine}`;
   const fencedCode = wrapInFence(dedent(allLines.slice(blankLineCount)).join('\n'), toFenceLanguage(language));
   // Conflict markers at the start of a line would block sharing from the whole file. Markdown ignores the indentation.

@@ -41,7 +41,8 @@ export async function typeAt(document: vscode.TextDocument, start: vscode.Positi
 
 /** Makes Tab work again in a draft, by replacing its text with a snippet of the same text. */
 export async function resumeTemplate(document: vscode.TextDocument, stops: readonly Span[]): Promise<void> {
-  const [text, { version }] = [document.getText(), document];
+  const text = document.getText();
+  const { version } = document;
   const snippet = new vscode.SnippetString();
   const start = stops[0]?.start ?? 0;
   let offset = start;
@@ -81,7 +82,8 @@ export async function insertTemplate(
     const range = new vscode.Range(document.positionAt(span.start), document.positionAt(span.end));
     const snippet = new vscode.SnippetString(toSnippet(draft.type, text));
     const addEarlyText = async (): Promise<void> => {
-      const [earlyText, stop] = [await takeEarlyText(), findFirstPrompt(draft.type, text)];
+      const earlyText = await takeEarlyText();
+      const stop = findFirstPrompt(draft.type, text);
       if (earlyText !== '' && stop !== undefined)
         await typeAt(document, document.positionAt(span.start + stop.textBefore.length), stop.prompt, earlyText);
     };

@@ -66,9 +66,11 @@ async function confirmOverwrite(project: Project, { id, type, title, base }: Ste
         .history({ origin: project.origin, id: base?.id ?? id })
         .catch(onHubError(() => undefined))
     )?.newest ?? {};
-  const [editor, isRule] = [client === undefined ? 'Someone' : toSafeName(getPersonName(client)), isRuleEntryId(id)];
+  const editor = client === undefined ? 'Someone' : toSafeName(getPersonName(client));
+  const isRule = isRuleEntryId(id);
   const detail = `Your text is saved locally, but it isn't based on that version. Overwriting replaces it for all ${isRule ? 'followers' : 'readers'}.`;
-  const [compare, overwrite] = ['Compare', 'Overwrite with My Version'];
+  const compare = 'Compare';
+  const overwrite = 'Overwrite with My Version';
   const choice = await vscode.window.showWarningMessage(
     toMessageText(`${editor} has shared another version of "${toPlainTitle(title)}".`),
     { modal: true, detail },
@@ -174,7 +176,8 @@ export class Sharing {
     const titles = new Map(steps.map(({ id, outcome, title }) => [outcome?.id ?? id, toPlainTitle(title)]));
     const sharedOutcomes = outcomes.filter((outcome) => outcome.kind === 'shared');
     const rejections = outcomes.filter((outcome) => outcome.kind === 'refused');
-    const [firstShared, firstRejection] = [sharedOutcomes[0], rejections[0]];
+    const firstShared = sharedOutcomes[0];
+    const firstRejection = rejections[0];
     const { draft } = sharedOutcomes.find((outcome) => outcome.draft !== undefined) ?? {};
     const privateNote = firstShared?.isPrivate === true ? ' (only on this machine)' : '';
     const audience = draft === undefined ? privateNote : `, ${formatDraftNote(draft)}`;

@@ -44,7 +44,8 @@ export function matchPickedEntries(
 }
 
 function toUnsharedEntry(item: ProjectItem): UnsharedEntry {
-  const [kind, { type, state, content = '' }] = [getEntryKind(item), item];
+  const kind = getEntryKind(item);
+  const { type, state, content = '' } = item;
   return { ...item, kind, isUnfinished: state === 'local' && kind !== 'rule' && isUnfinished({ type, content }) };
 }
 

@@ -82,7 +82,8 @@ export class MemberDirectory extends EventEmitter<DirectoryEvents> {
     }
     for (const member of members) {
       if (this.connections.has(member.id) || member.id === this.identity.node) continue;
-      const [control, bulk] = [this.createLink(member, 'control'), this.createLink(member, 'bulk')];
+      const control = this.createLink(member, 'control');
+      const bulk = this.createLink(member, 'bulk');
       this.connections.set(member.id, { member, control, bulk });
     }
   }

@@ -119,7 +119,8 @@ export async function planBackgroundStart(
   { env, cwd }: ProgramIo,
   note: (message: string) => void,
 ): Promise<BackgroundStart> {
-  const [given, fromEnv] = [collectOptions(command, 'cli', cwd), collectOptions(command, 'env', cwd)];
+  const given = collectOptions(command, 'cli', cwd);
+  const fromEnv = collectOptions(command, 'env', cwd);
   const noteIgnored = (reason: string): void =>
     note(`warning: ignoring the options saved in ${savedStartPath(dataDir)}, because ${reason}.`);
   const { start, isCopy = false } = (await readSavedStartOrCopy(dataDir, noteIgnored)) ?? {};

@@ -42,7 +42,8 @@ function normalizeSslOptions(query: URLSearchParams, env: ProgramIo['env']): voi
     const file = query.get(name) ?? '';
     if (file !== '' && file !== 'system') query.set(name, path.resolve(file));
   }
-  const [mode, rootCert] = [query.get('sslmode'), query.get('sslrootcert')];
+  const mode = query.get('sslmode');
+  const rootCert = query.get('sslrootcert');
   if (rootCert === 'system') {
     if (mode !== 'verify-full') throw createUrlError('needs sslmode=verify-full with sslrootcert=system');
     const caBundle = [env['SSL_CERT_FILE'], ...SYSTEM_CA_BUNDLES].find(

@@ -31,7 +31,8 @@ export interface SsoConfig {
 
 function parseRequiredClaim(text: string, flag: string): RequiredClaim {
   const separatorIndex = text.indexOf('=');
-  const [claim, value] = [text.slice(0, separatorIndex).trim(), text.slice(separatorIndex + 1).trim()];
+  const claim = text.slice(0, separatorIndex).trim();
+  const value = text.slice(separatorIndex + 1).trim();
   if (separatorIndex > 0 && claim !== '' && value !== '') return { claim, value };
   throw new HubError('usage', `${flag} must be a claim and a value, such as groups=engineering, not "${text}".`);
 }

@@ -126,7 +126,8 @@ function describeClientChange(
 function describeChanges(oldTable: ClientTable, newTable: ClientTable): readonly string[] {
   const indexById = ({ records }: ClientTable): Map<string, ClientRecord> =>
     new Map(records.map((record) => [record.id, record]));
-  const [oldClients, newClients] = [indexById(oldTable), indexById(newTable)];
+  const oldClients = indexById(oldTable);
+  const newClients = indexById(newTable);
   const changes = [...new Map([...oldClients, ...newClients]).values()].flatMap((record) => {
     const { id, project, client } = oldClients.get(record.id) ?? record;
     const change = describeClientChange(oldClients.get(id), newClients.get(id));
@@ -143,7 +144,8 @@ function describeUserChanges(
     people.some(({ name, removed_at }) => name === userName && removed_at === undefined);
   const names = [...new Set([...oldPeople, ...newPeople].map(({ name }) => name))];
   return names.flatMap((name) => {
-    const [wasActive, isNowActive] = [isActive(oldPeople, name), isActive(newPeople, name)];
+    const wasActive = isActive(oldPeople, name);
+    const isNowActive = isActive(newPeople, name);
     if (wasActive !== isNowActive) return [`${name} ${isNowActive ? 'added' : 'removed'}`];
     const [oldRole, newRole] = [oldPeople, newPeople].map(
       (people) => people.find((person) => person.name === name)?.role,

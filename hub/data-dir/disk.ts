@@ -84,9 +84,12 @@ const OPEN_FLAGS: Readonly<Record<OpenMode, number>> = {
  */
 const MAX_SYNC_WRITE_BYTES = 64 * 1024;
 
-const [open, close] = [promisify(fs.open), promisify(fs.close)];
-const [read, write] = [promisify(fs.read), promisify(fs.write)];
-const [sync, truncate] = [promisify(fs.fdatasync), promisify(fs.ftruncate)];
+const open = promisify(fs.open);
+const close = promisify(fs.close);
+const read = promisify(fs.read);
+const write = promisify(fs.write);
+const sync = promisify(fs.fdatasync);
+const truncate = promisify(fs.ftruncate);
 
 /**
  * Whether `path` still refers to the open file. The check is synchronous because it runs before every append, and using

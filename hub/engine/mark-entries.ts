@@ -58,7 +58,8 @@ function parseSelectedEntry(line: LogLine, { origin, person, since, type }: Sele
   const { client, received_at, meta, content_sha256: hash = id } = parseLineTail(storedLine);
   if (person !== undefined && !isClientOf(client, person)) return undefined;
   if (since !== undefined && Date.parse(received_at) < Date.parse(since)) return undefined;
-  const [isRedacted, isDraft] = [isRedactedLine(bytes, parts), meta?.draft !== undefined];
+  const isRedacted = isRedactedLine(bytes, parts);
+  const isDraft = meta?.draft !== undefined;
   return { id, origin: line.origin, type: line.type, client, sequence, isRedacted, isDraft, hash };
 }
 
@@ -233,7 +234,8 @@ const toMarkedEntries = (entries: readonly SelectedEntry[]): readonly MarkedEntr
 /** A user may mark their own versions, and those that repeat one of their drafts, as any clone does after a merge. */
 function selectPermitted(entries: readonly SelectedEntry[], { ownership }: MarkAuthor): readonly SelectedEntry[] {
   if (ownership === undefined) return entries;
-  const [seenHashes, ownHashes] = [new Set<string>(), new Set<string>()];
+  const seenHashes = new Set<string>();
+  const ownHashes = new Set<string>();
   return entries.filter(({ client, isDraft, hash }) => {
     const isOwn = ownership.isAuthor(client);
     // Copying someone's text into a draft doesn't make it one's own.

@@ -152,7 +152,8 @@ export class MirrorService {
   /** Adds a mirror or replaces the project's present one, and runs its first pass. */
   async add(settings: MirrorSettings): Promise<readonly MirrorStatus[]> {
     await this.load();
-    const [{ context }, { project }] = [this, settings];
+    const { context } = this;
+    const { project } = settings;
     let previous: StoredMirror | undefined;
     await context.mirrors.update(async (mirrors) => {
       const allowed = this.findExisting(settings, project)?.allowed ?? [];

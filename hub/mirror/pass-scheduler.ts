@@ -97,7 +97,8 @@ export class PassScheduler {
    * @param isRequested whether an operator is waiting for it
    */
   async runNow(project: string, isRequested = true): Promise<void> {
-    const [source, activity] = [findMirror(this.context, project), this.activities.get(project)];
+    const source = findMirror(this.context, project);
+    const activity = this.activities.get(project);
     if (source === undefined || activity === undefined) return;
     clearTimeout(activity.timer);
     await this.context.clones.use(source, async () => {
@@ -140,7 +141,9 @@ export class PassScheduler {
   }
 
   private async publish(mirror: StoredMirror, activity: Activity): Promise<void> {
-    const [{ context }, { project }, { signal }] = [this, mirror, activity.stopping];
+    const { context } = this;
+    const { project } = mirror;
+    const { signal } = activity.stopping;
     // The answer lists all of a repository's pull requests, so it costs more than a check of one branch.
     const asksForDefault = performance.now() - activity.askedAtMs >= HOUR_MS;
     const tip = await findTip(context, mirror, asksForDefault, signal);
@@ -175,7 +178,8 @@ export class PassScheduler {
 
   /** Readers and other nodes learn the branch from the project's publisher, so a new branch needs a new one. */
   private switchBranch(mirror: StoredMirror, branch: string): Promise<void> {
-    const [{ context }, { project }] = [this, mirror];
+    const { context } = this;
+    const { project } = mirror;
     return context.mirrors.update(async (mirrors) => {
       if (!isPublisher(context, mirror) || isArchived(context, project)) return mirrors;
       const publisher = await setPublisher(context, { ...mirror, branch });

@@ -29,7 +29,8 @@ export function findBaseline(context: PassContext, { project, baseline, paused }
 }
 
 function* splitIntoBatches(versions: readonly PublishedEntry[]): Generator<readonly PublishedEntry[]> {
-  let [batch, length]: [PublishedEntry[], number] = [[], 0];
+  let batch: PublishedEntry[] = [];
+  let length: number = 0;
   for (const version of versions) {
     if (batch.length === MAX_BATCH_ENTRIES || length >= MAX_CONTENT_BYTES) {
       yield batch;
@@ -134,7 +135,8 @@ async function publishClone(
   const { hub, process, lines } = context;
   const { project, allowed } = mirror;
   const clone = context.clones.getPath(mirror);
-  const [retired, publishedIds] = [new Map<string, PassReport['retired'][number]>(), new Set<string>()];
+  const retired = new Map<string, PassReport['retired'][number]>();
+  const publishedIds = new Set<string>();
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
     await hub.engine.catchUp();
     const guideRevision = context.guides.getRevision(project);

@@ -205,7 +205,8 @@ export function addTls(server: http.Server, hubCertificate: Certificate): (certi
     ALPNProtocols: ['http/1.1'],
   };
   // Use two servers, because a single server would choose between the certificates by key type.
-  const [clientServer, thirdPartyServer] = [tls.createServer(options, serve), tls.createServer(options, serve)];
+  const clientServer = tls.createServer(options, serve);
+  const thirdPartyServer = tls.createServer(options, serve);
   for (const tlsServer of [clientServer, thirdPartyServer])
     tlsServer.on('tlsClientError', (_error, socket) => socket.destroy());
   server.on('connection', (socket: Socket) => {

@@ -58,7 +58,8 @@ export async function startHub(options: StartOptions) {
 
 /** Copies existing secrets into an empty secrets directory, because clients would reject a hub with a different key. */
 async function copySecrets(dataDir: string, secretsDir: string): Promise<void> {
-  const [localFiles, sharedFiles] = [dataFiles(dataDir), dataFiles(secretsDir)];
+  const localFiles = dataFiles(dataDir);
+  const sharedFiles = dataFiles(secretsDir);
   if (secretsDir === dataDir || (await nodeDisk.stat(sharedFiles.hubKey)) !== undefined) return;
   // Copy the key last, because an interrupted copy is retried only if the key is missing.
   for (const name of ['adminToken', 'hubKey'] as const) {
@@ -111,11 +112,9 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
   let key = await openHubKey(hubKeyFile);
   const { trust: initialTrust } = key;
 
-  const [nonce, controlToken, stopController] = [
-    randomBytes(16).toString('hex'),
-    mintToken('ctl'),
-    new AbortController(),
-  ];
+  const nonce = randomBytes(16).toString('hex');
+  const controlToken = mintToken('ctl');
+  const stopController = new AbortController();
   const stop = (): void => stopController.abort();
   const saveEndpoint = (endpoint: Pick<HubFile, 'address' | 'port' | 'waiting' | 'only_here'>): Promise<void> =>
     writeHubFile(dataDir, {

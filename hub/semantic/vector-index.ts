@@ -137,7 +137,8 @@ export class VectorIndex {
     const { sequence, id, origin, type } = stored;
     const textsByHash = new Map(listEmbeddingTexts(stored).map((text) => [hashText(text), text]));
     const hashes = [...textsByHash.keys()];
-    const [kind, day] = [getEntryKind(stored), getUtcTimestamp(stored).slice(0, 10)];
+    const kind = getEntryKind(stored);
+    const day = getUtcTimestamp(stored).slice(0, 10);
     const versions = this.versionsByKey.get(entryKey(stored)) ?? [];
     const entry: IndexedEntry = { sequence, id, origin, type, kind, day, hashes, versions, isHidden: false };
     versions.push(entry);

@@ -30,7 +30,8 @@ export class MirrorAdmin {
   async set({ project, ...source }: MirrorSource & { readonly project: string }) {
     const { engine, audit } = this.context;
     await engine.catchUp();
-    const [previous, replaced] = [this.findRepositoryClient(project), this.findPublisherKind(project)];
+    const previous = this.findRepositoryClient(project);
+    const replaced = this.findPublisherKind(project);
     const id = randomBytes(8).toString('hex');
     await executeCommand(engine, { kind: 'mirror', id, project, source, at: new Date().toISOString() }, 'applied');
     if (previous !== undefined) audit.note('revoke', { client_id: previous.id, by: 'control' });

@@ -170,7 +170,8 @@ export class WebUiSignIn {
       COOKIE_PATTERN.exec(value) ?? [];
     if (text === undefined) return undefined;
     const identity = toWebIdentity(this.auth.findOwnerEvenIfExpired({ kind: kind as Owner['kind'], id }));
-    const [signedInAt, renewedAt] = [parseInt(signedInText, 36), parseInt(renewedText, 36)];
+    const signedInAt = parseInt(signedInText, 36);
+    const renewedAt = parseInt(renewedText, 36);
     if (identity === undefined || Date.now() - renewedAt > IDLE_TIMEOUT_MS) return undefined;
     const isSignatureValid = timingSafeEqual(Buffer.from(this.sign(text, identity)), Buffer.from(signature));
     return isSignatureValid ? { identity, signedInAt, renewedAt } : undefined;

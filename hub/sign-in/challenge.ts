@@ -13,7 +13,8 @@ export function createChallenge(hubKey: string, time: Date): string {
 
 export function isRecentChallenge(challenge: string, hubKey: string, now: Date): boolean {
   const createdAt = new Date(Number(challenge.split('.')[0]));
-  const [actual, expected] = [Buffer.from(challenge), Buffer.from(createChallenge(hubKey, createdAt))];
+  const actual = Buffer.from(challenge);
+  const expected = Buffer.from(createChallenge(hubKey, createdAt));
   const isAuthentic = actual.length === expected.length && timingSafeEqual(actual, expected);
   return isAuthentic && now.getTime() - createdAt.getTime() <= SIGN_IN_WINDOW_MS;
 }

@@ -49,7 +49,8 @@ function restrictMachine(machine: MachineRecord, { machines }: PersonRecord): Ma
 
 /** If the two versions name different accounts, neither account can sign in. */
 function restrictIdentity(person: PersonRecord, otherPerson: PersonRecord): Pick<PersonRecord, 'identity'> {
-  const [firstIdentity, secondIdentity] = [person.identity, otherPerson.identity];
+  const firstIdentity = person.identity;
+  const secondIdentity = otherPerson.identity;
   const identity = firstIdentity ?? secondIdentity;
   if (identity === undefined) return {};
   const isConfirmed =

@@ -28,7 +28,8 @@ export class LineTable {
   /** Appends verified lines. @param lengths the line lengths, including newlines */
   append(bytes: Uint8Array, lengths: Iterable<number>): void {
     let block = this.blocks.at(-1);
-    let [crcOffset, endOffset] = [0, 0];
+    let crcOffset = 0;
+    let endOffset = 0;
     const updateCrc = (): void => {
       if (block !== undefined) block.crc = crc32(bytes.subarray(crcOffset, endOffset), block.crc);
       crcOffset = endOffset;
@@ -77,7 +78,8 @@ export class LineTable {
 
   /** Finds the last block that starts at or before the given ordinal or offset. */
   private findLastBlock(key: 'first' | 'offset', value: number): LineBlock {
-    let [low, high] = [0, this.blocks.length - 1];
+    let low = 0;
+    let high = this.blocks.length - 1;
     while (low < high) {
       const middle = (low + high + 1) >>> 1;
       if ((this.blocks[middle]?.[key] ?? 0) <= value) low = middle;

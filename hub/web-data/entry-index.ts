@@ -235,7 +235,8 @@ function createRowBuilder(
     const hit = hits.find((candidate) => candidate.entry === version);
     const isRelated = hit?.via === 'meaning';
     const [first = '', second] = hit ? describeHit(hit, hits.indexOf(hit)) : [extractSummary(content)];
-    const [status, warnings] = [toReleasedText(entry).standing, toWarningRows(view.sql, entry, view.reader)];
+    const status = toReleasedText(entry).standing;
+    const warnings = toWarningRows(view.sql, entry, view.reader);
     const corrections = listCorrections(hit === undefined ? [] : [hit]);
     return {
       ...link,

@@ -261,7 +261,8 @@ export function buildOverview(
   for (const { day, type, kind, count } of counts) {
     const week = weeks[toWeekNumber(Date.parse(day)) - firstWeek];
     if (week === undefined) continue;
-    const [typeIndex, kindIndex] = [ENTRY_TYPES.indexOf(type), ENTRY_KINDS.indexOf(kind)];
+    const typeIndex = ENTRY_TYPES.indexOf(type);
+    const kindIndex = ENTRY_KINDS.indexOf(kind);
     week.counts[typeIndex] = (week.counts[typeIndex] ?? 0) + count;
     week.kinds[kindIndex] = (week.kinds[kindIndex] ?? 0) + count;
   }

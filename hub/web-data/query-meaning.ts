@@ -31,11 +31,9 @@ const toList = <T>(value: T | undefined): T[] | undefined => (value === undefine
 
 /** The list also counts the matches for other kinds and projects than the selected ones. */
 export function findMeaningForList({ q, type, kind, project, from, to }: WebQuery, findSimilar?: SimilarFinder) {
-  const [days, byKind, byProject] = [
-    { since: from, until: to },
-    { types: toList(type), kind },
-    { origins: toList(project) },
-  ];
+  const days = { since: from, until: to };
+  const byKind = { types: toList(type), kind };
+  const byProject = { origins: toList(project) };
   return findMeaning(
     q,
     [

@@ -77,7 +77,8 @@ function listCitations(view: Reader, { id, origin, content }: StoredEntry, text:
   );
   const citations = [...distinct.values()].slice(0, MAX_CITATIONS);
   const records = new CitedRecords(selectCandidates(view, origin, citations));
-  const [path, label] = [getSourcePath(content) ?? '', parseRecordContent(content)?.label];
+  const path = getSourcePath(content) ?? '';
+  const label = parseRecordContent(content)?.label;
   // With the file's name, the other records of a decision log would count as the citing one.
   const folder = path.slice(0, path.lastIndexOf('/') + 1);
   return citations.flatMap((citation) => {

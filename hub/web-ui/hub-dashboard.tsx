@@ -23,7 +23,9 @@ function summarizeHealth({ nodes, head, problems, database }: HubOverview): read
   }
   const listNodeNames = (nodeState: HubNode['state']): readonly string[] =>
     nodes.filter((node) => node.state === nodeState).map(({ name }) => name);
-  const [[leader], offline, lagging] = [listNodeNames('leads'), listNodeNames('away'), listNodeNames('behind')];
+  const [leader] = listNodeNames('leads');
+  const offline = listNodeNames('away');
+  const lagging = listNodeNames('behind');
   if (leader === undefined) {
     const unreachableNote = offline.length === 0 ? '' : ` Unreachable: ${offline.join(', ')}.`;
     return [

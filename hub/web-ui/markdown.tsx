@@ -156,7 +156,8 @@ const RENAMED_ELEMENTS = new Map([
 const MAX_CELL_SPAN = 50;
 
 function renderElement({ name, attributes, tokens }: ElementToken, scope: Scope): ComponentChildren {
-  const [href, title] = [attributes.get('href'), attributes.get('title')];
+  const href = attributes.get('href');
+  const title = attributes.get('title');
   if (href !== undefined) return renderAnchor({ href, title }, tokens, scope);
   if (name === 'img')
     return renderImage({ href: attributes.get('src') ?? '', text: attributes.get('alt') ?? '' }, scope);

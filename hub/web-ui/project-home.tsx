@@ -85,7 +85,8 @@ function ProjectSearch({ project }: { readonly project: string }): JSX.Element {
 let lastOpenedHref: string | undefined;
 
 function Sections({ project, home }: HomeProps): JSX.Element {
-  const [stage, isArchived] = [getStageFilter(), home.mirror?.archived === true];
+  const stage = getStageFilter();
+  const isArchived = home.mirror?.archived === true;
   const rows = home.rows.filter((row) => row.stage === (stage ?? row.stage));
   // An archived project decides nothing anymore.
   const isOpen = (row: IndexRow): boolean => !isArchived && isProposal(row);

@@ -151,7 +151,8 @@ const requestedEntry = computed(() => {
   return responses.value.get(getEntryPath(sequence)) as page.EntryDetail | null | undefined;
 });
 export const isLinkRenumbered = computed(() => {
-  const [linkedId, id] = [currentUrl.value.searchParams.get(ID_PARAM), requestedEntry.value?.id];
+  const linkedId = currentUrl.value.searchParams.get(ID_PARAM);
+  const id = requestedEntry.value?.id;
   return linkedId !== null && id !== undefined && id !== linkedId;
 });
 export const selectedEntry = computed(() => (isLinkRenumbered.value ? null : requestedEntry.value));

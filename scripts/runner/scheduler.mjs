@@ -83,7 +83,8 @@ function sumBySuite(results) {
 export async function runStage({ name, jobs, minJobs = CORES, maxJobs = minJobs, bail = false }) {
   if (jobs.length === 0) return [];
   console.log(`\n##### ${name}: ${[...new Set(jobs.map((job) => job.name))].join(', ')}`);
-  const [startedAt, cpuAtStart] = [performance.now(), readCpuTimes()];
+  const startedAt = performance.now();
+  const cpuAtStart = readCpuTimes();
   const queue = [...jobs];
   const running = new Set();
   const results = [];

@@ -128,7 +128,8 @@ export function compare(
   measure: 'rate' | 'time',
 ): Comparison | undefined {
   const pairs = rounds.flatMap(({ samples }) => {
-    const [a, b] = [samples.get(ours), samples.get(other)];
+    const a = samples.get(ours);
+    const b = samples.get(other);
     return a === undefined || b === undefined ? [] : [{ ours: rate(a), other: rate(b) }];
   });
   if (pairs.length === 0) return undefined;

@@ -48,7 +48,8 @@ export const listTitleWords = (entry: Entry): string[] =>
 export function mistype(word: string, seed: string): string {
   const index = hash(`position ${seed}`) % (word.length - 1);
   const letter = String.fromCharCode(97 + (hash(`letter ${seed}`) % 26));
-  const [head, tail] = [word.slice(0, index), word.slice(index)];
+  const head = word.slice(0, index);
+  const tail = word.slice(index);
   const typos = [
     head + tail.charAt(1) + tail.charAt(0) + tail.slice(2),
     head + tail.slice(1),

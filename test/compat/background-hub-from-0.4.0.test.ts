@@ -13,7 +13,9 @@ describe('a background hub that 0.4.0 started', () => {
 
   it('is reported as locking its users out, and never reopens with older options (skipped without a network address)', async function () {
     if (NETWORK_ADDRESS === undefined) this.skip();
-    const [home, old, port] = [tempDir(), unpackReleasedProgram('43802b8'), String(await freePort())];
+    const home = tempDir();
+    const old = unpackReleasedProgram('43802b8');
+    const port = String(await freePort());
     const hub = (program: string, ...args: readonly string[]) =>
       runCommand(['hub', ...args], { cwd: home, env: userEnv(home), program });
     try {

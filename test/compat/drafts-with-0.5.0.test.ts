@@ -19,7 +19,10 @@ const DRAFT = { ...published('air', 'Ship parcels by air'), meta: { via: 'file',
 
 story('drafts during a rolling upgrade from 0.5.0', () => {
   const started: HubProcess[] = [];
-  let [oldProgram, folder, secretFile, token] = ['', '', '', ''];
+  let oldProgram = '';
+  let folder = '';
+  let secretFile = '';
+  let token = '';
   let nodes: Awaited<ReturnType<typeof start>>[];
   let web: Folder;
 

@@ -20,7 +20,9 @@ const findLeader = (hubs: readonly HubProcess[]) => whoLeads(hubs.map((hub) => (
 
 story('a mirror during and after a rolling upgrade from 0.6.0', () => {
   const started: HubProcess[] = [];
-  let [oldProgram, folder, secretFile] = ['', '', ''];
+  let oldProgram = '';
+  let folder = '';
+  let secretFile = '';
   let nodes: HubProcess[];
   let repository: MirroredRepository;
   let oldLaptop: Folder;

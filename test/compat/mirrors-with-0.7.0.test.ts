@@ -50,7 +50,8 @@ story('a mirror that is upgraded from 0.7.0', () => {
 
   it('publishes nothing, and suggests a reread', async function () {
     this.timeout(400_000);
-    const [program, args] = [unpackReleasedProgram('ca7918b'), ['--port', String(await freePort())]];
+    const program = unpackReleasedProgram('ca7918b');
+    const args = ['--port', String(await freePort())];
     upstream = newUpstream('shop', {
       'docs/adr/0001-cron.md': formatAdr('1. Run jobs with cron'),
       [SPLIT]: `# Billing decisions\n\n${PARTS.join('\n')}`,
@@ -98,7 +99,8 @@ story('a mirror that is upgraded from 0.7.0', () => {
     const decision = 'Workers run [the jobs](../../src/jobs.ts).\n\n## Options\n\n### Threads\n\n**Status**: Rejected';
     upstream.merge({ 'docs/adr/0003-queue.md': formatAdr('3. Use a queue', decision, 'Accepted\n\nSupersedes ADR-1') });
     assert.doesNotMatch(await operate('mirror', '--now'), /--reread/);
-    const [cron, queue] = [await find(oldClone, 'cron'), await find(oldClone, 'queue')];
+    const cron = await find(oldClone, 'cron');
+    const queue = await find(oldClone, 'queue');
     assert.deepEqual([cron.stage, cron.successor?.title], ['obsolete', 'Use a queue']);
     assert.deepEqual([queue.stage, queue.title], ['current', 'Use a queue']);
     assert.match(await oldClone.print('why', 'src/jobs.ts'), /Use a queue/);

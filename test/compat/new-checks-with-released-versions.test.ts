@@ -67,7 +67,8 @@ describe('new checks and the releases 160c66d and 1f1beb0', () => {
 
   for (const kind of ['Git', 'hub'] as const)
     it(`are pinned from a ${kind} source, and survive an update by a released version`, async () => {
-      const [platform, shop] = [await createPlatform(), await newRepository('shop')];
+      const platform = await createPlatform();
+      const shop = await newRepository('shop');
       const hub = kind === 'hub' ? await startHub() : undefined;
       try {
         if (hub !== undefined) for (const project of [platform, shop]) await connect(project, hub);

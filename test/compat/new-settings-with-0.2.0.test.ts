@@ -62,7 +62,8 @@ describe('new rule settings and release 160c66d', () => {
 
   for (const kind of ['Git', 'hub'] as const)
     it(`are pinned from a ${kind} source, and survive an update by the released version`, async () => {
-      const [platform, shop] = [await createPlatform(), await newRepository('shop')];
+      const platform = await createPlatform();
+      const shop = await newRepository('shop');
       const hub = kind === 'hub' ? await startHub() : undefined;
       try {
         if (hub !== undefined) for (const project of [platform, shop]) await connect(project, hub);

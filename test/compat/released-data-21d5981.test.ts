@@ -79,7 +79,8 @@ story('data of release 21d5981', () => {
 
   /** Uses the invitation on a copy of the hub, whose clock is set relative to the expiration time. */
   async function joinAsRob(minutesAfterExpiry: number): ReturnType<Released['as']> {
-    const [clock, copy] = [released.path('clock'), `hub-at-${minutesAfterExpiry}`];
+    const clock = released.path('clock');
+    const copy = `hub-at-${minutesAfterExpiry}`;
     fs.writeFileSync(clock, String(Date.parse(ROB_EXPIRES) + minutesAfterExpiry * 60_000 - Date.now()));
     copyWithModes(released.path('hub'), released.path(copy));
     const env = { ...preloading('faults/clock-jump.cjs'), CTX_TEST_CLOCK: clock };

@@ -25,7 +25,8 @@ for (const release of RELEASES_BEFORE_RULES)
         succeeded(await runCommand(args, { cwd: dir, env, program })).stdout;
       const hub = await startHub({ program });
       try {
-        const [platform, shop] = [await newRepository('platform'), await newRepository('shop')];
+        const platform = await newRepository('platform');
+        const shop = await newRepository('shop');
         for (const project of [platform, shop]) await connect(project, hub);
         writeRule(platform, 'timestamptz', TIMESTAMP_RULE);
         succeeded(await platform.ctx(['share', '--rules']));
@@ -65,7 +66,8 @@ describe('rules and release 160c66d', () => {
       if (!hasGit) this.skip();
       const program = unpackReleasedProgram('160c66d');
       const hub = await startHub(sharer === 'current' ? { program } : {});
-      const [platform, shop] = [await newRepository('platform'), await newRepository('shop')];
+      const platform = await newRepository('platform');
+      const shop = await newRepository('shop');
       const releasedProject = sharer === 'released' ? platform : shop;
       const run = (project: CliProject, ...args: readonly string[]): Promise<Finished> =>
         project === releasedProject

@@ -85,7 +85,8 @@ export class GiteaServer {
     const [port = 0, sshPort = 0] = await freePorts(2);
     // Gitea refuses to run as root, and another user may not be able to read the folder where it is installed.
     const owner = process.getuid?.() === 0 ? NOBODY : undefined;
-    const [program, settings] = [path.join(dir, 'gitea'), path.join(dir, 'app.ini')];
+    const program = path.join(dir, 'gitea');
+    const settings = path.join(dir, 'app.ini');
     fs.copyFileSync(path.join(CONDA_BIN, 'gitea'), program);
     fs.writeFileSync(settings, formatSettings(dir, port, isProvider, hasSsh ? sshPort : undefined));
     if (owner !== undefined) for (const file of [dir, settings]) fs.chownSync(file, owner.uid, owner.gid);

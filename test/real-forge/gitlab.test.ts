@@ -27,7 +27,8 @@ describe(`the GitLab template${FORGE_HINT}`, function () {
     given: Record<string, string>,
   ): Promise<JobResult> {
     const home = tempDir('ctx-runner');
-    const [cwd, url] = [path.join(home, project.name), `${gitea.url}/acme/${project.name}`];
+    const cwd = path.join(home, project.name);
+    const url = `${gitea.url}/acme/${project.name}`;
     await project.git('clone', '--quiet', '--depth=1', '--branch', branch, `${url}.git`, cwd);
     const variables = {
       GITLAB_CI: 'true',
@@ -74,7 +75,8 @@ describe(`the GitLab template${FORGE_HINT}`, function () {
       await ctx('join', await invite('ada'));
       await ctx('ci', 'setup', '--connect', '--from', `acme/ctx-hub@${RELEASE_TAG}`, ...options);
       await project.push();
-      const [CTX_SHARE, CTX_JOIN] = [await invite('--repository', name), await invite('reader', '--agent')];
+      const CTX_SHARE = await invite('--repository', name);
+      const CTX_JOIN = await invite('reader', '--agent');
       assertJob(await runPipeline(project, 'main', { CTX_SHARE }), 0, /Shared 1 entry[^]*deployed main/);
 
       await hub.stop();

@@ -127,7 +127,8 @@ story(`a Gitea organization${FORGE_HINT}`, function () {
   });
 
   it('changes nothing after the token is revoked, and continues with a new one', async () => {
-    const [entries, token] = [await read(), fs.readFileSync(tokenFile, 'utf8').trim()];
+    const entries = await read();
+    const token = fs.readFileSync(tokenFile, 'utf8').trim();
     await gitea.deleteToken('bot', 'hub');
     const { code, stdout } = await mirror('--now');
     assert.match(stdout, /acme: failing[^]*status 401/);

@@ -20,7 +20,9 @@ const NAMES = Array.from({ length: scaled(1, 40) }, (_, index) =>
 const IN_ACT = NAMES.slice(0, 3);
 const PARALLEL_STEPS = 3;
 /** In each repository, the developer's pull request comes first. */
-const [DEVELOPER_PULL, SETUP_PULL, UPDATE_PULL] = [1, 2, 3];
+const DEVELOPER_PULL = 1;
+const SETUP_PULL = 2;
+const UPDATE_PULL = 3;
 
 async function forEachRepository(step: (name: string) => Promise<void>): Promise<void> {
   const queue = NAMES.values();

@@ -30,7 +30,10 @@ story('a company whose only route is a proxy with a password (needs root and tin
   this.timeout(300_000);
   let lan: Lan | undefined;
   let [server, laptop] = [] as unknown as [Host, Host];
-  let [folder, caFile, invitation, allOutput] = ['', '', '', ''];
+  let folder = '';
+  let caFile = '';
+  let invitation = '';
+  let allOutput = '';
 
   function optionsFor(host: Host, login: string | undefined) {
     const home = path.join(folder, host === server ? 'server' : 'laptop');
@@ -61,7 +64,8 @@ story('a company whose only route is a proxy with a password (needs root and tin
     caFile = authority.file;
     lan = await Lan.create({ 'hub.example.org': '10.0.1.2', 'mirror.example.org': '10.0.2.2' });
     [laptop, server] = [await lan.boot('10.0.0.2'), await lan.boot('10.0.1.2')];
-    const [proxy, mirror] = [await lan.boot('10.0.0.1'), await lan.boot('10.0.2.2')];
+    const proxy = await lan.boot('10.0.0.1');
+    const mirror = await lan.boot('10.0.2.2');
     proxy.configure('addr add 10.0.1.1/24 dev eth0', 'addr add 10.0.2.1/24 dev eth0');
     const config = path.join(folder, 'tinyproxy.conf');
     fs.writeFileSync(config, 'Port 3128\nTimeout 600\nBasicAuth ada hunter-2\nConnectPort 443\nConnectPort 9900\n');

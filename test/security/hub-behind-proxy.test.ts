@@ -69,7 +69,8 @@ story('a hub that moves behind a proxy', () => {
 
   it('sends no token or entry to a server that merely claims the hub ID', async () => {
     const hubId = fs.readFileSync(path.join(hub.dataDir, 'hub.id'), 'utf8').trim();
-    const [hubKey, ownKey] = [fs.readFileSync(path.join(hub.dataDir, 'hub.key'), 'utf8'), generateHubKey()];
+    const hubKey = fs.readFileSync(path.join(hub.dataDir, 'hub.key'), 'utf8');
+    const ownKey = generateHubKey();
     const prove = (key: string, addresses: string[], challenge: string): IdentityProof => ({
       hub: hubId,
       addresses,

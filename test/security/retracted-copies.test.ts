@@ -51,7 +51,8 @@ describe('copies of retracted text', () => {
   it('are erased after sync, subscribe, replace, upgrade and search', async () => {
     // Stemming leaves this word unchanged, so the scan also finds it in the full-text index.
     const marker = 'zq7marker9';
-    const [adaHome, bobHome] = [tempDir('ctx-ada'), tempDir('ctx-bob')];
+    const adaHome = tempDir('ctx-ada');
+    const bobHome = tempDir('ctx-bob');
     const shop = await connected('shop', adaHome);
     await share(shop, 'leak', marker);
     await share(shop, 'kept', 'walnut');
@@ -100,7 +101,8 @@ describe('copies of retracted text', () => {
 
   it('are erased after an upgrade if the previous release received the retraction', async () => {
     const home = tempDir('ctx-user');
-    const [author, reader] = [await connected('author', tempDir('ctx-user')), await connected('reader', home)];
+    const author = await connected('author', tempDir('ctx-user'));
+    const reader = await connected('reader', home);
     await share(author, 'early', 'zq7early9');
     await runRelease(secondRelease, reader, 'connection', 'sync');
     await runRelease(secondRelease, reader, 'connection', 'subscribe', 'decision');
@@ -113,7 +115,8 @@ describe('copies of retracted text', () => {
 
   it('are erased by the previous release from a search index that this version rebuilt', async () => {
     const home = tempDir('ctx-user');
-    const [author, reader] = [await connected('namer', tempDir('ctx-user')), await connected('finder', home)];
+    const author = await connected('namer', tempDir('ctx-user'));
+    const reader = await connected('finder', home);
     await share(author, 'name', 'zq7_joined9');
     await runRelease(secondRelease, reader, 'connection', 'sync');
     assert.match(await run(reader, 'search', 'Zq7Joined9'), /zq7_joined9/);
@@ -127,7 +130,8 @@ describe('copies of retracted text', () => {
   it('do not return from the files of a project that upgrades later', async () => {
     const home = tempDir('ctx-user');
     const author = await connected('writer', tempDir('ctx-user'));
-    const [early, late] = [await connected('early', home), projectAt((await newProject('late')).dir, home)];
+    const early = await connected('early', home);
+    const late = projectAt((await newProject('late')).dir, home);
     await share(author, 'stale', 'zq7stale9');
     await runRelease(firstRelease, late, 'connection', 'register', hub.address, '--token-file', hub.adminTokenFile);
     await runRelease(firstRelease, late, 'connection', 'sync');
@@ -140,11 +144,9 @@ describe('copies of retracted text', () => {
 
   it('are erased from the ledgers of other clones, also of deleted ones', async () => {
     const home = tempDir('ctx-user');
-    const [main, clone, deleted] = [
-      await connected('api', home, '--client', 'ada@laptop'),
-      await connected('api', home, '--client', 'ada@laptop.clone'),
-      await connected('api', home, '--client', 'ada@laptop.deleted'),
-    ];
+    const main = await connected('api', home, '--client', 'ada@laptop');
+    const clone = await connected('api', home, '--client', 'ada@laptop.clone');
+    const deleted = await connected('api', home, '--client', 'ada@laptop.deleted');
     await share(clone, 'from-clone', 'zq7clone9');
     await share(deleted, 'from-deleted', 'zq7clone9');
     fs.rmSync(deleted.dir, { recursive: true });

@@ -43,7 +43,8 @@ onEachLayout('T27: signing in with an ID token', (getLayout) => {
   };
 
   before(async () => {
-    const [issuer, stranger] = [await TestIssuer.start(), await TestIssuer.start()];
+    const issuer = await TestIssuer.start();
+    const stranger = await TestIssuer.start();
     issuers.push(issuer, stranger);
     await getLayout().restart(['--sso-issuer', issuer.url, ...SSO_FLAGS]);
     const { hubs } = getLayout();

@@ -81,7 +81,8 @@ describe('T23: TLS overhead', () => {
 
   it('an entry costs the hub at most 2.5 times as much with TLS as without', async function () {
     if (process.platform !== 'linux') this.skip();
-    let [plain, secure] = [0, 0];
+    let plain = 0;
+    let secure = 0;
     // Alternate between TLS and plain connections, because a hub speeds up during its first minute.
     for (let round = 0; round < ROUNDS; round++) {
       plain += (await fanOut('ws')) / ROUNDS;
@@ -101,9 +102,11 @@ describe('T23: TLS overhead', () => {
     await hub.stop();
     await Promise.all(gone);
     hub = await startHub({ dataDir: hub.dataDir, args: [...ARGS, '--port', String(hub.port)] });
-    const [spent, began] = [hubMs(), performance.now()];
+    const spent = hubMs();
+    const began = performance.now();
     const back = await connections('wss', LISTENERS);
-    const [cpu, wall] = [hubMs() - spent, performance.now() - began];
+    const cpu = hubMs() - spent;
+    const wall = performance.now() - began;
     for (const ws of back) ws.terminate();
     console.log(`      ${(cpu / 1_000).toFixed(1)} s of processor time, ${(wall / 1_000).toFixed(1)} s in all`);
     // On a dedicated machine, a hub needs less than 5 ms per client. Here, other tests run concurrently and compete for

@@ -179,7 +179,8 @@ describe('user management on one node', () => {
     await session.close();
     const cookie = (await signIn.answer).headers['set-cookie']?.[0]?.split(';')[0] ?? '';
     const order = JSON.stringify({ kind: 'person_invite', name: 'ola' });
-    const [complete, held] = [post(hub, '/v1/hub', cookie), post(hub, '/v1/hub', cookie)];
+    const complete = post(hub, '/v1/hub', cookie);
+    const held = post(hub, '/v1/hub', cookie);
     complete.request.end(order);
     held.request.write(order.slice(0, 5));
     assert.equal((await complete.answer).statusCode, 200);

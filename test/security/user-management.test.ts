@@ -60,7 +60,8 @@ onEachLayout('people', (layout) => {
   it('T03: an invitation adds one machine across all nodes, and a second attempt is told when it was used', async () => {
     const line = await invited(first(), 'ada');
     const elsewhere = formatInvitation({ ...parseInvitation(line), addresses: [last().address] });
-    const [one, other] = [newMachine(), newMachine()];
+    const one = newMachine();
+    const other = newMachine();
     const done = await Promise.all([one.run('.', 'join', line), other.run('.', 'join', elsewhere)]);
     assert.deepEqual(done.map(({ code }) => code).toSorted(), [0, 77], done.map(({ stderr }) => stderr).join(''));
     const [winner, loser] = done[0].code === 0 ? [one, done[1]] : [other, done[0]];
@@ -102,7 +103,8 @@ onEachLayout('people', (layout) => {
     const found: Record<string, readonly string[]> = {};
     for (const [at, role] of roles.entries()) {
       const machine = machines[at] ?? colleague;
-      const [own, other] = [`own-${role}`, `zoe-${role}`];
+      const own = `own-${role}`;
+      const other = `zoe-${role}`;
       await theirs.publish([published(other)]);
       const session = await projectSession(machine, 'mill');
       const mark = async (kind: MarkKind, id: string, from = session): Promise<string> => {
@@ -136,7 +138,8 @@ onEachLayout('people', (layout) => {
     await publishEach(hub, token, [published('leaked', 'Say SESAME')]);
     await joined(hub, 'kim');
     const folder = tempDir('ctx-restored');
-    const [backup, dataDir] = [path.join(folder, 'backup'), path.join(folder, 'data')];
+    const backup = path.join(folder, 'backup');
+    const dataDir = path.join(folder, 'data');
     await operate(hub, 'backup', backup, ...layout().backupFlags);
     assert.notDeepEqual(filesWith(backup, 'SESAME'), []);
     await operate(hub, 'redact', 'cave/leaked');
@@ -150,7 +153,8 @@ onEachLayout('people', (layout) => {
   });
 
   it('T09: a removed user loses access everywhere within a second, along with their machines, guests and invitations', async () => {
-    const [name, friend] = ['eve', 'mal'];
+    const name = 'eve';
+    const friend = 'mal';
     const machines = await Promise.all([joined(first(), name), joined(last(), name), joined(first(), name)]);
     await operate(first(), 'role', name, 'operator');
     const guest = newMachine();

@@ -530,7 +530,8 @@ export function rightsTable(layout: () => Layout): void {
   });
 
   describe('when some entries are flagged, hidden or retracted', () => {
-    const [hidden, takenBack] = ['alpha.task', 'home.decision'];
+    const hidden = 'alpha.task';
+    const takenBack = 'home.decision';
     const flagged = ['alpha.learning', 'beta.task'];
     const syncs = READING['session: sync'];
     const wordOn = (id: string): string => `A word on ${id}`;

@@ -64,7 +64,8 @@ module.exports = class CountingReporter extends Mocha.reporters.Spec {
     });
     runner.on('suite end', (suite) => {
       if (!suite.parent?.root) return;
-      const [before, result] = [clocks, resultOf(suite)];
+      const before = clocks;
+      const result = resultOf(suite);
       clocks = readClocks();
       result.seconds += clocks.seconds - before.seconds;
       result.cpuSeconds += clocks.cpuSeconds - before.cpuSeconds;

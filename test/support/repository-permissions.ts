@@ -137,7 +137,8 @@ export function repositoryPermissions(layout: () => Layout): void {
     });
 
     it('a writer cannot create one, nor can an operator who cannot read the project', async () => {
-      const [writer, limited] = [await join('wes', 'writer'), await join('lou', 'operator')];
+      const writer = await join('wes', 'writer');
+      const limited = await join('lou', 'operator');
       await control('client_grant', { client_id: 'lou', origins: ['mill'] });
       const create = async ({ token }: typeof writer, project: string) =>
         errorCode(await send(token, { kind: 'person_invite', name: `repository@@${project}` }));
@@ -182,7 +183,8 @@ export function repositoryPermissions(layout: () => Layout): void {
     });
 
     it('a retracted draft does not block a merged rule, and its text is not published again', async () => {
-      const [author, source] = [await join('dee', 'writer', 'standards'), createCheckout('standards')];
+      const author = await join('dee', 'writer', 'standards');
+      const source = createCheckout('standards');
       const line = await invite('repository@@standards');
       await succeed(author, 'connection', 'register');
       const drafts = { one: ['Draft'], two: ['Draft', 'Edit'], first: ['Leak'], later: ['Draft', 'Leak'] };

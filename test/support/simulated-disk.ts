@@ -378,7 +378,8 @@ export class SimulatedDisk implements Disk {
   };
 
   rename = async (source: string, target: string): Promise<void> => {
-    const [from, to] = [toPosix(source), toPosix(target)];
+    const from = toPosix(source);
+    const to = toPosix(target);
     await Promise.resolve();
     this.step('rename');
     const node = this.names.get(from);

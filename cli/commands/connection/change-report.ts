@@ -114,7 +114,8 @@ export function formatChangeLines(
   const select = (state: ProjectItem['state']): ProjectItem[] =>
     items.filter((item) => item.state === state && isOwnBusiness(item));
   const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
-  const [diverged, corrected] = [select('diverged'), items.filter(isCorrectedAfterRetraction)];
+  const diverged = select('diverged');
+  const corrected = items.filter(isCorrectedAfterRetraction);
   const waiting = items.filter(({ awaitedId, newerVersion }) => awaitedId !== undefined && newerVersion === undefined);
   const ownCorrected = corrected.filter(({ versions }) => isOwnRetraction(versions));
   const otherCorrected = corrected.filter(({ versions }) => !isOwnRetraction(versions));

@@ -22,7 +22,8 @@ const getProjectKey = ({ hub_id, project }: Connection): string => `${hub_id} ${
 
 /** Reads only local files. A project's flags are counted once, however many clones and worktrees it has. */
 export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise<readonly WaitingFolder[]> {
-  const [ownFolder, ownConnection] = [findHubFolder(paths, env), await readConnection(paths, env)];
+  const ownFolder = findHubFolder(paths, env);
+  const ownConnection = await readConnection(paths, env);
   const countedProjects = new Set(ownConnection && [getProjectKey(ownConnection)]);
   const projects = (await listConnectedProjects(env)).toSorted(
     (a, b) => Number(a.link !== undefined) - Number(b.link !== undefined),

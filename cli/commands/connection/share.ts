@@ -290,7 +290,8 @@ async function shareText(typeName: string, content: string | undefined, context:
       : `To share an existing entry, run: ctx share --id ${sanitizeLine(typeName)}`;
     throw new HubError('usage', `The content is missing. ${advice}`);
   }
-  const [text, type] = [content === '-' ? await io.readStdin() : content, parseType(typeName)];
+  const text = content === '-' ? await io.readStdin() : content;
+  const type = parseType(typeName);
   const plan = await checkout.plan({ kind: 'publish', type, content: text });
   if (flags.json !== true)
     io.stderr(`This form writes no file. To also keep an entry in .context, use: ctx add ${type} "…" --share\n`);

@@ -135,10 +135,8 @@ function formatDetails(trial: RuleTrial, commitCount: number, rebasePath: PathRe
     return [heading, `This rule has no check. It applies to ${formatCount(trial.fileCount, 'file')}.`];
   const exampleCount = countExamples(trial);
   const sample = sampleMatches(matches);
-  const [omittedMatchCount, omittedCommitCount] = [
-    matches.length - sample.length,
-    reportedCommits.length - MAX_SHOWN_COMMITS,
-  ];
+  const omittedMatchCount = matches.length - sample.length;
+  const omittedCommitCount = reportedCommits.length - MAX_SHOWN_COMMITS;
   return [
     heading,
     ...(exampleCount === 0 ? [] : [`Examples: ${exampleCount - failedExamples.length} of ${exampleCount} as expected`]),

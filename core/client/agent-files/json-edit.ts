@@ -240,10 +240,12 @@ function removeValue(text: string, ourValue: ConfigValue): string | undefined {
   if (root === undefined || nodePath === undefined) return text;
   const containers = [root, ...nodePath.map((child) => child.value)];
   const removeAtDepth = (depth: number): string => {
-    const [container, child] = [containers[depth], nodePath[depth]];
+    const container = containers[depth];
+    const child = nodePath[depth];
     return container === undefined || child === undefined ? text : removeItem(text, container, child.item);
   };
-  const [textBefore, textAfter] = [text.slice(0, root.offset), text.slice(root.offset + root.length)];
+  const textBefore = text.slice(0, root.offset);
+  const textAfter = text.slice(root.offset + root.length);
   const possibleOriginals = [
     textBefore,
     textBefore.replace(/\r?\n$/, ''),

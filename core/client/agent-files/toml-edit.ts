@@ -64,7 +64,8 @@ function createTableEdit(config: AgentConfigFile): ConfigEdit {
   /** Whether our table is the only difference between the two texts. */
   function differsOnlyInOurTable(textWithoutTable: string, textWithTable: string): boolean {
     try {
-      const [oldTables, newTables] = [splitTables(textWithoutTable), splitTables(textWithTable)];
+      const oldTables = splitTables(textWithoutTable);
+      const newTables = splitTables(textWithTable);
       return (
         oldTables.ourTable === undefined &&
         isOurValue(newTables.ourTable, values) &&

@@ -173,7 +173,8 @@ export class CacheWriter {
     // entries for another project's.
     this.exporter.schedule([...receivedEntries, ...localEntries, ...marks].map(({ type }) => type));
     const isNew = ({ sequence }: { readonly sequence: number }): boolean => sequence > this.reportedSequence;
-    const [newEntries, newMarks] = [incomingEntries.filter(isNew), marks.filter(isNew)];
+    const newEntries = incomingEntries.filter(isNew);
+    const newMarks = marks.filter(isNew);
     this.reportedSequence = Math.max(this.reportedSequence, cursor.sequence);
     if (newEntries.length > 0) onEntries(newEntries);
     if (newMarks.length > 0) onMarks?.(newMarks);

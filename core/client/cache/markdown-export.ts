@@ -180,7 +180,8 @@ async function exportType(
   // The transaction blocks other processes, so render the entries outside it.
   const exportUpdate = await cache.read((sql) => {
     const sequences = view.types.includes(type) ? selectExportedSequences(sql, view, type) : [];
-    const [exportedSequences, reader] = [sequences.filter((sequence) => sequence <= view.upTo), new EntryReader(sql)];
+    const exportedSequences = sequences.filter((sequence) => sequence <= view.upTo);
+    const reader = new EntryReader(sql);
     // These change what is exported of an entry without adding a version to it.
     const claims = reader.shared.listClaimed().map((versions) => reader.shared.lifecycles.describe(versions).fields);
     const reports = [selectSyncProgress(sql)?.epoch, reader.getFlags(), claims, ...reader.getArchivedProjects()];
@@ -195,7 +196,8 @@ async function exportType(
       summary: [exportedSequences.length, hashSequences(exportedSequences)] as const,
     };
   });
-  const [jsonPath, markdownPath] = [getExportPath(paths, type), getMarkdownPath(paths, type)];
+  const jsonPath = getExportPath(paths, type);
+  const markdownPath = getMarkdownPath(paths, type);
   if (exportUpdate === undefined || exportUpdate.summary[0] === 0) {
     for (const file of [jsonPath, markdownPath]) fs.rmSync(file, { recursive: true, force: true });
     return undefined;

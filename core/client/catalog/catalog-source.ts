@@ -83,7 +83,9 @@ export class CatalogSource {
   });
 
   private readonly loadFiles = lazy(async () => {
-    const [{ paths, env, project }, index, records] = [this.options, await this.loadIndex(), await this.checkRecords()];
+    const { paths, env, project } = this.options;
+    const index = await this.loadIndex();
+    const records = await this.checkRecords();
     const recordIndex = records && (await RecordIndex.load(paths, env, records));
     const cache = recordIndex && (await this.findCache().catch(onHubError(() => undefined)));
     const files: CheckoutFiles = recordIndex
@@ -111,7 +113,8 @@ export class CatalogSource {
    * @throws HubError if the project's files can't be read
    */
   async read<T>(query: SnapshotQuery, work: (snapshot: Snapshot) => T): Promise<T> {
-    const [{ source, types = ENTRY_TYPES }, { project }] = [query, this.options];
+    const { source, types = ENTRY_TYPES } = query;
+    const { project } = this.options;
     const { files, states, indexes } = await this.loadFiles();
     if (source !== 'hub') (await this.loadIndex()).listWarnings(types).forEach(this.warn);
     if (source !== 'hub' && source !== 'local' && types.includes('decision'))
@@ -122,7 +125,8 @@ export class CatalogSource {
       return { result: work(createSnapshot(query, { project, files, indexes, states, sql, cacheView, reader })) };
     };
     const runOnCache = async () => {
-      const [cache, view] = [await this.findCache(), await this.loadCacheView()];
+      const cache = await this.findCache();
+      const view = await this.loadCacheView();
       return cache?.entries.read((sql) => run(sql, view));
     };
     const runOnFiles = onHubError((error) => {

@@ -219,9 +219,11 @@ export class Catalog {
 
   /** Lists how each entry in the files, and each that is missing from them, relates to its shared versions. */
   async listShareStates(): Promise<readonly ProjectItem[]> {
-    const [folder, { project }] = [findHubFolder(this.paths, this.options.env), this];
+    const folder = findHubFolder(this.paths, this.options.env);
+    const { project } = this;
     if (folder === undefined) return [];
-    const [entries, versions] = [await this.listFiles(), await readVersions(folder)];
+    const entries = await this.listFiles();
+    const versions = await readVersions(folder);
     return readEntryStates({ folder, project, versions, entries, types: ENTRY_TYPES });
   }
 

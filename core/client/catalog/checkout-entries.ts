@@ -30,7 +30,8 @@ export async function readComparedStates(
 ): Promise<ComparedStates | undefined> {
   const { entries, versions, twins, isMirrored } = files;
   if (folder === undefined || versions === undefined) return undefined;
-  const [unsettled, settledIds]: [IndexedEntry[], string[]] = [[], []];
+  const unsettled: IndexedEntry[] = [];
+  const settledIds: string[] = [];
   for (const entry of entries) {
     if (!hasShareState(entry, files)) {
       // Without a mirror, a twin is what remains of a deleted copy, and is reported as such.

@@ -63,7 +63,8 @@ async function listTwinProjects({ paths, project, env }: Place, cache: ProjectCa
 
 function toKnownEntry(chain: CachedChain): CachedChain & KnownEntry {
   const { entry } = chain.newest;
-  const [ids, draft] = [chain.versions.map(({ id }) => id), isDraft(entry) ? { summary: '' } : undefined];
+  const ids = chain.versions.map(({ id }) => id);
+  const draft = isDraft(entry) ? { summary: '' } : undefined;
   return { ...chain, ids, draft, path: describeRecord(entry)?.path, title: getTitle(entry.content) };
 }
 
@@ -72,7 +73,8 @@ const getRank = ({ newest: { entry } }: CachedChain): number => (isRemoval(entry
 
 /** A copy, and what an earlier version mirrored, has no document to compare. */
 function hasSameText(record: IndexedEntry, content: string): boolean {
-  const [text, other] = [record.readText(), parseRecordContent(content)];
+  const text = record.readText();
+  const other = parseRecordContent(content);
   if (text === content) return true;
   return (
     getTitle(content) === record.title && (other === undefined || other.document === parseRecordContent(text)?.document)
@@ -80,7 +82,8 @@ function hasSameText(record: IndexedEntry, content: string): boolean {
 }
 
 async function findTwins(place: Place, cache: ProjectCache, records: readonly IndexedRecord[], index: LocalIndex) {
-  const [twins, duplicates] = [new Map<IndexedEntry, CachedChain>(), [] as CachedChain[]];
+  const twins = new Map<IndexedEntry, CachedChain>();
+  const duplicates = [] as CachedChain[];
   const { project, mirrored } = cache.connection;
   const isConnected = project === place.project;
   for (const origin of new Set(await listTwinProjects(place, cache))) {

@@ -31,7 +31,8 @@ const MAX_READ_FILES = 500;
 
 /** Lists the files that have the record's number or name. Most of them cite it. */
 async function listCandidates(root: string, { label = '', path: file = '', number }: EntryView): Promise<string[]> {
-  const [value, { name }] = [parseLabel(label)?.value, toCitedName(file)];
+  const value = parseLabel(label)?.value;
+  const { name } = toCitedName(file);
   const patterns = [
     ...(value === undefined ? [] : [`(adr|rfc)(.*[^0-9])?0*${value}([^0-9]|$)`]),
     ...(name === '' ? [] : [name.replaceAll(/[^\p{L}\p{N}_-]/gu, '.')]),

@@ -166,7 +166,8 @@ class FeedScan {
 }
 
 async function runScan(source: CatalogSource, query: FeedQuery): Promise<FeedScan> {
-  const [scan, cache] = [new FeedScan(query), await source.findCache()];
+  const scan = new FeedScan(query);
+  const cache = await source.findCache();
   for (let end: number | undefined = query.upToSequence ?? Number.MAX_SAFE_INTEGER; end !== undefined;) {
     const stepEnd: number = end;
     await yieldToEventLoop();

@@ -62,7 +62,8 @@ function matchRule(
     getRuleEntryId(entry.id) === ruleId &&
     entry.superseded_by === undefined &&
     getOrigin(entry) === (origin ?? getOrigin(entry));
-  const [copies, files] = [entries.filter(isMatch), ruleFiles.filter(isMatch)];
+  const copies = entries.filter(isMatch);
+  const files = ruleFiles.filter(isMatch);
   const ownFiles = files.filter((file) => file.origin === undefined);
   const candidates = [ownFiles, files, copies].find(({ length }) => length > 0) ?? [];
   const names = new Set(candidates.map((entry) => `${getOrigin(entry)}/${getRuleKey(ruleId)}`));
@@ -164,7 +165,8 @@ export async function lookUpEntries(
     return id === '' ? [] : [project === undefined ? id : `${project}/${id}`, ...ruleReferences];
   });
   if (references.length === 0) return texts.map(() => undefined);
-  const [entries, { versions }] = [await loadByReferences(source, references), await source.loadIndex()];
+  const entries = await loadByReferences(source, references);
+  const { versions } = await source.loadIndex();
 
   const lookUp = async (text: string): Promise<EntryView | undefined> => {
     const { project, id } = parseIdentifier(text);

@@ -35,7 +35,8 @@ export async function readFileAsNamed(
   const origin = await findLineOrigin(root, entryFile, line);
   if (origin !== undefined) return origin.isCutOff ? undefined : readCommitted(origin.commit);
   // The line isn't committed yet, so it is about the saved file, unless that may have been edited since.
-  const [{ lines }, modifiedMs] = [readCodeText(path.join(root, file)), getModifiedMs(path.join(root, file))];
+  const { lines } = readCodeText(path.join(root, file));
+  const modifiedMs = getModifiedMs(path.join(root, file));
   if (!(modifiedMs <= getModifiedMs(entryFile))) return undefined;
   const isOlder = modifiedMs <= Date.parse(entry.createdAt ?? '') + TIME_PRECISION_MS;
   return isOlder || (await readCommitted('HEAD')).join('\n') === lines.join('\n') ? lines : undefined;

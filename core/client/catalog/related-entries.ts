@@ -33,7 +33,8 @@ export async function loadRelatedEntries(source: CatalogSource, entry: EntryView
       via: reader.shared.lifecycles.find({ origin, id: firstId })?.shown.meta?.via,
     };
   });
-  const [shownIds, shownNumbers] = [new Set(chain.map((link) => link.id)), new Set(chain.map((link) => link.number))];
+  const shownIds = new Set(chain.map((link) => link.id));
+  const shownNumbers = new Set(chain.map((link) => link.number));
   const isInChain = (other: EntryView): boolean =>
     shownIds.has(other.id) || (other.number !== undefined && shownNumbers.has(other.number));
   // A shared entry has another ID in its file.

@@ -47,7 +47,8 @@ export async function listShortIds(catalog: Catalog, entries: readonly EntryView
   const ids = (await catalog.findAll(prefixes)).map(({ id }) => id);
   return entries.map((entry) => {
     const { id, name, kind, origin } = entry;
-    const [recordName, number] = [recordNames.get(entry), getEntryNumber(entry)];
+    const recordName = recordNames.get(entry);
+    const number = getEntryNumber(entry);
     if (recordName !== undefined) return recordName;
     if (number !== undefined) return `#${number}`;
     if (kind === 'rule') return `${origin === undefined ? '' : `${origin}/`}${getRuleKey(id)}`;

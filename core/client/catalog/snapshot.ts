@@ -87,7 +87,8 @@ function createPostingsFinder({ indexes }: SnapshotParts, entries: readonly Inde
       .filter(({ rows }) => rows.length > 0);
   });
   return (groupCount, classify) => {
-    let [merged, start]: [Postings[], number] = [[], 0];
+    let merged: Postings[] = [];
+    let start: number = 0;
     for (const { index, rows } of listTables()) {
       const postings = findPostings(index.getTerms(), rows, groupCount, classify);
       const shift = (value: number, offset: number): number => (offset % 2 === 0 ? start + value : value);
@@ -121,7 +122,8 @@ function createLocalDescriber(query: SnapshotQuery, parts: SnapshotParts): Snaps
 }
 
 export function createSnapshot(query: SnapshotQuery, parts: SnapshotParts): Snapshot {
-  const [{ source, types = ENTRY_TYPES }, { files, states, sql, cacheView, reader }] = [query, parts];
+  const { source, types = ENTRY_TYPES } = query;
+  const { files, states, sql, cacheView, reader } = parts;
   // An entry that no file has is read from the cache, like another project's.
   const unfiledSequences = new Set(source === undefined ? cacheView.unfiledSequences : []);
   const missingVersions = [...(states?.missing.values() ?? [])].flatMap(({ versions }) => versions);

@@ -68,10 +68,12 @@ async function loadFeedReader({ paths, reader: readerProject, options: { env } }
 export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Promise<UserFeed | undefined> {
   const { since, project, kind, limit, listsReplaced, backlog = 'skip' } = query;
   const storedMark = await loadReadMark(catalog.reader, catalog.options.env);
-  const [mark, reader] = [storedMark ?? EVERYTHING_READ, await loadFeedReader(catalog)];
+  const mark = storedMark ?? EVERYTHING_READ;
+  const reader = await loadFeedReader(catalog);
   const summary = await catalog.readSummary();
   if (summary === undefined) return undefined;
-  const [isUnread, isUnseen] = [createUnreadTest(mark, reader), createUnseenTest(mark, reader)];
+  const isUnread = createUnreadTest(mark, reader);
+  const isUnseen = createUnseenTest(mark, reader);
   const isSelected = (entry: ArrivedEntry): boolean => {
     // Of old entries, the feed offers only those that are too few to be an import.
     const isLateArrival =

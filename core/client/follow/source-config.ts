@@ -52,7 +52,8 @@ export function formatGitConfig(settings: readonly GitSetting[]): string {
   const quote = (text: string): string => `"${text.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
   return settings
     .map(({ key, value }) => {
-      const [firstDot, lastDot] = [key.indexOf('.'), key.lastIndexOf('.')];
+      const firstDot = key.indexOf('.');
+      const lastDot = key.lastIndexOf('.');
       const subsection = firstDot === lastDot ? '' : ` ${quote(key.slice(firstDot + 1, lastDot))}`;
       return `[${key.slice(0, firstDot)}${subsection}]\n\t${key.slice(lastDot + 1)} = ${quote(value)}\n`;
     })

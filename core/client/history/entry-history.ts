@@ -86,7 +86,8 @@ const toBatchInput = (versions: readonly { readonly blob: string; readonly commi
   versions.map(({ blob, commit }) => `${blob} ${commit}\n`).join('');
 
 const listAllVersions: VersionLister = async (paths, type, refs) => {
-  const [file, maxCount] = [toRelativePath(paths.root, paths.files[type]), getMaxCommits(paths.files[type])];
+  const file = toRelativePath(paths.root, paths.files[type]);
+  const maxCount = getMaxCommits(paths.files[type]);
   const [mainFileVersions, folderVersions] = await Promise.all([
     listVersionNames(paths.root, file, [ALL_SIDES, ...refs], maxCount),
     listFolderVersions(paths, type, refs),

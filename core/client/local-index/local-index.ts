@@ -28,7 +28,8 @@ async function updateFiles(paths: ProjectPaths, project: string, known: IndexDat
   const files: IndexedFile[] = [];
   for (const type of ENTRY_TYPES) {
     for (const file of listContextFiles(paths, type)) {
-      const [stamp, knownFile] = [readTrustedStamp(file), knownFiles.get(file)];
+      const stamp = readTrustedStamp(file);
+      const knownFile = knownFiles.get(file);
       if (stamp === MISSING_STAMP) continue;
       const isUnchanged = stamp !== '' && stamp === knownFile?.stamp && knownFile.isPartial !== true;
       files.push(isUnchanged ? knownFile : await readIndexedFile({ file, type, stamp }, project, knownFile));
@@ -54,7 +55,8 @@ export function isSettled({ sha256 }: IndexedEntry, versions: readonly EntryVers
 /** Most of a ledger is the text of settled entries, which no reader needs from there. */
 async function readLeanVersions(folder: HubFolder, entries: readonly IndexedEntry[]): Promise<EntryVersion[]> {
   const index = await readVersions(folder);
-  const [settled, unsettled] = [new Set<unknown>(), new Set<unknown>()];
+  const settled = new Set<unknown>();
+  const unsettled = new Set<unknown>();
   for (const entry of entries) (isSettled(entry, index.get(entry.id)) ? settled : unsettled).add(index.get(entry.id));
   return [...new Set(index.values())].flatMap((chain) =>
     settled.has(chain) && !unsettled.has(chain) ? chain.map((version) => ({ ...version, entry: undefined })) : chain,

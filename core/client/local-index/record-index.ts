@@ -19,7 +19,8 @@ import { listEntries, updateTerms } from './local-index';
 export type IndexedRecord = IndexedEntry & Pick<DecisionRecord, 'path' | 'key' | 'label'>;
 
 function toIndexedRecord(record: DecisionRecord, root: string): IndexedRecord {
-  const [{ key, label, date, replaces }, content] = [record, getRecordContent(record)];
+  const { key, label, date, replaces } = record;
+  const content = getRecordContent(record);
   return {
     ...{ id: getRecordId(record), title: getTitle(content), date, tags: [], path: record.path, key, label },
     ...{ file: path.join(root, record.path), line: 1, isRecord: true },

@@ -44,10 +44,8 @@ async function editRule(
   { file, text }: ItemLocation,
   edit: FileEdit,
 ): Promise<void> {
-  const [{ checkRuleText }, { locateRule }] = [
-    await import('./rule-files'),
-    await import('../share-states/rule-versions'),
-  ];
+  const { checkRuleText } = await import('./rule-files');
+  const { locateRule } = await import('../share-states/rule-versions');
   const relativePath = toRelativePath(paths.root, file);
   const warnings = edit.kind === 'replace' ? checkRuleText(relativePath, edit.text) : [];
   if (!fs.existsSync(file) || locateRule(paths.root, relativePath).text !== text) throw createChangedError(file);

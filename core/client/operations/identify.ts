@@ -42,7 +42,8 @@ async function listCandidates(loaded: LoadedProject) {
 
 /** Looks only at this folder, and only for a match that no other project's entry could take precedence over. */
 async function matchOwn(loaded: LoadedProject, text: string, policy: LookupPolicy, isLast: boolean) {
-  const [candidates, versions] = [await listCandidates(loaded), await loaded.readVersions()];
+  const candidates = await listCandidates(loaded);
+  const versions = await loaded.readVersions();
   const exactMatch = matchEntry(candidates, text, ['number', 'id'], versions);
   if (exactMatch !== undefined) return { id: exactMatch.id, isLoose: false };
   const ruleId = toRuleId(text);

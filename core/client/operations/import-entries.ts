@@ -333,7 +333,8 @@ export async function importSources(
 ): Promise<ImportResult> {
   const { drafts } = parsedSources;
   const history = await readImportHistory(paths);
-  const [skippedSources, notices] = [[...parsedSources.skippedSources], [...parsedSources.notices]];
+  const skippedSources = [...parsedSources.skippedSources];
+  const notices = [...parsedSources.notices];
   const reportedItems = [...skippedSources, ...notices];
   const namedSources = new Set(files.filter(({ isNamed }) => isNamed).map(({ source }) => source));
   for (const { file, source, willMove } of files) {

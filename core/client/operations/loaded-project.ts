@@ -119,7 +119,8 @@ export class LoadedProject {
   });
 
   async readStates(): Promise<ProjectStates> {
-    const [entryStates, { items, conflicts }] = [await this.readEntryStates(), await this.readRuleStates()];
+    const entryStates = await this.readEntryStates();
+    const { items, conflicts } = await this.readRuleStates();
     return {
       ...entryStates,
       items: [...entryStates.items, ...items],

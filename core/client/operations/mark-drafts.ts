@@ -93,7 +93,8 @@ export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P)
     (DRAFTED_TYPES.includes(type) || version.content.includes('**Replaces')) &&
     !isRuleEntryId(id);
   if (plan.isResend === true || !plan.steps.some(isCandidate)) return plan;
-  const [folder, index] = [loaded.getFolder(), await loaded.readVersions()];
+  const folder = loaded.getFolder();
+  const index = await loaded.readVersions();
   const getVersions = ({ base }: Step) => index.get(base?.id ?? '') ?? [];
   const texts = await SharedTexts.load(folder, plan.steps.flatMap(getVersions));
   const readBranch = lazy(() => findDraftBranch(loaded));
@@ -101,7 +102,8 @@ export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P)
 
   const mark = async (step: Step, version: PublishedEntry): Promise<Step> => {
     const versions = getVersions(step);
-    const [newest, { content }] = [versions.at(-1), version];
+    const newest = versions.at(-1);
+    const { content } = version;
     const isMerged = async (): Promise<boolean> =>
       (await (await openMerged())?.has({ ...step, versions }, content, texts)) === true;
     if (version.id === newest?.id) {

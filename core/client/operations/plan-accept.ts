@@ -36,7 +36,8 @@ const getAcceptedStatus = ({ type }: ProjectItem): string => (type === 'decision
 
 /** Finds the entries in the files that would be current alongside this one, although one replaces the other. */
 async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectItem): Promise<readonly LocalEntry[]> {
-  const [entries, index] = [await loaded.readEntries(), await loaded.readVersions()];
+  const entries = await loaded.readEntries();
+  const index = await loaded.readVersions();
   const entriesById = await loaded.indexEntries();
   const toFileId = (versionId: string): string =>
     index.get(versionId)?.find((version) => entriesById.has(version.id))?.id ?? versionId;
@@ -132,7 +133,8 @@ async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: Shared
 /** Nobody should accept a text without knowing that it isn't the one in front of them. */
 function describeDraft(item: ProjectItem, draft: SharedText): string | undefined {
   if (removeFormatting(draft.content) === removeFormatting(item.content ?? '')) return undefined;
-  const [author, branch] = [toSafeName(getPersonName(draft.client ?? '')), formatBranch(draft.meta?.draft ?? '')];
+  const author = toSafeName(getPersonName(draft.client ?? ''));
+  const branch = formatBranch(draft.meta?.draft ?? '');
   const source = `Your files don't have the accepted text, which ${author} shared from ${branch}.`;
   return getEntryStatus(draft) === 'proposed'
     ? `${source} The file there still says that it is proposed, so accept it again after the merge.`

@@ -45,7 +45,8 @@ function createPlanner(loaded: LoadedProject, imports: ImportEvidence | undefine
   const history = loaded.getHistory();
   const isOldCheckout = lazy(() => isBehindDefaultBranch(loaded.paths.root));
   const isBranchNewer = async ({ type, versions }: ProjectItem): Promise<boolean> => {
-    const [newest, branch] = [versions.at(-1), await history.readHistory(type)];
+    const newest = versions.at(-1);
+    const branch = await history.readHistory(type);
     return newest !== undefined && isCommittedAfter(newest, branch?.lastCommitMs);
   };
   // The default branch may override a draft from another branch, but an old checkout must not override a correction.
@@ -105,7 +106,8 @@ export async function planMergeShare(loaded: LoadedProject, { imports }: Change<
       'usage',
       `${loaded.project} is mirrored, so the hub publishes what is merged. There is nothing to share.`,
     );
-  const [folder, { signal = new AbortController().signal }] = [loaded.getFolder(), loaded.options];
+  const folder = loaded.getFolder();
+  const { signal = new AbortController().signal } = loaded.options;
   const { items, blockedItems, conflicts, overshared } = await loaded.readEntryStates();
   const planVersion = createPlanner(loaded, imports);
   const steps: Step[] = [];

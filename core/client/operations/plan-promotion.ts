@@ -29,7 +29,8 @@ function toPromotion({ type, title, versions, merged }: DraftEntry, index: Versi
 export async function planPromotions(loaded: LoadedProject, isMerged = false): Promise<Plan> {
   // The hub publishes what is merged itself.
   if (await loaded.isMirrored()) return { steps: [] };
-  const [folder, index] = [loaded.getFolder(), await loaded.readVersions()];
+  const folder = loaded.getFolder();
+  const index = await loaded.readVersions();
   const openFiles = async (): Promise<MergedTexts> => {
     const entries = await loaded.readEntries();
     // While a file has a conflict, it is unclear what it has and lacks.

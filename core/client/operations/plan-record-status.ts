@@ -98,7 +98,8 @@ function toEdit(
 
 /** Plans sending a record's new status, if the record was shared. */
 export async function planStatusShare(loaded: LoadedProject, item: ProjectItem, after: DecisionRecord): Promise<Step> {
-  const [items, { id, content = '' }] = [await loaded.readRecords(), item];
+  const items = await loaded.readRecords();
+  const { id, content = '' } = item;
   if (item.record === undefined)
     return {
       ...toStep(item),
@@ -123,7 +124,8 @@ export async function planStatusChanges(
   addition?: RecordEdit,
 ): Promise<Step[]> {
   if (changes.length === 0) return [];
-  const [{ root }, items] = [loaded.paths, await loaded.readRecords()];
+  const { root } = loaded.paths;
+  const items = await loaded.readRecords();
   const planned = changes.map((change) => ({ ...change, edit: toEdit(root, items.collection.records, change) }));
   const preview = await previewRecords(loaded, [...planned.map(({ edit }) => edit), ...(addition ? [addition] : [])]);
   const steps: Step[] = [];
@@ -205,7 +207,8 @@ export async function planRecordAcceptance(
   { id, content = '' }: ProjectItem,
   record: DecisionRecord,
 ): Promise<Step[]> {
-  const [items, status] = [await loaded.readRecords(), getEntryStatus({ content })];
+  const items = await loaded.readRecords();
+  const status = getEntryStatus({ content });
   const find = (locations: DecisionRecord['replaces']): DecisionRecord[] =>
     locations.flatMap((location) => items.find(items.getId(location)) ?? []);
   const rivals = new Set(status === 'holds' ? [] : find([...record.replaces, ...record.replacedBy]));

@@ -51,7 +51,8 @@ async function buildFile(
   folder: string,
   targets: readonly Target[],
 ): Promise<RecordEdit> {
-  const [{ root }, day] = [loaded.paths, formatLocalDay(new Date())];
+  const { root } = loaded.paths;
+  const day = formatLocalDay(new Date());
   const {
     title,
     body = '',
@@ -92,7 +93,8 @@ async function planRetirements(
   policy: Policy,
 ): Promise<Step[]> {
   const items = await loaded.readRecords();
-  const [changes, updates]: [StatusChange[], EntryUpdate[]] = [[], []];
+  const changes: StatusChange[] = [];
+  const updates: EntryUpdate[] = [];
   for (const { id, path: file } of targets) {
     const record = id === undefined ? undefined : items.find(id);
     if (record !== undefined) {
@@ -127,7 +129,8 @@ function listNotes(root: string, { entry }: Addition, folder: string, targets: r
 
 /** @throws HubError if anything is unclear. Nothing is written then. */
 export async function planRecord(loaded: LoadedProject, change: Addition, policy: Policy): Promise<Plan> {
-  const [{ root }, items] = [loaded.paths, await loaded.readRecords()];
+  const { root } = loaded.paths;
+  const items = await loaded.readRecords();
   const folder = toRelativePath(root, resolveInside(root, change.folder)) || '.';
   const allTargets = await Promise.all((change.entry.replaces ?? []).map((reference) => findTarget(loaded, reference)));
   const targets = [...new Map(allTargets.map((target) => [target.id ?? target.title, target])).values()];
@@ -141,7 +144,9 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
         advice: 'Choose another title, or name the folder under "records" in .context/project.yml.',
       },
     );
-  const [id, file, { title, label }] = [items.getId(record), path.join(root, edit.path), record];
+  const id = items.getId(record);
+  const file = path.join(root, edit.path);
+  const { title, label } = record;
   if (getRecordStatus(record) === 'past' && classifyStatusText(toDraft(change).fields['status'] ?? '') !== 'past')
     throw new HubError('invalid', 'The title or text would mark the new record itself as obsolete. Reword it.');
   // A proposal replaces nothing until it is accepted.

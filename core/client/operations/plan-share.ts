@@ -111,7 +111,8 @@ async function addRetirements(loaded: LoadedProject, steps: readonly Step[], pol
   ).planUpdates(loaded, { updates, sentIds: new Set(stepsById.keys()) }, { ...policy, sendsEditsWithVerdict: false });
   for (const [index, retirement] of retirements.entries()) {
     const { id, edit, contents } = retirement;
-    const [verdict, ownStep] = [updates[index]?.verdict, stepsById.get(id)];
+    const verdict = updates[index]?.verdict;
+    const ownStep = stepsById.get(id);
     const awaitedId = verdict?.kind === 'retire' ? verdict.by?.id : undefined;
     if (ownStep?.version === undefined || contents === undefined) stepsById.set(id, { ...retirement, awaitedId });
     else {

@@ -25,7 +25,8 @@ export async function promoteDrafts(
     const connection = refFiles.length === 0 ? undefined : await readConnection(paths, options.env);
     if (connection?.drafts !== true || connection.mirrored === true) return [];
     const { dir, ledger } = ensureHubFolder(paths, options.env);
-    const [stampFile, stamp] = [path.join(dir, '.drafts-checked'), [ledger.file, ...refFiles].map(getFileStamp).join()];
+    const stampFile = path.join(dir, '.drafts-checked');
+    const stamp = [ledger.file, ...refFiles].map(getFileStamp).join();
     if (!isForced && (await readRegularFile(stampFile))?.bytes.toString() === stamp) return [];
     const checkout = await (
       await import('./checkout')

@@ -102,7 +102,8 @@ async function createRecord(root: string, { path: name, text, numbered }: Record
   undos.push(() => fs.rmSync(file, { force: true }));
   if (numbered === undefined) return;
   // Another process may have taken the same number for another title.
-  const [parent, start] = [path.join(root, path.dirname(numbered)), path.basename(numbered)];
+  const parent = path.join(root, path.dirname(numbered));
+  const start = path.basename(numbered);
   const rivals = listDirectory(parent).filter(
     (other) =>
       other.startsWith(start) &&
@@ -118,7 +119,8 @@ async function updateRecord(
   undos: Undo[],
 ): Promise<void> {
   const file = resolveInside(root, name);
-  const [stats, bytes] = [fs.lstatSync(file, { throwIfNoEntry: false }), readSmallFileBytes(file)];
+  const stats = fs.lstatSync(file, { throwIfNoEntry: false });
+  const bytes = readSmallFileBytes(file);
   if (readRecordText(root, name) !== previousText) throw createChangedError(file);
   const encoding = detectBomEncoding(bytes);
   const encoded = Buffer.from(text, encoding === 'utf-8' ? 'utf8' : 'utf16le');

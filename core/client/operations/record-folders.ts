@@ -74,7 +74,9 @@ export async function findDecisionPlace(
   loaded: LoadedProject,
   { near, replaces = [], about = [] }: PlaceHints,
 ): Promise<DecisionPlace> {
-  const [{ root, contextDir }, setting, items] = [loaded.paths, await readSetting(loaded), await loaded.readRecords()];
+  const { root, contextDir } = loaded.paths;
+  const setting = await readSetting(loaded);
+  const items = await loaded.readRecords();
   const folders = await listFolders(loaded);
   const namedFolder = setting === undefined || isInFolder(setting, CONTEXT_DIR) ? undefined : setting;
   const usualWithoutSetting = folders.length === 0 ? 'context' : fs.existsSync(contextDir) ? 'undecided' : 'adr';

@@ -31,7 +31,8 @@ function buildDriverCommand(script: string): string {
   const launcher = '"${CTX_HOME:-${USERPROFILE:-$HOME}/.ctx}/bin/ctx"';
   // Git expands `%` in the command.
   const quote = (file: string): string => quoteForPosixShell(file).replaceAll('%', '%%');
-  const [node, ctx] = [quote(process.execPath), quote(script)];
+  const node = quote(process.execPath);
+  const ctx = quote(script);
   const attempts = [
     [`test -x ${node} && test -f ${ctx}`, `ELECTRON_RUN_AS_NODE=1 ${node} ${ctx}`],
     // A relative CTX_HOME would name a program in the repository.

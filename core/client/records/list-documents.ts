@@ -97,7 +97,9 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
     repository === undefined
       ? [new Set<string>(), [] as string[]]
       : await Promise.all([readIgnoredPaths(root), listOuterIgnoreFiles(root, repository, env)]);
-  const [files, unreadableFolders, folders]: [string[], string[], WatchedPath[]] = [[], [], []];
+  const files: string[] = [];
+  const unreadableFolders: string[] = [];
+  const folders: WatchedPath[] = [];
   const visit = (folder: string, depthLeft: number): void => {
     const dir = `${root}/${folder}`;
     const [stamp, [, knownStamp, digest = ''] = []] = [readStamp(dir), knownFolders.get(folder)];
@@ -128,7 +130,8 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
 }
 
 async function updateList(paths: ProjectPaths, env: Env): Promise<DocumentList> {
-  const [{ root }, saved] = [paths, SAVED_LISTS.read(paths, env)];
+  const { root } = paths;
+  const saved = SAVED_LISTS.read(paths, env);
   const hasSameRules = saved !== undefined && saved.ignoreDigest === digestIgnoreRules(root, saved.ignoreFiles);
   const folders = hasSameRules ? refreshStamps(root, saved.folders, (dir) => digestNames(readNames(dir))) : undefined;
   if (saved !== undefined && folders === saved.folders) return saved;
@@ -138,7 +141,8 @@ async function updateList(paths: ProjectPaths, env: Env): Promise<DocumentList> 
 }
 
 export async function listDocuments(paths: ProjectPaths, env: Env): Promise<DocumentList> {
-  const [list, settings] = [await updateList(paths, env), `${CONTEXT_DIR}/project.yml`];
+  const list = await updateList(paths, env);
+  const settings = `${CONTEXT_DIR}/project.yml`;
   const { bytes } = (await readRegularFile(path.join(paths.root, settings)).catch(onHubError(() => undefined))) ?? {};
   // Most projects name no folder there. A zero byte means UTF-16.
   const mayNameFolder = /record|decision|\0/i.test(bytes?.toString() ?? '');

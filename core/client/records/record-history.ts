@@ -66,7 +66,8 @@ export async function findOrigins(
   files: readonly string[],
 ): Promise<ReadonlyMap<string, FileOrigin>> {
   if (head === '') return new Map();
-  const [{ root }, saved] = [paths, SAVED_ORIGINS.read(paths, env)];
+  const { root } = paths;
+  const saved = SAVED_ORIGINS.read(paths, env);
   const origins = await keepValidOrigins(root, saved, head);
   const unknownFiles = await keepCommitted(
     root,
@@ -86,7 +87,8 @@ export async function findOrigins(
 
 /** Like `readRepositoryId`, for a clone that has no `.context/hub` in which to save it. */
 export async function findRepositoryId(paths: ProjectPaths, env: Env): Promise<string | undefined> {
-  const [head, saved] = [await readHistoryHead(paths.root), SAVED_IDS.read(paths, env)];
+  const head = await readHistoryHead(paths.root);
+  const saved = SAVED_IDS.read(paths, env);
   if (saved?.head === head) return saved.id;
   const id = await readRepositoryId(paths.root);
   await SAVED_IDS.write(paths, env, { head, id });

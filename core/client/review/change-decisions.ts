@@ -79,7 +79,9 @@ function dropAmbiguous(links: readonly ChangeLink[], catalog: Catalog): ChangeLi
 
 /** Finds the current decisions that are cited at a changed line, and the obsolete ones that the change starts to cite. */
 async function findCitationLinks(links: CodeLinks, root: string, files: ChangedFiles): Promise<ChangeLink[]> {
-  const [changeLinks, addedLinks, removedEntries] = [[] as ChangeLink[], [] as ChangeLink[], new Set<EntryView>()];
+  const changeLinks = [] as ChangeLink[];
+  const addedLinks = [] as ChangeLink[];
+  const removedEntries = new Set<EntryView>();
   for (const [file, change] of files) {
     if (!isCode(file)) continue;
     const lines = change.isUntracked

@@ -59,7 +59,8 @@ export async function readFileBaseline(root: string, file: string): Promise<File
   const filter = attributes.get(repositoryPath)?.filter;
   if (filter !== undefined && filter !== 'lfs') return undefined;
   const paths = previousBlobs.map((version) => version.path);
-  const [previousTexts, previousPaths]: [string[], string[]] = [[], []];
+  const previousTexts: string[] = [];
+  const previousPaths: string[] = [];
   let index = 0;
   for await (const content of readGitBlobs(
     repository,

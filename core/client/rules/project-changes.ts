@@ -98,7 +98,8 @@ export function toProjectChanges(root: string, { topFolder, files, ...selection 
   const candidateFolder = findPreviousFolder(folder, files);
   const hasMoved = candidateFolder !== folder && !fs.existsSync(path.join(topFolder, candidateFolder, CONTEXT_DIR));
   const previousFolder = hasMoved ? candidateFolder : folder;
-  const [toCurrentPath, toPreviousPath] = [createRelativizer(folder), createRelativizer(previousFolder)];
+  const toCurrentPath = createRelativizer(folder);
+  const toPreviousPath = createRelativizer(previousFolder);
   const projectFiles = files.flatMap((change): ChangedFile[] => {
     const file = toCurrentPath(change.path);
     const previousVersions = change.previousVersions.map((version) => ({
@@ -147,7 +148,8 @@ export async function findUnreachablePaths(root: string, paths: readonly string[
   const files = new Set(listedFiles.map((file) => file.normalize('NFC')));
   const folders = collectParentFolders(files);
   const isReachable = (file: string): boolean => {
-    const [absolutePath, normalizedPath] = [path.join(root, file), file.normalize('NFC')];
+    const absolutePath = path.join(root, file);
+    const normalizedPath = file.normalize('NFC');
     if (!fs.statSync(absolutePath).isDirectory()) return files.has(normalizedPath);
     // Git lists a submodule as if it were a file.
     if (files.has(normalizedPath)) return false;

@@ -25,7 +25,8 @@ function splitMove(ruleSet: RuleSet, file: ChangedFile): ChangedFile[] {
   const [previousVersion] = file.previousVersions;
   if (file.status !== 'renamed' || previousVersion === undefined) return [file];
   const { path } = previousVersion;
-  const [before, after] = [listFileConditions(ruleSet, path), listFileConditions(ruleSet, file.path)];
+  const before = listFileConditions(ruleSet, path);
+  const after = listFileConditions(ruleSet, file.path);
   if (before.length === after.length && before.every((condition) => after.includes(condition))) return [file];
   return [
     { path, status: 'deleted', hasContent: false, previousVersions: [previousVersion] },

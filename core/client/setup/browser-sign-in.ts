@@ -140,7 +140,8 @@ async function requestProviderTokens(
   const provider = await discoverProvider(settings);
   if (!isSecureUrl(provider.serverMetadata().authorization_endpoint ?? ''))
     throw new HubError('config', `The sign-in page of ${settings.issuer} does not use HTTPS, so ctx won't open it.`);
-  const [state, verifier] = [openid.randomState(), openid.randomPKCECodeVerifier()];
+  const state = openid.randomState();
+  const verifier = openid.randomPKCECodeVerifier();
   const pkce = { code_challenge: await openid.calculatePKCECodeChallenge(verifier), code_challenge_method: 'S256' };
   const {
     uri: redirectUri,

@@ -131,7 +131,8 @@ async function probeOldAddresses(hub: UsedHub, { env, signal }: MoveOptions) {
   for (const dataDir of listDataDirs(hub, env)) {
     const localHub = await findLocalHub(dataDir).catch(onHubError(() => undefined));
     if (localHub?.kind !== 'running' || !hub.names.includes(localHub.file.trust)) continue;
-    const [address, { trust }] = [localAddress(localHub.file), localHub.file];
+    const address = localAddress(localHub.file);
+    const { trust } = localHub.file;
     places.set(`${address}/${trust}`, { address, trust, tokens: listTokens(hub), dataDir });
   }
   const probes = [...places.values()].map((place) =>

@@ -61,7 +61,8 @@ async function createSourceTest(root: string, source: string, text: string, copy
   const copies = drafts.flatMap((draft) => [draft, ...(draft.earlierCopies ?? [])]).flatMap(listContentVariants);
   return (content: string): boolean => {
     if (isRemoval(content)) return false;
-    const [shared, status] = [parseRecordContent(content), getEntryStatus({ content })];
+    const shared = parseRecordContent(content);
+    const status = getEntryStatus({ content });
     if (shared !== undefined)
       return records.some(
         (record) =>

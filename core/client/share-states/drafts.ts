@@ -60,7 +60,8 @@ export class MergedTexts {
 
   /** Whether the branch has this text of an entry, or if it is a deletion, has deleted the entry. */
   async has(item: VersionedItem, content: string, texts: SharedTexts): Promise<boolean> {
-    const [mergedTexts, plainText] = [await this.read(item, content), removeFormatting(content)];
+    const mergedTexts = await this.read(item, content);
+    const plainText = removeFormatting(content);
     const isDeletion = isRemoval(content);
     if (isDeletion ? mergedTexts?.length !== 0 : mergedTexts?.includes(plainText) !== true) return false;
     // A clone that hasn't fetched for a while also lacks the entry, or has the text that a draft goes back to.
@@ -145,7 +146,8 @@ export async function listDrafts(
   );
   const drafts: DraftEntry[] = [];
   for (const { received, openDrafts } of entries) {
-    const [[first], last] = [received, received.at(-1)];
+    const [first] = received;
+    const last = received.at(-1);
     const newest = openDrafts.at(-1) ?? first;
     const item = { id: first.id, type: newest.type, versions: index.get(newest.id) ?? [] };
     // The ledger also knows of queued, hidden and retracted versions.

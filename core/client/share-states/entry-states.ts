@@ -56,7 +56,8 @@ function createComparer(query: StateQuery, history: VersionHistory): ItemCompare
     return new Set([texts.ownClient, ...knownVersions.map((version) => texts.get(version)?.client)]);
   });
   const wasCommitted = async (item: ItemFacts): Promise<boolean> => {
-    const [branchIds, ids] = [await readIds(), listVersionIds(item, item.versions)];
+    const branchIds = await readIds();
+    const ids = listVersionIds(item, item.versions);
     if (ids.some((id) => branchIds?.has(id) === true)) return true;
     // A shallow clone has no such list, and it comes from patches, which may show only part of a derived ID's heading.
     const mayBeUnlisted = branchIds === undefined || ids.some(isDerivedId);

@@ -101,7 +101,8 @@ export class MergeLocator {
    * squash or rebase, no merged commit has that version's text.
    */
   async isReviewed(item: ItemFacts & { readonly content: string }): Promise<boolean> {
-    const [{ history }, newest] = [this, item.versions.at(-1)];
+    const { history } = this;
+    const newest = item.versions.at(-1);
     const { isNewest, isOlder } = this.createMatchers(item);
     const branch = await this.findBranch();
     if (branch === undefined || newest === undefined || item.versions.some(({ redacted }) => redacted)) return false;

@@ -64,14 +64,16 @@ export class RecordItems {
   ) {
     const matches = matchRecords(collection.records, chains, sha256);
     for (const record of collection.records) {
-      const [id, chain] = [deriveRecordId(record, sha256), matches.get(record)];
+      const id = deriveRecordId(record, sha256);
+      const chain = matches.get(record);
       if (chain !== undefined) this.chains.set(id, chain);
       for (const knownId of [id, ...(chain?.ids ?? [])]) this.recordsById.set(knownId, record);
     }
   }
 
   static async load(paths: ProjectPaths, env: Env, index: VersionIndex): Promise<RecordItems> {
-    const [collection, folder] = [await loadRecords(paths, env), findHubFolder(paths, env)];
+    const collection = await loadRecords(paths, env);
+    const folder = findHubFolder(paths, env);
     const chains = folder === undefined || collection.records.length === 0 ? [] : await listChains(folder, index);
     return new RecordItems(paths.root, collection, chains);
   }

@@ -46,7 +46,8 @@ export const getComparedText = ({
 
 /** Whether the item's text is exactly that of its newest version, or there is no such text to compare it with. */
 export function isUnchanged(item: Pick<ItemFacts, 'content' | 'legacyContent' | 'versions'>): boolean {
-  const [content, newest] = [getComparedText(item), item.versions.at(-1)];
+  const content = getComparedText(item);
+  const newest = item.versions.at(-1);
   if (newest === undefined || newest.redacted === true) return true;
   return content !== undefined && (newest.entry?.content === content || newest.sha256 === sha256Hex(content));
 }
@@ -97,7 +98,8 @@ export class StateResolver {
 
   async resolve(item: ItemFacts): Promise<ProjectItem> {
     const { id, legacyContent, versions } = item;
-    const [content, newest] = [getComparedText(item), versions.at(-1)];
+    const content = getComparedText(item);
+    const newest = versions.at(-1);
     if (newest === undefined || isUnchanged(item)) return this.resolveUnchanged(item);
     const isRetractedText = content !== undefined && wasRetracted(versions, sha256Hex(content));
     if (content !== undefined && !isRetractedText && this.comparer.isWithheld({ ...item, content }))
@@ -218,7 +220,8 @@ export class StateResolver {
 
   /** Whether this branch has had a later version, which was withheld before this folder could receive it. */
   private async hasUnseenBase(item: ItemFacts): Promise<boolean> {
-    const [{ unseenIds, listTexts }, { id, type, versions }] = [this.comparer, item];
+    const { unseenIds, listTexts } = this.comparer;
+    const { id, type, versions } = item;
     const texts = unseenIds.size === 0 ? [] : ((await listTexts(item, [])) ?? []);
     return [...new Set(texts)].some((content) =>
       unseenIds.has(deriveVersionId({ id, type, content }, versions.at(-1)?.id ?? id)),

@@ -91,7 +91,8 @@ export function containsReformatted(
   normalize: (text: string) => string,
 ): boolean {
   if (newestText === undefined) return false;
-  const [newest, plainText] = [{ sha256: sha256Hex(newestText) }, normalize(newestText)];
+  const newest = { sha256: sha256Hex(newestText) };
+  const plainText = normalize(newestText);
   const texts = [...new Set(commits.flatMap(listForms))];
   const matchingTexts = new Set(texts.filter((text) => normalize(text) === plainText));
   return containsNewestVersion(
@@ -232,7 +233,8 @@ export class VersionHistory {
     comparison: Comparison,
   ): Promise<VersionBase> {
     const { textsByHash, newestText, baseTexts, commits, isOlderVersion } = comparison;
-    const [sha256, plainLocalText] = [sha256Hex(localText.content), removeFormatting(localText.content)];
+    const sha256 = sha256Hex(localText.content);
+    const plainLocalText = removeFormatting(localText.content);
     const hasLocalText = (version: EntryVersion): boolean =>
       version.sha256 === sha256 || removeFormatting(textsByHash.get(version.sha256) ?? '') === plainLocalText;
     const undoneChain = listThroughUndoneVersion(chain, hasLocalText);

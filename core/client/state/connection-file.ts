@@ -203,7 +203,8 @@ export async function wasConnectedWithAnotherKey(paths: ProjectPaths, env: Env):
 
 /** Finds the hub folder that this user had before the project was moved or copied. */
 export async function findPreviousFolder(paths: ProjectPaths, env: Env): Promise<HubFolder | undefined> {
-  const [key, currentFolder] = [readUserKey(env), findHubFolder(paths, env)];
+  const key = readUserKey(env);
+  const currentFolder = findHubFolder(paths, env);
   if (key === undefined || currentFolder === undefined) return undefined;
   for (const name of listOtherFolders(paths, currentFolder)) {
     const storedRoot = await readStoredRoot(paths, name);

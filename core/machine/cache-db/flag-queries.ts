@@ -136,7 +136,8 @@ function findAnswer(
   { kind, client, sequence }: PastFlag,
 ): FlagAnswer<StoredEntry> | undefined {
   const versions = sql.all(VERSIONS_OF_ENTRY, origin, id).map(({ line }) => JSON.parse(String(line)) as StoredEntry);
-  const [entry, flaggedVersion] = [versions.at(-1), versions.find((version) => version.id === id)];
+  const entry = versions.at(-1);
+  const flaggedVersion = versions.find((version) => version.id === id);
   if (entry === undefined || flaggedVersion === undefined) return undefined;
   const marks = [{ id, sequence, flag: { kind, client, reason: '' } }];
   const answeringVersion = versions.find(
@@ -166,7 +167,8 @@ export function selectFlagAnswers(sql: Sqlite, client: string, currentFlags: Ent
   const answers = sql
     .all('select origin, id from flags where instr(id, ?) > 0 and instr(flag, ?) > 0', POSITION_SUFFIX, person)
     .flatMap((row) => {
-      const [origin, id] = [String(row['origin']), String(row['id']).slice(0, -POSITION_SUFFIX.length)];
+      const origin = String(row['origin']);
+      const id = String(row['id']).slice(0, -POSITION_SUFFIX.length);
       const flag = entryKey({ origin, id }) in currentFlags ? undefined : selectLastFlag(sql, origin, id);
       return flag === undefined || getPersonName(flag.client) !== person
         ? []

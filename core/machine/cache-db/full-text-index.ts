@@ -97,7 +97,8 @@ export function lookUpTerms(sql: Sqlite, terms: readonly string[]): readonly Ter
   const hasPrefix = (prefix: string): boolean =>
     sql.all('select 1 from terms where term >= ? and term < ? limit 1', prefix, `${prefix}~`).length > 0;
   const findGermanForms = (term: string): readonly string[] => {
-    const [stem, needle] = [toGermanStem(term), toCompoundNeedle(term)];
+    const stem = toGermanStem(term);
+    const needle = toCompoundNeedle(term);
     return [
       ...(stem !== undefined && countEntries(GERMAN_STEM_PREFIX + stem) > 0
         ? [quoteTerm(GERMAN_STEM_PREFIX + stem)]

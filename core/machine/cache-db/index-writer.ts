@@ -78,7 +78,8 @@ export function updateIndex(sql: Sqlite): boolean {
   if (!tables.has('checked_statuses')) sql.exec(CHECKED_STATUSES_SCHEMA);
   if (!tables.has('checked_count')) sql.exec(CHECKED_COUNT_SCHEMA);
   const [state] = sql.all('select version, index_state.entries done, totals.entries total from index_state, totals');
-  const [indexedCount, totalCount] = [Number(state?.['done']), Number(state?.['total'])];
+  const indexedCount = Number(state?.['done']);
+  const totalCount = Number(state?.['total']);
   const isOutdated = Number(state?.['version']) < INDEX_VERSION;
   if (!isOutdated && indexedCount >= totalCount) return updateStatuses(sql, totalCount);
   if (isOutdated) sql.exec('delete from checked_statuses');

@@ -263,7 +263,8 @@ export function selectPossiblyLocalEntries(
       JSON.stringify(ids),
     ),
   );
-  const [localSequences, otherSequences]: [number[], number[]] = [[], []];
+  const localSequences: number[] = [];
+  const otherSequences: number[] = [];
   for (const sequence of sameOrigin) {
     const sequences = sameId.delete(sequence) ? localSequences : otherSequences;
     if (sequence > afterSequence) sequences.push(sequence);

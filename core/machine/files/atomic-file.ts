@@ -78,7 +78,8 @@ async function writeTemporaryFile(
 
 /** Lists the temporary files of other writes to a file. A process that was killed leaves its temporary file behind. */
 async function listOtherTemporaryFiles(file: string): Promise<string[]> {
-  const [dir, prefix] = [path.dirname(file), `.${path.basename(file)}.`];
+  const dir = path.dirname(file);
+  const prefix = `.${path.basename(file)}.`;
   const names = await fsp.readdir(dir).catch(() => []);
   return names
     .filter((name) => name.startsWith(prefix) && /^[0-9a-f]{12}\.tmp$/.test(name.slice(prefix.length)))

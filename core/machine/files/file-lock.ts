@@ -273,7 +273,8 @@ export async function findOriginalLockPath(file: string): Promise<string | undef
   if (holder?.place === undefined || holder.place === path.resolve(file)) return undefined;
   const originalHolder = await readHolder(holder.place).catch(() => undefined);
   if (originalHolder?.nonce !== holder.nonce) return undefined;
-  const [stats, originalStats] = [fs.statSync(file), fs.statSync(holder.place)];
+  const stats = fs.statSync(file);
+  const originalStats = fs.statSync(holder.place);
   // If the inodes match, both paths lead to the same folder, so the folder isn't a copy.
   return stats.ino === originalStats.ino && stats.dev === originalStats.dev ? undefined : holder.place;
 }

@@ -122,7 +122,8 @@ export async function readLocalStatus(dataDir: string, file: HubFile): Promise<S
   const response = (await requestLocalHub(dataDir, 'address').catch(() => ({}))) as { readonly address?: string };
   const { addresses = [], trust } = parsePublicAddress(response.address ?? '') ?? {};
   if (trust === CERTIFICATE_AUTHORITY || !addresses.every(isLoopbackAddress)) return status;
-  const [what, next] = [describeLockout(users), formatReopenAdvice(dataDir, file.port, undefined)];
+  const what = describeLockout(users);
+  const next = formatReopenAdvice(dataDir, file.port, undefined);
   const alert = { name: LOCKOUT_ALERT, what, next, since: file.started_at };
   return {
     ...status,

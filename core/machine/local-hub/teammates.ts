@@ -59,7 +59,8 @@ export const hasTeammates = (members: Members): boolean =>
 /** Reads the hub's history. @returns a function that names the current users who came from other machines */
 export async function loadRemoteUsers(dataDir: string): Promise<(members: Members) => readonly string[]> {
   // The hub doesn't record where a registration came from, but one from another machine needed an open hub.
-  const [registeredWhileOpen, signedInRemotely] = [new Set<string>(), new Set<string>()];
+  const registeredWhileOpen = new Set<string>();
+  const signedInRemotely = new Set<string>();
   let isOpen = false;
   for (const line of await readHubHistory(dataDir)) {
     if (line.event === 'hub_start') isOpen = !isLoopbackHost(parseHubAddress(line.address).host);

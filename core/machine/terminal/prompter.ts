@@ -6,7 +6,8 @@ import type readline from 'node:readline';
 const FIRST_KEY_TIMEOUT_MS = 30_000;
 
 /** Makes the terminal mark pasted text, so that its line breaks don't answer the following questions. */
-const [MARK_PASTES, STOP_MARKING_PASTES] = ['\u001b[?2004h', '\u001b[?2004l'];
+const MARK_PASTES = '\u001b[?2004h';
+const STOP_MARKING_PASTES = '\u001b[?2004l';
 
 export const formatNoAnswer = (timeoutMs: number): string => `(no answer after ${timeoutMs / 1_000} seconds)`;
 

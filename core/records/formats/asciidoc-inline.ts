@@ -124,7 +124,8 @@ export function convertAsciiDocInline(source: string, findTitle: FindTitle, dept
     if (groups['lineBreak'] !== undefined) return '\n';
     return groups['anchor'] === undefined ? escaped : '';
   };
-  let [markdown, offset] = ['', 0];
+  let markdown = '';
+  let offset = 0;
   for (const match of source.matchAll(INLINE)) {
     markdown += source.slice(offset, match.index) + (convertMatch(match.groups ?? {}) ?? match[0]);
     offset = match.index + match[0].length;

@@ -117,7 +117,8 @@ class BlockReader {
 
   /** @param openKinds the kinds of the lists that the block is in */
   private readBlock(openKinds: readonly string[]): string {
-    let [attributes, title] = ['', ''];
+    let attributes = '';
+    let title = '';
     for (this.index = this.findText(); this.index < this.lines.length; this.index = this.findText(this.index + 1)) {
       const line = this.lines[this.index] ?? '';
       if (BLOCK_TITLE.test(line)) title = this.convertInline(line.slice(1));
@@ -250,7 +251,8 @@ class BlockReader {
 /** @throws HubError if the text is malformed or exceeds a limit */
 export function convertAsciiDoc(text: string): ConvertedText {
   const { lines, skippedTexts } = preprocessAsciiDoc(text);
-  const [titles, limit] = [collectTitles(lines), createExpansionLimit()];
+  const titles = collectTitles(lines);
+  const limit = createExpansionLimit();
   const findTitle = (id: string): string | undefined => (titles.has(id) ? limit(titles.get(id) ?? '') : undefined);
   return {
     markdown: new BlockReader(lines, (source) => convertAsciiDocInline(source, findTitle), 0).readAll(),

@@ -90,7 +90,8 @@ const RELATION = /super[sc]ede|replace|amend|extend|relate|links|author|decider/
 /** Reads a single-row table, using its header cells as labels. */
 function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
   const [header = '', , row = ''] = lines;
-  const [columnNames, cells] = [splitTableRow(header), splitTableRow(row)];
+  const columnNames = splitTableRow(header);
+  const cells = splitTableRow(row);
   const isSingleRowTable =
     lines.length === 3 &&
     findTableStart(lines) === 0 &&

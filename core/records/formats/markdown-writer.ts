@@ -61,7 +61,8 @@ const chooseBackticks = (text: string, minLength: number): string =>
   '`'.repeat((text.match(/`+/g) ?? []).reduce((length, run) => Math.max(length, run.length + 1), minLength));
 
 export function writeCodeSpan(code: string, minTicks = 1): string {
-  const [ticks, padding] = [chooseBackticks(code, minTicks), /^`|`$/.test(code) ? ' ' : ''];
+  const ticks = chooseBackticks(code, minTicks);
+  const padding = /^`|`$/.test(code) ? ' ' : '';
   return ticks + padding + code.replaceAll('\n', ' ') + padding + ticks;
 }
 

@@ -152,7 +152,8 @@ export class RstInline {
   }
 
   convert(source: string, canNest = true): string {
-    let [markdown, offset] = ['', 0];
+    let markdown = '';
+    let offset = 0;
     for (const match of source.matchAll(INLINE)) {
       markdown += source.slice(offset, match.index) + (this.convertMatch(match.groups ?? {}, canNest) ?? match[0]);
       offset = match.index + match[0].length;

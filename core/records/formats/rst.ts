@@ -56,7 +56,8 @@ const skipBlankLines = (lines: Lines): Lines => lines.slice(findLine(lines, 0, (
 /** Returns the text after a marker, with the indented lines below it. */
 function readMarkedLines(lines: Lines, start: number, markerWidth: number): readonly [Lines, number] {
   const end = findIndentedEnd(lines, start + 1);
-  const [firstLine, rest] = [(lines[start] ?? '').slice(markerWidth), lines.slice(start + 1, end)];
+  const firstLine = (lines[start] ?? '').slice(markerWidth);
+  const rest = lines.slice(start + 1, end);
   const isAligned = firstLine !== '' && rest.every((line) => isBlank(line.slice(0, markerWidth)));
   return [[firstLine, ...(isAligned ? rest.map((line) => line.slice(markerWidth)) : dedent(rest))], end];
 }
@@ -172,7 +173,9 @@ class RstConverter {
     const nextLine = lines[start + 1] ?? '';
     // A sentence can start like an item, as in "A. Smith wrote", but its next line isn't indented.
     if (pattern === ENUMERATOR && /^\S/.test(nextLine) && !ENUMERATOR.test(nextLine)) return undefined;
-    let [markdown, end, number] = ['', start, 0];
+    let markdown = '';
+    let end = start;
+    let number = 0;
     for (let index = start; pattern.test(lines[index] ?? ''); index = findLine(lines, end, (line) => line !== '')) {
       const [marker = ''] = pattern.exec(lines[index] ?? '') ?? [];
       const separator = index === start ? '' : index > end ? '\n\n' : '\n';

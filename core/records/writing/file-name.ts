@@ -40,7 +40,8 @@ export function parseName(name: string): NameParts {
 
 /** Writes a day like the first of the dates. Unless one of them shows otherwise, the day precedes the month. */
 function formatDate(day: string, dates: readonly string[]): string {
-  const [[year = '', month = '', dayOfMonth = ''], [model = '']] = [day.split('-'), dates];
+  const [year = '', month = '', dayOfMonth = ''] = day.split('-');
+  const [model = ''] = dates;
   const separator = /\D/.exec(model)?.[0] ?? '';
   if (/^\d\d\D/.test(model)) {
     const isMonthFirst = dates.some((date) => Number(date.split(separator)[1]) > 12);

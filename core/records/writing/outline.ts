@@ -78,7 +78,8 @@ const readCells = (line: Line): Field[] =>
 
 function readRow(lines: readonly Line[], line: Line, index: number): Field[] {
   const toName = (cell: Field | undefined): string => cell?.value.replaceAll(/[*_:]/g, '').trim() ?? '';
-  const [cells, above] = [readCells(line), lines[index - 2]];
+  const cells = readCells(line);
+  const above = lines[index - 2];
   const isKnown = (cell: Field | undefined): boolean => classifyFieldName(toName(cell)) !== undefined;
   const namesColumns = (names: readonly Field[]): boolean => names.length !== 2 || isKnown(names[1]);
   if (isTableRule(lines[index + 1]?.text) && (namesColumns(cells) || !isKnown(cells[0]))) return [];
@@ -105,7 +106,8 @@ const readFields = (lines: readonly Line[]): Field[] =>
 
 /** @param edits must not overlap */
 export function replaceSpans(text: string, edits: readonly (Span & { readonly text: string })[]): string {
-  let [result, offset] = ['', 0];
+  let result = '';
+  let offset = 0;
   for (const edit of edits.toSorted((a, b) => a.start - b.start)) {
     result += text.slice(offset, edit.start) + edit.text;
     offset = edit.end;

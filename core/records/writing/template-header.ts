@@ -82,7 +82,8 @@ function formatDay(day: string, model: string): string {
 
 /** @returns undefined if ctx doesn't know the new record's value for a field or section */
 export function fillValue(name: string, header: RecordHeader, style: RecordStyle): string | undefined {
-  const [key, kind] = [normalizeFieldName(name), classifyFieldName(name)];
+  const key = normalizeFieldName(name);
+  const kind = classifyFieldName(name);
   const [example = ''] = [...style.neighbors, style.model].flatMap((outline) => findValue(outline, name) ?? []);
   if (kind === 'status') return header.status;
   if (kind === 'date' || kind === 'updated') return formatDay(header.day, example);

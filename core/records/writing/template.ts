@@ -116,7 +116,8 @@ function renderFacts(section: Section, record: NewRecord, style: RecordStyle): s
 }
 
 function renderSections(record: NewRecord, style: RecordStyle): string[] {
-  const [sections, { text }] = [selectSections(style), style.model];
+  const sections = selectSections(style);
+  const { text } = style.model;
   const parts = sortTexts(record, sections);
   const isBlank = parts.size === 0;
   const blocks = sections.flatMap((section) => {

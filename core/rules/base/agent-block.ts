@@ -36,7 +36,8 @@ export interface AgentBlock {
  * @throws HubError `bad_data` if the text between the markers might not have been written by ctx
  */
 export function findAgentBlock(text: string): AgentBlock | undefined {
-  const [start, end] = [text.indexOf(AGENT_BLOCK_BEGIN), text.indexOf(AGENT_BLOCK_END)];
+  const start = text.indexOf(AGENT_BLOCK_BEGIN);
+  const end = text.indexOf(AGENT_BLOCK_END);
   if (start === -1 && end === -1) return undefined;
   const areMarkersUnique = start === text.lastIndexOf(AGENT_BLOCK_BEGIN) && end === text.lastIndexOf(AGENT_BLOCK_END);
   if (start === -1 || start > end || !areMarkersUnique) {

@@ -8,7 +8,8 @@ function isTypoOf(word: string, knownWord: string): boolean {
   let commonPrefixLength = 0;
   while (commonPrefixLength < word.length && word[commonPrefixLength] === knownWord[commonPrefixLength])
     commonPrefixLength++;
-  const [wordSuffix, knownSuffix] = [word.slice(commonPrefixLength), knownWord.slice(commonPrefixLength)];
+  const wordSuffix = word.slice(commonPrefixLength);
+  const knownSuffix = knownWord.slice(commonPrefixLength);
   const isSwap =
     wordSuffix.startsWith(knownSuffix.charAt(1) + knownSuffix.charAt(0)) &&
     wordSuffix.slice(2) === knownSuffix.slice(2);

@@ -36,7 +36,8 @@ function createMatchCollector(): { matches: LineMatches; add: (pattern: Pattern,
 /** Lists the zero-based numbers of the lines in which an expression finds something. */
 export function listMatchingLineIndexes(literalsRegex: RegExp, text: string): number[] {
   const lineIndexes: number[] = [];
-  let [lineIndex, lineStart] = [0, 0];
+  let lineIndex = 0;
+  let lineStart = 0;
   for (literalsRegex.lastIndex = 0; literalsRegex.test(text); literalsRegex.lastIndex = lineStart) {
     do {
       lineStart = text.indexOf('\n', lineStart) + 1 || text.length;

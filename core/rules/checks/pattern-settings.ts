@@ -142,7 +142,8 @@ export function listFieldValues(value: SettingValue, field: string): string[] {
 
 /** Compares all that decides what a check finds, except `skip`. Patterns can't be compared, so they have to be equal. */
 export function hasAtLeastAsStrictPatterns(newValue: SettingValue, oldValue: SettingValue): boolean {
-  const [whenPatterns, previousWhenPatterns] = [listFieldValues(newValue, 'when'), listFieldValues(oldValue, 'when')];
+  const whenPatterns = listFieldValues(newValue, 'when');
+  const previousWhenPatterns = listFieldValues(oldValue, 'when');
   return (
     isSubset(listFieldValues(newValue, 'pattern'), listFieldValues(oldValue, 'pattern')) &&
     isSubset(listFieldValues(newValue, 'unless'), listFieldValues(oldValue, 'unless')) &&

@@ -115,7 +115,8 @@ function createCheck(setting: RuleSetting, compiler: CheckCompiler): ChangeCheck
 
 /** Fewer globs leave fewer ways to meet the check, unless a dropped one is an exclusion. */
 export function hasAtLeastAsStrictGlobs(newValue: SettingValue, oldValue: SettingValue): boolean {
-  const [newGlobs, oldGlobs] = [listValues(newValue), listValues(oldValue)];
+  const newGlobs = listValues(newValue);
+  const oldGlobs = listValues(oldValue);
   const exclusions = oldGlobs.filter((glob) => glob.startsWith('!'));
   return isSubset(newGlobs, oldGlobs) && isSubset(exclusions, newGlobs);
 }

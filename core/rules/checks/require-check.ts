@@ -40,7 +40,8 @@ function createCheck(settings: PatternSettings): FileCheck {
 
 /** Skipping comments or strings makes this check stricter, because a match in them no longer meets it. */
 function isAtLeastAsStrict(newValue: SettingValue, oldValue: SettingValue): boolean {
-  const [newSkipTargets, oldSkipTargets] = [listFieldValues(newValue, 'skip'), listFieldValues(oldValue, 'skip')];
+  const newSkipTargets = listFieldValues(newValue, 'skip');
+  const oldSkipTargets = listFieldValues(oldValue, 'skip');
   const isCommentsOrStrings = (target: string): boolean => target === 'comments' || target === 'strings';
   // It also keeps `when` from matching in them, which exempts more files.
   const exemptingTargets =

@@ -78,7 +78,8 @@ const unescapeDollars = (fix: string): string => fix.replaceAll('$$', '$');
 
 export function describeFix(fix: string, pattern: string): SummaryText {
   const references = listReferences(fix);
-  const [firstReference, lastReference] = [references[0], references.at(-1)];
+  const firstReference = references[0];
+  const lastReference = references.at(-1);
   if (firstReference === undefined || lastReference === undefined)
     return ['The fix replaces the match with ', { code: unescapeDollars(fix) }];
 
@@ -90,7 +91,8 @@ export function describeFix(fix: string, pattern: string): SummaryText {
   };
 
   // A group at either end that the fix puts back is only context. The fix changes the text between them.
-  const [firstGroup, lastGroup] = [findGroup(firstReference), findGroup(lastReference)];
+  const firstGroup = findGroup(firstReference);
+  const lastGroup = findGroup(lastReference);
   const keepsStart = fix.startsWith(firstReference) && firstGroup?.start === 0;
   const keepsEnd = fix.endsWith(lastReference) && lastGroup?.end === source.length;
   const oldText = toLiteral(source.slice(keepsStart ? firstGroup.end : 0, keepsEnd ? lastGroup.start : undefined));

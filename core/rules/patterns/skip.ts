@@ -46,7 +46,8 @@ export const MAX_SEARCHES = 32;
 
 /** Returns the index of the first span that ends after an offset. */
 function findSpanIndex(spans: readonly TextSpan[], offset: number): number {
-  let [low, high] = [0, spans.length];
+  let low = 0;
+  let high = spans.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((spans[middle]?.end ?? 0) <= offset) low = middle + 1;

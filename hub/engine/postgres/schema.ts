@@ -50,7 +50,8 @@ export async function openSchema(connection: PgConnection, schema: string, canCr
   if (hub === undefined)
     throw new HubError('bad_data', `The table ${schema}.hub is empty. Restore the database from a backup.`);
   if (hub.format === FORMAT && hub.commands <= COMMAND_VERSION) return hub.id;
-  const [storedFormat, supportedFormat] = [`${hub.format}.${hub.commands}`, `${FORMAT}.${COMMAND_VERSION}`];
+  const storedFormat = `${hub.format}.${hub.commands}`;
+  const supportedFormat = `${FORMAT}.${COMMAND_VERSION}`;
   const message = `The schema ${schema} was written by a newer hub (format ${storedFormat}; this version supports ${supportedFormat}). Upgrade ctx.`;
   throw new HubError('unsupported_version', message);
 }

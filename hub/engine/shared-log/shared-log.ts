@@ -102,7 +102,8 @@ export const toClientRows = ({ records, people }: Pick<ClientTable, 'records' | 
 
 /** Returns the changes from `oldTable` to `newTable`. Records are immutable, so they are compared by identity. */
 export function diffClientTables(oldTable: ClientTable, newTable: ClientTable): readonly ClientChange[] {
-  const [oldRows, newRows] = [toClientRows(oldTable), toClientRows(newTable)];
+  const oldRows = toClientRows(oldTable);
+  const newRows = toClientRows(newTable);
   return [...new Set([...oldRows.keys(), ...newRows.keys()])]
     .map((id) => ({ id, record: newRows.get(id) }))
     .filter(({ id, record }) => oldRows.get(id) !== record);

@@ -40,7 +40,8 @@ export const listUnusedGlobs = (
 /** Returns a function that says why the organization's settings leave a repository out. */
 export function createFilter(organization: Organization): (repository: Repository) => Omission | undefined {
   const { include, exclude, includesPrivate } = organization;
-  const [isIncluded, isExcluded] = [compileGlobs(include.length === 0 ? ['*'] : include), compileGlobs(exclude)];
+  const isIncluded = compileGlobs(include.length === 0 ? ['*'] : include);
+  const isExcluded = compileGlobs(exclude);
   return (repository) => {
     if (!isIncluded(repository) || isExcluded(repository)) return 'excluded';
     if (repository.isFork) return 'fork';

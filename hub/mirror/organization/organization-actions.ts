@@ -12,7 +12,8 @@ export interface MirrorList {
   readonly organizations?: readonly OrganizationStatus[];
 }
 
-const [noSchema, planSchema] = [z.object({}), z.object({ planId: z.string() })];
+const noSchema = z.object({});
+const planSchema = z.object({ planId: z.string() });
 
 export function createOrganizationActions(
   organizations: OrganizationService,

@@ -113,10 +113,8 @@ class Planner {
     const { include } = organization;
     if (options.isRequested && include.length > 0 && include.every((glob) => unusedGlobs.includes(glob)))
       throw new HubError('usage', `No repository matches --include ${include.join(', ')}, so nothing was changed.`);
-    const [findOmission, findRepository] = [
-      createFilter(organization),
-      createRepositoryFinder(organization, repositories),
-    ];
+    const findOmission = createFilter(organization);
+    const findRepository = createRepositoryFinder(organization, repositories);
     const pairs = this.mirrors.context.mirrors.all.map((mirror) => ({ mirror, repository: findRepository(mirror) }));
     const changes = pairs.flatMap(
       ({ mirror, repository }) =>

@@ -51,7 +51,8 @@ export async function inspectProject({ clone, url, folder }: CallRequest<'inspec
   const readFile = await files.readOne(PROJECT_FILE, MAX_PROJECT_FILE_BYTES);
   const bytes = readFile && tryRead(readFile, () => undefined);
   const readSetting = bytes && parseProjectFile(bytes);
-  const [name, origin] = [normalizeProjectName(readSetting?.('name') ?? ''), readSetting?.('origin')];
+  const name = normalizeProjectName(readSetting?.('name') ?? '');
+  const origin = readSetting?.('origin');
   // The address of a local repository says nothing about where its clones push to.
   const isOtherRepository = origin !== undefined && !/^file:|^\/|^\w:[\\/]/.test(url) && !isSameRepository(origin, url);
   return {
@@ -64,7 +65,8 @@ export async function inspectProject({ clone, url, folder }: CallRequest<'inspec
 }
 
 function parseLog({ lines, withheldIds }: ProjectLog): ProjectChains {
-  const [bytes, withheld] = [Buffer.from(lines.buffer, lines.byteOffset, lines.length), new Set(withheldIds)];
+  const bytes = Buffer.from(lines.buffer, lines.byteOffset, lines.length);
+  const withheld = new Set(withheldIds);
   const versions: LoggedVersion[] = [];
   for (let start = 0, end = bytes.indexOf(LF); end !== -1; start = end + 1, end = bytes.indexOf(LF, start)) {
     const version = JSON.parse(bytes.toString('utf8', start, end)) as StoredEntry;
@@ -174,7 +176,8 @@ async function readTip({ clone, settings }: PlanRequest, readHistory: HistoryRea
   const rules = await readTipRules(files, project);
   const records = await readTipRecords(files, namedPaths, (paths) => findOrigins(clone, paths, readHistory));
   requireItemCount(entries.items.length - entries.copyPaths.size + rules.items.length + records.all.length);
-  const [paths, brokenFiles] = [new Set(files.paths), new Set(records.problems.map(({ file }) => file))];
+  const paths = new Set(files.paths);
+  const brokenFiles = new Set(records.problems.map(({ file }) => file));
   const isNamed = (file: string): boolean =>
     namedPaths.length === 0 || namedPaths.some((named) => isInFolder(file, named));
   const isReadable = (file: string): boolean => paths.has(file) && isNamed(file) && !brokenFiles.has(file);

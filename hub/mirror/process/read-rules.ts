@@ -71,7 +71,8 @@ async function readRuleFolder(files: TipFiles, folder: string, problems: FilePro
 export async function readTipRules(files: TipFiles, project: string): Promise<TipRules> {
   const configProblems: FileProblem[] = [];
   const config = await readConfig(files, configProblems);
-  const [ruleProblems, adoptionProblems] = [[...configProblems], [...configProblems]];
+  const ruleProblems = [...configProblems];
+  const adoptionProblems = [...configProblems];
   const folders = [...new Set([RULES_DIR, ...config.folders.map(({ path }) => path)])];
   const ruleFiles = new Map<string, RuleFolderFile>();
   for (const folder of folders)

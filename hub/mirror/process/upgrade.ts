@@ -69,7 +69,8 @@ export class Upgrade {
 
   findLeftover(chain: Chain): Leftover | undefined {
     const { baseline, isSameFile, isReadable } = this.input;
-    const [file, meta] = [findLegacyPath(chain), parseMirrorMeta(chain.shown ?? {})];
+    const file = findLegacyPath(chain);
+    const meta = parseMirrorMeta(chain.shown ?? {});
     // A mirror of 0.7.0 left what users had shared alone while the branch had no `.context`.
     if (baseline.keepsText && meta === undefined)
       return { file: file ?? '.context', waits: true, wasNeverRecord: false };

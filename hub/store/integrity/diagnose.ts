@@ -51,7 +51,8 @@ function classifyLog(
       ? Infinity
       : watermark.length;
   if (badLine !== undefined && (hasLaterBatch || badLine.offset < durableLength)) return { kind: 'damaged', badLine };
-  const [extraEntries, extraBytes] = [end.sequence - watermark.sequence, fileBytes - watermark.length];
+  const extraEntries = end.sequence - watermark.sequence;
+  const extraBytes = fileBytes - watermark.length;
   if (isTruncated)
     return createMismatch(`entries.jsonl is behind meta.json by ${-extraEntries} entries (${-extraBytes} bytes)`);
   if (!hasSeenWatermark) {

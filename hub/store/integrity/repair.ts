@@ -167,7 +167,8 @@ async function removeRegions(options: RepairOptions, { corruptRegions, fileBytes
   await removeIfExists(disk, temporaryFile);
   await closeAfter(await disk.open(files.entries, 'read'), (log) =>
     createFile(disk, temporaryFile, async (copy) => {
-      let [readOffset, writeOffset] = [0, 0];
+      let readOffset = 0;
+      let writeOffset = 0;
       for (const { offset, length } of [...corruptRegions, { offset: fileBytes, length: 0 }]) {
         await copyRange(log, readOffset, offset, copy, writeOffset);
         writeOffset += offset - readOffset;

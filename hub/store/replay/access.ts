@@ -101,7 +101,9 @@ function combineSources(sources: AccessSources, records: readonly StateRecord[])
   if (otherLines.length === 0) return { table: survivingClients.table, redoItems: [] };
   // Replay the audit logs anyway, because the surviving table may come from an earlier restore that ran without them.
   const { table, redoItems } = replayLog(backupTable, sources, records);
-  const [backupRows, replayedRows, rows] = [encodeRows(backupTable), encodeRows(table), indexRowsById(table)];
+  const backupRows = encodeRows(backupTable);
+  const replayedRows = encodeRows(table);
+  const rows = indexRowsById(table);
   const changedIds = [...backupRows.keys(), ...replayedRows.keys()].filter(
     (id) => backupRows.get(id) !== replayedRows.get(id),
   );

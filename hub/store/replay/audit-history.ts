@@ -52,9 +52,11 @@ const HEADER = /^\{"at":"([^"]+)","event":"(\w+)"/;
 export async function readAuditHistory(files: readonly string[]): Promise<AuditHistory> {
   const lines = new Map<string, AuditLine>();
   const corruptLines: CorruptLine[] = [];
-  let [firstTime, lastTime] = ['', ''];
+  let firstTime = '';
+  let lastTime = '';
   const readFile = async (file: string): Promise<void> => {
-    let [lineNumber, previousTime] = [0, ''];
+    let lineNumber = 0;
+    let previousTime = '';
     for await (const rawLine of readline.createInterface({ input: fs.createReadStream(file), crlfDelay: Infinity })) {
       lineNumber++;
       for (const text of rawLine.split(LINE_START)) {

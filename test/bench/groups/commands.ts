@@ -140,7 +140,8 @@ async function commandRows(
   argsAt: (question: string) => string[],
   before?: () => Promise<unknown>,
 ) {
-  const [bare, costs]: [Cost[], Cost[]] = [[], []];
+  const bare: Cost[] = [];
+  const costs: Cost[] = [];
   for (let run = 0; run < RUNS; run++) {
     const { question: prompt } = askedAt(run);
     const input = JSON.stringify({ hook_event_name: 'UserPromptSubmit', cwd: place.cwd, prompt });
@@ -224,7 +225,8 @@ async function feedRows(place: RunIn, { askedAt }: Texts, count: number, publish
   for (let index = 0; index < UNREAD; index++) await publish();
   await runNode([CTX, 'sync'], place);
   await updateReadMark(projectPaths(place.cwd), place.env, () => ({ upTo: 1, beyond: [] }));
-  const [feedTimes, searchTimes]: [number[], number[]] = [[], []];
+  const feedTimes: number[] = [];
+  const searchTimes: number[] = [];
   for (let run = 0; run < RUNS; run++) {
     feedTimes.push((await costOf([CTX, 'feed'], place)).ms);
     searchTimes.push((await costOf([CTX, 'search', askedAt(run).question], place)).ms);
@@ -237,7 +239,9 @@ async function feedRows(place: RunIn, { askedAt }: Texts, count: number, publish
 
 async function rowsFor(count: number, bench: Bench): Promise<readonly Row[]> {
   bench.say(`commands with ${count} entries`);
-  const [home, dataDir, given] = [bench.place.dir('commands'), bench.place.dir('hub'), texts()];
+  const home = bench.place.dir('commands');
+  const dataDir = bench.place.dir('hub');
+  const given = texts();
   fs.writeFileSync(path.join(home, 'meter.cjs'), METER);
   await fillLog(dataDir, 1, count, given.entryAt);
   const hub = await startHub(dataDir);

@@ -185,13 +185,15 @@ async function measureWindow(window: Driver, extensions: string, rounds: number)
     pids.reduce((total, pid) => total + (read(pid) ?? NaN), 0);
   const typingChildren = listChildProcesses(host, extensions);
   // One sample says little, because it depends on when the garbage collector last ran.
-  const [hostMemories, ruleMemories]: [number[], number[]] = [[], []];
+  const hostMemories: number[] = [];
+  const ruleMemories: number[] = [];
   const before = readProbe('delays').length;
   const latencies = await measureTyping(() => {
     hostMemories.push(sum([host], anonymousMib));
     ruleMemories.push(sum(typingChildren, anonymousMib));
   });
-  const [delays, hostCpuTimes] = [readProbe('delays').slice(before), readProbe('cpu').slice(before)];
+  const delays = readProbe('delays').slice(before);
+  const hostCpuTimes = readProbe('cpu').slice(before);
 
   await page.locator('.statusbar-item', { hasText: `${RULE_COUNT} rules` }).click();
   await window.row(COUNTED_TITLE).click();
@@ -221,7 +223,8 @@ async function measureWindow(window: Driver, extensions: string, rounds: number)
 /** @param build a folder with a built extension */
 async function measureBuild(workbench: Workbench, build: string, rounds: number): Promise<Figures> {
   const { Driver: Window } = await import('../../integration/extension/support/driver');
-  const [project, extensions] = [path.join(workbench.dir, 'project'), path.join(workbench.dir, 'development')];
+  const project = path.join(workbench.dir, 'project');
+  const extensions = path.join(workbench.dir, 'development');
   createProject(project, workbench.home);
   createExtensionFolder(extensions, build);
   const payload = [['extensionDevelopmentPath', workbench.uri(extensions)] as const];
@@ -237,7 +240,8 @@ export async function editorGroup(bench: Bench): Promise<readonly Row[]> {
   if (obstacle !== undefined) return [missingRow({ group: 'editor', name: scenario, against: '', note: obstacle })];
   // Loaded on demand, because the other groups don't need a browser.
   const { openWorkbench } = await import('../../integration/extension/support/workbench');
-  const [install, chrome] = [script.ensureServer(script.CURRENT_VERSION), script.ensureChrome()];
+  const install = script.ensureServer(script.CURRENT_VERSION);
+  const chrome = script.ensureChrome();
   const settings = { 'editor.quickSuggestions': { other: false } };
   const baseline = process.env['CTX_BENCH_BASELINE'];
   const builds = ['.', ...(baseline === undefined ? [] : [baseline])].map((dir) => ({ dir, runs: [] as Figures[] }));

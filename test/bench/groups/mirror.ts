@@ -25,7 +25,8 @@ import { median } from '../statistics';
 const GROUP = 'mirror';
 const FACTS = { group: GROUP, durability: '' };
 const MIB = 1024 * 1024;
-const [FIRST_MIRRORS, ALL_MIRRORS] = [100, 500];
+const FIRST_MIRRORS = 100;
+const ALL_MIRRORS = 500;
 const PAGE_SIZE = 100;
 const TIMEOUT_MS = 1_800_000;
 
@@ -184,7 +185,8 @@ async function measureFirstPass(bench: Bench, host: CodeHost, count: number): Pr
   for (let run = 0; run < (bench.quick ? 1 : 3); run++) {
     const hub = await MirroringHub.start(bench, host);
     try {
-      const [cpuBefore, startedAt] = [hub.readCpuSeconds(), performance.now()];
+      const cpuBefore = hub.readCpuSeconds();
+      const startedAt = performance.now();
       await hub.add(url);
       const time = (performance.now() - startedAt) / 1000;
       runs.push({ cpu: hub.readCpuSeconds() - cpuBefore, time, memory: peakMib(hub.pids[1]) ?? NaN });
@@ -232,7 +234,8 @@ async function measureManyMirrors(bench: Bench, host: CodeHost, closer: Closer):
   await addRepositories(firstCount, count);
   bench.say(`mirror, ${count} idle mirrors`);
   // Each mirror is checked once in this time.
-  const [cpuBefore, startedAt] = [hub.readCpuSeconds(), performance.now()];
+  const cpuBefore = hub.readCpuSeconds();
+  const startedAt = performance.now();
   await pause(getQuietIntervalMs(count));
   const percent = ((hub.readCpuSeconds() - cpuBefore) / ((performance.now() - startedAt) / 1000)) * 100;
   const memory = hub.pids.reduce((bytes, pid) => bytes + residentBytes(pid), 0) / MIB;

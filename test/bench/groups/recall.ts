@@ -48,10 +48,12 @@ async function score(
   const at = '2026-01-31T09:30:00.000Z';
   const facts = { client: 'ada@laptop', timestamp: at, received_at: at, digest: '' };
   await received.backfill(known.map((entry, index) => ({ ...entry, ...facts, sequence: index + 1 })));
-  let [recall, mrr] = [0, 0];
+  let recall = 0;
+  let mrr = 0;
   await received.read((sql) => {
     for (const { text, answers } of questions) {
-      const [question, filter] = [parseQuery(text), { limit: RANKED }];
+      const question = parseQuery(text);
+      const filter = { limit: RANKED };
       const { candidates, corpusStats } = selectSearchCandidates(sql, question, filter, {
         localSequences: [],
         types: ENTRY_TYPES,
@@ -89,7 +91,8 @@ export function readDevelopers(dir: string): Developers {
   const entries = linesOf(path.join(dir, 'entries.jsonl')).map((line) => JSON.parse(line) as Known);
   const pairs = (name: string): ReadonlyMap<string, string> =>
     new Map(linesOf(path.join(dir, name)).map((line) => [line.split('\t', 1)[0] ?? '', line.replace(/^[^\t]*\t/, '')]));
-  const [written, words] = [pairs('questions-by-model.tsv'), pairs('queries-dev.tsv')];
+  const written = pairs('questions-by-model.tsv');
+  const words = pairs('queries-dev.tsv');
   const withQuestions = entries.map((entry) => {
     const draft = { type: 'convention', id: entry.id, title: '', date: '', fields: {}, body: entry.content } as const;
     const questions = (written.get(entry.id) ?? '').replaceAll('\t', ' ');

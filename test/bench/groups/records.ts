@@ -13,7 +13,8 @@ import { compareCosts, type Cost, measureCommand, MEMORY_METER, runIn } from '..
 import { atMost, type Row } from '../report';
 
 const FILES_PER_FOLDER = 20;
-const [FEW_RECORDS, MANY_RECORDS] = [300, 3_000];
+const FEW_RECORDS = 300;
+const MANY_RECORDS = 3_000;
 const COMMANDS = { search: ['search', 'database', 'migration'], why: ['why', 'cited.ts'] } as const;
 
 export function loadTexts(): readonly string[] {
@@ -106,11 +107,9 @@ function measureRecords(tree: string, count: number, runs: number): ReadonlyMap<
 }
 
 function compareGrowth(name: string, many: Cost, few: Cost): Row[] {
-  const [maxRatio, against, ratio] = [
-    MANY_RECORDS / FEW_RECORDS,
-    `${FEW_RECORDS} records`,
-    many.megabytes / few.megabytes,
-  ];
+  const maxRatio = MANY_RECORDS / FEW_RECORDS;
+  const against = `${FEW_RECORDS} records`;
+  const ratio = many.megabytes / few.megabytes;
   const memory = {
     unit: 'MB',
     ours: many.megabytes,
@@ -126,7 +125,8 @@ function compareGrowth(name: string, many: Cost, few: Cost): Row[] {
 }
 
 export const recordsGroup: Group = (bench) => {
-  const [tree, runs] = [createRepository(bench), bench.quick ? 3 : 10];
+  const tree = createRepository(bench);
+  const runs = bench.quick ? 3 : 10;
   const rows = measureWithoutRecords(tree, 2 * runs);
   const empty = measureCommand(tree, [process.execPath, '-e', '0'], 3 * runs);
   const few = measureRecords(tree, FEW_RECORDS, runs);

@@ -103,7 +103,8 @@ async function alternate(rounds: number, jobs: readonly (() => Promise<unknown>)
   const samples = jobs.map(() => ({ wall: [] as number[], cpu: [] as number[] }));
   for (let round = 0; round < rounds; round++) {
     for (const [index, job] of jobs.entries()) {
-      const [startedAt, cpuBefore] = [performance.now(), readChildCpuMs()];
+      const startedAt = performance.now();
+      const cpuBefore = readChildCpuMs();
       await job();
       samples[index]?.wall.push(performance.now() - startedAt);
       samples[index]?.cpu.push(readChildCpuMs() - cpuBefore);
@@ -133,7 +134,8 @@ async function measureCost(bench: Bench, short: readonly Known[], count: number)
     const entry = short[index % short.length] ?? assert.fail();
     return { ...entry, id: `e-${index}`, content: `${entry.content} Case ${index}.` };
   });
-  const [plainDir, modelDir] = [await createDataDir(bench, entries), await createDataDir(bench, entries)];
+  const plainDir = await createDataDir(bench, entries);
+  const modelDir = await createDataDir(bench, entries);
   const vectors = entries
     .slice(REAL_VECTORS)
     .map(

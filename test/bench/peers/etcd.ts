@@ -16,8 +16,10 @@ export interface Etcd {
 }
 
 export async function startEtcd(command: string, dir: string): Promise<Etcd> {
-  const [port, peerPort] = [await freePort(), await freePort()];
-  const [client, peer] = [`http://127.0.0.1:${port}`, `http://127.0.0.1:${peerPort}`];
+  const port = await freePort();
+  const peerPort = await freePort();
+  const client = `http://127.0.0.1:${port}`;
+  const peer = `http://127.0.0.1:${peerPort}`;
   const urls = ['--listen-client-urls', client, '--advertise-client-urls', client, '--listen-peer-urls', peer];
   const cluster = [
     '--initial-advertise-peer-urls',

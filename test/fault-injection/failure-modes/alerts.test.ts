@@ -204,7 +204,8 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
   mirror: [
     {
       make: async (meet) => {
-        const [hub, { dir }] = [await startHub(), newUpstream('shop')];
+        const hub = await startHub();
+        const { dir } = newUpstream('shop');
         await meet(hub);
         await hubCommand(hub.dataDir, 'mirror', dir, '--yes');
         const move = (from: string, to: string): Promise<unknown> => {

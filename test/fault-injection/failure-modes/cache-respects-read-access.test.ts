@@ -169,7 +169,8 @@ story('FM-44: the local cache and the journal respect read limits', function () 
       await changeAccess(hub, 'grant', id, '--origins', 'alpha');
       succeeded(await project.ctx(['sync']));
     };
-    const [first, second] = [await connected('first'), await connected('second')];
+    const first = await connected('first');
+    const second = await connected('second');
     await limit(first);
     assert.equal(filesContaining('beta.task.1', home).length, 1);
     const { stdout } = succeeded(await first.project.ctx(['list', '--hub', '--json']));

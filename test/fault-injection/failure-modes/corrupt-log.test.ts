@@ -92,7 +92,8 @@ describe('FM-23: corrupt log', () => {
   });
 
   it("rejects another hub's log", async () => {
-    const [ours, other] = [await filledData(3), await filledData(3)];
+    const ours = await filledData(3);
+    const other = await filledData(3);
     fs.copyFileSync(logFile(other), logFile(ours));
     const { code, stderr } = await refusedStart(ours);
     assert.equal(code, 65);

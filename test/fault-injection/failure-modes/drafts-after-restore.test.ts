@@ -17,7 +17,8 @@ story('drafts after a restore (needs Git)', () => {
   let ada: CliProject;
   let bob: CliProject;
   let reader: Folder;
-  let [beforeDrafts, beforeMerge] = ['', ''];
+  let beforeDrafts = '';
+  let beforeMerge = '';
 
   async function backUp(): Promise<string> {
     const backup = backupTarget();

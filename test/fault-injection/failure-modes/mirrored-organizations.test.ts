@@ -227,10 +227,8 @@ story('an organization that nobody watches', () => {
     const { acme, hub, mirror, follow, readStates } = getWorld();
     acme.create('shop', withRecord('Run jobs with cron'));
     await follow('--private');
-    const [payments, billing] = [
-      newUpstream('payments', withRecord('Use Stripe')),
-      acme.create('billing', {}).upstream,
-    ];
+    const payments = newUpstream('payments', withRecord('Use Stripe'));
+    const billing = acme.create('billing', {}).upstream;
     copyHistory(payments, acme.create('toy', {}));
     billing.merge(withRecord('Round half to even'));
     for (const clone of [payments, billing]) {

@@ -89,7 +89,8 @@ describe('FM-26: mismatched files', () => {
   });
 
   it("detects another hub's meta.json", async () => {
-    const [dataDir, other] = [await filledData(2), await filledData(2)];
+    const dataDir = await filledData(2);
+    const other = await filledData(2);
     copy(other, dataDir, 'meta.json');
     const id = readJson(path.join(other, 'meta.json'))['hub_id'];
     await refusedWith(dataDir, new RegExp(`belongs to another hub: it has the ID ${String(id)}`));

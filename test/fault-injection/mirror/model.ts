@@ -65,7 +65,8 @@ export class Model {
   }
 
   private isHeld(text: Text): boolean {
-    const [history, key] = [this.getHistory(text.topic), getKey(text)];
+    const history = this.getHistory(text.topic);
+    const key = getKey(text);
     if (history.at(-1)?.isErased === true) return true;
     return this.erasedKeys.has(key) && !history.some((version) => !version.isErased && hasKey(version, key));
   }

@@ -41,7 +41,8 @@ function formatStatus({ stage, successor }: Text): string {
 
 function formatEntry(text: Text): string {
   const { topic, kind, revision, stage, name } = text;
-  const [sentence, id] = [`Ship parcels of ${topic} as in ${revision}`, `<!-- ctx:id=${topic} -->`];
+  const sentence = `Ship parcels of ${topic} as in ${revision}`;
+  const id = `<!-- ctx:id=${topic} -->`;
   if (kind === 'convention') return `- ${sentence} ${id}\n`;
   if (kind === 'task') return `- [${stage === 'current' ? ' ' : 'x'}] ${sentence} ${id}\n`;
   const status = kind === 'decision' ? `\n**Status**: ${formatStatus(text)}\n` : '';

@@ -70,7 +70,8 @@ async function restarted(lab: Lab): Promise<void> {
 /** A client that got no definite result resends half of the entries to another node. */
 async function committedElsewhere(lab: Lab): Promise<void> {
   const { cutOff, others, ids } = await takenInVain(lab);
-  const [again, never] = [ids.slice(0, IN_VAIN / 2), ids.slice(IN_VAIN / 2)];
+  const again = ids.slice(0, IN_VAIN / 2);
+  const never = ids.slice(IN_VAIN / 2);
   const told = await lab.writers.once((await lab.leader(others)).address, again);
   assert.deepEqual(new Set(told.map(({ kind }) => kind)), new Set(['ok']));
   await lab.heal();

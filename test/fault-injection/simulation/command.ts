@@ -29,7 +29,8 @@ export function main(args: readonly string[]): number {
   const one = option(args, 'seed');
   const from = Number(one ?? option(args, 'from') ?? 1);
   const seeds = one === undefined ? Number(option(args, 'seeds') ?? 1_000) : 1;
-  const [bugs, trace] = [bugsOf(args), args.includes('--trace')];
+  const bugs = bugsOf(args);
+  const trace = args.includes('--trace');
   const totals = new Map<string, number>();
   const began = performance.now();
   let failed = 0;

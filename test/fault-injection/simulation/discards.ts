@@ -123,7 +123,8 @@ export class Discards {
 
   private judge(asked: number, next: () => void): void {
     const { server, files, known, history } = this.host;
-    const [committed, noted] = [new Set(known()), new Set(files.rejected.ids)];
+    const committed = new Set(known());
+    const noted = new Set(files.rejected.ids);
     const rejected = [...new Set(files.pending.ids)].filter((id) => !committed.has(id) && !noted.has(id));
     for (const id of rejected) history.rejects(server, id, asked);
     this.write(() => {

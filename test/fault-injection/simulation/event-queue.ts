@@ -59,7 +59,8 @@ export class EventQueue {
     for (;;) {
       const left = 2 * at + 1;
       const right = left + 1;
-      const [a, b] = [this.heap[left], this.heap[right]];
+      const a = this.heap[left];
+      const b = this.heap[right];
       const child = a !== undefined && b !== undefined && before(b, a) ? right : left;
       if (!this.swapIfBefore(child, at)) return;
       at = child;

@@ -53,7 +53,8 @@ describe('raft simulation', () => {
   }
 
   it('is deterministic for a given seed', () => {
-    const [first, second] = [simulate(7, { trace: true }), simulate(7, { trace: true })];
+    const first = simulate(7, { trace: true });
+    const second = simulate(7, { trace: true });
     assert.ok(first.lines.length > 100);
     assert.deepEqual(first.lines, second.lines);
   });

@@ -165,7 +165,8 @@ export const SCENARIOS: readonly Scenario[] = [
       first.stop(true);
       first.start();
       world.run(300);
-      const [a, b] = [logOf(first), logOf(second)];
+      const a = logOf(first);
+      const b = logOf(second);
       if (a.join() !== b.slice(0, a.length).join()) throw new Error(`full disk: ${a.join()} beside ${b.join()}`);
     },
   },

@@ -30,7 +30,8 @@ function allowCounting(model: Model, folder: FolderName, topic: Topic): Choice[]
 
 async function accept(world: World, folder: Folder, topic: Topic): Promise<void> {
   const { model } = world;
-  const [file, rivals] = [model.getFile(folder.name, topic), listRivals(model, folder.name, topic)];
+  const file = model.getFile(folder.name, topic);
+  const rivals = listRivals(model, folder.name, topic);
   const isChange = file !== undefined && !isAccepted(file);
   const isRequired = isChange && isOnHub(model, topic) && isSameText(file, model.getNewest(topic));
   const choices = [

@@ -55,7 +55,8 @@ class AnswerCheck {
 
   /** Returns the version that a note must name. A file that is behind the one that counts needs that, and not a draft. */
   private getNewer(topic: Topic): Version | undefined {
-    const [versions, file] = [this.model.getVersions(topic), this.model.getFile(this.folder.name, topic)];
+    const versions = this.model.getVersions(topic);
+    const file = this.model.getFile(this.folder.name, topic);
     const own = versions.findLast((version) => isSameText(version, file));
     const final = this.model.getFinal(topic);
     // Only the hash of a retracted version is left, so ctx takes a reformatted copy for an edit.

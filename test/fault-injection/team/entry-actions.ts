@@ -27,7 +27,9 @@ const runSharing = (
 
 async function add(world: World, folder: Folder, topic: Topic, flags: readonly string[], choices: readonly Choice[]) {
   const { model } = world;
-  const [kind, title, body] = [KINDS[topic], formatTitle(topic), formatBody(model.createWord())];
+  const kind = KINDS[topic];
+  const title = formatTitle(topic);
+  const body = formatBody(model.createWord());
   const args = kind === 'rule' ? [topic, title, '--body', body] : [title, '-m', body];
   model.projects.set(topic, FOLDERS[folder.name].project);
   const { stdout } = await runSharing(world, folder, ['add', kind, ...args, ...flags, '--json'], choices);

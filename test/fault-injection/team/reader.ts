@@ -69,7 +69,8 @@ function checkStage(model: Model, view: View, topic: Topic): void {
   const { stage, text } = view.get(topic) ?? {};
   const expect = (condition: boolean, kind: string): void =>
     expectThat(condition, kind, `The reader gets ${topic} ${describeText(text)} as ${stage}\n${model.describe(topic)}`);
-  const [visible, counted] = [model.getVisible(topic), listCounted(model, topic)];
+  const visible = model.getVisible(topic);
+  const counted = listCounted(model, topic);
   expect((stage === undefined) === (visible === undefined), '5: the reader has the wrong entries');
   if (visible === undefined) return;
   const replacements = [...model.replaced].flatMap(([other, oldTopic]) => (oldTopic === topic ? other : []));
@@ -125,10 +126,10 @@ export class Reader {
     const { model } = this.world;
     const topics = [...model.projects.keys()].filter((topic) => KINDS[topic] === 'decision');
     const visible = new Set(topics.flatMap((topic) => listVisible(model, topic)));
-    const [before, changes] = [
-      this.view,
-      [...visible, ...this.visible].filter((version) => visible.has(version) !== this.visible.has(version)),
-    ];
+    const before = this.view;
+    const changes = [...visible, ...this.visible].filter(
+      (version) => visible.has(version) !== this.visible.has(version),
+    );
     if (changes.length === 0) return;
     this.visible = visible;
     const surfaces = new Surfaces(this.world, this.world.getReaderFolder());

@@ -35,7 +35,8 @@ function mergeEntry(model: Model, base: string | undefined, ours: string | undef
     model.keptWords.push(parseText(ours ?? theirs ?? '')?.word ?? '');
     return ours ?? theirs;
   }
-  const [ourText, theirText] = [parseText(ours), parseText(theirs)];
+  const ourText = parseText(ours);
+  const theirText = parseText(theirs);
   const kept = theirText?.isRetired === true ? theirs : ours;
   if (ourText === undefined || theirText === undefined || ourText.word === theirText.word) return kept;
   return kept.replace(WORD, model.createWord(ourText.word, theirText.word));
@@ -106,7 +107,8 @@ export class History {
 
   readMerged(topic: Text['topic']): Merged {
     const [tip] = this.listCommits('origin/main');
-    const [history, line] = [this.list(topic, 'origin/main'), this.list(topic, '--first-parent', 'origin/main')];
+    const history = this.list(topic, 'origin/main');
+    const line = this.list(topic, '--first-parent', 'origin/main');
     return { text: tip?.get(topic), history, line };
   }
 

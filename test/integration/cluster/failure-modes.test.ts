@@ -97,7 +97,8 @@ describe('cluster failure modes', () => {
       until(
         'the listener has every note, once, in order',
         () => {
-          const [sent, received] = [fromWriter(), mirroredIds(reader, 'hub/learnings.jsonl')];
+          const sent = fromWriter();
+          const received = mirroredIds(reader, 'hub/learnings.jsonl');
           // Compare only this writer's entries, because other tests also share learnings.
           return sent.length > 0 && received.filter((id) => sent.includes(id)).join() === sent.join();
         },

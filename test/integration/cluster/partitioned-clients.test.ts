@@ -23,7 +23,8 @@ story('FM-12: clients of a partitioned node', () => {
 
   async function link(hub: HubProcess, others: readonly HubProcess[], faults = CUT): Promise<void> {
     for (const other of others.filter((candidate) => candidate !== hub)) {
-      const [from, to] = [hubs.indexOf(hub) + 1, hubs.indexOf(other) + 1];
+      const from = hubs.indexOf(hub) + 1;
+      const to = hubs.indexOf(other) + 1;
       await Promise.all([network.link(from, to, faults), network.link(to, from, faults)]);
     }
   }

@@ -169,7 +169,9 @@ story('a cluster of three', () => {
   });
 
   it('reports when an address belongs to a different node than expected', async () => {
-    const [one, two, three] = [node(0), node(1), node(2)];
+    const one = node(0);
+    const two = node(1);
+    const three = node(2);
     const swapped = [
       [one, two],
       [two, one],

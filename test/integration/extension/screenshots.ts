@@ -246,7 +246,8 @@ async function captureWebUi(window: Driver, hub: HubProcess, shots: string): Pro
 
 async function captureRuleViolation(window: Camera, hub: HubProcess, folder: string, home: string): Promise<void> {
   const { page } = window;
-  const [platform, shop] = [await newProject('platform'), projectAt(folder, home)];
+  const platform = await newProject('platform');
+  const shop = projectAt(folder, home);
   await connect(platform, hub);
   for (const [name, text] of Object.entries(SQL_RULES)) writeRule(platform, name, `---\nglobs: '**/*.sql'\n${text}\n`);
   succeeded(await platform.ctx(['share', '--rules']));
@@ -289,7 +290,8 @@ export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<voi
   const bench = await openWorkbench({ ...setup, settings: SETTINGS, deviceScaleFactor: 2 });
   let hub: HubProcess | undefined;
   try {
-    const [dataDir, folder] = [hubDataDir(bench.home), path.join(bench.dir, 'shop')];
+    const dataDir = hubDataDir(bench.home);
+    const folder = path.join(bench.dir, 'shop');
     for (const dir of [path.dirname(dataDir), folder]) fs.mkdirSync(dir, { recursive: true });
     // Quick Open caches the list of files, so create the files before the window opens.
     writeProjectFile(projectAt(folder, bench.home), 'db/0007_orders.sql', MIGRATION);

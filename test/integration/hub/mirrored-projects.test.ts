@@ -49,7 +49,8 @@ describe('a mirrored project on the hub', () => {
     );
 
   it('marks every type and rules as drafts, keeps a branch name, and leaves adoption reports and other projects alone', async () => {
-    const [shop, web] = [await connect('shop'), await connect('web')];
+    const shop = await connect('shop');
+    const web = await connect('web');
     await mirror('shop');
     await shop.publish(
       ...ENTRY_TYPES.map((type) => ({ ...published(type), type })),
@@ -106,7 +107,9 @@ describe('a mirrored project on the hub', () => {
   });
 
   it('tells clients the commit and whether the mirror is stale, within their read limits', async () => {
-    const [own, reader, limited] = [await connect('pay'), await connect('news'), await connect('guest')];
+    const own = await connect('pay');
+    const reader = await connect('news');
+    const limited = await connect('guest');
     succeeded(await hubCommand(hub.dataDir, 'client', 'grant', limited.clientId, '--origins', 'news'));
     const listener = await rawSession(hub.address, own.token);
     const upstream = await mirror('pay');
@@ -130,7 +133,8 @@ describe('a mirrored project on the hub', () => {
   });
 
   it('restores which projects were mirrored after the backup, from the audit log alone', async () => {
-    const [early, late] = [await connect('early'), await connect('late')];
+    const early = await connect('early');
+    const late = await connect('late');
     await mirror('early');
     const backup = backupTarget();
     succeeded(await hubCommand(hub.dataDir, 'backup', backup));

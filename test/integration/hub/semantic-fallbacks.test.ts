@@ -158,7 +158,8 @@ describe('semantic search without a model', () => {
 
   it("saves the options of a background hub, keeps its other ones, and deletes the vectors when it's turned off", async () => {
     const home = tempDir('ctx-home');
-    const [dataDir, model] = [path.join(home, '.ctx/hub-data'), tempDir('ctx-corrupt-model')];
+    const dataDir = path.join(home, '.ctx/hub-data');
+    const model = tempDir('ctx-corrupt-model');
     fs.writeFileSync(path.join(model, 'tokenizer.json'), '{}');
     const run = (...args: readonly string[]) => ctx(['hub', ...args], { cwd: home, env: userEnv(home) });
     const startAndStop = async (...args: readonly string[]) => {

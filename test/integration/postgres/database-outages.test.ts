@@ -120,7 +120,8 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
   });
 
   it('a write canceled while waiting for a standby is not acknowledged until a standby has it', async () => {
-    const [{ engine }, other] = [await open(), await open()];
+    const { engine } = await open();
+    const other = await open();
     await store(engine, 'before');
     await setting('synchronous_standby_names', `'nobody'`);
     const answers: string[] = [];
@@ -212,7 +213,8 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
   it('a hub that has never written is notified of entries immediately, not at its next poll', async () => {
     // The hubs never poll while the clock stands still.
     stopClock();
-    const [writer, reader] = [await open(), await open()];
+    const writer = await open();
+    const reader = await open();
     for (let sequence = 1; sequence <= 10; sequence++) {
       await store(writer.engine, `e-${sequence}`);
       await until('it is heard', () => reader.engine.head().sequence === sequence);
@@ -228,7 +230,8 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
       // Disable the SQL statement by turning it into a comment.
       bytes.write('--', at);
     };
-    const [writer, { engine }] = [await open(), await open(server.url(schema, proxy.port))];
+    const writer = await open();
+    const { engine } = await open(server.url(schema, proxy.port));
     await store(writer.engine, 'first');
     await until('it is heard', () => engine.head().sequence === 1);
     const told = ({ status }: LogEngine): boolean =>

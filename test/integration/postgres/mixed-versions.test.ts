@@ -68,7 +68,8 @@ describe('hubs of mixed versions over PostgreSQL (not run where there is none: i
   });
 
   it('starts drafts once the last hub of 0.5.0 is upgraded, and makes them count after a merge', async () => {
-    const [urlFile, previousProgram] = [urlFileFor('drafts'), unpackReleasedProgram('529f3d2')];
+    const urlFile = urlFileFor('drafts');
+    const previousProgram = unpackReleasedProgram('529f3d2');
     const previous = await start(urlFile, previousProgram);
     const shop = await startProject(await joinTeam(await start(urlFile), 'ada'), 'shop');
     startBranch(shop, 'try-rail');
@@ -89,9 +90,11 @@ describe('hubs of mixed versions over PostgreSQL (not run where there is none: i
   });
 
   it('mirrors once the last hub of 0.6.0 has stopped, marks drafts on every hub, and locks 0.6.0 out meanwhile', async () => {
-    const [urlFile, previousProgram] = [urlFileFor('mirrors'), unpackReleasedProgram('9576f88')];
+    const urlFile = urlFileFor('mirrors');
+    const previousProgram = unpackReleasedProgram('9576f88');
     const previous = await start(urlFile, previousProgram);
-    const [publisher, repository] = [await start(urlFile), await MirroredRepository.create('shop')];
+    const publisher = await start(urlFile);
+    const repository = await MirroredRepository.create('shop');
     assert.match((await repository.add(publisher)).stderr, /runs an older ctx/);
     await previous.stop();
     succeeded(await repository.add(publisher));

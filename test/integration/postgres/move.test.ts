@@ -85,7 +85,8 @@ story('file → PostgreSQL → file (not run where there is none: install the pa
   it("keeps a mirror running, and the database's backup has it", async () => {
     const file = path.join(tempDir('ctx-url'), 'database.url');
     fs.writeFileSync(file, server.url('mirrored'), { mode: 0o600 });
-    const [hub, upstream] = [await startHub(), newUpstream('shop', { 'docs/adr/0001-cron.md': formatAdr('Use cron') })];
+    const hub = await startHub();
+    const upstream = newUpstream('shop', { 'docs/adr/0001-cron.md': formatAdr('Use cron') });
     await operate(hub, 'mirror', upstream.dir, '--yes');
     await hub.stop();
     await operate(hub, 'move', '--engine-url-file', file);

@@ -53,7 +53,8 @@ export const searchByMeaning = (project: CliProject, ...args: readonly string[])
   );
 
 export async function searchOnHub(hub: HubProcess, token: string, query: string) {
-  const [visitor, agent] = [await visitPage(hub.address, token), await connectAgent(hub.address, token)];
+  const visitor = await visitPage(hub.address, token);
+  const agent = await connectAgent(hub.address, token);
   return until('the model answers in time', async () => {
     const list = (await visitor.get(`/v1/entries?q=${encodeURIComponent(query)}`)).body as EntryList;
     const text = await agent.call('search_team_knowledge', { query });

@@ -74,7 +74,8 @@ describe('links to and in an entry', () => {
   });
 
   it('tells a user without access nothing, and connects to no other hub', async () => {
-    const [hidden, missing] = [await outsider.ctx(['show', message]), await outsider.ctx(['show', '9'])];
+    const hidden = await outsider.ctx(['show', message]);
+    const missing = await outsider.ctx(['show', '9']);
     assert.deepEqual([hidden.code, hidden.stderr], [missing.code, missing.stderr.replace('9', '2')]);
     assert.match(hidden.stderr, /may not have access.*subscription/);
     for (const link of ['vscode://ctx-hub.ctx-hub/entry/another-hub/2', 'https://hub.invalid/e/2?latest'])

@@ -114,7 +114,8 @@ describe("a project's pages", () => {
       shared('note', { ...secret, content: 'Secret note\n\nSee ADR-1.' }),
       shared('next', { ...secret, content: 'Secret successor\n\n**Replaces**: (adr-4)' }),
     );
-    const [page, limited] = [await visit(`/e/${target}`), await visit(`/e/${target}`, '--types', 'decision')];
+    const page = await visit(`/e/${target}`);
+    const limited = await visit(`/e/${target}`, '--types', 'decision');
     const titles = (tab: Page) => tab.locator('article .index bdi').allInnerTexts();
     await page.getByRole('heading', { name: 'Mentioned by' }).waitFor();
     await limited.getByRole('heading', { name: 'Mentioned by' }).waitFor();

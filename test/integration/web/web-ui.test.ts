@@ -304,10 +304,8 @@ describe('the web UI', () => {
       if (/q=g|project=/.test(url)) assert.equal((JSON.parse(text) as { total: number }).total, 0);
     }
     const secret = hidden.find(({ origin }) => origin === 'moon');
-    const [there, nowhere] = [
-      await fetched(page, `/v1/entries/${secret?.sequence}`),
-      await fetched(page, '/v1/entries/99999'),
-    ];
+    const there = await fetched(page, `/v1/entries/${secret?.sequence}`);
+    const nowhere = await fetched(page, '/v1/entries/99999');
     assert.deepEqual(there, nowhere);
     assert.equal(there.status, 404);
   });

@@ -110,7 +110,8 @@ export class FakeOrganization {
     const notFound = [404, { message: 'Not Found' }] as const;
     if (!route.startsWith(base)) return notFound;
     if (token === undefined && this.requiresSignIn) return [401, { message: 'Bad credentials' }];
-    const [resource, format] = [route.slice(base.length).toLowerCase(), FORMATS[this.kind]];
+    const resource = route.slice(base.length).toLowerCase();
+    const format = FORMATS[this.kind];
     if (resource === owner) return [200, isGitHub ? { login: 'acme', id: 65 } : { full_path: 'acme', id: 65 }];
     const members = [...this.members.values()].filter(
       ({ visibility }) => token !== undefined || visibility === 'public',

@@ -110,7 +110,8 @@ async function getIdentityVariables(
 ): Promise<Values> {
   if (host.issuer === undefined) return {};
   const { source, branch, pull } = options;
-  const [projectId, sourceId] = [String(repository.id), String(pull?.isFork === true ? FORK_ID : repository.id)];
+  const projectId = String(repository.id);
+  const sourceId = String(pull?.isFork === true ? FORK_ID : repository.id);
   const claims = {
     ...gitLabClaims('', host.issuer.url, branch),
     sub: `project_path:${repository.name}:ref_type:branch:ref:${branch}`,

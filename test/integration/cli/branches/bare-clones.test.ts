@@ -16,7 +16,8 @@ describe('worktrees of a bare clone or a submodule (needs Git)', () => {
 
   /** Clones into `bareFolder`, and returns a function that adds a worktree. */
   function cloneBare(bareFolder: string) {
-    const [parent, home] = [tempDir(), tempDir('ctx-user')];
+    const parent = tempDir();
+    const home = tempDir('ctx-user');
     const gitDir = path.join(parent, bareFolder);
     git(seed, 'clone', '-q', '--bare', seed.dir, gitDir);
     return (folder: string): CliProject => {
@@ -57,7 +58,8 @@ describe('worktrees of a bare clone or a submodule (needs Git)', () => {
 
   it('connects every worktree once one is connected, but not a copy of one', async () => {
     const addWorktree = cloneBare('shop/.git');
-    const [older, main] = [addWorktree('shop/a-older'), addWorktree('shop/main')];
+    const older = addWorktree('shop/a-older');
+    const main = addWorktree('shop/main');
     await connect(main, hub);
     await connect(older, hub, ['--project', 'experiment']);
     const feature = addWorktree('shop/feature');

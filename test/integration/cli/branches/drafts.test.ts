@@ -40,7 +40,8 @@ describe('drafts and proposals (needs Git)', () => {
       .map(({ stage, content, counted }) => `${stage}: ${(counted?.content ?? content).split('\n')[2] ?? ''}`)
       .sort();
   };
-  const [THIRTY, TEN] = ['Give up after thirty seconds.', 'Give up after ten seconds.'];
+  const THIRTY = 'Give up after thirty seconds.';
+  const TEN = 'Give up after ten seconds.';
   const push = (project: CliProject): void => {
     commit(project);
     git(project, 'push', '-q', 'origin', 'HEAD');

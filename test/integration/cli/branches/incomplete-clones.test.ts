@@ -40,7 +40,8 @@ describe('a clone without the whole history (needs Git)', () => {
       commit(ada);
       await shareAsAda('thirty', 'forty');
       git(remote, 'config', 'uploadpack.allowFilter', 'true');
-      const [stale, fresh] = [clone(remote, { words: [option] }), clone(remote, { words: [option] })];
+      const stale = clone(remote, { words: [option] });
+      const fresh = clone(remote, { words: [option] });
       await connect(stale, hub, ['--client', `stale@${name}`]);
       await connect(fresh, hub, ['--client', `fresh@${name}`]);
       await shareAsAda('forty', 'ninety');

@@ -78,7 +78,8 @@ describe('rules about changes and commits', () => {
   it('keep their checks when they are shared through a hub', async () => {
     const hub = await startHub();
     try {
-      const [platform, shop] = [await newRepository('platform'), await newRepository('shop')];
+      const platform = await newRepository('platform');
+      const shop = await newRepository('shop');
       for (const project of [platform, shop]) await connect(project, hub);
       writeFiles(platform, RULES);
       succeeded(await platform.ctx(['share', '--rules']));

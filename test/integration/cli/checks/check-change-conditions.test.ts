@@ -123,7 +123,8 @@ describe('ctx check with conditions on changes', () => {
       return (await project.ctx(['check', '--staged'])).stdout;
     };
     assert.match(await advise({ 'src/a.ts': 'new\n' }), /--no-verify/);
-    const [lineAdvice, fileAdvice] = [await advise({ 'src/a.ts': 'debugger\n' }), await advise({ 'src/.env': 'a\n' })];
+    const lineAdvice = await advise({ 'src/a.ts': 'debugger\n' });
+    const fileAdvice = await advise({ 'src/.env': 'a\n' });
     assert.match(lineAdvice, /add the comment[^]*commit message/);
     assert.match(fileAdvice, /git reset -- <file>/);
     assert.doesNotMatch(lineAdvice + fileAdvice, /--no-verify/);

@@ -106,7 +106,8 @@ describe('ctx check --fix on random files', () => {
         fs.chmodSync(toPath(index), mode);
       }
       const readModes = (): number[] => files.map((_, index) => fs.statSync(toPath(index)).mode);
-      const [originals, modes] = [readFiles(), readModes()];
+      const originals = readFiles();
+      const modes = readModes();
       const { stderr } = await project.ctx(['check', '--all', '--fix']);
       const results = readFiles();
       for (const [index, { encoding, text, attribute }] of files.entries()) {

@@ -228,7 +228,8 @@ describe('ctx ci setup (needs Git)', () => {
 
   it("doesn't corrupt a .gitlab-ci.yml that isn't UTF-8", async () => {
     const shop = createRepository({});
-    const [file, bytes] = [path.join(shop.dir, '.gitlab-ci.yml'), Buffer.from('# Café\nstages: [test]\n', 'latin1')];
+    const file = path.join(shop.dir, '.gitlab-ci.yml');
+    const bytes = Buffer.from('# Café\nstages: [test]\n', 'latin1');
     fs.writeFileSync(file, bytes);
     assert.match((await shop.ctx(SETUP)).stderr, /\.gitlab-ci\.yml is not UTF-8/);
     assert.deepEqual(fs.readFileSync(file), bytes);

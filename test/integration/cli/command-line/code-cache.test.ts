@@ -68,7 +68,8 @@ describe('the code cache', () => {
   it('is not used for another build of the same size, and is deleted after a week', async () => {
     const copy = tempDir('ctx-build');
     fs.cpSync(path.dirname(CTX), copy, { recursive: true, filter: (file) => !file.endsWith('.map') });
-    const [program, bundle] = [path.join(copy, 'ctx.js'), path.join(copy, 'commands.js')];
+    const program = path.join(copy, 'ctx.js');
+    const bundle = path.join(copy, 'commands.js');
     await searches(asUser(), program);
     fs.writeFileSync(path.join(folder, 'other.v8'), '');
     for (const file of files()) fs.utimesSync(file, new Date(0), new Date(0));

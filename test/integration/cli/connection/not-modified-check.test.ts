@@ -127,7 +127,8 @@ describe('after a search that found nothing new', () => {
   });
 
   it('a fallback address is not checked in place of the primary one', async () => {
-    const [first, second] = [await TcpProxy.listen(hub.port), await TcpProxy.listen(hub.port)];
+    const first = await TcpProxy.listen(hub.port);
+    const second = await TcpProxy.listen(hub.port);
     const paths = projectPaths(own.dir);
     const known = await requireConnection(paths, own.env);
     await writeConnection(paths, own.env, { ...known, hub_addr: first.address, peers: [second.address] });
@@ -166,7 +167,8 @@ describe('after a search that found nothing new', () => {
       ['retract', 'cents'],
     ];
     for (const step of steps) {
-      const [before, { ino }] = [copies(), fs.statSync(own.file('hub/decisions.md'))];
+      const before = copies();
+      const { ino } = fs.statSync(own.file('hub/decisions.md'));
       succeeded(await other.ctx(step));
       succeeded(await own.ctx(['sync']));
       const after = copies();

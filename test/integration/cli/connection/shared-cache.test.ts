@@ -40,7 +40,8 @@ describe('the cache that projects share', () => {
 
   it('gives a revoked project nothing new, even while another project listens', async () => {
     hub = await startHub();
-    const [revoked, other] = [await connected('revoked'), await connected('other')];
+    const revoked = await connected('revoked');
+    const other = await connected('other');
     await publish('shop', 'before');
     succeeded(await revoked.ctx(['sync']));
     await changeAccess(hub, 'revoke', await clientId('revoked'));
@@ -68,7 +69,8 @@ describe('the cache that projects share', () => {
 
   it('gives a project nothing until the operator approves it', async () => {
     hub = await startHub({ args: ['--approve-registrations'] });
-    const [approved, pending] = [await connected('approved'), await connected('pending')];
+    const approved = await connected('approved');
+    const pending = await connected('pending');
     await publish('shop', 'first');
     await changeAccess(hub, 'approve', await clientId('approved'));
     succeeded(await approved.ctx(['sync']));

@@ -122,7 +122,8 @@ describe('the settings for company sign-in', () => {
     const dataDir = path.join(tempDir('ctx-hub'), 'data');
     let hub = await start({ dataDir });
     const operate = (...args: readonly string[]) => newMachine().run('.', 'hub', ...args, '--data-dir', dataDir);
-    const [ken, invitation] = [await joined(hub, 'ken'), await invited(hub, 'dennis')];
+    const ken = await joined(hub, 'ken');
+    const invitation = await invited(hub, 'dennis');
     assert.deepEqual(await runDoctor(ken), []);
     assert.doesNotMatch(succeeded(await operate('people')).stdout, /expire/);
     assert.match((await newMachine().run('.', 'join', getAddress(hub))).stderr, /no company sign-in.*invitation/);

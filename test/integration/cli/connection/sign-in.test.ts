@@ -86,7 +86,8 @@ describe('company sign-in', () => {
       if (!hasTerminal) this.skip();
       const startJoining = () =>
         startOnTerminal(['join', getAddress(hub), '--no-browser'], getProcessOptions(newMachine()));
-      const [joining, canceled] = [startJoining(), startJoining()];
+      const joining = startJoining();
+      const canceled = startJoining();
       const redirect = await signInWithFetch(await readSignInUrl(joining), 'linus');
       for (const terminal of [joining, canceled]) {
         terminal.type('hello\r');
@@ -310,7 +311,8 @@ describe('company sign-in', () => {
 
   it('moves an invited user to their account only when an operator says so', async () => {
     const listWithoutExpiry = async () => (await operate<{ no_expiry: string[] }>(hub, 'people')).no_expiry.join('\n');
-    const [laptop, desktop] = [await joined(hub, 'ken'), await joined(hub, 'ken')];
+    const laptop = await joined(hub, 'ken');
+    const desktop = await joined(hub, 'ken');
     for (const machine of [laptop, desktop]) succeeded(await machine.run('shop', 'init', '--share'));
     assert.match(await listWithoutExpiry(), /^ken@\S+ \(invited\)$/m);
     const refused = await signIn(laptop, 'ken');

@@ -125,7 +125,8 @@ story('an archived project', () => {
   });
 
   it('is undone by adding or removing the mirror, and only listeners that may read it and ask are told', async () => {
-    const [limited, released] = [await registerClient(hub, 'limited'), await registerClient(hub, 'released')];
+    const limited = await registerClient(hub, 'limited');
+    const released = await registerClient(hub, 'released');
     await operate('client', 'grant', limited.clientId, '--origins', 'billing');
     const sessions = [await rawSession(hub.address, limited.token), await rawSession(hub.address, released.token)];
     for (const [index, session] of sessions.entries())

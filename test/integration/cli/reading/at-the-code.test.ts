@@ -282,11 +282,9 @@ describe("a file's entries (needs Git)", () => {
   });
 
   it("include mirrored records, a teammate's entries and links to another project, also offline", async () => {
-    const [hub, repository, web] = [
-      await startHub(),
-      await MirroredRepository.create('depot'),
-      await newProject('web'),
-    ];
+    const hub = await startHub();
+    const repository = await MirroredRepository.create('depot');
+    const web = await newProject('web');
     const cloneAs = async (name: string, server: HubProcess): Promise<CliProject> => {
       const dir = path.join(tempDir(), 'depot');
       git(shop, 'clone', '-q', repository.remote, dir);

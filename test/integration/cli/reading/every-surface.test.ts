@@ -95,7 +95,8 @@ describe('the same entries on every surface', () => {
     hub = await startHub();
     const shop = await startProject(await joinTeam(hub, 'ada'), 'shop');
     const web = await startProject(await joinTeam(hub, 'eve'), 'web');
-    const [repository, remote] = [{ dir: shop.cwd, env: shop.env }, tempDir()];
+    const repository = { dir: shop.cwd, env: shop.env };
+    const remote = tempDir();
     const add = (type: string, id: string, title: string, ...more: string[]) =>
       shop.print(
         'add',
@@ -294,7 +295,8 @@ describe('the same entries on every surface', () => {
 });
 
 describe('records in place on every surface', () => {
-  const [CURRENT, OBSOLETE] = ['Parcels by rail', 'Parcels by sea'];
+  const CURRENT = 'Parcels by rail';
+  const OBSOLETE = 'Parcels by sea';
   const CODE = '// See ADR-2, which came after ADR-1.\n';
   let repository: ReturnType<typeof createRepository>;
   let folder: Folder;
@@ -315,7 +317,8 @@ describe('records in place on every surface', () => {
   });
 
   const runHook = async (...args: string[]): Promise<string> => {
-    const [{ cwd, env }, stdin] = [folder, JSON.stringify({ session_id: args.join(), prompt: `${CURRENT}?` })];
+    const { cwd, env } = folder;
+    const stdin = JSON.stringify({ session_id: args.join(), prompt: `${CURRENT}?` });
     return succeeded(await runCommand(['agent', '--hook', '--format', 'text', ...args], { cwd, env, stdin })).stdout;
   };
   const readHover = async (): Promise<string> => {

@@ -19,7 +19,8 @@ const writeRecord = (project: CliProject, name: string, title: string, status = 
     `# ${title}\n\nDate: 2025-01-05\n\n## Status\n\n${status}\n\n## Decision\n\nJobs run at night.\n`,
   );
 
-const [CRON, QUEUE] = ['docs/adr/0001-cron.md', 'docs/adr/0002-queue.md'];
+const CRON = 'docs/adr/0001-cron.md';
+const QUEUE = 'docs/adr/0002-queue.md';
 
 async function listRecords(project: CliProject, ...filters: string[]): Promise<string[]> {
   const { entries } = await json<{ entries: { title: string; stage: string; successor?: { title: string } }[] }>(

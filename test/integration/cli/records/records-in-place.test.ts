@@ -22,7 +22,8 @@ const show = async (folder: Folder, name: string): Promise<Listed> =>
   (await folder.json<{ entry: Listed }>('show', name)).entry;
 const enter = ({ cwd, env }: Folder, folder: string): Folder => openFolder(path.join(cwd, folder), env);
 
-const [QUEUE, REST] = ['docs/adr/0007-queue.md', 'docs/adr/0008-rest.md'];
+const QUEUE = 'docs/adr/0007-queue.md';
+const REST = 'docs/adr/0008-rest.md';
 const FILES = { [QUEUE]: formatAdr('7. Use a queue'), 'src/jobs.ts': '// See ADR-7.\n' };
 const MODULES = {
   'pay/docs/adr/0003-cents.md': formatAdr('3. Use cents'),

@@ -10,7 +10,9 @@ import { json, output } from '../../../support/two-clones';
 
 const record = (title: string, status = 'Accepted'): string =>
   `# ${title}\n\nDate: 2025-01-05\n\n## Status\n\n${status}\n\n## Decision\n\n* Jobs run at *night*.\n`;
-const [CRON, QUEUE, EVENTS] = ['docs/adr/0001-cron.md', 'docs/adr/0002-queue.md', 'docs/adr/0003-events.md'];
+const CRON = 'docs/adr/0001-cron.md';
+const QUEUE = 'docs/adr/0002-queue.md';
+const EVENTS = 'docs/adr/0003-events.md';
 const GUIDELINES = '# Rules\n\n- Indent with spaces\n- Sort the imports\n';
 
 async function setUp(name: string) {

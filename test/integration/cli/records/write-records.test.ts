@@ -13,7 +13,8 @@ import { hasTerminal, startOnTerminal } from '../../../support/terminal';
 import { filesWith } from '../../../support/files-with';
 import { ctxHome } from '../../../../core/machine/files/platform';
 
-const [CRON, QUEUE] = ['docs/adr/0007-cron.md', 'docs/adr/0008-use-a-queue.md'];
+const CRON = 'docs/adr/0007-cron.md';
+const QUEUE = 'docs/adr/0008-use-a-queue.md';
 const CRON_TEXT =
   '# 7. Use cron\n\n## Status\n\nAccepted\n\n## Context\n\nJobs are late.\n\n## Decision\n\nRun them hourly.\n';
 const ADD = ['add', 'decision', 'Use a queue', '-m', 'Cron overlaps.'];
@@ -248,7 +249,8 @@ describe('writing ADRs (needs Git)', () => {
 
     it('shares only on request, and then tracks edits in two clones', async () => {
       const repository = await createRepository('edits');
-      const [ada, bob] = [await repository.connect(users[0]), await repository.connect(users[1])];
+      const ada = await repository.connect(users[0]);
+      const bob = await repository.connect(users[1]);
       for (const flag of ['--type=decision', '--changed', '--merged']) await ada.print('share', flag);
       assert.equal(await readShared('edits'), '');
       await ada.print('share', 'ADR-7');

@@ -72,7 +72,8 @@ describe('answering flags and removing replacements (needs a terminal)', () => {
     retired: ['review', 'retire'],
   })) {
     it(`restores the entry that a ${name} one replaced, by a command or a prompt`, async () => {
-      const [first, second] = [`first-${name}`, `second-${name}`];
+      const first = `first-${name}`;
+      const second = `second-${name}`;
       for (const id of [first, second]) {
         await add(id);
         await add(`${id}-mistake`, '--replaces', id);

@@ -21,7 +21,8 @@ describe('a flagged entry', () => {
 
   before(async () => {
     hub = await startHub();
-    const [shop, billing] = [await newProject('shop'), await newProject('billing')];
+    const shop = await newProject('shop');
+    const billing = await newProject('billing');
     reader = await newProject('web');
     for (const project of [shop, billing, reader]) await connect(project, hub);
     for (const title of ['Store timestamps in UTC', 'Store timestamps as text of ISO 8601']) {

@@ -253,7 +253,8 @@ describe('rules in the editor', function () {
     const shop = await newProject('shop');
     writeRule(shop, 'no-drop', NO_DROP);
     writeProjectFile(shop, 'a.sql', '');
-    let [isBusy, askCount] = [true, 0];
+    let isBusy = true;
+    let askCount = 0;
     const operations = operationsFor(shop, { isBusy: () => ++askCount > 0 && isBusy });
     const cancellation = new CancellationTokenSource();
     const searches = [undefined, cancellation.token].map((token) =>

@@ -9,7 +9,8 @@ describe('following nested Cursor rules through Git', () => {
   after(removeTempDirs);
 
   it("keeps the source's folder scope, unless --folder selects the folder", async () => {
-    const [source, shop] = [await newRepository('platform'), await newRepository('shop')];
+    const source = await newRepository('platform');
+    const shop = await newRepository('shop');
     writeFiles(source, {
       '.context/rules.yml': 'folders: web/.cursor/rules\n',
       'web/.cursor/rules/no-bad.mdc': '---\nglobs: *.ts\nforbid: bad\n---\n# No bad lines\n',

@@ -408,10 +408,8 @@ describe('rules in the language server', () => {
     it('turns a rule off for a file that has no comments', async () => {
       const project = createRuleProject({ [RULE_FILE]: TIMESTAMP_RULE.replace('sql', 'json') });
       await trust(project.dir);
-      const [uri, other] = [
-        await editor.open(at(project, '[a].json'), BAD),
-        await editor.open(at(project, 'a.json'), BAD),
-      ];
+      const uri = await editor.open(at(project, '[a].json'), BAD);
+      const other = await editor.open(at(project, 'a.json'), BAD);
       editor.reason = 'Vendor schema';
       await editor.runFix(uri, /^Turn Off timestamptz for This File…$/);
       await editor.waitFor(uri, []);

@@ -72,7 +72,8 @@ describe('ctx add rule', () => {
 
   it("doesn't write or read through a link that leaves the repository (needs POSIX symlinks)", async function () {
     if (process.platform === 'win32') this.skip();
-    const [project, outside] = [createRuleProject(), tempDir()];
+    const project = createRuleProject();
+    const outside = tempDir();
     writeFiles({ dir: outside }, { 'private.md': 'Private' });
     fs.symlinkSync(outside, path.join(project.dir, '.context/rules'));
     assert.equal((await project.ctx(['add', 'rule', 'a', 'Title'])).code, 73);

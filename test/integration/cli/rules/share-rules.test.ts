@@ -24,7 +24,8 @@ onEachLayout('shared rules', (layout) => {
   it('reach a follower when they are added, edited, renamed and deleted (needs Git)', async function () {
     if (!hasGit) this.skip();
     const { hubs } = layout();
-    const [platform, shop] = [await newRepository('platform'), await newRepository('shop')];
+    const platform = await newRepository('platform');
+    const shop = await newRepository('shop');
     await connect(platform, hubs[0]);
     await connect(shop, hubs.at(-1) ?? hubs[0]);
     succeeded(await shop.ctx(['connection', 'subscribe', 'task']));

@@ -164,7 +164,8 @@ describe('trying rules', () => {
       '.context/rules/a.md': rule('forbid: a\nexamples: { fail: [b] }'),
       '.context/rules/b.md': rule("forbid: '('"),
     });
-    const [example, invalid] = [await broken.ctx(['rules', '--try', 'a']), await broken.ctx(['rules', '--try', 'b'])];
+    const example = await broken.ctx(['rules', '--try', 'a']);
+    const invalid = await broken.ctx(['rules', '--try', 'b']);
     assert.deepEqual([example.code, invalid.code, (await broken.ctx(['rules', '--try'])).code], [1, 65, 1]);
     assert.match(example.stdout, /Examples: 0 of 1 as expected/);
     assert.match(invalid.stderr, /rules\/b\.md:2[^]*no valid rule named "b"/);
@@ -256,7 +257,8 @@ describe('trying rules', () => {
     commit(source);
     const follow = (folder: string) =>
       project.ctx(['rules', 'follow', source.dir, '--name', 'team', '--folder', folder, '--dry-run']);
-    const [skills, mixed] = [await follow('agents/skills'), await follow('agents')];
+    const skills = await follow('agents/skills');
+    const mixed = await follow('agents');
     assert.deepEqual([skills.code, mixed.code], [65, 0]);
     assert.match(skills.stderr, /Skills aren't rules/);
     assert.match(mixed.stdout, /^team\/style: /m);

@@ -169,7 +169,8 @@ describe('ctx doctor', () => {
       process.platform === 'win32'
         ? ['ctx.cmd', `@"${process.execPath}" "${CTX}" %*`]
         : ['ctx', `#!/bin/sh\nexec '${CTX}'`];
-    const [ours, theirs] = [tempDir('ctx-ours'), tempDir('ctx-theirs')];
+    const ours = tempDir('ctx-ours');
+    const theirs = tempDir('ctx-theirs');
     fs.writeFileSync(path.join(ours, name), script, { mode: 0o755 });
     fs.writeFileSync(path.join(theirs, name), 'something else', { mode: 0o755 });
     project.env['PATH'] = [ours, theirs].join(path.delimiter);

@@ -181,7 +181,8 @@ describe('projects (needs Git)', () => {
     const { stderr } = await run(web, 'connection', 'register', '--project', 'storefront');
     assert.match(stderr, /followers.*links and read limits stay with web/);
     commit(web);
-    const [newClone, releasedClone] = [cloneAs(web, 'web'), cloneAs(web, 'storefront')];
+    const newClone = cloneAs(web, 'web');
+    const releasedClone = cloneAs(web, 'storefront');
     assert.equal(await register(newClone), 'storefront');
     succeeded(await runReleased(releasedClone, 'init', '--share'));
     for (const args of [['--merged'], ['--rules'], ['--changed'], ['--id', ids[0] ?? '']]) {

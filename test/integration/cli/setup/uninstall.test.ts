@@ -41,7 +41,8 @@ describe('ctx uninstall (needs Git)', () => {
   after(removeTempDirs);
 
   it('removes everything but entries and rules once confirmed, and warns about pending entries', async () => {
-    const [project, hub] = [await createRepository('gitlab'), await startHub()];
+    const project = await createRepository('gitlab');
+    const hub = await startHub();
     await connect(project, hub);
     succeeded(await project.ctx(['add', 'convention', 'Shared', '--share']));
     await hub.stop();

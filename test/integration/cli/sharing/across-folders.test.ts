@@ -93,7 +93,9 @@ describe('working across folders (needs Git)', () => {
   });
 
   it('sends what worktrees have queued from the main checkout, even after they are removed', async () => {
-    const [removedTree, keptTree, web] = [addWorktree(), addWorktree(), await addSecondProject()];
+    const removedTree = addWorktree();
+    const keptTree = addWorktree();
+    const web = await addSecondProject();
     await queue(removedTree, 'redis');
     await queue(keptTree, 'kafka');
     await offline(() => runEdit(removedTree, 'Globex', 'Finance', 'stripe', '--share'));
@@ -125,7 +127,8 @@ describe('working across folders (needs Git)', () => {
   });
 
   it("names the user's other projects that have pending entries or open flags, or own an entry", async () => {
-    const [web, reader] = [await addSecondProject(), await newProject(`reader${count}`)];
+    const web = await addSecondProject();
+    const reader = await newProject(`reader${count}`);
     await connectAs(reader, 'bob@desk');
     await print(reader, 'flag', `shop${count}/stripe`, 'outdated', 'Fees rose');
     await queue(shop, 'redis');

@@ -52,11 +52,9 @@ describe('an entry shared from another machine in the same project', () => {
   it('is confirmed and retired for readers too, if the local text is the newest version', async () => {
     succeeded(await ada.ctx(['add', 'decision', 'Logs are JSON', ...DECISION_FIELDS, '--share']));
     writeRules(ada, '- Names are English\n- Dates are UTC\n');
-    const [logs, names, dates] = [
-      await idOf('Logs are JSON'),
-      await idOf('Names are English'),
-      await idOf('Dates are UTC'),
-    ];
+    const logs = await idOf('Logs are JSON');
+    const names = await idOf('Names are English');
+    const dates = await idOf('Dates are UTC');
     await pull(ada, bob);
     succeeded(await bob.ctx(['review', '--answers', '-'], `${logs}\tHow do we log?\n`));
     succeeded(await bob.ctx(['connection', 'publish', '--id', names]));
@@ -79,7 +77,8 @@ describe('an entry shared from another machine in the same project', () => {
   it('keeps a version that this machine has not seen, while the other requested changes are applied', async () => {
     writeRules(ada, '- Units stand last\n- Tabs are two spaces\n');
     writeRules(bob, '- Units stand last\n\n  Except for percentages.\n- Tabs are two spaces\n');
-    const [units, tabs] = [await idOf('Units stand last'), await idOf('Tabs are two spaces')];
+    const units = await idOf('Units stand last');
+    const tabs = await idOf('Tabs are two spaces');
     for (const id of [units, tabs]) succeeded(await bob.ctx(['connection', 'publish', '--id', id]));
     succeeded(await ada.ctx(['connection', 'sync']));
     const mixed = await ada.ctx(['review', 'confirm', units, tabs]);

@@ -400,7 +400,8 @@ describe('every change, in every state (needs Git)', () => {
         const name = toName(condition, network);
         const ids = new Set([toId(name)]);
         const versions = lines.filter(({ id, supersedes = id }) => ids.has(supersedes) && ids.add(id));
-        const [texts, newest] = [versions.map(({ content }) => content).join('\n'), versions.at(-1)?.content ?? ''];
+        const texts = versions.map(({ content }) => content).join('\n');
+        const newest = versions.at(-1)?.content ?? '';
         const output = `${told.get(condition) ?? ''}${stdout}${stderr}`;
         const context = `${name}\n--- on the hub\n${texts}\n--- Bob was told\n${output}`;
         const isRuleDeletion = subject === 'rule' && withdraws === true;

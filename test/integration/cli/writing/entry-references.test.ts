@@ -108,7 +108,8 @@ describe('references between entries', () => {
   });
 
   it('acts on the same files as 0.6.0, and takes a title that it shares for no edit', async () => {
-    const [program, mixed] = [unpackReleasedProgram('9576f88'), await newProject('mixed')];
+    const program = unpackReleasedProgram('9576f88');
+    const mixed = await newProject('mixed');
     const runReleased = async (...args: string[]): Promise<string> =>
       succeeded(await runCommand(args, { cwd: mixed.dir, env: mixed.env, program })).stdout;
     await connect(mixed, hub, ['--client', 'user3@desk']);

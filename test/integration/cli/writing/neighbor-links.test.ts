@@ -13,7 +13,8 @@ describe("a link to an entry's neighbor (needs Git)", () => {
 
   it('leads there for its author, and for a reader in another repository', async () => {
     const { ada } = await team.setUp();
-    const [folder, origin] = [ada.file('entries/decisions/orders'), team.project];
+    const folder = ada.file('entries/decisions/orders');
+    const origin = team.project;
     fs.mkdirSync(folder, { recursive: true });
     fs.writeFileSync(path.join(folder, 'queue.md'), '## [2025-03-03] Queue orders\n\nOrders were lost.\n');
     fs.writeFileSync(

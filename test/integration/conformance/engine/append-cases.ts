@@ -121,7 +121,8 @@ export function appendCases(inLab: InLab): void {
   it(
     'scopes IDs to a project, so another project can publish the same ID (T14)',
     inLab(async (lab, opened) => {
-      const [first, other] = [entry('e-1'), entry('e-1', { origin: 'beta', content: 'Of another project' })];
+      const first = entry('e-1');
+      const other = entry('e-1', { origin: 'beta', content: 'Of another project' });
       assert.deepEqual(await told(opened, first, other), [
         ['stored', 1],
         ['stored', 2],

@@ -13,7 +13,8 @@ export function clientCases(inLab: InLab): void {
   it(
     'finds a registered client immediately and after a crash, and replaces it on re-registration',
     inLab(async (lab, opened) => {
-      const [first, second] = [record('1'), record('2', { client: 'bob@server' })];
+      const first = record('1');
+      const second = record('2', { client: 'bob@server' });
       assert.deepEqual(await opened.propose({ kind: 'register', record: first }), {
         kind: 'registered',
         record: first,

@@ -35,7 +35,8 @@ describe('from share to feed', () => {
       await command;
     }
     times.sort((a, b) => a - b);
-    const [p50, p99] = [quantile(times, 0.5), quantile(times, 0.99)];
+    const p50 = quantile(times, 0.5);
+    const p99 = quantile(times, 0.99);
     say(`share to feed, local file and hub on disk: p50 ${p50.toFixed(0)} ms, p99 ${p99.toFixed(0)} ms of ${SHARES}`);
   });
 });

@@ -274,7 +274,9 @@ story('sharing', () => {
   });
 
   it('updates the feed when an entry is flagged or retracted (T16)', async () => {
-    const [title, id, env] = ['The gate opens at noon', uuid(), process.env];
+    const title = 'The gate opens at noon';
+    const id = uuid();
+    const env = process.env;
     const entry = { id, type: 'convention', content: title, timestamp: new Date().toISOString() } as const;
     shared(await shareEntry(project('alpha').root, entry, { env }));
     await rowOf(title);
@@ -288,7 +290,9 @@ story('sharing', () => {
 
   it("shows a flag in the author's file, keeps it through an edit, and clears it on request", async () => {
     const { root, files } = project('alpha');
-    const [title, id, env] = ['The shop closes at six', uuid(), process.env];
+    const title = 'The shop closes at six';
+    const id = uuid();
+    const env = process.env;
     const entry = { id, type: 'convention', content: title, timestamp: new Date().toISOString() } as const;
     const before = fs.readFileSync(files.convention, 'utf8');
     fs.appendFileSync(files.convention, `- ${title} <!-- ctx:id=${id} -->\n`);

@@ -11,7 +11,9 @@ import { Driver } from '../support/driver';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
-const [FIRST, SECOND, THIRD] = ['Payment timeout', 'Wait a minute for banks', 'Queue slow charges'];
+const FIRST = 'Payment timeout';
+const SECOND = 'Wait a minute for banks';
+const THIRD = 'Queue slow charges';
 
 story('the life of a decision', function () {
   this.timeout(600_000);

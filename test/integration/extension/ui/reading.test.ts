@@ -101,7 +101,8 @@ story('reading an entry', function () {
     await openLink('vscode://ctx-hub.ctx-hub/entry/another-hub/2');
     await window.toasts('none of your projects').waitFor();
     await window.clearToasts();
-    const [otherHub, blog] = [await startHub(), await ownProject('blog')];
+    const otherHub = await startHub();
+    const blog = await ownProject('blog');
     try {
       await connect(blog, otherHub);
       succeeded(await blog.ctx(['add', 'learning', 'Slugs collide', '-m', 'Add the year.', '--share']));

@@ -62,10 +62,8 @@ describe('fetching the history for a check (needs Git)', () => {
   for (const [name, maxCommits, build] of shapes) {
     it(`gets every commit of ${name}, and little else`, async () => {
       const env = userEnv(tempDir());
-      const [server, clone] = [
-        { dir: tempDir(), env },
-        { dir: tempDir(), env },
-      ];
+      const server = { dir: tempDir(), env };
+      const clone = { dir: tempDir(), env };
       git(server, 'init', '--quiet', '--bare');
       const history = new History();
       build(history, history.add('main', TRUNK_LENGTH));

@@ -26,8 +26,10 @@ const formatContent = (number: number, variant: number): string =>
   `Item${number} ${WORDS[number % 7]}\n\n${formatText(number, variant)}\n\n**Status**: ${variant % 4 === 3 ? 'Obsolete' : 'Accepted'}`;
 
 function createProject() {
-  const [home, root] = [tempDir('ctx-user'), tempDir('shop')];
-  const [paths, env] = [projectPaths(root), userEnv(home)];
+  const home = tempDir('ctx-user');
+  const root = tempDir('shop');
+  const paths = projectPaths(root);
+  const env = userEnv(home);
   const variants = new Map(Array.from({ length: ENTRY_COUNT }, (_, number) => [number, number % 5]));
   fs.mkdirSync(paths.contextDir);
   const folder = ensureHubFolder(paths, env);
@@ -78,7 +80,8 @@ describe('the index of local entries', () => {
       await createHubFolder(folder);
       await ask(openCatalog(true));
       for (const [index, { kind, number, variant, isNewProcess }] of steps.entries()) {
-        const [id, outbox] = [`e${number}`, new Outbox(folder)];
+        const id = `e${number}`;
+        const outbox = new Outbox(folder);
         if (kind === 'delete') variants.delete(number);
         if (kind === 'edit' || kind === 'check out') variants.set(number, variant);
         if (kind === 'check out') fs.rmSync(paths.files.decision);
@@ -137,7 +140,8 @@ describe('the index of local entries', () => {
 
   it("notices an edit that keeps the file's size and modification time", async () => {
     const { paths, openCatalog } = createProject();
-    const [file, time] = [paths.files.decision, new Date('2026-01-02T12:00:00Z')];
+    const file = paths.files.decision;
+    const time = new Date('2026-01-02T12:00:00Z');
     fs.utimesSync(file, time, time);
     await ask(openCatalog(true));
     fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('Item7 ', 'Otter '));

@@ -65,7 +65,9 @@ describe('running Git with limits (needs Git)', () => {
   });
 
   it('skips a folder named git on the PATH', () => {
-    const [folder, program, { PATH }] = [tempDir(), requireGit(''), process.env];
+    const folder = tempDir();
+    const program = requireGit('');
+    const { PATH } = process.env;
     fs.mkdirSync(path.join(folder, path.basename(program)));
     try {
       process.env['PATH'] = `${folder}${path.delimiter}${PATH}`;

@@ -41,7 +41,8 @@ const convertPair = (older: string, newer = 'Accepted') =>
   convert({ 'adr/0001-use-cron.md': adr('1. Cron', older), 'adr/0002-use-a-queue.md': adr('2. Queue', newer) });
 
 const LINKED = ['past Queue', 'holds replaces Cron'];
-const [TO_OLD, TO_NEW] = ['[1. Cron](0001-use-cron.md)', '[2. Queue](0002-use-a-queue.md)'];
+const TO_OLD = '[1. Cron](0001-use-cron.md)';
+const TO_NEW = '[2. Queue](0002-use-a-queue.md)';
 
 describe('replacements between imported records', () => {
   it('are read from the old record', () => {

@@ -7,7 +7,8 @@ import { applySplice, insertEntry } from '../../../../core/markdown/insert';
 import { parseContext } from '../../../../core/markdown/parse';
 import { removeEntry } from '../../../../core/markdown/remove-entry';
 
-const [A, B] = ['## [2026-01-02] A\n\nOne.', '## [2026-01-01] B\n\nTwo.'];
+const A = '## [2026-01-02] A\n\nOne.';
+const B = '## [2026-01-01] B\n\nTwo.';
 const HIDDEN = '## [2025-01-01] Hidden';
 const DRAFT = { type: 'decision', id: 'new', title: 'New', date: '2020-01-01', fields: {}, isWholeText: true } as const;
 

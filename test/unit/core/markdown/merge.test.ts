@@ -57,7 +57,8 @@ describe('merging .context files', () => {
           const changed = text.replace(`Entry old-${edited ?? -1}`, `Entry old-${edited ?? -1} by ${name}`);
           return deleted === null || deleted === edited ? changed : without(type, changed, `old-${deleted}`);
         };
-        const [ours, theirs] = [change(one, 'ours'), change(two, 'theirs')];
+        const ours = change(one, 'ours');
+        const theirs = change(two, 'theirs');
         const merged = mergeContext(type, { base, ours, theirs }, conflict);
         assert.ok(merged !== undefined);
         const isContested = one.edited !== null && one.edited === two.edited && one.edited < size;

@@ -3,7 +3,8 @@ import type { EntryType } from '../../../../core/entry/entry';
 import { parseText } from '../../../../core/markdown/add-drafts';
 import { replaceEntry } from '../../../../core/markdown/replace-entry';
 
-const [HEADING, ID] = ['## [2026-01-02] Title', '<!-- ctx:id=x -->'];
+const HEADING = '## [2026-01-02] Title';
+const ID = '<!-- ctx:id=x -->';
 const wrapDecision = (text: string): string => `# D\n\n${text}\n\n---\n\n## [2026-01-01] Old\n\n**Context**: TBD\n`;
 const wrapItem = (text: string): string => `## S\n\n${text}\n- b\n`;
 

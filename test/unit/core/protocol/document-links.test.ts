@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { findSecret } from '../../../../core/protocol/secret-scanner';
 
-const [DOCUMENT, VALUE] = ['1aB3cD5eF7gH9iJ2kL4mN6oP8qR0sT1uV3wX5yZ7aB9c', '0-q7Rt2Xv9LmZ4pK8sW3nB_g'];
+const DOCUMENT = '1aB3cD5eF7gH9iJ2kL4mN6oP8qR0sT1uV3wX5yZ7aB9c';
+const VALUE = '0-q7Rt2Xv9LmZ4pK8sW3nB_g';
 
 describe('a link to a Google document', () => {
   it('is no secret, although it has a resource key', () => {

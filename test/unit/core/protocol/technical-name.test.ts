@@ -22,7 +22,8 @@ function generateSecrets(seed: number): readonly string[] {
   const repeat = (count: number, create: () => string, separator = ''): string =>
     Array.from({ length: count }, create).join(separator);
   const text = (alphabet: string, min: number, max: number): string => repeat(between(min, max), () => pick(alphabet));
-  const [alphabet, separator] = [pick(ALPHABETS), pick('-_.')];
+  const alphabet = pick(ALPHABETS);
+  const separator = pick('-_.');
   return [
     text(alphabet, 16, 40),
     repeat(between(4, 6), () => text(alphabet, 4, 5), separator),

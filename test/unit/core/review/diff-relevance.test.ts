@@ -15,7 +15,8 @@ interface Change {
  */
 function named({ messages, file, lines = [] }: Change, conventions: readonly string[], usual = ''): readonly string[] {
   const entries = conventions.map((content) => ({ id: content, type: 'convention' as const, content }));
-  const [many, few] = [parseQuery(usual).terms, parseQuery(conventions.join(' ')).terms];
+  const many = parseQuery(usual).terms;
+  const few = parseQuery(conventions.join(' ')).terms;
   const subject = extractDiffTopic([file], lines, messages, []);
   const holding = subject.terms.map((term) => (many.includes(term) ? 300 : 3 * Number(few.includes(term))));
   return findRelatedEntries(subject, entries, { entries: 3_000, length: 300_000, documentFrequencies: holding }).map(
@@ -33,21 +34,25 @@ describe('entries relevant to a change', () => {
 
   it('need fewer matches in a long title if the words also appear in file names and changed lines', () => {
     const rule = ['Raise when translations are missing, so that nobody ships a page with raw keys to customers abroad'];
-    const [messages, usual] = ['Report missing translations', 'report config app'];
+    const messages = 'Report missing translations';
+    const usual = 'report config app';
     const lines = ['missing_translations: report', 'missing_translations: ignore'];
     assert.deepEqual(named({ messages, file: 'config/missing-translations.yaml', lines }, rule, usual), rule);
     assert.deepEqual(named({ messages, file: 'config/app.yaml' }, rule, usual), []);
   });
 
   it('have two title words in the same commit message', () => {
-    const [rule, file] = [['Sessions expire'], 'src/sessions/expire.ts'];
+    const rule = ['Sessions expire'];
+    const file = 'src/sessions/expire.ts';
     assert.deepEqual(named({ messages: 'Expire sessions\n\nSort the menu\n', file }, rule), rule);
     assert.deepEqual(named({ messages: 'Count sessions\n\nExpire coupons\n', file }, rule), []);
   });
 
   it('must mention versions if only version numbers change', () => {
-    const [choice, versions] = ['Fetch with React Query', 'React Query has an exact version'];
-    const [messages, file] = ['Bump react-query', 'package.json'];
+    const choice = 'Fetch with React Query';
+    const versions = 'React Query has an exact version';
+    const messages = 'Bump react-query';
+    const file = 'package.json';
     const lines = ['"react-query": "^5.9.1",', '"react-query": "^5.10.0",'];
     assert.deepEqual(named({ messages, file, lines }, [choice, versions]), [versions]);
     assert.deepEqual(named({ messages, file, lines: lines.slice(1) }, [choice]), [choice], 'it is new');
@@ -56,7 +61,9 @@ describe('entries relevant to a change', () => {
   });
 
   it('must match much more closely if only prose changes', () => {
-    const [rule, messages, usual] = [['Paths have no trailing slash'], 'Explain trailing slashes', 'explain routes'];
+    const rule = ['Paths have no trailing slash'];
+    const messages = 'Explain trailing slashes';
+    const usual = 'explain routes';
     assert.deepEqual(named({ messages, file: 'src/routes.ts' }, rule, usual), rule);
     assert.deepEqual(named({ messages, file: 'docs/routes.md' }, rule, usual), []);
     const forTexts = ['Runbooks name an owner'];

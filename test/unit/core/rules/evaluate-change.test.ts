@@ -133,7 +133,8 @@ describe('rules about changes and commits', () => {
   });
 
   it("exempts merge, fixup and bot commits from requireCommit, and ctx's update commit from every rule", () => {
-    const [required, forbidden] = ["requireCommit: '^Refs: '", 'forbidCommit: Fix'];
+    const required = "requireCommit: '^Refs: '";
+    const forbidden = 'forbidCommit: Fix';
     assert.ok(
       isFlagged(required, createCommit('Fix', { authorName: 'Ada Talbot', authorEmail: 'talbot@example.org' })),
     );

@@ -116,7 +116,8 @@ for (const source of ['memory', 'the index']) {
     });
 
     it('keeps the keyword score of an entry that also matches a correction', async () => {
-      const [[plain], [corrected]] = [await search('store'), await search('store timesatmps')];
+      const [plain] = await search('store');
+      const [corrected] = await search('store timesatmps');
       assert.ok(plain && corrected && corrected.score > plain.score);
       assert.equal(corrected.keywordScore?.toFixed(6), plain.score.toFixed(6));
     });

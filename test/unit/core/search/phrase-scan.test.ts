@@ -30,7 +30,8 @@ describe('phrases in the index', () => {
   after(removeTempDirs);
 
   async function search(text: string): Promise<string[]> {
-    const [query, filter] = [parseQuery(text), { limit: 5 }];
+    const query = parseQuery(text);
+    const filter = { limit: 5 };
     const view = { localSequences: [], types: ENTRY_TYPES };
     const selection = await cache.read((sql) => selectSearchCandidates(sql, query, filter, view));
     const entries = selection?.candidates.map(({ entry }) => entry) ?? [];

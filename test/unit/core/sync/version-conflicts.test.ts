@@ -65,7 +65,8 @@ describe('queued versions', () => {
 
 describe('includesChange', () => {
   it('is not fooled by the same word at another position', () => {
-    const [before, after] = ['Do retry uploads', 'Do not retry uploads'];
+    const before = 'Do retry uploads';
+    const after = 'Do not retry uploads';
     assert.equal(includesChange(before, after, 'Do not retry large uploads'), true);
     assert.equal(includesChange(before, after, 'Do retry uploads\n\nWhen not to?'), false);
   });

@@ -13,7 +13,8 @@ const READER = { project: 'shop', client: 'ida@laptop', followedProjects: [], ch
 const NOTHING_READ = { mark: { upTo: 0, beyond: [] }, reader: READER };
 
 function entry(sequence: number, more: Partial<ReceivedView> = {}): ReceivedView {
-  const [id, received_at] = [`id-${sequence}`, new Date(Date.UTC(2026, 0, 1) + sequence * 1000).toISOString()];
+  const id = `id-${sequence}`;
+  const received_at = new Date(Date.UTC(2026, 0, 1) + sequence * 1000).toISOString();
   return {
     ...{ id, first_id: id, sequence, number: sequence, received_at, createdAt: received_at },
     ...{ type: 'decision', kind: 'decision', title: `Title ${sequence}`, origin: 'beta', stage: 'current' },
@@ -120,11 +121,10 @@ describe('feed model', () => {
   });
 
   it('expands a collapsed group when an unread entry arrives, but not for one that the user has seen', () => {
-    const [states, group] = [new GroupStates(), { name: 'Earlier', isOpen: false }];
-    const [first, second] = [
-      { ...group, unreadTime: '1' },
-      { ...group, unreadTime: '2' },
-    ];
+    const states = new GroupStates();
+    const group = { name: 'Earlier', isOpen: false };
+    const first = { ...group, unreadTime: '1' };
+    const second = { ...group, unreadTime: '2' };
     assert.equal(states.update(group).isOpen, false);
     const { id, isOpen } = states.update(first);
     assert.deepEqual([isOpen, states.update(group).id], [true, id]);

@@ -29,7 +29,8 @@ describe("a page's images", () => {
   });
 
   it('share one limit, even if the text repeats an image', () => {
-    const [readImage, file] = [createImageReader(), writeFile('a.png', Buffer.alloc(9 * 1024 ** 2))];
+    const readImage = createImageReader();
+    const file = writeFile('a.png', Buffer.alloc(9 * 1024 ** 2));
     assert.ok('uri' in readImage(file));
     assert.deepEqual(readImage(file), { problem: 'too large to show' });
   });

@@ -10,8 +10,10 @@ describe("the extension's copy of the CLI", () => {
   after(removeTempDirs);
 
   it('is written only if it differs, without loading a bundle into memory', async () => {
-    const [dist, home] = [tempDir(), tempDir()];
-    const [source, copy] = [path.join(dist, 'runtime.wasm'), path.join(home, 'bin', '1.0.0', 'runtime.wasm')];
+    const dist = tempDir();
+    const home = tempDir();
+    const source = path.join(dist, 'runtime.wasm');
+    const copy = path.join(home, 'bin', '1.0.0', 'runtime.wasm');
     const bytes = Buffer.alloc(SIZE, 'a');
     const isRewritten = async (): Promise<boolean> => {
       const inode = fs.statSync(copy, { throwIfNoEntry: false, bigint: true })?.ino;

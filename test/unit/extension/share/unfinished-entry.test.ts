@@ -3,7 +3,8 @@ import { applySplices } from '../../../../core/markdown/insert';
 import { parseContext } from '../../../../core/markdown/parse';
 import { findGap, isUnfinished, removeUnfilledFields } from '../../../../extension/share/unfinished-entry';
 
-const [CONTEXT, RATIONALE] = ['[Why? One sentence is enough]', '[Why this option? Optional]'];
+const CONTEXT = '[Why? One sentence is enough]';
+const RATIONALE = '[Why this option? Optional]';
 
 describe('an unfinished entry', () => {
   const CASES: readonly (readonly [

@@ -27,7 +27,8 @@ const gitLabProject = (server: string) => ({
   ci_config_path: '',
 });
 
-const [FIRST, SECOND] = [gitHubRepository(1), gitHubRepository(2)];
+const FIRST = gitHubRepository(1);
+const SECOND = gitHubRepository(2);
 const toJson = (value: unknown): string => JSON.stringify(value);
 const PRETTY = `${JSON.stringify([FIRST, SECOND], undefined, 2)}\n`;
 

@@ -15,7 +15,8 @@ describe('an open file', () => {
     const { fstatSync } = fs;
     mock.method(fs, 'fstatSync', (fd: number) => Object.assign(fstatSync(fd), { dev: 12_345 }));
     const folder = tempDir();
-    const [log, other] = [path.join(folder, 'entries.jsonl'), path.join(folder, 'other')];
+    const log = path.join(folder, 'entries.jsonl');
+    const other = path.join(folder, 'other');
     fs.writeFileSync(other, '');
     const file = await nodeDisk.open(log, 'create');
     const found = await Promise.all([log, other, path.join(folder, 'missing')].map(file.isAt));

@@ -67,7 +67,9 @@ describe("a mirror's limits", () => {
 
   it("trusts an authority that is only in Git's folder of certificates or settings, and no unknown one", async function () {
     if (process.platform !== 'linux') return;
-    const [upstream, folder, caFolder] = [newUpstream('shop'), tempDir('ctx-tls'), tempDir('ctx-authorities')];
+    const upstream = newUpstream('shop');
+    const folder = tempDir('ctx-tls');
+    const caFolder = tempDir('ctx-authorities');
     const authority = await makeAuthority(folder, 'company');
     const { certFile, keyFile } = await makePair(folder, 'host', { authority });
     upstream.git('update-server-info');

@@ -87,7 +87,8 @@ describe('access after signing in', () => {
 
   describe('a job', () => {
     it('either shares as its project or reads, beside other jobs', async () => {
-      const [sharing, reading] = [await startJob('share'), await startJob('read')];
+      const sharing = await startJob('share');
+      const reading = await startJob('read');
       assert.deepEqual(listAbilities(sharing.token), ['shop', 'publish']);
       assert.deepEqual(listAbilities(reading.token), ['shop', 'hr']);
     });

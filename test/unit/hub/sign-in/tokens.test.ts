@@ -6,7 +6,8 @@ import { defineTokenTable, type SignInTarget } from '../../../support/sign-in/to
 describe('signing in with an ID token', () => {
   let target: SignInTarget;
   before(async () => {
-    const [issuer, stranger] = [await TestIssuer.start(), await TestIssuer.start()];
+    const issuer = await TestIssuer.start();
+    const stranger = await TestIssuer.start();
     const hub = createMemoryHub(issuer);
     await hub.link('shop', SAMPLE_LINK);
     await hub.link('billing', GITLAB_LINK);

@@ -5,7 +5,8 @@ import { withArchived, withMirror } from '../../../../hub/state/mirrors';
 import { EventReplay } from '../../../../hub/store/replay/events';
 
 const AT = '2026-03-01T12:00:00.000Z';
-const [FIRST_ID, SECOND_ID] = ['1'.repeat(16), '2'.repeat(16)];
+const FIRST_ID = '1'.repeat(16);
+const SECOND_ID = '2'.repeat(16);
 const MIRROR = { id: FIRST_ID, project: 'shop', source: { branch: 'main' }, at: AT };
 const ARCHIVE = { kind: 'archive', clientId: FIRST_ID, at: AT } as const;
 

@@ -16,7 +16,8 @@ import { decodeClients, encodeClients } from '../../../../hub/data-dir/clients-f
 import { withChanges } from '../../../../hub/engine/shared-log/shared-log';
 
 const AT = '2026-11-24T12:00:00.000Z';
-const [ONE, TWO] = ['1'.repeat(16), '2'.repeat(16)];
+const ONE = '1'.repeat(16);
+const TWO = '2'.repeat(16);
 
 const record = (id: string, access?: ClientAccess, client = 'ada@laptop'): ClientRecord => ({
   ...{ id, project: 'alpha', client, token_digest: id.repeat(4), created_at: AT },

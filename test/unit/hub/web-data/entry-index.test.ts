@@ -89,12 +89,11 @@ describe('web UI entry index', () => {
     });
 
     it('tells an agent nothing about a record that is hidden or that it may not read', async () => {
-      const [web, shop] = [line(1, { content: RECORD, origin: 'web' }), line(2, { content: RECORD })];
-      const [index, without, hidden] = [
-        await indexOf(web, shop),
-        await indexOf(web),
-        await indexOf(web, shop, line(3, hiding('e-2'))),
-      ];
+      const web = line(1, { content: RECORD, origin: 'web' });
+      const shop = line(2, { content: RECORD });
+      const index = await indexOf(web, shop);
+      const without = await indexOf(web);
+      const hidden = await indexOf(web, shop, line(3, hiding('e-2')));
       const ask = (from: EntryIndex, reader: ReadFilter) =>
         from.readForAgent(['shop/ADR-11', 'ADR-11'], reader).catch(String);
       assert.match(JSON.stringify(await ask(index, {})), /fits 2 records/);
@@ -168,7 +167,8 @@ describe('web UI entry index', () => {
   });
 
   it('lists a merged record as news whatever its date, but not a backlog', async () => {
-    const [timestamp, tool] = ['2019-03-01T12:00:00.000Z', formatMirrorTool({ isRecord: true })];
+    const timestamp = '2019-03-01T12:00:00.000Z';
+    const tool = formatMirrorTool({ isRecord: true });
     const index = await indexOf(
       line(1, { timestamp, meta: { tool } }),
       line(2, { timestamp, meta: { tool: tool + BACKLOG_TOOL_SUFFIX } }),
@@ -190,7 +190,8 @@ describe('web UI entry index', () => {
   });
 
   it('tells when a project last shared an entry that the reader may see, however old its text is', async () => {
-    const [timestamp, later] = ['2019-03-01T00:00:00Z', '2026-02-03T10:00:00.000Z'];
+    const timestamp = '2019-03-01T00:00:00Z';
+    const later = '2026-02-03T10:00:00.000Z';
     const index = await indexOf(line(1, { timestamp }), line(2, { timestamp, type: 'task', received_at: later }));
     const rows = await Promise.all(READERS.map((reader) => index.projects(Date.parse(later), reader)));
     assert.deepEqual(

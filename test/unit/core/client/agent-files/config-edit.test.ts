@@ -101,7 +101,8 @@ describe('a value added to a JSON file', () => {
       fc.assert(
         fc.property(written(json), (text) => {
           const put = roundTrip(edit, text);
-          const [before, after] = [parseJson(text) as object, parseJson(put) as object];
+          const before = parseJson(text) as object;
+          const after = parseJson(put) as object;
           assert.notDeepEqual(after, before);
           // The existing content is unchanged and in the same order.
           const left = JSON.stringify(parseJson(edit.remove(put) ?? ''));

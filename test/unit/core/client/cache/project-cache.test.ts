@@ -75,7 +75,8 @@ describe('local cache', () => {
   });
 
   it("makes entries received by one project searchable by the machine's other projects, excluding their own", async () => {
-    const [shop, billing] = [await project('shop'), await project('billing')];
+    const shop = await project('shop');
+    const billing = await project('billing');
     const entries = [
       entry(1, 'shop', 'Retry with jitter'),
       entry(2, 'billing', 'Retry twice'),

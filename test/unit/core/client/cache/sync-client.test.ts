@@ -139,7 +139,8 @@ describe('sync client', () => {
 
   it("an export that waited for a long time, as on a sleeping laptop, doesn't delay the next one", async () => {
     const exportDir = path.dirname(getExportPath(project.paths, 'decision'));
-    const [lockFile, ignoreFile] = [path.join(exportDir, '.lock'), path.join(exportDir, '.gitignore')];
+    const lockFile = path.join(exportDir, '.lock');
+    const ignoreFile = path.join(exportDir, '.gitignore');
     fs.mkdirSync(exportDir, { recursive: true });
     const lock = await acquireLock(lockFile);
     hub.append('beta', entry());
@@ -315,7 +316,8 @@ describe('sync client', () => {
   });
 
   it('sends pending entries, and entries that another process queues while it is connected', async () => {
-    const [early, late] = [entry(), entry()];
+    const early = entry();
+    const late = entry();
     await new Outbox(project.folder).add([early]);
     const { settled, client } = start();
     await settled(hub);
@@ -358,7 +360,8 @@ describe('sync client', () => {
   });
 
   it('removes a rejected entry from the outbox with its reason, and sends the rest', async () => {
-    const [good, conflicting] = [entry(), entry()];
+    const good = entry();
+    const conflicting = entry();
     hub.append('alpha', { ...conflicting, content: 'something else' });
     await new Outbox(project.folder).add([conflicting, good]);
     const { settled, said } = start();
@@ -522,7 +525,8 @@ describe('sync client', () => {
 
   it('with two concurrent clients, both report every entry and it is cached once, even after one stops', async () => {
     hub.append('beta', entry());
-    const [first, second] = [start(), start()];
+    const first = start();
+    const second = start();
     for (let round = 0; round < 3; round++) {
       await Promise.all([first.settled(hub), second.settled(hub)]);
       hub.append('beta', entry());

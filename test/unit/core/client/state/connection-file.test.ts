@@ -36,7 +36,8 @@ describe('connection file', () => {
   });
 
   it('requires registering again if it is corrupt or comes from another user or path', async () => {
-    const [mine, theirs] = [makeProject(), makeProject()];
+    const mine = makeProject();
+    const theirs = makeProject();
     await mine.connect();
     await theirs.connect();
     const { file } = mine.folder.connection;

@@ -50,7 +50,8 @@ describe('candidates among many entries', () => {
   ];
   for (const [text, title, project] of cases) {
     it(`"${text}" finds "${title}"`, async () => {
-      const [question, filter] = [parseQuery(text), { limit: 5, project }];
+      const question = parseQuery(text);
+      const filter = { limit: 5, project };
       const hits = await received.read((sql) => {
         const { candidates, corpusStats } = selectSearchCandidates(sql, question, filter, {
           localSequences: [],

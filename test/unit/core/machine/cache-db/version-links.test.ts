@@ -46,7 +46,8 @@ describe("the cache's links between versions", () => {
     ['edits of the same version', () => 0],
   ] as const)
     it(`are written once per version for ${shape}`, async () => {
-      const [cache, count] = [openCache(), 200];
+      const cache = openCache();
+      const count = 200;
       await cache.backfill([]);
       const file = new Database({ file: cache.file, resourceName: 'the cache', schema: CACHE_SCHEMA });
       await file.write((sql) =>

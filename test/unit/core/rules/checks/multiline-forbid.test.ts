@@ -76,14 +76,16 @@ describe('multilineForbid', () => {
     it(`handles ${title}`, () => assert.deepEqual(find(value, text), positions));
 
   it('reports an old line once a change below it makes it a violation', () => {
-    const [approved, swallowed] = ['catch (Throwable t) {\n  rethrow(t);\n', 'catch (Throwable t) {\n  log(t);\n'];
+    const approved = 'catch (Throwable t) {\n  rethrow(t);\n';
+    const swallowed = 'catch (Throwable t) {\n  log(t);\n';
     assert.deepEqual(find(THROWABLE, swallowed, [approved]), ['1:1-17']);
     assert.deepEqual(find(THROWABLE, `a\n${swallowed}`, [swallowed]), []);
   });
 
   it('tells two matches apart by all of their lines, but not by their indentation', () => {
     const value = String.raw`'import \{[^}]*\bold\w+'`;
-    const [before, after] = ['import {\n  oldA,\n}\n', 'import {\n  newA,\n}\nimport {\n  oldB,\n}\n'];
+    const before = 'import {\n  oldA,\n}\n';
+    const after = 'import {\n  newA,\n}\nimport {\n  oldB,\n}\n';
     assert.deepEqual(find(value, after, [before]), ['4:1-9']);
     assert.deepEqual(find(value, '  import {\n    oldA,\n    newA,\n  }\n', [before]), []);
   });
