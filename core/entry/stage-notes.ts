@@ -1,7 +1,7 @@
 /** The wording of an entry's lifecycle, for the CLI, agents, the editor and the web UI. No I/O. */
 import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import { getPersonName } from './entry';
-import type { LifecycleFields, RelatedEntry, Stage } from './stage';
+import type { DraftEnd, LifecycleFields, RelatedEntry, Stage } from './stage';
 import { renderFencedEntry, toSafeName, toSingleLine, isRepositoryClient } from './untrusted-text';
 
 export interface StageNote {
@@ -32,6 +32,10 @@ export const formatDraftNote = (branch: string): string =>
 const formatNumber = ({ number, label }: RelatedEntry): string =>
   label ?? (number === undefined ? 'another entry' : `#${number}`);
 
+export function formatDraftEnd({ expired, withdrawn }: DraftEnd): string | undefined {
+  return withdrawn === undefined ? expired && 'expired' : `withdrawn by ${toName(withdrawn.client)}`;
+}
+
 function describeDraft({ stage, draft, proposed }: LifecycleFields): StageNote | undefined {
   if (draft === undefined) return undefined;
   const { client, branch } = draft;
@@ -40,6 +44,9 @@ function describeDraft({ stage, draft, proposed }: LifecycleFields): StageNote |
     return { label: 'retirement proposed', text };
   }
   const source = `by ${toName(client)}${formatBranchSuffix(branch)}`;
+  const end = formatDraftEnd(draft);
+  if (end !== undefined && stage !== 'obsolete')
+    return { label: end, text: `Draft ${source}, ${end}. It counts only if it is merged.` };
   if (proposed === undefined) {
     const label = stage === 'draft' ? 'draft' : 'shared as a draft';
     return stage === 'obsolete' ? undefined : { label, text: `Draft ${source}. It counts once it is merged.` };

@@ -9,6 +9,8 @@ export type Stage = (typeof STAGES)[number];
 export const ACCEPT_TOOL = 'ctx-accept';
 /** The `meta.tool` of a version that a sync sends to make a merged draft count. */
 export const MERGE_TOOL = 'ctx-merge';
+/** The `meta.tool` of a version that withdraws a draft. */
+export const WITHDRAW_TOOL = 'ctx-withdraw';
 
 /** The name may be followed by the mark of a backlog. */
 export const isMergeTool = (tool = ''): boolean => tool.startsWith(MERGE_TOOL);
@@ -32,6 +34,12 @@ export interface VersionText {
   readonly standing: EntryStatus;
 }
 
+/** Why readers are no longer shown a draft. It still counts if it is merged. */
+export interface DraftEnd {
+  readonly expired?: true | undefined;
+  readonly withdrawn?: { readonly client: string; readonly at: string } | undefined;
+}
+
 /** The field names are those of `--json`. */
 export interface LifecycleFields {
   readonly stage?: Stage | undefined;
@@ -50,7 +58,7 @@ export interface LifecycleFields {
   readonly merged?: true | undefined;
   /** Set if the newest version doesn't count yet. It has no branch if it waits only for the successor that it names. */
   readonly draft?:
-    | { readonly client: string; readonly branch?: string | undefined; readonly url?: string | undefined }
+    | (DraftEnd & { readonly client: string; readonly branch?: string | undefined; readonly url?: string | undefined })
     | undefined;
   /** The text of that version, if the entry has an earlier text that counts. In JSON, see `toReleasedText`. */
   readonly proposed?: VersionText | undefined;
@@ -64,7 +72,7 @@ export interface LifecycleFields {
   readonly archived?: true | undefined;
   /** The path of the decision record that a mirror has converted the entry from. Untrusted text. */
   readonly record?: string | undefined;
-  /** Set for a mirrored draft that wasn't merged in time, or a mistaken record. It is listed only on request. */
+  /** Set for an entry whose drafts have all expired or been withdrawn, or a mistaken record. It is listed only on request. */
   readonly dormant?: true | undefined;
 }
 

@@ -4,16 +4,23 @@
  */
 import { type EntryMeta, type EntryType, getTitle } from '../entry/entry';
 import { isImported } from './imports';
-import { ACCEPT_TOOL, type LifecycleFields, type RelatedEntry, type Stage, STAGES_BY_STATUS } from '../entry/stage';
+import {
+  ACCEPT_TOOL,
+  type LifecycleFields,
+  type RelatedEntry,
+  type Stage,
+  STAGES_BY_STATUS,
+  type DraftEnd,
+} from '../entry/stage';
 import { type EntryStatus, getEntryStatus } from '../entry/status';
 import { findReplacedReferences, findSuccessorReference } from './references';
 import type { ProjectReplacement } from '../entry/entry-warnings';
 import { findBranchUrl } from '../entry/file-via';
-import { DAY_MS } from '../base/units';
 import { parseMirrorMeta, isReread } from '../entry/mirror-meta';
 import { findMirroredRecord } from '../entry/record-source';
 import { isRemoval, wasNeverRecord } from './verdicts';
 import { parseRecordContent } from '../entry/record-content';
+import { findDraftEnds, isWithdrawal } from './draft-ends';
 
 export interface Version {
   readonly origin: string;
@@ -68,9 +75,6 @@ interface Step {
   readonly since: number;
 }
 
-/** How long readers are shown a mirrored project's draft, so that an abandoned one needs no cleanup. */
-const DRAFT_LIFETIME_MS = 30 * DAY_MS;
-
 export const isDraft = ({ meta }: Pick<Version, 'meta'>): boolean => meta?.draft !== undefined;
 const getNewest = (versions: Versions): Version => versions.at(-1) ?? versions[0];
 const hasStatus = (status: EntryStatus) => (version: Version) => getEntryStatus(version) === status;
@@ -103,12 +107,24 @@ function findLastRestore(versions: Versions): number {
   return restoring?.sequence ?? 0;
 }
 
+/** Whether a version says what a draft says. Git gives a record its date and authors only once it is committed. */
+function hasDraftText(version: Version, draft: Version): boolean {
+  if (version.content === draft.content) return true;
+  const document = isDraft(draft) ? parseRecordContent(draft.content)?.document : undefined;
+  return (
+    document !== undefined &&
+    document === parseRecordContent(version.content)?.document &&
+    getEntryStatus(version) === getEntryStatus(draft) &&
+    isRemoval(version.content) === isRemoval(draft.content)
+  );
+}
+
 /** Finds the version that introduced a version's text. Merging, repeating or rereading it doesn't make anyone its editor. */
 export function findWritingVersion(versions: readonly Version[], version: Version): Version {
   let writing = version;
   for (let index = versions.indexOf(version) - 1; index >= 0; index--) {
     const earlier = versions[index] ?? version;
-    if (earlier.content === writing.content || (isReread(writing) && !isDraft(earlier))) writing = earlier;
+    if (hasDraftText(writing, earlier) || (isReread(writing) && !isDraft(earlier))) writing = earlier;
     else if (!isDraft(earlier)) break;
   }
   return writing;
@@ -140,28 +156,28 @@ export function isMerge(versions: readonly Version[], version: Version): boolean
 }
 
 /** Lists the drafts that may still be merged. Merging one leaves the drafts that were written after it open. */
-export function listOpenDrafts(versions: Versions): readonly Version[] {
+export function listOpenDrafts([first, ...later]: Versions): readonly Version[] {
+  const versions: Versions = [first, ...later.filter((version) => !isWithdrawal(version))];
   const last = listFinal(versions).at(-1);
   if (last === undefined) return isRemoval(getNewest(versions).content) ? [] : versions;
   const index = versions.indexOf(last);
   const start = isMerge(versions, last) ? versions.indexOf(findWritingVersion(versions, last)) : index;
-  const overtaken = versions.slice(start, index).filter(({ content }) => content !== last.content);
+  const overtaken = versions.slice(start, index).filter((draft) => !hasDraftText(last, draft));
   const drafts = [...overtaken, ...versions.slice(index + 1)];
   if (parseMirrorMeta(last) === undefined) return drafts;
   // Here, going back to the text that counts is a draft too. It ends its author's earlier ones.
   const undoneAt = new Map(
-    drafts.flatMap(({ client, content, sequence }) => (content === last.content ? [[client, sequence]] : [])),
+    drafts.flatMap((draft) => (hasDraftText(last, draft) ? [[draft.client, draft.sequence]] : [])),
   );
   return drafts.filter(({ client, sequence }) => sequence > (undoneAt.get(client) ?? 0));
 }
 
 /** Describes the newest version, if it doesn't count yet. */
-function describePending(versions: Versions, shown: Version, isMoot: boolean): LifecycleFields {
-  const newest = getNewest(versions);
+function describePending(newest: Version, shown: Version, isMoot: boolean, end: DraftEnd | undefined): LifecycleFields {
   const { client = '', content, meta } = newest;
-  const draft = { client, ...(meta?.draft !== undefined && { branch: meta.draft, url: findBranchUrl(meta) }) };
+  const draft = { client, ...(meta?.draft !== undefined && { branch: meta.draft, url: findBranchUrl(meta) }), ...end };
   if (newest === shown) return isDraft(newest) ? { draft } : {};
-  if (content === shown.content) return {};
+  if (hasDraftText(shown, newest)) return {};
   const proposed = { title: getTitle(content), content, standing: getEntryStatus(newest) };
   return isMoot && isRetired(newest) ? { proposed } : { draft, proposed };
 }
@@ -195,18 +211,22 @@ export class Lifecycles {
     const end = this.findEnd(versions);
     // In a cycle, the entry that wins may still say that it was superseded.
     const hasWon = end === versions && this.findStep(versions) !== undefined;
-    const shown = (hasWon ? listFinal(versions).findLast(isAccepted) : undefined) ?? counted ?? getNewest(versions);
+    const draftEnds = findDraftEnds(versions, this.nowMs);
+    const newest =
+      versions.findLast((version) => !draftEnds.has(version)) ??
+      versions.findLast((version) => !isWithdrawal(version)) ??
+      versions[0];
+    const shown = (hasWon ? listFinal(versions).findLast(isAccepted) : undefined) ?? counted ?? newest;
     const stage = this.getStage(versions, shown, end !== versions, hasWon);
     const rival = stage === 'current' ? this.findRival(versions) : undefined;
     // There is nothing to announce about a retirement if the entry is obsolete anyway, or its successor was withdrawn.
-    const successor = this.findNamedSuccessor(getNewest(versions));
+    const successor = this.findNamedSuccessor(newest);
     const isAbandoned = successor !== undefined && isRetired(getNewest(successor)) && !hasEverCounted(successor);
-    const { isExpired, ...mirrorFields } = this.describeMirroring(versions, shown);
-    const isForgotten = isExpired && shown !== getNewest(versions);
-    const pending = isForgotten ? {} : describePending(versions, shown, stage === 'obsolete' || isAbandoned);
+    const pending = describePending(newest, shown, stage === 'obsolete' || isAbandoned, draftEnds.get(newest));
     const fields = {
       ...describeAuthorship(versions, shown),
-      ...mirrorFields,
+      ...this.describeMirroring(shown),
+      ...(draftEnds.has(shown) && { dormant: true as const }),
       ...(hasWon && pending.draft?.branch === undefined ? { proposed: pending.proposed } : pending),
       ...(stage === 'obsolete' && end !== versions && { successor: this.toRelated(end) }),
       ...(rival && { conflicts_with: this.toRelated(rival) }),
@@ -242,19 +262,16 @@ export class Lifecycles {
     return { project, id, type, number: toNumber(versions), title: getTitle(content), ...(label && { label }) };
   }
 
-  private describeMirroring(versions: Versions, shown: Version): LifecycleFields & { readonly isExpired: boolean } {
-    const newest = getNewest(versions);
+  private describeMirroring(shown: Version): LifecycleFields {
     const isMirrored = isDraft(shown)
       ? this.source.isMirrored?.(shown.origin) === true
       : parseMirrorMeta(shown) !== undefined;
-    if (!isMirrored) return { isExpired: false };
-    const isExpired = isDraft(newest) && this.nowMs - Date.parse(newest.received_at ?? '') > DRAFT_LIFETIME_MS;
+    if (!isMirrored) return {};
     const record = findMirroredRecord(shown);
     return {
-      isExpired,
       mirrored: true,
       ...(record !== undefined && { record }),
-      ...(((isExpired && isDraft(shown)) || wasNeverRecord(shown.content)) && { dormant: true }),
+      ...(wasNeverRecord(shown.content) && { dormant: true }),
     };
   }
 

@@ -6,6 +6,7 @@ import { getPersonName } from '../entry/entry';
 import { formatBranchSuffix } from '../entry/stage-notes';
 import { isRepositoryClient, toSafeName } from '../entry/untrusted-text';
 import { parseRecordContent, renderRecordFields, toReadableText } from '../entry/record-content';
+import { isWithdrawal } from './draft-ends';
 
 type Change =
   | 'shared'
@@ -16,6 +17,7 @@ type Change =
   | 'proposed'
   | 'accepted'
   | 'retired'
+  | 'withdrawn'
   | 'restored';
 
 /** The field names are those of `--json`. The branch and the lines are untrusted text. */
@@ -97,6 +99,7 @@ function listChanges({ versions, fields }: Lifecycle): VersionChange[] {
     const { sequence, id, client = '', received_at = '', content, meta } = version;
     const base = bases[index];
     const header = { sequence, id, client, received_at, branch: meta?.draft };
+    if (isWithdrawal(version)) return { ...header, change: 'withdrawn', removed: [], added: [] };
     if (base === undefined) {
       const isSharedRecord = !isRepositoryClient(client) && parseRecordContent(content) !== undefined;
       const firstChange = fields.imported === true && !isSharedRecord ? 'imported' : 'shared';
@@ -131,7 +134,9 @@ export function describeVersionChange({
   // Whichever clone first sees a merge reports it, so its user is of no interest.
   if (change === 'merged') return change;
   if (change === 'repeated' && isRepositoryClient(client)) return 'published by the repository, unchanged';
+  const name = toSafeName(getPersonName(client));
+  if (change === 'withdrawn') return `${name} withdrew the draft${formatBranchSuffix(branch ?? '')}`;
   const action = change === 'repeated' ? 'went back to the text that counts' : change;
   const draftNote = branch === undefined ? '' : `, as a draft${formatBranchSuffix(branch)}`;
-  return `${toSafeName(getPersonName(client))} ${action}${draftNote}`;
+  return `${name} ${action}${draftNote}`;
 }

@@ -6,8 +6,8 @@ import { buildVersionHistory } from '../../../../core/lifecycle/version-history'
 
 const STATUSES: Record<string, string> = { ok: 'Accepted', proposed: 'Proposed', retired: 'Retired on 2026-01-02' };
 
-/** A step is `<entry> <status or >successor> [<predecessor] [draft] [@user] [=text]`. */
-function replay(log: string) {
+/** A step is `<entry> <status or >successor> [<predecessor] [draft] [/branch] [withdraw] [@user] [=text]`. */
+function replay(log: string, days = 0) {
   const chains = new Map<string, Version[]>();
   for (const [index, step] of log.split(', ').entries()) {
     const [name = '', status = '', ...words] = step.split(' ');
@@ -21,16 +21,21 @@ function replay(log: string) {
       supersedes: chain.at(-1)?.id,
       client: `${find('@') ?? 'ada'}@laptop`,
       content: `${name}\n\n${find('=') ?? 'text'}\n\n**Status**: ${statusText}${replaces}`,
-      meta: words.includes('draft') ? { draft: 'idea' } : {},
+      meta: words.includes('draft')
+        ? { draft: find('/') ?? 'idea', ...(words.includes('withdraw') && { tool: 'ctx-withdraw' }) }
+        : {},
     });
     chains.set(name, chain);
   }
   const all = [...chains.values()] as unknown as Versions[];
-  const lifecycles = new Lifecycles({
-    findVersions: ({ id }) => chains.get(id.split('.')[0] ?? '') as Versions | undefined,
-    listClaimants: ([{ id }]) =>
-      all.filter((chain) => chain.some(({ content }) => content.split('**Replaces')[1]?.includes(`(${id})`))),
-  });
+  const lifecycles = new Lifecycles(
+    {
+      findVersions: ({ id }) => chains.get(id.split('.')[0] ?? '') as Versions | undefined,
+      listClaimants: ([{ id }]) =>
+        all.filter((chain) => chain.some(({ content }) => content.split('**Replaces')[1]?.includes(`(${id})`))),
+    },
+    Date.UTC(2026, 0, 1 + days),
+  );
   const find = (id: string) => lifecycles.find({ origin: 'shop', id }) ?? assert.fail(id);
   return { names: [...chains.keys()], find, lifecycles };
 }
@@ -124,6 +129,34 @@ describe('the lifecycle of entries', () => {
     assert.equal(versions.map(({ change }) => change).join(' '), 'shared accepted edited merged retired restored');
     assert.deepEqual([versions[2]?.removed, versions[2]?.added], [['text'], ['new']]);
   });
+});
+
+describe('the end of a draft', () => {
+  const EDITS = 'A ok, A ok =one draft /a, A ok =two draft /b';
+  const cases = [
+    ['a new entry on its last day', 'A ok draft', 30, 'draft text'],
+    ['an expired entry', 'A ok draft', 31, 'hidden'],
+    ['an expired edit', 'A ok, A ok =new draft', 31, 'current text'],
+    ['an expired retirement', 'A ok, A retired draft', 31, 'current text'],
+    ['a withdrawn entry', 'A ok draft, A ok =new draft, A ok =new draft withdraw @bob', 0, 'hidden'],
+    ['a withdrawn entry that is merged', 'A ok draft, A ok draft withdraw, A ok', 31, 'current text'],
+    ['a withdrawal that arrives after the merge', 'A ok draft, A ok, A ok draft withdraw', 0, 'current text'],
+    ['a withdrawn entry that is shared again', 'A ok draft, A ok draft withdraw, A ok draft', 0, 'draft text'],
+    ['the withdrawal of the earlier of two edits', `${EDITS}, A ok =one draft /a withdraw`, 0, 'current text two'],
+    ['the withdrawal of the later one', `${EDITS}, A ok =two draft /b withdraw`, 0, 'current text one'],
+    [
+      'two authors without a branch',
+      'A ok, A ok =one draft / @bob, A ok =two draft /, A ok =two draft / withdraw @bob',
+      0,
+      'current text one',
+    ],
+  ] as const;
+  for (const [title, log, days, expected] of cases)
+    it(`${title}: ${expected}`, () => {
+      const { fields, shown } = replay(log, days).find('A');
+      const texts = [shown, fields.proposed].flatMap((version) => version?.content.split('\n\n')[1] ?? []);
+      assert.equal(fields.dormant ? 'hidden' : [fields.stage, ...texts].join(' '), expected);
+    });
 });
 
 describe('a chain of replacements', () => {
