@@ -3,7 +3,7 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { removeEmptyFields } from '../../core/markdown/body-fields';
 import { splitContent } from '../../core/markdown/draft';
-import { capitalize } from '../../core/markdown/fields';
+import { capitalize } from '../../core/text/labels';
 import type { Draft } from '../../core/markdown/model';
 import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';

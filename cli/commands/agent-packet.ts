@@ -10,7 +10,7 @@ import {
   rankSharedEntries,
 } from '../../core/agent/context-packet';
 import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../core/git/diff';
-import { removeQuestions } from '../../core/markdown/metadata-fields';
+import { removeQuestions } from '../../core/text/edit';
 import { utf8Length } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';

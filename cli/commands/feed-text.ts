@@ -16,8 +16,8 @@ import { WEEKDAYS } from '../common/parse-since';
 import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../common/terminal-style';
 import { type FeedReader, isBacklog, isChangedRule } from '../../core/entry/read-mark';
 import type { ReceivedView } from '../../core/view/entry-view';
-import { FIELD_NAMES } from '../../core/markdown/field-table';
-import { parseRecordContent } from '../../core/entry/record-content';
+import { FIELD_NAMES } from '../../core/text/labels';
+import { parseRecordContent } from '../../core/text/record-content';
 
 function formatDay(time: string, now: Date): string {
   const date = new Date(time);

@@ -13,7 +13,7 @@ import {
 import { isEntryId } from '../../core/entry/entry';
 import { getRuleEntryId } from '../../core/entry/rule-id';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
-import { getMetadataField } from '../../core/markdown/metadata-fields';
+import { getField } from '../../core/text/parse';
 import { reviewDiff, reviewProject, addFlagFindings, findUnmergedFindings } from '../../core/client/review/review';
 import { formatDiffReview } from '../../core/review/diff-relevance';
 import type { ReviewFinding } from '../../core/review/findings';
@@ -207,9 +207,7 @@ async function listEntriesWithoutQuestions(
   const catalog = await openCatalog(requireCurrentProject(context), io);
   const matchingEntries = (await catalog.list({ source: 'local' })).entries.filter(
     (entry) =>
-      entry.stage !== 'obsolete' &&
-      entry.isRecord !== true &&
-      getMetadataField(entry.content, 'questions') === undefined,
+      entry.stage !== 'obsolete' && entry.isRecord !== true && getField(entry.content, 'questions') === undefined,
   );
   const shownEntries = matchingEntries.slice(0, limit);
   if (json === true) {

@@ -11,7 +11,7 @@ import { type FileLink, isCode, groupByEntry } from '../../core/code-links/file-
 import { toLinkedJson } from '../../core/code-links/link-json';
 import { describeLinks } from '../../core/code-links/link-text';
 import { type JsonFlag, formatJsonOutput, addCommand } from '../../core/command-line/program';
-import { capitalize } from '../../core/markdown/fields';
+import { capitalize } from '../../core/text/labels';
 import { extractSentences } from '../../core/search/excerpts';
 import { formatEntryLines } from '../common/entry-output';
 import { openCatalog } from '../common/open-catalog';

@@ -4,7 +4,7 @@ import { listPipedIds, listShortIds } from '../../core/client/catalog/short-ids'
 import { formatLocalDay } from '../../core/markdown/draft';
 import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { toSingleLine, toTitleLine } from '../../core/entry/untrusted-text';
-import { getStaleNote } from '../../core/entry/stale-note';
+import { getStaleNote } from '../../core/text/parse';
 import { formatRow, getTerminalStyle, PIPED_STYLE, type RowPart } from './terminal-style';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import type { EntryQuery } from '../../core/view/entry-query';

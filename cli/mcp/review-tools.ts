@@ -1,6 +1,7 @@
 /** MCP tools for reviewing and updating local entries. */
 import * as z from 'zod';
-import { getMetadataField, removeQuestions } from '../../core/markdown/metadata-fields';
+import { getField } from '../../core/text/parse';
+import { removeQuestions } from '../../core/text/edit';
 import { utf8Length } from '../../core/entry/entry';
 import type { EntryUpdate, StepResult, Verdict } from '../../core/client/operations/change';
 import type { Checkout } from '../../core/client/operations/checkout';
@@ -50,7 +51,7 @@ export async function runReviewTool(
     .filter(({ stage }) => stage !== 'obsolete')
     .toSorted((a, b) => compareNewestFirst(b, a));
   const reviewEntries = onlyWithoutQuestions
-    ? activeEntries.filter(({ content }) => getMetadataField(content, 'questions') === undefined)
+    ? activeEntries.filter(({ content }) => getField(content, 'questions') === undefined)
     : [...findings.map(({ entry }) => entry), ...activeEntries.filter(({ id }) => !reasonsById.has(id))];
   const parts: string[] = [];
   let remainingBytes = MAX_RESULT_BYTES;

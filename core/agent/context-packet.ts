@@ -16,7 +16,7 @@ import { listLabels, renderSharedEntry } from '../entry/entry-warnings';
 import { getStage } from '../entry/stage';
 import { getStageNotes } from '../entry/stage-notes';
 import type { RuleProvenance } from '../view/entry-view';
-import { toReadableText } from '../entry/record-content';
+import { toReadableText } from '../text/record-content';
 
 export interface PacketEntry extends SearchableEntry {
   /** The entry's ID prefixed with its project name. Set when the ID alone is ambiguous. */

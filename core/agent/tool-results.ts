@@ -4,7 +4,8 @@
  */
 import { utf8Length, entryKey } from '../entry/entry';
 import { HubError } from '../base/errors';
-import { removeQuestions } from '../markdown/metadata-fields';
+import { removeQuestions } from '../text/edit';
+import { getStaleNote } from '../text/parse';
 import {
   wrapInFence,
   renderFencedEntry,
@@ -17,7 +18,6 @@ import { addShareNote, getShareNote, renderNewerVersion } from '../entry/share-n
 import { formatWarning, renderSharedEntry } from '../entry/entry-warnings';
 import { getStageLabel } from '../entry/stage';
 import { getStageNotes } from '../entry/stage-notes';
-import { getStaleNote } from '../entry/stale-note';
 import { toCodeSpan } from '../rules/base/inline-markdown';
 import { describeCorrections } from '../entry/search-corrections';
 import type { PacketEntry } from './context-packet';

@@ -11,6 +11,7 @@ import { type Citation, toCitedName } from './citations';
 import { CitedRecords, type CitationContext } from './cited-records';
 import { TEXT_FILE_PATTERN } from '../review/missing-files';
 import { parseLabel } from '../records/number';
+import { mayHaveAbout } from '../text/markers';
 
 /** From the strongest to the weakest. */
 const LINK_KINDS = ['lines', 'file', 'folder', 'glob', 'citation', 'text'] as const;
@@ -135,5 +136,3 @@ export function createCandidateTest(file: string, citations: readonly Citation[]
   };
   return (text) => mayHaveAbout(text) || text.includes(name) || (citations.length > 0 && isCited(text));
 }
-
-export const mayHaveAbout = (text: string): boolean => /\*\*about/i.test(text);

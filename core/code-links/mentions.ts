@@ -1,7 +1,7 @@
 /** Finds the entries that another entry's text mentions, by number, link or ID. No I/O. */
 import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';
-import { parseRecordContent } from '../entry/record-content';
+import { parseRecordContent } from '../text/record-content';
 import { RECORD_EXTENSION } from '../entry/record-source';
 import { findLinkedPaths } from '../markdown/linked-paths';
 import { parseLabel } from '../records/number';

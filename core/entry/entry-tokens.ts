@@ -2,7 +2,7 @@
 import { type Lexer, type MarkedOptions, type Token, type Tokens, walkTokens } from 'marked';
 import { blankFencedCode, findFencedCode } from '../base/code-fence';
 import { BoundedLexer } from './bounded-lexer';
-import { listPageFields, parseRecordContent, renderRecordFields, toPageMarkdown } from './record-content';
+import { listPageFields, parseRecordContent, renderRecordFields, toPageMarkdown } from '../text/record-content';
 
 /** Rendering a longer entry would take seconds, so it is shown verbatim. */
 export const MAX_RENDERED_LENGTH = 200_000;

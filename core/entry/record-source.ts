@@ -2,7 +2,7 @@
 import { blankFencedCode } from '../base/code-fence';
 import type { PublishedEntry } from './entry';
 import { parseMirrorMeta } from './mirror-meta';
-import { parseRecordContent } from './record-content';
+import { parseRecordContent } from '../text/record-content';
 
 type Text = Pick<PublishedEntry, 'type' | 'content'>;
 

@@ -3,7 +3,7 @@
  * shows the result of {@link getShareState}. docs/internals/write-path.md has the table of states. No I/O.
  */
 import { DAY_MS } from '../base/units';
-import type { EntryStatus } from './status';
+import type { EntryStatus } from '../text/status';
 
 export type ShareState =
   | 'local'

@@ -1,6 +1,7 @@
 /** An entry's lifecycle stage. `core/lifecycle/lifecycle.ts` computes these fields, and every surface shows them. No I/O. */
 import type { EntryType } from './entry-types';
-import { type EntryStatus, getEntryStatus } from './status';
+import { getEntryStatus } from './status';
+import type { EntryStatus } from '../text/status';
 
 export const STAGES = ['draft', 'proposed', 'current', 'obsolete'] as const;
 export type Stage = (typeof STAGES)[number];

@@ -1,8 +1,8 @@
 /** Prepares untrusted text for users and agents by making invisible characters visible. Other text is unchanged. */
 import { type EntryKind, getKindInfo } from './entry-kind';
 import { type Flag, REPOSITORY_CLIENT_PREFIX, type StoredEntry, utf8Length } from './entry';
-import { getStaleNote } from './stale-note';
-import { toReadableText, parseRecordContent } from './record-content';
+import { getStaleNote } from '../text/parse';
+import { toReadableText, parseRecordContent } from '../text/record-content';
 
 /**
  * Contexts in which writing systems and emoji need invisible characters. Each pattern examines only a few adjacent

@@ -4,7 +4,7 @@
  */
 import { getErrorMessage } from '../base/errors';
 import type { EntryType } from '../entry/entry';
-import { classifyStatusText } from '../entry/status';
+import { classifyStatusText } from '../text/status';
 import { toSingleLine } from '../entry/untrusted-text';
 import { checkDraftStructure, cleanDraft } from '../markdown/draft';
 import { toLegacyDraft } from '../markdown/legacy-draft';

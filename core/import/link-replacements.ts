@@ -2,7 +2,8 @@
  * Turns "Superseded by" and "Supersedes" in decision records into the references that `--replaces` writes, so
  * that every surface treats them alike. No I/O.
  */
-import { classifyStatusText, type EntryStatus, getEntryStatus } from '../entry/status';
+import { getEntryStatus } from '../entry/status';
+import { classifyStatusText, type EntryStatus } from '../text/status';
 import { cleanDraft } from '../markdown/draft';
 import type { Draft } from '../markdown/model';
 import { renderDraft } from '../markdown/render';

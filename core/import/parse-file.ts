@@ -1,7 +1,7 @@
 /** Detects an imported file's format from its name and content, and parses its entries. No I/O. */
 import { removeHtmlComments } from '../markdown/comments';
 import { splitContent } from '../markdown/draft';
-import { capitalize } from '../markdown/fields';
+import { capitalize } from '../text/labels';
 import { parseContext } from '../markdown/parse';
 import { groupBy } from '../base/group-by';
 import { readContextEntries } from '../records/formats/context-entries';

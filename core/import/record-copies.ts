@@ -1,7 +1,7 @@
 /** Gives the copy of a decision record the facts that `core/records` reads from the original. No I/O. */
 import { findFencedCode, splitFence } from '../base/code-fence';
 import { getEntryStatus } from '../entry/status';
-import { renderField } from '../markdown/fields';
+import { renderField } from '../text/labels';
 import { normalizeFieldName } from '../records/formats/field-names';
 import type { ParsedEntries, ParsedEntry } from '../records/formats/parsed-entries';
 import { isGuidelineFile, isIndexFile } from '../records/formats/source-locations';

@@ -2,7 +2,7 @@
 import type { Flag, StoredEntry } from '../entry/entry';
 import { getEntryKind } from '../entry/entry-kind';
 import { getEntryStatus } from '../entry/status';
-import { getMetadataField } from '../markdown/metadata-fields';
+import { getField } from '../text/parse';
 import { type Version, isDraft } from './lifecycle';
 
 /** The last mark that set or cleared the flag on one version. */
@@ -43,8 +43,7 @@ export function resolveFlag<V extends FlaggedVersion>(
   if (mark?.flag === undefined) return undefined;
   const isBeforeMark = ({ sequence }: V): boolean => sequence <= mark.sequence;
   const flaggedVersion = countedVersions.findLast(isBeforeMark) ?? versions.findLast(isBeforeMark);
-  const getConfirmedDate = (version: V | undefined): string =>
-    getMetadataField(version?.content ?? '', 'confirmed') ?? '';
+  const getConfirmedDate = (version: V | undefined): string => getField(version?.content ?? '', 'confirmed') ?? '';
   const isObsolete = (version: V | undefined): boolean => version !== undefined && getEntryStatus(version) === 'past';
   const isConfirmed = countedVersions.some(
     (version) => !isBeforeMark(version) && getConfirmedDate(version) > getConfirmedDate(flaggedVersion),

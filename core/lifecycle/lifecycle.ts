@@ -12,14 +12,15 @@ import {
   STAGES_BY_STATUS,
   type DraftEnd,
 } from '../entry/stage';
-import { type EntryStatus, getEntryStatus } from '../entry/status';
+import { getEntryStatus } from '../entry/status';
+import type { EntryStatus } from '../text/status';
+import { parseRecordContent } from '../text/record-content';
 import { findReplacedReferences, findSuccessorReference } from './references';
 import type { ProjectReplacement } from '../entry/entry-warnings';
 import { findBranchUrl } from '../entry/file-via';
 import { parseMirrorMeta, isReread } from '../entry/mirror-meta';
 import { findMirroredRecord } from '../entry/record-source';
 import { isRemoval, wasNeverRecord } from './verdicts';
-import { parseRecordContent } from '../entry/record-content';
 import { findDraftEnds, isWithdrawal } from './draft-ends';
 
 export interface Version {

@@ -4,11 +4,11 @@
  * reach users who aren't allowed to read the referenced project. Only files have one (`markdown/reference-titles.ts`).
  * Version 0.1 wrote the title before the parentheses, and that form can still be parsed. No I/O.
  */
-import { getMetadataField } from '../markdown/metadata-fields';
+import { getField } from '../text/parse';
+import { classifyStatusText } from '../text/status';
+import { parseRecordContent } from '../text/record-content';
 import { quoteTitle, removeReferenceTitles } from '../markdown/reference-titles';
-import { classifyStatusText } from '../entry/status';
 import { toSingleLine } from '../entry/untrusted-text';
-import { parseRecordContent } from '../entry/record-content';
 
 export interface EntryReference {
   /** Absent if the referenced entry is in the same project. */
@@ -47,11 +47,11 @@ const parseReferences = (text: string, pattern: RegExp): EntryReference[] =>
 
 /** The entries that this content replaces. */
 export const findReplacedReferences = (content: string): readonly EntryReference[] =>
-  parseReferences(getMetadataField(content, 'replaces') ?? '', ANY_REFERENCE);
+  parseReferences(getField(content, 'replaces') ?? '', ANY_REFERENCE);
 
 /** The entry in whose favor this content was retired. Version 0.1 put a title, which may have parentheses, before it. */
 export function findSuccessorReference(content: string): EntryReference | undefined {
-  const status = content.includes(SUPERSEDED_BY) ? getMetadataField(content, 'status') : undefined;
+  const status = content.includes(SUPERSEDED_BY) ? getField(content, 'status') : undefined;
   if (status?.startsWith(SUPERSEDED_BY) !== true) return undefined;
   const [target = ''] = status.slice(SUPERSEDED_BY.length).split(/ on \d{4}-\d{2}-\d{2}/, 1);
   return parseReferences(target, BARE_REFERENCE)[0] ?? parseReferences(target, ANY_REFERENCE).at(-1);
@@ -59,7 +59,7 @@ export function findSuccessorReference(content: string): EntryReference | undefi
 
 /** Whether the entry's status is a reference, without a copied title, to one of these entries in its own project. */
 export function isSupersededBy(content: string, ids: readonly string[]): boolean {
-  const status = content.includes(SUPERSEDED_BY) ? getMetadataField(content, 'status') : undefined;
+  const status = content.includes(SUPERSEDED_BY) ? getField(content, 'status') : undefined;
   return ids.some((id) => status?.startsWith(SUPERSEDED_BY + formatReference({ id })) === true);
 }
 
@@ -105,7 +105,7 @@ const getStatusPrefix = (content: string): string =>
 
 /** The field values that hold references. */
 function listReferenceTexts(content: string): readonly string[] {
-  const replacesValue = content.includes('**Replaces') ? getMetadataField(content, 'replaces') : undefined;
+  const replacesValue = content.includes('**Replaces') ? getField(content, 'replaces') : undefined;
   const statusValues = content.match(new RegExp(`(?<=${getStatusPrefix(content)}).+`, 'gm')) ?? [];
   return replacesValue === undefined ? statusValues : [replacesValue, ...statusValues];
 }

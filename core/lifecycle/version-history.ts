@@ -5,7 +5,7 @@ import { findWritingVersion, isDraft, isMerge, type Lifecycle, type Lifecycles, 
 import { getPersonName } from '../entry/entry';
 import { formatBranchSuffix } from '../entry/stage-notes';
 import { isRepositoryClient, toSafeName } from '../entry/untrusted-text';
-import { parseRecordContent, renderRecordFields, toReadableText } from '../entry/record-content';
+import { parseRecordContent, renderRecordFields, toReadableText } from '../text/record-content';
 import { isWithdrawal } from './draft-ends';
 
 type Change =

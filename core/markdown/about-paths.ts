@@ -1,12 +1,12 @@
 /** Reads the files and folders that an entry's `About` field lists. No I/O. */
-import { getMetadataField } from './metadata-fields';
+import { getField } from '../text/parse';
 
 /** Matches `:10`, `:10-20` and `#L10-L20`. */
 export const LINE_SUFFIX = /(?::\d+(?:[-–:]\d+)?|#L\d+(?:-L?\d+)?)$/;
 
 /** Paths are separated by commas, semicolons or line breaks. A path in backticks, or a glob's braces, may contain those. */
 export function listAboutItems(content: string): string[] {
-  const field = getMetadataField(content, 'about') ?? '';
+  const field = getField(content, 'about') ?? '';
   const items = field.matchAll(/`([^`]+)`|(?=\S)(?:\{[^`{}\n]{0,200}\}|[^`,;\n]){1,1000}/g);
   return [...items].map(([bare, quoted = bare]) => quoted.trim());
 }

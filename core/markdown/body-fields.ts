@@ -4,11 +4,12 @@ import type { EntryType } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
 import { scanBlocks } from '../base/blocks';
 import { omitGroupLabels } from './completeness';
-import { findFields, renderField, toFieldKey } from './fields';
-import type { ContextField, Draft } from './model';
+import { findFields, type Field } from '../text/fields';
+import { renderField, toFieldKey } from '../text/labels';
+import type { Draft } from './model';
 import { isOpaque } from './outline';
 
-export const readBodyFields = (type: EntryType, body = ''): readonly ContextField[] =>
+export const readBodyFields = (type: EntryType, body = ''): readonly Field[] =>
   getTypeInfo(type).form === 'heading' && body.includes('**')
     ? findFields(body, { start: 0, end: body.length }, scanBlocks(body).filter(isOpaque))
     : [];
@@ -17,7 +18,7 @@ export const readBodyFields = (type: EntryType, body = ''): readonly ContextFiel
 export function replaceBodyFields(
   type: EntryType,
   body: string,
-  replace: (key: string, field: ContextField) => string | undefined,
+  replace: (key: string, field: Field) => string | undefined,
 ): string {
   const fields = readBodyFields(type, body);
   let text = '';

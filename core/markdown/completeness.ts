@@ -1,13 +1,14 @@
 /** Decides whether an entry says enough to be saved or shared: a title and one sentence. No I/O. */
 import { getTypeInfo } from '../entry/entry-types';
 import { removeHtmlComments } from './comments';
-import { isPlaceholder, toFieldKey } from './fields';
-import type { ContextField, Draft } from './model';
+import { isPlaceholder } from './fields';
+import { toFieldKey, isBookkeepingField } from '../text/labels';
+import type { Field } from '../text/fields';
+import type { Draft } from './model';
 import { hasHeadingEntries } from './parse';
-import { isBookkeepingField } from './field-table';
 
 /** Leaves out each empty label that only introduces the author's own, as `**Consequences**:` does above `**Good**:`. */
-export function omitGroupLabels(type: Draft['type'], fields: readonly ContextField[]): ContextField[] {
+export function omitGroupLabels(type: Draft['type'], fields: readonly Field[]): Field[] {
   const isOwnLabel = (key: string): boolean => !isBookkeepingField(key) && !getTypeInfo(type).fields.includes(key);
   return fields.filter(({ value }, index) => {
     const nextField = fields[index + 1];

@@ -1,6 +1,6 @@
 /** Finds unresolved Git merge conflicts. No I/O. */
 import { findLineSpans } from '../base/blocks';
-import type { Span } from './model';
+import type { Span } from '../text/fields';
 
 /**
  * Returns conflict regions, including their markers. Conflicts inside code blocks count too, as they do for Git, but

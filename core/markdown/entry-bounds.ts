@@ -5,7 +5,7 @@
 import { groupBy } from '../base/group-by';
 import { findLineSpans, type HeadingBlock, type MarkdownBlock } from '../base/blocks';
 import { findLinkReferences, isFootnote, type LinkDefinition, type LinkReference } from './link-definitions';
-import type { Span } from './model';
+import type { Span } from '../text/fields';
 import { filterWithinSpan, findFirstIndexFrom, isInside, type Outline } from './outline';
 
 const SEPARATOR = /^ {0,3}-[ \t]*-[ \t]*-[-\t ]*$/;

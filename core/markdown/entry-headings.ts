@@ -5,7 +5,7 @@ import { type EntryType, isCalendarDay } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
 import type { HeadingBlock } from '../base/blocks';
 import { findDate } from './dates';
-import { toFieldKey } from './fields';
+import { toFieldKey } from '../text/labels';
 import { findSectionEnds, getHeadingText, isInside, type Outline } from './outline';
 
 /** Matches a leading date, either in brackets (the format that ctx writes) or without them. */

@@ -1,7 +1,7 @@
 /** Finds link and footnote definitions, such as `[spec]: https://…`, and the references to them. No I/O. */
 import type { MarkdownBlock } from '../base/blocks';
 import { findCodeSpans } from './code-spans';
-import type { Span } from './model';
+import type { Span } from '../text/fields';
 import { isInside } from './outline';
 
 export interface LinkDefinition extends Span {

@@ -3,7 +3,7 @@ import { blankFencedCode } from '../base/code-fence';
 import { PATH_WORD } from '../entry/path-words';
 import { getSourcePath } from '../entry/record-source';
 import { listAboutItems, LINE_SUFFIX } from './about-paths';
-import { parseRecordContent } from '../entry/record-content';
+import { parseRecordContent } from '../text/record-content';
 
 export interface LinkedPath {
   /** Relative to the entry's project, with `/` separators, and without `.` or `..` segments. */

@@ -6,7 +6,7 @@ import type { EntryType } from '../entry/entry';
 import { findLineSpans } from '../base/blocks';
 import { parseHeadingDate } from './entry-headings';
 import { toLf } from './fields';
-import type { Span } from './model';
+import type { Span } from '../text/fields';
 import { hasHeadingEntries, getEntryHeading, parseContext } from './parse';
 import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
 import { parseIdComment } from './comments';

@@ -1,19 +1,7 @@
 /** The result of parsing a `.context` file. Offsets are in UTF-16 code units of the text as read, including a BOM. */
 import type { EntryType } from '../entry/entry';
+import type { Field, Span } from '../text/fields';
 import type { Sha256 } from '../protocol/log-line';
-
-export interface Span {
-  readonly start: number;
-  /** The exclusive end offset. */
-  readonly end: number;
-}
-
-export interface ContextField {
-  /** The name as written, such as `Context`. */
-  readonly name: string;
-  readonly value: string;
-  readonly span: Span;
-}
 
 export type TaskState = 'open' | 'done' | 'skipped';
 
@@ -28,7 +16,7 @@ export interface ContextEntry {
   /** From the start of the heading or bullet to the end of the last line, excluding the line ending. */
   readonly span: Span;
   readonly titleSpan: Span;
-  readonly fields: readonly ContextField[];
+  readonly fields: readonly Field[];
   /** The heading of the section that contains the convention or task. */
   readonly section: string | undefined;
   readonly state: TaskState | undefined;
@@ -128,3 +116,4 @@ export const deriveRevisionId = (
   { supersedes, type, content }: { readonly supersedes: string; readonly type: EntryType; readonly content: string },
   sha256: Sha256,
 ): string => hashId('r1-', ['ctx-revision-id.v1', supersedes, type, content], sha256);
+export { type Span } from '../text/fields';

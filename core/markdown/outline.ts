@@ -8,7 +8,8 @@ import {
   normalizeMarkerSpaces,
 } from '../base/blocks';
 import { removeAccents } from './fields';
-import type { ContextSection, Span } from './model';
+import type { ContextSection } from './model';
+import type { Span } from '../text/fields';
 
 export interface Outline {
   readonly blocks: readonly MarkdownBlock[];

@@ -14,9 +14,10 @@ import {
   findHeadingExtent,
   subtractBlocks,
 } from './entry-bounds';
-import { findFields, toLf } from './fields';
+import { toLf } from './fields';
+import { findFields, type Span } from '../text/fields';
 import { findLinkDefinitions, type LinkDefinition } from './link-definitions';
-import type { ContextDocument, ContextEntry, Span, TaskState } from './model';
+import type { ContextDocument, ContextEntry, TaskState } from './model';
 import {
   getHeadingText,
   isIndexSection,

@@ -3,7 +3,8 @@ import { HubError } from '../base/errors';
 import { type ParsedText, parseText } from './add-drafts';
 import { THEMATIC_BREAK } from '../base/block-starts';
 import { applySplice, detectLineEnding } from './insert';
-import type { ContextEntry, Span, Splice } from './model';
+import type { ContextEntry, Splice } from './model';
+import type { Span } from '../text/fields';
 import { hasHeadingEntries } from './parse';
 
 const LINE_ENDING = /\r\n|\n|\r/g;

@@ -6,7 +6,7 @@ import { getTypeInfo } from '../entry/entry-types';
 import type { EntryType } from '../entry/entry';
 import { readBodyFields } from './body-fields';
 import { renderIdComment } from './comments';
-import { renderField, toFieldKey } from './fields';
+import { renderField, toFieldKey } from '../text/labels';
 import type { Draft } from './model';
 import { hasHeadingEntries } from './parse';
 

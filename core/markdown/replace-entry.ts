@@ -5,7 +5,7 @@ import { type ParsedText, parseText } from './add-drafts';
 import { renderIdComment } from './comments';
 import { diagnose } from './diagnose';
 import { isSeparator } from './entry-bounds';
-import { toFieldKey } from './fields';
+import { toFieldKey } from '../text/labels';
 import { applySplice, closeEntry, detectLineEnding } from './insert';
 import type { ContextEntry } from './model';
 import { getEntryHeading, hasHeadingEntries } from './parse';

@@ -4,7 +4,8 @@
 import type { EntryType } from '../entry/entry';
 import type { MarkdownBlock, HeadingBlock } from '../base/blocks';
 import { findLinkDefinitions } from './link-definitions';
-import type { ContextDocument, Problem, ProblemCode, Span } from './model';
+import type { ContextDocument, Problem, ProblemCode } from './model';
+import type { Span } from '../text/fields';
 import {
   findSectionEnds,
   findFirstIndexFrom,

@@ -4,7 +4,8 @@ import { type ParsedText, parseText } from './add-drafts';
 import { findHiddenTextProblems } from './diagnose';
 import { applySplice, applySplices, detectLineEnding, setTaskState } from './insert';
 import { getBodyIndent, type MetadataFields, setMetadataFields } from './metadata-fields';
-import type { ContextEntry, Span, TaskState } from './model';
+import type { ContextEntry, TaskState } from './model';
+import type { Span } from '../text/fields';
 import { removeOldTitleCopy } from './replace-entry';
 
 export interface Correction {

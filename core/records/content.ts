@@ -1,5 +1,5 @@
 /** Writes the content in which a decision record travels. `parseRecordContent` reads it. No I/O. */
-import { AUTHOR_SEPARATOR, DOCUMENT_LABEL } from '../entry/record-content';
+import { AUTHOR_SEPARATOR, DOCUMENT_LABEL } from '../text/record-content';
 import { formatReference, formatSupersededStatus } from '../lifecycle/references';
 import type { DecisionRecord, RecordLocation } from './record';
 

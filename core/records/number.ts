@@ -1,6 +1,6 @@
 /** Reads, compares and prints the number of a decision record, as in `ADR-12`, however it is spelled. No I/O. */
 import { getTitle } from '../entry/entry';
-import { parseRecordContent } from '../entry/record-content';
+import { parseRecordContent } from '../text/record-content';
 import { getSourcePath } from '../entry/record-source';
 
 export interface RecordNumber {

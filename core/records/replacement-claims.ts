@@ -1,7 +1,7 @@
 /** Finds what a decision record says about the records that it replaces, or that replace it. No I/O. */
 import { blankFencedCode } from '../base/code-fence';
 import { groupBy } from '../base/group-by';
-import { isPartialReplacement } from '../entry/partial-replacement';
+import { isPartialReplacement } from '../text/partial-replacement';
 import { isPlaceholder } from '../markdown/fields';
 import type { ParsedEntry } from './formats/parsed-entries';
 import type { LinkResolver } from './formats/rewrite-links';

@@ -1,5 +1,5 @@
 /** Works out which records replace each other, from what each of them says. No I/O. */
-import type { EntryStatus } from '../entry/status';
+import type { EntryStatus } from '../text/status';
 import { toSingleLine } from '../entry/untrusted-text';
 import { compareStrings } from '../markdown/fields';
 import { type IndexedRecord, ReferenceIndex } from './reference-index';

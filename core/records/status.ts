@@ -1,6 +1,8 @@
 /** Reads a record's status from the statement itself, and not from the remarks around it. No I/O. */
-import { classifyStatusText, type EntryStatus, getEntryStatus, unwrapLines } from '../entry/status';
-import { capitalize, isPlaceholder, renderField } from '../markdown/fields';
+import { getEntryStatus } from '../entry/status';
+import { classifyStatusText, type EntryStatus, unwrapLines } from '../text/status';
+import { capitalize, renderField } from '../text/labels';
+import { isPlaceholder } from '../markdown/fields';
 import { findMissingStatus, type RecordParts } from './formats/decision-record';
 import { classifyFieldName } from './formats/field-names';
 import { findEmbeddedStatus } from './formats/labels';

@@ -1,6 +1,7 @@
 /** Finds the sentences in which a record says what was decided. No I/O. */
 import { scanBlocks } from '../base/blocks';
-import { capitalize, isPlaceholder } from '../markdown/fields';
+import { isPlaceholder } from '../markdown/fields';
+import { capitalize } from '../text/labels';
 import type { RecordParts } from './formats/decision-record';
 import { classifyFieldName, isSummaryHeading, normalizeFieldName } from './formats/field-names';
 import { splitSentences, toPlainText } from './plain-text';

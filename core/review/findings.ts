@@ -1,6 +1,6 @@
 /** Determines which local entries need review, and why. No I/O. */
 import { formatLocalDay } from '../markdown/draft';
-import { getMetadataField } from '../markdown/metadata-fields';
+import { getField } from '../text/parse';
 import type { EntryType, Flag } from '../entry/entry';
 import { formatFlag, formatReplacedBy, toTitleLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
@@ -79,7 +79,7 @@ function listReasons<E extends ReviewedEntry>(
   const { type, content, flag } = entry;
   const sinceMs = context.getConfirmedMs(entry);
   const isOld = sinceMs !== undefined && context.now.getTime() - sinceMs > OLD_TASK_DAYS * DAY_MS;
-  const confirmedDay = getMetadataField(content, 'confirmed') ?? '';
+  const confirmedDay = getField(content, 'confirmed') ?? '';
   return [
     ...(flag === undefined ? [] : [[0, `Flagged: ${formatFlag(flag)}.`] as const]),
     ...context

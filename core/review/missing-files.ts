@@ -2,7 +2,7 @@
  * Uses Git history to check whether the files mentioned in an entry still exist. Uncertain cases aren't reported,
  * because a false warning is worse than no warning. No I/O.
  */
-import { getMetadataField } from '../markdown/metadata-fields';
+import { getField } from '../text/parse';
 import { groupBy } from '../base/group-by';
 
 /** A file that was deleted or renamed and no longer exists. */
@@ -92,7 +92,7 @@ function findMentions(content: string, pattern: RegExp): readonly string[] {
 
 /** Returns the unique file paths mentioned in the content. */
 function findMentionedFiles(content: string): readonly string[] {
-  const aboutPaths = (getMetadataField(content, 'about') ?? '').split(/[,\s]+/);
+  const aboutPaths = (getField(content, 'about') ?? '').split(/[,\s]+/);
   const files = aboutPaths
     .map((aboutPath) => aboutPath.replace(/^(?:\.\/)+|^`|`$/g, ''))
     .filter((aboutPath) => aboutPath !== '');

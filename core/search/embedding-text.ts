@@ -4,7 +4,7 @@ import { getTitle } from '../entry/entry';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
 import type { SearchableEntry } from './rank';
 import { FIELD_LABEL, METADATA_LABEL } from './snippet';
-import { parseRecordContent, splitDocument } from '../entry/record-content';
+import { parseRecordContent, splitDocument } from '../text/record-content';
 
 /** More than the model reads. */
 const MAX_TEXT_LENGTH = 800;

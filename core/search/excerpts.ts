@@ -1,13 +1,13 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
 import { scanBlocks } from '../base/blocks';
-import { toFieldKey, findFields } from '../markdown/fields';
+import { toFieldKey, isBookkeepingField } from '../text/labels';
+import { findFields } from '../text/fields';
+import { listPageFields, parseRecordContent, toPageMarkdown } from '../text/record-content';
+import { parseEntryText } from '../text/parse';
 import { getTitle } from '../entry/entry';
-import { maskOptionStatuses } from '../entry/option-statuses';
 import { toSingleLine } from '../entry/untrusted-text';
 import type { EntryField } from '../protocol/web-api';
 import { MAX_SCANNED_CHARS, toPlainText } from './plain-text';
-import { isBookkeepingField } from '../markdown/field-table';
-import { listPageFields, parseRecordContent, toPageMarkdown } from '../entry/record-content';
 
 /** A reference doesn't fit in the short status, so it stays in the fields, where it becomes a link. */
 const shortenStatus = (status: string): string =>
@@ -28,10 +28,8 @@ export function parseEntryFields(content: string) {
   const fieldMatches = findFields(content, { start, end: content.length }, opaqueBlocks);
   const leadingText = content.slice(start, fieldMatches[0]?.span.start ?? content.length).trim();
   const namedFields = fieldMatches.map(({ name, value }) => ({ name, text: value }));
-  const { maskedText } = maskOptionStatuses(content);
-  const statusIndex = fieldMatches.findIndex(
-    ({ name, span }) => toFieldKey(name) === 'status' && maskedText.startsWith(`**${name}`, span.start),
-  );
+  const [ownStatus] = parseEntryText(content).findAll('status');
+  const statusIndex = fieldMatches.findIndex(({ span }) => span.start === ownStatus?.span.start);
   const statusField = namedFields[statusIndex];
   const status = statusField?.text.split('\n\n', 1)[0];
   const displayedStatus = status && shortenStatus(status);

@@ -3,8 +3,7 @@
  * nothing about an entry's topic. A label that an author chose is part of the text. No I/O.
  */
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
-import { capitalize } from '../markdown/fields';
-import { FIELD_NAMES } from '../markdown/field-table';
+import { capitalize, FIELD_NAMES } from '../text/labels';
 
 export const STANDARD_LABELS: readonly string[] = [
   ...new Set(ENTRY_TYPES.flatMap((type) => getTypeInfo(type).fields)),

@@ -1,10 +1,10 @@
 /** Chooses what a search result says: what was decided, and then the passage that matches best. No I/O. */
 import { getTitle } from '../entry/entry';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
-import { parseRecordContent, toProse } from '../entry/record-content';
+import { parseRecordContent, toProse } from '../text/record-content';
+import { isBookkeepingField } from '../text/labels';
+import { removeQuestions } from '../text/edit';
 import { toSingleLine } from '../entry/untrusted-text';
-import { isBookkeepingField } from '../markdown/field-table';
-import { removeQuestions } from '../markdown/metadata-fields';
 import { extractSentences } from './excerpts';
 import type { Hit, Match, SearchableEntry } from './rank';
 import { type Sentence, readSentences } from './sentences';

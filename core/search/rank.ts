@@ -3,7 +3,7 @@ import { type EntryType, type Flag, getTitle } from '../entry/entry';
 import { type EntryKind, getEntryKind } from '../entry/entry-kind';
 import { isLeftBehind, type ShareFields } from '../entry/share-notes';
 import { getStage, type LifecycleFields } from '../entry/stage';
-import type { EntryStatus } from '../entry/status';
+import type { EntryStatus } from '../text/status';
 import { containsPhrases } from './field-labels';
 import type { Alternative } from './spelling';
 import type { Keyword, TermFinder } from './query';

@@ -5,7 +5,7 @@ import type { TermFinder } from './query';
 import type { Hit, SearchableEntry } from './rank';
 import { splitWords } from './words';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
-import { toProse } from '../entry/record-content';
+import { toProse } from '../text/record-content';
 
 /** The maximum number of lines to scan per entry, because there can be many results and each can be long. */
 const MAX_SCANNED_LINES = 200;

@@ -3,7 +3,7 @@ import { toSingleLine } from '../entry/untrusted-text';
 import type { Keyword } from './query';
 import { getSearchLabels, type Hit, type Searchable } from './rank';
 import { getTitle } from '../entry/entry';
-import { toProse } from '../entry/record-content';
+import { toProse } from '../text/record-content';
 
 /** A result that has less of the query's weight than this is probably about something else. */
 const MIN_COVERAGE = 0.69;

@@ -5,7 +5,7 @@
 import type { LifecycleFields, StagedEntry, VersionText } from '../entry/stage';
 import { getEntryStatus } from '../entry/status';
 import type { EntryView, ReceivedView } from './entry-view';
-import { parseRecordContent } from '../entry/record-content';
+import { parseRecordContent } from '../text/record-content';
 
 export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
   const { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with } = entry;

@@ -6,7 +6,7 @@ import type { WorkspaceProjects } from '../project/projects';
 import { readEntry } from './entry-reader';
 import { describeHover } from './entry-renderer';
 import type { SelectedEntry } from './entry-actions';
-import { toSummaryContent } from '../../core/entry/record-content';
+import { toSummaryContent } from '../../core/text/record-content';
 
 const MAX_HOVER_LINES = 12;
 const MAX_HOVER_LENGTH = 1_200;

@@ -4,7 +4,7 @@ import { getLocalId } from '../../core/client/project/local-entries';
 import type { EntryName } from '../../core/entry/entry';
 import { type EntryWarning, formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { getEntryStatus } from '../../core/entry/status';
-import { getMetadataField } from '../../core/markdown/metadata-fields';
+import { getField } from '../../core/text/parse';
 import { parseContext } from '../../core/markdown/parse';
 import { withoutIcons } from '../common/safe-text';
 import { toStableCommand } from '../common/stable-command';
@@ -36,7 +36,7 @@ function findWarnings(projects: WorkspaceProjects, document: vscode.TextDocument
     if (flag === undefined && replacements.length === 0) return [];
     const { range } = document.lineAt(document.positionAt(localEntry.span.start));
     // As in `ctx review`, confirming or retiring an entry dismisses earlier replacements.
-    const confirmedDate = getMetadataField(localEntry.content, 'confirmed') ?? '';
+    const confirmedDate = getField(localEntry.content, 'confirmed') ?? '';
     const isObsolete = getEntryStatus(localEntry) === 'past';
     const warnings = getWarnings({
       flag,

@@ -13,7 +13,8 @@ import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
 import { findSuccessorReference } from '../../core/lifecycle/references';
 import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
-import { getMetadataField } from '../../core/markdown/metadata-fields';
+import { getField } from '../../core/text/parse';
+import { listPageFields, parseRecordContent, splitDocument } from '../../core/text/record-content';
 import { repositoryClientName } from '../../core/protocol/roles';
 import {
   type EntryLinks,
@@ -26,7 +27,6 @@ import {
   toCodeSpan,
   toLink,
 } from './entry-markdown';
-import { listPageFields, parseRecordContent, splitDocument } from '../../core/entry/record-content';
 import { formatDay, listRelatedSections, type PageRelations, type PageSection } from './page-sections';
 
 /** The author's text, with its invisible characters escaped. It isn't sanitized. */
@@ -98,7 +98,7 @@ const RETIREMENT_ENDING = /^(?: on \d{4}-\d\d-\d\d)?(?:(?::|, because) (.+))?$/;
  * @returns the status, with the reason that it gives for a retirement
  */
 function findRedundantStatus(entry: ShownEntry, links: EntryLinks): { status: string; reason?: string } | undefined {
-  const [stage, status = ''] = [getStage(entry), getMetadataField(entry.content, 'status')];
+  const [stage, status = ''] = [getStage(entry), getField(entry.content, 'status')];
   if (/^accepted\.?$/i.test(status) || (stage === 'proposed' && /^(?:proposed|pending|draft)\.?$/i.test(status)))
     return { status };
   if (stage !== 'obsolete') return undefined;

@@ -5,7 +5,7 @@ import { applySplice, detectLineEnding } from '../../core/markdown/insert';
 import { getBodyIndent } from '../../core/markdown/metadata-fields';
 import type { ContextEntry } from '../../core/markdown/model';
 import { hasHeadingEntries } from '../../core/markdown/parse';
-import { parseRecordContent } from '../../core/entry/record-content';
+import { parseRecordContent } from '../../core/text/record-content';
 
 /** Keeps what isn't shared, such as the date, the ID and the tags, so that only the texts differ. */
 export function putVersionInFile(fileText: string, entry: ContextEntry, content: string): string {

@@ -19,9 +19,11 @@ import {
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
-import { capitalize } from '../../core/markdown/fields';
+import { capitalize } from '../../core/text/labels';
+import { getField } from '../../core/text/parse';
+import type { Span } from '../../core/text/fields';
 import { renderDraft } from '../../core/markdown/render';
-import { getMetadataField, type MetadataFields, setMetadataFields } from '../../core/markdown/metadata-fields';
+import { type MetadataFields, setMetadataFields } from '../../core/markdown/metadata-fields';
 import { getSharedContent } from '../../core/markdown/parse';
 import { getLocalId } from '../../core/client/project/local-entries';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -29,7 +31,7 @@ import { buildConfirmedFields, buildRetiredFields } from '../../core/lifecycle/v
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { getEntryStatus } from '../../core/entry/status';
 import { FOOTER_NOTICE } from '../../core/markdown/entry-bounds';
-import type { ContextDocument, ContextEntry, Problem, ProblemCode, Span } from '../../core/markdown/model';
+import type { ContextDocument, ContextEntry, Problem, ProblemCode } from '../../core/markdown/model';
 import { QUESTIONS_PROMPT } from '../common/field-prompts';
 import { DIAGNOSTIC_SOURCE } from './rules/editor-protocol';
 import { buildLensCommands, type ProjectShares } from './share-states';
@@ -200,9 +202,7 @@ export function getReviewActions(
   };
   const questions = { questions: `[${QUESTIONS_PROMPT}]` };
   return [
-    ...(getMetadataField(entry.content, 'questions') === undefined
-      ? [createAction('Add Search Questions', questions)]
-      : []),
+    ...(getField(entry.content, 'questions') === undefined ? [createAction('Add Search Questions', questions)] : []),
     createAction('Confirm Still Valid', buildConfirmedFields(today)),
     createAction('Retire Entry', buildRetiredFields(today)),
   ];

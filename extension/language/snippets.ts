@@ -1,5 +1,6 @@
 /** Entry templates, as snippets with a tab stop for each missing value. This module has no side effects. */
-import { capitalize, toFieldKey, isPlaceholder } from '../../core/markdown/fields';
+import { isPlaceholder } from '../../core/markdown/fields';
+import { capitalize, toFieldKey } from '../../core/text/labels';
 import type { ContextEntry, Draft, Splice } from '../../core/markdown/model';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { FIELD_STEPS } from '../common/field-prompts';

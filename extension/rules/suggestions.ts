@@ -3,12 +3,12 @@ import path from 'node:path';
 import { getTitle } from '../../core/entry/entry';
 import { toSingleLine, removeInvisible } from '../../core/entry/untrusted-text';
 import { removeHeadingContext } from '../../core/import/guideline-headings';
-import { removeMetadataField } from '../../core/markdown/metadata-fields';
+import { removeField } from '../../core/text/edit';
+import { METADATA_FIELD_NAMES } from '../../core/text/labels';
 import type { RuleDefinition } from '../../core/rules/formats/format-rule';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import { toRuleName } from '../../core/rules/formats/model';
 import { listAboutPaths } from '../../core/markdown/about-paths';
-import { METADATA_FIELD_NAMES } from '../../core/markdown/field-table';
 
 const MAX_NAME_WORDS = 5;
 const MAX_NAME_LENGTH = 40;
@@ -77,7 +77,7 @@ const APPLIES_TO = 'Applies to: `';
 export function draftRuleFromEntry(content: string): RuleDraft {
   const text = removeInvisible(content);
   const title = getTitle(text);
-  const bodyText = METADATA_FIELD_NAMES.reduce(removeMetadataField, text.slice(title.length)).trim();
+  const bodyText = METADATA_FIELD_NAMES.reduce(removeField, text.slice(title.length)).trim();
   const paragraphs = removeHeadingContext(`\n\n${bodyText}`).trim().split('\n\n');
   const appliesTo = paragraphs.find((paragraph) => paragraph.startsWith(APPLIES_TO));
   const globs = [

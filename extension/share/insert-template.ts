@@ -2,7 +2,8 @@
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
 import { detectLineEnding, insertEntry } from '../../core/markdown/insert';
-import type { Draft, Span, Splice } from '../../core/markdown/model';
+import type { Draft, Splice } from '../../core/markdown/model';
+import type { Span } from '../../core/text/fields';
 import { setContext } from '../common/vscode-helpers';
 import { findFirstPrompt, toPlainTemplate, toSnippet } from '../language/snippets';
 import { foldOtherEntries } from './writing-view';

@@ -2,8 +2,10 @@
 import { readBodyFields } from '../../core/markdown/body-fields';
 import { hasExplanation, omitGroupLabels } from '../../core/markdown/completeness';
 import { parseContent } from '../../core/markdown/draft';
-import { isPlaceholder, toFieldKey } from '../../core/markdown/fields';
-import type { ContextEntry, ContextField, Span, Splice } from '../../core/markdown/model';
+import { isPlaceholder } from '../../core/markdown/fields';
+import { toFieldKey } from '../../core/text/labels';
+import type { Field, Span } from '../../core/text/fields';
+import type { ContextEntry, Splice } from '../../core/markdown/model';
 import { FIELD_STEPS, QUESTIONS_PROMPT } from '../common/field-prompts';
 
 export interface EntryGap {
@@ -12,17 +14,17 @@ export interface EntryGap {
   readonly span: Span;
 }
 
-const getValueSpan = ({ value, span }: ContextField): Span => ({ start: span.end - value.length, end: span.end });
+const getValueSpan = ({ value, span }: Field): Span => ({ start: span.end - value.length, end: span.end });
 
 /** @returns the text that a template puts in the field, or undefined if no template has the field */
-function getPrompt(type: ContextEntry['type'], { name }: ContextField): string | undefined {
+function getPrompt(type: ContextEntry['type'], { name }: Field): string | undefined {
   const key = toFieldKey(name);
   const prompt = key === 'questions' ? QUESTIONS_PROMPT : FIELD_STEPS[type].find(([field]) => field === key)?.[1];
   return prompt && `[${prompt}]`;
 }
 
 /** Whether a template's field is empty or still shows its prompt. Anything else, even in brackets, is the user's text. */
-function isUnfilled(type: ContextEntry['type'], field: ContextField): boolean {
+function isUnfilled(type: ContextEntry['type'], field: Field): boolean {
   const prompt = getPrompt(type, field);
   return prompt !== undefined && (field.value === '' || field.value === prompt);
 }

@@ -4,7 +4,7 @@ import { type Citation, findCitations, isExternalNumber } from '../../core/code-
 import { CitedRecords } from '../../core/code-links/cited-records';
 import { splitIntoParts } from '../../core/code-links/mentions';
 import type { StoredEntry } from '../../core/entry/entry';
-import { parseRecordContent, splitDocument } from '../../core/entry/record-content';
+import { parseRecordContent, splitDocument } from '../../core/text/record-content';
 import { getSourcePath, SOURCE_LABEL } from '../../core/entry/record-source';
 import { escapeInvisible } from '../../core/entry/untrusted-text';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';

@@ -7,7 +7,7 @@ import { removeStaleWarning } from '../../../core/client/share-states/version-ba
 import type { PublishedEntry } from '../../../core/entry/entry';
 import { getEntryKind } from '../../../core/entry/entry-kind';
 import { getShareNote } from '../../../core/entry/share-notes';
-import { getStaleNote } from '../../../core/entry/stale-note';
+import { getStaleNote } from '../../../core/text/parse';
 import { getEntryStatus } from '../../../core/entry/status';
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
 import { pluralize, sanitizeLine } from '../../common/output';

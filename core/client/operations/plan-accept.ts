@@ -7,7 +7,6 @@ import { formatBranch } from '../../entry/stage-notes';
 import { getEntryStatus } from '../../entry/status';
 import { toSafeName, toSingleLine } from '../../entry/untrusted-text';
 import { removeFormatting } from '../../markdown/formatting';
-import { replaceStatusField } from '../../markdown/metadata-fields';
 import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../lifecycle/references';
 import type { ProjectItem } from '../share-states/project-item';
 import { type SharedText, SharedTexts } from '../share-states/shared-texts';
@@ -21,6 +20,7 @@ import { planUpdates } from './plan-update';
 import { toSendingStep } from './share-rules';
 import { buildCountingVersion } from './plan-promotion';
 import type { DecisionRecord } from '../../records/record';
+import { setField } from '../../text/edit';
 
 export interface AcceptPlan extends Plan {
   /** What the entry was. A `current` one may still have had entries to retire. */
@@ -112,7 +112,7 @@ async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: Shared
     return status === 'past'
       ? undefined
       : status === 'proposed'
-        ? replaceStatusField(draft.content, getAcceptedStatus(item))
+        ? setField(draft.content, 'status', getAcceptedStatus(item))
         : draft.content;
   });
   if (step?.version === undefined) return [];
@@ -205,7 +205,7 @@ export async function planAcceptance(
   // No commit has the text of a proposal that was accepted outside its branch, so only this can bring it to the file.
   const lacksOnlyAcceptance =
     newerVersion?.merged !== true &&
-    newerVersion?.content === replaceStatusField(content ?? '', getAcceptedStatus(item));
+    newerVersion?.content === setField(content ?? '', 'status', getAcceptedStatus(item));
   if (isBehind && !lacksOnlyAcceptance && !isMirrored) throw createBehindError(title);
   if (item.record !== undefined)
     return {

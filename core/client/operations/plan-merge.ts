@@ -7,7 +7,7 @@ import { lazy } from '../../base/lazy';
 import type { PublishedEntry } from '../../entry/entry';
 import { isBehindDefaultBranch } from '../../git/default-branch';
 import { sha256Hex } from '../../machine/files/sha256';
-import { setStatusField } from '../../markdown/metadata-fields';
+import { setStatusField } from '../../text/edit';
 import { REMOVED_STATUS } from '../../lifecycle/verdicts';
 import {
   isCorrectedAfterRetraction,

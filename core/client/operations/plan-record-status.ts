@@ -2,7 +2,8 @@
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { shellQuote } from '../../base/shell-quote';
-import { classifyStatusText, type EntryStatus, getEntryStatus } from '../../entry/status';
+import { getEntryStatus } from '../../entry/status';
+import { classifyStatusText, type EntryStatus } from '../../text/status';
 import type { EntryReference } from '../../lifecycle/references';
 import { toRelativePath } from '../../machine/files/relative-path';
 import type { DecisionRecord } from '../../records/record';

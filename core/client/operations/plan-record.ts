@@ -25,7 +25,7 @@ import { planUpdates } from './plan-update';
 import { formatPath, previewRecords, resolveInside } from './record-files';
 import { listNeighbors, listTakenNames, readNeighbors, readTemplate, splitRecordPath } from './record-neighbors';
 import { scanBlocks } from '../../base/blocks';
-import { classifyStatusText } from '../../entry/status';
+import { classifyStatusText } from '../../text/status';
 import { readAuthorName } from '../../git/config';
 
 type Addition = Change<'add record'>;

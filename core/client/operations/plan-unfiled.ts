@@ -8,7 +8,7 @@ import { isRuleEntryId } from '../../entry/rule-id';
 import { getEntryStatus } from '../../entry/status';
 import { sha256Hex } from '../../machine/files/sha256';
 import { toLf } from '../../markdown/fields';
-import { setStatusField } from '../../markdown/metadata-fields';
+import { setStatusField } from '../../text/edit';
 import { REMOVED_STATUS } from '../../lifecycle/verdicts';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { isQueuedFromElsewhere, type ItemLocation, type ProjectItem } from '../share-states/project-item';

@@ -2,11 +2,11 @@
 import { HubError, onHubError } from '../../base/errors';
 import { isWrittenBy } from '../../entry/read-mark';
 import { isRuleEntryId } from '../../entry/rule-id';
-import { getStaleNote } from '../../entry/stale-note';
+import { getStaleNote, getField } from '../../text/parse';
 import { getEntryStatus } from '../../entry/status';
 import { formatAuthor, toSingleLine } from '../../entry/untrusted-text';
 import { formatLocalDay } from '../../markdown/draft';
-import { getMetadataField, type MetadataFields } from '../../markdown/metadata-fields';
+import type { MetadataFields } from '../../markdown/metadata-fields';
 import { updateEntry } from '../../markdown/update-entry';
 import { buildConfirmedFields, buildRetiredFields } from '../../lifecycle/verdicts';
 import type { ProjectItem } from '../share-states/project-item';
@@ -49,7 +49,7 @@ async function buildVerdictFields(
     return buildRetiredFields(getToday(), verdict.reason, verdict.by && (await loaded.addTitle(verdict.by)));
   const fields = buildConfirmedFields(getToday());
   if ((state ?? correction) !== undefined || getEntryStatus({ type, content }) !== 'past') return fields;
-  const wasRetired = getMetadataField(content, 'status')?.startsWith('Retired on ') === true;
+  const wasRetired = getField(content, 'status')?.startsWith('Retired on ') === true;
   if (wasRetired || hasLostReplacement(await loaded.readEntries(), content))
     return { ...fields, status: await findPreviousStatus(loaded.getFolder(), type, versions) };
   throw createObsoleteError({ id, title });
@@ -109,7 +109,7 @@ async function planInFile(
   };
   const step = await planSharing();
   // A version with a later date of confirmation clears a flag, but confirming twice in one day doesn't change the date.
-  const hasLaterDate = (fields.confirmed ?? '') > (getMetadataField(item.content, 'confirmed') ?? '');
+  const hasLaterDate = (fields.confirmed ?? '') > (getField(item.content, 'confirmed') ?? '');
   const isClearedByVersion = step.version !== undefined && (verdict?.kind === 'retire' || hasLaterDate);
   const clearsFlag = isClearedByVersion ? 'version' : verdict?.kind === 'confirm' ? 'request' : undefined;
   return {

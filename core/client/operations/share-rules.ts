@@ -10,7 +10,9 @@ import { isRuleEntryId } from '../../entry/rule-id';
 import { getEntryStatus } from '../../entry/status';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { removeFormatting } from '../../markdown/formatting';
-import { type MetadataFields, removeMetadataField } from '../../markdown/metadata-fields';
+import type { MetadataFields } from '../../markdown/metadata-fields';
+import { removeField } from '../../text/edit';
+import { parseRecordContent } from '../../text/record-content';
 import type { ProjectItem } from '../share-states/project-item';
 import { buildVersion, isWithheldText } from '../outbox/build-version';
 import { formatOverwriteAdvice } from '../outbox/entry-versions';
@@ -21,7 +23,6 @@ import { isOnDefaultBranch } from '../../git/default-branch';
 import { findFetchCommand } from '../../git/missing-history';
 import { SharedTexts } from '../share-states/shared-texts';
 import { isOwnRetraction, formatRetractionAdvice } from '../../entry/shared-versions';
-import { parseRecordContent } from '../../entry/record-content';
 import { omitStatus } from '../../records/writing/edit-status';
 
 /** An item with the text that it would send. */
@@ -163,7 +164,7 @@ export async function planOwnChange(
     const strip = (text: string): string => {
       const record = names.includes('status') ? parseRecordContent(text) : undefined;
       if (record !== undefined) return `${record.title}\n${omitStatus(record.document)}`;
-      return removeFormatting([...names, 'not confirmed' as const].reduce(removeMetadataField, text));
+      return removeFormatting([...names, 'not confirmed' as const].reduce(removeField, text));
     };
     const baseTexts = [newestText, ...otherTexts].filter((text) => text !== undefined).map(strip);
     return listForms(item).every((text) => !baseTexts.includes(strip(text)));

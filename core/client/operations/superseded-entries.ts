@@ -3,7 +3,7 @@ import type { EntryType, PublishedEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { getEntryStatus } from '../../entry/status';
 import { readCurrentBranch } from '../../git/default-branch';
-import { getMetadataField } from '../../markdown/metadata-fields';
+import { getField } from '../../text/parse';
 import { SharedTexts } from '../share-states/shared-texts';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { LocalEntry } from '../project/local-entries';
@@ -64,7 +64,7 @@ export const isRetiredWithoutSuccessor = (entry: { readonly type: EntryType; rea
   getEntryStatus(entry) === 'past' && !isSuperseded(entry.content);
 
 export const isSuperseded = (content: string): boolean =>
-  getMetadataField(content, 'status')?.startsWith('Superseded') === true;
+  getField(content, 'status')?.startsWith('Superseded') === true;
 
 /** Returns the status that an entry had before it became obsolete. An empty status removes the field. */
 export async function findPreviousStatus(
@@ -81,7 +81,7 @@ export async function findPreviousStatus(
   // Another branch's draft has no say, unless the entry has never counted.
   const { content: lastCurrentText } =
     activeTexts.findLast(({ meta }) => (meta?.draft ?? branch) === branch) ?? activeTexts.at(-1) ?? {};
-  const status = lastCurrentText && getMetadataField(lastCurrentText, 'status');
+  const status = lastCurrentText && getField(lastCurrentText, 'status');
   if (status !== undefined && !status.includes('\n')) return status;
   return type === 'decision' ? 'Accepted' : '';
 }

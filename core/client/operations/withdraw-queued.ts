@@ -6,7 +6,7 @@ import type { PublishedEntry } from '../../entry/entry';
 import { getEntryStatus } from '../../entry/status';
 import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
-import { removeMetadataField, replaceStatusField } from '../../markdown/metadata-fields';
+import { removeField, setField } from '../../text/edit';
 import { buildVersion } from '../outbox/build-version';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
@@ -61,8 +61,8 @@ export async function withdrawDeleted(folder: HubFolder, id: string): Promise<vo
       const { id: retiredId, type, supersedes, meta } = retirement;
       const retiredVersions = versions.get(retiredId) ?? [];
       const status = await findPreviousStatus(folder, type, retiredVersions);
-      const bareContent = removeMetadataField(retirement.content, 'status');
-      const content = replaceStatusField(retirement.content, status);
+      const bareContent = removeField(retirement.content, 'status');
+      const content = setField(retirement.content, 'status', status);
       const baseHash = retiredVersions.find((version) => version.id === supersedes)?.sha256;
       // The retirement may have taken the place of other queued text, which is still to be sent.
       if ([content, bareContent].some((text) => sha256Hex(text) === baseHash)) await outbox.withdraw([retirement]);

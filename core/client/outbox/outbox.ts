@@ -13,7 +13,7 @@ import { MAX_OUTBOX_BYTES, MAX_OUTBOX_ENTRIES } from '../../base/limits';
 import { buildVersionChains } from '../../entry/version-chains';
 import { pluralize } from '../../base/units';
 import { getEntryStatus } from '../../entry/status';
-import { removeMetadataField } from '../../markdown/metadata-fields';
+import { removeField } from '../../text/edit';
 import type { RejectedResult, SharedResult } from '../../sync/outbox-batches';
 import { appendLines } from '../../machine/files/append-file';
 import { withLock } from '../../machine/files/file-lock';
@@ -115,7 +115,7 @@ const LEDGER_SLACK_LINES = 256;
 const onlyRetiresProposal = (entry: PublishedEntry, old: PublishedEntry): boolean =>
   getEntryStatus(old) === 'proposed' &&
   getEntryStatus(entry) === 'past' &&
-  removeMetadataField(entry.content, 'status') === removeMetadataField(old.content, 'status');
+  removeField(entry.content, 'status') === removeField(old.content, 'status');
 
 export class Outbox {
   private cache: { readonly stamp: string; readonly contents: OutboxContents } | undefined;

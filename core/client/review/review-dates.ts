@@ -1,7 +1,7 @@
 /** Determines when each local entry was written or last confirmed, from its text and from Git. */
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { getMetadataField } from '../../markdown/metadata-fields';
+import { getField } from '../../text/parse';
 import { listFileVersions } from '../../git/file-history';
 import { type CommittedLine, readCommittedLines } from '../../git/blame';
 import type { ProjectPaths } from '../project/project-directory';
@@ -28,7 +28,7 @@ const ignoreGitError = <T>(gitQuery: Promise<readonly T[]>): Promise<readonly T[
 const CONFIRMED_LINE = /^\s*\*\*confirmed/i;
 
 const needsGit = ({ date = '', content }: EntryView): boolean =>
-  !/-\d{6}$/.test(date) || getMetadataField(content, 'confirmed') !== undefined;
+  !/-\d{6}$/.test(date) || getField(content, 'confirmed') !== undefined;
 
 /** @returns a function that gives an entry's date in epoch milliseconds, if it's known */
 export async function readReviewDates(
@@ -57,7 +57,7 @@ export async function readReviewDates(
     return { added: lines[entry.line - 1], confirmed: lines[index] };
   };
   return (entry) => {
-    const confirmedDate = getMetadataField(entry.content, 'confirmed');
+    const confirmedDate = getField(entry.content, 'confirmed');
     const commits = getCommits(entry, confirmedDate !== undefined);
     const timesMs = [
       ...estimateWriteTimesMs(entry.date, commits.added?.timeMs, entry.id),

@@ -1,7 +1,7 @@
 /** Reads a shared decision record's committed texts, as `entry-history.ts` does for the entries in `.context`. */
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { parseRecordContent } from '../../entry/record-content';
+import { parseRecordContent } from '../../text/record-content';
 import { readGitBlobs } from '../../git/changes';
 import { listTreeEntries } from '../../git/committed-tree';
 import { listFileVersions } from '../../git/file-history';

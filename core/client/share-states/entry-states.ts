@@ -19,7 +19,7 @@ import { isUnchanged, type ItemComparer, StateResolver } from './state-resolver'
 import type { ProjectItem, ItemFacts } from './project-item';
 import { listVersionIds, VersionHistory } from './version-base';
 import { isWithheldText } from '../outbox/build-version';
-import { parseRecordContent } from '../../entry/record-content';
+import { parseRecordContent } from '../../text/record-content';
 import { isMirrored } from '../state/connection-file';
 
 export interface ComparedEntry {

@@ -1,6 +1,6 @@
 import type { EntryType } from '../../entry/entry';
 import type { NewerVersion, ShareState } from '../../entry/share-state';
-import type { EntryStatus } from '../../entry/status';
+import type { EntryStatus } from '../../text/status';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { DecisionRecord } from '../../records/record';
 

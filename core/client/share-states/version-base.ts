@@ -4,7 +4,8 @@
  * the text is sent.
  */
 import { removeFormatting } from '../../markdown/formatting';
-import { removeMetadataField } from '../../markdown/metadata-fields';
+import { removeField } from '../../text/edit';
+import { parseRecordContent } from '../../text/record-content';
 import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -28,7 +29,6 @@ import { containsNewestVersion } from './committed-version';
 import { SharedTexts } from './shared-texts';
 import { type ContextEntry, isDerivedId } from '../../markdown/model';
 import { lazy } from '../../base/lazy';
-import { parseRecordContent } from '../../entry/record-content';
 import { findRecordPath } from '../../entry/record-source';
 import { listPreviousTips, listStashCommits } from '../../git/revisions';
 
@@ -55,7 +55,7 @@ export async function isRestoredAfter(
 }
 
 /** Strips the "not confirmed" field. A CI job adds this field without committing it, so it isn't on any branch. */
-export const removeStaleWarning = (text: string): string => removeMetadataField(text, 'not confirmed');
+export const removeStaleWarning = (text: string): string => removeField(text, 'not confirmed');
 
 /** Whether this folder shared the version from its file. A version that it kept, repeated or promoted may be a teammate's text. */
 export const isFromOwnFile = ({ entry }: EntryVersion): boolean =>

@@ -2,7 +2,7 @@
 import { groupBy } from '../../base/group-by';
 import { entryKey, type Flag, type StoredEntry } from '../../entry/entry';
 import { getEntryStatus } from '../../entry/status';
-import { removeMetadataField } from '../../markdown/metadata-fields';
+import { removeField } from '../../text/edit';
 import { getPersonName } from '../../protocol/roles';
 import type { EntryFlags } from '../../sync/entry-flags';
 import type { SequencedMark } from '../../sync/validate-incoming';
@@ -153,7 +153,7 @@ function findAnswer(
   ].sort((a, b) => a.sequence - b.sequence);
   if (event === undefined) return undefined;
   const getWording = ({ content }: StoredEntry): string =>
-    removeMetadataField(removeMetadataField(content, 'confirmed'), 'not confirmed');
+    removeField(removeField(content, 'confirmed'), 'not confirmed');
   const unchangedAnswer = answeringVersion === undefined ? 'cleared' : 'confirmed';
   const counted = versions.findLast((version) => !isDraft(version)) ?? entry;
   const currentAnswer = getWording(counted) === getWording(flaggedVersion) ? unchangedAnswer : 'corrected';

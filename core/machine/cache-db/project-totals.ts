@@ -1,6 +1,6 @@
 /** Counts and lists the cached entries and rules of each project, without parsing them. */
 import type { EntryType } from '../../entry/entry';
-import type { EntryStatus } from '../../entry/status';
+import type { EntryStatus } from '../../text/status';
 import type { Sqlite } from '../database/sqlite';
 import { selectSyncProgress } from './entry-cache';
 import { RULE_SEQUENCES } from './queries';

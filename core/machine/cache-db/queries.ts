@@ -2,7 +2,7 @@
 import { type EntryType, type StoredEntry, getTitle } from '../../entry/entry';
 import type { EntryKind } from '../../entry/entry-kind';
 import type { Cursor } from '../../protocol/log-line';
-import type { EntryStatus } from '../../entry/status';
+import type { EntryStatus } from '../../text/status';
 import { containsPhrases, STANDARD_LABELS } from '../../search/field-labels';
 import { hasRecordNumber, listPaddings } from '../../records/number';
 import type { SearchFilter, CorpusStats, Query } from '../../search/search';

@@ -2,10 +2,11 @@
  * Maps one decision record (ADR, MADR, Nygard, Y-statement) to ctx fields. Sections with no matching ctx field keep
  * their original names. No I/O.
  */
-import { classifyStatusText } from '../../entry/status';
+import { classifyStatusText } from '../../text/status';
+import { capitalize } from '../../text/labels';
 import type { HeadingBlock } from '../../base/blocks';
 import { parseDatedText, findDate, isOnlyDate } from '../../markdown/dates';
-import { capitalize, toDraftFieldName, isPlaceholder } from '../../markdown/fields';
+import { toDraftFieldName, isPlaceholder } from '../../markdown/fields';
 import {
   isKindOfConsequence,
   isStandardFieldName,

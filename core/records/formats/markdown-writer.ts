@@ -3,7 +3,7 @@ import { CsvError, parse } from 'csv-parse/sync';
 import { findFencedCode } from '../../base/code-fence';
 import { HubError } from '../../base/errors';
 import { MAX_CONTENT_BYTES } from '../../base/limits';
-import { capitalize } from '../../markdown/fields';
+import { capitalize } from '../../text/labels';
 import type { SkippedText } from './parsed-entries';
 
 export interface ConvertedText {

@@ -1,6 +1,6 @@
 /** Derives decision titles from headings, file names or body text. No I/O. */
 import { startsWithFence } from '../../base/code-fence';
-import { capitalize } from '../../markdown/fields';
+import { capitalize } from '../../text/labels';
 
 /** Matches the team or area in a number such as `ADR-PAY-012` or `PAY-ADR-012`. */
 const TEAM_PREFIX = /^(?:[A-Z]{1,8}[-_])?((?:\*\*|\[)?(?:ADR|RFC))(?:[-_ ][A-Z]{1,8}){0,2}(?=[-_ ]?\d)/;

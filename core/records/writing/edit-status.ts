@@ -1,5 +1,5 @@
 /** Changes a record's status in its own style, and no other line. No I/O. */
-import { classifyStatusText } from '../../entry/status';
+import { classifyStatusText } from '../../text/status';
 import { detectLineEnding } from '../../markdown/insert';
 import {
   decodeValue,

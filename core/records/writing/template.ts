@@ -1,6 +1,8 @@
 /** Writes a new record in the shape of its folder's template, or else of the newest record. No I/O. */
 import { detectLineEnding } from '../../markdown/insert';
-import { capitalize, toLf } from '../../markdown/fields';
+import { toLf } from '../../markdown/fields';
+import { capitalize } from '../../text/labels';
+import { classifyStatusText } from '../../text/status';
 import { classifyFieldName, isSummaryHeading, normalizeFieldName } from '../formats/field-names';
 import { escapeInline, holdsFields, type Outline, outlineRecord, replaceSpans, type Section } from './outline';
 import { isStatusName, locateStatuses, wordStatus } from './status-style';
@@ -13,7 +15,6 @@ import {
   type RecordStyle,
   renderLines,
 } from './template-header';
-import { classifyStatusText } from '../../entry/status';
 
 export interface NewRecord extends RecordHeader {
   /** Texts by the name of their section, such as `context`. */

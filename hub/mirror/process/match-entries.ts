@@ -4,7 +4,7 @@ import { findRecordPath } from '../../../core/entry/record-source';
 import { type Chain, type ProjectChains, type TipItem } from './tip';
 import { isRemoval } from '../../../core/lifecycle/verdicts';
 import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { parseRecordContent } from '../../../core/entry/record-content';
+import { parseRecordContent } from '../../../core/text/record-content';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { deriveRecordId, type KnownEntry, matchRecords, type RecordName } from '../../../core/records/identity';
 

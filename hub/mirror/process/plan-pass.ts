@@ -8,7 +8,7 @@ import { formatMirrorTool, parseMirrorMeta, REREAD_TOOL } from '../../../core/en
 import { addBacklogMark, MAX_LISTED_BACKLOG } from '../../../core/entry/backlog';
 import { markImport } from '../../../core/lifecycle/imports';
 import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
-import { setStatusField } from '../../../core/markdown/metadata-fields';
+import { setStatusField } from '../../../core/text/edit';
 import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
 import { findSecret, findSecretLine } from '../../../core/protocol/secret-scanner';
 import { formatEndedAdoptionEntry } from '../../../core/rules/adoption/adoption-entry';

@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { getEntryStatus } from '../../../../core/entry/status';
 import { applySplices } from '../../../../core/markdown/insert';
-import { getMetadataField, setMetadataFields, setStatusField } from '../../../../core/markdown/metadata-fields';
+import { setMetadataFields } from '../../../../core/markdown/metadata-fields';
+import { getField } from '../../../../core/text/parse';
+import { setStatusField } from '../../../../core/text/edit';
 import { parseContext } from '../../../../core/markdown/parse';
 
 const OPTIONS = '### Option A: Kafka\n\n**Status**: Rejected\n\n### Option B: SQS\n\n**Status**: Chosen';
@@ -42,7 +44,7 @@ describe("an option's status", () => {
     });
 
   it('survives deleting the entry', () => {
-    assert.equal(getMetadataField(`Pick\n\n${OPTIONS}`, 'status'), undefined);
+    assert.equal(getField(`Pick\n\n${OPTIONS}`, 'status'), undefined);
     for (const content of [`Pick\n\n${OPTIONS}`, `Pick\n\n**Status**: Accepted\n\n${OPTIONS}`])
       assert.equal(setStatusField(content, RETIRED), `Pick\n\n**Status**: ${RETIRED}\n\n${OPTIONS}`);
   });

@@ -1,7 +1,7 @@
 /** The text of a decision record, and the facts that are read beside it. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { classifyStatusText } from '../../../../core/entry/status';
+import { classifyStatusText } from '../../../../core/text/status';
 import { formatLabel, parseLabel } from '../../../../core/records/number';
 import type { DecisionRecord } from '../../../../core/records/record';
 import { adr, readFiles } from '../../../support/record-trees';

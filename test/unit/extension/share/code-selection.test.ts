@@ -6,7 +6,7 @@ import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 import { getEntryStatus } from '../../../../core/entry/status';
 import { checkDraftStructure, cleanDraft } from '../../../../core/markdown/draft';
 import { applySplice, insertEntry } from '../../../../core/markdown/insert';
-import { getMetadataField } from '../../../../core/markdown/metadata-fields';
+import { getField } from '../../../../core/text/parse';
 import { parseContext } from '../../../../core/markdown/parse';
 import { layOutEntry } from '../../../../extension/feed/page-markdown';
 import { addCodeSelection, type CodeSelection } from '../../../../extension/share/code-selection';
@@ -56,7 +56,7 @@ describe('selected code', () => {
       fc.property(fc.constantFrom(...ENTRY_TYPES), lines, files, (type, middle, file) => {
         const code = ['first', ...middle, 'last'].join('\n');
         const content = share(type, select(code), file);
-        assert.equal(getMetadataField(content, 'about'), '`src/__pay__.go`');
+        assert.equal(getField(content, 'about'), '`src/__pay__.go`');
         assert.equal(getEntryStatus({ content, type }), 'holds');
         const shown = Lexer.lex(layOutEntry({ id: 'a', type, origin: 'shop', content }).body.text);
         const blocks = shown.filter((token): token is Tokens.Code => token.type === 'code');

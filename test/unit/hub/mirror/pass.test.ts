@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { StoredEntry } from '../../../../core/entry/entry';
 import { sha256 } from '../../../../core/machine/files/sha256';
-import { parseRecordContent } from '../../../../core/entry/record-content';
+import { parseRecordContent } from '../../../../core/text/record-content';
 import { deriveRecordId } from '../../../../core/records/identity';
 import { listTitles, Mirror } from '../../../support/mirror-passes';
 import { MAX_ITEMS } from '../../../../hub/mirror/limits';

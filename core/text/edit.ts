@@ -1,0 +1,61 @@
+/** Changes the field that readers use, in a file or in shared text, and keeps all other text. No I/O. */
+import { type MetadataFieldName, renderLabel } from './labels';
+import { type EntryText, parseEntryText, getField } from './parse';
+import { STATUS_MARKER } from './markers';
+
+/**
+ * Returns the splice that sets a field. An empty value removes it. The label gets its standard spelling, because
+ * released versions find a successor or a removal only under that.
+ */
+export function planFieldChange(
+  { raw, findAll, optionsStart }: EntryText,
+  key: MetadataFieldName,
+  value: string,
+  indent = '',
+) {
+  const [field] = findAll(key);
+  const paragraph = `${indent}${renderLabel(key)} ${value.trim()}`;
+  const findEndBefore = (offset: number): number => {
+    const end = raw.slice(0, offset).trimEnd().length;
+    return end + raw.slice(end, offset).search(/[\r\n]|$/);
+  };
+  if (field === undefined) {
+    // Version 0.4.0 reads the first status, even if it is an option's.
+    const start = key === 'status' && optionsStart !== undefined ? findEndBefore(optionsStart) : raw.length;
+    return { span: { start, end: start }, text: value === '' ? '' : `\n\n${paragraph}` };
+  }
+  if (value === '') return { span: { ...field.span, start: findEndBefore(field.span.start) }, text: '' };
+  return { span: field.span, text: paragraph };
+}
+
+/** Changes a field of shared text where it is. An empty value removes the field. */
+export function setField(content: string, key: MetadataFieldName, value: string): string {
+  if (value === '') return removeField(content, key);
+  const { span, text } = planFieldChange(parseEntryText(content), key, value);
+  return content.slice(0, span.start) + text + content.slice(span.end);
+}
+
+/** Also collapses blank lines, so that two texts that differ only in this field become equal. */
+export function removeField(content: string, key: MetadataFieldName): string {
+  const { start = 0, end = 0 } = parseEntryText(content).findAll(key)[0]?.span ?? {};
+  return (content.slice(0, start) + content.slice(end)).replaceAll(/\n{3,}/g, '\n\n').trimEnd();
+}
+
+/**
+ * Sets the status of an entry that has no file. It goes last, so that the version gets the same hash as from a released
+ * client, unless readers would miss it there: below another status, or in a code block that is never closed.
+ */
+export function setStatusField(content: string, status: string): string {
+  const text = removeField(content, 'status');
+  const candidate = setField(getField(text, 'status') === undefined ? text : content, 'status', status);
+  return getField(candidate, 'status') === status.trim()
+    ? candidate
+    : text.replace(/\n+|$/, () => `\n\n${STATUS_MARKER}${status}\n\n`).trimEnd();
+}
+
+/** Removes the search questions, which help with ranking but add nothing for readers. */
+export function removeQuestions(content: string): string {
+  if (!/\*\*questions/i.test(content)) return content;
+  const fields = parseEntryText(content).findAll('questions');
+  return fields.reduceRight((text, { span }) => text.slice(0, span.start).trimEnd() + text.slice(span.end), content);
+}

@@ -1,0 +1,70 @@
+/** An entry's text, parsed. Readers and writers both find its fields here, so that they agree. No I/O. */
+import { findFencedCode } from '../base/code-fence';
+import { lazy } from '../base/lazy';
+import { type Field, findFields, type Span } from './fields';
+import { type EntryStatus, classifyField, classifyEntry } from './status';
+import { findOptionStatuses } from './option-statuses';
+import { REPLACES_MARKER } from './markers';
+import { parseRecordContent } from './record-content';
+import { STATUS_NAME } from './labels';
+
+export interface EntryText {
+  readonly raw: string;
+  /** In order. The key of the entry's status is `status`, even if its label is `State` or `Statut`. */
+  readonly fields: readonly Field[];
+  /** Where the options that the entry compares start, if they have statuses of their own. */
+  readonly optionsStart: number | undefined;
+  /** Finds a key's fields, of which the first counts. Each ends with its first paragraph, because prose may follow. */
+  readonly findAll: (key: string) => readonly Field[];
+  readonly getStatus: () => EntryStatus;
+}
+
+/** Matches up to a blank line, a bold line, a heading, a code block, an ID comment or the end of an HTML block. */
+const PARAGRAPH = /^[^\r\n]*(?:\r?\n(?![ \t]*(?:\*\*|#{1,6} |```|~~~|<!-- ?ctx:|-->|<\/|\r?\n|$))[^\r\n]+)*/;
+
+function toFirstParagraph(text: string, field: Field): Field {
+  const [paragraph = ''] = PARAGRAPH.exec(text.slice(field.valueStart)) ?? [];
+  return { ...field, value: paragraph.trim(), span: { ...field.span, end: field.valueStart + paragraph.length } };
+}
+
+/** @param skippedBlocks sorted blocks in which a label is only text */
+export function readEntryText(raw: string, skippedBlocks: readonly Span[]): EntryText {
+  const span = { start: 0, end: raw.length };
+  const fields = findFields(raw, span, skippedBlocks);
+  const { optionStatuses, optionsStart } = findOptionStatuses(raw, fields);
+  const candidates = fields.filter((field) => STATUS_NAME.test(field.name) && !optionStatuses.has(field));
+  const labeledStatus = candidates.find(({ key }) => key === 'status');
+  // Classifying is slow, and most entries leave no choice.
+  const isAmbiguous = candidates.some((field) => field !== labeledStatus);
+  const statusField =
+    (isAmbiguous ? candidates.find((field) => classifyField(raw, field)) : undefined) ?? labeledStatus;
+  const getNestedFields = lazy(() => findFields(raw, span, skippedBlocks, true));
+  const findAll = (key: string): Field[] => {
+    const found = key === 'status' ? [statusField] : getNestedFields().filter((field) => field.key === key);
+    return found.flatMap((field) => (field === undefined ? [] : toFirstParagraph(raw, field)));
+  };
+  const keyedFields = fields.map((field) => (field === statusField ? { ...field, key: 'status' } : field));
+  return {
+    raw,
+    fields: keyedFields,
+    optionsStart,
+    findAll,
+    getStatus: lazy(() => classifyEntry(raw, fields, statusField)),
+  };
+}
+
+/** Describing an entry asks about the same text many times in a row. */
+let lastParsed: EntryText | undefined;
+
+export function parseEntryText(content: string): EntryText {
+  if (lastParsed?.raw === content) return lastParsed;
+  const record = parseRecordContent(content);
+  return (lastParsed = readEntryText(content, record === undefined ? findFencedCode(content) : [record.documentSpan]));
+}
+
+/** Returns the first paragraph of a field, if the entry has it. */
+export const getField = (content: string, key: string): string | undefined =>
+  key === 'replaces' && !content.includes(REPLACES_MARKER) ? undefined : parseEntryText(content).findAll(key)[0]?.value;
+
+/** Returns the note that a project adds when an entry refers to deleted code. */
+export const getStaleNote = (content: string): string | undefined => getField(content, 'not confirmed') || undefined;

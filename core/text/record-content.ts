@@ -1,0 +1,116 @@
+/**
+ * Reads the content in which a decision record travels (docs/reference/protocol/entries.md#decision-records).
+ * `formatRecordContent` writes it. Each fact is a field of one line, and the document is quoted, so that none of its
+ * lines is a field. No I/O.
+ */
+import type { Span } from './fields';
+
+export const DOCUMENT_LABEL = '**Document**:';
+export const AUTHOR_SEPARATOR = '; ';
+
+const DOCUMENT_START = `\n\n${DOCUMENT_LABEL}\n`;
+const FIELD =
+  /^\*\*(Status|Replaces|About|Record|Date|Authors|Decision|Links|Source|Confirmed|Not confirmed)\*\*: (.+)$/;
+/** A label is printed where ctx names an entry, so it must not be able to say anything else. */
+const LABEL = /^\p{L}[\p{L}\d]{0,11}(?:-[\p{L}\d.]{1,14}){1,3}$/u;
+/** Most labels match this, which is far quicker to compile. */
+const PLAIN_LABEL = /^[A-Z]{1,12}-\d{1,14}$/;
+
+/** All of it is untrusted text. */
+export interface RecordContent {
+  readonly title: string;
+  readonly label: string | undefined;
+  readonly path: string;
+  readonly date: string | undefined;
+  readonly authors: readonly string[];
+  readonly summary: string;
+  /** Every field except the document, by name. */
+  readonly fields: ReadonlyMap<string, string>;
+  readonly documentSpan: Span;
+  /** Computed on each use, because most callers need only the facts. */
+  readonly document: string;
+}
+
+function parse(content: string): RecordContent | undefined {
+  const start = content.indexOf(DOCUMENT_START);
+  const end = start === -1 ? -1 : content.lastIndexOf('\n\n**Source**: ');
+  if (end <= start) return undefined;
+  const [title = '', ...paragraphs] = (content.slice(0, start) + content.slice(end)).split('\n\n');
+  const fields = new Map<string, string>();
+  for (const paragraph of paragraphs) {
+    const [, name, value = ''] = FIELD.exec(paragraph) ?? [];
+    if (name === undefined || fields.has(name)) return undefined;
+    fields.set(name, value);
+  }
+  const quotedLines = content.slice(start + DOCUMENT_START.length - 1, end);
+  if (title.includes('\n') || /\n(?!>)/.test(quotedLines)) return undefined;
+  const label = fields.get('Record');
+  return {
+    title,
+    label: label !== undefined && (PLAIN_LABEL.test(label) || LABEL.test(label)) ? label : undefined,
+    path: fields.get('Source') ?? '',
+    date: /^\d{4}-\d\d-\d\d$/.exec(fields.get('Date') ?? '')?.[0],
+    authors: fields.get('Authors')?.split(AUTHOR_SEPARATOR) ?? [],
+    summary: fields.get('Decision') ?? '',
+    fields,
+    documentSpan: { start: start + DOCUMENT_START.length, end },
+    get document() {
+      return quotedLines.replaceAll(/\n> ?/g, '\n').slice(1);
+    },
+  };
+}
+
+/** Describing an entry asks about the same text many times in a row. */
+let lastParsed: { readonly content: string; readonly record: RecordContent | undefined } | undefined;
+
+/** @returns undefined for any other entry, including an imported copy of a record */
+export function parseRecordContent(content: string): RecordContent | undefined {
+  if (lastParsed?.content !== content) lastParsed = { content, record: parse(content) };
+  return lastParsed.record;
+}
+
+/** Returns those of the named fields that a record has, as paragraphs. */
+export const renderRecordFields = ({ fields }: RecordContent, names: readonly string[]): string[] =>
+  names.flatMap((name) => (fields.has(name) ? `**${name}**: ${fields.get(name) ?? ''}` : []));
+
+const LIFECYCLE_FIELDS = ['Status', 'Replaces', 'Confirmed', 'Not confirmed'];
+
+/** Returns any entry as plain text for a reader. For a record, that is its facts and then its document as written. */
+export function toReadableText(content: string): string {
+  const record = parseRecordContent(content);
+  if (record === undefined) return content;
+  const facts = renderRecordFields(record, ['Record', ...LIFECYCLE_FIELDS, 'Authors', 'Source']);
+  return [record.title, facts.join('\n'), record.document].join('\n\n').trimEnd();
+}
+
+/** Lists the fields that a page shows beside the document. A status that the document states isn't repeated. */
+export function listPageFields({ fields }: RecordContent): string[] {
+  const isSetByCtx = /^(?:Retired\b|Superseded by .*\))/.test(fields.get('Status') ?? '');
+  return [...LIFECYCLE_FIELDS, 'Source'].filter((name) => fields.has(name) && (name !== 'Status' || isSetByCtx));
+}
+
+/** Splits a document into its front matter, without the lines around that, and the rest. */
+export function splitDocument(document: string): { readonly frontMatter: string; readonly body: string } {
+  const [block = '', , frontMatter = ''] = /^(---|\+\+\+)[ \t]*\n(?!\n)([^]*?)\n\1[ \t]*(?:\n|$)/.exec(document) ?? [];
+  return { frontMatter, body: document.slice(block.length) };
+}
+
+/** Returns the document for a Markdown renderer, which would take front matter for a rule and a heading. */
+export function toPageMarkdown({ document }: RecordContent): string {
+  const { frontMatter, body } = splitDocument(document);
+  return frontMatter === '' ? body : `${frontMatter.replaceAll(/^/gm, '    ')}\n\n${body}`;
+}
+
+/** Returns any entry's title and text. A record's text has neither its facts nor its front matter. */
+export function toProse(content: string): string {
+  const record = parseRecordContent(content);
+  return record === undefined ? content : `${record.title}\n\n${splitDocument(record.document).body}`;
+}
+
+/** Returns a record with its summary in place of its document, for a preview. */
+export function toSummaryContent(content: string): string | undefined {
+  const record = parseRecordContent(content);
+  if (record === undefined) return undefined;
+  const quoteStart = content.indexOf(DOCUMENT_START) + DOCUMENT_START.length;
+  return `${content.slice(0, quoteStart)}> ${record.summary}${content.slice(content.indexOf('\n\n', quoteStart))}`;
+}
