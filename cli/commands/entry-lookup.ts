@@ -1,6 +1,6 @@
 /** Finds the entry that a command works on. */
 import { requireReadableProject, requireSearchScope } from '../../core/client/setup/reader-project';
-import type { FoundEntry } from '../../core/client/catalog/find-entry';
+import type { FoundEntry } from '../../core/machine/lookup/find-entry';
 import { findProject } from '../../core/client/project/project-directory';
 import { userHome } from '../../core/machine/files/platform';
 import { describeRenumberedLink, parseEntryLink } from '../../core/protocol/entry-link';

@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { describeQuotingEntries, REMAINING_COPIES_NOTICE } from '../../core/client/operations/find-quoting-entries';
 import { toSafeName } from '../../core/entry/untrusted-text';
-import { parseIdentifier } from '../../core/client/catalog/find-entry';
+import { parseIdentifier } from '../../core/machine/lookup/find-entry';
 import { isFlagKind } from '../../core/entry/entry';
 import { getRuleEntryId } from '../../core/entry/rule-id';
 import { shellQuote } from '../../core/base/shell-quote';

@@ -5,7 +5,7 @@ import { describeDuplicateId, findDuplicateIds } from '../../core/client/project
 import { describeUnreadEntryFiles } from '../../core/client/project/entry-files';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { resolveTitles } from '../../core/client/catalog/reference-titles';
-import { parseIdentifier, getRequestedVersion } from '../../core/client/catalog/find-entry';
+import { parseIdentifier, getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import { getShareNote, renderNewerVersion } from '../../core/entry/share-notes';
 import { HubError, onHubError } from '../../core/base/errors';
 import { isEntryType } from '../../core/entry/entry';

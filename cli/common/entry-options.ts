@@ -3,7 +3,7 @@ import { Option, type Command } from 'commander';
 import { ENTRY_TYPES, type EntryType, isEntryType, isProjectName } from '../../core/entry/entry';
 import { type EntryKind, toEntryType } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
-import { normalizeProjectName } from '../../core/client/project/project-name';
+import { parseProjectFilter } from '../../core/machine/lookup/typed-names';
 import { type JsonFlag, sanitizeLine } from './output';
 import { parseSinceTime } from './parse-since';
 import { type Stage, STAGES, STAGES_BY_STATUS } from '../../core/entry/stage';
@@ -97,7 +97,7 @@ export function parseEntryQuery(kind: EntryKind | undefined, options: BrowseOpti
     source: local === true ? 'local' : hub === true ? 'hub' : undefined,
     types: kind && [toEntryType(kind)],
     kind,
-    project: project === undefined || project === '' ? undefined : normalizeProjectName(project),
+    project: parseProjectFilter(project),
     since: since === undefined ? undefined : parseSinceTime(since, new Date()),
     stage: status === undefined ? undefined : parseStage(status),
     author: author?.trim().toLowerCase(),

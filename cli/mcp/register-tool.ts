@@ -9,7 +9,7 @@ import { AGENT_POLICY } from '../../core/client/operations/change';
 import { type Checkout, openCheckout } from '../../core/client/operations/checkout';
 import { toCheckoutOptions } from '../common/checkout-options';
 import type { ProgramIo } from '../../core/base/program-io';
-import { getRequestedVersion } from '../../core/client/catalog/find-entry';
+import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import type { EntryView } from '../../core/view/entry-view';
 import { findReadableProject } from '../../core/client/records/find-project';
 

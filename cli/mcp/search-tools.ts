@@ -5,7 +5,7 @@ import type { READ_INPUT, SEARCH_INPUT } from '../../core/agent/tool-definitions
 import { formatFullEntries, formatHitList, formatNothingFound, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
 import { HubError, onHubError } from '../../core/base/errors';
 import { type Catalog, checkProjectName } from '../../core/client/catalog/catalog';
-import { getRequestedVersion } from '../../core/client/catalog/find-entry';
+import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
 import { type QueryAccess, readQueryAccess } from '../../core/client/catalog/query-access';
 import { resolveTitles } from '../../core/client/catalog/reference-titles';
@@ -15,10 +15,10 @@ import { parseGuideReference } from '../../core/guides/guide';
 import { insertGuideHits, listEntryHits, type MixedHit } from '../../core/search/guide-hits';
 import { parseQuery } from '../../core/search/search';
 import type { EntryView } from '../../core/view/entry-view';
-import { parseSinceTime } from '../common/parse-since';
 import type { KnowledgeBase } from './knowledge-base';
 import { searchByPath } from './path-search';
 import type { ToolArgs } from './register-tool';
+import { parseAgentSearch } from '../../core/machine/lookup/agent-search';
 
 /** The minimum number of results to fetch, so that a local entry is found even if many others match better. */
 const MIN_CANDIDATES = 30;
@@ -27,18 +27,13 @@ const readAccess = ({ reader, options }: Catalog): Promise<QueryAccess | undefin
   readQueryAccess(reader, options.env, 'agent-guide-search');
 
 export async function runSearchTool(
-  { query, type, project, since, limit, folder }: ToolArgs<typeof SEARCH_INPUT>,
+  { folder, ...args }: ToolArgs<typeof SEARCH_INPUT>,
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
   const { catalog, freshnessNote: syncNote, isOffline, noProjectError } = await knowledgeBase.openWithGuides(folder);
-  const isGuidesOnly = type === 'guide';
-  const entryQuery = {
-    types: type === undefined || isGuidesOnly ? undefined : [type],
-    isGuidesOnly,
-    project,
-    limit: Math.max(limit, MIN_CANDIDATES),
-    since: since === undefined ? undefined : parseSinceTime(since, new Date()),
-  };
+  const search = parseAgentSearch(args);
+  const { query, project, limit, isGuidesOnly = false } = search;
+  const entryQuery = { ...search, limit: Math.max(limit, MIN_CANDIDATES) };
   const pathResult =
     isGuidesOnly || noProjectError ? { hits: [], note: '' } : await searchByPath(catalog, query, entryQuery);
   const fileHits = pathResult.hits.slice(0, limit);

@@ -1,4 +1,4 @@
-/** Selects entries. The CLI, its MCP server and the editor turn their options into an {@link EntryQuery}. No I/O. */
+/** Selects entries. Clients and the hub turn their options into an {@link EntryQuery}. No I/O. */
 import { getPersonName } from '../entry/entry';
 import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
@@ -13,6 +13,7 @@ interface FilterValues {
   kind: EntryKind;
   project: string;
   since: Date;
+  until: Date;
   stage: Stage;
   /** A name such as `ada` or `ada@laptop`, or whole words from the name of a record's author. */
   author: string;
@@ -20,8 +21,11 @@ interface FilterValues {
 
 type FilterName = keyof FilterValues;
 
+/** An entry, or what a group of entries has in common. */
+type Filterable = Pick<EntryView, 'type' | 'kind'> & Partial<EntryView>;
+
 /** @param project the reader's project, to which local entries belong */
-type Predicate<Name extends FilterName> = (entry: EntryView, value: FilterValues[Name], project: string) => boolean;
+type Predicate<Name extends FilterName> = (entry: Filterable, value: FilterValues[Name], project: string) => boolean;
 
 const toWords = (name: string): string => ` ${name.toLowerCase().replace(/^@/, '')} `;
 
@@ -31,6 +35,7 @@ const FILTERS: { readonly [Name in FilterName]: Predicate<Name> } = {
   kind: (entry, kind) => entry.kind === kind,
   project: ({ origin }, name, project) => (origin ?? project) === name,
   since: ({ createdAt }, since) => createdAt !== undefined && Date.parse(createdAt) >= since.getTime(),
+  until: ({ createdAt }, until) => createdAt !== undefined && Date.parse(createdAt) <= until.getTime(),
   stage: (entry, stage) => entry.stage === stage,
   author: ({ author, authors = [] }, name) =>
     (author !== undefined && [author, getPersonName(author)].includes(name)) ||
@@ -63,11 +68,11 @@ export const allowsGuides = (query: EntryQuery): boolean =>
 
 const bindFilter =
   <Name extends FilterName>(name: Name, value: FilterValues[Name] | undefined) =>
-  (entry: EntryView, project: string): boolean =>
+  (entry: Filterable, project: string): boolean =>
     value === undefined || FILTERS[name](entry, value, project);
 
 /** Creates the test that an entry must pass. @param project the reader's project */
-export function createEntryTest(query: EntryQuery, project: string): (entry: EntryView) => boolean {
+export function createEntryTest(query: EntryQuery, project = ''): (entry: Filterable) => boolean {
   const tests = listActiveFilters(query).map((name) => bindFilter(name, query[name]));
   const includesDormant =
     query.stage === 'draft' || query.author !== undefined || query.includesEarlierVersions === true;

@@ -2,7 +2,7 @@
 import * as vscode from 'vscode';
 import { formatUtcTime } from '../../core/base/units';
 import { enableOneFilePerEntry, ONE_FILE_OFFER, takeOneFileOffer } from '../../core/client/project/entry-files';
-import { transliterate } from '../../core/client/project/project-directory';
+import { transliterate } from '../../core/machine/lookup/typed-names';
 import { sanitizeName } from '../../core/entry/entry';
 import { formatInvitationMessage } from '../../core/protocol/invitation-link';
 import { isPersonName, RESERVED_NAMES } from '../../core/protocol/roles';

@@ -1,7 +1,7 @@
 /** Searches the entries and guides of all projects in the window as one list. Does not import `vscode`. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { getRequestedVersion } from '../../core/client/catalog/find-entry';
+import { getRequestedVersion } from '../../core/machine/lookup/find-entry';
 import type { MixedOptions } from '../../core/client/catalog/mixed-search';
 import { entryKey } from '../../core/entry/entry';
 import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';

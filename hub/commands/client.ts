@@ -1,7 +1,7 @@
 /** `ctx hub client …`: lists, revokes and approves clients, and sets their read limits. Tokens are never printed. */
 import type { Command } from 'commander';
 import * as z from 'zod';
-import { normalizeProjectName } from '../../core/client/project/project-name';
+import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import { formatReadLimits } from '../../core/protocol/read-access';
 import { accessSchema } from '../../core/protocol/schemas';
 import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/entry/entry';

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { getProjectSuffix } from '../../core/ci/project-slug';
-import { normalizeProjectName } from '../../core/client/project/project-name';
+import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import { isProjectName, toProjectName } from '../../core/entry/entry';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { sha256Hex } from '../../core/machine/files/sha256';

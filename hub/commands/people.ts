@@ -2,7 +2,7 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { formatReadLimits } from '../../core/protocol/read-access';
-import { normalizeProjectName } from '../../core/client/project/project-name';
+import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import { isProjectName } from '../../core/entry/entry';
 import { formatJsonOutput } from '../../core/command-line/program';
 import { HubError } from '../../core/base/errors';

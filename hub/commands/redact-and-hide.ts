@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { entryKey, isEntryId, isTimestamp } from '../../core/entry/entry';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { escapeLine } from '../../core/entry/untrusted-text';
-import { normalizeProjectName } from '../../core/client/project/project-name';
+import { normalizeProjectName } from '../../core/machine/lookup/typed-names';
 import { REMAINING_COPIES_NOTICE, describeQuotingEntries } from '../../core/client/operations/find-quoting-entries';
 import { DAY_MS, pluralize } from '../../core/base/units';
 import type { MarkRequest } from '../../core/protocol/requests';

@@ -6,7 +6,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createMcpHandler, McpServer } from '@modelcontextprotocol/server';
 import { toToolResult } from '../../core/agent/tool-results';
 import { toInputSchema, READ_INPUT, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
-import type { AgentSearch } from '../web-data/entry-index';
+import { type AgentSearch, parseAgentSearch } from '../../core/machine/lookup/agent-search';
 
 declare const CTX_VERSION: string;
 
@@ -23,7 +23,9 @@ function createServer(runQuery: AgentQuery): McpServer {
     },
   );
   const searchTool = { ...SEARCH_TOOL, inputSchema: toInputSchema(SEARCH_INPUT) };
-  server.registerTool('search_team_knowledge', searchTool, (query) => toToolResult(() => runQuery(query)));
+  server.registerTool('search_team_knowledge', searchTool, (args) =>
+    toToolResult(() => runQuery(parseAgentSearch(args))),
+  );
   const readTool = { ...READ_TOOL, inputSchema: toInputSchema(READ_INPUT) };
   server.registerTool('get_team_entries', readTool, ({ ids }) => toToolResult(() => runQuery(ids)));
   return server;

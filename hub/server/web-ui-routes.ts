@@ -49,6 +49,7 @@ import type { ReadableGuides } from '../guides/readable-guides';
 import { findGuideDetail, listProjectGuides } from '../web-data/query-guides';
 import { answerGuideRead, answerGuideSearch, MAX_GUIDE_REQUEST_BYTES } from './guide-requests';
 import { describeMirror } from '../state/mirrors';
+import { normalizeProjectName, parseProjectFilter } from '../../core/machine/lookup/typed-names';
 
 /** The page that a browser gets for an unknown URL. It has no script, so it works without signing in. */
 const NOT_FOUND_CONTENT = `<main class="center">
@@ -158,16 +159,18 @@ export function rejectUnknownUrl(request: IncomingMessage, response: ServerRespo
 
 /** Parses a query string. @returns undefined for a query that the web UI would never send */
 function parseQuery(params: URLSearchParams): WebQuery | undefined {
-  const [type, kind, project, from, to] = ['type', 'kind', 'project', 'from', 'to'].map(
-    (name) => params.get(name) ?? undefined,
-  );
+  const [type, kind, from, to] = ['type', 'kind', 'from', 'to'].map((name) => params.get(name) ?? undefined);
+  const project = parseProjectFilter(params.get('project'));
   const guides = params.get('guides') ?? undefined;
   if (guides !== undefined && guides !== 'only') return undefined;
   const after = Number(params.get('after') ?? 0);
   if (type !== undefined && !isEntryType(type)) return undefined;
   if (kind !== undefined && !isEntryKind(kind)) return undefined;
   if ((project !== undefined && !isProjectName(project)) || !Number.isSafeInteger(after) || after < 0) return undefined;
-  if (![from, to].every((day) => day === undefined || /^\d{4}-\d{2}-\d{2}$/.test(day))) return undefined;
+  if (
+    ![from, to].every((day) => day === undefined || (/^\d{4}-\d{2}-\d{2}$/.test(day) && !Number.isNaN(Date.parse(day))))
+  )
+    return undefined;
   return { from, to, q: (params.get('q') ?? '').slice(0, MAX_QUERY_LENGTH), type, kind, project, guides, after };
 }
 
@@ -355,12 +358,13 @@ export class WebUiRoutes {
     if (path === '/v1/guide') return this.describeGuide(query, guides);
     if (path === '/v1/projects') return this.listProjects(reader, guides);
     if (path === '/v1/rules') {
-      const [source, rule, project] = ['source', 'rule', 'project'].map((name) => query.get(name) ?? undefined);
-      return this.adoptionIndex.report({ source, rule, project }, reader);
+      const [source, rule] = ['source', 'rule'].map((name) => query.get(name) ?? undefined);
+      return this.adoptionIndex.report({ source, rule, project: parseProjectFilter(query.get('project')) }, reader);
     }
     if (path === '/v1/overview') return this.searchIndex.overview(reader);
     const [, , collection, name, part] = path.split('/');
-    if (name !== undefined && collection === 'projects') return this.describeProject(name, reader, guides);
+    if (name !== undefined && collection === 'projects')
+      return this.describeProject(normalizeProjectName(name), reader, guides);
     if (part === 'mentions') return (await this.searchIndex.mentions(Number(name), reader)) ?? 404;
     if (name !== undefined) return (await this.searchIndex.entry(Number(name), reader)) ?? 404;
     const entryQuery = parseQuery(query);
@@ -399,7 +403,7 @@ export class WebUiRoutes {
   }
 
   private async describeGuide(query: URLSearchParams, guides: ReadableGuides): Promise<Reply> {
-    const project = query.get('project') ?? '';
+    const project = normalizeProjectName(query.get('project') ?? '');
     const guide = await findGuideDetail({ project, path: query.get('path') ?? '' }, guides);
     return guide === undefined ? 404 : { ...guide, mirror: this.findMirror(project) };
   }

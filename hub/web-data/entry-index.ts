@@ -3,9 +3,7 @@
  * allowed to read, even in counts or as related entries. Each node builds the index file from its log, using the same
  * full-text index as clients. The index runs in a worker thread (see hub/worker).
  */
-import type * as z from 'zod';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
-import type { SEARCH_INPUT } from '../../core/agent/tool-definitions';
 import {
   formatFullEntries,
   formatHitList,
@@ -14,16 +12,12 @@ import {
   TELL_USER_HINT,
 } from '../../core/agent/tool-results';
 import { ENTRY_TYPES, entryKey, type StoredEntry, getTitle } from '../../core/entry/entry';
-import { getEntryKind, getPreviewText, toEntryType } from '../../core/entry/entry-kind';
-import { HubError } from '../../core/base/errors';
+import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
+import { HubError, onHubError } from '../../core/base/errors';
 import { toSingleLine, toTitleLine, escapeInvisible } from '../../core/entry/untrusted-text';
 import type { Cursor } from '../../core/protocol/log-line';
 import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
-import {
-  selectSearchCandidates,
-  selectEntriesByReference,
-  type CachedEntry,
-} from '../../core/machine/cache-db/queries';
+import { selectSearchCandidates } from '../../core/machine/cache-db/queries';
 import { selectSyncProgress, EntryCache } from '../../core/machine/cache-db/entry-cache';
 import { removeAdoptionEntries } from '../../core/machine/cache-db/remove-adoption';
 import {
@@ -58,7 +52,6 @@ import {
   toEntryLink,
   selectRecentEntries,
   selectNewestVersion,
-  selectNumberedEntry,
   getOrigin,
   buildOverview,
   buildProjectRows,
@@ -68,6 +61,7 @@ import {
   sumEntryCounts,
   sumByKey,
   addReferenceTitles,
+  selectNamedVersions,
 } from './index-queries';
 import { selectNewsTime } from './news-time';
 import { listChainRows, ProjectIndex } from './project-index';
@@ -82,24 +76,27 @@ import { getStage } from '../../core/entry/stage';
 import { getUtcTimestamp } from '../../core/entry/entry-time';
 import { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { pickLifecycleFields, toReleasedText } from '../../core/view/entry-json';
-import type { ReceivedView } from '../../core/view/entry-view';
+import type { ReceivedView, EntryView } from '../../core/view/entry-view';
 import { describeHit } from '../../core/search/passage';
 import { describeWeakMatch } from '../../core/search/weak-match';
-import { toNamedHit } from '../../core/search/rank';
-import { parseRecordReferences, keepMeant } from '../../core/view/record-reference';
+import { toNamedHit, type Searchable } from '../../core/search/rank';
 import { selectReferencedRecords } from '../../core/machine/cache-db/record-queries';
 import { rankWithGuides } from '../../core/search/rank-with-guides';
+import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
+import { allowsGuides, createEntryTest, type EntryQuery } from '../../core/view/entry-query';
+import { toSearchFilter } from '../../core/search/search-filter';
+import type { AgentSearch } from '../../core/machine/lookup/agent-search';
+import type { EntrySource } from '../../core/machine/lookup/entry-source';
+import { type FoundEntry, getRequestedVersion, lookUpEntries } from '../../core/machine/lookup/find-entry';
+import { isGuideView } from '../../core/guides/guide';
+import { parseLabel } from '../../core/records/number';
 
 const MAX_OTHER_ENTRIES = 3;
 
-type EntryFilter = Omit<WebQuery, 'q'>;
-
-const matchesFilter = ({ type, kind, origin, day }: EntryCount, entryFilter: EntryFilter): boolean =>
-  (entryFilter.type ?? type) === type &&
-  (entryFilter.kind ?? kind) === kind &&
-  (entryFilter.project ?? origin) === origin &&
-  isWithinDays(day, entryFilter);
-const isWithinDays = (day: string, { from = '', to = '9' }: EntryFilter): boolean => day >= from && day <= to;
+function filterCounts(counts: readonly EntryCount[], query: EntryQuery): EntryCount[] {
+  const isMatch = createEntryTest(query);
+  return counts.filter(({ type, kind, origin, day }) => isMatch({ type, kind, origin, createdAt: day }));
+}
 
 const toEntryCount = (entry: StoredEntry): EntryCount => ({
   origin: entry.origin,
@@ -108,9 +105,6 @@ const toEntryCount = (entry: StoredEntry): EntryCount => ({
   day: getUtcTimestamp(entry).slice(0, 10),
   count: 1,
 });
-
-/** The parameters of an agent's search. */
-export type AgentSearch = Readonly<z.infer<z.ZodObject<typeof SEARCH_INPUT>>>;
 
 /** What an ID such as `shop/docs/jobs.md:41` stands for, unless an entry has that name. */
 export interface GuideLookup extends GuideCoverage {
@@ -158,33 +152,24 @@ const toShownEntry = ({ entries }: ReaderView, entry: StoredEntry): ShownEntry =
 function search(
   view: ReaderView,
   searchQuery: Query,
-  entryFilter: EntryFilter,
+  query: EntryQuery,
   guides: GuideCandidates | undefined,
-  limit = entryFilter.after + MAX_SEARCH_RESULTS,
 ): MixedHit<ShownEntry>[] {
   const { sql, reader, meaning } = view;
-  const { kind, type = kind && toEntryType(kind), project, from: since, to } = entryFilter;
-  // Append `~`, which sorts after any time of day, so that the range includes the entire end date.
-  const until = to && `${to}~`;
-  const types = ENTRY_TYPES.filter(
-    (entryType) => (type ?? entryType) === entryType && reader.types?.has(entryType) !== false,
-  );
+  const types = (query.types ?? ENTRY_TYPES).filter((type) => reader.types?.has(type) !== false);
   if (types.length === 0 || reader.origins?.size === 0) return [];
-  const filter = { types, kind, project, origins: reader.origins, since, until, limit };
+  const { limit } = query;
+  const filter = { ...toSearchFilter(query), types, origins: reader.origins, limit };
   const cacheView = { localSequences: [], types, archivedProjects: view.entries.getArchivedProjects() };
   const { candidates, corpusStats } = selectSearchCandidates(sql, searchQuery, filter, cacheView);
   const entries = view.entries.shared
     .addRelated(addSimilarCandidates(sql, candidates, meaning?.similar, cacheView))
-    .filter(({ entry }) => canRead(reader, entry) && isWithinDays(getUtcTimestamp(entry).slice(0, 10), entryFilter))
-    .map(({ entry }) => toShownEntry(view, entry))
-    .filter(({ dormant }) => dormant !== true);
-  const hasGuides = type === undefined && guides !== undefined && guides.entries > 0;
-  return rankWithGuides(searchQuery, { entries, corpusStats, meaning }, hasGuides ? [guides] : [], {
-    ...filter,
-    // Guides are searched only if all types are.
-    ...(hasGuides && { types: undefined }),
-    since: undefined,
-  });
+    .filter(({ entry }) => canRead(reader, entry))
+    .map(({ entry }) => toShownEntry(view, entry));
+  const matches = new Set<Searchable>(entries.filter(createEntryTest(query)));
+  const selections = allowsGuides(query) && guides !== undefined && guides.entries > 0 ? [guides] : [];
+  const isMatch = (result: Searchable): boolean => isGuideView(result) || matches.has(result);
+  return rankWithGuides(searchQuery, { entries, corpusStats, meaning }, selections, { isMatch, limit });
 }
 
 function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
@@ -193,28 +178,17 @@ function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
   return classifyIncoming(entries, { origin: '', types: ENTRY_TYPES });
 }
 
-/** Resolves an entry's number or ID, or else a record's label or path, optionally prefixed with a project. */
-function resolveReference({ sql, reader, entries }: ReaderView, reference: string): readonly CachedEntry[] {
-  const isReadable = ({ entry }: CachedEntry): boolean => canRead(reader, entry);
-  const matches = selectEntriesByReference(sql, { localSequences: [], types: ENTRY_TYPES }, reference)
-    .filter(({ entry }) => [entry.id, entryKey(entry), String(entry.sequence)].includes(reference))
-    .filter(isReadable);
-  if (matches.length > 0) return matches;
-  const records = parseRecordReferences(reference).flatMap((name) => {
-    const rows = selectReferencedRecords(sql, name).filter(isReadable);
-    const candidates = rows.map((row) => ({ ...entries.describeVersion(row.entry), row }));
-    return keepMeant(candidates, name).map(({ row }) => row);
-  });
-  if (records.length <= 1) return records;
-  throw new HubError(
-    'usage',
-    `"${toSingleLine(reference)}" fits ${records.length} records. Put a project before it, as in shop/ADR-41, or use its path.`,
-  );
+const selectStoredEntry = ({ sql, reader }: ReaderView, entry: EntryView | undefined): StoredEntry[] =>
+  entry?.sequence === undefined ? [] : selectEntriesWhere(sql, reader, 'sequence = ?', entry.sequence);
+
+/** Adds the project to an ID that would also fit another entry. */
+function toAgentEntry({ sql, reader }: ReaderView, entry: ShownEntry): ShownEntry {
+  return { ...entry, name: selectNamedVersions(sql, entry.id, reader).length > 1 ? entryKey(entry) : entry.id };
 }
 
-function toAgentEntry(view: ReaderView, entry: ShownEntry): ShownEntry {
-  return { ...entry, name: resolveReference(view, entry.id).length > 1 ? entryKey(entry) : entry.id };
-}
+/** In a search, `404` and `retries` are words. The ranking finds a label such as `ADR-41`, and tells it from `UTF-8`. */
+const mayBeIdentifier = (text: string): boolean =>
+  text.includes('#') || (/\w[-/:._]\w/.test(text) && parseLabel(text) === undefined);
 
 function createRowBuilder(
   view: ReaderView,
@@ -304,50 +278,53 @@ export class EntryIndex {
     return this.cache.backfill(skipWithheldVersions(parseLogLines(lines).receivedEntries, withheld));
   }
 
-  list(
+  async list(
     query: WebQuery,
     reader: IndexReader,
     meaning?: Meaning,
     guides?: GuideCandidates,
   ): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
-    const { q, type, kind, project, after } = query;
+    const { q, after } = query;
+    const filters = { ...toEntryQuery(query), limit: after + MAX_SEARCH_RESULTS };
+    // An ambiguous name is left to the search, which can list several entries.
+    const [found] = mayBeIdentifier(q) ? await this.lookUp([q], reader).catch(onHubError(() => [])) : [];
     const searchQuery = parseQuery(q);
     const isSearch = searchQuery.terms.length > 0 || searchQuery.phrases.length > 0;
     return this.read((sql) => {
       const view = createReaderView(sql, reader, meaning);
       const allCounts = this.getEntryCounts(sql, reader);
-      const numberedEntry = selectNumberedEntry(sql, q, reader);
-      const findHits = (entryFilter: EntryFilter): readonly MixedHit<StoredEntry>[] => {
-        const textHits = search(view, searchQuery, entryFilter, guides);
-        if (numberedEntry === undefined || !matchesFilter(toEntryCount(numberedEntry), entryFilter)) return textHits;
-        const otherHits = textHits.filter((hit) => isGuideHit(hit) || hit.entry.sequence !== numberedEntry.sequence);
-        return [toNamedHit(numberedEntry), ...otherHits];
+      const [named] = selectStoredEntry(view, found?.entry);
+      const findHits = (entryQuery: EntryQuery): readonly MixedHit<StoredEntry>[] => {
+        const textHits = search(view, searchQuery, entryQuery, guides);
+        if (named === undefined || filterCounts([toEntryCount(named)], entryQuery).length === 0) return textHits;
+        return [
+          toNamedHit(named),
+          ...textHits.filter((hit) => isGuideHit(hit) || hit.entry.sequence !== named.sequence),
+        ];
       };
-      const getCounts = (entryFilter: EntryFilter): readonly EntryCount[] =>
+      const getCounts = (entryQuery: EntryQuery): readonly EntryCount[] =>
         isSearch
-          ? listEntryHits(findHits(entryFilter)).map(({ entry }) => toEntryCount(entry))
-          : allCounts.filter((entryCount) => matchesFilter(entryCount, entryFilter));
+          ? listEntryHits(findHits(entryQuery)).map(({ entry }) => toEntryCount(entry))
+          : filterCounts(allCounts, entryQuery);
       const isGuidesOnly = query.guides === 'only';
       const mixedHits = isGuidesOnly
         ? rankGuides(searchQuery, guides, MAX_SEARCH_RESULTS)
         : isSearch
-          ? findHits(query)
+          ? findHits(filters)
           : undefined;
       const hits = mixedHits && listEntryHits<StoredEntry>(mixedHits);
       const matchingEntries = hits?.map(({ entry }) => entry);
-      const counts = matchingEntries?.map(toEntryCount) ?? getCounts(query);
-      const rows = matchingEntries?.slice(after, after + OVERVIEW_ROWS) ?? selectRecentEntries(sql, query, reader);
-      const anyKindCounts =
-        (type ?? kind ?? query.guides) === undefined
-          ? counts
-          : getCounts({ ...query, type: undefined, kind: undefined });
+      const counts = matchingEntries?.map(toEntryCount) ?? getCounts(filters);
+      const rows =
+        matchingEntries?.slice(after, after + OVERVIEW_ROWS) ?? selectRecentEntries(sql, filters, reader, after);
+      const anyKindCounts = (filters.types ?? query.guides) === undefined ? counts : getCounts(withAnyKind(filters));
       const firstEntry = after === 0 ? rows[0] : undefined;
       return {
         total: sumEntryCounts(counts),
         all: sumEntryCounts(allCounts),
         types: sumByType(anyKindCounts),
         kinds: sumByKind(anyKindCounts),
-        projects: sumByKey(project === undefined ? counts : getCounts({ ...query, project: undefined }), getOrigin),
+        projects: sumByKey(query.project === undefined ? counts : getCounts(withAnyProject(filters)), getOrigin),
         rows: rows.map(createRowBuilder(view, isSearch ? searchQuery : undefined, hits ?? [])),
         ...(guides !== undefined &&
           guides.entries > 0 && {
@@ -386,17 +363,18 @@ export class EntryIndex {
 
   /** Runs an agent's search and returns the same text as `ctx mcp`. */
   searchForAgent(
-    { query, since: from, limit, type, project }: AgentSearch,
+    { query, ...filters }: AgentSearch,
     reader: IndexReader,
     meaning?: Meaning,
     guides?: GuideCandidates,
   ): Promise<AgentResult> {
     return this.read((sql) => {
       const view = createReaderView(sql, reader, meaning);
+      const { project, limit } = filters;
       const searchHits =
-        type === 'guide'
+        filters.isGuidesOnly === true
           ? rankGuides(parseQuery(query), guides, limit)
-          : search(view, parseQuery(query), { type, project, from, after: 0 }, guides, limit);
+          : search(view, parseQuery(query), filters, guides);
       const hits = searchHits.map((hit: MixedHit<ShownEntry>) =>
         isGuideHit(hit)
           ? hit
@@ -422,24 +400,21 @@ export class EntryIndex {
 
   /**
    * Returns the full entries that an agent requested.
-   * @param ids entry IDs or numbers
    * @param lookups what each ID stands for if it isn't an entry's
    * @throws HubError `bad_data` if none of the entries is visible to the reader
    */
-  readForAgent(
+  async readForAgent(
     ids: readonly string[],
     reader: IndexReader,
     lookups: readonly GuideLookup[] = [],
   ): Promise<AgentResult> {
+    const found = await Promise.all(ids.map((id) => this.findRequested(id, reader)));
     return this.read((sql) => {
       const view = createReaderView(sql, reader);
-      const matchesById = ids.map((id) => resolveReference(view, id));
-      const entries = matchesById.flat().map(({ entry: version }) => {
-        // An entry's number stands for the entry, and not for its first version.
-        const { number } = toShownEntry(view, version);
-        const isEntryNumber = number === version.sequence && ids.includes(String(number));
-        const newestVersion = isEntryNumber ? selectNewestVersion(sql, version, reader) : undefined;
-        const entry = toAgentEntry(view, toShownEntry(view, newestVersion ?? version));
+      // An entry may have been redacted since the lookup, so its text is read again.
+      const matchesById = found.map((matches) => matches.flatMap((match) => selectStoredEntry(view, match)));
+      const entries = matchesById.flat().map((version) => {
+        const entry = toAgentEntry(view, toShownEntry(view, version));
         return { ...entry, content: addReferenceTitles(sql, entry, reader) };
       });
       const otherLookups = lookups.filter((_, index) => matchesById[index]?.length === 0);
@@ -452,6 +427,31 @@ export class EntryIndex {
         sequences: entries.map(({ sequence }) => sequence),
       };
     });
+  }
+
+  /** For an ID that several projects have, `/mcp` returns each entry, as its released versions do. */
+  private async findRequested(id: string, reader: IndexReader): Promise<EntryView[]> {
+    const versions = await this.read((sql) => selectNamedVersions(sql, id, reader));
+    const names = versions.length > 1 && versions.every((version) => version.id === id) ? versions.map(entryKey) : [id];
+    return (await this.lookUp(names, reader)).flatMap((match) => (match ? getRequestedVersion(id, match) : []));
+  }
+
+  /** @throws HubError `usage` if several entries match an identifier */
+  private lookUp(identifiers: readonly string[], reader: IndexReader): Promise<(FoundEntry | undefined)[]> {
+    const load = (select: (sql: Sqlite) => StoredEntry[]): Promise<EntryView[]> =>
+      this.read((sql) => {
+        const { entries } = createReaderView(sql, reader);
+        return select(sql).map((entry) => ({ ...entries.describeVersion(entry), name: entryKey(entry) }));
+      });
+    const source: EntrySource = {
+      loadEntries: (references) =>
+        load((sql) => references.flatMap((name) => selectNamedVersions(sql, name.replace(/^.*\//, ''), reader))),
+      loadRecords: (reference) =>
+        load((sql) =>
+          selectReferencedRecords(sql, reference).flatMap(({ entry }) => (canRead(reader, entry) ? entry : [])),
+        ),
+    };
+    return lookUpEntries(source, identifiers, { requiresFullId: true });
   }
 
   private async read<T>(work: (sql: Sqlite) => T): Promise<T> {

@@ -10,7 +10,6 @@ import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
 import { buildKindCondition, RULE_SEQUENCES } from '../../core/machine/cache-db/queries';
 import {
   type EntryLink,
-  type WebQuery,
   type Overview,
   OVERVIEW_WEEKS,
   type OverviewRow,
@@ -29,6 +28,8 @@ import type { ReceivedView } from '../../core/view/entry-view';
 import { parseRecordContent } from '../../core/entry/record-content';
 import { NOT_A_RECORD_STATUS } from '../../core/lifecycle/verdicts';
 import { LISTED_TIME, selectNewsTime } from './news-time';
+import type { EntryQuery } from '../../core/view/entry-query';
+import { isRuleEntryId } from '../../core/entry/rule-id';
 
 /** Matches the entries that an earlier version of ctx took for records. They aren't listed. */
 const MISTAKEN_CONDITION = `instr(line, '\\n**Status**: ${NOT_A_RECORD_STATUS}')`;
@@ -143,13 +144,14 @@ export const sumByKind = (counts: readonly EntryCount[]): (readonly [EntryKind, 
 export const OVERVIEW_ROWS = 24;
 
 /** Selects the {@link OVERVIEW_ROWS} entries at the top of the timeline. */
-export function selectRecentEntries(sql: Sqlite, filter: Omit<WebQuery, 'q'>, reader: ReadFilter): StoredEntry[] {
-  const { type = null, kind, project = null, from: fromDay = '', to: toDay = '9', after: offset } = filter;
+export function selectRecentEntries(sql: Sqlite, query: EntryQuery, reader: ReadFilter, offset = 0): StoredEntry[] {
+  const { types = ENTRY_TYPES, kind, project = null, since, until } = query;
   const order = `order by ${LISTED_TIME} desc, sequence desc`;
-  const subquery = `select sequence from entries indexed by by_news where ${CURRENT_CONDITION} and written between ? and ? || 'U'
-    and type = coalesce(?, type) and type = coalesce(?, type) and ${buildKindCondition(kind)}
+  const subquery = `select sequence from entries indexed by by_news where ${CURRENT_CONDITION} and written between ? and ?
+    and type in (select value from json_each(?)) and type = coalesce(?, type) and ${buildKindCondition(kind)}
     and origin = coalesce(?, origin) ${order} limit ${OVERVIEW_ROWS} offset ?`;
-  const values = [fromDay, toDay, type, kind === undefined ? null : toEntryType(kind), project, offset];
+  const times = [since?.toISOString() ?? '', until?.toISOString() ?? '~'];
+  const values = [...times, JSON.stringify(types), kind === undefined ? null : toEntryType(kind), project, offset];
   return selectEntriesWhere(sql, reader, `sequence in (${subquery}) ${order}`, ...values);
 }
 
@@ -172,12 +174,12 @@ export function selectNewestVersion(
   return newestRow && parseStoredEntry(newestRow['line']);
 }
 
-/** Selects the newest visible version of the entry that a search such as `#320` names. Any version's number will do. */
-export function selectNumberedEntry(sql: Sqlite, searchText: string, reader: ReadFilter): StoredEntry | undefined {
-  const digits = /^#\s*(\d{1,15})$/.exec(searchText.trim())?.[1];
-  if (digits === undefined) return undefined;
-  const [version] = selectEntriesWhere(sql, reader, `sequence = ? and ${READABLE_CONDITION}`, Number(digits));
-  return version && (selectNewestVersion(sql, version, reader) ?? version);
+/** Selects the versions with a number or a complete ID, in any project. A rule's ID and a colon select its later versions. */
+export function selectNamedVersions(sql: Sqlite, id: string, reader: ReadFilter): StoredEntry[] {
+  const lastId = id.endsWith(':') && isRuleEntryId(id.slice(0, -1)) ? `${id}~` : id;
+  const sequences = 'select ? union select sequence from entries indexed by by_id where id between ? and ?';
+  const number = /^\d{1,15}$/.test(id) ? Number(id) : 0;
+  return selectEntriesWhere(sql, reader, `sequence in (${sequences}) and ${READABLE_CONDITION}`, number, id, lastId);
 }
 
 /* Totals by project and by week. */
@@ -267,7 +269,7 @@ export function buildOverview(
     week.kinds[kindIndex] = (week.kinds[kindIndex] ?? 0) + count;
   }
   const reviewRows = findEntriesToReview(sql, nowMs, reader, entries);
-  const recentDecisions = selectRecentEntries(sql, { kind: 'decision', after: 0 }, reader)
+  const recentDecisions = selectRecentEntries(sql, { kind: 'decision' }, reader)
     .map((entry) => entries.describeVersion(entry))
     .filter(({ stage, archived }) => stage === 'current' && archived !== true)
     .filter((entry) => !reviewRows.some(({ sequence }) => sequence === entry.sequence))

@@ -24,13 +24,16 @@ import type { AlertCause } from '../monitoring/alerts';
 import { readFreeBytes } from '../data-dir/disk';
 import { findWithheldParents } from '../engine/withheld-parents';
 import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
-import type { AgentResult, AgentSearch, EntryIndex, IndexReader } from './entry-index';
-import { findGuidesForAgent, findGuidesForList, lookUpGuide } from './query-guides';
+import type { AgentResult, EntryIndex, IndexReader } from './entry-index';
+import type { AgentSearch } from '../../core/machine/lookup/agent-search';
+import { lookUpGuide, findGuides } from './query-guides';
 import { describeGaps } from '../../core/protocol/guide-search';
 import type { ReadableGuides } from '../guides/readable-guides';
-import { findMeaningForAgent, findMeaningForList } from './query-meaning';
+import { findMeaning } from './query-meaning';
 import type { SimilarFinder } from '../../core/protocol/semantic-search';
 import { IndexWorker } from '../worker/worker-client';
+import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
+import { allowsGuides } from '../../core/view/entry-query';
 
 /** The number of log bytes indexed per step. An incoming query waits for at most one step. */
 const PAGE_BYTES = 256 * 1024;
@@ -105,11 +108,13 @@ export class IndexService {
     readable: ReadableGuides,
     findSimilar?: SimilarFinder,
   ): Promise<EntryList> {
-    const { meaning, notice } = await findMeaningForList(query, findSimilar);
+    const filters = toEntryQuery(query);
+    const countedQueries = [filters, withAnyProject(filters), withAnyKind(filters)];
+    const { meaning, notice } = await findMeaning(query.q, countedQueries, findSimilar);
     const entryList = await this.runQuery(async () => {
-      const guides = await findGuidesForList(query, readable);
+      const guides = await findGuides(query.q, withAnyKind(filters), readable);
       const list = await this.worker.call('list', query, this.toIndexReader(reader), meaning, guides);
-      const showsGuides = guides !== undefined && (query.type ?? query.kind) === undefined;
+      const showsGuides = guides !== undefined && allowsGuides(filters);
       return { ...list, guide_notice: showsGuides ? describeGaps(guides) : undefined };
     });
     const { hiddenSequences } = this.deps;
@@ -157,7 +162,8 @@ export class IndexService {
     readable: ReadableGuides,
     findSimilar?: SimilarFinder,
   ): Promise<string> {
-    const { meaning, notice } = 'query' in query ? await findMeaningForAgent(query, findSimilar) : {};
+    const { meaning, notice } =
+      'query' in query && query.isGuidesOnly !== true ? await findMeaning(query.query, [query], findSimilar) : {};
     const { text, sequences, guideNotice } = await this.runQuery<AgentResult & { guideNotice?: string | undefined }>(
       async () => {
         const indexReader = { ...this.toIndexReader(reader), guideProjects: readable.listProjects() };
@@ -165,7 +171,7 @@ export class IndexService {
           const lookups = await Promise.all(query.map((id) => lookUpGuide(id, readable)));
           return this.worker.call('readForAgent', query, indexReader, lookups);
         }
-        const guides = await findGuidesForAgent(query, readable);
+        const guides = await findGuides(query.query, query, readable);
         const result = await this.worker.call('searchForAgent', query, indexReader, meaning, guides);
         return { ...result, guideNotice: guides && describeGaps(guides) };
       },

@@ -4,29 +4,20 @@ import { escapeInvisible, toTitleLine } from '../../core/entry/untrusted-text';
 import { parseGuideReference } from '../../core/guides/guide';
 import { compareStrings } from '../../core/markdown/fields';
 import { describeUnsearched, type GuideReadRequest } from '../../core/protocol/guide-search';
-import { type GuideDetail, MAX_SEARCH_RESULTS, type ProjectHome, type WebQuery } from '../../core/protocol/web-api';
+import { type GuideDetail, MAX_SEARCH_RESULTS, type ProjectHome } from '../../core/protocol/web-api';
 import type { FoundGuides } from '../guides/guide-index';
 import type { ReadableGuides } from '../guides/readable-guides';
-import type { AgentSearch, GuideLookup } from './entry-index';
+import type { GuideLookup } from './entry-index';
+import { allowsGuides, type EntryQuery } from '../../core/view/entry-query';
 
-const toProjects = (project: string | undefined): string[] | undefined =>
-  project === undefined ? undefined : [project];
-
-/** The list also counts the guides while another kind is selected. */
-export async function findGuidesForList(
-  { q, project, from, to }: WebQuery,
+export async function findGuides(
+  text: string,
+  query: EntryQuery,
   readable: ReadableGuides,
 ): Promise<FoundGuides | undefined> {
-  if (q.trim() === '' || (from ?? to) !== undefined) return undefined;
-  return readable.search({ query: q, limit: MAX_SEARCH_RESULTS, projects: toProjects(project) });
-}
-
-export async function findGuidesForAgent(
-  { query, type = 'guide', project, since, limit }: AgentSearch,
-  readable: ReadableGuides,
-): Promise<FoundGuides | undefined> {
-  if (type !== 'guide' || since !== undefined) return undefined;
-  return readable.search({ query, limit, projects: toProjects(project) });
+  const { project, limit = MAX_SEARCH_RESULTS } = query;
+  if (text.trim() === '' || !allowsGuides(query)) return undefined;
+  return readable.search({ query: text, limit, projects: project === undefined ? undefined : [project] });
 }
 
 export async function lookUpGuide(id: string, readable: ReadableGuides): Promise<GuideLookup> {

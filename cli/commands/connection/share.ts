@@ -12,7 +12,7 @@ import { type ChangeResult, type Plan, toError } from '../../../core/client/oper
 import type { Checkout } from '../../../core/client/operations/checkout';
 import type { SendOptions } from '../../../core/client/operations/send-steps';
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
-import { parseIdentifier } from '../../../core/client/catalog/find-entry';
+import { parseIdentifier } from '../../../core/machine/lookup/find-entry';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../../core/client/state/hub-folder';
 import { parseEntryLines, isEntryId, isEntryType, type PublishedEntry, getTitle } from '../../../core/entry/entry';

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import type { Subscription } from '../../../core/protocol/read-access';
 import { replaceConnection } from '../../../core/client/cache/cache-lifecycle';
-import { normalizeProjectName } from '../../../core/client/project/project-name';
+import { normalizeProjectName } from '../../../core/machine/lookup/typed-names';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ENTRY_TYPES, isProjectName } from '../../../core/entry/entry';
 import { HubError } from '../../../core/base/errors';

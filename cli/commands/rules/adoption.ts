@@ -1,7 +1,7 @@
 /** Implements `ctx rules adoption`. */
 import { HubError } from '../../../core/base/errors';
 import { withReaderSession } from '../../../core/client/follow/hub-source';
-import { normalizeProjectName } from '../../../core/client/project/project-name';
+import { normalizeProjectName } from '../../../core/machine/lookup/typed-names';
 import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { readAdoptionInput } from '../../../core/client/rules/read-adoption';
 import { toSingleLine } from '../../../core/entry/untrusted-text';

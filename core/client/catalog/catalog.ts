@@ -37,7 +37,8 @@ import { findHubFolder } from '../state/hub-folder';
 import { CatalogSource, type CatalogOptions } from './catalog-source';
 import { type SearchOptions, searchEntries, type Candidates, findCandidates } from './entry-search';
 import { type FeedQuery, type Feed, scanFeed, loadFeed, loadOpenProposals, loadSharedEntries } from './feed';
-import { type LookupPolicy, type FoundEntry, lookUpEntries, loadByReferences } from './find-entry';
+import { type LookupPolicy, type FoundEntry, lookUpEntries } from '../../machine/lookup/find-entry';
+import { loadByReferences, toEntrySource } from './lookup-source';
 import { type Listing, sortInFileOrder, listEntries } from './list-entries';
 import { type ProjectContents, loadProjectContents } from './project-contents';
 import { loadRelatedEntries, type RelatedEntries } from './related-entries';
@@ -163,7 +164,7 @@ export class Catalog {
     const listEntriesOf = (results: readonly (FoundEntry | undefined)[]): EntryView[] =>
       results.flatMap((found) => found?.entry ?? []);
     const results = await this.source.withRuleStates(
-      () => lookUpEntries(this.source, identifiers, policy),
+      () => lookUpEntries(toEntrySource(this.source), identifiers, policy),
       listEntriesOf,
     );
     if (results.includes(undefined)) await this.warnAboutDoubts();

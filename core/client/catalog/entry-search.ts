@@ -10,7 +10,7 @@ import { type EntryQuery, listActiveFilters, createEntryTest } from '../../view/
 import type { EntryView } from '../../view/entry-view';
 import { type CandidateCounts, countReceivedTerms } from './candidate-counts';
 import type { CatalogSource } from './catalog-source';
-import { toSearchFilter } from './list-entries';
+import { toSearchFilter } from '../../search/search-filter';
 import { selectLocalCandidates } from './local-candidates';
 import type { RuleMode } from './rule-entries';
 

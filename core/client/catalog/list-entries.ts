@@ -1,9 +1,8 @@
 /** Lists a project's local entries and the entries that it has received. */
-import { compareNewestFirst, getIdTime, MAX_CREATION_DELAY_MS } from '../../entry/entry-time';
+import { compareNewestFirst, getIdTime } from '../../entry/entry-time';
 import { ENTRY_TYPES } from '../../entry/entry-types';
 import { selectNewestEntries, hasOlderEntries } from '../../machine/cache-db/queries';
 import { hasHeadingEntries } from '../../markdown/parse';
-import type { SearchFilter } from '../../search/rank';
 import { type EntryQuery, createEntryTest, sortNewestFirst } from '../../view/entry-query';
 import type { EntryView } from '../../view/entry-view';
 import type { IndexedEntry } from '../local-index/indexed-entry';
@@ -11,6 +10,7 @@ import type { ProjectPaths } from '../project/project-directory';
 import type { CatalogSource } from './catalog-source';
 import type { RuleMode } from './rule-entries';
 import { isDraft } from '../../lifecycle/lifecycle';
+import { toSearchFilter } from '../../search/search-filter';
 
 export interface Listing {
   /** With a limit, newest first. Otherwise, local entries come first, in file order, and then the others, in log order. */
@@ -31,12 +31,6 @@ export function sortInFileOrder(entries: readonly IndexedEntry[], paths: Project
     return [...newestFirst, ...entriesOfType.filter((entry) => !hasOwnFile(entry))];
   });
 }
-
-/** Converts the filters that the cache's indexes can apply. They only narrow the rows, and the query's test decides. */
-export const toSearchFilter = ({ types, kind, project, since, includesEarlierVersions }: EntryQuery): SearchFilter => ({
-  ...{ types, kind, project, includesSuperseded: includesEarlierVersions },
-  since: since && new Date(since.getTime() - MAX_CREATION_DELAY_MS).toISOString(),
-});
 
 export async function listEntries(source: CatalogSource, query: EntryQuery, rules?: RuleMode): Promise<Listing> {
   const { paths, project } = source.options;

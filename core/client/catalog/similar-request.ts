@@ -12,7 +12,7 @@ import {
 import type { Connection } from '../state/connection-file';
 import type { QueryAccess } from './query-access';
 import type { EntryQuery } from '../../view/entry-query';
-import { toSearchFilter } from './list-entries';
+import { toSimilarFilter } from '../../search/search-filter';
 import { describeRejection, type QueryResponse, sendQuery } from './send-query';
 
 export interface SimilarResponse {
@@ -27,14 +27,12 @@ function buildRequest(
   query: EntryQuery,
   { types = ENTRY_TYPES, origins, project }: Connection,
 ): SimilarRequest {
-  const filter = toSearchFilter(query);
-  const { kind, since } = filter;
+  const filter = toSimilarFilter(query);
   return {
+    ...filter,
     query: text.slice(0, MAX_SEMANTIC_QUERY_LENGTH).toWellFormed(),
     types: types.filter((type) => filter.types?.includes(type) !== false),
-    kind,
-    origins: filter.project === undefined ? origins && [...origins, project] : [filter.project],
-    since: since?.slice(0, 'YYYY-MM-DD'.length),
+    origins: filter.origins ?? (origins && [...origins, project]),
   };
 }
 

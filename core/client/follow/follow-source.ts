@@ -8,7 +8,7 @@ import { classifyGitAddress } from '../../rules/following/git-address';
 import { resolveHubRules } from '../../rules/following/hub-rules';
 import { RULES_CONFIG_FILE, toRuleName } from '../../rules/formats/model';
 import type { SourceSettings } from '../../rules/following/source-update';
-import { normalizeProjectName } from '../project/project-name';
+import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { readRuleLogs } from '../rules/rule-log';
 import { type FetchContext, withReaderSession } from './hub-source';
 import {

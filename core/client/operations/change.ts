@@ -10,7 +10,7 @@ import type { Draft, TaskState } from '../../markdown/model';
 import type { EntryReference } from '../../lifecycle/references';
 import type { ItemLocation, ProjectItem } from '../share-states/project-item';
 import type { ShareOutcome, ShareResult } from './queue-and-send';
-import type { LookupPolicy } from '../catalog/find-entry';
+import type { LookupPolicy } from '../../machine/lookup/find-entry';
 import type { Correction, PartEdit } from '../../markdown/update-entry';
 
 export type { ShareOutcome };

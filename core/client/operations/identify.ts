@@ -2,7 +2,7 @@
 import { onHubError } from '../../base/errors';
 import { getRuleEntryId, isRuleEntryId } from '../../entry/rule-id';
 import { viewOutbox } from '../outbox/outbox-view';
-import { type LookupPolicy, matchEntry, parseIdentifier, toRuleId } from '../catalog/find-entry';
+import { type LookupPolicy, matchEntry, parseIdentifier, toRuleId } from '../../machine/lookup/find-entry';
 import { MIN_PREFIX_LENGTH } from '../catalog/short-ids';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import { listConnectedProjects } from '../state/connected-projects';

@@ -1,7 +1,7 @@
 /** Builds the default client name, `<user>@<host>`, using only the allowed characters. */
 import os from 'node:os';
 import { isClientName, sanitizeName } from '../../entry/entry';
-import { transliterate } from './project-directory';
+import { transliterate } from '../../machine/lookup/typed-names';
 
 const FALLBACK_NAME = 'client';
 

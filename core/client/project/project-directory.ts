@@ -5,7 +5,7 @@ import { toProjectName, type EntryType } from '../../entry/entry';
 import { HubError } from '../../base/errors';
 import { findNamingRoot, findRepositoryRoot, isRepositoryRoot } from '../../git/repository';
 import { isDirectory, walkUp } from '../../machine/files/folders';
-import { loadInstalledFile } from '../../machine/files/installed-files';
+import { transliterate } from '../../machine/lookup/typed-names';
 
 export const CONTEXT_DIR = '.context';
 
@@ -57,15 +57,6 @@ export function requireProject(cwd: string, home: string): ProjectPaths {
 
 /** Where `ctx init` creates a project: the root of the repository that contains `cwd`, or `cwd` itself. */
 export const chooseProjectRoot = (cwd: string): string => findRepositoryRoot(cwd) ?? path.resolve(cwd);
-
-/** Transliterates a non-Latin name, so that different names stay distinct and readable. */
-export function transliterate(name: string): string {
-  if (!/[^\p{Script=Latin}\p{Script=Common}\p{Script=Inherited}]/u.test(name)) return name;
-  // Loaded lazily, because the table is large and few projects need it.
-  // oxlint-disable-next-line typescript/no-require-imports
-  const anyAscii = loadInstalledFile(() => require('any-ascii') as { readonly default: (text: string) => string });
-  return anyAscii.default(name);
-}
 
 /** Returns the default project name, which other projects see as an entry's origin. */
 export const getDefaultProjectName = (root: string): string =>

@@ -15,7 +15,7 @@ import { isFileCommitted } from '../../git/committed-files';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
 import type { ProjectPaths } from './project-directory';
-import { normalizeProjectName } from './project-name';
+import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { updateSettings } from '../../records/settings';
 
 const HEADER = "# The project's name on the hub. Commit this file, so that every clone uses the same name.\n";

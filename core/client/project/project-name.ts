@@ -1,22 +1,12 @@
 /** Derives the name that the hub knows a project by. */
 import path from 'node:path';
-import { isProjectName, sanitizeName, toProjectName } from '../../entry/entry';
+import { isProjectName, toProjectName } from '../../entry/entry';
 import { HubError } from '../../base/errors';
-import { MAX_PROJECT_LENGTH } from '../../base/limits';
 import { readFolderPrefix } from '../../git/file-history';
 import { readMainRemoteUrl } from '../../git/default-branch';
 import { findNamingRoot } from '../../git/repository';
-import { getDefaultProjectName, transliterate } from './project-directory';
-
-/**
- * Returns the name that a repository with this name gets by default: `paymentservice` for `PaymentService`. A path, or
- * text from which no name can be derived, is returned unchanged so that validation rejects it.
- */
-export function normalizeProjectName(text: string): string {
-  if (isProjectName(text) || /[/\\:@]/.test(text)) return text;
-  const name = sanitizeName(transliterate(text), MAX_PROJECT_LENGTH);
-  return isProjectName(name) ? name : text;
-}
+import { getDefaultProjectName } from './project-directory';
+import { normalizeProjectName } from '../../machine/lookup/typed-names';
 
 /** Suggests a project name prefixed with the repository's owner, such as `acme-api`. */
 export async function suggestProjectName(root: string, takenName: string): Promise<string> {

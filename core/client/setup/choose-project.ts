@@ -15,7 +15,8 @@ import {
   readProjectLocation,
   writeProjectFile,
 } from '../project/project-file';
-import { normalizeProjectName, suggestProjectName } from '../project/project-name';
+import { suggestProjectName } from '../project/project-name';
+import { normalizeProjectName } from '../../machine/lookup/typed-names';
 import { findPreviousFolder, readConnection, readFolderConnection } from '../state/connection-file';
 import { findMainProject } from '../state/worktree-link';
 import type { FindProjectUse } from './project-use';

@@ -1,8 +1,8 @@
 /** Reads a clone's `HEAD`, and gathers the facts from which a pass is planned. */
 import path from 'node:path';
 import { readCheckoutCommit } from '../../../core/client/history/checkout-commit';
-import { CONTEXT_DIR, transliterate } from '../../../core/client/project/project-directory';
-import { normalizeProjectName } from '../../../core/client/project/project-name';
+import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
+import { transliterate, normalizeProjectName } from '../../../core/machine/lookup/typed-names';
 import { isProjectName, type StoredEntry, toProjectName } from '../../../core/entry/entry';
 import { findRecordPath, getSourcePath } from '../../../core/entry/record-source';
 import { findLinkFolder } from '../../../core/markdown/linked-paths';

@@ -2,16 +2,11 @@
 import { HubError } from '../../base/errors';
 import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../entry/rule-id';
 import { escapeLine } from '../../entry/untrusted-text';
-import { sha256Hex } from '../../machine/files/sha256';
+import { sha256Hex } from '../files/sha256';
 import { isRuleName } from '../../rules/formats/model';
-import type { RuleEntries } from './rule-entries';
-import type { VersionIndex } from '../outbox/entry-versions';
-import { selectEntriesByReference } from '../../machine/cache-db/queries';
 import type { EntryView } from '../../view/entry-view';
-import type { IndexedEntry } from '../local-index/indexed-entry';
-import type { CatalogSource } from './catalog-source';
-import { sortInFileOrder } from './list-entries';
 import { findRecord } from './find-record';
+import type { EntrySource, LocalVersions, RuleFiles } from './entry-source';
 
 interface EntryIdentifier {
   /** A project, or the name of a followed source. */
@@ -24,6 +19,7 @@ interface EntryIdentifier {
 export function parseIdentifier(text: string): EntryIdentifier {
   const bareText = text.trim().replace(/^\((.*)\)$/, '$1');
   const [id = '', project] = bareText
+    .replace(/#\s*0*(?=\d+$)/, '#')
     .replace(/(?<=[^/]) ?#/, '/')
     .split('/')
     .reverse();
@@ -53,17 +49,17 @@ function matchRule(
   ruleId: string,
   project: string | undefined,
   entries: readonly EntryView[],
-  rules: RuleEntries,
-  ruleFiles: readonly EntryView[],
+  rules: RuleFiles | undefined,
+  ownProject: string,
 ): EntryView | undefined {
-  const getOrigin = ({ origin = rules.project }: EntryView): string => origin;
-  const origin = project && (rules.originsBySource.get(project) ?? project);
+  const getOrigin = ({ origin = ownProject }: EntryView): string => origin;
+  const origin = project && (rules?.originsBySource.get(project) ?? project);
   const isMatch = (entry: EntryView): boolean =>
     getRuleEntryId(entry.id) === ruleId &&
     entry.superseded_by === undefined &&
     getOrigin(entry) === (origin ?? getOrigin(entry));
   const copies = entries.filter(isMatch);
-  const files = ruleFiles.filter(isMatch);
+  const files = rules?.entries.filter(isMatch) ?? [];
   const ownFiles = files.filter((file) => file.origin === undefined);
   const candidates = [ownFiles, files, copies].find(({ length }) => length > 0) ?? [];
   const names = new Set(candidates.map((entry) => `${getOrigin(entry)}/${getRuleKey(ruleId)}`));
@@ -86,14 +82,13 @@ type Likeness = 'number' | 'id' | 'prefix' | 'suffix';
 /**
  * Selects the entry that the text identifies in the first of these ways that matches at all. A number comes before an
  * ID, so that an entry can't hijack another entry's number by using it as its ID.
- * @param versions the versions of local entries. The file has the first version's ID, but ctx prints later ones too.
  * @throws HubError `usage` if several entries match
  */
 export function matchEntry<E extends Identifiable>(
   entries: readonly E[],
   text: string,
   likenesses: readonly Likeness[],
-  versions: VersionIndex | undefined,
+  versions: LocalVersions | undefined,
 ): E | undefined {
   const hasId = (entry: E, isMatch: (id: string) => boolean): boolean =>
     isMatch(entry.id) ||
@@ -120,28 +115,9 @@ export interface LookupPolicy {
   readonly requiresFullId?: boolean | undefined;
 }
 
-/** Loads the entries that the references may mean. See `selectEntriesByReference` for their forms. */
-export function loadByReferences(source: CatalogSource, references: readonly string[]): Promise<EntryView[]> {
-  const parts = references.map((reference) => reference.replace(/^.*[/*]/, ''));
-  const isNamed = (id: string): boolean => parts.some((part) => id.startsWith(part) || id.endsWith(part));
-  const numbers = new Set(parts.map(Number));
-  return source.read({ includesTwins: true }, ({ sql, view, files, localEntries, describeLocal, describeReceived }) => {
-    const isMeant = ({ id }: IndexedEntry): boolean =>
-      isNamed(id) ||
-      (files.versions?.get(id) ?? []).some((version) => isNamed(version.id) || numbers.has(version.sequence ?? 0));
-    const rows = references.flatMap((reference) =>
-      sql === undefined ? [] : selectEntriesByReference(sql, view, reference),
-    );
-    const local = describeLocal(sortInFileOrder(localEntries.filter(isMeant), source.options.paths));
-    const rowsBySequence = new Map(rows.map((row) => [row.entry.sequence, row]));
-    for (const { sequence = 0 } of local) rowsBySequence.delete(sequence);
-    return [...local, ...describeReceived([...rowsBySequence.values()])];
-  });
-}
-
-async function withNewestVersion(source: CatalogSource, match: EntryView): Promise<FoundEntry> {
+async function withNewestVersion(source: EntrySource, match: EntryView): Promise<FoundEntry> {
   const { origin = '', superseded_by: newestId } = match;
-  const candidates = newestId === undefined ? [] : await loadByReferences(source, [`${origin}/${newestId}`]);
+  const candidates = newestId === undefined ? [] : await source.loadEntries([`${origin}/${newestId}`]);
   const newest = candidates.find((entry) => entry.origin === origin && entry.id === newestId);
   return newest === undefined ? { entry: match, version: undefined } : { entry: newest, version: match };
 }
@@ -153,7 +129,7 @@ async function withNewestVersion(source: CatalogSource, match: EntryView): Promi
  * @throws HubError `usage` if several entries match one
  */
 export async function lookUpEntries(
-  source: CatalogSource,
+  source: EntrySource,
   texts: readonly string[],
   { requiresFullId = false }: LookupPolicy,
 ): Promise<(FoundEntry | undefined)[]> {
@@ -165,28 +141,28 @@ export async function lookUpEntries(
     return id === '' ? [] : [project === undefined ? id : `${project}/${id}`, ...ruleReferences];
   });
   if (references.length === 0) return texts.map(() => undefined);
-  const entries = await loadByReferences(source, references);
-  const { versions } = await source.loadIndex();
+  const entries = await source.loadEntries(references);
+  const versions = await source.checkout?.loadVersions();
+  const ownProject = source.checkout?.project ?? '';
 
   const lookUp = async (text: string): Promise<EntryView | undefined> => {
     const { project, id } = parseIdentifier(text);
     if (id === '') return undefined;
     const ruleId = toRuleId(id);
-    const isInProject = ({ origin = source.options.project }: EntryView): boolean => origin === (project ?? origin);
+    const isInProject = ({ origin = ownProject }: EntryView): boolean => origin === (project ?? origin);
     const candidates = entries.filter(isInProject);
     const exactMatch = id === ruleId ? undefined : matchEntry(candidates, id, ['number', 'id'], versions);
     if (exactMatch !== undefined) return exactMatch;
-    const rules = await source.loadRules();
     const matchPart = async (): Promise<EntryView | undefined> => {
       const prefixMatch = matchEntry(candidates, id, ['prefix'], versions);
       if (prefixMatch !== undefined || id.length < MIN_SUFFIX_LENGTH) return prefixMatch;
-      const endings = await loadByReferences(source, [`*${id}`]);
+      const endings = await source.loadEntries([`*${id}`]);
       return matchEntry(endings.filter(isInProject), id, ['suffix'], versions);
     };
     const rule =
       ruleId === undefined
         ? undefined
-        : matchRule(ruleId, project, entries, rules, source.describeRules(rules.allEntries));
+        : matchRule(ruleId, project, entries, await source.checkout?.loadRules(), ownProject);
     return rule ?? (await findRecord(source, text)) ?? (requiresFullId ? undefined : matchPart());
   };
   const results: (FoundEntry | undefined)[] = [];

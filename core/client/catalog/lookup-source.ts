@@ -1,0 +1,63 @@
+/** Gives the resolver a project's files and cache. */
+import path from 'node:path';
+import { selectEntriesByReference } from '../../machine/cache-db/queries';
+import type { EntryView } from '../../view/entry-view';
+import type { IndexedEntry } from '../local-index/indexed-entry';
+import type { CatalogSource } from './catalog-source';
+import { sortInFileOrder } from './list-entries';
+import { selectReferencedRecords } from '../../machine/cache-db/record-queries';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { createEntryTest } from '../../view/entry-query';
+import { isReferenced, type RecordReference } from '../../view/record-reference';
+import type { EntrySource } from '../../machine/lookup/entry-source';
+
+/** Loads the entries that the references may mean. See `selectEntriesByReference` for their forms. */
+export function loadByReferences(source: CatalogSource, references: readonly string[]): Promise<EntryView[]> {
+  const parts = references.map((reference) => reference.replace(/^.*[/*]/, ''));
+  const isNamed = (id: string): boolean => parts.some((part) => id.startsWith(part) || id.endsWith(part));
+  const numbers = new Set(parts.map(Number));
+  return source.read({ includesTwins: true }, ({ sql, view, files, localEntries, describeLocal, describeReceived }) => {
+    const isMeant = ({ id }: IndexedEntry): boolean =>
+      isNamed(id) ||
+      (files.versions?.get(id) ?? []).some((version) => isNamed(version.id) || numbers.has(version.sequence ?? 0));
+    const rows = references.flatMap((reference) =>
+      sql === undefined ? [] : selectEntriesByReference(sql, view, reference),
+    );
+    const local = describeLocal(sortInFileOrder(localEntries.filter(isMeant), source.options.paths));
+    const rowsBySequence = new Map(rows.map((row) => [row.entry.sequence, row]));
+    for (const { sequence = 0 } of local) rowsBySequence.delete(sequence);
+    return [...local, ...describeReceived([...rowsBySequence.values()])];
+  });
+}
+
+/** Where a project has records of its own, a name without a project never means another project's. */
+function loadRecords(source: CatalogSource, reference: RecordReference): Promise<EntryView[]> {
+  const { project } = source.options;
+  return source.read({ project: reference.project }, ({ sql, view, localEntries, describeLocal, describeReceived }) => {
+    const ownEntries = project === (reference.project ?? project) ? localEntries : [];
+    const matches = ownEntries.filter((entry) => isReferenced(entry, reference));
+    if (matches.length > 0 || sql === undefined || !view.types.includes('decision')) return describeLocal(matches);
+    const origin = ownEntries.some(({ label }) => label !== undefined) ? project : reference.project;
+    const localSequences = new Set(view.localSequences);
+    const rows = selectReferencedRecords(sql, { ...reference, project: origin });
+    const entries = describeReceived(rows.filter(({ entry }) => !localSequences.has(entry.sequence)));
+    return entries.filter(createEntryTest({}, project));
+  });
+}
+
+export function toEntrySource(source: CatalogSource): EntrySource {
+  const { paths, project, cwd = paths.root } = source.options;
+  return {
+    loadEntries: (references) => loadByReferences(source, references),
+    loadRecords: (reference) => loadRecords(source, reference),
+    checkout: {
+      project,
+      loadVersions: async () => (await source.loadIndex()).versions,
+      loadRules: async () => {
+        const { allEntries, originsBySource } = await source.loadRules();
+        return { entries: source.describeRules(allEntries), originsBySource };
+      },
+      toProjectPath: (file) => toRelativePath(paths.root, path.resolve(cwd, file)),
+    },
+  };
+}
