@@ -51,6 +51,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     files: unerasedFiles,
     copies: quotingEntries,
     restored: restoredEntries,
+    warning,
   } = await checkout.retract(id).catch(
     onHubError(
       (cause) => {
@@ -62,6 +63,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
       'config',
     ),
   );
+  if (warning !== undefined) io.stderr(`ctx: warning: ${sanitizeLine(warning)}\n`);
   const retractedIds = [id, ...entries.map((entry) => entry.id)];
   const localLocations = listLocations(retractedIds);
   const lines = [
@@ -93,6 +95,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     files: unerasedFiles,
     copies: quotingEntries,
     restored: restoredEntries,
+    warning,
   };
   printResult(flags, io, 'retracted', fields, lines.join('\n'));
 }

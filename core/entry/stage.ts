@@ -8,6 +8,8 @@ export type Stage = (typeof STAGES)[number];
 
 /** The `meta.tool` of a version that makes a draft count although it wasn't merged. */
 export const ACCEPT_TOOL = 'ctx-accept';
+/** The `meta.tool` of a version from `ctx share --merged`, which no person has looked at. */
+export const JOB_TOOL = 'ctx-job';
 /** The `meta.tool` of a version that a sync sends to make a merged draft count. */
 export const MERGE_TOOL = 'ctx-merge';
 /** The `meta.tool` of a version that withdraws a draft. */

@@ -185,6 +185,8 @@ const markReportSchema = () =>
      * After a redaction, the readable entries that quote the redacted title or text. Older hubs don't send this field.
      */
     copies: z.array(markedEntrySchema()).optional(),
+    /** After a redaction, why the hub won't recognize its lines in another text. */
+    warning: z.string().optional(),
     /** What happened to a mirrored guide or, without `path`, to all of a project's. */
     guides: z
       .object({ path: z.string().optional(), unchanged: z.boolean().optional(), notice: z.string().optional() })

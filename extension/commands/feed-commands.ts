@@ -139,12 +139,19 @@ export async function retractFromFeed(app: App, { source, entry }: SelectedEntry
   });
 }
 
-function describeRetraction({ others, files, copies, restored }: Awaited<ReturnType<Checkout['retract']>>): string {
+function describeRetraction({
+  others,
+  files,
+  copies,
+  restored,
+  warning,
+}: Awaited<ReturnType<Checkout['retract']>>): string {
   const copyLocations = copies.map(
     ({ origin, id, sequence, place }) => place ?? `${origin}/${id}${sequence === undefined ? '' : ` (#${sequence})`}`,
   );
   const sentences = [
     'Entry retracted.',
+    warning !== undefined && toPlainTitle(warning, 300),
     ...restored.map(
       ({ title, unshared }) =>
         `"${toPlainTitle(title, 60)}" is current again${unshared ? ', but that change is not shared yet' : ''}.`,

@@ -224,7 +224,18 @@ const listReleasable = (pass: MirrorStatus['lastPass']) => [
   ...(pass?.guides?.held ?? []).flatMap(({ file, key }) => (key === undefined ? [] : { id: file, file, key })),
 ];
 
+async function allowForJob(run: MirrorRun, project: string, id: string): Promise<void> {
+  await request(run, 'allow_job', { project, id });
+  run.printResult(
+    'hub_job_allowed',
+    { project, id },
+    `Released. To publish it, run the share job of ${project} again.\n`,
+  );
+}
+
 async function runAllow(run: MirrorRun, name: string): Promise<void> {
+  const [, jobProject = '', jobHold] = /^([^/]+)\/(job-[\da-f]{6,}-[\da-f]+)$/.exec(name) ?? [];
+  if (jobHold !== undefined) return allowForJob(run, requireProjectName(jobProject), jobHold);
   const heldEntries = (await requestMirrors(run, 'list')).flatMap(({ project, lastPass }) =>
     run.flags.project === undefined || requireProjectName(run.flags.project) === project
       ? listReleasable(lastPass).map((held) => ({ ...held, project }))

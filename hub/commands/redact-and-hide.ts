@@ -85,7 +85,7 @@ const createMarkAction =
     const { flags } = run;
     const request = { mark, reason: flags.reason ?? '', of: parseSelection(entryRef, flags) };
     const clusterAdvice = 'Start the node and run the command without --in.';
-    const { count, entries, copies, guides } =
+    const { count, entries, copies, guides, warning } =
       flags.in === undefined
         ? await requestMark(run, request)
         : await new CommandRun(run, { dataDir: flags.in }).withStoppedHub(clusterAdvice, (engine) =>
@@ -97,9 +97,10 @@ const createMarkAction =
       removeVectors(dataFiles(dataDir).vectors);
       await fs.rm(getGuideFolder(dataDir), { recursive: true, force: true });
     }
+    if (warning !== undefined) run.io.stderr(`ctx: warning: ${escapeLine(warning)}\n`);
     if (guides?.notice !== undefined) run.io.stderr(`ctx: ${escapeLine(guides.notice)}\n`);
     if (guides?.unchanged === true && mark === 'hidden') run.exit.code = ERROR_CODE_INFO.config.exit;
-    const json = { mark, count, entries, copies, guides };
+    const json = { mark, count, entries, copies, guides, warning };
     if (guides?.path !== undefined) {
       const text = `${PAST_TENSE[mark]} the guide ${escapeLine(`${request.of.origin}/${guides.path}`)}.\n`;
       run.printResult('hub_marked', json, mark === 'redacted' ? text + GUIDE_COPIES_NOTICE : text);

@@ -7,12 +7,13 @@ import { accessKey } from '../../core/protocol/read-access';
 import { HubError, onHubError } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { describeSchemaError } from '../../core/protocol/schemas';
-import { type ClientTable, NO_CLIENTS } from '../state/client-table';
+import { type ClientTable, NO_CLIENTS, withErasedLines } from '../state/client-table';
 import { type ClientRecord, type PersonRecord, personSchema, recordSchema } from '../state/records';
 import type { DataFiles } from './data-directory';
 import type { Disk } from './disk';
 import { DATA_FORMAT, encodeJsonFile, parseJsonFile, requireFormat } from './meta-file';
 import { readWholeFile, ReplaceError, replaceWholeFile } from './durable-file';
+import { hashGroupSchema } from '../state/erased-lines';
 
 const MAX_VERSION = 2 ** 52;
 
@@ -22,6 +23,8 @@ const fileSchema = z.looseObject({
   version: z.int().min(0).max(MAX_VERSION),
   clients: z.array(recordSchema),
   people: z.array(personSchema).default([]),
+  /** Not covered by the checksum, so that earlier versions accept the file. */
+  erased_lines: z.array(hashGroupSchema).optional(),
   checksum: z.string().optional(),
   applied_index: z.int().min(0).optional(),
 });
@@ -30,13 +33,14 @@ const fileSchema = z.looseObject({
 const computeChecksum = (version: number, records: readonly unknown[], people: readonly unknown[]): string =>
   sha256Hex(JSON.stringify(people.length === 0 ? [version, records] : [version, records, people]));
 
-export function encodeClients({ version, records, people, appliedIndex }: ClientTable): Uint8Array {
+export function encodeClients({ version, records, people, erasedLines, appliedIndex }: ClientTable): Uint8Array {
   return encodeJsonFile({
     format: DATA_FORMAT,
     version,
     // Omit an empty list, because the checksum would not cover it.
     people: people.length === 0 ? undefined : people,
     clients: records,
+    erased_lines: erasedLines,
     checksum: computeChecksum(version, records, people),
     applied_index: appliedIndex,
   });
@@ -68,7 +72,7 @@ export function decodeClients(file: string, bytes: Uint8Array) {
     if (duplicateName !== undefined) throw createCorruptionError(`${kind} ${duplicateName} occurs twice`);
   }
   const rawFile = value as { readonly clients: readonly unknown[]; readonly people?: readonly unknown[] };
-  const table: ClientTable = { version, records, people, appliedIndex };
+  const table = withErasedLines({ version, records, people, appliedIndex }, parseResult.data.erased_lines);
   return { table, isEdited: checksum !== computeChecksum(version, rawFile.clients, rawFile.people ?? []) };
 }
 
@@ -224,7 +228,8 @@ export async function openClients(
   }
   warn(`${files.clients} ${problem}; ${isEdited ? 'applying the edit' : 'using it anyway'}${details}.`);
   const { records, people } = table;
-  const newTable = { version: Math.max(table.version, referenceTable?.version ?? 0) + 1, records, people };
+  const version = Math.max(table.version, referenceTable?.version ?? 0) + 1;
+  const newTable = withErasedLines({ version, records, people }, table.erasedLines);
   await writeClients(disk, files, newTable);
   return newTable;
 }

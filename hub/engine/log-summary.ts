@@ -6,7 +6,7 @@
 import { entryKey, isEntryType, type StoredEntry } from '../../core/entry/entry';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { QUOTE_MARKERS, findQuotedKeys } from '../../core/lifecycle/references';
-import { type LogLine, type LogReader, readPages, parseLineTail } from '../store/log-reader';
+import { type LogLine, type LogReader, readPages, parseLineTail, parseStoredEntry } from '../store/log-reader';
 
 /** The maximum number of quotations indexed per entry, which limits memory use. */
 const MAX_QUOTES = 100;
@@ -86,7 +86,7 @@ export class LogSummary {
   }
 
   private indexMark({ bytes, sequence }: LogLine): void {
-    const { client, content, mark } = JSON.parse(Buffer.from(bytes).toString('utf8')) as StoredEntry;
+    const { client, content, mark } = parseStoredEntry({ bytes });
     if (mark === undefined) return;
     const change = { sequence, mark: { client, content, mark } };
     for (const id of mark.ids) this.lastChanges.set(entryKey({ origin: mark.origin, id }), change);
@@ -96,7 +96,7 @@ export class LogSummary {
     const line = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     // Few lines contain a quotation marker, so this check avoids parsing most lines.
     if (!QUOTE_MARKERS.some((marker) => line.includes(marker))) return;
-    const { content } = JSON.parse(line.toString('utf8')) as StoredEntry;
+    const { content } = parseStoredEntry({ bytes });
     const copy = { origin, id };
     for (const key of new Set(findQuotedKeys(content, origin).slice(0, MAX_QUOTES))) {
       const copies = this.copiesByKey.get(key);

@@ -17,6 +17,7 @@ import type { Withdrawals } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail } from '../store/log-reader';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary } from './log-summary';
+import { rememberLines } from './remember-lines';
 
 type Selection = MarkRequest['of'];
 
@@ -264,6 +265,7 @@ export async function markEntries(
     isRedacted ||
     markedSequences.has(sequence) ||
     (mark !== 'redacted' && hiddenSequences.has(sequence) === (mark === 'hidden'));
+  let warning: string | undefined;
   // New versions may be shared while marking is in progress. Limit the number of passes, so that a stream of new
   // versions can't delay the response forever.
   for (let round = 1; ; round++) {
@@ -284,9 +286,13 @@ export async function markEntries(
         others: toMarkedEntries(entries.filter((entry) => !permitted.has(entry))),
       };
       if (mark !== 'redacted') return report;
-      return { ...report, copies: toMarkedEntries(await findCopiesOnHub({ engine, summary, author }, entries)) };
+      const copies = toMarkedEntries(await findCopiesOnHub({ engine, summary, author }, entries));
+      return { ...report, copies, ...(warning !== undefined && { warning }) };
     }
-    if (mark === 'redacted') author.beforeRedact?.(unmarkedEntries.length);
+    if (mark === 'redacted') {
+      author.beforeRedact?.(unmarkedEntries.length);
+      warning = (await rememberLines(engine, unmarkedEntries, author.ownership ? 'writer' : 'operator')) ?? warning;
+    }
     for (const target of groupIntoMarks(unmarkedEntries)) await proposeMark(engine, request, author, target);
     for (const { sequence } of unmarkedEntries) markedSequences.add(sequence);
   }
@@ -309,6 +315,8 @@ export async function reapplyWithdrawals(engine: LogEngine, withdrawals: Withdra
   for (const mark of ['redacted', 'hidden'] as const) {
     const unmarkedEntries = entries.filter((entry) => withdrawals.get(entryKey(entry)) === mark);
     const request = { mark, reason: 'Reapplied after a restore', of: {} };
+    // Who erased them is no longer known, so these lines don't hold back rules.
+    if (mark === 'redacted') await rememberLines(engine, unmarkedEntries, 'writer');
     for (const target of groupIntoMarks(unmarkedEntries)) await proposeMark(engine, request, OPERATOR, target);
     count += unmarkedEntries.length;
   }

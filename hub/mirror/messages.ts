@@ -4,6 +4,7 @@ import type { PublishedEntry } from '../../core/entry/entry';
 import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
 import type { GuideHold } from '../data-dir/guide-holds';
 import type { GuideChanges } from '../guides/guide-index';
+import type { HashGroup } from '../state/erased-lines';
 
 export interface BranchTip {
   readonly branch: string;
@@ -34,6 +35,7 @@ export interface ProjectLog {
   readonly lines: Uint8Array;
   /** The IDs of the versions that are retracted, redacted or hidden. */
   readonly withheldIds: readonly string[];
+  readonly erasedLines: readonly HashGroup[];
 }
 
 export interface FileProblem {

@@ -6,6 +6,7 @@ import type { ControlAction } from '../server/http-routes';
 import type { MirrorService } from './mirror-service';
 import { toHubError } from './pass-context';
 import { previewRequestSchema } from './preview';
+import { releaseJobHold } from '../server/job-holds';
 
 const inProjectSchema = z.object({ project: projectSchema });
 
@@ -27,6 +28,9 @@ export const createMirrorActions = (service: MirrorService): Readonly<Record<str
   mirror_allow: createAction(inProjectSchema.extend({ id: z.string(), key: z.string() }), async (held) => ({
     mirrors: await service.allow(held.project, held),
   })),
+  mirror_allow_job: createAction(inProjectSchema.extend({ id: z.string() }), ({ project, id }) =>
+    releaseJobHold(service.context.hub, project, id).then(() => ({})),
+  ),
   mirror_stop_guides: createAction(inProjectSchema, ({ project }) =>
     service.setGuides([project], false).then(() => ({})),
   ),

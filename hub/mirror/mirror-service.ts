@@ -30,7 +30,6 @@ import {
 import { PassScheduler } from './pass-scheduler';
 import { describePause } from './pauses';
 import { type MirrorPreview, previewMirror, type PreviewRequest } from './preview';
-import { ProjectLines } from './project-lines';
 import type { PassResult } from './run-pass';
 import { loadOnce, StoredList } from './stored-list';
 import type { GuideStore } from '../guides/guide-store';
@@ -87,7 +86,6 @@ export class MirrorService {
       hub,
       organizations,
       process: new MirrorProcess((output) => log.error({ output }, 'the mirror process failed')),
-      lines: new ProjectLines(hub.engine, hub.hiddenEntries.sequences),
       clones: new Clones(path.join(dataDir, 'mirrors')),
       mirrors: new StoredList(
         () => readMirrorList(nodeDisk, dataDir),

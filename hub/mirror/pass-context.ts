@@ -6,7 +6,6 @@ import type { MirrorAdmin } from '../server/mirror-admin';
 import { type Clones, removeClone } from './clones';
 import type { CallFailure, Remote } from './messages';
 import type { MirrorProcess } from './mirror-process';
-import type { ProjectLines } from './project-lines';
 import type { StoredList } from './stored-list';
 import type { PublishedGuides } from './published-guides';
 
@@ -23,7 +22,6 @@ export interface OrganizationAccess {
 export interface PassContext {
   readonly hub: HubContext & { readonly mirrorAdmin: MirrorAdmin };
   readonly process: MirrorProcess;
-  readonly lines: ProjectLines;
   readonly clones: Clones;
   readonly mirrors: StoredList<StoredMirror>;
   readonly guides: PublishedGuides;

@@ -10,6 +10,7 @@ import type { CloneSource } from './clones';
 import type { BranchTip, PassPlan, PassReport, ProjectInfo, Remote } from './messages';
 import { getRemote, isArchived, type PassContext, retryWithNewClone } from './pass-context';
 import { findBaseline, findLastCommit } from './run-pass';
+import { readProjectLog } from './project-log';
 
 export const previewRequestSchema = z.object({
   url: z.string(),
@@ -102,7 +103,7 @@ export async function previewMirror(
   origin: Origin,
   signal: AbortSignal,
 ): Promise<MirrorPreview> {
-  const { hub, process, lines } = context;
+  const { hub, process } = context;
   const { clients } = hub.engine;
   const { existing, newcomer } = origin;
   const { url, folder, records = existing?.records ?? [] } = request;
@@ -116,7 +117,7 @@ export async function previewMirror(
   const info = await fetchBranch(context, remote, choice, signal);
   const { branch, followsDefault, commit, repositories } = info;
 
-  const hasEntries = async (name: string): Promise<boolean> => (await lines.count(name)).versions > 0;
+  const hasEntries = async (name: string): Promise<boolean> => (await hub.lines.count(name)).versions > 0;
   const project = namedProject ?? (await chooseProject(info, clients, hasEntries, newcomer));
   const baseline = existing && findBaseline(context, existing);
   const isUnrelated =
@@ -129,7 +130,7 @@ export async function previewMirror(
   const planRequest = {
     clone: context.clones.getPath(source),
     settings,
-    log: await lines.read(project, await lines.count(project)),
+    log: await readProjectLog(hub, project, await hub.lines.count(project)),
     allowed: existing?.allowed ?? [],
     guides: await context.guides.prepare(project),
     lastCommit: findLastCommit(context, project),

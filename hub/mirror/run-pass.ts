@@ -7,7 +7,8 @@ import type { Baseline, StoredMirror } from '../data-dir/mirror-list';
 import { handlePublish } from '../server/publish';
 import type { BranchTip, PassReport } from './messages';
 import { getRemote, type PassContext, retryWithNewClone, toHubError } from './pass-context';
-import type { LineCounts } from './project-lines';
+import type { LineCounts } from '../engine/project-lines';
+import { readProjectLog } from './project-log';
 
 /** A user can take a version's ID, or retract an entry, between planning and publishing. */
 const MAX_ATTEMPTS = 4;
@@ -44,7 +45,7 @@ function* splitIntoBatches(versions: readonly PublishedEntry[]): Generator<reado
 
 /** @returns how many versions were stored @throws HubError if the hub rejects one */
 async function publish(
-  { hub, lines }: PassContext,
+  { hub }: PassContext,
   { project, publisher }: StoredMirror,
   versions: readonly PublishedEntry[],
   { marks }: LineCounts,
@@ -54,7 +55,7 @@ async function publish(
   let storedCount = 0;
   for (const batch of splitIntoBatches(versions)) {
     // The plan may republish what has just been retracted.
-    if ((await lines.count(project)).marks !== marks) break;
+    if ((await hub.lines.count(project)).marks !== marks) break;
     signal.throwIfAborted();
     const identity = hub.mirrorAdmin.findPublisher(project, publisher);
     if (identity === undefined) throw new HubError('forbidden', 'The mirror was removed or replaced on another node.');
@@ -100,9 +101,9 @@ export async function runPass(
   previous: PassResult | undefined,
   signal: AbortSignal,
 ): Promise<PassResult> {
-  const { process, lines, organizations, guides } = context;
+  const { hub, process, organizations, guides } = context;
   const { project, url, member } = mirror;
-  const { versions, marks } = await lines.count(project);
+  const { versions, marks } = await hub.lines.count(project);
   const hasGuides = previous?.guideRevision === guides.getRevision(project) && !(await guides.lacksIndex(mirror));
   if (
     hasGuides &&
@@ -132,7 +133,7 @@ async function publishClone(
   commit: string,
   signal: AbortSignal,
 ): Promise<PassResult> {
-  const { hub, process, lines } = context;
+  const { hub, process } = context;
   const { project, allowed } = mirror;
   const clone = context.clones.getPath(mirror);
   const retired = new Map<string, PassReport['retired'][number]>();
@@ -141,8 +142,8 @@ async function publishClone(
     await hub.engine.catchUp();
     const guideRevision = context.guides.getRevision(project);
     const guides = mirror.guides === true ? await context.guides.prepare(project) : undefined;
-    const counts = await lines.count(project);
-    const log = await lines.read(project, counts);
+    const counts = await hub.lines.count(project);
+    const log = await readProjectLog(hub, project, counts);
     const request = { clone, settings: mirror, log, allowed, guides, lastCommit: findLastCommit(context, project) };
     const { versions, guideUpdate, ...report } = await process.call('plan', request, signal).catch(
       onHubError(async (error): Promise<never> => {

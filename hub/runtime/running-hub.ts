@@ -65,6 +65,7 @@ import { proveIdentity } from '../server/identity-route';
 import type { PublicAddress } from '../../core/protocol/public-address';
 import { getDraftSupport } from '../engine/batch';
 import { MirrorGuideMarker } from '../mirror/mark-guides';
+import { ProjectLines } from '../engine/project-lines';
 
 export interface RunningHubDeps {
   readonly config: HubConfig;
@@ -233,7 +234,17 @@ export class RunningHub {
     const { auth, feed, metrics } = this;
     const summary = new LogSummary(engine);
     const needsApproval = config.approveRegistrations;
-    const context: HubContext = { engine, hiddenEntries, summary, audit, auth, needsApproval, sso: config.sso, crash };
+    const context: HubContext = {
+      engine,
+      hiddenEntries,
+      summary,
+      lines: new ProjectLines(engine),
+      audit,
+      auth,
+      needsApproval,
+      sso: config.sso,
+      crash,
+    };
     const clientAdmin = new ClientAdmin(context);
     const peopleAdmin = new PeopleAdmin({
       ...context,

@@ -5,11 +5,13 @@ import type { LogEngine } from '../engine/log-engine';
 import type { LogSummary } from '../engine/log-summary';
 import type { Authenticator } from './authenticator';
 import type { SsoConfig } from '../config/sso-config';
+import type { ProjectLines } from '../engine/project-lines';
 
 export interface HubContext {
   readonly engine: LogEngine;
   readonly hiddenEntries: HiddenEntries;
   readonly summary: LogSummary;
+  readonly lines: ProjectLines;
   readonly audit: AuditLog;
   readonly auth: Authenticator;
   /** Whether clients registered with the admin token need operator approval before they can read. */

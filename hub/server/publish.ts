@@ -70,6 +70,7 @@ export async function handlePublish(
   { engine, hiddenEntries, audit }: HubContext,
   identity: ClientIdentity,
   entries: readonly PublishedEntry[],
+  holds?: ReadonlyMap<PublishedEntry, HubError>,
 ): Promise<readonly PublishResult[]> {
   const allowedSecrets = new Map<string, FoundSecret>();
   const { project, client, id: client_id } = identity;
@@ -78,6 +79,8 @@ export async function handlePublish(
   for (const { id } of isMirrored ? entries.filter(isPromotion) : [])
     if ((await engine.find({ origin: project, id })) !== undefined) storedIds.add(id);
   const entryResults = await proposeEntries(engine, entries, (entry) => {
+    const hold = holds?.get(entry);
+    if (hold !== undefined) throw hold;
     const secret = checkForSecrets(entry);
     if (secret !== undefined) allowedSecrets.set(entry.id, secret);
     const stampedEntry = stampEntry(isMirrored ? markAsDraft(entry, project, storedIds) : entry, identity);

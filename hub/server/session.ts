@@ -24,6 +24,7 @@ import type { RateLimiter } from './rate-limiter';
 import { listReadableArchivedProjects } from './readable-mirrors';
 import { getRequestCost, requirePermission } from './permissions';
 import { encodeEntriesFrame, encodePageFrame, type SessionSocket, encodeTextFrame } from './session-socket';
+import { findJobHolds, isFromJob } from './job-holds';
 
 export interface SessionContext extends AdminContext {
   readonly feed: Feed;
@@ -326,7 +327,9 @@ export class Session {
       const redactedEntries = entries.filter(({ id }) => hiddenEntries.isRedacted({ origin: identity.project, id }));
       this.spend(entries.length + redactedEntries.length * REDACTED_RESEND_COST);
       await quota?.assertAvailable(identity.person ?? identity.client, this.pendingRequests.get(requestNumber) ?? 0);
-      const results = await handlePublish(this.context, identity, entries);
+      const jobEntries = entries.filter((entry) => isFromJob(identity, entry));
+      const holds = jobEntries.length > 0 ? await findJobHolds(this.context, identity.project, jobEntries) : undefined;
+      const results = await handlePublish(this.context, identity, entries, holds);
       for (const result of results) if ('error' in result) countEvent('refused entry', result.error.code);
       this.respond({ kind: 'published', request: requestNumber, results });
     } catch (error) {

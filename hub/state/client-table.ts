@@ -3,11 +3,13 @@ import { normalizeAccess, type ClientAccess } from '../../core/protocol/read-acc
 import { HubError } from '../../core/base/errors';
 import type { AccessChange } from './commands';
 import type { ClientRecord, PersonRecord } from './records';
+import { type HashGroup, mergeHashGroups } from './erased-lines';
 
 export interface ClientTable {
   readonly version: number;
   readonly records: readonly ClientRecord[];
   readonly people: readonly PersonRecord[];
+  readonly erasedLines?: readonly HashGroup[] | undefined;
   /**
    * In a cluster, the index of the Raft entry that produced this version. Storing the index makes log replay
    * idempotent.
@@ -16,6 +18,12 @@ export interface ClientTable {
 }
 
 export const NO_CLIENTS: ClientTable = { version: 0, records: [], people: [] };
+
+/** Gives a table the hashes of these lists. A table that has none is stored as it was before there were any. */
+export function withErasedLines(table: ClientTable, ...lists: readonly ClientTable['erasedLines'][]): ClientTable {
+  const erasedLines = mergeHashGroups(lists.flatMap((list) => list ?? []));
+  return erasedLines.length === 0 ? table : { ...table, erasedLines };
+}
 
 function withAccess<T extends { readonly access?: ClientAccess }>(record: T, access: ClientAccess | undefined): T {
   const limits = normalizeAccess(access ?? {});

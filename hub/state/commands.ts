@@ -19,6 +19,7 @@ import {
   recordSchema,
   withCurrentName,
 } from './records';
+import { hashGroupSchema } from './erased-lines';
 
 const idSchema = z.string().refine(isEntryId, 'is not a valid ID');
 const timestampSchema = z.string().refine(isTimestamp, 'is not a valid timestamp');
@@ -121,6 +122,7 @@ export const commandSchema = z.discriminatedUnion('kind', [
     at: timestampSchema,
   }),
   z.object({ kind: z.literal('unmirror'), clientId: z.string(), at: timestampSchema }),
+  z.object({ kind: z.literal('erased_lines'), group: hashGroupSchema }),
   z.object({ kind: z.literal('archive'), clientId: z.string(), at: timestampSchema }),
   z.object({
     kind: z.literal('mirror_pass'),
@@ -148,9 +150,10 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
 /**
  * The newest command version that this build supports. Version 2 adds the `unflagged` mark; agent, repository and guest
  * tokens; and grants that leave a user's other clients pending. Version 3 adds `maxNewProjects`, version 4 adds
- * sign-in, version 5 adds drafts, version 6 adds mirrors, and version 7 archives them.
+ * sign-in, version 5 adds drafts, version 6 adds mirrors, version 7 archives them, and version 8 remembers erased
+ * lines.
  */
-export const COMMAND_VERSION = 7;
+export const COMMAND_VERSION = 8;
 
 /** Version 1 accepts agent, repository and guest tokens, but ignores their restrictions. */
 export const RESTRICTED_TOKEN_VERSION = 2;
@@ -164,6 +167,8 @@ export const DRAFT_VERSION = 5;
 const MIRROR_VERSION = 6;
 /** Earlier versions would present an archived project's entries as current. */
 const ARCHIVE_VERSION = 7;
+/** Earlier versions can't decode the command, but may still serve a table that has its result. */
+const ERASED_LINES_VERSION = 8;
 
 /** Names the features that make a cluster require this version. */
 export function describeRestrictions(version: number): string {
@@ -211,6 +216,8 @@ export function getCommandVersion(command: Command): number {
       return MIRROR_VERSION;
     case 'archive':
       return ARCHIVE_VERSION;
+    case 'erased_lines':
+      return ERASED_LINES_VERSION;
     case 'publish':
       return command.entries.some(({ meta }) => meta?.draft !== undefined) ? DRAFT_VERSION : 1;
     case 'revoke':

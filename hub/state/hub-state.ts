@@ -8,7 +8,7 @@ import { entryKey, type LineType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { ClientDirectory } from './client-directory';
-import { withGranted, withRegistered, withRevoked, type ClientTable } from './client-table';
+import { withErasedLines, withGranted, withRegistered, withRevoked, type ClientTable } from './client-table';
 import type { AcceptedEntry, Command, CommandResult, EntryResult, StampedMark } from './commands';
 import { validateRegistration, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
 import { withEnrolled, withIdentity, withRenewed } from './identities';
@@ -125,6 +125,11 @@ class Draft {
         return this.applyChange(withArchived(clients, command));
       case 'mirror_pass':
         return this.applyChange(withPass(clients, command));
+      case 'erased_lines':
+        this.clients = withErasedLines({ ...clients, version: clients.version + 1 }, clients.erasedLines, [
+          command.group,
+        ]);
+        return { kind: 'applied' };
     }
   }
 
@@ -133,7 +138,8 @@ class Draft {
     toResult: (newTable: ClientTable) => CommandResult = () => ({ kind: 'applied' }),
   ): CommandResult {
     if (newTable instanceof HubError) return { kind: 'refused', error: newTable };
-    this.clients = newTable;
+    // The functions that change access know only about clients and users.
+    if (newTable !== this.clients) this.clients = withErasedLines(newTable, this.clients.erasedLines);
     return toResult(newTable);
   }
 

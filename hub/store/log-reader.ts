@@ -131,3 +131,6 @@ export async function* readPages(
     if (page.length > 0) yield page;
   }
 }
+
+export const parseStoredEntry = ({ bytes }: Pick<LogLine, 'bytes'>): StoredEntry =>
+  JSON.parse(Buffer.from(bytes).toString('utf8')) as StoredEntry;

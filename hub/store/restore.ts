@@ -18,7 +18,7 @@ import {
 } from '../data-dir/durable-file';
 import { readPausedMirrors, type StoredMirror, writeMirrorList } from '../data-dir/mirror-list';
 import { readPausedOrganizations, writeOrganizationList } from '../data-dir/organization-list';
-import { type ClientTable, NO_CLIENTS } from '../state/client-table';
+import { type ClientTable, NO_CLIENTS, withErasedLines } from '../state/client-table';
 import { isActiveMirror } from '../state/mirrors';
 import { requireIntact } from './integrity/diagnose';
 import { restoreAccess } from './replay/access';
@@ -142,7 +142,7 @@ export async function planRestore(
     end,
     history,
     key: isKeyReplaced ? undefined : key,
-    clients: access.table,
+    clients: withErasedLines(access.table, backupClients.erasedLines, survivingClients?.erasedLines),
     mirrors,
     guideHolds: addHolds(replayedHolds, isSameHub ? await readMergedGuideHolds(disk, dataDir) : []),
     organizations: await readPausedOrganizations(disk, backupDir, ...(isSameHub ? [dataDir] : [])),

@@ -75,7 +75,11 @@ export function ConfirmDialog({ title, verb, send, children }: RenderableProps<C
 function RedactDialog({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { sequence, number = sequence, origin, id } = entry;
   const send = async (): Promise<JSX.Element> => {
-    const { count, copies = [] } = await state.sendAdminRequest('mark', {
+    const {
+      count,
+      copies = [],
+      warning,
+    } = await state.sendAdminRequest('mark', {
       mark: 'redacted',
       reason: '',
       of: { origin, id },
@@ -83,6 +87,7 @@ function RedactDialog({ entry }: { readonly entry: EntryDetail }): JSX.Element {
     return (
       <>
         <p>Redacted {formatEntryCount(count)}.</p>
+        {warning === undefined ? null : <p>{warning}</p>}
         {copies.length === 0 ? null : (
           <p>
             These entries still contain a copy of its title or text:{' '}

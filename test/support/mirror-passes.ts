@@ -83,7 +83,7 @@ export class Mirror {
       settings: { ...settings, baseline: this.baseline },
       reread,
       guides: settings.guides === true ? { hashes: this.guides, holds: [], refusal: undefined } : undefined,
-      log: { lines, withheldIds: this.withheldIds },
+      log: { lines, withheldIds: this.withheldIds, erasedLines: [] },
       allowed: this.allowed,
     });
   }

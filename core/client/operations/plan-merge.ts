@@ -28,6 +28,7 @@ import type { ProjectItem } from '../share-states/project-item';
 import { wasRetracted } from '../outbox/share-ledger';
 import { SharedTexts } from '../share-states/shared-texts';
 import { planPromotions } from './plan-promotion';
+import { JOB_TOOL } from '../../entry/stage';
 
 export interface MergePlan extends Plan {
   /** What won't be shared and needs a person's attention. */
@@ -37,8 +38,10 @@ export interface MergePlan extends Plan {
   readonly notices: readonly string[];
 }
 
-const buildNextVersion = (item: ProjectItem, content = item.content ?? ''): PublishedEntry =>
-  buildVersion({ ...item, content, legacyContent: undefined }, new Date());
+function buildNextVersion(item: ProjectItem, content = item.content ?? ''): PublishedEntry {
+  const version = buildVersion({ ...item, content, legacyContent: undefined }, new Date());
+  return { ...version, meta: { ...version.meta, tool: JOB_TOOL } };
+}
 
 /** Creates a function that returns the version to send for an entry, if any. */
 function createPlanner(loaded: LoadedProject, imports: ImportEvidence | undefined) {

@@ -4,11 +4,11 @@
 import type { Cursor } from '../../../core/protocol/log-line';
 import { HubError } from '../../../core/base/errors';
 import type { DatabaseUrl } from '../../config/database-url';
-import type { ClientTable } from '../../state/client-table';
+import { type ClientTable, NO_CLIENTS } from '../../state/client-table';
 import { getMinNodeVersion } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
-import { toClientRows, LogUnreachableError } from '../shared-log/shared-log';
-import { ENTRY_COLUMNS, buildEntryRowsSql, toEntryValues, openSchema } from './schema';
+import { diffClientTables, LogUnreachableError } from '../shared-log/shared-log';
+import { ENTRY_COLUMNS, buildEntryRowsSql, toEntryValues, openSchema, prepareClientChanges } from './schema';
 import { PgConnection } from './connection';
 
 export interface HubDump {
@@ -59,11 +59,9 @@ async function copyHub(
       toEntryValues(page),
     );
   }
-  await connection.query(
-    `insert into ${schema}.clients (id, version, record)
-     select row->>'id', 1, row->'record' from json_array_elements($1::json) as row`,
-    [JSON.stringify([...toClientRows(clients)].map(([id, record]) => ({ id, record })))],
-  );
+  const changes = diffClientTables(NO_CLIENTS, clients);
+  const putChanges = await prepareClientChanges(connection, schema, changes, { version: '1', changes: '$1' });
+  await connection.query(`with moved as (select), ${putChanges} select`, [JSON.stringify(changes)]);
   // Preserve the client table version, because a restore uses it to order audit log records.
   await connection.query(
     `update ${schema}.hub set id = $1, sequence = $2, digest = $3, clients = $5, command_version = $4`,

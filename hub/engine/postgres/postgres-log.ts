@@ -22,7 +22,14 @@ import {
   runWithoutSideEffects,
 } from './connection';
 import type { NodeRegistry } from './node-registry';
-import { ENTRY_COLUMNS, buildEntryRowsSql, toEntryValues } from './schema';
+import {
+  ENTRY_COLUMNS,
+  buildEntryRowsSql,
+  HASHES_TABLE,
+  hasTable,
+  prepareClientChanges,
+  toEntryValues,
+} from './schema';
 
 const MIN_LINE_BYTES = 200;
 const MAX_ROWS = 10_000;
@@ -86,23 +93,18 @@ class Statements implements LogStatements {
     );
   };
 
-  readonly changeClients = (oldTable: ClientTable, newTable: ClientTable): Promise<boolean> => {
-    const { schema } = this.log;
+  readonly changeClients = async (oldTable: ClientTable, newTable: ClientTable): Promise<boolean> => {
+    const { schema, writePool } = this.log;
+    const changes = diffClientTables(oldTable, newTable);
+    const connection = this.lockedConnection ?? (await writePool.acquire());
+    const putChanges = await prepareClientChanges(connection, schema, changes, { version: '$1', changes: '$3' });
     return this.write(
       `with moved as (
          update ${schema}.hub set clients = $1, command_version = $4 where clients = $2
          returning pg_notify('${schema}', '')),
-       put as (
-         insert into ${schema}.clients (id, version, record)
-         select change->>'id', $1, change->'record' from moved, json_array_elements($3::json) as change
-         on conflict (id) do update set version = excluded.version, record = excluded.record)
+       ${putChanges}
        select count(*)::int as moved from moved`,
-      [
-        newTable.version,
-        oldTable.version,
-        JSON.stringify(diffClientTables(oldTable, newTable)),
-        getMinNodeVersion(newTable),
-      ],
+      [newTable.version, oldTable.version, JSON.stringify(changes), getMinNodeVersion(newTable)],
     );
   };
 
@@ -173,7 +175,10 @@ class Statements implements LogStatements {
 
   readonly readClientChanges = (version: number): Promise<readonly ClientChange[]> =>
     this.read(async (connection) => {
-      const query = `select id, record from ${this.log.schema}.clients where version > $1 order by version, id`;
+      const { schema } = this.log;
+      const hashesTable = `${schema}.${HASHES_TABLE}`;
+      const hashes = (await hasTable(connection, hashesTable)) ? `union all table ${hashesTable}` : '';
+      const query = `select id, record from (table ${schema}.clients ${hashes}) as changes where version > $1 order by version, id`;
       const rows = await connection.query<{ id: string; record: ClientChange['record'] | null }>(query, [version]);
       return rows.map(({ id, record }) => ({ id, record: record ?? undefined }));
     });

@@ -7,6 +7,7 @@ import { COMMAND_VERSION } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { concatLines } from '../../store/log-reader';
 import type { PgConnection } from './connection';
+import type { ClientChange } from '../shared-log/shared-log';
 
 const FORMAT = 1;
 
@@ -37,10 +38,14 @@ const buildSchemaSql = (schema: string, hubId: string): string => `
     values (${FORMAT}, '${hubId}', 0, '${computeEmptyLogDigest(hubId, sha256)}', 0, 1) on conflict do nothing;
   commit`;
 
+export async function hasTable(connection: PgConnection, table: string): Promise<boolean> {
+  const [row] = await connection.query<{ name: string | null }>('select to_regclass($1)::text as name', [table]);
+  return typeof row?.name === 'string';
+}
+
 /** Opens the schema. @param canCreate whether to create missing tables @returns the hub ID */
 export async function openSchema(connection: PgConnection, schema: string, canCreate: boolean): Promise<string> {
-  const rows = await connection.query<{ hub: string | null }>('select to_regclass($1)::text as hub', [`${schema}.hub`]);
-  if (typeof rows[0]?.hub !== 'string') {
+  if (!(await hasTable(connection, `${schema}.hub`))) {
     if (!canCreate) throw new HubError('config', `No hub found in schema ${schema}. Check the database URL.`);
     await connection.run(buildSchemaSql(schema, randomUUID()));
   }
@@ -54,6 +59,32 @@ export async function openSchema(connection: PgConnection, schema: string, canCr
   const supportedFormat = `${FORMAT}.${COMMAND_VERSION}`;
   const message = `The schema ${schema} was written by a newer hub (format ${storedFormat}; this version supports ${supportedFormat}). Upgrade ctx.`;
   throw new HubError('unsupported_version', message);
+}
+
+// Conversion from the client table to rows.
+
+/** Earlier versions take every row of `clients` for a client or a user, so hashes get a table when there are any. */
+export const HASHES_TABLE = 'erased_lines';
+
+/**
+ * Creates the table for hashes if these changes need it.
+ * @returns common table expressions that store the changes, if one named `moved` has a row
+ */
+export async function prepareClientChanges(
+  connection: PgConnection,
+  schema: string,
+  changes: readonly ClientChange[],
+  parameters: Readonly<Record<'version' | 'changes', string>>,
+): Promise<string> {
+  const put = (table: string, hashesTest: string): string => `put_${table} as (
+    insert into ${schema}.${table} (id, version, record)
+    select change->>'id', ${parameters.version}, change->'record'
+    from moved, json_array_elements(${parameters.changes}::json) as change where change->'record'->'hashes' ${hashesTest}
+    on conflict (id) do update set version = excluded.version, record = excluded.record)`;
+  const putClients = put('clients', 'is null');
+  if (!changes.some(({ record }) => record !== undefined && 'hashes' in record)) return putClients;
+  await connection.run(`create table if not exists ${schema}.${HASHES_TABLE} (like ${schema}.clients including all)`);
+  return `${putClients}, ${put(HASHES_TABLE, 'is not null')}`;
 }
 
 // Conversion from log lines to table rows.

@@ -3,9 +3,10 @@
  * (docs/reference/protocol/entries.md#line) as opaque bytes.
  */
 import type { Cursor } from '../../../core/protocol/log-line';
-import type { ClientTable } from '../../state/client-table';
+import { type ClientTable, withErasedLines } from '../../state/client-table';
 import type { LogLine } from '../../state/hub-state';
 import { type ClientRecord, type PersonRecord, withCurrentName } from '../../state/records';
+import type { HashGroup } from '../../state/erased-lines';
 
 /** Thrown when the log is unreachable or stops responding. */
 export class LogUnreachableError extends Error {
@@ -25,13 +26,15 @@ export interface Position {
   readonly isSameHistory: boolean;
 }
 
+type Row = ClientRecord | PersonRecord | HashGroup;
+
 /**
- * The new state of a client or user. The state is absent if the client or user was removed. A user's ID is
- * `person:<name>`.
+ * The new state of a client, a user or a group of hashes, which is absent if that was removed. A user's ID is
+ * `person:<name>`, and a group's is its key.
  */
 export interface ClientChange {
   readonly id: string;
-  readonly record: ClientRecord | PersonRecord | undefined;
+  readonly record: Row | undefined;
 }
 
 /**
@@ -92,12 +95,13 @@ export interface SharedLog {
 /** The prefix for user row IDs. Client IDs are hexadecimal, so they can't collide with user row IDs. */
 const PERSON_ID_PREFIX = 'person:';
 
-type Rows = ReadonlyMap<string, ClientRecord | PersonRecord>;
+type Rows = ReadonlyMap<string, Row>;
 
-export const toClientRows = ({ records, people }: Pick<ClientTable, 'records' | 'people'>): Rows =>
-  new Map<string, ClientRecord | PersonRecord>([
+const toClientRows = ({ records, people, erasedLines = [] }: ClientTable): Rows =>
+  new Map<string, Row>([
     ...records.map((record) => [record.id, record] as const),
     ...people.map((person) => [`${PERSON_ID_PREFIX}${person.name}`, person] as const),
+    ...erasedLines.map((group) => [group.key, group] as const),
   ]);
 
 /** Returns the changes from `oldTable` to `newTable`. Records are immutable, so they are compared by identity. */
@@ -117,9 +121,11 @@ export function withChanges(table: ClientTable, version: number, changes: readon
   }
   const records: ClientRecord[] = [];
   const people: PersonRecord[] = [];
+  const groups: HashGroup[] = [];
   for (const record of rows.values()) {
     if ('machines' in record) people.push(record);
+    else if ('hashes' in record) groups.push(record);
     else records.push(withCurrentName(record));
   }
-  return { version, records, people };
+  return withErasedLines({ version, records, people }, groups);
 }

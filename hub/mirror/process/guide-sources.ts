@@ -10,6 +10,7 @@ import type { GuideRequest, PlanRequest } from '../messages';
 import type { Tip } from './doubts';
 import type { ProjectChains, TipItem } from './tip';
 import type { FileTree, RecordLocation } from '../../../core/records/record';
+import type { WithheldLines } from './withheld-lines';
 
 /** What a pass has read for its entries. */
 export interface PassFacts {
@@ -18,6 +19,7 @@ export interface PassFacts {
   readonly tip: Tip;
   readonly items: readonly TipItem[];
   readonly chains: ProjectChains;
+  readonly withheldLines: WithheldLines;
   readonly readHistory: HistoryReader;
 }
 
@@ -29,9 +31,9 @@ interface Aliases {
 /** A redacted version no longer names its file, but the entry in the repository may. */
 const listStatedSources = ({ chains, items, tip }: PassFacts) =>
   [
-    ...chains.versions.map(({ id, content, withheldSource }) => ({
+    ...chains.versions.map(({ id, content, hiddenContent }) => ({
       id,
-      path: withheldSource ?? getSourcePath(content),
+      path: getSourcePath(hiddenContent ?? content),
     })),
     ...items.map(({ id, kind, file, content }) => ({ id, path: kind === 'entry' ? getSourcePath(content) : file })),
     ...[...tip.entries.importHistory].map(([id, { source }]) => ({ id, path: source })),
@@ -80,7 +82,7 @@ async function readAsRecords(files: Tip['files'], guides: readonly Aliases[]): P
 export async function traceGuides(
   facts: PassFacts,
   paths: readonly string[],
-  changedPaths: readonly string[],
+  changedPaths: ReadonlySet<string>,
   { holds }: GuideRequest,
 ): Promise<{ readonly active: ReadonlyMap<string, GuideHold>; readonly sources: readonly GuideHold[] }> {
   const {
@@ -94,10 +96,7 @@ export async function traceGuides(
   const hasWithheld = chains.versions.some(({ isWithheld }) => isWithheld);
   const readsHistory = hasWithheld || holds.length > 0 || [...stated.keys()].some((path) => !files.exists(path));
   const aliases = await listAliases(facts, paths, readsHistory);
-  const records = await readAsRecords(
-    files,
-    hasWithheld ? aliases.filter(({ path }) => changedPaths.includes(path)) : [],
-  );
+  const records = await readAsRecords(files, hasWithheld ? aliases.filter(({ path }) => changedPaths.has(path)) : []);
   const recordsByPath = groupBy(records, ({ path }) => path);
   const holdsByPath = groupBy(holds, ({ path }) => path);
   const active = new Map<string, GuideHold>();

@@ -15,6 +15,7 @@ import type { GuideHold } from '../../data-dir/guide-holds';
 import type { FileProblem, GuideReport, GuideRequest, GuideUpdate, HeldGuide } from '../messages';
 import { type PassFacts, traceGuides } from './guide-sources';
 import { tryRead } from './tip-files';
+import { describeWithheldLines } from './withheld-lines';
 
 /** Increase this when the parser or the secret scanner changes, so that mirrors read their guides again. */
 const READER_VERSION = 1;
@@ -69,21 +70,29 @@ function describeHold({ project, path, cause }: GuideHold): string {
   return `It is hidden. To undo that: ${shellCommand`ctx hub unhide ${`${project}/${path}`}`}`;
 }
 
-function findSecretHold(
-  { path, title, document }: Guide,
-  bytes: Buffer,
-  { request }: PassFacts,
-): HeldGuide | undefined {
+/** @param text what a release applies to @returns undefined if an operator has released it */
+function offerRelease(hold: HeldGuide, text: string, { request }: PassFacts): HeldGuide | undefined {
+  const key = sha256Hex(`guide ${hold.file}\n${text}`).slice(0, 32);
+  if (request.allowed.includes(key)) return undefined;
+  const command = shellCommand`ctx hub mirror --allow ${`${request.settings.project}/${hold.file}`}`;
+  return { ...hold, message: `${hold.message} To publish it anyway: ${command}`, key };
+}
+
+function findLineHold({ path, document }: Guide, bytes: Buffer, facts: PassFacts): HeldGuide | undefined {
+  const lines = facts.withheldLines.find(document);
+  if (lines.length === 0) return undefined;
+  const message = describeWithheldLines(lines, decodeSource(bytes));
+  return offerRelease({ file: path, reason: 'withdrawn', message }, lines.join('\n'), facts);
+}
+
+function findSecretHold({ path, title, document }: Guide, bytes: Buffer, facts: PassFacts): HeldGuide | undefined {
   const text = `${title}\n\n${document}`;
   const secret = findSecret(text);
   if (secret === undefined) return undefined;
   const line = findSecretLine(text, decodeSource(bytes));
   const problem = `It may contain a secret (${secret.kind})${line === undefined ? '' : ` on line ${line}`}.`;
   if (secret.isCtxToken) return { file: path, reason: 'secret', message: `${problem} Remove it.` };
-  const key = sha256Hex(`guide ${path}\n${text}`).slice(0, 32);
-  if (request.allowed.includes(key)) return undefined;
-  const command = shellCommand`ctx hub mirror --allow ${`${request.settings.project}/${path}`}`;
-  return { file: path, reason: 'secret', message: `${problem} To publish it anyway: ${command}`, key };
+  return offerRelease({ file: path, reason: 'secret', message: problem }, text, facts);
 }
 
 async function readChanged(facts: PassFacts, paths: readonly string[]) {
@@ -94,7 +103,7 @@ async function readChanged(facts: PassFacts, paths: readonly string[]) {
     const skip = (message: string): number => skipped.push({ file, message });
     tryRead(() => {
       const guide = parseGuide(file, read());
-      const hold = guide && findSecretHold(guide, read(), facts);
+      const hold = guide && (findLineHold(guide, read(), facts) ?? findSecretHold(guide, read(), facts));
       if (guide === undefined) skip('It has no text of its own.');
       else if (hold === undefined) guides.push(guide);
       else held.push(hold);
@@ -119,7 +128,7 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
   const sizes = await readBlobSizes(request.clone, found.paths.map(getBlob));
   const { paths, warning = [] } = fitToLimits(found.paths, (file) => sizes.get(getBlob(file)) ?? 0);
   const changedPaths = paths.filter((file) => !isIndexed(file));
-  const { active, sources } = await traceGuides(facts, paths, changedPaths, known);
+  const { active, sources } = await traceGuides(facts, paths, new Set(changedPaths), known);
   const { guides, held, skipped } = await readChanged(
     facts,
     changedPaths.filter((file) => !active.has(file)),

@@ -7,10 +7,9 @@ import { compareNewestFirst, toEntryTimestamp } from '../../../core/entry/entry-
 import { formatMirrorTool, parseMirrorMeta, REREAD_TOOL } from '../../../core/entry/mirror-meta';
 import { addBacklogMark, MAX_LISTED_BACKLOG } from '../../../core/entry/backlog';
 import { markImport } from '../../../core/lifecycle/imports';
-import { sha256, sha256Hex } from '../../../core/machine/files/sha256';
+import { sha256Hex } from '../../../core/machine/files/sha256';
 import { setStatusField } from '../../../core/text/edit';
-import { encodeJsonString, hashContent } from '../../../core/protocol/log-line';
-import { findSecret, findSecretLine } from '../../../core/protocol/secret-scanner';
+import { findSecret } from '../../../core/protocol/secret-scanner';
 import { formatEndedAdoptionEntry } from '../../../core/rules/adoption/adoption-entry';
 import { addLinkFolder } from '../../../core/entry/file-via';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
@@ -20,16 +19,15 @@ import type { Chain, LoggedVersion, ProjectChains, TipItem } from './tip';
 import type { Upgrade } from './upgrade';
 import { buildVersionChains } from '../../../core/entry/version-chains';
 import { isRemoval, NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../core/lifecycle/verdicts';
+import { createHoldFinder, type HoldInput } from './find-hold';
 
-export interface PassInput {
+export interface PassInput extends HoldInput {
   readonly project: string;
   /** No two of them belong to the same chain. */
   readonly items: readonly TipItem[];
-  readonly chains: ProjectChains;
   readonly upgrade: Pick<Upgrade, 'findLeftover' | 'updateStatus'>;
   /** Says why something that the tip lacks may only be out of reach, in which case it isn't retired. */
   readonly findDoubt: (chain: Chain, shown: LoggedVersion) => FileProblem | undefined;
-  readonly readText: (file: string) => string | undefined;
   /** The keys that an operator has released. */
   readonly allowed: ReadonlySet<string>;
   /** The `meta.via` of entries, and that of rules and adoption reports. */
@@ -96,40 +94,6 @@ function isPublished(
   const hasOpenDraft = versions.slice(versions.indexOf(counting) + 1).some((draft) => draft.content === content);
   const isSameKind = (parseMirrorMeta(counting)?.isRecord === true) === (kind === 'record');
   return counting.type === type && counting.content === content && isSameKind && !hasNewHeading && !hasOpenDraft;
-}
-
-/** Creates a function that says why an item must wait for an operator. */
-function createHoldFinder(input: PassInput): (item: TipItem, chain: Chain | undefined) => HeldEntry | undefined {
-  const { chains, readText } = input;
-  const withheldTexts = new Map(
-    chains.versions.filter(({ isWithheld }) => isWithheld).map((version) => [version.content_sha256, version]),
-  );
-  return ({ record, id, file, content, formerIds = [], withheldParts = [] }, chain) => {
-    const counting = [chain, ...formerIds.map((formerId) => chains.find(formerId))].find(
-      (candidate) => candidate?.counting !== undefined,
-    )?.counting;
-    const isReadable = ({ isWithheld, content: text }: LoggedVersion): boolean => !isWithheld && text === content;
-    // A text that has counted since, or that was never taken from readers, needs no second release.
-    const hasCounted = chain?.versions.some((version) => version.meta?.draft === undefined && isReadable(version));
-    const sameText =
-      hasCounted === true ? undefined : withheldTexts.get(hashContent(sha256, encodeJsonString(content)));
-    // A record's hash also depends on its layout and on Git's facts, so it can't show that a draft was corrected.
-    const newest = record !== undefined && hasCounted !== true ? chain?.versions.at(-1) : undefined;
-    const withheldIds = [counting, sameText ?? newest].flatMap((version) =>
-      version?.isWithheld === true ? version.id : [],
-    );
-    const held = { id, file, key: sha256Hex([...withheldIds, ...withheldParts, content].join('\n')).slice(0, 32) };
-    if (withheldIds.length > 0) return { ...held, reason: 'withdrawn', message: 'It was retracted or hidden.' };
-    if (withheldParts.length > 0)
-      return { ...held, reason: 'withdrawn', message: 'An entry that was retracted or hidden may be a part of it.' };
-    // If readers have this text already, its author has allowed it.
-    const secret = chain?.versions.some(isReadable) === true ? undefined : findSecret(content);
-    if (secret === undefined) return undefined;
-    // A record's summary repeats a part of its document, but not line by line.
-    const text = record !== undefined && findSecret(record.document)?.kind === secret.kind ? record.document : content;
-    const line = findSecretLine(text, readText(file) ?? '') ?? `${secret.line} of the entry`;
-    return { ...held, reason: 'secret', message: `It may contain a secret (${secret.kind}) on line ${line}.` };
-  };
 }
 
 /** @returns undefined if readers have been told already */

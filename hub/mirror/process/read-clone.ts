@@ -4,7 +4,7 @@ import { readCheckoutCommit } from '../../../core/client/history/checkout-commit
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
 import { transliterate, normalizeProjectName } from '../../../core/machine/lookup/typed-names';
 import { isProjectName, type StoredEntry, toProjectName } from '../../../core/entry/entry';
-import { findRecordPath, getSourcePath } from '../../../core/entry/record-source';
+import { findRecordPath } from '../../../core/entry/record-source';
 import { findLinkFolder } from '../../../core/markdown/linked-paths';
 import { formatFileVia, parseFileVia } from '../../../core/entry/file-via';
 import { createHistoryReader, type HistoryReader } from '../../../core/git/document-history';
@@ -43,6 +43,8 @@ import { createDoubtFinder, type FormerPaths, type Tip } from './doubts';
 import { findOrigins } from './origins';
 import { Upgrade } from './upgrade';
 import { isInFolder } from '../../../core/records/paths';
+import { createLegacyLayout } from './legacy-layout';
+import { WithheldLines } from './withheld-lines';
 
 const toPrefix = (folder: string): string => (folder === '' ? '' : `${folder}/`);
 
@@ -71,8 +73,8 @@ function parseLog({ lines, withheldIds }: ProjectLog): ProjectChains {
   for (let start = 0, end = bytes.indexOf(LF); end !== -1; start = end + 1, end = bytes.indexOf(LF, start)) {
     const version = JSON.parse(bytes.toString('utf8', start, end)) as StoredEntry;
     const isWithheld = withheld.has(version.id);
-    const withheldSource = isWithheld ? getSourcePath(version.content) : undefined;
-    versions.push({ ...version, content: isWithheld ? '' : version.content, isWithheld, withheldSource });
+    const hiddenContent = isWithheld ? version.content.trim() : undefined;
+    versions.push({ ...version, content: isWithheld ? '' : version.content, isWithheld, hiddenContent });
   }
   return new ProjectChains(versions);
 }
@@ -221,17 +223,21 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
     chains,
   );
   const upgrade = new Upgrade({ ...facts, items, chains, recordFolders: records.folders, isReadable });
+  const withheldLines = new WithheldLines(chains.versions, request.log.erasedLines);
+  const readText = (file: string): string | undefined =>
+    tryRead(
+      () => decodeSource(files.loaded.get(file) ?? Buffer.of()),
+      () => undefined,
+    );
   const plan = planPass({
     project,
     items: upgrade.markItems(),
     chains,
     upgrade,
     findDoubt: createDoubtFinder(tip, settings, formerPaths),
-    readText: (file) =>
-      tryRead(
-        () => decodeSource(files.loaded.get(file) ?? Buffer.of()),
-        () => undefined,
-      ),
+    withheldLines,
+    readText,
+    listLegacyContents: createLegacyLayout(items, readText, files.exists),
     allowed: new Set(request.allowed),
     via: {
       file: formatFileVia({ repository, filesUrl: findFilesUrl(chains, url) }),
@@ -255,6 +261,9 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
       ].flat(),
     ),
     ...(request.guides &&
-      (await planGuides({ request, prefix: toPrefix(folder), tip, items, chains, readHistory }, request.guides))),
+      (await planGuides(
+        { request, prefix: toPrefix(folder), tip, items, chains, withheldLines, readHistory },
+        request.guides,
+      ))),
   };
 }

@@ -46,8 +46,8 @@ export const formatLocation = ({ path, key }: RecordLocation): string => `${path
 export interface LoggedVersion extends StoredEntry {
   /** Whether it is retracted, redacted or hidden. Its content must then not be used. */
   readonly isWithheld: boolean;
-  /** The file that a hidden version came from. */
-  readonly withheldSource?: string | undefined;
+  /** The text of a version that is hidden, and not erased. It must never be published. */
+  readonly hiddenContent?: string | undefined;
 }
 
 /** The versions of one entry, rule or adoption report. */

@@ -365,9 +365,9 @@ describe("a mirror's pass", () => {
       mirror.store({ id: 'late', type: 'decision', content: 'Late\n\nEveryone knows it.', meta: { draft: '' } });
       mirror.retractAll();
       assert.equal((await mirror.pass()).held.length, 1);
-      assert.deepEqual(listTitles((await mirror.pass({ [DECISIONS]: formatDecision('Fixed', 'late') })).versions), [
-        'Fixed',
-      ]);
+      assert.equal((await mirror.pass({ [DECISIONS]: formatDecision('Retitled', 'late') })).held.length, 1);
+      const corrected = formatDecision('Late', 'late').replace('Everyone', 'Nobody');
+      assert.deepEqual(listTitles((await mirror.pass({ [DECISIONS]: corrected })).versions), ['Late']);
     });
   });
 

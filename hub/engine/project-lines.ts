@@ -2,9 +2,7 @@
 import { HubError } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { isFlagKind } from '../../core/entry/entry';
-import { concatLines, type LogLine, type LogReader, parseMark, readPages } from '../store/log-reader';
-import { MAX_PROJECT_LOG_BYTES, MIB } from './limits';
-import type { ProjectLog } from './messages';
+import { type LogLine, type LogReader, parseMark, readPages } from '../store/log-reader';
 
 const PAGE_BYTES = 64 * 1024;
 
@@ -20,10 +18,7 @@ export class ProjectLines {
   private lastSequence = 0;
   private readonly scans = new SerialQueue();
 
-  constructor(
-    private readonly log: Pick<LogReader, 'head' | 'readAfter'>,
-    private readonly withheldSequences: ReadonlySet<number>,
-  ) {}
+  constructor(private readonly log: Pick<LogReader, 'head' | 'readAfter'>) {}
 
   async count(project: string): Promise<LineCounts> {
     await this.scans.run(() => this.scan());
@@ -32,28 +27,16 @@ export class ProjectLines {
   }
 
   /** Reads the versions that {@link count} has counted. */
-  async read(project: string, { versions }: LineCounts): Promise<ProjectLog> {
+  async *listVersions(project: string, { versions }: LineCounts): AsyncGenerator<LogLine> {
     const sequences = this.projects.get(project)?.sequences.slice(0, versions) ?? [];
-    const lines: Pick<LogLine, 'bytes'>[] = [];
-    const withheldIds: string[] = [];
     let page = new Map<number, LogLine>();
-    let totalBytes = 0;
     for (const sequence of sequences) {
       if (!page.has(sequence))
         page = new Map((await this.log.readAfter(sequence - 1, PAGE_BYTES)).map((line) => [line.sequence, line]));
       const line = page.get(sequence);
       if (line === undefined) throw new HubError('store_failed', `The hub's log lacks line ${sequence}.`);
-      totalBytes += line.bytes.length;
-      if (totalBytes > MAX_PROJECT_LOG_BYTES)
-        throw new HubError(
-          'too_large',
-          `The versions of ${project} take more than ${MAX_PROJECT_LOG_BYTES / MIB} MiB.`,
-        );
-      // A copy, because the line would keep its whole page in memory.
-      lines.push({ bytes: new Uint8Array(line.bytes) });
-      if (this.withheldSequences.has(sequence)) withheldIds.push(line.id);
+      yield line;
     }
-    return { lines: concatLines(lines), withheldIds };
   }
 
   private async scan(): Promise<void> {

@@ -1,0 +1,63 @@
+/** Stores keyed hashes of the lines that are about to be erased, so that they aren't published again unattended. */
+import { randomBytes } from 'node:crypto';
+import { HubError } from '../../core/base/errors';
+import { groupBy } from '../../core/base/group-by';
+import type { StoredEntry } from '../../core/entry/entry';
+import { listErasedLines } from '../erasure/comparable-lines';
+import { hashWithKey, listHashGroups, type Remembered } from '../erasure/erased-hashes';
+import { HASH_LENGTH, type HashGroup } from '../state/erased-lines';
+import { parseStoredEntry } from '../store/log-reader';
+import { executeCommand, type LogEngine } from './log-engine';
+
+/** Writers and operators each have this many for the whole hub, which keeps the client table at a few megabytes. */
+const MAX_HASHES = 250_000;
+
+/** @throws HubError `unsupported_version` until every node can store them */
+export async function storeHashes(
+  engine: LogEngine,
+  project: string,
+  by: HashGroup['by'],
+  texts: ReadonlySet<Remembered>,
+): Promise<void> {
+  const { table } = engine.clients;
+  const sizes = (table.erasedLines ?? []).map((group) => (group.by === by ? group.hashes.length / HASH_LENGTH : 0));
+  if (sizes.reduce((sum, size) => sum + size, texts.size) > MAX_HASHES)
+    throw new HubError('too_large', `A hub remembers at most ${MAX_HASHES} lines that ${by}s have erased.`);
+  const key = listHashGroups(table, project).find((group) => group.by === by)?.key ?? randomBytes(16).toString('hex');
+  // Sorted, so that their order says nothing about the text.
+  const hashes = [...texts].map((text) => hashWithKey(key, text)).sort();
+  await executeCommand(
+    engine,
+    { kind: 'erased_lines', group: { project, by, key, hashes: hashes.join('') } },
+    'applied',
+  );
+}
+
+/**
+ * Call this before the versions are marked, so that no pass sees the mark without the hashes.
+ * @returns a warning if the hashes couldn't be stored, which must not delay the erasure
+ */
+export async function rememberLines(
+  engine: LogEngine,
+  versions: readonly Pick<StoredEntry, 'origin' | 'id'>[],
+  by: HashGroup['by'],
+): Promise<string | undefined> {
+  try {
+    for (const [project, projectVersions] of groupBy(versions, ({ origin }) => origin)) {
+      const texts = new Set<Remembered>();
+      for (const version of projectVersions) {
+        const stored = await engine.find(version);
+        if (stored === undefined || texts.size > MAX_HASHES) continue;
+        texts.add(`version ${version.id}`);
+        for (const line of listErasedLines(parseStoredEntry(stored).content)) texts.add(`line ${line}`);
+      }
+      await storeHashes(engine, project, by, texts);
+    }
+    return undefined;
+  } catch (error) {
+    // Without a leader, the erasure would only wait a second time and then fail.
+    if (!(error instanceof HubError) || error.code === 'no_leader') throw error;
+    const reason = error.code === 'unsupported_version' ? 'A node runs an older ctx, or is offline.' : error.problem;
+    return `The hub couldn't remember the erased lines, so a mirror or the share job may publish a copy of them. ${reason}`;
+  }
+}

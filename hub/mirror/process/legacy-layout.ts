@@ -1,0 +1,43 @@
+/**
+ * Lays a record out as a mirror of 0.7.0 did. Of a text that was redacted then, the hub has only the hash of that
+ * layout. No I/O.
+ */
+import { convertSources, parseSource } from '../../../core/import/convert-sources';
+import { linkReplacements } from '../../../core/import/link-replacements';
+import { sha256 } from '../../../core/machine/files/sha256';
+import { formatLocalDate } from '../../../core/markdown/draft';
+import { parseContext } from '../../../core/markdown/parse';
+import { renderDraft } from '../../../core/markdown/render';
+import { formatLocation, type TipItem } from './tip';
+
+/** Creates a function that lists the contents of the entries that 0.7.0 made of a record. */
+export function createLegacyLayout(
+  items: readonly TipItem[],
+  readText: (file: string) => string | undefined,
+  exists: (file: string) => boolean,
+): (item: TipItem) => readonly string[] {
+  const ids = new Map(items.flatMap(({ record, id }) => (record ? [[formatLocation(record), id] as const] : [])));
+  // An entry's date isn't part of its content.
+  const options = { now: formatLocalDate(new Date()), commitDates: new Map<string, string>(), sha256 };
+  const convert = (files: readonly string[]) => {
+    const parsed = files.map((source) => parseSource({ source, text: readText(source) ?? '' }, exists));
+    const drafts = convertSources(parsed, options)
+      .drafts.flatMap((copy) => (copy.earlierCopies?.length ? copy.earlierCopies : copy))
+      .map((copy) => {
+        const id = ids.get(formatLocation({ path: copy.source, key: copy.key })) ?? copy.draft.id;
+        return { ...copy, draft: { ...copy.draft, id } };
+      });
+    return linkReplacements(drafts).drafts;
+  };
+  // The records of a decision log share their file.
+  const converted = new Map<string, ReturnType<typeof convert>>();
+  return ({ record }) => {
+    if (record === undefined) return [];
+    const files = [...new Set([record, ...record.replaces, ...record.replacedBy].map(({ path }) => path))].sort();
+    const drafts = converted.get(files.join('\n')) ?? convert(files);
+    converted.set(files.join('\n'), drafts);
+    return drafts
+      .filter(({ source, key }) => source === record.path && (record.key === '' || key === record.key))
+      .flatMap(({ draft }) => parseContext(draft.type, renderDraft(draft)).entries[0]?.content ?? []);
+  };
+}

@@ -1,0 +1,23 @@
+/** Collects what the mirror process needs to know about a project's versions. */
+import { HubError } from '../../core/base/errors';
+import type { LineCounts } from '../engine/project-lines';
+import { listHashGroups } from '../erasure/erased-hashes';
+import type { HubContext } from '../server/hub-context';
+import { concatLines, type LogLine } from '../store/log-reader';
+import { MAX_PROJECT_LOG_BYTES, MIB } from './limits';
+import type { ProjectLog } from './messages';
+
+export async function readProjectLog(hub: HubContext, project: string, counts: LineCounts): Promise<ProjectLog> {
+  const lines: Pick<LogLine, 'bytes'>[] = [];
+  const withheldIds: string[] = [];
+  let totalBytes = 0;
+  for await (const line of hub.lines.listVersions(project, counts)) {
+    totalBytes += line.bytes.length;
+    if (totalBytes > MAX_PROJECT_LOG_BYTES)
+      throw new HubError('too_large', `The versions of ${project} take more than ${MAX_PROJECT_LOG_BYTES / MIB} MiB.`);
+    // A copy, because the line would keep its whole page in memory.
+    lines.push({ bytes: new Uint8Array(line.bytes) });
+    if (hub.hiddenEntries.sequences.has(line.sequence)) withheldIds.push(line.id);
+  }
+  return { lines: concatLines(lines), withheldIds, erasedLines: listHashGroups(hub.engine.clients.table, project) };
+}

@@ -1,0 +1,35 @@
+/**
+ * The keyed hashes of erased lines, as the client table stores them. They are kept there because that table is
+ * replicated and backed up, and never reaches a reader. Hashes are only ever added, so tables can be merged.
+ */
+import * as z from 'zod';
+import { projectSchema } from '../../core/protocol/schemas';
+
+/** In base64url characters, which makes 48 bits. */
+export const HASH_LENGTH = 8;
+
+export const hashGroupSchema = z.object({
+  project: projectSchema,
+  /** Who erased the lines. */
+  by: z.enum(['writer', 'operator']),
+  /** A random key, which also identifies the group. Two nodes may each start a group at the same time. */
+  key: z.string(),
+  /** One string without separators, because the table is parsed and written whole. */
+  hashes: z.string(),
+});
+export type HashGroup = Readonly<z.infer<typeof hashGroupSchema>>;
+
+export const splitHashes = (hashes: string): string[] =>
+  Array.from({ length: hashes.length / HASH_LENGTH }, (_, index) =>
+    hashes.slice(index * HASH_LENGTH, (index + 1) * HASH_LENGTH),
+  );
+
+export function mergeHashGroups(list: readonly HashGroup[]): readonly HashGroup[] {
+  const groups = new Map<string, HashGroup>();
+  for (const group of list) {
+    const earlier = groups.get(group.key);
+    const hashes = earlier && [...new Set(splitHashes(earlier.hashes + group.hashes))].join('');
+    groups.set(group.key, hashes === undefined ? group : { ...group, hashes });
+  }
+  return [...groups.values()];
+}
