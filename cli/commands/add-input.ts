@@ -3,7 +3,7 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { removeEmptyFields } from '../../core/markdown/body-fields';
 import { splitContent } from '../../core/markdown/draft';
-import { capitalize } from '../../core/text/labels';
+import { capitalize, readLabelKey } from '../../core/text/labels';
 import type { Draft } from '../../core/markdown/model';
 import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
@@ -119,7 +119,8 @@ export function parseMarkdownInput(type: EntryType, text: string): WholeText {
   const markdown = text.replace(HELP_COMMENT, '').trimStart();
   const isTemplate = HELP_COMMENT.test(text);
   // Don't take the first sentence or field for a title that was left empty.
-  const [emptyTitle] = /^#{1,6}[ \t]*(?=[\r\n]|$)|^(?=\*\*(?:Context|Rationale|Lesson)\*\*:)/.exec(markdown) ?? [];
+  const startsWithField = ['context', 'rationale', 'lesson'].includes(readLabelKey(markdown));
+  const [emptyTitle] = startsWithField ? [''] : (/^#{1,6}[ \t]*(?=[\r\n]|$)/.exec(markdown) ?? []);
   if (emptyTitle === undefined) return toWholeText(type, markdown.replace(TITLE_MARKUP, '$1'), isTemplate);
   return { ...toWholeText(type, `Untitled\n\n${markdown.slice(emptyTitle.length)}`, isTemplate), title: '' };
 }

@@ -7,7 +7,7 @@ import { overrideBodyFields, readBodyFields } from '../../core/markdown/body-fie
 import { hasExplanation } from '../../core/markdown/completeness';
 import { readDraftParts } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
-import { capitalize, renderField, toFieldKey } from '../../core/text/labels';
+import { capitalize, renderField } from '../../core/text/labels';
 import type { Draft } from '../../core/markdown/model';
 import { editText, writeDraftFile } from '../common/draft-file';
 import { sanitizeLine } from '../common/output';
@@ -28,7 +28,7 @@ const QUESTIONS: Readonly<Record<string, string>> = {
 function renderTemplate(entry: EntryText): string {
   const { type, title, fields, body } = overrideBodyFields(entry);
   const { fields: standardNames, requiredFields } = getTypeInfo(type);
-  const bodyKeys = readBodyFields(type, body).map(({ name }) => toFieldKey(name));
+  const bodyKeys = readBodyFields(type, body).map(({ key }) => key);
   const paragraphs = [...new Set([...standardNames, ...Object.keys(fields)])]
     .filter((name) => name in fields || (requiredFields.includes(name) && !bodyKeys.includes(name)))
     .map((name) => renderField(name, fields[name] ?? ''));

@@ -1,4 +1,5 @@
 /** Formats the feed for a terminal, and as a Markdown digest. No I/O. */
+import { extractSummary } from '../../core/search/excerpts';
 import { DAY_MS } from '../../core/base/units';
 import { groupBy } from '../../core/base/group-by';
 import { defuseForHost, quoteForHost } from '../../core/ci/host-markdown';
@@ -16,8 +17,7 @@ import { WEEKDAYS } from '../common/parse-since';
 import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../common/terminal-style';
 import { type FeedReader, isBacklog, isChangedRule } from '../../core/entry/read-mark';
 import type { ReceivedView } from '../../core/view/entry-view';
-import { FIELD_NAMES } from '../../core/text/labels';
-import { parseRecordContent } from '../../core/text/record-content';
+import { splitSentences } from '../../core/text/plain';
 
 function formatDay(time: string, now: Date): string {
   const date = new Date(time);
@@ -104,24 +104,6 @@ export function formatFeedRows(
 /** Slack reads `<!channel>` and `<address|text>` even inside a code span. */
 const quoteForChat = (text: string): string => defuseForHost(quoteForHost(text)).replaceAll('<', '<\u200B');
 
-const MAX_SENTENCE_LENGTH = 200;
-const METADATA_LINE = new RegExp(String.raw`^\*\*(?:${FIELD_NAMES.join('|')})\*\*:|^(?:#|<!--|\||---)`, 'i');
-
-/** Returns the first sentence of an entry's prose. */
-function getFirstSentence({ kind, content }: ReceivedView): string {
-  const record = parseRecordContent(content);
-  if (record !== undefined) return toPlainTitle(record.summary, MAX_SENTENCE_LENGTH);
-  const [, ...lines] = getPreviewText(kind, content)
-    .slice(0, 50 * MAX_SENTENCE_LENGTH)
-    .split('\n');
-  const prose = lines.map((line) => (METADATA_LINE.test(line) ? '' : line.replace(/^\*\*[^*]+\*\*: */, '')));
-  const [paragraph = ''] = prose
-    .join('\n')
-    .trim()
-    .split(/\n\s*\n/, 1);
-  return toPlainTitle(paragraph.split(/(?<=[.!?])\s+(?!\p{Ll})|(?<=。)/u, 1)[0] ?? '', MAX_SENTENCE_LENGTH);
-}
-
 /** Formats a digest, in which other people's text can't become a link, a mention or markup. */
 export function formatFeedDigest(
   { entries: items, imports, hasMore, reader }: Pick<UserFeed, 'entries' | 'imports' | 'hasMore' | 'reader'>,
@@ -136,7 +118,7 @@ export function formatFeedDigest(
       ...listCredits(item).map(quoteForChat),
       `\`ctx show ${item.number}\``,
     ];
-    const sentence = getFirstSentence(item);
+    const [sentence = ''] = splitSentences(extractSummary(getPreviewText(item.kind, item.content)));
     const summary = sentence === '' ? '' : `  ${quoteForChat(sentence)}\n`;
     return `- ${item.label ?? getKindInfo(item.kind).name}${labels}: ${details.join(' · ')}\n${summary}`;
   };

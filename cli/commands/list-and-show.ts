@@ -48,7 +48,7 @@ import { toEntryJson } from '../../core/view/entry-json';
 import { sortNewestFirst, listActiveFilters } from '../../core/view/entry-query';
 import { type EntryView, getNewestSequence, getEntryNumber, isInCheckout } from '../../core/view/entry-view';
 import { openCatalog } from '../common/open-catalog';
-import { toReadableText } from '../../core/entry/record-content';
+import { toReadableText } from '../../core/text/record-content';
 import { findReadableProject } from '../../core/client/records/find-project';
 
 type IoContext = Pick<CommandContext, 'io'>;

@@ -7,7 +7,7 @@ import { parseProjectFilter } from '../../core/machine/lookup/typed-names';
 import { type JsonFlag, sanitizeLine } from './output';
 import { parseSinceTime } from './parse-since';
 import { type Stage, STAGES, STAGES_BY_STATUS } from '../../core/entry/stage';
-import { classifyStatusText } from '../../core/entry/status';
+import { classifyStatusText } from '../../core/text/status';
 import type { RuleMode } from '../../core/client/catalog/rule-entries';
 import type { EntryQuery } from '../../core/view/entry-query';
 

@@ -7,6 +7,7 @@ import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
 import { MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { escapeInvisible } from '../../core/entry/untrusted-text';
 import { type Color, measureWidth, paint, type RowPart, type TerminalStyle, wrapParts } from './terminal-style';
+import { readLabelKey } from '../../core/text/labels';
 
 /** Deeply nested text overflows instead of shrinking to one word per line. */
 const MIN_WIDTH = 20;
@@ -18,8 +19,7 @@ const INLINE_COLORS: Readonly<Partial<Record<string, Color>>> = { strong: 'bold'
 
 /** `**Status**:` or `**Status:**`, at the start of a line. */
 const isFieldLabel = (source: string, offset: number): boolean =>
-  (offset === 0 || source[offset - 1] === '\n') &&
-  /^\*\*\p{L}[^*\n]{0,59}(?:\*\*:|:\*\*)/u.test(source.slice(offset, offset + 70));
+  (offset === 0 || source[offset - 1] === '\n') && /^\p{L}/u.test(readLabelKey(source.slice(offset, offset + 70)));
 
 /** Markdown also reads `handlers[0](event)`, `[a-z](\.\d*)` and a bare e-mail address as links, but their characters must stay. */
 const isWrittenAsLink = ({ raw, href }: Tokens.Link, characterBefore = ''): boolean =>

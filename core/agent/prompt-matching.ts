@@ -6,6 +6,7 @@ import { createTermFinder } from '../search/query';
 import { getPrecedence, isOtherProjectConvention } from './precedence';
 import { weighTerm } from '../search/rank';
 import type { RuleProvenance } from '../view/entry-view';
+import { getField } from '../text/parse';
 
 /** The number of prompt characters to read. A prompt may include a whole log, but the request usually comes first. */
 const MAX_PROMPT_LENGTH = 2_000;
@@ -216,7 +217,7 @@ const REPOSITORY_DETAIL =
  * was copied from that repository's instructions and has no search questions.
  */
 const isRepositorySpecific = ({ content, isImported }: PromptCandidate): boolean =>
-  (isImported === true && !content.includes('**Questions**')) ||
+  (isImported === true && getField(content, 'questions') === undefined) ||
   [...getTitle(content).matchAll(/`([^`]{1,200})`/g)].some(([, code = '']) => REPOSITORY_DETAIL.test(code));
 
 const isLocal = ({ entry }: Match<PromptCandidate>): boolean => entry.origin === undefined || entry.rule !== undefined;

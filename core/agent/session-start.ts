@@ -13,6 +13,7 @@ import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
 import type { ReceivedView, EntryView } from '../view/entry-view';
 import { formatLabeledTitle } from '../code-links/link-text';
 import { parseLabel } from '../records/number';
+import { getSourcePath } from '../text/parse';
 
 const MAX_DECISIONS = 5;
 const MAX_NEWS_ENTRIES = 5;
@@ -86,7 +87,7 @@ function formatRuleUpdates({ ruleUpdates }: SessionStart): string {
 /** Returns the entries that are really new, taking them from each project in turn. */
 function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): ReceivedView[] {
   // An undated document gets the date of its import, so its age doesn't give it away.
-  const importedEntries = receivedEntries.filter(({ content }) => /^\*\*Source\*\*:/m.test(content));
+  const importedEntries = receivedEntries.filter(({ content }) => getSourcePath(content) !== undefined);
   const isBulkImport = (entry: ReceivedView): boolean =>
     importedEntries.includes(entry) &&
     importedEntries.filter(

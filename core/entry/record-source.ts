@@ -1,23 +1,12 @@
 /** Links an entry to the decision record that it was converted from. No I/O. */
-import { blankFencedCode } from '../base/code-fence';
 import type { PublishedEntry } from './entry';
 import { parseMirrorMeta } from './mirror-meta';
-import { parseRecordContent } from '../text/record-content';
+import { getSourcePath } from '../text/parse';
 
 type Text = Pick<PublishedEntry, 'type' | 'content'>;
 
 /** The extension of a record, or of its page on a website. */
 export const RECORD_EXTENSION = /\.(?:mdx?|markdown|adoc|asciidoc|rst|html)$/i;
-
-export const SOURCE_LABEL = '**Source**: ';
-
-/** Returns a record's file, or the file that an entry was imported from. Import writes this field last. */
-export const getSourcePath = (content: string): string | undefined =>
-  parseRecordContent(content)?.path ??
-  blankFencedCode(content)
-    .match(/(?<=^\*\*Source\*\*: ).+/gm)
-    ?.at(-1)
-    ?.trim();
 
 /** Only a decision comes from a record. */
 export const findRecordPath = ({ type, content }: Text): string | undefined =>
@@ -28,3 +17,4 @@ export function findMirroredRecord(version: Text & Parameters<typeof parseMirror
   const record = parseMirrorMeta(version)?.isRecord === true ? findRecordPath(version) : undefined;
   return record === undefined || /^[/\\]|^\w:|(?:^|[/\\])\.\.[/\\]/.test(record) ? undefined : record;
 }
+export { getSourcePath } from '../text/parse';

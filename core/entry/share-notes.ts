@@ -4,6 +4,7 @@ import type { NewerVersion, ShareState } from './share-state';
 import { renderFencedEntry, toSafeName, toSingleLine } from './untrusted-text';
 import { formatBranch } from './stage-notes';
 import { getPersonName } from './entry';
+import { renderLabel } from '../text/labels';
 
 /** Set for a project's own entries and rules. */
 export interface ShareFields {
@@ -93,7 +94,7 @@ export function formatNewerVersionTag({ newer_version: version, changed_source: 
 /** Formats the note as a Markdown paragraph, or returns an empty string. */
 export function formatShareNote(entry: Parameters<typeof getShareNote>[0]): string {
   const note = getShareNote(entry);
-  return note === undefined ? '' : `> **Note**: ${note.text}`;
+  return note === undefined ? '' : `> ${renderLabel('Note')} ${note.text}`;
 }
 
 /** Inserts the note between the heading and the fence of an entry that `renderFencedEntry` has rendered. */

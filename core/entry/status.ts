@@ -1,7 +1,8 @@
 /** The status of an entry, from its text and from what is known beside it. No I/O. */
 import type { EntryStatus } from '../text/status';
 import type { EntryType } from './entry-types';
-import { parseEntryText } from '../text/parse';
+import { parseEntryText, listWrittenLines } from '../text/parse';
+import { STATUS_MARKER } from '../text/markers';
 
 /** The inputs that determine an entry's status. An entry with a newer version is always obsolete. */
 interface StatusInputs {
@@ -15,9 +16,7 @@ interface StatusInputs {
 
 /** Reads the status in the shared version of a finished task. A decision that is marked "Done" is still current. */
 export const findFinishedState = (content: string): string | undefined =>
-  parseEntryText(content).fields.flatMap(({ name, value }) =>
-    name === 'Status' ? (/^(?:Done|Skipped)(?!.)/.exec(value) ?? []) : [],
-  )[0];
+  listWrittenLines(content, STATUS_MARKER).find((status) => status === 'Done' || status === 'Skipped');
 
 export function getEntryStatus({ content, superseded_by, type, standing }: StatusInputs): EntryStatus {
   if (superseded_by !== undefined) return 'past';

@@ -3,6 +3,7 @@ import { type EntryKind, getKindInfo } from './entry-kind';
 import { type Flag, REPOSITORY_CLIENT_PREFIX, type StoredEntry, utf8Length } from './entry';
 import { getStaleNote } from '../text/parse';
 import { toReadableText, parseRecordContent } from '../text/record-content';
+import { removeEscapes, toVisibleText } from '../text/plain';
 
 /**
  * Contexts in which writing systems and emoji need invisible characters. Each pattern examines only a few adjacent
@@ -108,30 +109,8 @@ export function toSingleLine(text: string, maxLength = MAX_TITLE_LENGTH): string
   return isWithinLimit ? line : `${truncateText(line, maxLength - 1)}…`;
 }
 
-const CODE_SPAN = /`([^`\n]{1,200})`/g;
-/** Matches Markdown emphasis, but not the asterisks in `2 * 3` or in a glob such as `src/**` + `/*.ts`. */
-const EMPHASIS = /(?<![\w*/])(\*{1,3})(?![\s*/])([^*\n]{0,200}[^\s*/])\1(?![\w*/])/g;
-
-/** Removes code span and emphasis markers. */
-export const stripInlineMarkdown = (text: string): string =>
-  text.replaceAll(CODE_SPAN, '$1').replaceAll(EMPHASIS, '$2');
-
-/** A doubled backslash stays, because it is more often part of a Windows path than an escape. */
-const CODE_OR_ESCAPE = new RegExp(String.raw`${CODE_SPAN.source}|\\\\|\\([!-/:-@[\]-\x60{-~])`, 'g');
-const INLINE_MARKDOWN = new RegExp(`${EMPHASIS.source}|${CODE_OR_ESCAPE.source}`, 'g');
-
 /** Returns a title as one line that keeps its code spans and emphasis, but has `OFFER_CASE` for `OFFER\_CASE`. */
-export const toTitleLine = (title: string, maxLength?: number): string =>
-  toSingleLine(
-    title.replaceAll(CODE_OR_ESCAPE, (match, _, escaped?: string) => escaped ?? match),
-    maxLength,
-  );
-
-/** Returns the text that a reader sees, without code span markers, emphasis markers and escapes. */
-export const toVisibleText = (text: string): string =>
-  text.replaceAll(INLINE_MARKDOWN, (match, _, emphasized?: string, code?: string, escaped?: string) =>
-    emphasized === undefined ? (code ?? escaped ?? match) : toVisibleText(emphasized),
-  );
+export const toTitleLine = (title: string, maxLength?: number): string => toSingleLine(removeEscapes(title), maxLength);
 
 /** Strips Markdown formatting from a title, for lists that show plain text. */
 export const toPlainTitle = (title: string, maxLength?: number): string =>

@@ -2,9 +2,10 @@
 import { addBacklogMark, MAX_LISTED_BACKLOG } from '../entry/backlog';
 import type { PublishedEntry } from '../entry/entry';
 import { isDerivedId } from '../markdown/model';
+import { getSourcePath } from '../text/parse';
 
 export const isImported = ({ id, content }: Pick<PublishedEntry, 'id' | 'content'>): boolean =>
-  isDerivedId(id) && /^\*\*Source\*\*:/m.test(content);
+  isDerivedId(id) && getSourcePath(content) !== undefined;
 
 /**
  * Marks the imported entries among versions that are sent together, if there are many. Their dates can't tell, because

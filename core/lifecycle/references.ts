@@ -1,14 +1,16 @@
 /**
  * References from one entry to another: `**Replaces**: (shop/0198a2)` and `**Status**: Superseded by (0198a2) on …`.
  * In an entry's content, they have no title, because a copied title would remain visible after a retraction and would
- * reach users who aren't allowed to read the referenced project. Only files have one (`markdown/reference-titles.ts`).
+ * reach users who aren't allowed to read the referenced project. Only files have one (`text/reference-titles.ts`).
  * Version 0.1 wrote the title before the parentheses, and that form can still be parsed. No I/O.
  */
 import { getField } from '../text/parse';
 import { classifyStatusText } from '../text/status';
 import { parseRecordContent } from '../text/record-content';
-import { quoteTitle, removeReferenceTitles } from '../markdown/reference-titles';
-import { toSingleLine } from '../entry/untrusted-text';
+import { removeReferenceTitles } from '../text/reference-titles';
+import { REPLACES_MARKER, COPY_MARKER } from '../text/markers';
+import { buildLabelPattern } from '../text/labels';
+import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
 
 export interface EntryReference {
   /** Absent if the referenced entry is in the same project. */
@@ -23,9 +25,23 @@ const ANY_REFERENCE = new RegExp(REFERENCE, 'g');
 /** A reference without a title before it. */
 const BARE_REFERENCE = new RegExp(String.raw`(?<=^|; )${REFERENCE}`, 'g');
 const UNTITLED_REFERENCE = new RegExp(`${BARE_REFERENCE.source}(?! (?:<!-- )?["“])`, 'g');
+const COPIED_KEY = new RegExp(String.raw`(?<=${buildLabelPattern('Copied from')} )[a-z0-9][\w.-]* #\d+`, 'g');
 const SUPERSEDED_BY = 'Superseded by ';
 /** The maximum number of lookups for one entry. The limit is needed because the entry's text may be untrusted. */
 const MAX_RESOLVED_REFERENCES = 10;
+
+const MAX_TITLE_LENGTH = 100;
+/** Matches what could be taken for Markdown, HTML or a task's tag. */
+const MARKUP = /[\\`*~[\]<>]|(?<=<)!|#(?=[a-z])/gi;
+
+/** Quotes a title so that no version of ctx finds another reference in it. */
+function quoteTitle(title: string): string {
+  const text = toPlainTitle(title, MAX_TITLE_LENGTH)
+    .replaceAll(/["“”]/g, "'")
+    .replaceAll(MARKUP, String.raw`\$&`)
+    .replaceAll(/\(([\w.:/-]+)\)/g, String.raw`\($1\)`);
+  return `"${text}"`;
+}
 
 export function formatReference({ origin, id, title }: EntryReference): string {
   if (origin !== undefined) return `(${origin}/${id})`;
@@ -101,11 +117,11 @@ export function splitAtReferences<T extends { readonly title: string }>(
 
 /** An entry can have an earlier status line below the current one. In a record, such a line is only prose. */
 const getStatusPrefix = (content: string): string =>
-  parseRecordContent(content) === undefined ? SUPERSEDED_BY : String.raw`^\*\*Status\*\*: ${SUPERSEDED_BY}`;
+  parseRecordContent(content) === undefined ? SUPERSEDED_BY : `^${buildLabelPattern('Status')} ${SUPERSEDED_BY}`;
 
 /** The field values that hold references. */
 function listReferenceTexts(content: string): readonly string[] {
-  const replacesValue = content.includes('**Replaces') ? getField(content, 'replaces') : undefined;
+  const replacesValue = getField(content, 'replaces');
   const statusValues = content.match(new RegExp(`(?<=${getStatusPrefix(content)}).+`, 'gm')) ?? [];
   return replacesValue === undefined ? statusValues : [replacesValue, ...statusValues];
 }
@@ -139,12 +155,15 @@ export function insertReferenceTitles(
       const title = titlesByReference.get(reference);
       return title === undefined ? reference : `${toSingleLine(title)} ${reference}`;
     });
-  const values = new RegExp(String.raw`(?<=^[ \t]*\*\*Replaces\*\*: |${getStatusPrefix(content)}).+`, 'gm');
+  const values = new RegExp(
+    String.raw`(?<=^[ \t]*${buildLabelPattern('Replaces')} |${getStatusPrefix(content)}).+`,
+    'gm',
+  );
   return removeReferenceTitles(content).replaceAll(values, addTitles);
 }
 
 /** {@link findQuotedKeys} finds nothing unless the content contains one of these markers. */
-export const QUOTE_MARKERS: readonly string[] = ['**Replaces', SUPERSEDED_BY, '**Copied from'];
+export const QUOTE_MARKERS: readonly string[] = [REPLACES_MARKER, SUPERSEDED_BY, COPY_MARKER];
 
 /** Returns the keys that {@link findQuotedKeys} uses to identify an entry. */
 export const getQuoteKeys = ({
@@ -166,6 +185,6 @@ export function findQuotedKeys(content: string, project: string): readonly strin
   const titledReferences = listReferenceTexts(content.replaceAll(/\)\s+(?=["“<])/g, ') ')).flatMap((text) =>
     parseReferences(text.replaceAll(UNTITLED_REFERENCE, ''), ANY_REFERENCE),
   );
-  const copiedKeys = content.match(/(?<=\*\*Copied from\*\*: )[a-z0-9][\w.-]* #\d+/g) ?? [];
+  const copiedKeys = content.match(COPIED_KEY) ?? [];
   return [...titledReferences.flatMap(({ origin = project, id }) => getQuoteKeys({ origin, id })), ...copiedKeys];
 }

@@ -1,7 +1,8 @@
 /** Builds the metadata fields that record the outcome of a review. No I/O. */
-import { blankFencedCode } from '../base/code-fence';
 import type { MetadataFields } from '../markdown/metadata-fields';
 import { type EntryReference, formatSupersededStatus } from './references';
+import { listWrittenLines } from '../text/parse';
+import { STATUS_MARKER } from '../text/markers';
 
 /** The status of the version that tells readers that an entry was deleted. */
 export const REMOVED_STATUS = 'Retired, because its project has removed it';
@@ -10,7 +11,7 @@ export const REMOVED_STATUS = 'Retired, because its project has removed it';
 export const NOT_A_RECORD_STATUS = `${REMOVED_STATUS} (it was never a decision record)`;
 
 const hasStatus = (content: string, status: string): boolean =>
-  content.includes(status) && blankFencedCode(content).includes(`\n**Status**: ${status}`);
+  content.includes(status) && listWrittenLines(content, STATUS_MARKER).some((line) => line.startsWith(status));
 
 export const isRemoval = (content = ''): boolean => hasStatus(content, REMOVED_STATUS);
 

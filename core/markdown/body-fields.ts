@@ -4,27 +4,28 @@ import type { EntryType } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
 import { scanBlocks } from '../base/blocks';
 import { omitGroupLabels } from './completeness';
-import { findFields, type Field } from '../text/fields';
-import { renderField, toFieldKey } from '../text/labels';
+import type { Field } from '../text/fields';
+import { renderField } from '../text/labels';
 import type { Draft } from './model';
 import { isOpaque } from './outline';
+import { readEntryText } from '../text/parse';
 
 export const readBodyFields = (type: EntryType, body = ''): readonly Field[] =>
   getTypeInfo(type).form === 'heading' && body.includes('**')
-    ? findFields(body, { start: 0, end: body.length }, scanBlocks(body).filter(isOpaque))
+    ? readEntryText(body, scanBlocks(body).filter(isOpaque)).fields
     : [];
 
 /** @param replace returns a field's new text, `''` to remove the field, or undefined to keep it */
 export function replaceBodyFields(
   type: EntryType,
   body: string,
-  replace: (key: string, field: Field) => string | undefined,
+  replace: (field: Field) => string | undefined,
 ): string {
   const fields = readBodyFields(type, body);
   let text = '';
   let offset = 0;
   for (const [index, field] of fields.entries()) {
-    const newText = replace(toFieldKey(field.name), field);
+    const newText = replace(field);
     if (newText === undefined) continue;
     text += body.slice(offset, field.span.start) + newText;
     offset = newText === '' ? (fields[index + 1]?.span.start ?? body.length) : field.span.end;
@@ -38,7 +39,7 @@ export function replaceBodyFields(
  */
 export function removeEmptyFields(type: EntryType, body: string, templateLabels: readonly string[]): string {
   const fieldStarts = new Set(omitGroupLabels(type, readBodyFields(type, body)).map(({ span }) => span.start));
-  return replaceBodyFields(type, body, (key, { name, value, span }) => {
+  return replaceBodyFields(type, body, ({ key, name, value, span }) => {
     const isEmpty = value === '' && getTypeInfo(type).fields.includes(key);
     return isEmpty && (fieldStarts.has(span.start) || templateLabels.includes(name)) ? '' : undefined;
   });
@@ -52,7 +53,7 @@ export function overrideBodyFields<D extends Pick<Draft, 'type' | 'fields' | 'bo
   if (draft.isWholeText !== true || draft.body === undefined) return draft;
   const values = new Map(Object.entries(draft.fields));
   const overriddenKeys = new Set<string>();
-  const body = replaceBodyFields(draft.type, draft.body, (key, { name }) => {
+  const body = replaceBodyFields(draft.type, draft.body, ({ key, name }) => {
     const value = values.get(key)?.trim();
     if (value === undefined) return undefined;
     if (overriddenKeys.has(key))

@@ -12,7 +12,7 @@ export function omitGroupLabels(type: Draft['type'], fields: readonly Field[]): 
   const isOwnLabel = (key: string): boolean => !isBookkeepingField(key) && !getTypeInfo(type).fields.includes(key);
   return fields.filter(({ value }, index) => {
     const nextField = fields[index + 1];
-    return value !== '' || nextField === undefined || !isOwnLabel(toFieldKey(nextField.name));
+    return value !== '' || nextField === undefined || !isOwnLabel(nextField.key);
   });
 }
 

@@ -15,7 +15,7 @@ import { renderField } from '../text/labels';
 import type { Draft } from './model';
 import { isInside, isOpaque, parseRegionMarker } from './outline';
 import { hasHeadingEntries, parseContext } from './parse';
-import { removeReferenceTitles } from './reference-titles';
+import { removeReferenceTitles } from '../text/reference-titles';
 import { renderDraft } from './render';
 import { separateTags } from './tags';
 
@@ -246,10 +246,10 @@ export function copyEntryToDraft(entry: UntrustedEntry, localIdentity: Pick<Draf
   const { title, body = '' } = splitContent(stripAllComments(removeInvisible(content)));
   const provenance = `${origin} #${sequence} (${client.replace(/@.*/, '')}, ${timestamp.slice(0, 10)})`;
   // Drop any existing "Copied from" field, which could be forged.
-  const ownText = replaceBodyFields(type, body, (key) => (key === COPIED_FROM_FIELD ? '' : undefined));
+  const ownText = replaceBodyFields(type, body, ({ key }) => (key === COPIED_FROM_FIELD ? '' : undefined));
   const copiedParts = hasHeadingEntries(type)
     ? { fields: { [COPIED_FROM_FIELD]: provenance }, body: ownText, isWholeText: true }
-    : { fields: {}, body: `**Copied from**: ${provenance}\n\n${body}` };
+    : { fields: {}, body: `${renderField(COPIED_FROM_FIELD, provenance)}\n\n${body}` };
   const draft = cleanDraft({ type, title, ...localIdentity, ...copiedParts });
   checkDraftStructure(draft, (field) => field);
   return draft;

@@ -7,6 +7,7 @@ import { findLineSpans, type HeadingBlock, type MarkdownBlock } from '../base/bl
 import { findLinkReferences, isFootnote, type LinkDefinition, type LinkReference } from './link-definitions';
 import type { Span } from '../text/fields';
 import { filterWithinSpan, findFirstIndexFrom, isInside, type Outline } from './outline';
+import { buildLabelPattern } from '../text/labels';
 
 const SEPARATOR = /^ {0,3}-[ \t]*-[ \t]*-[-\t ]*$/;
 
@@ -99,9 +100,10 @@ const COMMENTED_ITEM = /^\s*<!-{2,}\s*(?:[-*+]|\d{1,9}[.)])[ \t]/;
 export const findCommentedOutItems = (text: string, range: Span, blocks: readonly MarkdownBlock[]): Span[] =>
   findComments(text, range, blocks, (comment) => COMMENTED_ITEM.test(comment));
 
+const ENTRY_FIELDS =
+  '(?:status|context|decision|rationale|consequence|lesson|application|question|about|replace|(?:not )?confirmed|source|copied from|code)s?';
 /** Matches a subheading or a field that only an entry has. A footer may have a label such as `**Last updated**`. */
-const ENTRY_TEXT =
-  /^(?:#{3,6}[ \t]|\*\*(?:status|context|decision|rationale|consequence|lesson|application|question|about|replace|(?:not )?confirmed|source|copied from|code)s?(?:\*\*[ \t]*:|:[ \t]*\*\*))/im;
+const ENTRY_TEXT = new RegExp(String.raw`^(?:#{3,6}[ \t]|${buildLabelPattern(ENTRY_FIELDS)})`, 'im');
 
 /** Returns the offset of a block's `---` line, unless it has none, or the line underlines a title. */
 function findSeparator(text: string, block: MarkdownBlock): number | undefined {

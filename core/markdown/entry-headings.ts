@@ -5,7 +5,7 @@ import { type EntryType, isCalendarDay } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
 import type { HeadingBlock } from '../base/blocks';
 import { findDate } from './dates';
-import { toFieldKey } from '../text/labels';
+import { toFieldKey, buildLabelPattern } from '../text/labels';
 import { findSectionEnds, getHeadingText, isInside, type Outline } from './outline';
 
 /** Matches a leading date, either in brackets (the format that ctx writes) or without them. */
@@ -42,7 +42,8 @@ function toValidDate(writtenDate: string): string | undefined {
   return isEntryDate(day) ? day : undefined;
 }
 
-const LABEL = /^(?:[-*+][ \t]+)?(?:\*\*([^*\n]{1,60}?)(?::[ \t]*\*\*|\*\*[ \t]*:)|([A-Za-z]{4,20}):(?=[ \t]|$))(.*)$/gm;
+const BOLD_LABEL = buildLabelPattern(String.raw`([^*\n]{1,60}?)`);
+const LABEL = new RegExp(String.raw`^(?:[-*+][ \t]+)?(?:${BOLD_LABEL}|([A-Za-z]{4,20}):(?=[ \t]|$))(.*)$`, 'gm');
 
 /** Returns the labels directly below a heading, with their values. */
 function readLabelsBelow(

@@ -2,7 +2,7 @@
 import { BACKTICK_FENCE, splitFence } from '../base/code-fence';
 import { scanBlocks } from '../base/blocks';
 import { toLf } from './fields';
-import { removeReferenceTitles } from './reference-titles';
+import { removeReferenceTitles } from '../text/reference-titles';
 
 const normalizeProse = (text: string): string =>
   text

@@ -1,7 +1,7 @@
 /** Finds the files that an entry points to: its source, its `About` paths, relative links and paths in prose. No I/O. */
 import { blankFencedCode } from '../base/code-fence';
 import { PATH_WORD } from '../entry/path-words';
-import { getSourcePath } from '../entry/record-source';
+import { getSourcePath } from '../text/parse';
 import { listAboutItems, LINE_SUFFIX } from './about-paths';
 import { parseRecordContent } from '../text/record-content';
 

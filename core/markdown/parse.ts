@@ -27,7 +27,8 @@ import {
   buildSections,
   filterWithinSpan,
 } from './outline';
-import { removeReferenceTitles } from './reference-titles';
+import { removeReferenceTitles } from '../text/reference-titles';
+import { STATUS_MARKER } from '../text/markers';
 import { separateTags, type TextWithTags } from './tags';
 
 export const hasHeadingEntries = (type: EntryType): boolean => getTypeInfo(type).form === 'heading';
@@ -71,7 +72,7 @@ export function getSharedContent({
   state,
 }: Pick<ContextEntry, 'content'> & Partial<Pick<ContextEntry, 'state'>>): string {
   if (state === undefined || state === 'open') return content;
-  return `${content}\n\n**Status**: ${state === 'done' ? 'Done' : 'Skipped'}`;
+  return `${content}\n\n${STATUS_MARKER}${state === 'done' ? 'Done' : 'Skipped'}`;
 }
 
 /** Whether the entry has this text, with or without the link definitions and other text around it. */

@@ -5,7 +5,6 @@ import { type ParsedText, parseText } from './add-drafts';
 import { renderIdComment } from './comments';
 import { diagnose } from './diagnose';
 import { isSeparator } from './entry-bounds';
-import { toFieldKey } from '../text/labels';
 import { applySplice, closeEntry, detectLineEnding } from './insert';
 import type { ContextEntry } from './model';
 import { getEntryHeading, hasHeadingEntries } from './parse';
@@ -41,12 +40,12 @@ function findNewProblem(source: ParsedText, newSource: ParsedText): string | und
 export function removeOldTitleCopy(text: string, oldEntry: ContextEntry, newEntry: ContextEntry): string {
   const { type, title } = oldEntry;
   const findCopy = ({ fields }: ContextEntry) =>
-    fields.find(({ name, value }) => toFieldKey(name) === 'decision' && `${value}\n\n`.startsWith(`${title}\n\n`));
+    fields.find(({ key, value }) => key === 'decision' && `${value}\n\n`.startsWith(`${title}\n\n`));
   const copy = findCopy(newEntry);
   if (type !== 'decision' || newEntry.title === title || copy === undefined || findCopy(oldEntry)?.value !== title)
     return text;
   // If the edit added text below the copy, the label stays. Otherwise, that text would be read as the status.
-  const titleStart = text.indexOf(title, copy.span.start + `**${copy.name}**:`.length);
+  const titleStart = text.indexOf(title, copy.valueStart);
   const start = text.slice(0, copy.value === title ? copy.span.start : titleStart).trimEnd().length;
   return applySplice(text, { span: { start, end: titleStart + title.length }, text: '' });
 }

@@ -1,7 +1,8 @@
 /** Reads, compares and prints the number of a decision record, as in `ADR-12`, however it is spelled. No I/O. */
 import { getTitle } from '../entry/entry';
 import { parseRecordContent } from '../text/record-content';
-import { getSourcePath } from '../entry/record-source';
+import { getSourcePath, listWrittenLines } from '../text/parse';
+import { RECORD_MARKER } from '../text/markers';
 
 export interface RecordNumber {
   /** The lowercase word before the number, such as `rfc`. Empty if there is none. */
@@ -159,13 +160,12 @@ export function chooseNumber(name: string, title: string, idField = ''): RecordN
   return /^[1-9]\d?\D/.test(name) || rest.includes(`${/^[1-9]\d*/.exec(name)?.[0] ?? name} `) ? stated : inName;
 }
 
-const NUMBER_FIELD = /^\*\*Record\*\*: (.+)/m;
-
 /** Reads the number of the record that an entry came from. */
 export function getRecordNumber(content: string): RecordNumber | undefined {
   const record = parseRecordContent(content);
   if (record !== undefined) return parseLabel(record.label ?? '');
-  const number = parseLabel(NUMBER_FIELD.exec(content)?.[1] ?? '') ?? getFileNumber(getSourcePath(content) ?? '');
+  const number =
+    parseLabel(listWrittenLines(content, RECORD_MARKER)[0] ?? '') ?? getFileNumber(getSourcePath(content) ?? '');
   // A title such as "TLS 1 is disabled" also looks like a number, so only the usual series count.
   const inTitle = number === undefined ? readLeadingNumber(getTitle(content)) : undefined;
   return /^(?:a?dr|rfc)$/.test(inTitle?.series ?? '') ? inTitle : number;

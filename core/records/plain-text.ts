@@ -1,4 +1,7 @@
-/** Reduces Markdown to the words that a reader sees, for titles, statuses and summaries. No I/O. */
+/**
+ * Reduces Markdown to the words of a record's title, status or summary. No I/O.
+ * The result is stored, so any change gives mirrored records new versions. For display, use `core/text/plain.ts`.
+ */
 
 const CODE_OR_ESCAPE = /(`[^`\n]{1,300}`|\\[!-/:-@[-`{-~])/;
 const ENTITIES: Readonly<Record<string, string>> = {
@@ -36,8 +39,3 @@ export const toPlainText = (markdown: string): string =>
     )
     .join('')
     .trim();
-
-const SENTENCE_END =
-  /(?<=[.!?]["”)]?)(?<!\b(?:e\.g|i\.e|vs|cf|incl|approx|bzw|No|[A-Za-z])\.|(?:^|by |\[)\d{1,4}\.) (?=[^\p{Ll}])|(?<=。)/u;
-
-export const splitSentences = (line: string): readonly string[] => line.split(SENTENCE_END);

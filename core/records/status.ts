@@ -7,7 +7,8 @@ import { findMissingStatus, type RecordParts } from './formats/decision-record';
 import { classifyFieldName } from './formats/field-names';
 import { findEmbeddedStatus } from './formats/labels';
 import { findHome, getFolderStatus, getParent } from './paths';
-import { splitSentences, toPlainText } from './plain-text';
+import { toPlainText } from './plain-text';
+import { splitSentences } from '../text/plain';
 
 interface RecordStatus {
   /** One short line that `classifyStatusText` reads as the stage. */

@@ -4,7 +4,8 @@ import { isPlaceholder } from '../markdown/fields';
 import { capitalize } from '../text/labels';
 import type { RecordParts } from './formats/decision-record';
 import { classifyFieldName, isSummaryHeading, normalizeFieldName } from './formats/field-names';
-import { splitSentences, toPlainText } from './plain-text';
+import { toPlainText } from './plain-text';
+import { splitSentences } from '../text/plain';
 
 const ENOUGH_WORDS = 18;
 const MAX_WORDS = 50;

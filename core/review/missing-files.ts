@@ -2,8 +2,9 @@
  * Uses Git history to check whether the files mentioned in an entry still exist. Uncertain cases aren't reported,
  * because a false warning is worse than no warning. No I/O.
  */
-import { getField } from '../text/parse';
+import { getField, parseEntryText } from '../text/parse';
 import { groupBy } from '../base/group-by';
+import { omitFields } from '../text/edit';
 
 /** A file that was deleted or renamed and no longer exists. */
 export interface MissingFile {
@@ -78,14 +79,15 @@ export const TEXT_FILE_PATTERN = /\.(?:md|mdx|txt|rst|adoc|org)$/i;
 
 /** Matches descriptions of past events, which remain true no matter how the code changes. */
 const HISTORY_FIELDS =
-  /^\*\*(?:context|status|background|problem|issue|source|copied from|consolidated from|date|replaces|questions|history|links?|related|references?|see also|not confirmed)(?:\*\*[ \t]*:|:[ \t]*\*\*)[\s\S]*?(?=^\*\*[^*\n]+(?:\*\*:|:\*\*)|$(?![\s\S]))/gim;
+  /^(?:context|status|background|problem|issue|source|copied from|consolidated from|date|replaces|questions|history|links?|related|references?|see also|not confirmed)$/;
 
 /**
  * Returns the pattern's matches, skipping sentences that describe a removal. Words that suggest a removal are ignored
  * inside file names, such as "merge" in `merge.ts`.
  */
 function findMentions(content: string, pattern: RegExp): readonly string[] {
-  const sentences = content.replaceAll(HISTORY_FIELDS, '').split(/\n|(?<=[.;!?])\s/);
+  const history = parseEntryText(content).fields.filter(({ key }) => HISTORY_FIELDS.test(key));
+  const sentences = omitFields(content, history).split(/\n|(?<=[.;!?])\s/);
   const currentSentences = sentences.filter((sentence) => !REMOVAL_WORDS.test(sentence.replaceAll(FILE_PATH, '')));
   return currentSentences.flatMap((sentence) => Array.from(sentence.matchAll(pattern), ([, name = '']) => name));
 }

@@ -3,8 +3,14 @@ import { blankFencedCode } from '../base/code-fence';
 import { getTitle } from '../entry/entry';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
 import type { SearchableEntry } from './rank';
-import { FIELD_LABEL, METADATA_LABEL } from './snippet';
 import { parseRecordContent, splitDocument } from '../text/record-content';
+import {
+  EMBEDDED_FIELD_LABEL,
+  EMBEDDED_METADATA_LABEL,
+  EMBEDDED_SECTION_START,
+  EMBEDDED_SOURCE_LABEL,
+} from '../text/markers';
+import { renderLabel } from '../text/labels';
 
 /** More than the model reads. */
 const MAX_TEXT_LENGTH = 800;
@@ -31,12 +37,12 @@ export function looksEnglish(text: string): boolean {
 
 type Embeddable = Pick<SearchableEntry, 'id' | 'type' | 'content' | 'supersedes'>;
 
-function toPlainText(text: string): string {
+function toModelText(text: string): string {
   const lines = text
     .slice(0, MAX_SCANNED_LENGTH)
     .split('\n')
-    .filter((line) => !METADATA_LABEL.test(line))
-    .map((line) => line.replace(FIELD_LABEL, '').trim());
+    .filter((line) => !EMBEDDED_METADATA_LABEL.test(line))
+    .map((line) => line.replace(EMBEDDED_FIELD_LABEL, '').trim());
   // A decision repeats its title.
   return [...new Set(lines)].filter(Boolean).join('\n').slice(0, MAX_TEXT_LENGTH);
 }
@@ -50,18 +56,17 @@ function selectText(entry: Embeddable): string {
     0,
     body.search(/^#{1,6} (?!\W{0,9}(?:status|date|authors?|deciders|(?:table of )?contents)\b)/im),
   );
-  return `${record.title}\n${body.slice(start).replaceAll(/^#{1,2} (.{1,60})$/gm, '**$1**:')}`;
+  return `${record.title}\n${body.slice(start).replaceAll(/^#{1,2} (.{1,60})$/gm, renderLabel('$1'))}`;
 }
 
 /** Returns an entry's title and opening text without labels, or undefined if the entry gets no vector. */
 export function toEmbeddingText(entry: Embeddable): string | undefined {
-  const text = toPlainText(selectText(entry));
+  const text = toModelText(selectText(entry));
   return looksEnglish(text) ? text : undefined;
 }
 
 /** About as much as the model reads of ordinary prose. */
 const READ_LENGTH = 500;
-const SECTION_START = /^(?=\*\*[^*\n]{1,60}(?::\*\*|\*\*:)|#{2,6} )/m;
 /** The sections that say what was concluded, most telling first. */
 const CONCLUSION_LABELS = [
   /^[*#\d. ]+(?:(?:the|our|final|proposed) )?(?:decisions?(?: outcome)?|lesson|solution|resolution|proposal|outcome|conclusion)[*: ]*(?:[*:] |$)/im,
@@ -70,7 +75,7 @@ const CONCLUSION_LABELS = [
 
 /** Returns the sections that hold the decision or, if no section is labeled as such, the end of the text. */
 function findConclusion(body: string): string {
-  const sections = body.split(SECTION_START);
+  const sections = body.split(EMBEDDED_SECTION_START);
   const conclusions = CONCLUSION_LABELS.flatMap((label) => {
     const start = sections.findIndex((section) => label.test(section.split('\n', 1)[0] ?? ''));
     if (start === -1) return [];
@@ -83,7 +88,7 @@ function findConclusion(body: string): string {
   });
   if (conclusions.length > 0) return conclusions.join('\n');
   const text = sections
-    .filter((section) => !METADATA_LABEL.test(section) && !section.startsWith('**Source'))
+    .filter((section) => !EMBEDDED_METADATA_LABEL.test(section) && !EMBEDDED_SOURCE_LABEL.test(section))
     .join('')
     .trimEnd();
   return text.length <= READ_LENGTH ? text : text.slice(-READ_LENGTH).replace(/^[^]*?(?:[.!?]\s|\n\n)(?=\S)/, '');
@@ -98,7 +103,7 @@ export function listEmbeddingTexts(entry: Embeddable): readonly string[] {
   if (opening === undefined || opening.length <= READ_LENGTH) return opening === undefined ? [] : [opening];
   const content = selectText(entry);
   const title = getTitle(content);
-  const conclusion = toPlainText(`${title}\n${blankFencedCode(findConclusion(content.slice(title.length)))}`);
+  const conclusion = toModelText(`${title}\n${blankFencedCode(findConclusion(content.slice(title.length)))}`);
   const isRead = opening.slice(0, READ_LENGTH).includes(conclusion.slice(title.length + 1, READ_LENGTH));
   return isRead || !looksEnglish(conclusion) ? [opening] : [opening, conclusion];
 }

@@ -1,13 +1,13 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
+import { removeLineLabel } from './field-labels';
 import { scanBlocks } from '../base/blocks';
-import { toFieldKey, isBookkeepingField } from '../text/labels';
+import { isBookkeepingField } from '../text/labels';
 import { findFields } from '../text/fields';
 import { listPageFields, parseRecordContent, toPageMarkdown } from '../text/record-content';
 import { parseEntryText } from '../text/parse';
 import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
-import type { EntryField } from '../protocol/web-api';
-import { MAX_SCANNED_CHARS, toPlainText } from './plain-text';
+import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../text/plain';
 
 /** A reference doesn't fit in the short status, so it stays in the fields, where it becomes a link. */
 const shortenStatus = (status: string): string =>
@@ -49,18 +49,22 @@ const MAX_SUMMARY_CHARS = 400;
 export function extractSummary(content: string): string {
   const record = parseRecordContent(content);
   if (record !== undefined) return toSingleLine(toPlainText(record.summary), MAX_SUMMARY_CHARS);
-  const { fields } = parseEntryFields(content.slice(0, MAX_SCANNED_CHARS));
-  const getRank = ({ name }: EntryField): number =>
-    (SUMMARY_FIELDS.indexOf(toFieldKey(name)) + SUMMARY_FIELDS.length + 1) % (SUMMARY_FIELDS.length + 1);
-  const title = getTitle(content).toLowerCase();
-  const texts = fields
-    .filter(({ name }) => !isBookkeepingField(toFieldKey(name)))
-    .toSorted((a, b) => getRank(a) - getRank(b))
-    .map(({ text }) => toPlainText(text));
-  const summary = texts.find((text) => !text.toLowerCase().startsWith(title)) ?? '';
-  // Emphasis may span several lines.
-  const line = summary.slice(0, 10 * MAX_PASSAGE_CHARS).replaceAll(/\s+/g, ' ');
-  return toSingleLine(line.replaceAll(/(?<![\w*/])\*\*(?![\s*/])([^*]+)\*\*/g, '$1'), MAX_PASSAGE_CHARS);
+  const { raw, fields } = parseEntryText(content.slice(0, MAX_CONVERTED_CHARS));
+  const title = getTitle(raw);
+  const ownFields = fields.filter(({ key, span }) => span.start > 0 && !isBookkeepingField(key));
+  const texts = [
+    ...SUMMARY_FIELDS.flatMap((name) => ownFields.filter(({ key }) => key === name)).map(({ value }) => value),
+    raw.slice(title.length, fields.find(({ span }) => span.start > 0)?.span.start),
+    // An author's own label, such as "Supersedes", is part of what the field says.
+    ...ownFields.map(({ value, span }) => value && removeLineLabel(raw.slice(span.start, span.end))),
+  ];
+  const plainTitle = toPlainLine(title).toLowerCase();
+  for (const text of texts) {
+    const summary = toPlainText(text);
+    if (summary !== '' && !summary.toLowerCase().startsWith(plainTitle))
+      return toSingleLine(summary, MAX_PASSAGE_CHARS);
+  }
+  return '';
 }
 
 /** Like {@link extractSummary}, but drops a last sentence that doesn't fit. */

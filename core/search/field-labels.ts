@@ -3,7 +3,7 @@
  * nothing about an entry's topic. A label that an author chose is part of the text. No I/O.
  */
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
-import { capitalize, FIELD_NAMES } from '../text/labels';
+import { capitalize, FIELD_NAMES, buildLabelPattern } from '../text/labels';
 
 export const STANDARD_LABELS: readonly string[] = [
   ...new Set(ENTRY_TYPES.flatMap((type) => getTypeInfo(type).fields)),
@@ -11,7 +11,7 @@ export const STANDARD_LABELS: readonly string[] = [
   ...['consequences', 'applies to', 'authors', 'links', 'document'],
 ].map(capitalize);
 
-const LABEL = String.raw`[ \t]*\*\*(?:${STANDARD_LABELS.join('|')})(?:\*\*[ \t]*:|:[ \t]*\*\*)`;
+const LABEL = String.raw`[ \t]*${buildLabelPattern(STANDARD_LABELS.join('|'))}`;
 const LABEL_BELOW_TITLE = new RegExp(String.raw`\n${LABEL}`, 'gi');
 const LEADING_LABEL = new RegExp(`^${LABEL}`, 'i');
 

@@ -3,7 +3,7 @@ import { getLineNumberAt, type MarkdownBlock, scanBlocks } from '../base/blocks'
 import type { GuideView } from '../guides/guide';
 import { toFileLine, toLetters } from '../guides/line-map';
 import { findBestPassage, formatPassage, getPassageLength, PHRASE_WEIGHT, takeSentences, weighTerms } from './passage';
-import { stripInlineMarkup } from './plain-text';
+import { toPlainLine } from '../text/plain';
 import type { Hit, Match } from './rank';
 import { readSentences, type Sentence } from './sentences';
 
@@ -68,7 +68,7 @@ function selectBlocks(document: string, match: Match): MarkdownBlock[] {
 
 /** Returns the line of the document on which a sentence starts. */
 function findLine(document: string, { text, block }: Sentence): number {
-  const lines = document.slice(block.start, block.end).split('\n').map(stripInlineMarkup).map(toLetters);
+  const lines = document.slice(block.start, block.end).split('\n').map(toPlainLine).map(toLetters);
   let offset = lines.join('').indexOf(toLetters(text));
   const index = lines.findIndex(({ length }) => (offset -= length) < 0);
   return getLineNumberAt(document, block.start) + Math.max(0, index);

@@ -2,12 +2,13 @@
 import { getTitle } from '../entry/entry';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
 import { parseRecordContent, toProse } from '../text/record-content';
-import { isBookkeepingField } from '../text/labels';
+import { isBookkeepingField, renderLabel } from '../text/labels';
 import { removeQuestions } from '../text/edit';
 import { toSingleLine } from '../entry/untrusted-text';
 import { extractSentences } from './excerpts';
 import type { Hit, Match, SearchableEntry } from './rank';
 import { type Sentence, readSentences } from './sentences';
+import { parseEntryText } from '../text/parse';
 
 /** The first results get a passage of up to this many characters. The others get one line. */
 const PASSAGE_LENGTHS = [560, 320, 320];
@@ -80,7 +81,7 @@ export function findBestPassage(
     if (ownWeight === 0 && !startsSection) continue;
     const taken = takeSentences(sentences, start, maxLength);
     // A standard heading such as "Context" says nothing about the topic, and the finder ignores it as a label.
-    const headingTerms = findTerms(`\n**${first.headings.at(-1) ?? ''}**:`);
+    const headingTerms = findTerms(`\n${renderLabel(first.headings.at(-1) ?? '')}`);
     const weight = weigh([...headingTerms, ...taken.flatMap((sentence) => termsBySentence.get(sentence) ?? [])]);
     const [, factor = 1] = sectionFactors.find(([pattern]) => first.headings.some((name) => pattern.test(name))) ?? [];
     // A section that is named after the subject says more than a line that mentions it.
@@ -108,7 +109,10 @@ function listExcerpts({ entry, match }: Hit<SearchableEntry>, position: number):
   const title = getTitle(content);
   const record = parseRecordContent(content);
   const hasConclusion =
-    record !== undefined || /^\*\*(?:Decision|Lesson)\*\*:/m.test(content.replace(`**Decision**: ${title}`, ''));
+    record !== undefined ||
+    parseEntryText(content).fields.some(
+      ({ key, value }) => key === 'lesson' || (key === 'decision' && !value.startsWith(title)),
+    );
   const summary = hasConclusion ? extractSentences(content) : '';
   if (summary !== '' && position >= DETAILED_RESULTS) return [summary];
   const body = toProse(removeQuestions(content)).slice(title.length);

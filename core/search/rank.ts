@@ -7,6 +7,7 @@ import type { EntryStatus } from '../text/status';
 import { containsPhrases } from './field-labels';
 import type { Alternative } from './spelling';
 import type { Keyword, TermFinder } from './query';
+import { findQuestionsLine } from '../text/markers';
 
 /** The fields of an entry or a guide that search uses. */
 export interface Searchable extends ShareFields, LifecycleFields {
@@ -254,13 +255,11 @@ const MIN_CORPUS_SIZE = 1_000;
 /** Words in an entry's title and search questions count twice. */
 export const HEADLINE_BOOST = 2;
 
-const QUESTIONS_FIELD = /^\*\*Questions\*\*:.*$/m;
-
 /** Splits content into its boosted part (the title and search questions) and the rest. */
 export function splitSearchFields(content: string): readonly [headline: string, body: string] {
   const title = getTitle(content);
   const body = content.slice(title.length);
-  const questions = body.includes('**Questions**') ? QUESTIONS_FIELD.exec(body)?.[0] : undefined;
+  const questions = findQuestionsLine(body);
   return questions === undefined ? [title, body] : [`${title}\n${questions}`, body.replace(questions, '')];
 }
 

@@ -6,11 +6,10 @@ import type { Hit, SearchableEntry } from './rank';
 import { splitWords } from './words';
 import { getEntryKind, getPreviewText } from '../entry/entry-kind';
 import { toProse } from '../text/record-content';
+import { isBookkeepingField, readLabelKey, removeLabel } from '../text/labels';
 
 /** The maximum number of lines to scan per entry, because there can be many results and each can be long. */
 const MAX_SCANNED_LINES = 200;
-export const FIELD_LABEL = /^\s*\*\*[^*\n]{1,60}(?::\*\*|\*\*:)/;
-export const METADATA_LABEL = /^\s*\*\*(?:status|date|about|replaces|(?:not )?confirmed)(?::\*\*|\*\*:)/i;
 
 const toComparableText = (text: string): string => splitWords(text.toLowerCase()).join(' ');
 
@@ -19,10 +18,10 @@ function createLineFilter(content: string, findTerms: TermFinder): (line: string
   const title = toComparableText(getTitle(content));
   return (line) => {
     // Search questions help with matching but make poor snippets.
-    if (line.startsWith('**Questions')) return false;
-    if (METADATA_LABEL.test(line) && findTerms(removeLineLabel(line)).length === 0) return false;
+    if (readLabelKey(line) === 'questions') return false;
+    if (isBookkeepingField(readLabelKey(line)) && findTerms(removeLineLabel(line)).length === 0) return false;
     // Version 0.4.0 and earlier copied a decision's title to its `**Decision**` field.
-    const text = toComparableText(line.replace(FIELD_LABEL, ''));
+    const text = toComparableText(removeLabel(line));
     return text !== '' && text !== title;
   };
 }
@@ -42,6 +41,6 @@ export function findBestLine({ entry, match, via }: Hit<SearchableEntry>): strin
     if ((phraseCount - bestPhraseCount || termCount - bestTermCount) > 0 && isInformative(line))
       [bestLine, bestPhraseCount, bestTermCount] = [line.trim(), phraseCount, termCount];
   }
-  if (via === 'meaning') return bestLine.replace(FIELD_LABEL, '').trim();
+  if (via === 'meaning') return removeLineLabel(bestLine).trim();
   return isDraft && bestLine !== '' ? `(draft) ${bestLine}` : bestLine;
 }

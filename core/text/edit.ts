@@ -1,4 +1,5 @@
 /** Changes the field that readers use, in a file or in shared text, and keeps all other text. No I/O. */
+import type { Field } from './fields';
 import { type MetadataFieldName, renderLabel } from './labels';
 import { type EntryText, parseEntryText, getField } from './parse';
 import { STATUS_MARKER } from './markers';
@@ -53,9 +54,18 @@ export function setStatusField(content: string, status: string): string {
     : text.replace(/\n+|$/, () => `\n\n${STATUS_MARKER}${status}\n\n`).trimEnd();
 }
 
+/** Cuts fields out of their text, with the blank lines above them. */
+export const omitFields = (text: string, fields: readonly Field[]): string =>
+  fields.map(({ span }, index) => text.slice(fields[index - 1]?.span.end, span.start).trimEnd()).join('') +
+  text.slice(fields.at(-1)?.span.end);
+
 /** Removes the search questions, which help with ranking but add nothing for readers. */
 export function removeQuestions(content: string): string {
-  if (!/\*\*questions/i.test(content)) return content;
-  const fields = parseEntryText(content).findAll('questions');
-  return fields.reduceRight((text, { span }) => text.slice(0, span.start).trimEnd() + text.slice(span.end), content);
+  return /\*\*questions/i.test(content) ? omitFields(content, parseEntryText(content).findAll('questions')) : content;
+}
+
+/** Removes a `**Decision**` field that only repeats the title, which 0.4.0 and earlier added. */
+export function removeTitleCopy(text: string, title: string): string {
+  const copies = parseEntryText(text).fields.filter(({ key, value }) => key === 'decision' && value === title);
+  return omitFields(text, copies);
 }

@@ -1,4 +1,4 @@
-/** The substrings by which SQL and fast paths narrow their candidates, without parsing them. */
+/** The substrings by which SQL and fast paths narrow their candidates, and those that stored indexes depend on. */
 
 /** The cache has a released index on this, so no other spelling of the label counts. */
 export const REPLACES_MARKER = '**Replaces';
@@ -10,3 +10,13 @@ export const RECORD_MARKER = '**Record**: ';
 export const COPY_MARKER = '**Copied from';
 
 export const mayHaveAbout = (text: string): boolean => /\*\*about/i.test(text);
+
+/** Finds the line that search indexes store with the title. Released clients write to the same index. */
+export const findQuestionsLine = (text: string): string | undefined =>
+  text.includes('**Questions**') ? /^\*\*Questions\*\*:.*$/m.exec(text)?.[0] : undefined;
+
+// Stored vectors were computed with exactly these patterns.
+export const EMBEDDED_FIELD_LABEL = /^\s*\*\*[^*\n]{1,60}(?::\*\*|\*\*:)/;
+export const EMBEDDED_METADATA_LABEL = /^\s*\*\*(?:status|date|about|replaces|(?:not )?confirmed)(?::\*\*|\*\*:)/i;
+export const EMBEDDED_SECTION_START = /^(?=\*\*[^*\n]{1,60}(?::\*\*|\*\*:)|#{2,6} )/m;
+export const EMBEDDED_SOURCE_LABEL = /^\*\*Source/;

@@ -4,7 +4,7 @@ import { lazy } from '../base/lazy';
 import { type Field, findFields, type Span } from './fields';
 import { type EntryStatus, classifyField, classifyEntry } from './status';
 import { findOptionStatuses } from './option-statuses';
-import { REPLACES_MARKER } from './markers';
+import { REPLACES_MARKER, SOURCE_MARKER } from './markers';
 import { parseRecordContent } from './record-content';
 import { STATUS_NAME } from './labels';
 
@@ -68,3 +68,13 @@ export const getField = (content: string, key: string): string | undefined =>
 
 /** Returns the note that a project adds when an entry refers to deleted code. */
 export const getStaleNote = (content: string): string | undefined => getField(content, 'not confirmed') || undefined;
+
+/** Lists the first lines of the fields that are spelled as ctx writes them. An author's `**source:**` is only prose. */
+export const listWrittenLines = (content: string, marker: string): string[] =>
+  (content.includes(marker) ? parseEntryText(content).fields : []).flatMap(({ span, value }) =>
+    content.startsWith(marker, span.start) ? (/^.*\S/.exec(value) ?? []) : [],
+  );
+
+/** Returns a record's file, or the file that an entry was imported from. Import writes this field last. */
+export const getSourcePath = (content: string): string | undefined =>
+  parseRecordContent(content)?.path ?? listWrittenLines(content, SOURCE_MARKER).at(-1);

@@ -20,6 +20,8 @@ import {
 import { type App, requireConnected } from './app';
 import { publishPending } from './hub-commands';
 import type { SelectedEntry } from '../feed/entry-actions';
+import { getField } from '../../core/text/parse';
+import { removeField } from '../../core/text/edit';
 
 interface Choice {
   readonly project: Project;
@@ -58,9 +60,8 @@ function toItems(choices: readonly Choice[], isPreselected: boolean | undefined)
   const hasSeveralProjects = new Set(choices.map(({ project }) => project)).size > 1;
   const toItem = (choice: Choice): ChecklistItem => {
     const { kind, title, content = '', state } = choice.entry;
-    const body = getPreviewText(kind, content)
-      .slice(getTitle(content).length)
-      .replace(/^\s*\*\*Status\*\*: Accepted\n/, '');
+    const text = getPreviewText(kind, content).slice(getTitle(content).length);
+    const body = getField(text, 'status') === 'Accepted' ? removeField(text, 'status') : text;
     const description = hasSeveralProjects ? choice.project.name : '';
     const detail = state === 'deleted' ? 'Sharing removes this rule for its followers.' : toExcerpt(body, title);
     const picked = isPreselected ?? isSuggestedForSharing(choice.entry);

@@ -1,9 +1,10 @@
 /** Entry templates, as snippets with a tab stop for each missing value. This module has no side effects. */
 import { isPlaceholder } from '../../core/markdown/fields';
-import { capitalize, toFieldKey } from '../../core/text/labels';
 import type { ContextEntry, Draft, Splice } from '../../core/markdown/model';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { FIELD_STEPS } from '../common/field-prompts';
+import { STATUS_MARKER } from '../../core/text/markers';
+import { renderField } from '../../core/text/labels';
 
 /** Private-use characters that mark the position of a field's tab stop. These characters don't occur in real files. */
 const STOP_START = '\uE000';
@@ -40,7 +41,7 @@ export function toSnippet(type: ContextEntry['type'], rendered: string): string 
     (_, name: string) => `\${${++stopCount}:${escapeSnippet(formatFieldPrompt(type, name))}}`,
   );
   // The status is the last stop, because it rarely changes.
-  return snippet.replace(/(?<=^\*\*Status\*\*: )Accepted/m, (status) => `\${${stopCount + 1}:${status}}`);
+  return snippet.replace(`\n${STATUS_MARKER}Accepted`, `\n${STATUS_MARKER}\${${stopCount + 1}:Accepted}`);
 }
 
 /** Converts a rendered draft to plain text, for editors that don't support snippets. */
@@ -55,18 +56,16 @@ export function findFirstPrompt(type: ContextEntry['type'], rendered: string) {
 
 /** Lists required fields that are missing or still contain a placeholder. */
 export function findIncompleteFields(entry: ContextEntry): readonly string[] {
-  const filledFields = new Set(
-    entry.fields.filter(({ value }) => !isPlaceholder(value)).map(({ name }) => toFieldKey(name)),
-  );
+  const filledFields = new Set(entry.fields.filter(({ value }) => !isPlaceholder(value)).map(({ key }) => key));
   return getTypeInfo(entry.type).requiredFields.filter((name) => !filledFields.has(name));
 }
 
-export const renderEmptyField = (name: string): string => `**${capitalize(name)}**: ${STOP_START}${name}${STOP_END}`;
+export const renderEmptyField = (name: string): string => renderField(name, STOP_START + name + STOP_END);
 
 /** Builds edits that insert each missing required field in its usual position. */
 export function findMissingFields(entry: ContextEntry): Splice[] {
   const fieldOrder = getTypeInfo(entry.type).fields;
-  const names = entry.fields.map(({ name }) => toFieldKey(name));
+  const names = entry.fields.map(({ key }) => key);
   const insertions = new Map<number, string[]>();
   for (const name of getTypeInfo(entry.type).requiredFields.filter((field) => !names.includes(field))) {
     const previousField = entry.fields.findLast(

@@ -4,7 +4,7 @@ import { getTitle } from '../../core/entry/entry';
 import { toSingleLine, removeInvisible } from '../../core/entry/untrusted-text';
 import { removeHeadingContext } from '../../core/import/guideline-headings';
 import { removeField } from '../../core/text/edit';
-import { METADATA_FIELD_NAMES } from '../../core/text/labels';
+import { METADATA_FIELD_NAMES, renderField } from '../../core/text/labels';
 import type { RuleDefinition } from '../../core/rules/formats/format-rule';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import { toRuleName } from '../../core/rules/formats/model';
@@ -84,7 +84,9 @@ export function draftRuleFromEntry(content: string): RuleDraft {
     ...listAboutPaths(text).map((about) => (about.includes('*') ? about : toLiteralGlob(about))),
     ...[...(appliesTo ?? '').matchAll(/`([^`]+)`/g)].map(([, glob = '']) => glob),
   ];
-  const body = paragraphs.filter((paragraph) => paragraph !== `**Decision**: ${title}` && paragraph !== appliesTo);
+  const body = paragraphs.filter(
+    (paragraph) => paragraph !== renderField('decision', title) && paragraph !== appliesTo,
+  );
   return {
     title: toSingleLine(title, MAX_RULE_TITLE_LENGTH),
     // A title that is cut off is kept whole in the body.

@@ -5,6 +5,7 @@ import { toLf } from '../../core/markdown/fields';
 import { addMetadataFields } from '../../core/markdown/metadata-fields';
 import type { Draft } from '../../core/markdown/model';
 import { hasHeadingEntries } from '../../core/markdown/parse';
+import { renderLabel } from '../../core/text/labels';
 
 interface SelectedText {
   readonly text: string;
@@ -61,6 +62,6 @@ export function addCodeSelection(draft: Draft, { language, file, parts }: CodeSe
   if (hasHeadingEntries(draft.type)) return { ...linkedDraft, fields: { ...linkedDraft.fields, code } };
   return {
     ...linkedDraft,
-    body: `${linkedDraft.body === undefined ? '' : `${linkedDraft.body}\n\n`}**Code**: ${code}`,
+    body: `${linkedDraft.body === undefined ? '' : `${linkedDraft.body}\n\n`}${renderLabel('code')} ${code}`,
   };
 }

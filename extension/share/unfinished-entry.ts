@@ -56,7 +56,7 @@ type EntryText = Pick<ContextEntry, 'type' | 'content'>;
 function listPlaceholderFields({ type, content }: EntryText): string[] {
   const { fields } = parseContent(type, content);
   const names = fields['source'] === undefined ? FIELD_STEPS[type].map(([name]) => name) : [];
-  const keys = omitGroupLabels(type, readBodyFields(type, content)).map(({ name }) => toFieldKey(name));
+  const keys = omitGroupLabels(type, readBodyFields(type, content)).map(({ key }) => key);
   return names.filter((name) => keys.includes(name) && isPlaceholder(fields[name] ?? ''));
 }
 

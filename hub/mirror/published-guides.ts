@@ -1,7 +1,7 @@
 /** Keeps the guide store in step with the mirrors, their passes and the holds. Taking a guide away needs no pass. */
 import { posix } from 'node:path';
 import { entryKey, isFlagKind, type StoredEntry } from '../../core/entry/entry';
-import { getSourcePath } from '../../core/entry/record-source';
+import { getSourcePath } from '../../core/text/parse';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { nodeDisk } from '../data-dir/disk';
 import {

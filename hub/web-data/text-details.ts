@@ -5,7 +5,8 @@ import { CitedRecords } from '../../core/code-links/cited-records';
 import { splitIntoParts } from '../../core/code-links/mentions';
 import type { StoredEntry } from '../../core/entry/entry';
 import { parseRecordContent, splitDocument } from '../../core/text/record-content';
-import { getSourcePath, SOURCE_LABEL } from '../../core/entry/record-source';
+import { getSourcePath } from '../../core/text/parse';
+import { SOURCE_MARKER, RECORD_MARKER } from '../../core/text/markers';
 import { escapeInvisible } from '../../core/entry/untrusted-text';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import type { Sqlite } from '../../core/machine/database/sqlite';
@@ -49,15 +50,15 @@ function selectCandidates(
   // The stored line is JSON. A label starts a line, which it doesn't in a record's quoted document.
   const sequences = sql
     .all(
-      `${READER_CTE} select sequence, substr(line, instr(line, '\\n**Record**: '), 60) label,
-         substr(line, instr(line, '\\n${SOURCE_LABEL}'), 300) source
+      `${READER_CTE} select sequence, substr(line, instr(line, '\\n${RECORD_MARKER}'), 60) label,
+         substr(line, instr(line, '\\n${SOURCE_MARKER}'), 300) source
        from entries where origin = ? and +type = 'decision' and ${CURRENT_CONDITION}`,
       ...toLimitParams(reader),
       origin,
     )
     .filter(({ label, source }) =>
       [label, source].some((field) =>
-        listNumbers(/^\\n\*\*\w+\*\*: [^\\"]*/.exec(String(field))?.[0] ?? '').some((number) => numbers.has(number)),
+        listNumbers(/^\\n[^\\"]*/.exec(String(field))?.[0] ?? '').some((number) => numbers.has(number)),
       ),
     )
     .map(({ sequence }) => sequence);

@@ -7,6 +7,7 @@ import { sha256Hex } from '../../machine/files/sha256';
 import type { Rule } from '../../rules/formats/model';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import type { FileEntry, EntryView } from '../../view/entry-view';
+import { renderLabel } from '../../text/labels';
 
 /**
  * Which rules a query returns. `shared` gives the copies on the hub. `unshared too` adds the rules in effect that have
@@ -33,7 +34,8 @@ export interface RuleEntries {
 function toEntry(rule: Rule, origin: string | undefined): FileEntry {
   const { title, body, globs, file, line } = rule;
   const id = toRuleEntryId(rule.name, sha256Hex);
-  const scopeLine = globs.length === 0 ? '' : `**Applies to**: ${globs.map((glob) => `\`${glob}\``).join(', ')}`;
+  const scopeLine =
+    globs.length === 0 ? '' : `${renderLabel('Applies to')} ${globs.map((glob) => `\`${glob}\``).join(', ')}`;
   return {
     id,
     type: 'convention',

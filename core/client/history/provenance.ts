@@ -13,6 +13,7 @@ import { findRepositoryRoot } from '../../git/repository';
 import { isDerivedId } from '../../markdown/model';
 import type { HubFolder } from '../state/hub-folder';
 import { SignedFile } from '../state/signed-file';
+import { parseEntryText } from '../../text/parse';
 
 export const VIA_NO_FILE = 'no file';
 
@@ -43,7 +44,7 @@ export function getProvenance({ id, content, meta: { via = '', tool } = {} }: Pu
   const fileVia = parseFileVia(via);
   if (fileVia !== undefined) return { source: 'file', repository: fileVia.repository };
   // Before 0.5.0, only the command line could share without a file, and it added no fields to such an entry.
-  const hasFields = tool === 'ctx' && /^\*\*\w+\*\*: /m.test(content);
+  const hasFields = tool === 'ctx' && parseEntryText(content).fields.length > 0;
   const isFromFile = hasFields || tool === 'vscode' || tool === 'mcp' || isDerivedId(id) || isRuleEntryId(id);
   return { source: isFromFile ? 'file' : 'unknown' };
 }

@@ -10,6 +10,7 @@ import { type FileEntry, describeRecord, type EntryView } from '../../view/entry
 import { type ContextFile, readContextFile } from '../project/context-file';
 import { getTextForms } from '../project/legacy-text';
 import { describeConflict, getLocalId } from '../project/local-entries';
+import { REPLACES_MARKER } from '../../text/markers';
 
 export interface IndexedEntry extends Omit<FileEntry, 'content'>, Pick<EntryView, 'label' | 'path'> {
   /** Set if the file has no ID comment for it. */
@@ -90,7 +91,7 @@ export async function readIndexedFile(
       ...{ sha256: sha256Hex(forms.content), length: content.length, readText: () => content },
       legacySha256: forms.legacyContent === undefined ? undefined : sha256Hex(forms.legacyContent),
       isIdDerived: entry.id === undefined || undefined,
-      mayReplace: content.includes('**Replaces') || undefined,
+      mayReplace: content.includes(REPLACES_MARKER) || undefined,
       standing: 'holds',
     } as const;
     const knownEntry = knownEntries.get(getTextKey(unclassified));

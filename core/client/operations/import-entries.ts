@@ -19,7 +19,7 @@ import { type ContextEntry, deriveId } from '../../markdown/model';
 import { getEntryHeading, hasContent } from '../../markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { HubError } from '../../base/errors';
-import { getSourcePath } from '../../entry/record-source';
+import { getSourcePath } from '../../text/parse';
 import { matchRecords } from '../../records/identity';
 import { keepUnchangedCopies } from '../project/unchanged-copies';
 import type { LinkedDraft } from '../../import/link-replacements';

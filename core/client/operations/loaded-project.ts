@@ -16,7 +16,7 @@ import type { ProjectPaths } from '../project/project-directory';
 import { isMirrored, readConnection } from '../state/connection-file';
 import { ensureHubFolder, findHubFolder, type HubFolder } from '../state/hub-folder';
 import { Catalog } from '../catalog/catalog';
-import { getSourcePath } from '../../entry/record-source';
+import { getSourcePath } from '../../text/parse';
 import { readEntryStates } from '../share-states/entry-states';
 
 export interface CheckoutOptions {

@@ -11,12 +11,13 @@ import type { HubFolder } from '../state/hub-folder';
 import type { EntryUpdate } from './change';
 import type { LoadedProject } from './loaded-project';
 import { findReplacedReferences, isSupersededBy, findUntitledReferences } from '../../lifecycle/references';
+import { REPLACES_MARKER } from '../../text/markers';
 
 type Text = Pick<PublishedEntry, 'type' | 'content'>;
 
 /** Lists the IDs in this project that a text replaces. A proposal replaces nothing until it is accepted. */
 export const listReplacedIds = (text: Text): string[] =>
-  text.content.includes('**Replaces') && getEntryStatus(text) === 'holds'
+  text.content.includes(REPLACES_MARKER) && getEntryStatus(text) === 'holds'
     ? findReplacedReferences(text.content).flatMap(({ origin, id }) => (origin === undefined ? id : []))
     : [];
 

@@ -8,6 +8,7 @@ import type { ProjectPaths } from '../project/project-directory';
 import { getEntryTime } from '../../entry/entry-time';
 import { toRelativePath } from '../../machine/files/relative-path';
 import type { EntryView } from '../../view/entry-view';
+import { readLabelKey } from '../../text/labels';
 
 /**
  * Returns the time when a line was written. If the date has no time of day, this function uses the end of that day or
@@ -24,8 +25,6 @@ function estimateWriteTimesMs(date: string | undefined, commitMs: number | undef
 /** Without Git, only the dates in the text are known. */
 const ignoreGitError = <T>(gitQuery: Promise<readonly T[]>): Promise<readonly T[]> =>
   gitQuery.catch(onHubError(() => []));
-
-const CONFIRMED_LINE = /^\s*\*\*confirmed/i;
 
 const needsGit = ({ date = '', content }: EntryView): boolean =>
   !/-\d{6}$/.test(date) || getField(content, 'confirmed') !== undefined;
@@ -53,7 +52,7 @@ export async function readReviewDates(
     const lines = blameByFile.get(entry.file) ?? [];
     // An entry that has the field ends the search within its own lines.
     let index = isConfirmed ? entry.line : lines.length;
-    while (index < lines.length && !CONFIRMED_LINE.test(lines[index]?.text ?? '')) index++;
+    while (index < lines.length && readLabelKey(lines[index]?.text ?? '') !== 'confirmed') index++;
     return { added: lines[entry.line - 1], confirmed: lines[index] };
   };
   return (entry) => {

@@ -3,7 +3,7 @@ import type { EntryType } from '../../entry/entry';
 import { scanBlocks } from '../../base/blocks';
 import { findCommentedOutEntries, findCommentedOutItems } from '../../markdown/entry-bounds';
 import { hasHeadingEntries } from '../../markdown/parse';
-import { removeReferenceTitles } from '../../markdown/reference-titles';
+import { removeReferenceTitles } from '../../text/reference-titles';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { IndexedEntry } from '../local-index/indexed-entry';
 import type { VersionIndex } from '../outbox/entry-versions';

@@ -7,6 +7,7 @@ import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries
 import { parseStoredEntry } from './stored-line';
 import { BACKLOG_TOOL_SUFFIX } from '../../entry/backlog';
 import { NOT_A_RECORD_STATUS } from '../../lifecycle/verdicts';
+import { STATUS_MARKER } from '../../text/markers';
 
 const PAGE_SIZE = 100;
 const LAST = Number.MAX_SAFE_INTEGER - 1;
@@ -52,7 +53,7 @@ const HAS_BACKLOG_MARK = `(instr(line, '${BACKLOG_TOOL_SUFFIX}"')
   and json_extract(line, '$.meta.tool') glob '*${BACKLOG_TOOL_SUFFIX}')`;
 
 /** See `wasNeverRecord`. */
-export const WAS_NEVER_RECORD = `(standing = 'past' and instr(line, '\\n**Status**: ${NOT_A_RECORD_STATUS}'))`;
+export const WAS_NEVER_RECORD = `(standing = 'past' and instr(line, '\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}'))`;
 
 /** The old or imported entries that one project shared on one day. The client and time are those of the last entry. */
 export interface Backlog {

@@ -1,7 +1,8 @@
 /** Resolves the paths in an entry to other shared records and to pages on the project's code host. */
 import type { StoredEntry } from '../../entry/entry';
 import { parseFileVia } from '../../entry/file-via';
-import { getSourcePath, SOURCE_LABEL } from '../../entry/record-source';
+import { getSourcePath } from '../../text/parse';
+import { SOURCE_MARKER, STATUS_MARKER } from '../../text/markers';
 import { isImportable } from '../../records/formats/source-locations';
 import { findLinkedPaths, type LinkedPath, toCodeHostUrl } from '../../markdown/linked-paths';
 import type { Sqlite } from '../database/sqlite';
@@ -19,7 +20,7 @@ export interface PathTarget extends LinkedPath {
 function selectRecords(sql: Sqlite, origin: string, files: readonly string[]): ReadonlyMap<string, StoredEntry> {
   if (files.length === 0) return new Map();
   // The label starts a line, which it doesn't in a record's quoted document.
-  const toJsonText = (file: string): string => JSON.stringify(`\n${SOURCE_LABEL}${file}`).slice(1, -1);
+  const toJsonText = (file: string): string => JSON.stringify(`\n${SOURCE_MARKER}${file}`).slice(1, -1);
   // Reads only the text after each label, because a project can have thousands of long records.
   const sources = sql.all(
     `select sequence, substr(line, instr(line, ?), 500) source from entries
@@ -27,7 +28,7 @@ function selectRecords(sql: Sqlite, origin: string, files: readonly string[]): R
     toJsonText(''),
     origin,
     toJsonText(''),
-    `\\n**Status**: ${NOT_A_RECORD_STATUS}`,
+    `\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}`,
   );
   return new Map(
     files.flatMap((file) => {

@@ -2,7 +2,7 @@
 import { groupBy } from '../../base/group-by';
 import type { StoredEntry } from '../../entry/entry';
 import { parseFileVia } from '../../entry/file-via';
-import { SOURCE_LABEL } from '../../entry/record-source';
+import { SOURCE_MARKER } from '../../text/markers';
 import { describeRecord } from '../../view/entry-view';
 import { isReferenced, type RecordReference } from '../../view/record-reference';
 import type { Sqlite } from '../database/sqlite';
@@ -23,7 +23,7 @@ export function selectRecordChains(sql: Sqlite, origin: string): CachedChain[] {
   const earlierVersions = groupBy(sql.all(earlierQuery, origin), ({ newest }) => newest);
   const query = `select ${CACHED_ENTRY_COLUMNS} from entries
     where origin = ? and ${NEWEST_DECISIONS} and instr(line, ?) order by sequence desc`;
-  return sql.all(query, origin, SOURCE_LABEL).map((row) => {
+  return sql.all(query, origin, SOURCE_MARKER).map((row) => {
     const newest = toCachedEntry(row);
     const earlier = (earlierVersions.get(newest.entry.id) ?? []) as unknown as CachedChain['versions'];
     return { newest, versions: [...earlier, newest.entry] };
@@ -50,7 +50,7 @@ export function selectReferencedRecords(sql: Sqlite, reference: RecordReference)
   const query = `select ${CACHED_ENTRY_COLUMNS} from entries
     where ${origins.length === 0 ? '' : 'origin = ? and'} ${NEWEST_DECISIONS} and instr(line, ?) and instr(line, ?)`;
   return sql
-    .all(query, ...origins, SOURCE_LABEL, hint)
+    .all(query, ...origins, SOURCE_MARKER, hint)
     .map(toCachedEntry)
     .filter(({ entry }) => isReferenced(describeRecord(entry) ?? {}, reference));
 }

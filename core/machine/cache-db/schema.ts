@@ -1,4 +1,5 @@
 /** The cache database's schema and migrations. */
+import { REPLACES_MARKER } from '../../text/markers';
 
 /** Clears the cache, so that the next sync downloads all entries. */
 export const CLEAR_STATEMENTS = `delete from entries; delete from copied; delete from flags; delete from taken_back; delete from state;
@@ -9,7 +10,7 @@ export const CLEAR_STATEMENTS = `delete from entries; delete from copied; delete
  * Matches entries that replace another entry or have a newer version. SQLite uses the partial index only if a query
  * contains this exact condition.
  */
-export const REPLACING_CONDITION = "(newest is not null or instr(line, '**Replaces'))";
+export const REPLACING_CONDITION = `(newest is not null or instr(line, '${REPLACES_MARKER}'))`;
 
 /**
  * The migrations, in order. To change the schema, append a new migration instead of editing an existing one, because

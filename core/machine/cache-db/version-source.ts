@@ -17,6 +17,7 @@ import { REPLACING_CONDITION } from './schema';
 import { getUtcTimestamp } from '../../entry/entry-time';
 import { MIRROR_TOOL_PREFIX } from '../../entry/mirror-meta';
 import { repositoryClientName } from '../../protocol/roles';
+import { REPLACES_MARKER } from '../../text/markers';
 
 /** The entries in the reader's own checkout, which take the place of their shared versions. */
 export interface CheckoutEntries {
@@ -184,7 +185,7 @@ export class CachedVersions implements VersionSource {
 
   /** Maps the key of each version that a `Replaces` field names to the versions that have the field. */
   private readonly indexClaimants = lazy(() => {
-    const rows = this.select(`indexed by replacing where ${REPLACING_CONDITION} and instr(line, '**Replaces')`);
+    const rows = this.select(`indexed by replacing where ${REPLACING_CONDITION} and instr(line, '${REPLACES_MARKER}')`);
     const claimants = new Map<string, VersionName[]>();
     for (const claimant of [...(this.options.checkout?.listClaimants() ?? []), ...rows.map(({ entry }) => entry)]) {
       for (const { origin = claimant.origin, id } of findReplacedReferences(claimant.content)) {

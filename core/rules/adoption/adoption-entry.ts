@@ -9,6 +9,7 @@ import type { ReportedException } from '../../protocol/adoption-api';
 import { ADOPTION_FORMAT_VERSION, adoptionSchema, MAX_ADOPTION_TEXT_LENGTH } from '../../protocol/adoption-schema';
 import { describeExceptionScope } from './adoption-wording';
 import { toCodeSpan } from '../base/inline-markdown';
+import { STATUS_MARKER } from '../../text/markers';
 
 /** What a project reports about one source. */
 export interface Adoption {
@@ -55,7 +56,7 @@ export function formatAdoptionEntry(project: string, sourceName: string, adoptio
 }
 
 export const formatEndedAdoptionEntry = (project: string, key: string): string =>
-  `${project} no longer follows the rules of ${key}\n\n**Status**: Retired, because its project has unfollowed the source`;
+  `${project} no longer follows the rules of ${key}\n\n${STATUS_MARKER}Retired, because its project has unfollowed the source`;
 
 /** @returns undefined if the project has stopped following, or the text is invalid or in a newer format */
 export function parseAdoptionEntry(content: string): Adoption | undefined {

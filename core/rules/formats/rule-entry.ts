@@ -9,6 +9,7 @@ import { tryParseJson } from '../../base/try-parse-json';
 import { formatFrontMatter } from '../../markdown/front-matter';
 import { formatRuleSettings, toRuleDefinition } from './format-rule';
 import type { Rule } from './model';
+import { STATUS_MARKER } from '../../text/markers';
 
 const SETTINGS_END = '\n```';
 
@@ -46,4 +47,4 @@ export function parseRuleEntry(content: string): RuleEntry | undefined {
 
 /** Formats the entry that notifies followers of a rule's deletion. The entry contains none of the rule's text. */
 export const formatDeletedRuleEntry = (ruleId: string): string =>
-  `Rule ${getRuleKey(ruleId)}\n\n**Status**: Retired, because its project has removed it`;
+  `Rule ${getRuleKey(ruleId)}\n\n${STATUS_MARKER}Retired, because its project has removed it`;

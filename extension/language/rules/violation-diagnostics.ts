@@ -4,7 +4,8 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { getTextBeforeFence } from '../../../core/base/code-fence';
 import { groupBy } from '../../../core/base/group-by';
 import { pluralize } from '../../../core/base/units';
-import { stripInlineMarkdown, toPlainTitle, toSingleLine } from '../../../core/entry/untrusted-text';
+import { toPlainTitle, toSingleLine } from '../../../core/entry/untrusted-text';
+import { toVisibleText } from '../../../core/text/plain';
 import { describeIgnoreProblem, type RuleIgnore, type RuleViolation } from '../../../core/rules/check';
 import type { Rule, RuleSeverity } from '../../../core/rules/formats/model';
 import { DIAGNOSTIC_SOURCE } from './editor-protocol';
@@ -55,7 +56,7 @@ const toDiagnosticText = (markdown: string, maxLength: number): string =>
   toSingleLine(
     markdown
       .split(/(`[^`\n]+`)/)
-      .map((part, index) => (index % 2 === 0 ? stripInlineMarkdown(part) : part))
+      .map((part, index) => (index % 2 === 0 ? toVisibleText(part) : part))
       .join(''),
     maxLength,
   );

@@ -1,6 +1,6 @@
 /** Finds the guides that are an entry's source, or a held-back file, even under another name. */
 import { groupBy } from '../../../core/base/group-by';
-import { getSourcePath } from '../../../core/entry/record-source';
+import { getSourcePath } from '../../../core/text/parse';
 import { type HistoryReader, listDocumentVersions } from '../../../core/git/document-history';
 import { sha256 } from '../../../core/machine/files/sha256';
 import { deriveRecordId } from '../../../core/records/identity';

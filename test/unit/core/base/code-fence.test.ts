@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { getTextBeforeFence, removeFenceLines } from '../../../../core/base/code-fence';
 import { lexEntry } from '../../../../core/entry/entry-tokens';
-import { getStaleNote } from '../../../../core/text/parse';
+import { getStaleNote, getSourcePath } from '../../../../core/text/parse';
 import { getEntryStatus } from '../../../../core/entry/status';
-import { findRecordPath, getSourcePath } from '../../../../core/entry/record-source';
+import { findRecordPath } from '../../../../core/entry/record-source';
 import { findLinkedPaths } from '../../../../core/markdown/linked-paths';
 import { findMisplacedSetting } from '../../../../core/rules/formats/unknown-settings';
 

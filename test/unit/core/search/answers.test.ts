@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import type { DecisionRecord } from '../../../../core/records/record';
+import { extractSummary } from '../../../../core/search/excerpts';
 import { orderResults } from '../../../../core/search/order-results';
 import { describeHit } from '../../../../core/search/passage';
 import { EMPTY_CORPUS_STATS } from '../../../../core/search/rank';
@@ -137,4 +138,30 @@ describe('the notice about weak matches', () => {
       assert.deepEqual([hits.length, findMissingWords(hits)], [1, undefined], text);
     }
   });
+});
+
+describe('an excerpt that names another record', () => {
+  const names = [
+    '[1. Jobs with cron](0001.md)',
+    '[Why wait? Use cron][1]',
+    'ADR 1. Jobs with cron',
+    '1. Mail, 2. Cron',
+  ];
+
+  for (const relation of ['Supersedes', 'Superseded by', 'Amends', 'This replaces'])
+    it(`keeps "${relation}"`, () => {
+      const texts = [
+        ...names.flatMap((name) => [`${relation} ${name}`, `- ${relation}: ${name}`, `**${relation}**: ${name}`]),
+        ...['\n', '\n\n', ':\n\n', '\n\n- Mail\n- '].map((gap) => `${relation}${gap}${names[0]}`),
+      ];
+      const excerpts = texts
+        .flatMap((text) => search('cron', [record('new', { document: `## Status\n\nAccepted\n\n${text}` })]))
+        .flatMap((hit) => describeHit(hit, 0).filter((line) => /cron/i.test(line)));
+      assert.notDeepEqual(excerpts, []);
+      assert.deepEqual(
+        excerpts.filter((line) => !line.includes(relation)),
+        [],
+      );
+      assert.equal(extractSummary(`Use a queue\n\n**${relation}**: Jobs with cron`), `${relation}: Jobs with cron`);
+    });
 });

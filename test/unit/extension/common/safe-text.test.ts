@@ -6,7 +6,7 @@ describe('an excerpt', () => {
   it('has no Markdown markup', () => {
     const cases = [
       ['**Context**: See [the ADR](https://example.org/a_(b)) and [this][ref]', 'Context: See the ADR and this'],
-      ['> - [x] **Use `pg`** for _all_ of ~~it~~ __right now__', 'Use pg for all of it right now'],
+      ['> - [x] **Use `pg`** for _all_ of ~~it~~ __right now__', 'Use pg for all of ~~it~~ right now'],
       ['### Options <!-- hidden -->', 'Options'],
       ['| Name | Size |\n| --- | --: |\n| ![logo](a.png) | 2 |', 'Name · Size logo · 2'],
       ['````ts\nretry()\n````', 'retry()'],

@@ -4,26 +4,13 @@
  * would outlive a retraction, and could name an entry that was never shared. No I/O.
  */
 import { blankFencedCode } from '../base/code-fence';
-import { stripInlineMarkdown, toSingleLine } from '../entry/untrusted-text';
-
-const MAX_TITLE_LENGTH = 100;
-/** Matches what could be taken for Markdown, HTML or a task's tag. */
-const MARKUP = /[\\`*~[\]<>]|(?<=<)!|#(?=[a-z])/gi;
-
-/** Quotes a title so that no version of ctx finds another reference in it. */
-export function quoteTitle(title: string): string {
-  const text = toSingleLine(stripInlineMarkdown(title), MAX_TITLE_LENGTH)
-    .replaceAll(/["“”]/g, "'")
-    .replaceAll(MARKUP, String.raw`\$&`)
-    .replaceAll(/\(([\w.:/-]+)\)/g, String.raw`\($1\)`);
-  return `"${text}"`;
-}
 
 /** A formatter may wrap the line at any space. */
 const SPACE = String.raw`(?:[ \t]{1,9}|[ \t]{0,9}\n[ \t]{0,9})`;
 const QUOTED_TEXT = String.raw`["“](?:[^"“”\n]|\n(?![ \t]{0,9}\n)){1,400}["”]`;
 const TITLE = `${SPACE}(?:${QUOTED_TEXT}|<!--${SPACE}${QUOTED_TEXT}${SPACE}-->)`;
 const ID = String.raw`\([\w.:/-]{1,200}\)`;
+/** Allows no space around the colon, because released versions must derive the same content. */
 const LABEL_END = String.raw`(?:\*\*:|:\*\*)`;
 const TITLED_REFERENCE = new RegExp(`(${ID})${TITLE}`, 'g');
 /** Matches only at the start of a line, because prose may have the same words. Below a newer status, one has no label. */
