@@ -5,6 +5,7 @@
 import type { PublishedEntry } from '../entry/entry';
 import { HubError } from '../base/errors';
 import { removeAllInvisible } from '../entry/untrusted-text';
+import { blankImageData, isKeyName, isPlaceholder, isTypedId } from './example-values';
 import { INVITATION_CODE } from './invitation';
 import { parseToken, TOKEN_LENGTH } from './token';
 import { isTechnicalName } from './technical-name';
@@ -34,7 +35,7 @@ const SECRET_FORMATS = [
   { kind: 'a Google API key', pattern: 'AIza[\\w-]{30}' },
   { kind: 'a Google secret', pattern: `GOCSPX-[\\w-]{20}|${WORD_START}ya29\\.[\\w-]{20}|${WORD_START}1//0[\\w-]{30}` },
   { kind: 'an npm token', pattern: 'npm_[A-Za-z0-9]{30}' },
-  { kind: 'a PyPI token', pattern: 'pypi-[\\w-]{30}' },
+  { kind: 'a PyPI token', pattern: 'pypi-(?![a-z\\d-]{30})[\\w-]{30}' },
   { kind: 'an Anthropic key', pattern: 'sk-ant-[\\w-]{20}' },
   {
     kind: 'an OpenAI key',
@@ -61,7 +62,7 @@ const ANY_FORMAT = new RegExp(SECRET_FORMATS.map(({ pattern }) => pattern).join(
 const FORMAT_MATCHERS = SECRET_FORMATS.map(({ kind, pattern }) => ({ kind, pattern: new RegExp(`^(?:${pattern})`) }));
 
 /** Matches placeholder values such as `ghp_xxxxxxxx…` and `AKIAIOSFODNN7EXAMPLE`. */
-const FILLER_PATTERN = /(.)\1{7}|EXAMPLE$/;
+const FILLER_PATTERN = /(.)\1{7}|EXAMPLE$|[_/-](?:your|YOUR)(?:[_/-]|api|key|token)/;
 
 /** Returns the kind of secret if the text matches a known format. */
 function matchKnownFormat(text: string): string | undefined {
@@ -132,12 +133,6 @@ function countTransitions(classes: Uint8Array, start: number, end: number): numb
   return transitionCount;
 }
 
-/** Placeholders that people write instead of a secret. */
-const PLACEHOLDER =
-  /^(?:[$%]\w*%?(?:@.*)?|[$%]?[{[(].*|[*.x]+|(?:your|my|some)[_-].*|(?:.*[_.-])?(?:example|placeholder|changeme|redacted)(?:[_.-].*)?|.*example(?:key)?|pass(?:word|wd)?\d*|pwd|secret|token|key)$/i;
-
-const isPlaceholder = (text: string): boolean => PLACEHOLDER.test(text);
-
 /** Matches the separator between a name and its value: `"name": "`, `**name**: `, `name => `, `<name>`, `name is: `. */
 const ASSIGNMENT = String.raw`["'\`\])*_]{0,4}\s{0,4}(?::?=|=?>|:|\b(?:is|was):?)\s{0,4}["'\`(*[]{0,4}$`;
 const PASSWORD_LABEL = new RegExp(`(?:passw(?:or)?d|passwort|passphrase|passcode|pass|pwd)${ASSIGNMENT}`, 'i');
@@ -149,6 +144,22 @@ const SECRET_LABEL = new RegExp(
   `(?<!public[ _-]?|:\\d{12}:)(?:secret|token|credentials?|auth|authorization|key|sig)${ASSIGNMENT}|\\b(?:bearer|basic|token) $`,
   'i',
 );
+/** `key` alone also labels the entries of any map. */
+const PLAIN_KEY_LABEL = new RegExp(`(?<![\\w-])key${ASSIGNMENT}`, 'i');
+/** Matches the kinds of key that only look something up. */
+const LOOKUP_KEY_LABEL = new RegExp(
+  `(?:cache|idempotency|dedupe?|partition|sort|shard|foreign|row|object|lookup|lock|flag|translation|websocket|pub|public)[ _-]?key${ASSIGNMENT}`,
+  'i',
+);
+/** Matches the name of a field that identifies something: `"id"`, `request_id`, `secretName`. */
+const ID_LABEL = new RegExp(
+  `(?:(?:^[\\s>]*|[_"'\`?&-])(?:id|uuid|kid|etag|name|ID|NAME)|[a-z](?:Id|ID|Name)|-Id)${ASSIGNMENT}`,
+);
+const ID_MENTION = /\b(?:ids?|identifiers?|ulids?|ksuids?|nanoids?)\b/i;
+/** These IDs grant access. */
+const SECRET_ID = /(?:sess(?:ion)?|secret|token)[ _-]?id/i;
+/** Matches the text before an image's address, or before SVG in a data URL. A query's values are still checked. */
+const IMAGE_START = /(?:!\[[^\]]*\]\(|<img [^<>]*src=["'])(?:https?:)?$|data:image\/svg\+xml[\w;=-]*,$/;
 /** Matches a mention of a secret anywhere before the value on the same line. */
 const SECRET_MENTION =
   /pass(?:w|phrase|code|\b)|pwd|secret|token|credential|(?:api|access|private|account)[ _-]?key|bearer|authorization|login| -u | --user /i;
@@ -162,15 +173,17 @@ const HEXADECIMAL = /^[0-9a-f-]+$|[_-][0-9a-f]{16,}$/i;
 const HASH_NAME = /^(?:sha-?\d|md5)/i;
 const HASH_OR_URL_CONTEXT = /sha-?\d|md5|hash|digest|checksum|integrity|fingerprint|:\/\//i;
 
-const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/gi;
+/** A UUID, a ULID or a commit's hash. */
+const STANDARD_ID =
+  /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<![a-z\d])(?:01[\da-hjkmnp-tv-z]{24}|[\da-f]{40})(?![a-z\d])/gi;
 const PLAIN_WORD =
-  /^(?:[A-Z]?[a-z]{2,}(?:[A-Z][a-z]{2,}){0,4}|[A-Z]{1,12}|[a-z]|[a-z]{3,12}\d{1,4}[a-z]{2,12})?\d{0,8}$/;
+  /^(?:[A-Z]?[a-z]{2,}(?:[A-Z][a-z]{2,}){0,4}|[A-Z]{1,12}|[a-z]|[a-z]{3,12}\d{1,4}[a-z]{2,12})?\d{0,14}$/;
 /** Some services issue keys in the form `sdk-<uuid>`. */
 const KEY_WORD = /^(?:[prs]k|api|sdk|mob|pat|auth|sess(?:ion)?)$|key|token|secret|pass|pwd|cred/i;
 
-/** Whether a value is a UUID with ordinary words around it, such as `order-<uuid>`. It counts as the UUID alone does. */
-function isLabeledUuid(text: string): boolean {
-  const label = text.replaceAll(UUID, '-');
+/** Whether a value is an ID with ordinary words around it, such as `order-<uuid>`. It counts as the ID alone does. */
+function isLabeledId(text: string): boolean {
+  const label = text.replaceAll(STANDARD_ID, '-');
   return label !== text && label.split(/[-_./#*!?]/).every((word) => PLAIN_WORD.test(word) && !KEY_WORD.test(word));
 }
 
@@ -200,6 +213,28 @@ const isInGoogleDocumentLink = ({ text, offset }: Candidate, fullText: string): 
     ? DOCUMENT_PARAMETER.test(fullText.slice(Math.max(0, offset - MAX_LINK_LENGTH), offset))
     : DOCUMENT_ADDRESS.test(text);
 
+/** Leaves out the parts of an address that follow a value: the host in `user:pass@host`, or the next parameter's name. */
+function trimAddress(text: string, precedingText: string, nextCharacter: string): string {
+  const value = nextCharacter === '=' ? text.replace(/[?&][a-z_]+$/, '') : text;
+  return /(?:\/\/[\w.-]*|\buser(?:name)?):$/i.test(precedingText)
+    ? value.replace(/@[\w.-]+(?:\/[a-z_]*\d?)?$/, '')
+    : value;
+}
+
+/** Whether a value was cut short. Outside quotes, an ellipsis may only end a sentence, unless it cuts off a JWT. */
+function isShortened({ text, offset }: Candidate, fullText: string): boolean {
+  const end = offset + text.length;
+  const ending = fullText.slice(end - 3, end + 2);
+  return (text.startsWith('eyJ') ? /\.{3}|…/ : /(?:\.{3}|…)["'`]/).test(ending);
+}
+
+/** Whether the text before a value says that it only identifies something. */
+function isIdentifier(text: string, precedingText: string): boolean {
+  if (LOOKUP_KEY_LABEL.test(precedingText) || IMAGE_START.test(precedingText)) return true;
+  if (PLAIN_KEY_LABEL.test(precedingText)) return !SECRET_MENTION.test(precedingText) && isKeyName(text);
+  return ID_LABEL.test(precedingText) && !SECRET_ID.test(precedingText);
+}
+
 /**
  * Returns the kind of secret if a value looks like one.
  * @param fullText the text that contains the value
@@ -212,16 +247,21 @@ function classifyCandidate(candidate: Candidate, fullText: string): string | und
   if (transitionRatio < 0.08 || isInGoogleDocumentLink(candidate, fullText)) return undefined;
   const leadingText = text.slice(0, MAX_EXAMINED_LENGTH);
   const precedingText = getLinePrefix(fullText, offset);
-  const isHarmless = (): boolean => isPlaceholder(leadingText) || isMethodName(text);
-  if (PASSWORD_LABEL.test(precedingText)) return isHarmless() ? undefined : 'a password';
+  const isExample = (): boolean =>
+    isPlaceholder(trimAddress(leadingText, precedingText, fullText.charAt(offset + text.length)));
+  if (PASSWORD_LABEL.test(precedingText)) return isExample() || isMethodName(text) ? undefined : 'a password';
+  const isHarmless = (): boolean =>
+    isExample() || isShortened(candidate, fullText) || isIdentifier(leadingText, precedingText);
   if ((transitionRatio >= 0.2 ? text.length >= 12 : MANY_DIGITS.test(leadingText)) && SECRET_LABEL.test(precedingText))
-    return isHarmless() ? undefined : 'a secret value';
+    return isHarmless() || isMethodName(text) ? undefined : 'a secret value';
   if (transitionCount < 3) return undefined;
-  if (transitionRatio < 0.25 || HEXADECIMAL.test(leadingText) || isLabeledUuid(leadingText)) return undefined;
+  if (transitionRatio < 0.25 || HEXADECIMAL.test(leadingText) || isLabeledId(leadingText)) return undefined;
   if (isTechnicalProse(text, PASSWORD_MENTION.test(precedingText))) return undefined;
-  if (SECRET_MENTION.test(precedingText)) return isPlaceholder(leadingText) ? undefined : 'a secret value';
+  if (SECRET_MENTION.test(precedingText)) return isHarmless() ? undefined : 'a secret value';
   const isToken = PREFIXED_TOKEN.test(leadingText) || (precedingText.trim() !== '' && RANDOM_TOKEN.test(text));
   if (!isToken || HASH_NAME.test(leadingText) || HASH_OR_URL_CONTEXT.test(precedingText)) return undefined;
+  if (isHarmless() || isTypedId(text) || (ID_MENTION.test(precedingText) && !SECRET_ID.test(precedingText)))
+    return undefined;
   // Nothing on the line suggests a secret. After a word such as "password", the same name could be a passphrase.
   return isTechnicalName(text) ? undefined : 'an access token';
 }
@@ -305,7 +345,7 @@ export function findSecret(text: string): FoundSecret | undefined {
 }
 
 const findFirst = (text: string): Finding | undefined =>
-  findCtxToken(text) ?? findPrivateKey(text) ?? findUrlPassword(text) ?? findSecretValue(text);
+  findCtxToken(text) ?? findPrivateKey(text) ?? findUrlPassword(text) ?? findSecretValue(blankImageData(text));
 
 /** Long enough to tell a secret from an ordinary URL or word. */
 const DISTINCT_PREFIX_LENGTH = 20;

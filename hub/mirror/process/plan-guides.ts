@@ -18,7 +18,7 @@ import { tryRead } from './tip-files';
 import { describeWithheldLines } from './withheld-lines';
 
 /** Increase this when the parser or the secret scanner changes, so that mirrors read their guides again. */
-const READER_VERSION = 1;
+const READER_VERSION = 2;
 
 interface GuidePlan {
   readonly guides: GuideReport;

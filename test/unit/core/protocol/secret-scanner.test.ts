@@ -148,6 +148,7 @@ describe('secrets', () => {
       'Private-Lines: 1',
       `SG.${'a'.repeat(30)}.`,
       'aB1',
+      `data:image/png;base64,${`${'aB1'.repeat(20)}\n`.repeat(5000)}`,
     );
     for (const piece of worst) {
       const began = process.cpuUsage();

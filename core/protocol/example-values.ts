@@ -1,0 +1,59 @@
+/** Recognizes what documents show where a secret could be: placeholders, names of keys, IDs and images. */
+import { isPronounceable, isTechnicalTerm } from './technical-name';
+
+const PLACEHOLDER =
+  /^(?:[$%]\w*%?(?:@.*)?|(?:\/*\$[a-z_]+(?=\/|$))+|[$%]?[{[(].*|#\{.*|[*.x…•]+|(?:your|my|some)[_-].*|(?:.*[_.-])?(?:example|placeholder|changeme|redacted)(?:[_.-].*)?|.*example(?:key)?|pass(?:word|wd)?\d*|(?:change|replace)[_-]?(?:me|it|this)!?)$/i;
+
+const SECRET_NOUN = 'pass(?:word|wd|phrase|code)?|pwd?|secret|token|key|credentials?';
+const QUALIFIER = 'my|your|some|the|insert|enter|test|dummy|fake|sample|new|old|user|db|app|api|access|client|secret';
+/** Such as `mypassword` and `YourTokenHere`. */
+const DESCRIPTION = new RegExp(`^(?:(?:${QUALIFIER})[_-]?){0,4}(?:${SECRET_NOUN})(?:[_-]?(?:goes|here)){0,2}$`, 'i');
+const SECRET_NAME_END = new RegExp(`(?:${SECRET_NOUN})(?:[_-]?(?:v\\d{1,2}|name|file|hash))?$`, 'i');
+
+const SHORT_TERM = /^(?:v\d{1,2}|s3|ec2|k8s|oauth2|auth0|b2[bc]|m2m|e2e|[hre]s256|jwt|kms|smtp|pwd?|id|csv|pdf|png)$/i;
+const isWord = (word: string): boolean =>
+  SHORT_TERM.test(word) ||
+  isTechnicalTerm(word) ||
+  (/^(?:[A-Za-z][a-z]{2,13}|[A-Z]{3,14})$/.test(word) && isPronounceable(word));
+const splitWords = (name: string): string[] => name.split(/[-_./]+|(?<=[a-z])(?=[A-Z])/).filter((word) => word !== '');
+
+/** Such as `DB_PASSWORD` and `config.apiKey`. A capitalized phrase such as `WinterSecret` may be a password. */
+function isSecretName(text: string): boolean {
+  if (!SECRET_NAME_END.test(text) || /^[A-Z][a-z]+[^a-z.]/.test(text)) return false;
+  const words = splitWords(text);
+  return words.length > 1 && words.every(isWord);
+}
+
+/** Whether people write this instead of a secret. */
+export function isPlaceholder(text: string): boolean {
+  const name = text.replace(/\.$/, '');
+  return PLACEHOLDER.test(text) || DESCRIPTION.test(name) || isSecretName(name);
+}
+
+/** What a name may have besides words, such as a short hash. */
+const MAX_SUFFIX_LENGTH = 16;
+
+/** Whether a value reads as the key of a setting or a stored object, such as `quota.daily_limit__41d9b3f7`. */
+export function isKeyName(text: string): boolean {
+  const words = splitWords(text);
+  const others = words.filter((word) => !isWord(word));
+  return (
+    words.length - others.length >= 2 &&
+    others.join('').length <= MAX_SUFFIX_LENGTH &&
+    others.every((word) => /^(?:[\da-f]+|[a-z]{1,3}|[a-z]+\d{1,4})$/i.test(word))
+  );
+}
+
+/** Many APIs start an ID with the type of its object. */
+const TYPED_ID =
+  /^(?:acct|call|ch|chatcmpl|cus|customer|doc|event|evt|file|inv|invoice|job|msg|ord|order|org|pi|pm|price|req|request|run|sub|task|tenant|trace|txn|user|usr)[_-][A-Za-z\d]{8,32}\.?$/;
+
+export const isTypedId = (text: string): boolean => TYPED_ID.test(text);
+
+/** The data may span lines only if a bracket or quote ends it, because the next line could be a secret. */
+const IMAGE_DATA =
+  /(data:image\/[\w.+-]{1,30}(?:;[\w=.-]{1,60}){0,3};base64,)((?:[A-Za-z\d+/]{48,120}\r?\n[ \t>]{0,24})+[A-Za-z\d+/=]{0,120}(?=[)"'])|(?:iVBOR|R0lGOD|\/9j\/|[A-Za-z\d+/%]{48})[A-Za-z\d+/%]*)/g;
+
+/** Replaces the data of embedded images with as many spaces. A large image matches some secret's format by chance. */
+export const blankImageData = (text: string): string =>
+  text.replaceAll(IMAGE_DATA, (_match, start: string, data: string) => start + ' '.repeat(data.length));
