@@ -13,6 +13,7 @@ import { getName, getParent } from '../records/paths';
 import { toPlainText } from '../records/plain-text';
 import type { Guide } from './guide';
 import { buildLineMap } from './line-map';
+import { removeFrontMatterComments } from '../markdown/front-matter-comments';
 
 const MAX_TITLE_LENGTH = 200;
 /** Badges and a logo may come first. */
@@ -69,7 +70,7 @@ export function parseGuide(path: string, bytes: Uint8Array): Guide | undefined {
   if (findConflicts(source).length > 0) throw new HubError('bad_data', 'It has an unresolved merge conflict.');
   const isMdx = /\.mdx$/i.test(path);
   // Editors don't count these as line ends.
-  const text = normalizeText(source.replaceAll(/[\u2028\u2029]/g, ' '));
+  const text = removeFrontMatterComments(normalizeText(source.replaceAll(/[\u2028\u2029]/g, ' ')));
   const markdown = removeDocumentComments(isMdx ? text : convertToMarkdown(path, text).markdown, isMdx);
   if (markdown.trim() === '' || isOnlyPointer(source)) return undefined;
   const { title, body } = splitTitle(path, omitImageData(markdown));

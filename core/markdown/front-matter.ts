@@ -6,6 +6,8 @@
 const YAML_DELIMITER = '---';
 const TOML_DELIMITER = '+++';
 const YAML_END = /^(?:-{3,}|\.{3})$/;
+/** A license or a linter's directive can stand above the front matter. */
+export const LEADING_COMMENTS = /^(?:\s*<!--[^]*?-->){1,9}/;
 
 /** The lines between the delimiters, as indexes. */
 export interface FrontMatterRange {

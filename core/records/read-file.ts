@@ -29,10 +29,13 @@ import { countRecordLinks, isIndexText, isRecordTemplate, listSections } from '.
 import { findStatusText, listNoticeHeadings, readStatus } from './status';
 import { summarize } from './summary';
 import { readTitle } from './title';
+import { removeFrontMatterComments } from '../markdown/front-matter-comments';
 
 /** What a record says by itself, before it is linked to others. */
 export interface RecordFacts
-  extends ClaimingRecord, Pick<DecisionRecord, 'key' | 'authors' | 'about' | 'links' | 'summary' | 'document'> {
+  extends
+    ClaimingRecord,
+    Pick<DecisionRecord, 'key' | 'authors' | 'about' | 'links' | 'summary' | 'document' | 'withComments'> {
   readonly date: FoundDate | undefined;
 }
 
@@ -129,13 +132,8 @@ function splitLog(name: string, markdown: string): readonly ParsedEntry[] {
   return isIndex ? [] : found;
 }
 
-/**
- * @param exists whether the project has a file or folder
- * @throws HubError if AsciiDoc or reStructuredText exceeds a limit
- */
-export function readRecordFile(location: Location, fileText: string, exists: Exists): FileFacts {
+function readText(location: Location, text: string, exists: Exists): FileFacts {
   const { path, name, mayBeLog } = location;
-  const text = toLf(fileText.replace(/^\uFEFF/, ''));
   const isMdx = /\.mdx$/i.test(path);
   const markdown = removeDocumentComments(isMdx ? text : convertToMarkdown(path, text).markdown, isMdx);
   const logEntries = mayBeLog ? makeKeysUnique(splitLog(name, markdown)) : [];
@@ -152,4 +150,25 @@ export function readRecordFile(location: Location, fileText: string, exists: Exi
     isIndex: isIndexText(facts.document),
     isTemplate: isRecordTemplate(name, record),
   };
+}
+
+/** In front matter that isn't valid YAML, a comment can also end up in a fact. */
+const COMMENTED_FACTS = ['title', 'status', 'authors', 'about', 'links', 'summary', 'document'] as const;
+
+function addCommentedFacts(facts: RecordFacts, commented: RecordFacts): RecordFacts {
+  const names = COMMENTED_FACTS.filter((name) => String(facts[name]) !== String(commented[name]));
+  return { ...facts, withComments: Object.fromEntries(names.map((name) => [name, commented[name]])) };
+}
+
+/**
+ * @param exists whether the project has a file or folder
+ * @throws HubError if AsciiDoc or reStructuredText exceeds a limit
+ */
+export function readRecordFile(location: Location, fileText: string, exists: Exists): FileFacts {
+  const text = toLf(fileText.replace(/^\uFEFF/, ''));
+  const visibleText = removeFrontMatterComments(text);
+  const file = readText(location, visibleText, exists);
+  if (visibleText === text || file.isLog) return file;
+  const [commented] = readText(location, text, exists).records;
+  return { ...file, records: file.records.map((facts) => addCommentedFacts(facts, commented ?? facts)) };
 }

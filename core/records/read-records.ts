@@ -138,7 +138,7 @@ function toRecord(
   origin: FileOrigin | undefined,
   notes: RecordNote[],
 ): DecisionRecord {
-  const { number, title, date, authors, about, links, summary, document, successor } = record;
+  const { number, title, date, authors, about, links, summary, document, withComments, successor } = record;
   const otherSuccessors = [...record.candidates].filter((other) => other !== successor && other.stage !== 'proposed');
   return {
     ...toLocation(record),
@@ -153,6 +153,7 @@ function toRecord(
     replacedBy: successor === undefined ? [] : [successor, ...otherSuccessors].map(toLocation),
     summary,
     document,
+    ...(withComments && { withComments }),
   };
 }
 

@@ -46,6 +46,11 @@ export interface DecisionRecord extends RecordLocation {
   readonly summary: string;
   /** The whole file as Markdown with LF line ends, including its front matter, but without its title and comments. */
   readonly document: string;
+  /**
+   * What 0.8.0 read differently, because it kept the comments in front matter. This only serves to recognize what that
+   * version published or erased, and must never be shared.
+   */
+  readonly withComments?: Partial<DecisionRecord>;
 }
 
 /** Something to tell the user about a file or folder. */

@@ -25,6 +25,7 @@ import type { LocalIndex } from '../local-index/local-index';
 import type { IndexedRecord } from '../local-index/record-index';
 import type { ProjectPaths } from '../project/project-directory';
 import { findRepositoryId } from '../records/record-history';
+import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
 
 /** The entries that a checkout's files have. */
 export interface CheckoutFiles extends Pick<LocalIndex, 'versions'> {
@@ -77,7 +78,8 @@ function hasSameText(record: IndexedEntry, content: string): boolean {
   const other = parseRecordContent(content);
   if (text === content) return true;
   return (
-    getTitle(content) === record.title && (other === undefined || other.document === parseRecordContent(text)?.document)
+    getTitle(content) === record.title &&
+    (other === undefined || removeFrontMatterComments(other.document) === parseRecordContent(text)?.document)
   );
 }
 

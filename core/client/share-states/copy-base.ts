@@ -29,6 +29,7 @@ import { findImportRecord, readImportSource } from '../project/stale-copies';
 import { MAX_COMMITS } from './committed-records';
 import type { SharedTexts } from './shared-texts';
 import { containsNewestVersion } from './committed-version';
+import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
 
 type Copy = Pick<PublishedEntry, 'id' | 'content'>;
 
@@ -66,7 +67,7 @@ async function createSourceTest(root: string, source: string, text: string, copy
     if (shared !== undefined)
       return records.some(
         (record) =>
-          removeFormatting(record.document) === removeFormatting(shared.document) &&
+          removeFormatting(record.document) === removeFormatting(removeFrontMatterComments(shared.document)) &&
           [formatRecordContent(record, () => ''), copy.content].some(
             (other) => getEntryStatus({ content: other }) === status,
           ),

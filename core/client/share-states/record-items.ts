@@ -20,6 +20,7 @@ import { findHubFolder, type HubFolder } from '../state/hub-folder';
 import type { ItemFacts, ProjectItem } from './project-item';
 import { SharedTexts } from './shared-texts';
 import { wasRetracted } from '../outbox/share-ledger';
+import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
 
 interface SharedChain extends KnownEntry {
   readonly versions: readonly EntryVersion[];
@@ -36,7 +37,13 @@ export type RecordFacts = ItemFacts &
 export function toSharedForm(content: string, sharedContents: readonly string[]): string {
   const getEssence = (text: string): string => {
     const { title, path: file, document = '' } = parseRecordContent(text) ?? {};
-    return [title, file, getEntryStatus({ content: text }), isRemoval(text), removeFormatting(document)].join('\n');
+    return [
+      title,
+      file,
+      getEntryStatus({ content: text }),
+      isRemoval(text),
+      removeFormatting(removeFrontMatterComments(document)),
+    ].join('\n');
   };
   return sharedContents.findLast((text) => text === content || getEssence(text) === getEssence(content)) ?? content;
 }
@@ -99,6 +106,7 @@ export class RecordItems {
       ? [{}, { authors: [] }, { date: undefined }, { authors: [], date: undefined }]
       : [];
     const retracted = earlierForms
+      .flatMap((facts) => (record.withComments ? [facts, { ...record.withComments, ...facts }] : [facts]))
       .map((facts) => formatRecordContent({ ...record, ...facts }, this.getId))
       .find((text) => wasRetracted(versions, sha256Hex(text)));
     return retracted ?? toSharedForm(formatRecordContent(record, this.getId), contents);

@@ -1,7 +1,7 @@
 /** Reads the front matter fields written for static site generators, MADR, Cursor and Copilot. No I/O. */
 import { parseDocument, visit } from 'yaml';
 import { getErrorMessage, HubError } from '../../base/errors';
-import { splitFrontMatter } from '../../markdown/front-matter';
+import { splitFrontMatter, LEADING_COMMENTS } from '../../markdown/front-matter';
 import { expandIndentTabs } from '../../rules/base/decode';
 import {
   isBlankOrComment,
@@ -104,8 +104,6 @@ function readSettings(frontMatterText: string, isToml: boolean): readonly Labele
   return readSettingsSeparately(expandIndentTabs(frontMatterText));
 }
 
-/** A license or a linter's directive can stand above the front matter. */
-const LEADING_COMMENTS = /^(?:\s*<!--[^]*?-->){1,9}/;
 /** Chinese and Japanese keyboards type this colon. */
 const FULL_WIDTH_COLON = /^([\p{L}\p{M}\p{N}_]+)：/u;
 

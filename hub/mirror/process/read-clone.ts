@@ -138,7 +138,20 @@ function identifyItems(
     const { path: file, date } = record;
     const [ownId, ...ids] = listRecordIds(record, sha256);
     const content = formatRecordContent(record, getId);
-    return { kind: 'record', id: getId(record), type: 'decision', content, file, date, ownId, formerIds: ids, record };
+    const contentWithComments =
+      record.withComments && formatRecordContent({ ...record, ...record.withComments }, getId);
+    return {
+      kind: 'record',
+      id: getId(record),
+      type: 'decision',
+      content,
+      contentWithComments,
+      file,
+      date,
+      ownId,
+      formerIds: ids,
+      record,
+    };
   });
   const ruleItems = rules.items.map((item) => ({
     ...item,

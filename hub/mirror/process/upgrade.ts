@@ -61,7 +61,10 @@ export class Upgrade {
       const chain = chains.find(item.id, item.kind);
       if (this.mustWait(item, chain)) return { ...item, waits: true };
       if (item.record === undefined) return item;
-      const isReread = chain !== undefined && findLegacyPath(chain) === item.file && isSameRecord(item.record);
+      const isReread =
+        chain?.shown !== undefined &&
+        (chain.shown.content === item.contentWithComments ||
+          (findLegacyPath(chain) === item.file && isSameRecord(item.record)));
       const isOverdue = wasMirrored && chain === undefined && hadRecord(item.record);
       return { ...item, isReread, isOverdue, withheldParts: this.mayHaveOrphans(item, chain) ? this.orphanIds : [] };
     });
