@@ -1,7 +1,8 @@
 /** Generates the CI configuration that `ctx ci setup` writes. */
-import { isMap, isNode, isScalar, isSeq, parseAllDocuments, parseDocument, stringify, visit } from 'yaml';
+import { isMap, isNode, isScalar, isSeq, parseAllDocuments, stringify, visit } from 'yaml';
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
+import { parseYaml, reportDuplicateKeys } from '../base/parse-yaml';
 
 /** The repository and version that a job installs ctx from. */
 export interface CtxOrigin {
@@ -62,7 +63,7 @@ const toFlowYaml = (value: unknown): string =>
 
 /** Returns a setting of the current file as one line of YAML, or undefined if the file doesn't have it. */
 function readSetting(currentText: string, keys: readonly (string | number)[]): string | undefined {
-  const document = parseDocument(currentText);
+  const document = parseYaml(currentText);
   const node = document.errors.length === 0 ? document.getIn(keys, true) : undefined;
   return isNode(node) ? toFlowYaml(node.toJS(document)) : undefined;
 }
@@ -70,7 +71,7 @@ function readSetting(currentText: string, keys: readonly (string | number)[]): s
 /** Returns the first `hub` input in the current file. It may be a variable, such as `${{ vars.CTX_HUB }}`. */
 function readHubInput(currentText: string): string | undefined {
   const inputs: unknown[] = [];
-  visit(parseDocument(currentText), {
+  visit(parseYaml(currentText), {
     Pair(_index, { key, value }) {
       if (isScalar(key) && (key.value === 'with' || key.value === 'inputs') && isMap(value))
         inputs.push(value.get('hub'));
@@ -180,7 +181,8 @@ export function formatActionsWorkflow(host: 'github' | 'gitea', options: Workflo
 
 /** Returns the settings in a `.gitlab-ci.yml`. They are in the last document, after an optional header. */
 function parsePipeline(text: string) {
-  const document = parseAllDocuments(text).at(-1);
+  const document = parseAllDocuments(text, { uniqueKeys: false }).at(-1);
+  if (document !== undefined) reportDuplicateKeys(document);
   const [error] = document?.errors ?? [];
   if (error !== undefined) throw new HubError('bad_data', `.gitlab-ci.yml is invalid: ${toSingleLine(error.message)}`);
   return isMap(document?.contents) ? document.contents : undefined;

@@ -1,5 +1,6 @@
 /** Parses and updates `.context/project.yml` as people type and paste it. No I/O. */
-import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
+import { type Document, isMap, isNode, isScalar, isSeq, LineCounter } from 'yaml';
+import { parseYaml } from '../base/parse-yaml';
 
 const KEYS = ['name', 'origin', 'folder', 'defaultBranch', 'records', 'decisions', 'guides', 'excludeGuides'] as const;
 export type SettingKey = (typeof KEYS)[number];
@@ -52,7 +53,7 @@ function parse(bytes: Uint8Array): ParsedFile | undefined {
   for (const candidate of [text, text.replaceAll(/^ +(?=[\w-]+: )/gm, '')]) {
     const lineCounter = new LineCounter();
     // The failsafe schema reads every value as text, including a name such as 2048.
-    const document = parseDocument(candidate, { schema: 'failsafe', lineCounter });
+    const document = parseYaml(candidate, { schema: 'failsafe', lineCounter });
     const toItem = (node: unknown): SettingItem => ({
       // An unquoted `!glob` is a tag.
       text: isNode(node) && node.tag?.startsWith('!') === true ? undefined : toText(node),
@@ -72,10 +73,14 @@ const listPairs = ({ contents }: Document): readonly (readonly [name: string, va
 
 /** Finds the line that makes {@link parseSettings} reject a file. */
 export function findSyntaxErrorLine(bytes: Uint8Array): number {
-  const toName = (node: unknown): string | undefined => toKey(toText(node) ?? '') ?? toText(node);
-  const uniqueKeys = (a: unknown, b: unknown): boolean => toName(a) === toName(b);
-  const [error] = parseDocument(normalize(decode(bytes)).trimEnd(), { schema: 'failsafe', uniqueKeys }).errors;
-  return error?.linePos?.[0].line ?? 1;
+  const lineCounter = new LineCounter();
+  const normalizeKey = (key: unknown): unknown => toKey(String(key)) ?? key;
+  const [error] = parseYaml(normalize(decode(bytes)).trimEnd(), {
+    schema: 'failsafe',
+    lineCounter,
+    normalizeKey,
+  }).errors;
+  return error === undefined ? 1 : lineCounter.linePos(error.pos[0]).line;
 }
 
 /** @returns undefined if the file isn't valid YAML */

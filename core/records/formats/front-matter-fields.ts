@@ -1,5 +1,5 @@
 /** Reads the front matter fields written for static site generators, MADR, Cursor and Copilot. No I/O. */
-import { parseDocument, visit } from 'yaml';
+import { visit } from 'yaml';
 import { getErrorMessage, HubError } from '../../base/errors';
 import { splitFrontMatter, LEADING_COMMENTS } from '../../markdown/front-matter';
 import { expandIndentTabs } from '../../rules/base/decode';
@@ -12,6 +12,7 @@ import {
   restoreHashes,
 } from '../../rules/checks/rule-settings';
 import type { LabeledPart } from './labels';
+import { parseYaml } from '../../base/parse-yaml';
 
 /** Whether a front matter field specifies the files that the rules apply to. */
 export const isScopeField = ({ name }: Pick<LabeledPart, 'name'>): boolean =>
@@ -35,6 +36,8 @@ function quoteValue(line: string): string {
 
 /** The YAML parser is recursive, and running out of stack inside it can abort the process. */
 const MAX_DEPTH = 300;
+/** The parser searches the document for each alias. If there are more, they are read as text. */
+const MAX_ALIASES = 100;
 
 /** Returns an upper bound for the nesting depth. Each level takes a bracket, an indicator or more indentation. */
 function estimateDepth(frontMatterText: string): number {
@@ -48,14 +51,17 @@ function estimateDepth(frontMatterText: string): number {
 /** @returns undefined if the text is invalid, and null if it is valid but isn't a list of settings */
 function tryParseYamlSettings(frontMatterText: string): readonly LabeledPart[] | null | undefined {
   try {
-    const document = parseDocument(frontMatterText, { logLevel: 'error' });
+    const document = parseYaml(frontMatterText, { logLevel: 'error' });
     if (document.errors.length > 0) return undefined;
+    let aliasCount = 0;
     visit(document, {
+      Alias: () => void aliasCount++,
       // As numbers, the version 1.10 and the ticket 0123 would each lose a zero.
       Scalar(_key, node) {
         if (node.value !== null && JSON.stringify(node.value) !== node.source) node.value = node.source;
       },
     });
+    if (aliasCount > MAX_ALIASES) return undefined;
     const values: unknown = document.toJS();
     if (typeof values !== 'object' || values === null || Array.isArray(values)) return null;
     return Object.entries(values as Readonly<Record<string, unknown>>)

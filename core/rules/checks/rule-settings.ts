@@ -2,12 +2,12 @@
  * Reads the front matter of a rule file. Front matter is often invalid YAML (Cursor itself writes `globs: *.ts,*.tsx`),
  * so each setting is parsed separately: as YAML if possible, and otherwise as plain text.
  */
-import { parseDocument } from 'yaml';
 import { HubError } from '../../base/errors';
 import { findLooseFrontMatter } from '../../markdown/front-matter';
 import { expandIndentTabs } from '../base/decode';
 import { splitGlobList, splitSpacedGlobs } from '../patterns/globs';
 import { MAX_RULE_PATTERNS } from '../base/limits';
+import { parseYaml } from '../../base/parse-yaml';
 
 export interface RuleSetting {
   /** The setting's name, as written. */
@@ -119,7 +119,7 @@ function parseYamlValue(text: string): unknown {
   const simpleMatch = /^(?:'([^'\n]*)'|(\w+))$/.exec(text);
   if (simpleMatch !== null) return simpleMatch[1] ?? simpleMatch[2];
   if (text.split(/[[{]|[-?] /).length > MAX_NESTING) return undefined;
-  const document = parseDocument(`value: ${text}`, { schema: 'failsafe', prettyErrors: false });
+  const document = parseYaml(`value: ${text}`, { schema: 'failsafe' });
   if (document.errors.length > 0 || document.warnings.length > 0) return undefined;
   try {
     return (document.toJS({ maxAliasCount: 0 }) as { value: unknown }).value ?? '';
