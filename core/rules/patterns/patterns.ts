@@ -85,6 +85,12 @@ function estimateClassCost(source: string, tokens: readonly string[]): number {
   return Math.floor(codePointCount * FOLDED_CODE_POINT_COST) + unicodeClassCount * UNICODE_CLASS_COST;
 }
 
+function hasTextAnchors(tokens: readonly string[]): boolean {
+  // Escapes, classes and quoted text may only look like flags.
+  const syntax = tokens.map((token) => (token.length === 1 ? token : ' ')).join('');
+  return tokens.includes('\\A') || tokens.includes('\\z') || /\(\?[imsU]*-[isU]*m/.test(syntax);
+}
+
 function explainSyntaxError(error: Error, source: string): string {
   if (/\(\?<?[=!]/.test(source)) return "RE2 doesn't support lookahead or lookbehind";
   if (/invalid escape sequence: `\\[1-9]/.test(error.message)) return "RE2 doesn't support backreferences";
@@ -168,7 +174,7 @@ export function compilePattern(writtenSource: string, settingName: string, scope
     size,
     warning: findWarning(source, tokens, settingName, scope),
     requiredLiterals: compileRequiredLiterals(tokens),
-    hasTextAnchors: /\\[Az]|-[isU]{0,3}m/.test(source),
+    hasTextAnchors: hasTextAnchors(tokens),
     isSimple: !tokens.some((token) => /^(?:\.|\{\d|\[\^|\\[DPSW])/.test(token)),
   };
 }
