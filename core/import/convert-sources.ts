@@ -18,6 +18,8 @@ import { parseImportFile } from './parse-file';
 import type { ParsedEntry } from '../records/formats/parsed-entries';
 import { findClaims, type ReplacementClaim } from '../records/replacement-claims';
 import { createLinkResolver, type LinkResolver } from '../records/formats/rewrite-links';
+import { removeFrontMatterComments } from '../markdown/front-matter-comments';
+import { toLf } from '../markdown/fields';
 
 export interface SkippedSource {
   readonly source: string;
@@ -115,8 +117,9 @@ function parseEntries(
 ): SourceEntry[] {
   const skipSource = (reason: string, isError = false): number => skippedSources.push({ source, reason, isError });
   try {
-    const plainFile = parseImportFile(source, text);
-    const copy = copyRecord(source, text, plainFile, exists);
+    const visibleText = removeFrontMatterComments(toLf(text));
+    const plainFile = parseImportFile(source, visibleText);
+    const copy = copyRecord(source, visibleText, plainFile, exists);
     const parsedFile = copy ?? plainFile;
     for (const { description, text: skippedText, isForTools } of parsedFile.skippedTexts) {
       if (isForTools === true) notices.push({ source, text: `skipped ${description}`, needsReview: false });

@@ -130,7 +130,8 @@ async function listRetractedPaths(paths: ProjectPaths, env: Env, { records }: Re
   const retracted = records.filter((record) => {
     const chain = versions?.get(getRecordId(record)) ?? [];
     if (!chain.some(({ redacted }) => redacted === true)) return false;
-    return chain.at(-1)?.redacted === true || wasRetracted(chain, sha256Hex(getRecordContent(record)));
+    const contents = [record, { ...record, ...record.withComments }].map(getRecordContent);
+    return chain.at(-1)?.redacted === true || contents.some((content) => wasRetracted(chain, sha256Hex(content)));
   });
   return new Set(retracted.map(({ path }) => path));
 }

@@ -87,8 +87,9 @@ function readBlock(
     if (end === undefined)
       return startsWithSetting ? { settings: [], strayLines: [], bodyStart: undefined } : undefined;
     // Text between two horizontal rules isn't front matter.
-    if (!blockLines.some((line) => SETTING_LINE.test(line.trim())) && blockLines.some((line) => line.trim() !== ''))
-      return undefined;
+    const hasTitleBelow = lines.slice(end).some((line) => line.startsWith('# '));
+    const isText = (line: string): boolean => (hasTitleBelow ? !isBlankOrComment(line) : line.trim() !== '');
+    if (!blockLines.some((line) => SETTING_LINE.test(line.trim())) && blockLines.some(isText)) return undefined;
   } else if (end === undefined || !startsWithSetting || strayLines.length > 0) return undefined;
   else if (!settings.some(({ key }) => ruleKeys.includes(key))) return undefined;
   return { settings, strayLines, bodyStart: end + 1 };
@@ -179,7 +180,10 @@ export function readSettingProse(setting: RuleSetting): string {
   const lines = setting.lines.map((line, index) =>
     index > 0 && isBlankOrComment(line) ? line : protectHashes(line, true),
   );
-  return restoreHashes(readSettingText({ ...setting, lines }));
+  // Invalid YAML is read as plain text, which would include its comments.
+  const isPlain = !/^["'|>]/.test(getContentLines(setting)[0] ?? '');
+  const visibleLines = isPlain ? lines.map((line) => line.replace(/\s#.*/s, '')) : lines;
+  return restoreHashes(readSettingText({ ...setting, lines: visibleLines }));
 }
 
 /** `[A-Z]` is a list in YAML, but its author means a character class. */

@@ -1,0 +1,47 @@
+/** Version 0.8.0 published the comments in a record's front matter. */
+import assert from 'node:assert/strict';
+import { type HubProcess, startHub } from '../support/hub-process';
+import { operate } from '../support/people';
+import { freePort } from '../support/ports';
+import { removeTempDirs } from '../support/processes';
+import { unpackReleasedProgram } from '../support/released';
+import { joinTeam, startProject } from '../support/team';
+import { formatAdr, newUpstream } from '../support/upstream';
+
+const withComments = (record: string): string => `---\n# haggle\nteam: a: b\ndeciders: Ada # haggle\n---\n\n${record}`;
+
+describe('records that 0.8.0 mirrored with comments', () => {
+  let hub: HubProcess;
+
+  after(async () => {
+    await hub.stop();
+    removeTempDirs();
+  });
+
+  it('lose them without becoming unread, and a redacted text stays held back', async function () {
+    this.timeout(400_000);
+    const args = ['--port', String(await freePort())];
+    hub = await startHub({ args, program: unpackReleasedProgram('cfabd05') });
+    const reader = await startProject(await joinTeam(hub, 'ada'), 'web');
+    const leak = { 'docs/adr/0001-cron.md': withComments(formatAdr('Use cron', 'Vandelay asked for cron.')) };
+    const shop = newUpstream('shop', leak);
+    await operate(hub, 'mirror', shop.dir, '--yes');
+    shop.merge({
+      'docs/adr/0001-cron.md': formatAdr('Use cron'),
+      'docs/adr/0002-rest.md': withComments(formatAdr('Use REST')),
+    });
+    await operate(hub, 'mirror', '--now');
+    await operate(hub, 'redact', '1');
+    assert.match(await reader.print('list', '--json'), /haggle/);
+    assert.match(await reader.print('feed', '--mark-read'), /Use REST/);
+
+    await hub.stop();
+    hub = await startHub({ dataDir: hub.dataDir, args });
+    shop.merge(leak);
+    await operate(hub, 'mirror', '--now');
+    const listed = await reader.print('list', '--json');
+    assert.match(listed, /Use REST/);
+    assert.doesNotMatch(listed, /haggle|Vandelay/);
+    assert.doesNotMatch(await reader.print('feed'), /Use REST/);
+  });
+});
