@@ -1,12 +1,22 @@
 /** The current version opens the data of the releases whose archives come with a script that checks it. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
+import path from 'node:path';
 import { spawnSync } from 'node:child_process';
 import { CACHED_CODE, CTX, hasGit, removeTempDirs, run } from '../support/processes';
 import { takeReleasedPorts, unpackReleased } from '../support/released';
 
 /** The scripts use GNU options of `stat` and `sed`. */
 const canRunScript = process.platform === 'linux' && hasGit && spawnSync('jq', ['--version']).status === 0;
+
+/** Drafts expire, so the scripts run at a time when those in every archive were still shown. */
+const SCRIPT_TIME = '2027-01-01T00:00:00Z';
+
+function createDateEnv(clockFile: string): NodeJS.ProcessEnv {
+  fs.writeFileSync(clockFile, String(Date.parse(SCRIPT_TIME) - Date.now()));
+  const preload = path.resolve('test/support/faults/clock-jump.cjs');
+  return { NODE_OPTIONS: `--require ${JSON.stringify(preload)}`, CTX_TEST_CLOCK: clockFile };
+}
 
 for (const [release, checkCount] of [
   // Rule files, followed and shared rules, adoption reports, one file per entry, agent hooks and a backup.
@@ -21,6 +31,8 @@ for (const [release, checkCount] of [
   ['9576f88', 41],
   // Mirrors with held-back, renamed and draft records, titled references and imported successors.
   ['ca7918b', 32],
+  // Records as documents, archived projects, an organization, a mirror that awaits a reread, and a draft ADR.
+  ['cfabd05', 40],
 ] as const)
   describe(`data of release ${release}`, () => {
     let releasePorts: (() => void) | undefined;
@@ -42,7 +54,7 @@ for (const [release, checkCount] of [
       fs.writeFileSync(script, text.replace(`'0 ["--port"] 1 0'`, `'0 ["--approve-registrations","--port"] 1 0'`));
       const { code, stdout, stderr } = await run(['bash', 'check.sh'], {
         cwd,
-        env: { ...env, ...CACHED_CODE, CTX: `${process.execPath} ${CTX}` },
+        env: { ...env, ...CACHED_CODE, ...createDateEnv(released.path('clock')), CTX: `${process.execPath} ${CTX}` },
       }).finished;
       assert.equal(code, 0, stdout + stderr);
       assert.equal(stdout.match(/^ok /gm)?.length, checkCount, stdout);

@@ -27,5 +27,6 @@ class JumpingDate extends RealDate {
 
 if (process.env.CTX_TEST_CLOCK !== undefined) {
   globalThis.Date = JumpingDate;
+  read();
   setInterval(read, 100).unref();
 }
