@@ -63,6 +63,8 @@ export interface ParsedSources {
 }
 
 export interface SourceText {
+  /** Reads front matter as earlier versions did, which could take a comment for a part of a value. */
+  readonly keepsComments?: boolean;
   /** The path in the project, with `/` separators. */
   readonly source: string;
   readonly text: string;
@@ -111,13 +113,13 @@ function rewriteEntry(entry: ParsedEntry, links: LinkResolver): Omit<SourceEntry
 }
 
 function parseEntries(
-  { source, text, isNamed = false }: SourceText,
+  { source, text, isNamed = false, keepsComments = false }: SourceText,
   exists: (file: string) => boolean,
   { skippedSources, notices }: Omit<ParsedSources, 'drafts'>,
 ): SourceEntry[] {
   const skipSource = (reason: string, isError = false): number => skippedSources.push({ source, reason, isError });
   try {
-    const visibleText = removeFrontMatterComments(toLf(text));
+    const visibleText = keepsComments ? text : removeFrontMatterComments(toLf(text));
     const plainFile = parseImportFile(source, visibleText);
     const copy = copyRecord(source, visibleText, plainFile, exists);
     const parsedFile = copy ?? plainFile;

@@ -22,18 +22,20 @@ describe('records that 0.8.0 mirrored with comments', () => {
     this.timeout(400_000);
     const args = ['--port', String(await freePort())];
     hub = await startHub({ args, program: unpackReleasedProgram('cfabd05') });
-    const reader = await startProject(await joinTeam(hub, 'ada'), 'web');
     const leak = { 'docs/adr/0001-cron.md': withComments(formatAdr('Use cron', 'Vandelay asked for cron.')) };
-    const shop = newUpstream('shop', leak);
+    const shop = newUpstream('shop', { 'docs/adr/0001-cron.md': formatAdr('Use cron') });
     await operate(hub, 'mirror', shop.dir, '--yes');
+    shop.merge(leak);
+    await operate(hub, 'mirror', '--now');
     shop.merge({
-      'docs/adr/0001-cron.md': formatAdr('Use cron'),
+      'docs/adr/0001-cron.md': formatAdr('Use cron', 'Run it nightly.'),
       'docs/adr/0002-rest.md': withComments(formatAdr('Use REST')),
     });
     await operate(hub, 'mirror', '--now');
-    await operate(hub, 'redact', '1');
+    await operate(hub, 'redact', '2');
+    const reader = await startProject(await joinTeam(hub, 'ada'), 'web');
     assert.match(await reader.print('list', '--json'), /haggle/);
-    assert.match(await reader.print('feed', '--mark-read'), /Use REST/);
+    assert.match(await reader.print('feed'), /^Nothing unread/);
 
     await hub.stop();
     hub = await startHub({ dataDir: hub.dataDir, args });
@@ -41,7 +43,8 @@ describe('records that 0.8.0 mirrored with comments', () => {
     await operate(hub, 'mirror', '--now');
     const listed = await reader.print('list', '--json');
     assert.match(listed, /Use REST/);
+    assert.match(listed, /nightly/);
     assert.doesNotMatch(listed, /haggle|Vandelay/);
-    assert.doesNotMatch(await reader.print('feed'), /Use REST/);
+    assert.match(await reader.print('feed'), /^Nothing unread/);
   });
 });

@@ -20,7 +20,9 @@ export function createLegacyLayout(
   // An entry's date isn't part of its content.
   const options = { now: formatLocalDate(new Date()), commitDates: new Map<string, string>(), sha256 };
   const convert = (files: readonly string[]) => {
-    const parsed = files.map((source) => parseSource({ source, text: readText(source) ?? '' }, exists));
+    const parsed = files.map((source) =>
+      parseSource({ source, text: readText(source) ?? '', keepsComments: true }, exists),
+    );
     const drafts = convertSources(parsed, options)
       .drafts.flatMap((copy) => (copy.earlierCopies?.length ? copy.earlierCopies : copy))
       .map((copy) => {
