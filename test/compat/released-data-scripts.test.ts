@@ -15,7 +15,10 @@ const SCRIPT_TIME = '2027-01-01T00:00:00Z';
 function createDateEnv(clockFile: string): NodeJS.ProcessEnv {
   fs.writeFileSync(clockFile, String(Date.parse(SCRIPT_TIME) - Date.now()));
   const preload = path.resolve('test/support/faults/clock-jump.cjs');
-  return { NODE_OPTIONS: `--require ${JSON.stringify(preload)}`, CTX_TEST_CLOCK: clockFile };
+  return {
+    NODE_OPTIONS: `${CACHED_CODE['NODE_OPTIONS']} --require ${JSON.stringify(preload)}`,
+    CTX_TEST_CLOCK: clockFile,
+  };
 }
 
 for (const [release, checkCount] of [
