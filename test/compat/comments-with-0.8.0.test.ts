@@ -23,16 +23,15 @@ describe('records that 0.8.0 mirrored with comments', () => {
     const args = ['--port', String(await freePort())];
     hub = await startHub({ args, program: unpackReleasedProgram('cfabd05') });
     const leak = { 'docs/adr/0001-cron.md': withComments(formatAdr('Use cron', 'Vandelay asked for cron.')) };
-    const shop = newUpstream('shop', { 'docs/adr/0001-cron.md': formatAdr('Use cron') });
+    const shop = newUpstream('shop', leak);
     await operate(hub, 'mirror', shop.dir, '--yes');
-    shop.merge(leak);
-    await operate(hub, 'mirror', '--now');
+    await operate(hub, 'redact', '1');
     shop.merge({
       'docs/adr/0001-cron.md': formatAdr('Use cron', 'Run it nightly.'),
       'docs/adr/0002-rest.md': withComments(formatAdr('Use REST')),
     });
     await operate(hub, 'mirror', '--now');
-    await operate(hub, 'redact', '2');
+    await operate(hub, 'mirror', '--allow', 'docs/adr/0001-cron.md');
     const reader = await startProject(await joinTeam(hub, 'ada'), 'web');
     assert.match(await reader.print('list', '--json'), /haggle/);
     assert.match(await reader.print('feed'), /^Nothing unread/);
