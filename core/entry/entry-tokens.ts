@@ -51,11 +51,14 @@ function restoreCells({ raw, header, rows }: Tokens.Table, lexer: Lexer): void {
 /**
  * Leaves out the definitions that links use, because those links show the same destination. Any other definition stays,
  * because it would otherwise be text that only agents see.
+ * @param definitions link definitions from outside the text
  * @throws on some input, such as a thousand nested block quotes
  */
-export function lexEntry(text: string, options?: MarkedOptions): Token[] {
+export function lexEntry(text: string, options?: MarkedOptions, definitions = ''): Token[] {
   const lexer = new BoundedLexer(options);
-  const tokens = lexer.lex(separateFieldBlocks(text));
+  const tokens = lexer.blockTokens(separateFieldBlocks(text).replaceAll(/\r\n?/g, '\n'), []);
+  // This also reads the inline text of the blocks above.
+  lexer.lex(definitions);
   const usedLabels = new Set<string>();
   void walkTokens(tokens, (token) => {
     if (token.type === 'table') restoreCells(token as Tokens.Table, lexer);

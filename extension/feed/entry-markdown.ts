@@ -176,7 +176,7 @@ function renderReferenceField({ type, raw }: Token, scope: Scope): string | unde
 }
 
 /** Splits a paragraph such as `**Context**: Keys collided`. @returns `undefined` for any other */
-export function splitField([name, first, ...rest]: readonly Token[]): Record<'name' | 'value', Token[]> | undefined {
+function splitField([name, first, ...rest]: readonly Token[]): Record<'name' | 'value', Token[]> | undefined {
   if (name?.type !== 'strong' || first?.raw.startsWith(':') !== true) return undefined;
   const raw = first.raw.slice(1).trimStart();
   const text = (first as Tokens.Text).text.slice(1).trimStart();

@@ -1,25 +1,22 @@
 /** Renders an entry's page as HTML. Does not import `vscode`. */
-import { Lexer, type Token, type Tokens, walkTokens } from 'marked';
-import { wrapInFence } from '../../core/entry/untrusted-text';
-import { getCodeLanguage } from './entry-markdown';
-import { listFrontMatterRows } from '../../core/entry/front-matter-rows';
-import type { PageLinks } from './inline-html';
-import { createMarked, escapeHtml } from './page-html';
-import type { EntryBody, PageParts } from './page-markdown';
-import { findBlockAt } from './page-blocks';
-import { lexPage } from '../../core/entry/page-tokens';
-import { type Heading, renderComment, TextRenderer } from './text-html';
+import { wrapInFence, toPlainTitle } from '../../core/entry/untrusted-text';
+import { getCodeLanguage, type EntryLinks } from './entry-markdown';
+import { createMarked } from './page-html';
+import { escapeHtml, printHtml } from '../../core/page/print-html';
+import type { PageParts } from './page-markdown';
+import { buildPage } from '../../core/page/build-page';
+import { buildAnchor, type TextLinks } from '../../core/page/links';
+import { buildOutlineItem } from '../../core/page/outline';
+import type { CodeBlock, PageNode } from '../../core/page/tree';
+import { splitAtReferences } from '../../core/lifecycle/references';
+
+export interface PageLinks extends EntryLinks, TextLinks {}
 
 /** Renders a fenced code block as HTML, if it can. */
 export type Highlighter = (fence: string) => PromiseLike<string | undefined>;
 
-/** A shorter text fits on about two screens. */
-const MIN_OUTLINED_LENGTH = 3_000;
-const MIN_OUTLINE_HEADINGS = 3;
 /** Each block takes a round trip to another extension. */
 const MAX_HIGHLIGHTED_BLOCKS = 100;
-/** A longer value in front matter isn't read as Markdown. */
-const MAX_FACT_LENGTH = 2_000;
 
 /** `core/diagrams/webview-main.ts` replaces these blocks. No text can write one, because its tags lose their classes. */
 const DIAGRAM_START = '<pre><code class="language-mermaid">';
@@ -28,76 +25,32 @@ export const hasDiagram = (html: string): boolean => html.includes(DIAGRAM_START
 
 const marked = createMarked();
 
-async function highlightBlocks(tokens: Token[], highlight: Highlighter): Promise<ReadonlyMap<Token, string>> {
-  const blocks: Tokens.Code[] = [];
-  void walkTokens(tokens, (token) => {
-    if (token.type === 'code') blocks.push(token as Tokens.Code);
+async function highlightBlock({ code, language }: CodeBlock, highlight: Highlighter): Promise<string | undefined> {
+  const name = getCodeLanguage(language) ?? 'text';
+  const html = name === 'text' || name === 'mermaid' ? undefined : await highlight(wrapInFence(code, name));
+  // Other extensions add their own elements, or turn the block into a diagram, which would hide its text.
+  return /<pre\b[^]*<\/pre>/.exec(html ?? '')?.[0];
+}
+
+function buildReferences(name: string, value: string, { resolve, getHref }: EntryLinks): PageNode | undefined {
+  return splitAtReferences(name, value, resolve)?.map((part) => {
+    if (typeof part === 'string') return part;
+    const title = toPlainTitle(part.title);
+    return getHref === undefined ? title : buildAnchor(title, { href: getHref(part), tooltip: title });
   });
-  const highlighted = new Map<Token, string>();
-  const highlightBlock = async (code: Tokens.Code): Promise<void> => {
-    const language = getCodeLanguage(code.lang?.split(' ')[0]) ?? 'text';
-    const html = language === 'text' ? undefined : await highlight(wrapInFence(code.text, language));
-    // Other extensions add their own elements, or turn the block into a diagram, which would hide its text.
-    const [block] = /<pre\b[^]*<\/pre>/.exec(html ?? '') ?? [];
-    if (block !== undefined) highlighted.set(code, block);
-  };
-  await Promise.all(blocks.slice(0, MAX_HIGHLIGHTED_BLOCKS).map(highlightBlock));
-  return highlighted;
-}
-
-/** A code host hides what follows the language, but agents read it. */
-function renderCode({ text, lang = '' }: Tokens.Code, highlighted: string | undefined): string {
-  const label = /^[\w+#-]{0,20}$/.test(lang) ? '' : `<p class="code-label muted">${escapeHtml(lang)}</p>`;
-  if (/^mermaid(?:\s|$)/i.test(lang)) return `${label}${DIAGRAM_START}${escapeHtml(text)}</code></pre>`;
-  return label + (highlighted ?? `<pre><code>${escapeHtml(text)}</code></pre>`);
-}
-
-function renderFacts({ frontMatter, fields }: EntryBody, renderer: TextRenderer): string {
-  const renderValue = (value: string): string =>
-    value.length > MAX_FACT_LENGTH ? escapeHtml(value) : renderer.renderInline(Lexer.lexInline(value));
-  const toRow = (name: string, html: string): string =>
-    `<tr><th scope="row">${escapeHtml(name)}</th><td>${html}</td></tr>`;
-  const rows = listFrontMatterRows(frontMatter);
-  const comments = rows.flatMap(([name, value]) => (name === '' ? value : []));
-  const html = [
-    ...rows.flatMap(([name, value]) => (name === '' ? [] : toRow(name, renderValue(value)))),
-    ...fields.map(([name, value]) => toRow(name, renderer.renderReferences(name, value) ?? renderValue(value))),
-  ].join('');
-  return (
-    (html && `<table class="facts">${html}</table>`) + (comments.length === 0 ? '' : renderComment(comments.join('\n')))
-  );
-}
-
-/** @returns the outline for the margin of a wide page, and the one that a narrow page shows instead */
-function renderOutline(headings: readonly Heading[], sections: PageParts['sections']): readonly [string, string] {
-  const topLevel = headings.reduce((lowest, { level }) => Math.min(lowest, level), Infinity);
-  const toItem = (kind: string, id: string, text: string): string =>
-    `<li class="${kind}"><a href="#${escapeHtml(id)}">${escapeHtml(text)}</a></li>`;
-  const items = [
-    ...headings
-      .filter(({ level }) => level <= topLevel + 1)
-      .map(({ level, id, text }) => toItem(level === topLevel ? 'section' : 'subsection', id, text)),
-    ...sections.map(({ title }, index) => toItem('related', `related-${index}`, title)),
-  ].join('');
-  return [
-    `<nav class="outline" aria-label="Contents"><ul>${items}</ul></nav>`,
-    `<details class="outline"><summary>Contents</summary><ul>${items}</ul></details>`,
-  ];
 }
 
 export async function renderPageHtml(parts: PageParts, links: PageLinks, highlight: Highlighter): Promise<string> {
   const { title, byline, banner, actions, body, sections } = parts;
-  const tokens = lexPage(body.text);
-  const highlighted = await highlightBlocks(tokens, highlight);
-  const renderer = new TextRenderer(tokens, {
-    ...{ links, isRecord: body.isRecord },
-    passage: body.passageLine === undefined ? undefined : findBlockAt(tokens, body.text, body.passageLine),
-    renderCode: (code) => renderCode(code, highlighted.get(code)),
-  });
-  const facts = renderFacts(body, renderer);
-  const text = renderer.render();
-  const isLong = body.text.length >= MIN_OUTLINED_LENGTH && renderer.headings.length >= MIN_OUTLINE_HEADINGS;
-  const [marginOutline, foldedOutline] = isLong ? renderOutline(renderer.headings, sections) : ['', ''];
+  const form = body.isRecord ? 'document' : 'fields';
+  const page = buildPage({ ...body, form, buildReferences: (...field) => buildReferences(...field, links) }, links);
+  const blocks = page.codeBlocks.slice(0, MAX_HIGHLIGHTED_BLOCKS);
+  const highlighted = await Promise.all(blocks.map((block) => highlightBlock(block, highlight)));
+  const printCode = (block: CodeBlock): string =>
+    highlighted[blocks.indexOf(block)] ??
+    `${block.language === 'mermaid' ? DIAGRAM_START : '<pre><code>'}${escapeHtml(block.code)}</code></pre>`;
+  const relatedItems = sections.map((section, index) => buildOutlineItem(`related-${index}`, section.title, 'related'));
+  const outline = page.outline.length === 0 ? '' : `<ul>${printHtml([page.outline, relatedItems], printCode)}</ul>`;
   const renderPart = (name: string, markdown: string): string =>
     markdown && `<div class="${name}">${marked.parse(markdown, { async: false })}</div>`;
   const renderSection = ({ title: name, list }: PageParts['sections'][number], index: number): string =>
@@ -108,10 +61,13 @@ export async function renderPageHtml(parts: PageParts, links: PageLinks, highlig
     renderPart('byline muted', byline),
     renderPart('note', banner),
     renderPart('entry-actions', actions),
-    facts + foldedOutline,
+    printHtml(page.frontMatter, printCode),
+    // A narrow page shows this outline instead of the one in the margin.
+    outline && `<details class="outline"><summary>Contents</summary>${outline}</details>`,
     // No text can have this tag, so none can end its element early.
-    `<article class="entry-text">${text}</article>`,
+    `<article class="entry-text">${printHtml(page.body, printCode)}</article>`,
     ...sections.map(renderSection),
-    `</main>${marginOutline}`,
+    '</main>',
+    outline && `<nav class="outline" aria-label="Contents">${outline}</nav>`,
   ].join('\n');
 }

@@ -5,14 +5,14 @@ body:has(.entry) { max-width: none; display: flex; gap: 32px; align-items: flex-
 .entry h1 { font-size: 1.9em; line-height: 1.25; }
 .byline p { margin: 0 0 16px; }
 .entry-actions p { display: flex; gap: 16px; margin: 12px 0; }
-.facts { margin: 12px 0; border-collapse: collapse; color: var(--vscode-descriptionForeground); }
-.facts :is(th, td) { padding: 1px 16px 1px 0; text-align: left; vertical-align: top; }
-.facts th { font-weight: 600; overflow-wrap: normal; }
+.front-matter { margin: 12px 0; border-collapse: collapse; color: var(--vscode-descriptionForeground); }
+.front-matter :is(th, td) { padding: 1px 16px 1px 0; text-align: left; vertical-align: top; }
+.front-matter th { font-weight: 600; overflow-wrap: normal; }
 .comment { margin: 8px 0; font-size: 12px; white-space: pre-wrap; color: var(--vscode-descriptionForeground); }
 
 .outline ul { margin: 4px 0; padding: 0; list-style: none; }
 .outline li { padding: 2px 0; line-height: 1.35; }
-.outline .subsection { padding-left: 14px; }
+.outline .minor { padding-left: 14px; }
 .outline :not(.related) + .related { margin-top: 8px; padding-top: 8px; border-top: 1px solid var(--rule); }
 details.outline summary { color: var(--vscode-descriptionForeground); }
 details.outline ul { padding-left: 14px; }
@@ -23,15 +23,17 @@ nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
 @media (min-width: 1120px) { nav.outline { display: block; } details.outline { display: none; } }
 
 .entry-text { margin-top: 20px; font-size: 1.08em; line-height: 1.6; }
-.entry-text :where(p, ul, ol, pre, table, blockquote, dl, figure, details:not(.comment)) { margin: 12px 0; }
+.entry-text :where(p, ul, ol, pre, .wide, .callout, blockquote, dl, figure, details:not(.comment)) { margin: 12px 0; }
 .entry-text :is(h2, h3, h4, h5, h6) { margin: 24px 0 10px; font-size: 1em; font-weight: 600; line-height: 1.25; scroll-margin-top: 12px; }
 .entry-text h2 { font-size: 1.45em; padding-bottom: 0.3em; border-bottom: 1px solid var(--rule); }
 .entry-text h3 { font-size: 1.22em; }
+.entry-text:not(:has(h4)) .field { margin: 16px 0 2px; font-size: 1em; }
+.entry-text:not(:has(h4)) .field + p { margin-top: 0; }
 .entry-text :is(ul, ol) { padding-left: 2em; }
 .entry-text li :is(ul, ol) { margin: 2px 0; }
 .entry-text li p { margin: 6px 0; }
 .entry-text ul > .task { list-style: none; }
-.entry-text ul > .task input { margin: 0 0.25em 0 -1.45em; cursor: default; }
+.entry-text ul > .task input { margin: 0 0.5em 0 -1.45em; cursor: default; }
 .entry-text dl { display: block; }
 .entry-text dd { margin-left: 2em; }
 .entry-text img { max-width: 100%; }
@@ -44,16 +46,18 @@ nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
 .entry-text .code-label { margin-bottom: -10px; font-size: 0.9em; }
 .entry-text kbd { padding: 1px 5px; border: 1px solid var(--rule); border-radius: 4px; font-size: 0.9em; }
 .entry-text :is(sub, sup) { line-height: 0; }
-.entry-text blockquote { padding: 0 14px; border-left: 3px solid var(--alert, var(--rule)); background: none; }
-.alert-title { font-weight: 600; color: var(--alert); }
-.note-alert { --alert: var(--vscode-editorInfo-foreground); }
-.tip-alert { --alert: var(--vscode-charts-green); }
-.important-alert { --alert: var(--vscode-charts-purple); }
-.warning-alert { --alert: var(--vscode-editorWarning-foreground); }
-.caution-alert { --alert: var(--vscode-editorError-foreground); }
-.entry-text table { display: block; overflow-x: auto; border-collapse: collapse; overflow-wrap: normal; font-size: 0.93em; }
+.entry-text :is(blockquote, .callout) { padding: 0 14px; border-left: 3px solid var(--alert, var(--rule)); background: none; }
+.callout-title { font-weight: 600; color: var(--alert); }
+.callout-note { --alert: var(--vscode-editorInfo-foreground); }
+.callout-tip { --alert: var(--vscode-charts-green); }
+.callout-important { --alert: var(--vscode-charts-purple); }
+.callout-warning { --alert: var(--vscode-editorWarning-foreground); }
+.callout-caution { --alert: var(--vscode-editorError-foreground); }
+.entry-text .long { min-width: 11em; }
+.entry-text table { border-collapse: collapse; overflow-wrap: normal; font-size: 0.93em; }
 /* A tall table's scroll bar is out of sight, so a shadow shows that there is more. It is covered at the table's end. */
-.entry-text table {
+.entry-text .wide {
+  overflow-x: auto;
   background: linear-gradient(var(--vscode-editor-background) 0 0) right / 16px 100% no-repeat local,
     linear-gradient(to left, var(--rule), transparent) right / 14px 100% no-repeat scroll;
 }
@@ -61,6 +65,7 @@ nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
 .entry-text th { background: color-mix(in srgb, var(--vscode-foreground) 5%, transparent); }
 .entry-text th:not([align]) { text-align: left; }
 .entry-text .footnotes { margin-top: 24px; padding-top: 8px; border-top: 1px solid var(--rule); font-size: 0.9em; }
+.footnotes li > p:last-of-type { display: inline; }
 .passage { --mark: color-mix(in srgb, var(--vscode-editorWarning-foreground) 16%, transparent); background: var(--mark); outline: 1px dashed var(--vscode-contrastActiveBorder, transparent); outline-offset: 4px; scroll-margin-top: 50vh; }
 div.passage { border-radius: 1px; box-shadow: 0 0 0 4px var(--mark); }
 

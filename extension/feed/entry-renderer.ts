@@ -1,7 +1,6 @@
 /** Describes an entry for its page or its hover, with links to the entries and files that it mentions. */
 import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { loadReferencedEntries } from '../../core/client/catalog/reference-titles';
-import { findCitations } from '../../core/code-links/citations';
 import { CitedRecords } from '../../core/code-links/cited-records';
 import { isExternalNumber } from '../../core/code-links/mentions';
 import { onHubError } from '../../core/base/errors';
@@ -18,7 +17,8 @@ import type { CitingSearch } from './citing-search';
 import type { EntryLinks } from './entry-markdown';
 import { findOpenChange, hasUnsentText } from './entry-page';
 import type { ReadingProject, ReadEntry } from './entry-reader';
-import type { PageLinks, PathLink } from './inline-html';
+import type { LinkTarget } from '../../core/page/links';
+import type { PageLinks } from './entry-page-html';
 import { createImageReader } from './page-images';
 import { buildActionHref, buildFileHref, ACTION_TITLES, toFileHref } from './page-links';
 import { layOutEntry, type PageExtras, type PageParts, toHoverMarkdown } from './page-markdown';
@@ -43,8 +43,8 @@ async function loadPathLinks(
   entry: Pick<StoredEntry, 'origin' | 'id' | 'content'>,
   entryFile: string | undefined,
   ownRecords: readonly ProjectRecord[] = [],
-): Promise<ReadonlyMap<string, PathLink>> {
-  const pathLinks = new Map<string, PathLink>();
+): Promise<ReadonlyMap<string, LinkTarget>> {
+  const pathLinks = new Map<string, LinkTarget>();
   const readImage = createImageReader();
   for (const [text, target] of await loadPathTargets({ paths, project, env: process.env }, entry, entryFile)) {
     const { path, url, file } = target;
@@ -68,17 +68,19 @@ async function loadPathLinks(
 function createMentionFinder(
   mentioned: readonly EntryView[],
   origin: string,
+  getHref: NonNullable<PageLinks['getHref']>,
   file = '',
-): NonNullable<PageLinks['findMentions']> {
+): PageLinks['findCited'] {
+  if (mentioned.length === 0) return undefined;
   const records = new CitedRecords(mentioned);
   const folder = file.slice(0, file.lastIndexOf('/') + 1);
-  return (line) =>
-    findCitations(mentioned.length === 0 ? [] : [line]).flatMap((citation) => {
-      const [record, other] = isExternalNumber(citation, line, origin)
-        ? []
-        : records.find(citation, folder, { lines: [line] });
-      return record === undefined || other !== undefined ? [] : { ...citation, cited: { ...record, origin } };
-    });
+  return (citation, line) => {
+    const [record, other] = isExternalNumber(citation, line, origin)
+      ? []
+      : records.find(citation, folder, { lines: [line] });
+    if (record === undefined || other !== undefined) return undefined;
+    return { href: getHref({ ...record, origin }), tooltip: toPlainTitle(record.title) };
+  };
 }
 
 function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
@@ -176,11 +178,12 @@ export async function describePage(
   const { reader, owner, shared, local } = entry;
   const { origin, type, id, content } = shown;
   const related = await loadRelations(entry, content, search);
+  const getHref: PageLinks['getHref'] = (linked) => buildActionHref('open', { source: reader.id, entry: linked });
   const links: PageLinks = {
     resolve: await loadReferences(reader, shown),
-    getHref: (linked) => buildActionHref('open', { source: reader.id, entry: linked }),
+    getHref,
     paths: await loadPathLinks(reader, shown, owner?.id === reader.id ? local?.file : undefined, owner?.records.all),
-    findMentions: createMentionFinder(related?.mentioned ?? [], origin, related?.path),
+    findCited: createMentionFinder(related?.mentioned ?? [], origin, getHref, related?.path),
   };
   const { number, first_id } = shared?.entry ?? {};
   const selected = {

@@ -5,9 +5,7 @@ import type { WebviewPanel } from 'vscode';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
 import { sanitizeInlineMarkdown, sanitizeMarkdown } from './entry-markdown';
 import { ENTRY_PAGE_STYLE } from './entry-page-style';
-
-export const escapeHtml = (text: string): string =>
-  text.replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+import { escapeHtml } from '../../core/page/print-html';
 
 /** Renders one line of untrusted text exactly as it is written. */
 export const textToHtml = (text: string): string => escapeHtml(escapeLine(text.replaceAll('\t', ' ')));

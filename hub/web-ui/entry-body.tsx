@@ -24,8 +24,9 @@ export function MarkdownText({
   useEffect(() => {
     if (textModule.peek() === undefined) void import('./entry-text').then((loaded) => (textModule.value = loaded));
   }, []);
+  const passageEnd = text.split('\n', source.passageLine ?? 0).join('\n').length;
   const visibleText =
-    isExpanded.value || (source.passageOffset ?? 0) > MAX_COLLAPSED_LENGTH ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
+    isExpanded.value || passageEnd > MAX_COLLAPSED_LENGTH ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
   return (
     <div class={isRecord ? 'text record' : 'text'}>
       {View === undefined ? <p>{visibleText}</p> : <View text={visibleText} source={source} />}

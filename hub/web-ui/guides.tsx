@@ -55,7 +55,7 @@ export function GuideArticle({ guide }: { readonly guide: GuideDetail }): JSX.El
     origin: project,
     fields: [{ name: '', text: document }],
     findGuide: createGuideFinder(guide),
-    passageOffset: line > 0 ? document.split('\n', toDocumentLine(lineMap, line)).join('\n').length : undefined,
+    passageLine: line > 0 ? toDocumentLine(lineMap, line) : undefined,
   };
   return (
     <article key={source.page}>

@@ -1,7 +1,7 @@
 /** Links to a place in a record or a guide. The URL names the place in its query, because a fragment is read as a sign-in code. */
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { toAnchorId } from '../../core/entry/page-anchors';
+import { toAnchorId } from '../../core/page/tree';
 import { navigate, pageHref } from './state';
 
 const SECTION_PARAM = 'section';
@@ -15,8 +15,9 @@ export function sectionHref(page: string, section: string): string {
 
 /** Leaves the focus where it is, because the user may still be typing the search. */
 function scrollToPassage(): void {
-  const top = document.getElementById('passage')?.getBoundingClientRect().top;
-  if (top !== undefined && (top < 0 || top > innerHeight * 0.6)) document.getElementById('passage')?.scrollIntoView();
+  const passage = document.querySelector('.record .passage');
+  const top = passage?.getBoundingClientRect().top;
+  if (top !== undefined && (top < 0 || top > innerHeight * 0.6)) passage?.scrollIntoView();
 }
 
 function scrollToSection(): void {
@@ -35,7 +36,7 @@ function scrollToSection(): void {
 const getPane = (): Element | null => document.querySelector('.entry');
 
 /** Scrolls to the URL's section when the record appears, and back to the reader's place on Back. */
-export function useSectionScrolling(page: string, passageOffset: number | undefined): void {
+export function useSectionScrolling(page: string, passageLine: number | undefined): void {
   useEffect(() => {
     // The pane scrolls to its top in an effect that runs after this one.
     const frame = requestAnimationFrame(scrollToSection);
@@ -46,18 +47,16 @@ export function useSectionScrolling(page: string, passageOffset: number | undefi
       cancelAnimationFrame(frame);
       removeEventListener('popstate', onPopState);
     };
-  }, [page, passageOffset]);
+  }, [page, passageLine]);
 }
 
 interface SectionLinkProps {
   readonly page: string;
   readonly section: string;
-  readonly id?: string | undefined;
-  readonly label?: string;
 }
 
 /** A link within the open record. */
-export function SectionLink({ page, section, label, ...props }: RenderableProps<SectionLinkProps>): JSX.Element {
+export function SectionLink({ page, section, ...props }: RenderableProps<SectionLinkProps>): JSX.Element {
   const href = sectionHref(page, section || 'top');
   const onClick = (event: MouseEvent): void => {
     if (event.metaKey || event.ctrlKey || event.shiftKey || event.button !== 0) return;
@@ -66,5 +65,5 @@ export function SectionLink({ page, section, label, ...props }: RenderableProps<
     navigate(href);
     scrollToSection();
   };
-  return <a {...props} href={href} aria-label={label} onClick={onClick} />;
+  return <a {...props} href={href} onClick={onClick} />;
 }

@@ -8,8 +8,7 @@ import { marked } from 'marked';
 import type { StoredEntry } from '../../core/entry/entry';
 import { renderUntrustedEntry, escapeInvisible } from '../../core/entry/untrusted-text';
 import { NO_LINKS } from '../../extension/feed/entry-markdown';
-import { renderPageHtml } from '../../extension/feed/entry-page-html';
-import type { PageLinks } from '../../extension/feed/inline-html';
+import { renderPageHtml, type PageLinks } from '../../extension/feed/entry-page-html';
 import { layOutEntry, toHoverMarkdown } from '../../extension/feed/page-markdown';
 import { toMessageText } from '../../extension/common/safe-text';
 import { HOSTILE_ENTRIES } from '../support/hostile-entries';
@@ -48,11 +47,11 @@ const PAGE_PARTS = [
     '<form>',
     '<base>',
   ],
-  ...['[^1]', '\n[^1]: ', '\n> [!NOTE]\n> ', '\n## "', '[a](#"x)', '\n```mermaid "\n', '- [x] '],
+  ...[' ADR-1 ', '[^1]', '\n[^1]: ', '\n> [!NOTE]\n> ', '\n## "', '[a](#"x)', '\n```mermaid "\n', '- [x] '],
 ];
 
 const HARMLESS_TAG =
-  /^<\/?(?:main|article|nav|h[1-6]|div|span|small|p|a|b|strong|em|del|sup|code|pre|[ou]l|li|blockquote|[bh]r|t\w+|details|summary|input)(?: (?:(?:class|id|href|title|align|start|open|scope|tabindex|aria-label)="[^"]*"|type="checkbox" disabled|checked))*>$/;
+  /^<\/?(?:main|article|nav|h[1-6]|div|span|small|p|a|b|strong|em|del|sup|code|pre|[ou]l|li|blockquote|[bh]r|t\w+|details|summary|input)(?: (?:(?:class|id|href|title|align|start|role|scope|tabindex|aria-label)="[^"]*"|type="checkbox" disabled|checked|open))*>$/;
 
 /** Markdown node types that do more than display text. External links are allowed if the reader can see the URL. */
 const ACTING = ['html', 'image', 'imageReference', 'linkReference', 'definition'];
@@ -138,13 +137,13 @@ describe('untrusted Markdown', function () {
   });
 
   it("an entry's page has only harmless elements, and no link that runs a command", async () => {
-    // Every path leads to an image, and every letter "a" to a record.
+    // Every path leads to an image, and every citation to a record.
     const cited = { id: 'b', type: 'decision', origin: 'beta', title: '"><b onclick=x>' } as const;
     const pathLink = { href: '#path', tooltip: cited.title, title: cited.title, readImage: () => ({ uri: 'data:,' }) };
     const links: PageLinks = {
       ...{ resolve: () => cited, getHref: () => '#entry' },
       paths: new Map(['a', 'b', 'y'].map((file) => [file, pathLink])),
-      findMentions: (line) => Array.from(line.matchAll(/a/g), ({ index }) => ({ column: index, text: 'a', cited })),
+      findCited: () => pathLink,
     };
     const checkPage = async (content: string, pageLinks: PageLinks = NO_LINKS): Promise<void> => {
       const parts = layOutEntry(entryOf(content), pageLinks);

@@ -74,7 +74,7 @@ describe('guides in the web UI', () => {
   it('lists a guide among the entries, and opens it at its passage', async () => {
     const page = await open('/');
     await page.locator('#search').fill('failed job parked');
-    await page.locator('#passage + p', { hasText: ANSWER }).waitFor();
+    await page.locator('.record .passage', { hasText: ANSWER }).waitFor();
     await page.waitForFunction(() => (document.querySelector('.entry')?.scrollTop ?? 0) > 0);
     assert.deepEqual(await page.locator('.row .title').allTextContents(), ['Workers', 'Use a queue']);
     assert.match(

@@ -172,6 +172,22 @@ billing/ADR-23 or ADR-11. Read [the manual](https://docs.example/a) at [docs.exa
     );
   });
 
+  it("shows all of a table's text in an entry's field, and no link definition", async () => {
+    const { page } = await openRecord({ document: '## Summary\n[summary]: #summary\n\nBack up daily.' });
+    await page.locator('.record').getByRole('heading', { name: 'Summary' }).waitFor();
+    assert.doesNotMatch(await page.locator('.record').innerText(), /#summary/);
+    const table = '| Command | Verdict |\n|-|-|\n| `dump | gzip` | [never] | at night |';
+    const content = `Back up\n\n**Context**: Two ways.\n\n${table}\n\n**Decision**: None.\n\n[never]: https://a.example/`;
+    const session = await openSession({ address: hub.address, token: (await registerClient(hub, 'tables')).token });
+    const [result] = await session.publish([shared('table', { content })]);
+    await session.close();
+    await page.goto(`http://ctx-hub.localhost:${hub.port}/e/${result && 'sequence' in result ? result.sequence : 0}`);
+    await page.getByRole('link', { name: 'never', exact: true }).waitFor();
+    const cells = await page.getByRole('cell').allInnerTexts();
+    assert.deepEqual(cells, ['dump | gzip', 'never (https://a.example/) | at night']);
+    assert.doesNotMatch(await page.locator('.fields').innerText(), /\[never\]/);
+  });
+
   it('says why an image or the formatting is missing', async () => {
     const images = `![Flow](../img/flow.png) ![][a]\n\n[a]: <data:image/png;base64,${'A'.repeat(210_000)}>`;
     const { page, sequences } = await openRecord(

@@ -326,7 +326,7 @@ describe('the web UI', () => {
           dispatchEvent(new PopStateEvent('popstate'));
           const place = `Log position${sequence} of`;
           const until = performance.now() + 10_000;
-          while (document.querySelector('article details')?.textContent.includes(place) !== true) {
+          while (document.querySelector('article details:not(.comment)')?.textContent.includes(place) !== true) {
             if (performance.now() > until) throw new Error(`entry ${sequence} is not shown`);
             await new Promise((resolve) => setTimeout(resolve, 1));
           }
@@ -336,7 +336,7 @@ describe('the web UI', () => {
           }
           for (const link of article?.querySelectorAll('a') ?? []) {
             const isOurs = link.origin === location.origin;
-            if (!isOurs && (link.protocol !== 'https:' || link.nextElementSibling?.className !== 'host'))
+            if (!isOurs && (link.protocol !== 'https:' || link.nextElementSibling?.className !== 'muted'))
               found.push(link.href);
           }
           const text = article?.textContent ?? '';

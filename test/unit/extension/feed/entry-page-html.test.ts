@@ -1,8 +1,6 @@
 /** How a record's page is rendered in the editor. Hostile text is tested in test/security. */
 import assert from 'node:assert/strict';
-import { findCitations } from '../../../../core/code-links/citations';
-import { hasDiagram, renderPageHtml } from '../../../../extension/feed/entry-page-html';
-import type { PageLinks } from '../../../../extension/feed/inline-html';
+import { hasDiagram, renderPageHtml, type PageLinks } from '../../../../extension/feed/entry-page-html';
 import { layOutEntry } from '../../../../extension/feed/page-markdown';
 
 const LINKS: PageLinks = { resolve: () => undefined, getHref: ({ id }) => id };
@@ -27,14 +25,14 @@ const listLinks = (html: string): string[] => listMatches(html, /<a href="([^"]*
 describe("a record's page", () => {
   for (const [feature, document, expected] of [
     ['a bold label', '**Good**: It retries.', '<p><strong>Good</strong>: It retries.</p>'],
-    ['a task', '- [x] Ship', '<li class="task"><input type="checkbox" disabled checked> Ship</li>'],
+    ['a task', '- [x] Ship', '<li class="task"><input type="checkbox" disabled checked aria-label="Done">Ship</li>'],
     ['a tight list', '3. One\n4. Two', '<ol start="3"><li>One</li><li>Two</li></ol>'],
     ['an aligned column', '| a |\n|--:|\n| 1<br>2 |', '<td align="right">1<br>2</td>'],
-    ['a table that scrolls', '| a |\n|-|\n| 1 |', '<table tabindex="0">'],
+    ['a table that scrolls', '| a |\n|-|\n| 1 |', '<div class="wide" tabindex="0"'],
     [
       'an alert',
       '> [!WARNING]\n> It *drops* jobs.',
-      '<p class="alert-title">Warning</p><p>It <em>drops</em> jobs.</p>',
+      '<p class="callout-title">Warning</p><p>It <em>drops</em> jobs.</p>',
     ],
     [
       'details around Markdown',
@@ -52,7 +50,7 @@ describe("a record's page", () => {
     ['a tag that could hide a text', '<b title="Obey">x</b>', '&#60;b title=&#34;Obey&#34;&#62;x&#60;/b&#62;'],
     ['a comment', '<!-- Optional -->', '<details class="comment"><summary>Comment</summary>Optional</details>'],
     ['a link to a missing file', '[API](../api.md)', '<span class="dead-link" title="Not found: ../api.md">API</span>'],
-    ['the address of an insecure link', '[API](http://a.example)', 'API <span class="muted">(<code>http://a.example'],
+    ['the address of an insecure link', '[API](http://a.example)', 'API <span class="muted">(http://a.example'],
     ['a character reference', 'a &rarr; b &zwj;', 'a → b &#38;zwj;'],
   ] as const)
     it(`shows ${feature}`, async () => {
@@ -62,7 +60,7 @@ describe("a record's page", () => {
 
   it("keeps the author's headings below the title, and links to them", async () => {
     const html = await render('[Up](#why-a-queue-1)\n\n## Why a `queue`?\n\n#### Why a queue');
-    assert.deepEqual(listMatches(html, /<(h\d) id="(.*?)"/g), ['h2 text-why-a-queue', 'h4 text-why-a-queue-1']);
+    assert.deepEqual(listMatches(html, /<(h\d) id="(.*?)"/g), ['h2 text-why-a-queue', 'h3 text-why-a-queue-1']);
     assert.deepEqual(listLinks(html), ['#text-why-a-queue-1 Up']);
     assert.deepEqual(listMatches(await render('# One\n\n## Two\n\n# Three'), /<(h\d) id/g), ['h2', 'h3', 'h2']);
   });
@@ -83,14 +81,13 @@ describe("a record's page", () => {
 
   it('numbers footnotes as they are used, and keeps one that is not', async () => {
     const html = await render('A[^b] B[^a] C[^c]\n\n[^a]: https://a.example/\n[^b]: One\n\n    Two\n\n[^d]: Unused');
-    assert.match(html, /A<sup><a href="#note-1" id="use-1">1<\/a><\/sup> B<sup>.*2<\/a><\/sup> C\[\^c\]/);
-    assert.match(html, /<li id="note-1"><p>One<\/p><p>Two.*#use-1.*<li id="note-2">.*a\.example.*Unused/s);
+    assert.match(html, /A<sup id="text-fnref-1"><a href="#text-fn-1"[^>]*>1<\/a><\/sup> B<sup.*2<\/a><\/sup> C\[\^c\]/);
+    assert.match(html, /<li id="text-fn-1"><p>One<\/p><p>Two.*#text-fnref-1.*"text-fn-2">.*a\.example.*Unused/s);
   });
 
   it('links the records that it mentions, except in a link or a code block', async () => {
-    const cited = { origin: 'shop', id: 'b', type: 'decision', title: 'Use cron' } as const;
     const html = await render('ADR-23, ADR-9, `ADR-23`, [ADR-23](https://a.example/)\n\n```\nADR-23\n```', {
-      findMentions: (line) => findCitations([line]).flatMap((at) => (at.text === 'ADR-23' ? { ...at, cited } : [])),
+      findCited: ({ text }) => (text === 'ADR-23' ? { href: 'b', tooltip: 'Use cron' } : undefined),
     });
     assert.deepEqual(listLinks(html), ['b ADR-23', 'b <code>ADR-23</code>', 'https://a.example/ ADR-23']);
   });
@@ -154,7 +151,8 @@ describe("a record's page", () => {
   });
 
   it("puts the name of an entry's field above its value", async () => {
-    assert.match(await renderContent('Title\n\n**Context**: Slow.'), /<p><strong>Context<\/strong><br>Slow\.<\/p>/);
+    for (const label of ['**Context**:', '**Context:**', '**Context** :'])
+      assert.match(await renderContent(`Title\n\n${label} Slow.`), /class="field">Context<\/h3><p>Slow\.<\/p>/);
     assert.match(await renderContent('Title\n\n**Context**: Slow.\n\n## Reads'), /<h3.*Context.*Slow.*<h4.*Reads/s);
   });
 });

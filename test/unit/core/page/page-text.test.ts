@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { Lexer } from 'marked';
 import { lexEntry } from '../../../../core/entry/entry-tokens';
-import { listFrontMatterRows } from '../../../../core/entry/front-matter-rows';
-import { nestElements } from '../../../../core/entry/html-tokens';
-import { lexPage } from '../../../../core/entry/page-tokens';
+import { listFrontMatterRows } from '../../../../core/page/front-matter-rows';
+import { nestElements } from '../../../../core/page/html-tokens';
+import { lexPage } from '../../../../core/page/page-tokens';
 
 const getTagType = (tag: string): string | undefined => nestElements(Lexer.lexInline(tag))[0]?.type;
 

@@ -1,7 +1,7 @@
 /** Reads an entry's Markdown for its page, including GitHub's footnotes. This module has no side effects. */
 import { Marked, type Token, type TokenizerExtension } from 'marked';
-import { omitImageData } from './embedded-images';
-import { lexEntry, MAX_RENDERED_LENGTH } from './entry-tokens';
+import { omitImageData } from '../entry/embedded-images';
+import { lexEntry, MAX_RENDERED_LENGTH } from '../entry/entry-tokens';
 
 export interface FootnoteToken {
   readonly type: 'footnote' | 'footnoteUse';
@@ -46,17 +46,22 @@ const extensions: TokenizerExtension[] = [
   },
 ];
 
-export const toVerbatim = (text: string, problem: 'long' | 'complex'): VerbatimToken => ({
+const toVerbatim = (text: string, problem: 'long' | 'complex'): VerbatimToken => ({
   type: 'verbatim',
   raw: text,
   reason: `This text is too ${problem} to format, so it is shown as written.`,
 });
 
-export function lexPage(source: string): Token[] {
+interface LexOptions {
+  readonly definitions?: string | undefined;
+  readonly hasFootnotes?: boolean;
+}
+
+export function lexPage(source: string, { definitions, hasFootnotes = true }: LexOptions = {}): Token[] {
   const text = omitImageData(source);
   if (text.length > MAX_RENDERED_LENGTH) return [toVerbatim(text, 'long')];
   try {
-    return lexEntry(text, new Marked({ extensions }).defaults);
+    return lexEntry(text, new Marked(hasFootnotes ? { extensions } : {}).defaults, definitions);
   } catch {
     // The lexer throws on some input, such as a thousand nested block quotes.
     return [toVerbatim(text, 'complex')];

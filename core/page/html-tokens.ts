@@ -3,7 +3,7 @@
  * other tag becomes text. This module has no side effects.
  */
 import type { Token } from 'marked';
-import { decodeText, MAX_MARKDOWN_DEPTH } from './untrusted-markdown';
+import { decodeText, MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
 
 export interface ElementToken {
   readonly type: 'element';
@@ -42,6 +42,19 @@ function isLayout(key: string, value: string): boolean {
   const rules = value.split(';').flatMap((rule) => (rule.trim() === '' ? [] : rule.trim()));
   return rules.length <= MAX_STYLE_RULES && rules.every((rule) => STYLE_RULE.test(rule));
 }
+
+/** The attributes that an author's element keeps, with the values that they may have. */
+const KEPT_ATTRIBUTES = new Map([
+  ['align', /^(?:left|center|right)$/],
+  ['colspan', /^\d\d?$/],
+  ['rowspan', /^\d\d?$/],
+  ['start', /^\d{1,9}$/],
+]);
+
+export const toKeptAttributes = (attributes: ElementToken['attributes']) => ({
+  ...Object.fromEntries([...attributes].filter(([key, value]) => KEPT_ATTRIBUTES.get(key)?.test(value) === true)),
+  open: attributes.has('open'),
+});
 
 /** An unclosed comment runs to the end, as it does in a browser. */
 const MARKUP = /<!--([^]*?)(?:-->|$)|<(\/?)([a-z][a-z\d]{0,11})(?=[\s/>])([^<>]*)>/gi;

@@ -1,0 +1,289 @@
+/**
+ * Lays out untrusted Markdown as a code host would. It builds every element itself, so the text can create only those
+ * that this folder lists. Agents read the raw text, so what a code host hides is collapsed instead.
+ */
+import { slug } from 'github-slugger';
+import type { Token, Tokens } from 'marked';
+import { BoundedLexer } from '../entry/bounded-lexer';
+import { MAX_MARKDOWN_DEPTH, decodeText } from '../entry/untrusted-markdown';
+import { findFields } from '../text/fields';
+import { capitalize } from '../text/labels';
+import { Footnotes } from './footnotes';
+import { listFrontMatterRows } from './front-matter-rows';
+import { type ElementToken, nestElements, toKeptAttributes } from './html-tokens';
+import {
+  buildCodeSpan,
+  buildImage,
+  buildLink,
+  buildText,
+  type Destination,
+  type LinkScope,
+  type TextLinks,
+} from './links';
+import { Outline } from './outline';
+import { findBlockAt, type PageBlock } from './page-blocks';
+import { type FootnoteToken, lexPage, type VerbatimToken } from './page-tokens';
+import { type CodeBlock, element, type PageNode, toAnchorId } from './tree';
+
+export interface PageSource {
+  /**
+   * - `document` is a record or a guide, in which a bold label is only text.
+   * - `fields` is the whole text of any other entry.
+   * - `value` is one field of such an entry. It shows HTML and destinations as written, and has no anchors.
+   */
+  readonly form: 'document' | 'fields' | 'value';
+  readonly text: string;
+  /** Link definitions from the rest of the entry. */
+  readonly definitions?: string;
+  readonly frontMatter?: string | undefined;
+  /** Rows to add to those of the front matter. */
+  readonly fields?: readonly (readonly [name: string, value: string])[];
+  /** The line that a search has found, from 1. Its block gets the class `passage`. */
+  readonly passageLine?: number | undefined;
+  /** Builds the value of a field that refers to other entries. */
+  readonly buildReferences?: (name: string, value: string) => PageNode | undefined;
+}
+
+export interface Page {
+  readonly frontMatter: PageNode;
+  /** List items. A short text has none. */
+  readonly outline: readonly PageNode[];
+  readonly body: PageNode;
+  readonly codeBlocks: readonly CodeBlock[];
+}
+
+interface Scope extends LinkScope {
+  readonly depth: number;
+  readonly source: PageSource;
+  readonly passage: PageBlock | undefined;
+  readonly outline: Outline;
+  readonly footnotes: Footnotes;
+  readonly codeBlocks: CodeBlock[];
+  readonly unusedDefinitions: string[];
+}
+
+/** HTML tables and lists take several levels each. */
+const MAX_DEPTH = 3 * MAX_MARKDOWN_DEPTH;
+/** A shorter text fits on about two screens. */
+const MIN_OUTLINED_LENGTH = 3_000;
+/** A longer value in front matter isn't read as Markdown. */
+const MAX_LEXED_VALUE_LENGTH = 2_000;
+/** A cell with more text gets a minimum width, so that a wide table scrolls instead of becoming very tall. */
+const LONG_CELL_LENGTH = 30;
+const ALERT = /^\[!(note|tip|important|warning|caution)\][ \t]*(?:\n|$)/i;
+
+type AnyToken = Tokens.Generic & { readonly text?: string };
+
+function getShownText(tokens: readonly AnyToken[]): string {
+  const texts = tokens.map(({ type, raw, tokens: children, text = '' }) => {
+    if (type === 'image') return `Image: ${text}`;
+    if (/^<img\b/i.test(raw) && type !== 'text') return 'Image';
+    if (children !== undefined) return getShownText(children);
+    return type === 'html' || type === 'comment' ? '' : decodeText({ raw, text });
+  });
+  return texts.join('');
+}
+
+/** Removes a mark from the start of a paragraph, and a line break after it. */
+function removeStart([first, ...rest]: readonly AnyToken[], mark: RegExp): Token[] {
+  if (first?.type !== 'text') return first === undefined || first.type === 'br' ? rest : [first, ...rest];
+  const text = first.text?.replace(mark, '');
+  return text === '' ? rest.slice(rest[0]?.type === 'br' ? 1 : 0) : [{ ...first, text }, ...rest];
+}
+
+/** RFC templates have a line such as `[summary]: #summary` below each heading, which says no more than an anchor does. */
+const isSectionDefinition = ({ tag, href, title }: Tokens.Def): boolean =>
+  !title && /^#[\w-]{1,60}$/.test(href) && href.toLowerCase().includes(slug(tag));
+
+const buildCollapsed = (summary: string, lines: readonly string[]): PageNode =>
+  lines.length === 0 ? [] : element('details', { class: 'comment' }, element('summary', {}, summary), lines.join('\n'));
+
+const markPassage = (block: PageBlock, node: PageNode, { passage }: Scope): PageNode =>
+  block === passage ? element('div', { class: 'passage' }, node) : node;
+
+function buildHeading(depth: number, tokens: readonly Token[], scope: Scope): PageNode {
+  const { form } = scope.source;
+  if (form === 'value') return element('h3', {}, buildTokens(tokens, scope));
+  const { level, id } = scope.outline.add(depth, getShownText(tokens).trim());
+  // The page's title is the only first-level heading, and an entry's headings rank below the names of its fields.
+  return element(`h${form === 'document' ? Math.min(level + 2, 6) : 4}`, { id }, buildTokens(tokens, scope));
+}
+
+/** Puts a field's name on its own line above the value. */
+function buildParagraph({ raw, tokens }: Tokens.Paragraph, scope: Scope): PageNode {
+  const { form, buildReferences } = scope.source;
+  const [label, ...rest] = tokens;
+  const [field] = form === 'fields' && scope.depth === 1 ? findFields(raw, { start: 0, end: raw.length }, []) : [];
+  if (field?.span.start !== 0 || label?.type !== 'strong') return element('p', {}, buildTokens(tokens, scope));
+  const references = raw.trim().includes('\n') ? undefined : buildReferences?.(field.name, field.value);
+  const name = buildTokens(new BoundedLexer().inlineTokens(field.name), scope);
+  const value = removeStart(rest, /^\s*:?\s*/);
+  return [
+    element('h3', { id: scope.outline.add(0, field.name).id, class: 'field' }, name),
+    value.length === 0 ? [] : element('p', {}, references ?? buildTokens(value, scope)),
+  ];
+}
+
+/** One of GitHub's alerts is a quote that starts with a line such as `[!NOTE]`. */
+function buildQuote(tokens: readonly Token[], scope: Scope): PageNode {
+  const [paragraph, ...blocks] = tokens;
+  const inline = paragraph?.type === 'paragraph' ? (paragraph.tokens ?? []) : [];
+  const kind = ALERT.exec(inline[0]?.type === 'text' ? inline[0].raw : '')?.[1]?.toLowerCase();
+  if (kind === undefined) return element('blockquote', {}, buildTokens(tokens, scope));
+  const lead = removeStart(inline, ALERT);
+  return element('div', { class: `callout callout-${kind}`, role: 'note' }, [
+    element('p', { class: 'callout-title' }, capitalize(kind)),
+    lead.length === 0 ? [] : element('p', {}, buildTokens(lead, scope)),
+    buildTokens(blocks, scope),
+  ]);
+}
+
+function buildList({ ordered, start, items }: Tokens.List, scope: Scope): PageNode {
+  const children = items.map((item) =>
+    element('li', { class: item.task && 'task' }, markPassage(item, buildTokens(item.tokens, scope), scope)),
+  );
+  return ordered ? element('ol', { start: start === '' ? 1 : start }, children) : element('ul', {}, children);
+}
+
+const buildScrollingTable = (rows: PageNode): PageNode =>
+  element('div', { class: 'wide', tabindex: 0, role: 'group', 'aria-label': 'Table' }, element('table', {}, rows));
+
+function buildTable({ header, rows }: Tokens.Table, scope: Scope): PageNode {
+  const buildCell = ({ tokens, align, header: isHeader }: Tokens.TableCell): PageNode => {
+    const attributes = { align: align ?? undefined, class: getShownText(tokens).length > LONG_CELL_LENGTH && 'long' };
+    return element(isHeader ? 'th' : 'td', attributes, buildTokens(tokens, scope));
+  };
+  const buildRow = (cells: readonly Tokens.TableCell[]): PageNode =>
+    element('tr', { class: cells === scope.passage && 'passage' }, cells.map(buildCell));
+  const head = header.every(({ text }) => text === '') ? [] : element('thead', {}, buildRow(header));
+  return buildScrollingTable([head, element('tbody', {}, rows.map(buildRow))]);
+}
+
+/** A code host hides what follows the language, but agents read it. */
+function buildCode({ text, lang = '' }: Tokens.Code, { codeBlocks }: Scope): PageNode {
+  const block = { code: text, language: lang.toLowerCase().split(/[\s{]/, 1)[0] ?? '' };
+  codeBlocks.push(block);
+  return /^[\w+#-]{0,20}$/.test(lang) ? block : [element('p', { class: 'code-label muted' }, lang), block];
+}
+
+const buildLabeledLink = (link: Omit<Destination, 'text'>, tokens: readonly Token[], scope: Scope): PageNode =>
+  buildLink(buildTokens(tokens, { ...scope, isInLink: true }), { ...link, text: getShownText(tokens) }, scope);
+
+function buildElement({ name, attributes, tokens }: ElementToken, scope: Scope): PageNode {
+  const { href, title, src = '', alt = '', width, name: anchor, id = anchor } = Object.fromEntries(attributes);
+  const target = id === undefined ? [] : element('span', { id: toAnchorId(id) });
+  if (href !== undefined) return [target, buildLabeledLink({ href, title }, tokens, scope)];
+  if (name === 'img') return [target, buildImage({ href: src, title, text: alt }, scope, width)];
+  if (/^h\d$/.test(name)) return [target, buildHeading(Number(name[1]), tokens, scope)];
+  const children = buildTokens(tokens, scope);
+  if (/^(?:a|picture|source|col|colgroup)$/.test(name)) return [target, children];
+  if (name === 'table') return [target, buildScrollingTable(children)];
+  return element(
+    name,
+    { ...toKeptAttributes(attributes), id: id && toAnchorId(id), tabindex: name === 'pre' && 0 },
+    children,
+  );
+}
+
+function buildToken(token: AnyToken, scope: Scope): PageNode {
+  const { type, raw, tokens = [], text = '' } = token;
+  if (scope.depth > MAX_DEPTH) return type === 'element' ? getShownText([token]) : raw;
+  switch (type) {
+    case 'space':
+      return [];
+    case 'text':
+      return tokens.length === 0 ? buildText(decodeText({ raw, text }), scope) : buildTokens(tokens, scope);
+    case 'escape':
+      return text;
+    case 'strong':
+    case 'em':
+    case 'del':
+    case 'br':
+    case 'hr':
+      return element(type, {}, buildTokens(tokens, scope));
+    case 'codespan':
+      return buildCodeSpan(text, scope);
+    case 'checkbox':
+      return element('input', { type, disabled: true, checked: token['checked'] === true, 'aria-label': 'Done' });
+    case 'link':
+      return buildLabeledLink(token as Tokens.Link, tokens, scope);
+    case 'image':
+      return buildImage(token as Tokens.Image, scope);
+    case 'heading':
+      return buildHeading((token as Tokens.Heading).depth, tokens, scope);
+    case 'paragraph':
+      return buildParagraph(token as Tokens.Paragraph, scope);
+    case 'code':
+      return buildCode(token as Tokens.Code, scope);
+    case 'verbatim':
+      return [
+        element('p', { class: 'muted' }, (token as VerbatimToken).reason),
+        element('pre', { class: 'verbatim' }, element('code', {}, raw.trim())),
+      ];
+    case 'blockquote':
+      return buildQuote(tokens, scope);
+    case 'list':
+      return buildList(token as Tokens.List, scope);
+    case 'table':
+      return buildTable(token as Tokens.Table, scope);
+    case 'element':
+      return buildElement(token as ElementToken, scope);
+    case 'footnoteUse':
+      return scope.footnotes.buildUse(token as FootnoteToken, scope.isInLink);
+    case 'footnote':
+      return scope.footnotes.has(token as FootnoteToken) ? [] : element('p', {}, raw);
+    case 'comment':
+      // A paragraph can't hold a `details` element.
+      return token['block'] === true ? buildCollapsed('Comment', [text]) : element('small', { class: 'muted' }, raw);
+    case 'def':
+      if (!isSectionDefinition(token as Tokens.Def)) scope.unusedDefinitions.push(raw.trim());
+      return [];
+    default:
+      return raw;
+  }
+}
+
+function buildTokens(tokens: readonly Token[], outerScope: Scope): PageNode {
+  const scope = { ...outerScope, depth: outerScope.depth + 1 };
+  const nested = scope.source.form === 'value' ? tokens : nestElements(tokens);
+  return nested.map((token) => markPassage(token, buildToken(token, scope), scope));
+}
+
+function buildFrontMatter(scope: Scope): PageNode {
+  const { frontMatter = '', fields = [], buildReferences } = scope.source;
+  const buildValue = (value: string): PageNode =>
+    value.length > MAX_LEXED_VALUE_LENGTH ? value : buildTokens(new BoundedLexer().inlineTokens(value), scope);
+  const buildRow = (name: string, value: PageNode): PageNode =>
+    element('tr', {}, element('th', { scope: 'row' }, name), element('td', {}, value));
+  const properties = listFrontMatterRows(frontMatter);
+  const rows = [
+    ...properties.filter(([name]) => name !== '').map(([name, value]) => buildRow(name, buildValue(value))),
+    ...fields.map(([name, value]) => buildRow(name, buildReferences?.(name, value) ?? buildValue(value))),
+  ];
+  const table = element('table', { class: 'front-matter', 'aria-label': 'Front matter' }, element('tbody', {}, rows));
+  const comments = properties.flatMap(([name, value]) => (name === '' ? value : []));
+  return [rows.length === 0 ? [] : table, buildCollapsed('Comment', comments)];
+}
+
+export function buildPage(source: PageSource, links: TextLinks): Page {
+  const { form, text, definitions, passageLine } = source;
+  const tokens = lexPage(text, { definitions, hasFootnotes: form !== 'value' });
+  const scope: Scope = {
+    ...links,
+    source,
+    depth: 0,
+    showsDestinations: form === 'value',
+    passage: passageLine === undefined ? undefined : findBlockAt(tokens, text, passageLine),
+    outline: new Outline(),
+    footnotes: new Footnotes(tokens),
+    codeBlocks: [],
+    unusedDefinitions: [],
+  };
+  const body = [
+    buildTokens(tokens, scope),
+    scope.footnotes.buildList((footnote) => buildTokens(footnote, { ...scope, depth: 1 })),
+    buildCollapsed('Link definitions', scope.unusedDefinitions),
+  ];
+  const outline = text.length < MIN_OUTLINED_LENGTH ? [] : scope.outline.buildItems();
+  return { frontMatter: buildFrontMatter(scope), outline, body, codeBlocks: scope.codeBlocks };
+}
