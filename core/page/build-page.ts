@@ -6,7 +6,6 @@ import { slug } from 'github-slugger';
 import type { Token, Tokens } from 'marked';
 import { BoundedLexer } from '../entry/bounded-lexer';
 import { MAX_MARKDOWN_DEPTH, decodeText } from '../entry/untrusted-markdown';
-import { findFields } from '../text/fields';
 import { capitalize } from '../text/labels';
 import { Footnotes } from './footnotes';
 import { listFrontMatterRows } from './front-matter-rows';
@@ -24,6 +23,7 @@ import { Outline } from './outline';
 import { findBlockAt, type PageBlock } from './page-blocks';
 import { type FootnoteToken, lexPage, type VerbatimToken } from './page-tokens';
 import { type CodeBlock, element, type PageNode, toAnchorId } from './tree';
+import { removeStart, splitFields } from './field-tokens';
 
 export interface PageSource {
   /**
@@ -84,13 +84,6 @@ function getShownText(tokens: readonly AnyToken[]): string {
   return texts.join('');
 }
 
-/** Removes a mark from the start of a paragraph, and a line break after it. */
-function removeStart([first, ...rest]: readonly AnyToken[], mark: RegExp): Token[] {
-  if (first?.type !== 'text') return first === undefined || first.type === 'br' ? rest : [first, ...rest];
-  const text = first.text?.replace(mark, '');
-  return text === '' ? rest.slice(rest[0]?.type === 'br' ? 1 : 0) : [{ ...first, text }, ...rest];
-}
-
 /** RFC templates have a line such as `[summary]: #summary` below each heading, which says no more than an anchor does. */
 const isSectionDefinition = ({ tag, href, title }: Tokens.Def): boolean =>
   !title && /^#[\w-]{1,60}$/.test(href) && href.toLowerCase().includes(slug(tag));
@@ -110,18 +103,14 @@ function buildHeading(depth: number, tokens: readonly Token[], scope: Scope): Pa
 }
 
 /** Puts a field's name on its own line above the value. */
-function buildParagraph({ raw, tokens }: Tokens.Paragraph, scope: Scope): PageNode {
+function buildParagraph(paragraph: Tokens.Paragraph, scope: Scope): PageNode {
   const { form, buildReferences } = scope.source;
-  const [label, ...rest] = tokens;
-  const [field] = form === 'fields' && scope.depth === 1 ? findFields(raw, { start: 0, end: raw.length }, []) : [];
-  if (field?.span.start !== 0 || label?.type !== 'strong') return element('p', {}, buildTokens(tokens, scope));
-  const references = raw.trim().includes('\n') ? undefined : buildReferences?.(field.name, field.value);
-  const name = buildTokens(new BoundedLexer().inlineTokens(field.name), scope);
-  const value = removeStart(rest, /^\s*:?\s*/);
-  return [
-    element('h3', { id: scope.outline.add(0, field.name).id, class: 'field' }, name),
-    value.length === 0 ? [] : element('p', {}, references ?? buildTokens(value, scope)),
-  ];
+  const fields = form === 'fields' && scope.depth === 1 ? splitFields(paragraph) : [];
+  if (fields.length === 0) return element('p', {}, buildTokens(paragraph.tokens, scope));
+  return fields.map(({ name, value, tokens }) => [
+    element('h3', { id: scope.outline.add(0, name).id, class: 'field' }, buildInline(name, scope)),
+    value === '' ? [] : element('p', {}, buildReferences?.(name, value) ?? buildTokens(tokens, scope)),
+  ]);
 }
 
 /** One of GitHub's alerts is a quote that starts with a line such as `[!NOTE]`. */
@@ -249,16 +238,17 @@ function buildTokens(tokens: readonly Token[], outerScope: Scope): PageNode {
   return nested.map((token) => markPassage(token, buildToken(token, scope), scope));
 }
 
+const buildInline = (text: string, scope: Scope): PageNode =>
+  text.length > MAX_LEXED_VALUE_LENGTH ? text : buildTokens(new BoundedLexer().inlineTokens(text), scope);
+
 function buildFrontMatter(scope: Scope): PageNode {
   const { frontMatter = '', fields = [], buildReferences } = scope.source;
-  const buildValue = (value: string): PageNode =>
-    value.length > MAX_LEXED_VALUE_LENGTH ? value : buildTokens(new BoundedLexer().inlineTokens(value), scope);
   const buildRow = (name: string, value: PageNode): PageNode =>
     element('tr', {}, element('th', { scope: 'row' }, name), element('td', {}, value));
   const properties = listFrontMatterRows(frontMatter);
   const rows = [
-    ...properties.filter(([name]) => name !== '').map(([name, value]) => buildRow(name, buildValue(value))),
-    ...fields.map(([name, value]) => buildRow(name, buildReferences?.(name, value) ?? buildValue(value))),
+    ...properties.filter(([name]) => name !== '').map(([name, value]) => buildRow(name, buildInline(value, scope))),
+    ...fields.map(([name, value]) => buildRow(name, buildReferences?.(name, value) ?? buildInline(value, scope))),
   ];
   const table = element('table', { class: 'front-matter', 'aria-label': 'Front matter' }, element('tbody', {}, rows));
   const comments = properties.flatMap(([name, value]) => (name === '' ? value : []));

@@ -10,6 +10,9 @@ import { hidesDestination } from '../../core/entry/link-labels';
 import { decodeText, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { wrapInFence, escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { type EntryReference, splitAtReferences } from '../../core/lifecycle/references';
+import { splitFields } from '../../core/page/field-tokens';
+import type { Field } from '../../core/text/fields';
+import { renderLabel } from '../../core/text/labels';
 
 /** An entry that the rendered entry refers to. */
 export type LinkedEntry = EntryName & { readonly title: string; readonly number?: number | undefined };
@@ -158,35 +161,24 @@ export function renderTitleLink(entry: LinkedEntry, { getHref }: EntryLinks): st
 
 /** Puts a field's name on its own line above the value. */
 function renderField(name: string, value: string, { hasHeadings = false, isRecord = false }: Scope): string {
-  if (isRecord) return `**${name}**: ${value}`;
+  if (isRecord) return `${renderLabel(name)} ${value}`;
   if (hasHeadings) return `### ${name.replaceAll('\n', ' ')}\n\n${value}`.trimEnd();
   return `**${name}**${value === '' ? '' : `\\\n${value}`}`;
 }
 
-/** Renders a top-level field that refers to other entries. @returns `undefined` for any other block */
-function renderReferenceField({ type, raw }: Token, scope: Scope): string | undefined {
-  const { depth, links } = scope;
-  if (type !== 'paragraph' || depth > 0 || links === undefined) return undefined;
-  const [, name = '', value = ''] = /^\*\*(\w+)\*\*: (.+)$/.exec(raw.trimEnd()) ?? [];
-  const parts = splitAtReferences(name, value, links.resolve);
-  const text = parts
+function renderReferences({ name, value }: Field, { links }: Scope): string | undefined {
+  if (links === undefined) return undefined;
+  return splitAtReferences(name, value, links.resolve)
     ?.map((part) => (typeof part === 'string' ? escapeMarkdown(part) : renderTitleLink(part, links)))
     .join('');
-  return text === undefined ? undefined : renderField(name, text, scope);
 }
 
-/** Splits a paragraph such as `**Context**: Keys collided`. @returns `undefined` for any other */
-function splitField([name, first, ...rest]: readonly Token[]): Record<'name' | 'value', Token[]> | undefined {
-  if (name?.type !== 'strong' || first?.raw.startsWith(':') !== true) return undefined;
-  const raw = first.raw.slice(1).trimStart();
-  const text = (first as Tokens.Text).text.slice(1).trimStart();
-  return { name: name.tokens ?? [], value: [{ ...first, raw, text }, ...rest] };
-}
-
-function renderParagraph(tokens: readonly Token[], scope: Scope): string {
-  const field = scope.depth > 1 ? undefined : splitField(tokens);
-  if (field === undefined) return renderInline(tokens, scope);
-  return renderField(renderInline(field.name, nest(scope)), renderInline(field.value, scope), scope);
+function renderParagraph(paragraph: Tokens.Paragraph, scope: Scope): string {
+  const fields = (scope.depth > 1 ? [] : splitFields(paragraph)).map((field) => {
+    const value = renderReferences(field, scope) ?? renderInline(field.tokens, scope).trimEnd();
+    return renderField(renderInline(Lexer.lexInline(field.name), nest(scope)), value, scope);
+  });
+  return fields.length === 0 ? renderInline(paragraph.tokens, scope) : fields.join('\n\n');
 }
 
 function renderBlock(token: Token, scope: Scope): string {
@@ -199,7 +191,7 @@ function renderBlock(token: Token, scope: Scope): string {
     case 'heading':
       return `${'#'.repeat(scope.isRecord === true ? Math.max(2, (token as Tokens.Heading).depth) : 4)} ${renderInline(tokens, nest(scope)).replaceAll('\n', ' ')}`;
     case 'paragraph':
-      return renderParagraph(tokens, nest(scope));
+      return renderParagraph(token as Tokens.Paragraph, nest(scope));
     case 'code':
       return renderCodeBlock(text, lang);
     case 'hr':
@@ -222,7 +214,7 @@ function renderBlock(token: Token, scope: Scope): string {
 
 const renderBlocks = (tokens: readonly Token[], scope: Scope): string =>
   tokens
-    .map((token) => renderReferenceField(token, scope) ?? renderBlock(token, scope))
+    .map((token) => renderBlock(token, scope))
     .filter((block) => block !== '')
     .join('\n\n');
 

@@ -1,6 +1,5 @@
 /** Lays out an entry's page and its hover, so that each says everything once. This module has no side effects. */
 import { isDeepStrictEqual } from 'node:util';
-import { blankFencedCode } from '../../core/base/code-fence';
 import { pluralize } from '../../core/base/units';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
@@ -13,7 +12,7 @@ import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
 import { findSuccessorReference } from '../../core/lifecycle/references';
 import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
-import { getField } from '../../core/text/parse';
+import { getField, parseEntryText } from '../../core/text/parse';
 import { listPageFields, parseRecordContent, splitDocument } from '../../core/text/record-content';
 import { repositoryClientName } from '../../core/protocol/roles';
 import {
@@ -28,6 +27,7 @@ import {
   toLink,
 } from './entry-markdown';
 import { formatDay, listRelatedSections, type PageRelations, type PageSection } from './page-sections';
+import { omitFields } from '../../core/text/edit';
 
 /** The author's text, with its invisible characters escaped. It isn't sanitized. */
 export interface EntryBody {
@@ -110,12 +110,6 @@ function findRedundantStatus(entry: ShownEntry, links: EntryLinks): { status: st
   return ending === undefined ? undefined : { status, ...(reason !== undefined && { reason }) };
 }
 
-function removeStatus(body: string, status: string): string {
-  const field = `\n\n**Status**: ${status}`;
-  const start = `${blankFencedCode(body)}\n`.indexOf(`${field}\n`);
-  return start === -1 ? body : body.slice(0, start) + body.slice(start + field.length);
-}
-
 function describeStage(entry: ShownEntry, links: EntryLinks): string | undefined {
   const stage = getStage(entry);
   const successor = findSuccessor(entry, links);
@@ -196,7 +190,7 @@ function readBody(entry: ShownEntry, status: string | undefined): EntryBody {
   const record = parseRecordContent(entry.content);
   if (record === undefined) {
     const text = getDisplayedBody(entry.content, getTitle(entry.content));
-    const shownText = status === undefined ? text : removeStatus(text, status);
+    const shownText = status === undefined ? text : omitFields(text, parseEntryText(text).findAll('status'));
     return { isRecord: false, fields: [], frontMatter: '', text: escapeInvisible(shownText) };
   }
   const { frontMatter, body: text } = splitDocument(escapeInvisible(record.document));
