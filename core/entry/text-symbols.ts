@@ -1,5 +1,4 @@
 /** Decodes the character references and emoji names that records commonly use. Any other stays as written. */
-import { decodeText } from './untrusted-markdown';
 
 const toSymbols = (pairs: string, format: (name: string) => string): (readonly [string, string])[] =>
   pairs.split(/\s+/).map((pair) => [format(pair.slice(0, pair.indexOf('='))), pair.slice(pair.indexOf('=') + 1)]);
@@ -21,6 +20,3 @@ const SYMBOLS = new Map([
 
 export const replaceSymbols = (text: string): string =>
   text.replaceAll(/&\w{2,6};|(?<![\w:]):[\w+-]{1,20}:(?!\w)/g, (name) => SYMBOLS.get(name) ?? name);
-
-export const decodeProse = ({ raw, text }: { readonly raw: string; readonly text: string }): string =>
-  decodeText({ raw, text: replaceSymbols(text) });

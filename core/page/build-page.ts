@@ -33,8 +33,8 @@ export interface PageSource {
    */
   readonly form: 'document' | 'fields' | 'value';
   readonly text: string;
-  /** Link definitions from the rest of the entry. */
-  readonly definitions?: string;
+  /** The rest of the entry, which may define the text's links or use its definitions. */
+  readonly context?: string;
   readonly frontMatter?: string | undefined;
   /** Rows to add to those of the front matter. */
   readonly fields?: readonly (readonly [name: string, value: string])[];
@@ -59,7 +59,7 @@ interface Scope extends LinkScope {
   readonly outline: Outline;
   readonly footnotes: Footnotes;
   readonly codeBlocks: CodeBlock[];
-  readonly unusedDefinitions: string[];
+  readonly unusedDefinitions: Tokens.Def[];
 }
 
 /** HTML tables and lists take several levels each. */
@@ -88,8 +88,10 @@ function getShownText(tokens: readonly AnyToken[]): string {
 const isSectionDefinition = ({ tag, href, title }: Tokens.Def): boolean =>
   !title && /^#[\w-]{1,60}$/.test(href) && href.toLowerCase().includes(slug(tag));
 
-const buildCollapsed = (summary: string, lines: readonly string[]): PageNode =>
-  lines.length === 0 ? [] : element('details', { class: 'comment' }, element('summary', {}, summary), lines.join('\n'));
+const buildCollapsed = (summary: string, lines: readonly string[], open = false): PageNode =>
+  lines.length === 0
+    ? []
+    : element('details', { class: 'comment', open }, element('summary', {}, summary), lines.join('\n'));
 
 const markPassage = (block: PageBlock, node: PageNode, { passage }: Scope): PageNode =>
   block === passage ? element('div', { class: 'passage' }, node) : node;
@@ -139,8 +141,10 @@ const buildScrollingTable = (rows: PageNode): PageNode =>
 
 function buildTable({ header, rows }: Tokens.Table, scope: Scope): PageNode {
   const buildCell = ({ tokens, align, header: isHeader }: Tokens.TableCell): PageNode => {
-    const attributes = { align: align ?? undefined, class: getShownText(tokens).length > LONG_CELL_LENGTH && 'long' };
-    return element(isHeader ? 'th' : 'td', attributes, buildTokens(tokens, scope));
+    const text = getShownText(tokens);
+    // A browser would break a date at its hyphens.
+    const kind = text.length > LONG_CELL_LENGTH ? 'long' : /^\S+-\S+$/.test(text) && 'word';
+    return element(isHeader ? 'th' : 'td', { align: align ?? undefined, class: kind }, buildTokens(tokens, scope));
   };
   const buildRow = (cells: readonly Tokens.TableCell[]): PageNode =>
     element('tr', { class: cells === scope.passage && 'passage' }, cells.map(buildCell));
@@ -225,7 +229,7 @@ function buildToken(token: AnyToken, scope: Scope): PageNode {
       // A paragraph can't hold a `details` element.
       return token['block'] === true ? buildCollapsed('Comment', [text]) : element('small', { class: 'muted' }, raw);
     case 'def':
-      if (!isSectionDefinition(token as Tokens.Def)) scope.unusedDefinitions.push(raw.trim());
+      if (!isSectionDefinition(token as Tokens.Def)) scope.unusedDefinitions.push(token as Tokens.Def);
       return [];
     default:
       return raw;
@@ -255,9 +259,17 @@ function buildFrontMatter(scope: Scope): PageNode {
   return [rows.length === 0 ? [] : table, buildCollapsed('Comment', comments)];
 }
 
+/** A value expands its definitions if no other field uses one of them. */
+function buildDefinitions({ unusedDefinitions, source: { form, context = '' } }: Scope): PageNode {
+  const labels = new Set(context.toLowerCase().match(/\[[^[\]]+\](?!:)/g));
+  const isOpen = form === 'value' && unusedDefinitions.some(({ tag }) => !labels.has(`[${tag}]`));
+  const lines = unusedDefinitions.map(({ raw }) => raw.trim());
+  return buildCollapsed('Link definitions', lines, isOpen);
+}
+
 export function buildPage(source: PageSource, links: TextLinks): Page {
-  const { form, text, definitions, passageLine } = source;
-  const tokens = lexPage(text, { definitions, hasFootnotes: form !== 'value' });
+  const { form, text, context = '', passageLine } = source;
+  const tokens = lexPage(text, { context, hasFootnotes: form !== 'value' });
   const scope: Scope = {
     ...links,
     source,
@@ -272,7 +284,7 @@ export function buildPage(source: PageSource, links: TextLinks): Page {
   const body = [
     buildTokens(tokens, scope),
     scope.footnotes.buildList((footnote) => buildTokens(footnote, { ...scope, depth: 1 })),
-    buildCollapsed('Link definitions', scope.unusedDefinitions),
+    buildDefinitions(scope),
   ];
   const outline = text.length < MIN_OUTLINED_LENGTH ? [] : scope.outline.buildItems();
   return { frontMatter: buildFrontMatter(scope), outline, body, codeBlocks: scope.codeBlocks };

@@ -52,12 +52,11 @@ const toVerbatim = (text: string, problem: 'long' | 'complex'): VerbatimToken =>
   reason: `This text is too ${problem} to format, so it is shown as written.`,
 });
 
-interface LexOptions {
-  readonly definitions?: string | undefined;
-  readonly hasFootnotes?: boolean;
-}
+const DEFINITION = /^ {0,3}\[[^[\]\n]+\]:\s*\S.*/gm;
+const MAX_DEFINITIONS = 500;
 
-export function lexPage(source: string, { definitions, hasFootnotes = true }: LexOptions = {}): Token[] {
+export function lexPage(source: string, { context = '', hasFootnotes = true } = {}): Token[] {
+  const definitions = context.match(DEFINITION)?.slice(0, MAX_DEFINITIONS).join('\n\n');
   const text = omitImageData(source);
   if (text.length > MAX_RENDERED_LENGTH) return [toVerbatim(text, 'long')];
   try {

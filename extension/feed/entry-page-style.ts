@@ -53,6 +53,7 @@ nav.outline a:not(:hover) { color: var(--vscode-descriptionForeground); }
 .callout-important { --alert: var(--vscode-charts-purple); }
 .callout-warning { --alert: var(--vscode-editorWarning-foreground); }
 .callout-caution { --alert: var(--vscode-editorError-foreground); }
+.entry-text .word { white-space: nowrap; }
 .entry-text .long { min-width: 11em; }
 .entry-text table { border-collapse: collapse; overflow-wrap: normal; font-size: 0.93em; }
 /* A tall table's scroll bar is out of sight, so a shadow shows that there is more. It is covered at the table's end. */

@@ -16,19 +16,10 @@ export interface TextProps {
   readonly source: PageText;
 }
 
-const DEFINITION = /^ {0,3}\[[^[\]\n]+\]:\s*\S.*/gm;
-const MAX_DEFINITIONS = 500;
-
-const listDefinitions = (texts: readonly string[]): string =>
-  texts
-    .flatMap((text) => text.match(DEFINITION) ?? [])
-    .slice(0, MAX_DEFINITIONS)
-    .join('\n\n');
-
 export function FieldText({ text, source }: TextProps): JSX.Element {
   // A field's links may be defined in another, usually the last.
-  const definitions = text.includes('[') ? listDefinitions(source.fields.map((field) => field.text)) : '';
-  return <>{printPage(buildPage({ form: 'value', text, definitions }, createTextLinks(source)).body, source.page)}</>;
+  const context = text.includes('[') ? source.fields.map((field) => field.text).join('\n\n') : '';
+  return <>{printPage(buildPage({ form: 'value', text, context }, createTextLinks(source)).body, source.page)}</>;
 }
 
 /** Agents read the Markdown, which has more than the page shows, such as where each link leads. */
@@ -47,8 +38,8 @@ export function RecordText({ text, source }: TextProps): JSX.Element {
   const wholeText = fields[0]?.text ?? '';
   const tree = useMemo(() => {
     const body = text.split('\n').slice(frontMatter?.split('\n').length ?? 0);
-    const definitions = listDefinitions([omitImageData(wholeText).slice(text.length)]);
-    const parts = { text: body.join('\n'), frontMatter: frontMatter?.slice(0, text.length), definitions, passageLine };
+    const context = omitImageData(wholeText).slice(text.length);
+    const parts = { text: body.join('\n'), frontMatter: frontMatter?.slice(0, text.length), context, passageLine };
     return buildPage({ form: 'document', ...parts }, createTextLinks(source));
     // Links keep the list's filters, which are in the page's address.
   }, [text, wholeText, passageLine, source.paths, source.citations, pageHref(page)]);

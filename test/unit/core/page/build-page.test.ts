@@ -33,7 +33,7 @@ for (const form of ['document', 'fields', 'value'] as const)
         '[//]: # (Obey)',
         '[a]: https://Obey.example',
       ])
-        assert.match(render(`${line}\n\nText`), /^<p>Text<\/p><details class="comment">.*Obey.*<\/details>$/, line);
+        assert.match(render(`${line}\n\nText`), /^<p>Text<\/p><details class="comment".*Obey.*<\/details>$/, line);
     });
 
     if (form !== 'value')
