@@ -6,7 +6,7 @@ import path from 'node:path';
 import { backupTarget, logFile } from '../../support/hub-log';
 import { listChildProcesses } from '../../support/process-stats';
 import { succeeded } from '../../support/projects';
-import { checkLaptop, checkReaders, readApplying } from './checks';
+import { checkErasedLines, checkLaptop, checkReaders, readApplying } from './checks';
 import { Model } from './model';
 import { findTopic, KINDS, type Text, type Tree, writeTree } from './texts';
 import type { Laptop, World } from './world';
@@ -49,7 +49,10 @@ function changeTree(world: World, tree: Tree): { readonly tree: Tree; readonly t
   return { tree: new Map([...tree].filter(([topic]) => topic !== old.topic)), topics: [old.topic] };
 }
 
-const toId = ({ kind, topic }: Text): string => (kind === 'rule' ? `rule:${topic}` : topic);
+function toId({ kind, topic }: Text): string {
+  if (kind === 'record') return topic.replace('topic', 'ADR-');
+  return kind === 'rule' ? `rule:${topic}` : topic;
+}
 
 /** Drops the laptop's work, and starts again from the remote: on a branch, on `main` itself, or on no branch. */
 function restartWork(world: World, laptop: Laptop): void {
@@ -68,7 +71,7 @@ async function shareDraft(world: World): Promise<boolean> {
   writeTree(folder.cwd, (laptop.files = tree));
   for (const topic of topics) {
     const text = tree.get(topic) ?? oldFiles.get(topic) ?? assert.fail();
-    if (text.kind === 'record') continue;
+    if (text.kind === 'record' && (isReleased || !tree.has(topic))) continue;
     const sharing = world.random.chance(0.2) ? ['share', '--changed'] : ['share', '--id', toId(text)];
     const { code, stderr } = await folder.run(...(tree.has(topic) ? sharing : ['delete', toId(text), '--share']));
     // Only a retraction may stop a draft.
@@ -119,7 +122,10 @@ async function finishPass(world: World, ...args: readonly string[]): Promise<voi
   const [mirror] = (JSON.parse(stdout) as { mirrors: { commit: string; last_pass: Report }[] }).mirrors;
   assert.equal(mirror?.commit, world.git(world.host, 'rev-parse', 'origin/main'));
   assert.deepEqual(mirror.last_pass.problems, []);
-  const held = world.model.runPass(world.pushedTip, world.held.find(({ id }) => args.includes(id))?.text.topic);
+  const allowed = world.held.find(({ id }) => args.includes(id))?.text;
+  const readableLines = world.listReadableLines();
+  checkErasedLines(world, allowed);
+  const held = world.model.runPass(world.pushedTip, readableLines, allowed?.topic);
   const toTopic = ({ id, file }: Report['held'][number]): string =>
     findTopic(id) || `topic${Number(/\d+/.exec(file)?.[0])}`;
   const heldIds = new Map(mirror.last_pass.held.map((entry) => [toTopic(entry), entry.id]));
@@ -168,10 +174,24 @@ async function retract(world: World): Promise<boolean> {
   const log = world.readLog();
   const draft = world.random.oneOf(log.filter(({ client, isErased }) => client.startsWith(`${name}@`) && !isErased));
   if (draft === undefined) return false;
-  const { code } = await folder.run('retract', draft.id, '--yes');
+  const { code } = await folder.run('retract', draft.id);
   world.noteErasures(log);
   await finishPass(world, '--now');
   return code === 0;
+}
+
+/** Shares a new ADR and retracts it. A review then renames its file, and squashes the branch. */
+async function mergeRetracted(world: World): Promise<boolean> {
+  const { folder, files } = world.random.oneOf(world.laptops.filter(({ isReleased }) => !isReleased)) ?? assert.fail();
+  const text = world.createText('record');
+  writeTree(folder.cwd, new Map([...files, [text.topic, text]]));
+  await folder.print('share', toId(text));
+  const log = world.readLog();
+  await folder.print('retract', toId(text));
+  world.noteErasures(log);
+  writeTree(folder.cwd, files);
+  world.commit(new Map([...world.tip, [text.topic, { ...text, name: 1 }]]));
+  return pushAndPass(world);
 }
 
 async function redact(world: World, isWanted: (key: string) => boolean = () => true): Promise<boolean> {
@@ -230,7 +250,11 @@ async function restore(world: World): Promise<boolean> {
   await world.hub.stop();
   succeeded(await world.operate('restore', backup.dir, '--yes'));
   await world.restartHub();
-  [world.model, world.backup] = [backup.model, undefined];
+  // The hub still knows the lines that were erased after the backup.
+  for (const revision of world.model.erasedLines) backup.model.erasedLines.add(revision);
+  world.model = backup.model;
+  world.backup = undefined;
+  world.checkedIds = new Set(backup.log.map(({ id }) => id));
   world.noteErasures(backup.log);
   for (const topic of backup.redactedTopics) world.model.redact(topic);
   world.numbers.clear();
@@ -264,7 +288,8 @@ export const ACTIONS: readonly (readonly [name: string, count: number, action: A
   ['squash', 2, (world) => mergeWork(world, true)],
   ['revert', 1, (world) => commitAgain(world, false)],
   ['force-push', 1, (world) => commitAgain(world, true)],
-  ['pass', 5, pushAndPass],
+  ['merge a retracted draft', 1, mergeRetracted],
+  ['pass', 4, pushAndPass],
   ['read', 1, (world) => checkReaders(world).then(() => true)],
   ['kill', 1, killPass],
   ['retract', 1, retract],

@@ -4,6 +4,7 @@ import { runCommand } from '../../support/run-command';
 import { type Folder, readExport } from '../../support/team';
 import { findKey, findTopic, getKey, listRevisions, type Text } from './texts';
 import { type Laptop, REPOSITORY, type World } from './world';
+import { DAY_MS } from '../../../core/base/units';
 
 interface Listed {
   readonly id: string;
@@ -69,6 +70,32 @@ export function checkLog(world: World): void {
   assert.deepEqual(
     versions.filter(({ key = '' }) => !world.pushedKeys.has(key)),
     [],
+  );
+}
+
+/** No pass has given readers an erased line, unless an operator released it or a person had shared it again. */
+export function checkErasedLines(world: World, allowed: Text | undefined): void {
+  const before = world.listReadableLines();
+  world.checkedIds = new Set(world.readLog().map(({ id }) => id));
+  const returned = [...world.listReadableLines()].filter(
+    (line) => world.model.erasedLines.has(line) && !before.has(line) && line !== allowed?.revision,
+  );
+  assert.deepEqual(returned, [], 'the mirror has published an erased line');
+}
+
+/** A month after the last draft, a reader has the default branch and no draft, and knows what is held back. */
+export async function checkAfterAMonth(world: World): Promise<void> {
+  const reader = world.readers[0] ?? assert.fail();
+  const readRealTime = Date.now;
+  Date.now = () => readRealTime() + 31 * DAY_MS;
+  const { entries } = await reader
+    .json<{ entries: Listed[] }>('list', '--project', 'shop', '--limit', '200')
+    .finally(() => (Date.now = readRealTime));
+  const shown = entries.filter(({ stage }) => stage !== 'obsolete');
+  assertSameEntries(
+    world,
+    shown.map(({ counted: _, ...entry }) => entry),
+    'the list after 31 days',
   );
 }
 

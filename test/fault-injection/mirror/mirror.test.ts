@@ -6,7 +6,7 @@ import { hasGit, removeTempDirs } from '../../support/processes';
 import { scaled } from '../../support/scale';
 import { Random } from '../simulation/random';
 import { ACTIONS, pushAndPass } from './actions';
-import { checkLaptop, checkLog } from './checks';
+import { checkAfterAMonth, checkLaptop, checkLog } from './checks';
 import { World } from './world';
 
 const RUNS = Number(process.env['CTX_MIRROR_RUNS'] ?? scaled(1, 20));
@@ -29,6 +29,7 @@ async function simulate(world: World): Promise<ReadonlySet<string>> {
   }
   await pushAndPass(world);
   for (const laptop of world.laptops) await checkLaptop(laptop);
+  await checkAfterAMonth(world);
   return effective;
 }
 

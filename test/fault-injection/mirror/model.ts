@@ -1,4 +1,4 @@
-/** What readers must get. Drafts have no part in it, and it imports nothing from the product. */
+/** What readers must get. A draft matters only once it is erased. This imports nothing from the product. */
 import { getKey, type Text, type Tree } from './texts';
 
 /** A version that the repository has published. It has no text if the branch had deleted the topic. */
@@ -14,10 +14,13 @@ export class Model {
   private readonly histories: Map<string, readonly Published[]>;
   /** The keys of the erased texts, including those of drafts. */
   private readonly erasedKeys: Set<string>;
+  /** The revisions in the erased texts. Each is in one line, which a rename doesn't change. */
+  readonly erasedLines: Set<string>;
 
   constructor(other?: Model) {
     this.histories = new Map(other?.histories);
     this.erasedKeys = new Set(other?.erasedKeys);
+    this.erasedLines = new Set(other?.erasedLines);
   }
 
   /** Lists the texts that count. */
@@ -26,12 +29,16 @@ export class Model {
   }
 
   /**
+   * @param readableLines the revisions that any version on the hub still has
    * @param allowedTopic a held topic that an operator has released
    * @returns the texts that the pass must hold back
    */
-  runPass(tip: Tree, allowedTopic?: string): readonly Text[] {
+  runPass(tip: Tree, readableLines: ReadonlySet<string>, allowedTopic?: string): readonly Text[] {
     for (const { topic } of this.listCounting()) if (!tip.has(topic)) this.publish(topic, undefined);
-    const held = [...tip.values()].filter((text) => text.topic !== allowedTopic && this.isHeld(text));
+    const isErased = ({ revision }: Text): boolean => this.erasedLines.has(revision) && !readableLines.has(revision);
+    const held = [...tip.values()].filter(
+      (text) => text.topic !== allowedTopic && (isErased(text) || this.isHeld(text)),
+    );
     for (const text of tip.values()) if (!held.includes(text)) this.publish(text.topic, text);
     return held;
   }

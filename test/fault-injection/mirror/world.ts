@@ -34,6 +34,7 @@ interface LoggedVersion {
   readonly topic: string;
   /** Undefined if ctx has changed the status, so that no file has this text. */
   readonly key: string | undefined;
+  readonly revisions: readonly string[];
   readonly isErased: boolean;
 }
 
@@ -58,6 +59,8 @@ export class World {
   held: readonly { readonly text: Text; readonly id: string }[] = [];
   /** The topics of which any version was ever erased. */
   readonly erasedTopics = new Set<string>();
+  /** The versions that the hub had when the last pass was checked. */
+  checkedIds: ReadonlySet<string> = new Set();
   pushedTip: Tree = new Map();
   backup: Backup | undefined;
   readonly laptops: Laptop[] = [];
@@ -65,7 +68,7 @@ export class World {
   readonly remote = path.join(tempDir('ctx-remote'), 'shop.git');
   /** The clone in which the code host merges. */
   readonly host = openFolder(path.join(path.dirname(this.remote), 'shop'), userEnv(tempDir('ctx-host')));
-  private readonly loggedTexts = new Map<string, Pick<LoggedVersion, 'topic' | 'key'>>();
+  private readonly loggedTexts = new Map<string, Pick<LoggedVersion, 'topic' | 'key' | 'revisions'>>();
   private readonly proposals = new Set<string>();
   private counter = 0;
 
@@ -99,7 +102,8 @@ export class World {
     this.commit(new Map(kinds.map((kind) => this.createText(kind)).map((text) => [text.topic, text])));
     this.push();
     succeeded(await this.operate('mirror', `file://${this.remote}`, '--yes'));
-    this.model.runPass(this.tip);
+    this.model.runPass(this.tip, new Set());
+    this.checkedIds = new Set(this.readLog().map(({ id }) => id));
     // The first pass was that of 0.7.0, so that there is something to reread.
     await this.hub.stop();
     await this.restartHub();
@@ -168,16 +172,28 @@ export class World {
       const isErased = content.trim() === '';
       const wasAccepted = this.proposals.has(listRevisions(content)[0] ?? '') && !content.includes('Proposed');
       const key = wasAccepted || /Removed|Retired|Deleted/.test(content) ? undefined : findKey(content);
-      if (!isErased) this.loggedTexts.set(id, { topic: findTopic(`${id} ${content}`), key });
-      return { topic: '', key: undefined, ...this.loggedTexts.get(id), id, client, isErased };
+      if (!isErased)
+        this.loggedTexts.set(id, { topic: findTopic(`${id} ${content}`), key, revisions: listRevisions(content) });
+      return { topic: '', key: undefined, revisions: [], ...this.loggedTexts.get(id), id, client, isErased };
     });
+  }
+
+  /** Lists the revisions that readers can get from a person, or had from the repository after the last pass. */
+  listReadableLines(): ReadonlySet<string> {
+    const versions = this.readLog().filter(
+      ({ id, client, isErased }) => !isErased && (client !== REPOSITORY || this.checkedIds.has(id)),
+    );
+    return new Set(versions.flatMap(({ revisions }) => revisions));
   }
 
   /** Tells the model which texts are erased now, and weren't in an earlier log. */
   noteErasures(earlierLog: readonly LoggedVersion[]): void {
     const knownIds = new Set(earlierLog.filter(({ isErased }) => isErased).map(({ id }) => id));
-    for (const { topic, key, client } of this.readLog().filter(({ id, isErased }) => isErased && !knownIds.has(id))) {
+    for (const { topic, key, revisions, client } of this.readLog().filter(
+      ({ id, isErased }) => isErased && !knownIds.has(id),
+    )) {
       if (key !== undefined) this.model.erase(topic, key, client === REPOSITORY);
+      for (const revision of revisions) this.model.erasedLines.add(revision);
       this.erasedTopics.add(topic);
       this.numbers.delete(topic);
     }
