@@ -23,6 +23,10 @@ interface SavedOrigins {
 const MAX_PATH_ARGUMENTS = 50;
 
 const SAVED_ORIGINS = new IndexPart<SavedOrigins>('origins');
+const SAVED_RENAMES = new IndexPart<{
+  readonly head: string;
+  readonly paths: readonly (readonly [file: string, formerPaths: readonly string[]])[];
+}>('renames');
 const SAVED_IDS = new IndexPart<{ readonly head: string; readonly id: string | undefined }>('repository');
 
 /** Reads `HEAD` without starting Git, which works unless its branch is packed. */
@@ -58,6 +62,29 @@ async function keepCommitted(root: string, files: readonly string[]): Promise<re
   return keepCommittedFiles(root, files);
 }
 
+/** A partial clone may lack what Git needs. The records then have only the facts that they state. */
+async function tryReadHistory(root: string, files: readonly string[]) {
+  const readHistory = createHistoryReader(findRepositoryRoot(root) ?? root, await readFolderPrefix(root));
+  return readHistory(files).catch(onHubError(() => undefined));
+}
+
+/** Finds the paths that these files had before Git shows a rename, newest first. */
+export async function findFormerPaths(
+  paths: ProjectPaths,
+  env: Env,
+  files: readonly string[],
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const head = await readHistoryHead(paths.root);
+  const saved = SAVED_RENAMES.read(paths, env);
+  const formerPaths = new Map(saved?.head === head ? saved.paths : []);
+  if (head === '' || files.every((file) => formerPaths.has(file))) return formerPaths;
+  const history = await tryReadHistory(paths.root, await keepCommitted(paths.root, files));
+  if (history === undefined) return formerPaths;
+  for (const file of files) formerPaths.set(file, history.formerPaths.get(file) ?? []);
+  await SAVED_RENAMES.write(paths, env, { head, paths: [...formerPaths] });
+  return formerPaths;
+}
+
 /** @param head see {@link readHistoryHead} */
 export async function findOrigins(
   paths: ProjectPaths,
@@ -74,9 +101,7 @@ export async function findOrigins(
     files.filter((file) => !origins.has(file)),
   );
   if (unknownFiles.length > 0) {
-    const readHistory = createHistoryReader(findRepositoryRoot(root) ?? root, await readFolderPrefix(root));
-    // A partial clone may lack what Git needs. The records then have only the dates and authors that they state.
-    const history = await readHistory(unknownFiles).catch(onHubError(() => undefined));
+    const history = await tryReadHistory(root, unknownFiles);
     if (history === undefined) return origins;
     for (const file of unknownFiles) origins.set(file, history.origins.get(file) ?? {});
   }

@@ -10,7 +10,7 @@ import { readSmallFileBytes } from '../../machine/files/regular-file';
 import { sha256, sha256Hex } from '../../machine/files/sha256';
 import { removeFormatting } from '../../markdown/formatting';
 import { formatRecordContent } from '../../records/content';
-import { deriveRecordId, type KnownEntry, matchRecords } from '../../records/identity';
+import { deriveRecordId, type KnownEntry } from '../../records/identity';
 import type { DecisionRecord, RecordCollection, RecordLocation } from '../../records/record';
 import { decodeTextFile } from '../../rules/base/decode';
 import type { EntryVersion, VersionIndex } from '../outbox/entry-versions';
@@ -21,6 +21,7 @@ import type { ItemFacts, ProjectItem } from './project-item';
 import { SharedTexts } from './shared-texts';
 import { wasRetracted } from '../outbox/share-ledger';
 import { removeFrontMatterComments } from '../../markdown/front-matter-comments';
+import { matchRenamedRecords } from '../records/match-renamed';
 
 interface SharedChain extends KnownEntry {
   readonly versions: readonly EntryVersion[];
@@ -56,7 +57,9 @@ async function listChains(folder: HubFolder, index: VersionIndex): Promise<Share
     const [counted] = texts.dropLastDrafts(versions).slice(-1);
     const content = (counted && texts.getContent(counted)) ?? contents.at(-1);
     const file = content && findRecordPath({ type: 'decision', content });
-    return { versions, contents, ids: versions.map(({ id }) => id), path: file, title: content && getTitle(content) };
+    const draft = counted === undefined ? parseRecordContent(content ?? '') : undefined;
+    const ids = versions.map(({ id }) => id);
+    return { versions, contents, ids, draft, path: file, title: content && getTitle(content) };
   });
 }
 
@@ -67,9 +70,8 @@ export class RecordItems {
   private constructor(
     private readonly root: string,
     readonly collection: RecordCollection,
-    chains: readonly SharedChain[],
+    matches: ReadonlyMap<DecisionRecord, SharedChain>,
   ) {
-    const matches = matchRecords(collection.records, chains, sha256);
     for (const record of collection.records) {
       const id = deriveRecordId(record, sha256);
       const chain = matches.get(record);
@@ -82,7 +84,7 @@ export class RecordItems {
     const collection = await loadRecords(paths, env);
     const folder = findHubFolder(paths, env);
     const chains = folder === undefined || collection.records.length === 0 ? [] : await listChains(folder, index);
-    return new RecordItems(paths.root, collection, chains);
+    return new RecordItems(paths.root, collection, await matchRenamedRecords(paths, env, collection.records, chains));
   }
 
   /** @param id the record's own, or that of any of its versions */
