@@ -20,7 +20,7 @@ const EVERYDAY_COMMANDS: CommandGroups = { 'Everyday commands': Object.keys(SUMM
 /** The other commands in `ctx --help`. Unlisted commands are either aliases or servers that other programs start. */
 const OTHER_COMMANDS: CommandGroups = {
   'Set up': ['join', 'import', 'agent', 'ci', 'completion', 'doctor', 'uninstall'],
-  Entries: ['list', 'history', 'accept', 'delete', 'task', 'flag', 'retract'],
+  Entries: ['list', 'history', 'accept', 'withdraw', 'delete', 'task', 'flag', 'retract'],
   Hub: ['projects', 'sync', 'open', 'connection', 'hub'],
 };
 
@@ -46,6 +46,7 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
   [['add', ...TYPE_COMMANDS], () => import('./commands/add')],
   [['add'], () => import('./commands/rules/add-rule-command')],
   [['edit'], () => import('./commands/edit')],
+  [['withdraw'], () => import('./commands/withdraw')],
   [['accept'], () => import('./commands/accept')],
   [['delete'], () => import('./commands/delete')],
   [['import'], () => import('./commands/import')],

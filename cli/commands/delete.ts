@@ -80,7 +80,7 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
     );
   else if (outcome !== undefined) context.exit.code = reportShares([outcome], io);
   else if (shouldRetire) print('Its retirement is already shared, as a draft.');
-  else if (isDraft) io.stderr(`Other projects still see it as a draft. To withdraw it: ctx delete ${id} --share\n`);
+  else if (isDraft) io.stderr(`Other projects still see it as a draft. To withdraw it: ctx withdraw ${id}\n`);
   else if (canRetire && needsMerge && location !== undefined) print('Readers see it as retired once this is merged.');
   else if (canRetire && needsMerge) io.stderr('To retire it, pull, delete it, and merge that.\n');
   else if (canRetire) io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);

@@ -21,6 +21,7 @@ export const openCurrentCheckout = async ({ io }: Pick<CommandContext, 'io'>): P
 /** The words of the command, before the identifier. */
 type OwnCommand =
   | 'accept'
+  | 'withdraw'
   | 'edit'
   | 'delete'
   | 'retract'

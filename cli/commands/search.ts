@@ -36,6 +36,7 @@ import { findGuidePassage } from '../../core/search/guide-passage';
 import { allowsGuides } from '../../core/view/entry-query';
 import { HubGuideSearch } from '../../core/client/catalog/hub-guides';
 import { requestQueryAccess } from '../common/query-consent';
+import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 
 interface SearchOptions extends BrowseOptions, FilterOptions {
   readonly type?: string;
@@ -130,10 +131,12 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
       isAllWords: options.allWords,
       isOffline: isBackingOff(io.env, access.connection),
     });
+  let expiredCount = 0;
   const allHits = await catalog.searchWithGuides(words, query, {
     rules,
     hubGuides,
     meaning: similar && { text, similar },
+    onExpiredDrafts: (count) => (expiredCount = count),
   });
   if (hubGuides?.notice !== undefined) onWarning(hubGuides.notice);
   const hits = allHits.slice(0, limit);
@@ -157,7 +160,8 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
       ? await catalog.searchWithGuides({ ...words, words: [] }, query, { rules, hubGuides })
       : [];
     const displacedHits = findDisplacedHits(entryHits, listEntryHits(keywordHits));
-    io.stdout(formatJsonOutput('entries', toSearchJson([...entryHits, ...displacedHits], hits)));
+    const fields = toSearchJson([...entryHits, ...displacedHits], hits);
+    io.stdout(formatJsonOutput('entries', { ...fields, ...(expiredCount > 0 && { expired_drafts: expiredCount }) }));
     return;
   }
   const hitEntries = listEntryHits(hits).map(({ entry }) => entry);
@@ -177,6 +181,8 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   if (hits.length === 0) io.stderr(`Nothing found${projectSuffix}.${advice}\n`);
   else if (allHits.length > results.length)
     io.stderr(`Showing the top ${pluralize(results.length, 'result')}. Raise --limit to see more.\n`);
+  const expiredNote = describeExpiredDrafts(expiredCount);
+  if (expiredNote !== undefined) io.stderr(`${expiredNote} To search all drafts, add --status draft.\n`);
   if (hits.length === 0 && hint !== undefined) io.stderr(`${hint}\n`);
 }
 

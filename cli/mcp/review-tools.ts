@@ -17,7 +17,7 @@ import { getEntryStatus } from '../../core/entry/status';
 import { READ_ONLY } from '../../core/agent/tool-definitions';
 import { openAgentCheckout, requireMatch, type ToolArgs, requireEntry } from './register-tool';
 import { compareNewestFirst } from '../../core/entry/entry-time';
-import { formatBranch } from '../../core/entry/stage-notes';
+import { formatBranch, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
 
 /** The maximum size of a tool result. The limit leaves enough of the agent's context window free for reading code. */
 const MAX_RESULT_BYTES = 20_000;
@@ -98,7 +98,10 @@ record its replacement, or add search questions. Verify the facts first, for exa
 
 export const UPDATE_INPUT = {
   id: z.string().min(1).max(200).describe('entry ID returned by another tool'),
-  state: z.enum(['done', 'skipped', 'open', 'accepted']).optional().describe('new state of a task or proposed ADR'),
+  state: z
+    .enum(['done', 'skipped', 'open', 'accepted', 'withdrawn'])
+    .optional()
+    .describe('new state of a task, proposed ADR or draft'),
   old_text: z.string().min(1).max(100_000).optional().describe('incorrect text to replace'),
   new_text: z.string().max(100_000).optional().describe('replacement for old_text'),
   holds: z.boolean().optional().describe('true confirms a possibly stale entry; false retires the entry'),
@@ -121,7 +124,7 @@ async function buildUpdate(args: UpdateArgs, checkout: Checkout): Promise<Omit<E
   const retirement: Verdict | undefined =
     holds === false || replacement !== undefined ? { kind: 'retire', reason, by: replacement } : undefined;
   const update = {
-    state: state === 'accepted' ? undefined : state,
+    state: state === 'accepted' || state === 'withdrawn' ? undefined : state,
     verdict: holds === true ? ({ kind: 'confirm' } as const) : retirement,
     correction: oldText === undefined || newText === undefined ? undefined : { oldText, newText },
     fields: questions.length === 0 ? undefined : { questions: questions.join(' ') },
@@ -136,10 +139,22 @@ async function buildUpdate(args: UpdateArgs, checkout: Checkout): Promise<Omit<E
 const STILL_FLAGGED_NOTICE =
   'The entry is still flagged. If this edit fixes the problem, call this again with holds = true.';
 
+function assertOnlyState(args: UpdateArgs, action: string): void {
+  if ((args.holds ?? args.replaced_by ?? args.old_text ?? args.questions) !== undefined)
+    throw new HubError('usage', `${action} in a call of its own, with only id and state.`);
+}
+
+async function withdrawDraft(checkout: Checkout, id: string, args: UpdateArgs): Promise<string> {
+  assertOnlyState(args, 'Withdraw the draft');
+  await checkout.receive();
+  const plan = await checkout.plan({ kind: 'withdraw draft', id });
+  await checkout.withdrawDraft(plan);
+  return `Withdrew ${formatDraftName(plan.draft)}. ${WITHDRAWAL_NOTE}`;
+}
+
 /** Only a proposal, because making a draft count would skip its review. */
 async function acceptRecord(checkout: Checkout, id: string, args: UpdateArgs): Promise<string> {
-  if ((args.holds ?? args.replaced_by ?? args.old_text ?? args.questions) !== undefined)
-    throw new HubError('usage', 'Accept the ADR in a call of its own, with only id and state.');
+  assertOnlyState(args, 'Accept the ADR');
   const { record, content = '' } = requireMatch(await checkout.findItem(id));
   if (record === undefined || getEntryStatus({ content }) !== 'proposed')
     throw new HubError('usage', 'Only a proposed ADR can be accepted with this tool.');
@@ -164,6 +179,7 @@ export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBa
     throw new HubError('usage', `This entry belongs to ${entry.origin ?? ''}, so you can't edit it.`, { advice });
   }
   if (args.state === 'accepted') return acceptRecord(checkout, entry.id, args);
+  if (args.state === 'withdrawn') return withdrawDraft(checkout, entry.id, args);
   const result = await updateAndDescribe(checkout, { id: entry.id, ...(await buildUpdate(args, checkout)) });
   const resolvesFlag = args.holds !== undefined || args.replaced_by !== undefined || (args.state ?? 'open') !== 'open';
   return entry.flag === undefined || resolvesFlag ? result : `${result}\n\n${STILL_FLAGGED_NOTICE}`;

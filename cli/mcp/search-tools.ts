@@ -19,6 +19,7 @@ import type { KnowledgeBase } from './knowledge-base';
 import { searchByPath } from './path-search';
 import type { ToolArgs } from './register-tool';
 import { parseAgentSearch } from '../../core/machine/lookup/agent-search';
+import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 
 /** The minimum number of results to fetch, so that a local entry is found even if many others match better. */
 const MIN_CANDIDATES = 30;
@@ -41,10 +42,17 @@ export async function runSearchTool(
   const hubGuides = access && new HubGuideSearch(access, { text: query, isOffline });
   const isNew = ({ entry }: MixedHit<EntryView>): boolean =>
     !fileHits.some((hit) => hit.entry.id === entry.id && hit.entry.origin === entry.origin);
+  let expiredCount = 0;
   const ranked = (
-    await catalog.searchWithGuides(parseQuery(query), entryQuery, { rules: 'in effect', hubGuides })
+    await catalog.searchWithGuides(parseQuery(query), entryQuery, {
+      rules: 'in effect',
+      hubGuides,
+      onExpiredDrafts: (count) => (expiredCount = count),
+    })
   ).filter(isNew);
-  const freshnessNote = [pathResult.note + syncNote, hubGuides?.notice].join(' ').trimEnd();
+  const freshnessNote = [describeExpiredDrafts(expiredCount), pathResult.note + syncNote, hubGuides?.notice]
+    .join(' ')
+    .trim();
   if (ranked.length === 0 && noProjectError !== undefined) throw noProjectError;
   const wordLimit = limit - fileHits.length;
   const entryHits = orderByPrecedence(listEntryHits(ranked), wordLimit);

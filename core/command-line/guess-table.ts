@@ -322,7 +322,7 @@ export const GUESSES: readonly Guess[] = [
   [EDIT, TO_EDIT],
   ['update', `${TO_EDIT}. To get the latest followed rules: ctx rules update`],
   [DELETE, TO_DELETE],
-  ['unshare|unpublish|withdraw|erase', 'To erase a shared entry from the hub: ctx retract <id>'],
+  ['unshare|unpublish|erase', 'To erase a shared entry from the hub: ctx retract <id>'],
   ['supersede|replace', TO_REPLACE],
   ['link', `ctx can't link entries, except when one replaces another. ${TO_REPLACE}`],
   ['close', 'To complete a task: ctx task done <id>. To mark an entry as obsolete: ctx review retire <id> "<reason>"'],

@@ -1,7 +1,7 @@
 /** The wording of an entry's lifecycle, for the CLI, agents, the editor and the web UI. No I/O. */
 import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import { getPersonName } from './entry';
-import type { DraftEnd, LifecycleFields, RelatedEntry, Stage } from './stage';
+import type { Abandonment, DraftEnd, LifecycleFields, RelatedEntry, Stage } from './stage';
 import { renderFencedEntry, toSafeName, toSingleLine, isRepositoryClient } from './untrusted-text';
 
 export interface StageNote {
@@ -32,9 +32,25 @@ export const formatDraftNote = (branch: string): string =>
 const formatNumber = ({ number, label }: RelatedEntry): string =>
   label ?? (number === undefined ? 'another entry' : `#${number}`);
 
-export function formatDraftEnd({ expired, withdrawn }: DraftEnd): string | undefined {
+function formatDraftEnd({ expired, withdrawn }: DraftEnd): string | undefined {
   return withdrawn === undefined ? expired && 'expired' : `withdrawn by ${toName(withdrawn.client)}`;
 }
+
+const ABANDONMENT_LABELS: Readonly<Record<Abandonment, string>> = {
+  branch_gone: 'branch is gone',
+  reverted: 'reverted',
+};
+
+/** Tells its author what has become of a draft. @returns an empty string if it only waits for its merge */
+export const formatDraftState = (draft: DraftEnd & { readonly abandoned: Abandonment | undefined }): string =>
+  [draft.abandoned && ABANDONMENT_LABELS[draft.abandoned], formatDraftEnd(draft)].filter(Boolean).join(', ');
+
+/** Names a draft, such as `ada's draft on the branch try-air`. */
+export const formatDraftName = ({ client, branch }: { readonly client: string; readonly branch: string }): string =>
+  `${toName(client)}'s draft${formatBranchSuffix(branch)}`;
+
+export const WITHDRAWAL_NOTE =
+  'A withdrawn draft is hidden from readers, but not erased, and it still counts if it is merged.';
 
 function describeDraft({ stage, draft, proposed }: LifecycleFields): StageNote | undefined {
   if (draft === undefined) return undefined;

@@ -43,6 +43,9 @@ export interface DraftEnd {
   readonly withdrawn?: { readonly client: string; readonly at: string } | undefined;
 }
 
+/** What Git shows about a draft that is unlikely to be merged. */
+export type Abandonment = 'branch_gone' | 'reverted';
+
 /** The field names are those of `--json`. */
 export interface LifecycleFields {
   readonly stage?: Stage | undefined;

@@ -52,24 +52,36 @@ export async function listFolderCommits(repository: string, folder: string, maxC
   return output.split('\n').filter((id) => id !== '');
 }
 
-/** Lists the local and remote branches, without the names of the remotes. */
-export async function listBranches(root: string): Promise<ReadonlySet<string>> {
-  const refs = (await tryGit(root, ['for-each-ref', '--format=%(refname)', 'refs/heads', 'refs/remotes'])) ?? '';
-  return new Set(refs.split('\n').flatMap((ref) => /^refs\/(?:heads|remotes\/[^/]+)\/(.+)$/.exec(ref)?.[1] ?? []));
+export interface Branch {
+  readonly ref: string;
+  /** Without the name of a remote. */
+  readonly name: string;
+  /** Whether it tracks a remote branch that has been deleted. */
+  readonly isUpstreamGone: boolean;
+}
+
+/** Lists the local branches, and then the remote ones. @param commits keeps the branches that contain any of these */
+export async function listBranches(root: string, commits: readonly string[] = []): Promise<readonly Branch[]> {
+  const filters = commits.map((commit) => `--contains=${commit}`);
+  const format = '--format=%(refname) %(upstream:track)';
+  const lines = await readGitLines(root, ['for-each-ref', format, ...filters, 'refs/heads', 'refs/remotes']);
+  return lines.flatMap((line) => {
+    const [ref, name = ''] = /^refs\/(?:heads|remotes\/[^/]+)\/([^ ]+)/.exec(line) ?? [];
+    return ref === undefined || name === 'HEAD' ? [] : { ref, name, isUpstreamGone: line.endsWith(' [gone]') };
+  });
 }
 
 /** Lists the full names of the local and remote branches whose tip is checked out. */
 export const listRefsAtHead = (cwd: string): Promise<string[]> =>
   readGitLines(cwd, ['for-each-ref', '--points-at=HEAD', '--format=%(refname)', 'refs/heads', 'refs/remotes']);
 
-const readReflog = (root: string, ref: string): Promise<readonly string[]> =>
-  readGitLines(root, [...PLAIN_LOG, '--walk-reflogs', `--max-count=${MAX_REFLOG_COMMITS}`, '--format=%H', ref, '--']);
-
 /** Lists all stash commits, because `git log --all` includes only the latest stash. */
-export const listStashCommits = (root: string): Promise<readonly string[]> => readReflog(root, 'refs/stash');
-
-/** Lists the previous tips of the current branch, including commits replaced by an amend or a rebase. */
-export async function listPreviousTips(root: string): Promise<readonly string[]> {
-  const branch = await tryGit(root, ['symbolic-ref', '--quiet', 'HEAD']);
-  return branch === undefined ? [] : readReflog(root, branch);
-}
+export const listStashCommits = (root: string): Promise<readonly string[]> =>
+  readGitLines(root, [
+    ...PLAIN_LOG,
+    '--walk-reflogs',
+    `--max-count=${MAX_REFLOG_COMMITS}`,
+    '--format=%H',
+    'refs/stash',
+    '--',
+  ]);

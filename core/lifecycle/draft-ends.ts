@@ -11,10 +11,14 @@ export const DRAFT_LIFETIME_MS = 30 * DAY_MS;
 
 type DraftVersion = { readonly [Key in 'content' | 'client' | 'received_at' | 'meta']?: StoredEntry[Key] | undefined };
 
-export const isWithdrawal = ({ meta }: DraftVersion = {}): boolean => meta?.tool?.startsWith(WITHDRAW_TOOL) === true;
+/** Whether a version is a withdrawal, or the deletion of an entry that was only a draft. Neither prevents a merge. */
+export const endsDraft = ({ meta }: DraftVersion): boolean => meta?.tool?.startsWith(WITHDRAW_TOOL) === true;
+
+export const isWithdrawal = (version: DraftVersion = {}): boolean =>
+  version.meta?.draft !== undefined && endsDraft(version);
 
 /** Identifies the work that a draft belongs to: its branch, or its author if the branch has no name. */
-export const getDraftKey = ({ meta, client = '' }: DraftVersion): string =>
+const getDraftKey = ({ meta, client = '' }: DraftVersion): string =>
   meta?.draft === '' ? `by ${getPersonName(client)}` : `on ${meta?.draft}`;
 
 /**
@@ -25,12 +29,16 @@ export function findDraftEnds<V extends DraftVersion>(versions: readonly V[], no
   const ends = new Map<V, DraftEnd>();
   const withdrawalsByText = new Map<string, DraftEnd>();
   const withdrawalsByKey = new Map<string, DraftEnd>();
+  let deletion: DraftEnd | undefined;
   for (const version of versions.toReversed()) {
     const { meta, content, client = '', received_at: at = '' } = version;
-    if (meta?.draft === undefined) continue;
+    if (meta?.draft === undefined) {
+      if (endsDraft(version)) deletion = { withdrawn: { client, at } };
+      continue;
+    }
     const text = `${meta.draft}\n${content}`;
     if (isWithdrawal(version)) withdrawalsByText.set(text, { withdrawn: { client, at } });
-    const withdrawal = withdrawalsByText.get(text) ?? withdrawalsByKey.get(getDraftKey(version));
+    const withdrawal = withdrawalsByText.get(text) ?? withdrawalsByKey.get(getDraftKey(version)) ?? deletion;
     // The branch's earlier drafts must not take the withdrawn one's place.
     if (withdrawal !== undefined && !isWithdrawal(version)) withdrawalsByKey.set(getDraftKey(version), withdrawal);
     if (withdrawal !== undefined) ends.set(version, withdrawal);

@@ -21,7 +21,7 @@ import { findBranchUrl } from '../entry/file-via';
 import { parseMirrorMeta, isReread } from '../entry/mirror-meta';
 import { findMirroredRecord } from '../entry/record-source';
 import { isRemoval, wasNeverRecord } from './verdicts';
-import { findDraftEnds, isWithdrawal } from './draft-ends';
+import { endsDraft, findDraftEnds, isWithdrawal } from './draft-ends';
 
 export interface Version {
   readonly origin: string;
@@ -158,7 +158,7 @@ export function isMerge(versions: readonly Version[], version: Version): boolean
 
 /** Lists the drafts that may still be merged. Merging one leaves the drafts that were written after it open. */
 export function listOpenDrafts([first, ...later]: Versions): readonly Version[] {
-  const versions: Versions = [first, ...later.filter((version) => !isWithdrawal(version))];
+  const versions: Versions = [first, ...later.filter((version) => !endsDraft(version))];
   const last = listFinal(versions).at(-1);
   if (last === undefined) return isRemoval(getNewest(versions).content) ? [] : versions;
   const index = versions.indexOf(last);

@@ -263,6 +263,8 @@ export interface EntryList {
   readonly notice?: string | undefined;
   /** Set if the results share only a few words with the query. */
   readonly weak_notice?: string | undefined;
+  /** Says how many expired drafts a search left out. */
+  readonly expired_notice?: string | undefined;
   /** An alias of `incomplete` for older versions of the web UI. */
   readonly partial: boolean;
 }

@@ -2,6 +2,7 @@
 import { utf8Length, type PublishedEntry } from '../entry/entry';
 import { HubError, type ErrorCode } from '../base/errors';
 import { fromWireError, type HubLimits, type PublishResult } from '../protocol/responses';
+import { shellCommand } from '../base/shell-quote';
 
 export interface SharedResult {
   readonly entry: PublishedEntry;
@@ -74,7 +75,20 @@ export function classifyResults(batch: readonly PublishedEntry[], results: reado
   return { sharedResults, rejectedResults, nextStep: blockingError ?? 'continue' };
 }
 
+export const formatDropAdvice = (id: string): string =>
+  shellCommand`To drop the rejected text: ctx withdraw --rejected ${id}`;
+
 export function classifyFailure(batch: readonly PublishedEntry[], error: HubError): BatchOutcome {
+  // If these stayed queued, a later change of role would publish them long after their author had given up.
+  if (error.code === 'forbidden') {
+    const reject = (entry: PublishedEntry): RejectedResult => ({
+      entry,
+      error: new HubError(error.code, error.message, {
+        advice: `It won't be sent unless you share it again. ${formatDropAdvice(entry.id)}`,
+      }),
+    });
+    return { sharedResults: [], rejectedResults: batch.map(reject), nextStep: 'continue' };
+  }
   const [entry, ...otherEntries] = batch;
   if (!ENTRY_ERROR_CODES.has(error.code) || entry === undefined)
     return { sharedResults: [], rejectedResults: [], nextStep: error };

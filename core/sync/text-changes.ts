@@ -33,7 +33,3 @@ export function includesChange(oldText: string, newText: string, text: string): 
     ([term, countChange]) => countChange * (laterChanges.get(term) ?? 0) >= 0,
   );
 }
-
-/** Returns the number of terms that differ between two texts. */
-export const countDifferingTerms = (a: string, b: string): number =>
-  [...diffTerms(a, b).values()].reduce((sum, countChange) => sum + Math.abs(countChange), 0);

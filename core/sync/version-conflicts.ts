@@ -6,6 +6,7 @@ import type { PublishedEntry } from '../entry/entry';
 import { buildVersionChains } from '../entry/version-chains';
 import { isDraft } from '../lifecycle/lifecycle';
 import { isRemoval } from '../lifecycle/verdicts';
+import { isWithdrawal } from '../lifecycle/draft-ends';
 
 export interface KnownVersion {
   readonly id: string;
@@ -71,7 +72,7 @@ export function findVersionConflicts(
     });
     const baseSequence = Math.max(0, ...baseSequences, hubVersionsById.get(entry.supersedes ?? '')?.sequence ?? 0);
     // A deletion from a branch skips the draft stage only because its sender thought that the entry had never counted.
-    const isWithdrawal = entry.meta?.draft === undefined && isRemoval(entry.content);
+    const isDeletion = entry.meta?.draft === undefined && isRemoval(entry.content);
     const isPromotedBase = ({ supersedes = '', content, meta }: HubVersion): boolean => {
       // Another branch's draft may have come between the two.
       const bases = [supersedes, entry.supersedes ?? '']
@@ -85,7 +86,9 @@ export function findVersionConflicts(
       .flatMap(({ id }) => (baseIds.has(id) ? [] : (hubVersionsById.get(id) ?? [])))
       .filter(({ sequence }) => sequence > baseSequence)
       // Making a draft count changes no text, so an edit of that draft undoes nothing.
-      .filter((version) => isWithdrawal || !isPromotedBase(version))
+      .filter((version) => isDeletion || !isPromotedBase(version))
+      // A withdrawal has no text of its own, but after a restore, it must still follow its draft.
+      .filter((version) => !isWithdrawal(version) || collectAncestorIds(version.id).has(entry.id))
       // A draft blocks neither text that counts nor an edit of such text. It does block its own resent predecessor.
       .filter((version) => !isDraft(version) || !hasCountedBase || collectAncestorIds(version.id).has(entry.id))
       .sort((a, b) => b.sequence - a.sequence);

@@ -22,7 +22,7 @@ interface FilterValues {
 type FilterName = keyof FilterValues;
 
 /** An entry, or what a group of entries has in common. */
-type Filterable = Pick<EntryView, 'type' | 'kind'> & Partial<EntryView>;
+export type Filterable = Pick<EntryView, 'type' | 'kind'> & Partial<EntryView>;
 
 /** @param project the reader's project, to which local entries belong */
 type Predicate<Name extends FilterName> = (entry: Filterable, value: FilterValues[Name], project: string) => boolean;

@@ -10,7 +10,7 @@ import { type ShareFields, isLeftBehind } from '../entry/share-notes';
 import type { ShareState, NewerVersion } from '../entry/share-state';
 import { type LifecycleFields, type Stage, STAGES_BY_STATUS, getStage } from '../entry/stage';
 import { type EntryStatus, getEntryStatus } from '../entry/status';
-import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../lifecycle/lifecycle';
+import { type Replacement, type Lifecycle, type Version, toProjectReplacements, isDraft } from '../lifecycle/lifecycle';
 import type { TaskState } from '../markdown/model';
 import { parseRecordContent } from '../entry/record-content';
 import { getSourcePath, RECORD_EXTENSION } from '../entry/record-source';
@@ -194,7 +194,10 @@ function describeReceived({ version, lifecycle: { fields, shown, versions }, loc
     ...arrival,
     ...(inCheckout && { isRecord: true }),
     // A draft that goes back to the text that counts, or is too old to show, isn't news either.
-    ...(isNewest && fields.mirrored && shown.id !== version.id && !fields.proposed && { isMarkedBacklog: true }),
+    ...(isNewest &&
+      (fields.mirrored ?? isDraft(version)) &&
+      shown.id !== version.id &&
+      !fields.proposed && { isMarkedBacklog: true }),
     ...findFutureSkew(version),
     ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),
     ...{ type: version.type, title: getTitle(content), content, standing: getEntryStatus(text) },

@@ -29,7 +29,7 @@ import { runImport } from './import-entries';
 import { mirrorRepository } from './mirror';
 import { newRule, turnIntoRule, turnRowIntoRule } from './new-rule';
 import { openRule, updateRuleIndexCommand } from './rule-files';
-import { acceptEntry, deleteEntry, editEntry, retireRecord } from './own-entries';
+import { acceptEntry, deleteEntry, editEntry, retireRecord, withdrawDraft } from './own-entries';
 import { resolveEntry } from './resolve-entry';
 import { updateImports } from './stale-imports';
 import { showSearch } from './search';
@@ -132,6 +132,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.clearFlag': withEntry(feed.clearFlag),
     'ctxHub.feed.editEntry': withEntry(editEntry),
     'ctxHub.feed.acceptEntry': withEntry(acceptEntry),
+    'ctxHub.feed.withdrawDraft': withEntry(withdrawDraft),
     'ctxHub.feed.restoreEntry': withEntry(acceptEntry),
     'ctxHub.feed.replaceEntry': withEntry(share.replaceEntry),
     'ctxHub.feed.retireRecord': withEntry(retireRecord),

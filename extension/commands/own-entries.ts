@@ -1,4 +1,4 @@
-/** Edit, Accept, Retire and Delete for a project's own entries. */
+/** Edit, Accept, Withdraw, Retire and Delete for a project's own entries. */
 import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
@@ -10,7 +10,7 @@ import { saveEntryFiles } from '../share/local-entry';
 import { showRestoreOffer } from '../share/follow-up-offers';
 import { foldOtherEntries } from '../share/writing-view';
 import { type App, requireTrust } from './app';
-import { ACCEPTANCE_LABELS, formatDraftNote } from '../../core/entry/stage-notes';
+import { ACCEPTANCE_LABELS, formatDraftNote, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
 import { toMessageText } from '../common/safe-text';
 import { confirmStep } from '../share/sharing';
 import type { Project } from '../project/project';
@@ -57,6 +57,19 @@ export async function acceptEntry({ projects }: App, { source, entry }: Selected
   const verb = was === 'obsolete' ? 'Restore' : 'Accept';
   if (!(await showConfirmation(`${verb} ${name}?`, detail.join(' '), verb))) return;
   await reportChange(project, await checkout.apply(plan), `${ACCEPTANCE_LABELS[was]}: ${name}`);
+}
+
+/** Hides a draft from readers, after a confirmation that names its author and branch. */
+export async function withdrawDraft({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
+  const project = projects.findOwner(source, entry.origin);
+  if (project === undefined || !(await requireTrust())) return;
+  const checkout = await openEditorCheckout(project.paths);
+  const plan = await checkout.plan({ kind: 'withdraw draft', id: entry.id, branch: entry.draft?.branch });
+  const detail = `This is ${formatDraftName(plan.draft)}. ${WITHDRAWAL_NOTE}`;
+  if (!(await showConfirmation(`Withdraw "${toPlainTitle(plan.draft.title)}"?`, detail, 'Withdraw'))) return;
+  await checkout.withdrawDraft(plan);
+  await project.refreshShares();
+  showSuccess('Draft withdrawn');
 }
 
 /** Marks a decision record as obsolete. It changes only the status, and tells readers if they have the record. */

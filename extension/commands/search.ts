@@ -9,6 +9,7 @@ import { describeResults, type HitItem, toHitItem } from './search-items';
 import { Preview } from './search-preview';
 import { SearchStatus } from './search-status';
 import { dropDuplicates, type ProjectHit, WindowSearch } from './window-search';
+import { describeExpiredDrafts } from '../../core/search/expired-drafts';
 
 /** It is kept only in memory, because a query may quote a secret. */
 let lastQuery = '';
@@ -91,8 +92,10 @@ async function pickResult(app: App, query: string): Promise<vscode.Uri | undefin
       const search = async (): Promise<void> => {
         await updateResults(windowSearch, quickPick, onHits);
         const { signal } = hubRequests;
+        const expiredNote =
+          quickPick.value.trim() === '' ? undefined : describeExpiredDrafts(windowSearch.expiredCount);
         const notices = await addHubResults(app, windowSearch, quickPick, signal);
-        if (!signal.aborted) status.setNotices(notices);
+        if (!signal.aborted) status.setNotices(notices.concat(expiredNote ?? []));
       };
       // The quick pick is already open, so that nothing that the user types during the indexing is lost.
       const start = async (): Promise<void> => {

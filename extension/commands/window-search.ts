@@ -31,6 +31,9 @@ export function dropDuplicates(hits: readonly ProjectHit[], knownHits: readonly 
 }
 
 export class WindowSearch {
+  /** The number of expired drafts that the last search left out. */
+  expiredCount = 0;
+
   constructor(
     readonly projects: readonly Project[],
     private readonly listeners: CatalogListeners,
@@ -46,13 +49,20 @@ export class WindowSearch {
 
   /** @returns hits ordered by score */
   async search(query: Query, getOptions?: (project: Project) => MixedOptions): Promise<readonly ProjectHit[]> {
+    const expiredCounts: number[] = [];
     const hitsByProject = await Promise.all(
       this.projects.map(async (project) => {
         const catalog = project.openCatalog(this.listeners);
-        const hits = await catalog.searchWithGuides(query, { limit: MAX_SEARCH_HITS }, getOptions?.(project));
+        const hits = await catalog.searchWithGuides(
+          query,
+          { limit: MAX_SEARCH_HITS },
+          { ...getOptions?.(project), onExpiredDrafts: (count) => expiredCounts.push(count) },
+        );
         return hits.map((hit): ProjectHit => ({ project, hit }));
       }),
     );
+    // Projects on one hub leave out the same drafts.
+    this.expiredCount = Math.max(0, ...expiredCounts);
     const hits = hitsByProject.flat().filter((result) => !this.isCopyOfOpenGuide(result));
     return dropDuplicates(
       hits.toSorted((a, b) => b.hit.score - a.hit.score),

@@ -25,6 +25,7 @@ export interface SelectedEntry {
     readonly title: string;
     readonly number?: number | undefined;
     readonly first_id?: string | undefined;
+    readonly draft?: { readonly branch?: string | undefined } | undefined;
   };
   readonly needsUpdate?: boolean | undefined;
 }

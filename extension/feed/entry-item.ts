@@ -85,6 +85,7 @@ function listCapabilities(
     // A project can't follow itself.
     followable: entry.kind === 'rule' && (owner === undefined || projects.listPeers(source, entry.origin).length > 0),
     rule: entry.kind === 'rule',
+    withdrawable: owner !== undefined && entry.draft?.branch !== undefined && entry.draft.withdrawn === undefined,
   };
   return [
     ...Object.entries(capabilities).flatMap(([name, isTrue]) => (isTrue ? name : [])),

@@ -16,8 +16,10 @@ import { type FeedFilter, SHOW_ALL } from './feed-filter';
 import type { FeedModel } from './feed-model';
 import { EMPTY_PAGE, loadFeedPage } from './feed-page';
 import type { FeedView } from './feed-view';
-import { toUnsharedRow, type UnsharedRow } from './needs-you-items';
+import { toUnsharedRow, type UnsharedRow, toDraftRow } from './needs-you-items';
 import { type ReadServices, ReadTracker } from './read-tracker';
+import { openEditorCheckout } from '../project/open-checkout';
+import { formatDraftState } from '../../core/entry/stage-notes';
 
 /** A sync can deliver thousands of entries in small batches. */
 const PAGE_THROTTLE_MS = 100;
@@ -185,9 +187,14 @@ export class FeedController {
       const { entries, undecided, pending } = await this.services.findUnshared(project);
       // The Rules view marks unshared rules, but it has no row for a deleted one.
       const listedEntries = entries.filter(({ kind, state }) => kind !== 'rule' || state === 'deleted');
+      const drafts = await (await openEditorCheckout(project.paths)).listOwnDrafts();
+      const draftRows = drafts
+        .filter((draft) => formatDraftState(draft) !== '')
+        .map((draft) => toDraftRow(project, draft, connectedProjects.length > 1));
       return [...undecided, ...listedEntries, ...pending]
         .filter((entry) => entry.isUnfinished || !isLeftToMirror(entry))
-        .map((entry) => toUnsharedRow(project, entry, connectedProjects.length > 1));
+        .map((entry) => toUnsharedRow(project, entry, connectedProjects.length > 1))
+        .concat(draftRows);
     };
     const logError = (error: unknown): [] => {
       this.services.log.warn(`can't list unshared entries: ${getErrorMessage(error)}`);

@@ -2,18 +2,20 @@
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import { type EntryName, getPersonName } from '../../core/entry/entry';
-import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
+import { type EntryKind, getKindInfo, getEntryKind } from '../../core/entry/entry-kind';
 import type { ShareState } from '../../core/entry/share-state';
 import { toPlainTitle, toSafeName } from '../../core/entry/untrusted-text';
+import type { OwnDraft } from '../../core/client/operations/own-drafts';
 import type { Project } from '../project/project';
 import type { UnsharedEntry } from '../share/unshared-entries';
 import { ATTENTION_COLOR, createOpenCommand, toRowLabel } from './entry-item';
 import type { SourceId } from './entry-actions';
+import { formatBranchSuffix, formatDraftState } from '../../core/entry/stage-notes';
 
 export interface UnsharedRow extends Pick<UnsharedEntry, 'state' | 'isUnfinished'> {
   readonly kind: 'unshared';
   readonly source: SourceId;
-  readonly entry: EntryName & { readonly title: string; readonly kind: EntryKind };
+  readonly entry: EntryName & { readonly title: string; readonly kind: EntryKind; readonly draft?: OwnDraft };
   readonly isRecord: boolean;
   /** Absent if no file has it. */
   readonly location: { readonly file: string; readonly line: number } | undefined;
@@ -43,6 +45,21 @@ export function toUnsharedRow(owner: Project, unshared: UnsharedEntry, namesProj
     isRecord: unshared.record !== undefined,
     location: location && { file: location.file, line: location.line },
     editor: newerVersion?.client && toSafeName(getPersonName(newerVersion.client)),
+    project: namesProject ? owner.name : undefined,
+  };
+}
+
+export function toDraftRow(owner: Project, draft: OwnDraft, namesProject: boolean): UnsharedRow {
+  const { id, type, title } = draft;
+  return {
+    kind: 'unshared',
+    source: owner.id,
+    entry: { id, type, kind: getEntryKind(draft), title, origin: owner.origin, draft },
+    state: 'unmerged',
+    isUnfinished: false,
+    isRecord: false,
+    location: undefined,
+    editor: undefined,
     project: namesProject ? owner.name : undefined,
   };
 }
@@ -84,8 +101,19 @@ const STATE_DISPLAY: Readonly<Partial<Record<ShareState, RowDisplay>>> = {
   },
 };
 
+function getDisplay({ entry: { draft }, state, isUnfinished }: UnsharedRow): RowDisplay {
+  if (draft === undefined) return (isUnfinished ? UNFINISHED_DISPLAY : STATE_DISPLAY[state]) ?? LOCAL_DISPLAY;
+  const label = formatDraftState(draft);
+  return {
+    icon: 'git-pull-request-closed',
+    label,
+    explanation: `Your draft${formatBranchSuffix(draft.branch)}: ${label}`,
+  };
+}
+
 /** The first word names the row's inline action. */
-function getContextValue({ entry: { kind }, state, isUnfinished, isRecord, location }: UnsharedRow): string {
+function getContextValue({ entry: { kind, draft }, state, isUnfinished, isRecord, location }: UnsharedRow): string {
+  if (draft !== undefined) return draft.withdrawn === undefined ? 'abandoned.withdrawable' : 'withdrawn';
   const suffix = kind === 'rule' ? '.rule' : location === undefined ? '' : `.editable${isRecord ? '.record' : ''}`;
   if (state === 'unmerged' || (state === 'deleted' && kind !== 'rule')) return `undecided${suffix}`;
   if (state === 'diverged') return `conflict${suffix}`;
@@ -101,8 +129,8 @@ function createRowCommand({ source, entry, location, isUnfinished }: UnsharedRow
 }
 
 export function createUnsharedItem(row: UnsharedRow): vscode.TreeItem {
-  const { entry, state, isUnfinished, editor, project } = row;
-  const display = (isUnfinished ? UNFINISHED_DISPLAY : STATE_DISPLAY[state]) ?? LOCAL_DISPLAY;
+  const { entry, state, editor, project } = row;
+  const display = getDisplay(row);
   const rival = state === 'diverged' ? editor : undefined;
   const [label, explanation] =
     rival === undefined

@@ -90,6 +90,8 @@ import type { EntrySource } from '../../core/machine/lookup/entry-source';
 import { type FoundEntry, getRequestedVersion, lookUpEntries } from '../../core/machine/lookup/find-entry';
 import { isGuideView } from '../../core/guides/guide';
 import { parseLabel } from '../../core/records/number';
+import { countExpiredDrafts, describeExpiredDrafts } from '../../core/search/expired-drafts';
+import { EndedDrafts } from './ended-drafts';
 
 const MAX_OTHER_ENTRIES = 3;
 
@@ -148,16 +150,21 @@ type ShownEntry = StoredEntry & Omit<ReceivedView, 'supersedes'>;
 const toShownEntry = ({ entries }: ReaderView, entry: StoredEntry): ShownEntry =>
   ({ ...entry, ...entries.describeVersion(entry) }) as ShownEntry;
 
+interface SearchResult<E extends StoredEntry> {
+  readonly hits: readonly MixedHit<E>[];
+  readonly expiredNote?: string | undefined;
+}
+
 /** Searches the index and returns the most relevant entries first. */
 function search(
   view: ReaderView,
   searchQuery: Query,
   query: EntryQuery,
   guides: GuideCandidates | undefined,
-): MixedHit<ShownEntry>[] {
+): SearchResult<ShownEntry> {
   const { sql, reader, meaning } = view;
   const types = (query.types ?? ENTRY_TYPES).filter((type) => reader.types?.has(type) !== false);
-  if (types.length === 0 || reader.origins?.size === 0) return [];
+  if (types.length === 0 || reader.origins?.size === 0) return { hits: [] };
   const { limit } = query;
   const filter = { ...toSearchFilter(query), types, origins: reader.origins, limit };
   const cacheView = { localSequences: [], types, archivedProjects: view.entries.getArchivedProjects() };
@@ -169,7 +176,8 @@ function search(
   const matches = new Set<Searchable>(entries.filter(createEntryTest(query)));
   const selections = allowsGuides(query) && guides !== undefined && guides.entries > 0 ? [guides] : [];
   const isMatch = (result: Searchable): boolean => isGuideView(result) || matches.has(result);
-  return rankWithGuides(searchQuery, { entries, corpusStats, meaning }, selections, { isMatch, limit });
+  const hits = rankWithGuides(searchQuery, { entries, corpusStats, meaning }, selections, { isMatch, limit });
+  return { hits, expiredNote: describeExpiredDrafts(countExpiredDrafts(searchQuery, entries, query)) };
 }
 
 function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
@@ -231,6 +239,7 @@ function createRowBuilder(
 export class EntryIndex {
   private readonly cache: EntryCache;
   private readonly projectIndex = new ProjectIndex();
+  private readonly endedDrafts = new EndedDrafts();
   /** Cached counts per reader. Recounting after every new entry would take longer than any search. */
   private readonly countsByReader = new Map<
     string,
@@ -294,29 +303,25 @@ export class EntryIndex {
       const view = createReaderView(sql, reader, meaning);
       const allCounts = this.getEntryCounts(sql, reader);
       const [named] = selectStoredEntry(view, found?.entry);
-      const findHits = (entryQuery: EntryQuery): readonly MixedHit<StoredEntry>[] => {
-        const textHits = search(view, searchQuery, entryQuery, guides);
-        if (named === undefined || filterCounts([toEntryCount(named)], entryQuery).length === 0) return textHits;
-        return [
-          toNamedHit(named),
-          ...textHits.filter((hit) => isGuideHit(hit) || hit.entry.sequence !== named.sequence),
-        ];
+      const findHits = (entryQuery: EntryQuery): SearchResult<StoredEntry> => {
+        const result = search(view, searchQuery, entryQuery, guides);
+        if (named === undefined || filterCounts([toEntryCount(named)], entryQuery).length === 0) return result;
+        const otherHits = result.hits.filter((hit) => isGuideHit(hit) || hit.entry.sequence !== named.sequence);
+        return { ...result, hits: [toNamedHit(named), ...otherHits] };
       };
       const getCounts = (entryQuery: EntryQuery): readonly EntryCount[] =>
         isSearch
-          ? listEntryHits(findHits(entryQuery)).map(({ entry }) => toEntryCount(entry))
+          ? listEntryHits(findHits(entryQuery).hits).map(({ entry }) => toEntryCount(entry))
           : filterCounts(allCounts, entryQuery);
       const isGuidesOnly = query.guides === 'only';
-      const mixedHits = isGuidesOnly
-        ? rankGuides(searchQuery, guides, MAX_SEARCH_RESULTS)
-        : isSearch
-          ? findHits(filters)
-          : undefined;
+      const result = isSearch && !isGuidesOnly ? findHits(filters) : undefined;
+      const mixedHits = isGuidesOnly ? rankGuides(searchQuery, guides, MAX_SEARCH_RESULTS) : result?.hits;
       const hits = mixedHits && listEntryHits<StoredEntry>(mixedHits);
       const matchingEntries = hits?.map(({ entry }) => entry);
       const counts = matchingEntries?.map(toEntryCount) ?? getCounts(filters);
       const rows =
-        matchingEntries?.slice(after, after + OVERVIEW_ROWS) ?? selectRecentEntries(sql, filters, reader, after);
+        matchingEntries?.slice(after, after + OVERVIEW_ROWS) ??
+        selectRecentEntries(sql, filters, reader, after, this.endedDrafts.list(sql));
       const anyKindCounts = (filters.types ?? query.guides) === undefined ? counts : getCounts(withAnyKind(filters));
       const firstEntry = after === 0 ? rows[0] : undefined;
       return {
@@ -332,6 +337,7 @@ export class EntryIndex {
             guide_total: isGuidesOnly ? mixedHits?.length : countGuides(guides, mixedHits ?? []),
           }),
         weak_notice: mixedHits && describeWeakMatch(mixedHits),
+        expired_notice: result?.expiredNote,
         first: firstEntry === undefined ? undefined : this.buildEntryDetail(view, firstEntry),
       };
     });
@@ -371,9 +377,9 @@ export class EntryIndex {
     return this.read((sql) => {
       const view = createReaderView(sql, reader, meaning);
       const { project, limit } = filters;
-      const searchHits =
+      const { hits: searchHits, expiredNote }: SearchResult<ShownEntry> =
         filters.isGuidesOnly === true
-          ? rankGuides(parseQuery(query), guides, limit)
+          ? { hits: rankGuides(parseQuery(query), guides, limit) }
           : search(view, parseQuery(query), filters, guides);
       const hits = searchHits.map((hit: MixedHit<ShownEntry>) =>
         isGuideHit(hit)
@@ -394,7 +400,10 @@ export class EntryIndex {
         hits.length === 0
           ? formatNothingFound(projectWarning)
           : formatHitList(hits, 'most relevant first', TELL_USER_HINT);
-      return { text, sequences: listEntryHits<ShownEntry>(searchHits).map(({ entry }) => entry.sequence) };
+      return {
+        text: [text, expiredNote].filter(Boolean).join('\n\n'),
+        sequences: listEntryHits<ShownEntry>(searchHits).map(({ entry }) => entry.sequence),
+      };
     });
   }
 
@@ -463,11 +472,15 @@ export class EntryIndex {
   private getEntryCounts(sql: Sqlite, reader: ReadFilter): readonly EntryCount[] {
     const key = toLimitParams(reader).join(' ');
     const cachedCounts = this.countsByReader.get(key);
+    const omitted = this.endedDrafts.list(sql);
+    const getStateKey = (sequence: number): string => computeStateKey(sql, sequence) + omitted.join();
     const validCounts =
-      cachedCounts?.stateKey === computeStateKey(sql, cachedCounts?.lastSequence ?? 0) ? cachedCounts : undefined;
-    const counts = (validCounts?.counts ?? []).concat(countEntries(sql, reader, validCounts?.lastSequence ?? 0));
+      cachedCounts?.stateKey === getStateKey(cachedCounts?.lastSequence ?? 0) ? cachedCounts : undefined;
+    const counts = (validCounts?.counts ?? []).concat(
+      countEntries(sql, reader, validCounts?.lastSequence ?? 0, omitted),
+    );
     const lastSequence = selectSyncProgress(sql)?.cursor?.sequence ?? 0;
-    this.countsByReader.set(key, { lastSequence, stateKey: computeStateKey(sql, lastSequence), counts });
+    this.countsByReader.set(key, { lastSequence, stateKey: getStateKey(lastSequence), counts });
     return counts;
   }
 

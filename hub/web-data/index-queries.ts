@@ -37,12 +37,16 @@ const MISTAKEN_CONDITION = `instr(line, '\\n**Status**: ${NOT_A_RECORD_STATUS}')
 /** Matches every entry that may be an open proposal. Only its other versions tell whether it is one. */
 const PROPOSAL_CONDITION = `(standing = 'proposed' or (type = 'decision' and instr(line, '"draft":')))`;
 
+export const DRAFT_CONDITION = `newest is null and instr(line, '"draft":')`;
+const NOT_OMITTED_CONDITION = 'sequence not in (select value from json_each(?))';
+
 /** Covering indexes, so that lists and counts never read entry text. */
 export const INDEX_STATEMENTS = `
   drop index if exists by_time;
   create index if not exists by_news on entries (${LISTED_TIME}, sequence, written, type, origin, newest);
   create index if not exists proposals on entries (${LISTED_TIME}, sequence) where ${PROPOSAL_CONDITION};
   create index if not exists by_kind on entries (origin, type, written, newest);
+  create index if not exists drafts on entries (sequence) where ${DRAFT_CONDITION};
   create index if not exists mistaken on entries (sequence) where ${MISTAKEN_CONDITION};`;
 
 /** The prefix for every query. Its parameters come from {@link toLimitParams}. */
@@ -103,12 +107,22 @@ export interface EntryCount {
 }
 
 /** Counts entries by project, kind and day. @param afterSequence count only entries after this sequence number */
-export function countEntries(sql: Sqlite, reader: ReadFilter, afterSequence: number): readonly EntryCount[] {
+export function countEntries(
+  sql: Sqlite,
+  reader: ReadFilter,
+  afterSequence: number,
+  omittedSequences: readonly number[],
+): readonly EntryCount[] {
   const query = `${READER_CTE} select origin, type, substr(written, 1, 10) day, count(*) count,
     iif(type = 'convention' and sequence in (${RULE_SEQUENCES}), 'rule', type) kind
     from entries ${afterSequence === 0 ? 'indexed by by_kind' : 'not indexed'}
-    where ${CURRENT_CONDITION} and sequence > ? group by origin, type, day, kind`;
-  return sql.all(query, ...toLimitParams(reader), afterSequence) as unknown as readonly EntryCount[];
+    where ${CURRENT_CONDITION} and sequence > ? and ${NOT_OMITTED_CONDITION} group by origin, type, day, kind`;
+  return sql.all(
+    query,
+    ...toLimitParams(reader),
+    afterSequence,
+    JSON.stringify(omittedSequences),
+  ) as unknown as readonly EntryCount[];
 }
 
 /**
@@ -144,14 +158,27 @@ export const sumByKind = (counts: readonly EntryCount[]): (readonly [EntryKind, 
 export const OVERVIEW_ROWS = 24;
 
 /** Selects the {@link OVERVIEW_ROWS} entries at the top of the timeline. */
-export function selectRecentEntries(sql: Sqlite, query: EntryQuery, reader: ReadFilter, offset = 0): StoredEntry[] {
+export function selectRecentEntries(
+  sql: Sqlite,
+  query: EntryQuery,
+  reader: ReadFilter,
+  offset = 0,
+  omittedSequences: readonly number[] = [],
+): StoredEntry[] {
   const { types = ENTRY_TYPES, kind, project = null, since, until } = query;
   const order = `order by ${LISTED_TIME} desc, sequence desc`;
   const subquery = `select sequence from entries indexed by by_news where ${CURRENT_CONDITION} and written between ? and ?
     and type in (select value from json_each(?)) and type = coalesce(?, type) and ${buildKindCondition(kind)}
-    and origin = coalesce(?, origin) ${order} limit ${OVERVIEW_ROWS} offset ?`;
+    and origin = coalesce(?, origin) and ${NOT_OMITTED_CONDITION} ${order} limit ${OVERVIEW_ROWS} offset ?`;
   const times = [since?.toISOString() ?? '', until?.toISOString() ?? '~'];
-  const values = [...times, JSON.stringify(types), kind === undefined ? null : toEntryType(kind), project, offset];
+  const values = [
+    ...times,
+    JSON.stringify(types),
+    kind === undefined ? null : toEntryType(kind),
+    project,
+    JSON.stringify(omittedSequences),
+    offset,
+  ];
   return selectEntriesWhere(sql, reader, `sequence in (${subquery}) ${order}`, ...values);
 }
 

@@ -107,8 +107,8 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
 function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element {
   const { q, ...otherFilters } = state.filters.value;
   const isFiltered = Object.values(otherFilters).some((value) => value !== undefined);
-  const { notice, guides, guide_notice: guideNotice } = state.entryList.value ?? {};
-  return totalCount === 0 && (guides ?? guideNotice) === undefined ? (
+  const { notice, guides, guide_notice: guideNotice, expired_notice: expiredNotice } = state.entryList.value ?? {};
+  return totalCount === 0 && (guides ?? guideNotice ?? expiredNotice) === undefined ? (
     <div class="nothing">
       <h2>No shared entries yet</h2>
       <p>To share one, run this in a project folder:</p>
@@ -117,7 +117,7 @@ function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element 
   ) : (
     <div class="nothing">
       <p>{q === '' ? 'No entries match the filter.' : 'No results. Try other keywords, such as a technology name.'}</p>
-      {[notice, guideNotice].map((text) => text && <p key={text}>{text}</p>)}
+      {[notice, guideNotice, expiredNotice].map((text) => text && <p key={text}>{text}</p>)}
       {isFiltered ? <Link href={`/?${new URLSearchParams({ q }).toString()}`}>Clear filters</Link> : null}
     </div>
   );
@@ -133,7 +133,12 @@ function Results(): JSX.Element {
   const newCount = rows.filter(state.isNew).length;
   const counts = state.countRows(list);
   const hasMore = counts.loaded < counts.total;
-  const correctionNote = [list.weak_notice, describeCorrections(state.results.value), list.guide_notice]
+  const correctionNote = [
+    list.weak_notice,
+    describeCorrections(state.results.value),
+    list.guide_notice,
+    list.expired_notice,
+  ]
     .join(' ')
     .trim();
   const isLoading = state.isListLoading.value;

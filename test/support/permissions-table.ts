@@ -517,7 +517,7 @@ export function rightsTable(layout: () => Layout): void {
         const entry = { type: 'task', title: `Tried by ${role}`, share: true };
         const added = await agent.call('add_team_entry', entry);
         assert.equal(added.includes('Shared with the team'), includesRole(role, writing.add_team_entry), added);
-        assert.equal((await run(folder, 'connection', 'sync')).code === 0, role !== 'reader');
+        assert.equal((await run(folder, 'connection', 'sync')).code, 0, 'a refused entry is no longer queued');
         const flag = { id: 'alpha.task', flag: 'wrong', reason: 'Tried' };
         const isAllowed = includesRole(role, writing.flag_team_entry);
         const flagged = await (isAllowed

@@ -13,9 +13,10 @@ import { formatStaleSource, type StaleSource } from '../../../core/import/stale-
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers } from '../../common/unmerged-answers';
 import { isOwnBusiness, type ProjectItem } from '../../../core/client/share-states/project-item';
-import type { DraftEntry } from '../../../core/client/share-states/drafts';
-import { formatBranchSuffix } from '../../../core/entry/stage-notes';
+import type { OwnDraft } from '../../../core/client/operations/own-drafts';
+import { formatBranchSuffix, formatDraftState } from '../../../core/entry/stage-notes';
 import { getFirstNumber, isOwnRetraction } from '../../../core/entry/shared-versions';
+import { groupBy } from '../../../core/base/group-by';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID_LENGTH = 13;
@@ -171,20 +172,36 @@ export function formatChangeLines(
   ];
 }
 
-/** Lists the user's drafts. An abandoned one does no harm, so it gets no reminder. */
-export function formatDrafts(drafts: readonly DraftEntry[]): string[] {
-  const toRow = ({ id, type, title, number, newest }: DraftEntry): ListedEntry => ({
-    ...{ id, type, title, number },
-    suffix: `${formatEntryState(newest)}${sanitizeLine(formatBranchSuffix(newest.meta?.draft ?? '', ', on'))}`,
-  });
+function getDraftGroup({ isReworded, withdrawn, abandoned, expired }: OwnDraft) {
+  if (isReworded) return 'reworded';
+  if (withdrawn !== undefined) return 'withdrawn';
+  return (abandoned ?? expired) === undefined ? 'open' : 'stale';
+}
+
+function toDraftRow(draft: OwnDraft): ListedEntry {
+  const state = formatDraftState(draft);
+  const branchSuffix = sanitizeLine(formatBranchSuffix(draft.branch, ', on'));
+  return { ...draft, suffix: formatEntryState(draft) + branchSuffix + (state === '' ? '' : ` (${state})`) };
+}
+
+function withWithdrawCommand(draft: OwnDraft): ListedEntry {
+  const { number, branch } = draft;
+  const command = branch === '' ? `ctx withdraw ${number}` : shellCommand`ctx withdraw ${number} --branch ${branch}`;
+  return { ...toDraftRow(draft), details: [`To withdraw it: ${sanitizeLine(command)}`] };
+}
+
+export function formatDrafts(drafts: readonly OwnDraft[]): string[] {
+  const groups = groupBy(drafts, getDraftGroup);
   return [
+    ...formatSection('Your drafts, which count once they are merged:', groups.get('open')?.map(toDraftRow)),
+    ...formatSection('Your drafts that look abandoned in this clone:', groups.get('stale')?.map(withWithdrawCommand)),
     ...formatSection(
-      'Your drafts, which count once they are merged:',
-      drafts.filter(({ isReworded }) => !isReworded).map(toRow),
+      'Your drafts that were withdrawn. They still count if they are merged:',
+      groups.get('withdrawn')?.map(toDraftRow),
     ),
     ...formatSection(
       'Merged with other wording. To share that, pull the default branch, and there run: ctx share --changed',
-      drafts.filter(({ isReworded }) => isReworded).map(toRow),
+      groups.get('reworded')?.map(toDraftRow),
     ),
   ];
 }

@@ -14,7 +14,7 @@ import { type ProjectStates, usesRules } from '../../../core/client/share-states
 import { readUnsettledStates } from '../../../core/client/share-states/unsettled-states';
 import { readCursor } from '../../../core/client/cache/project-cache';
 import { requireHubProject } from '../../../core/client/setup/reader-project';
-import { getPersonName, getTitle } from '../../../core/entry/entry';
+import { getTitle } from '../../../core/entry/entry';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { Cursor } from '../../../core/protocol/log-line';
@@ -47,12 +47,12 @@ import {
 import { collectNews, formatNews, newsToJson } from './status-news';
 import { formatSubscription } from './subscription';
 import { SUMMARIES } from '../summaries';
-import { type DraftEntry, listDrafts, omitIdleDrafts } from '../../../core/client/share-states/drafts';
 import { isLeftToMirror, isOwnBusiness } from '../../../core/client/share-states/project-item';
 import { promoteDrafts } from '../../../core/client/operations/promote-drafts';
 import { toCheckoutOptions } from '../../common/checkout-options';
 import { describeMirrorState } from '../../../core/entry/mirror-notes';
 import type { MirrorInfo } from '../../../core/protocol/mirror';
+import { openCommandCheckout } from '../../common/open-checkout';
 
 const SYNC_TIMEOUT_MS = 1_000;
 
@@ -95,18 +95,10 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   }
   const isCurrent = syncResult !== undefined && syncResult.failure === undefined;
   if (isCurrent) await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));
-  const toOwnDraft = (entry: DraftEntry): DraftEntry | [] => {
-    const newest = entry.openDrafts.findLast(
-      ({ client = '' }) => getPersonName(client) === getPersonName(connection.client),
-    );
-    return newest === undefined ? [] : { ...entry, newest, title: getTitle(newest.content) };
-  };
   const isMirrored = hub instanceof HubError ? connection.mirrored === true : hub.hello.mirrored === true;
-  const openMerged = isMirrored ? () => Promise.resolve(undefined) : undefined;
-  const drafts = await listDrafts(folder, connection.project, openMerged);
   const { mirrors = [] } = hub instanceof HubError || hub.status instanceof HubError ? {} : hub.status;
   return {
-    drafts: (await omitIdleDrafts(folder, drafts)).flatMap(toOwnDraft),
+    drafts: await (await openCommandCheckout(paths, io)).listOwnDrafts(),
     connection,
     cursor,
     hub,
@@ -165,13 +157,16 @@ function statusToJson({
     outbox: pendingEntries.length,
     changes: changesToJson(states.items),
     states: statesToJson(states),
-    drafts: drafts.map(({ id, type, title, number, newest, isReworded }) => ({
+    drafts: drafts.map(({ id, type, title, number, branch, isReworded, expired, withdrawn, abandoned }) => ({
       id,
       type,
       title,
       number,
-      branch: newest.meta?.draft,
+      branch,
       reworded: isReworded,
+      expired,
+      withdrawn,
+      abandoned,
     })),
     stale_imports: staleImports,
     outbox_unreadable: unverifiedCount,
@@ -258,7 +253,7 @@ function formatSummary({
       pendingEntries,
       rejections,
       unsettledItems,
-      drafts.filter(({ isReworded }) => isReworded),
+      drafts.filter(({ isReworded, abandoned }) => isReworded || abandoned !== undefined),
       states.conflicts,
       staleImports,
       news.flags,

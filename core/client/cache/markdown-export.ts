@@ -157,17 +157,20 @@ export async function writeExport(
 
 /** Loads the version that counts, as its JSON line and as the Markdown file shows it. */
 function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
-  const { number, author, stage, flag, successor, content, mirrored, archived } = reader.describe(row);
+  const { number, author, stage, flag, successor, content, archived } = reader.describe(row);
   // A draft that reverts an earlier one has the merged text, but isn't the merged version.
-  const isVersionToExport = row.entry.content === content && !(mirrored === true && isDraft(row.entry));
+  const isVersionToExport = row.entry.content === content && !isDraft(row.entry);
   const shown = isVersionToExport ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
   const { entry } = (shown && selectVersion(sql, shown)) ?? row;
   const notes = getStageNotes({ successor, archived }).map(({ text }) => text);
   const labels = [...(stage === 'current' ? [] : [stage]), ...(archived === true ? ['archived'] : [])];
   const text = { ...entry, sequence: number, client: author ?? entry.client, flag, labels, notes };
-  // Agents read the Markdown file, and a mirrored project's abandoned drafts are never withdrawn.
-  return { line: serializeEntry(entry), text: mirrored === true && isDraft(entry) ? undefined : text };
+  // Agents read the Markdown file, and nothing rewrites it when a draft expires.
+  return { line: serializeEntry(entry), text: isDraft(entry) ? undefined : text };
 }
+
+/** Increase this when the same entries are exported differently, so that the next export rewrites its files. */
+const EXPORT_LAYOUT = 2;
 
 /** Exports one entry type. Appends when possible, because a typical update adds one entry to a multi-megabyte file. */
 async function exportType(
@@ -184,7 +187,13 @@ async function exportType(
     const reader = new EntryReader(sql);
     // These change what is exported of an entry without adding a version to it.
     const claims = reader.shared.listClaimed().map((versions) => reader.shared.lifecycles.describe(versions).fields);
-    const reports = [selectSyncProgress(sql)?.epoch, reader.getFlags(), claims, ...reader.getArchivedProjects()];
+    const reports = [
+      EXPORT_LAYOUT,
+      selectSyncProgress(sql)?.epoch,
+      reader.getFlags(),
+      claims,
+      ...reader.getArchivedProjects(),
+    ];
     const hashSequences = (subset: readonly number[]): string => sha256Hex(JSON.stringify([reports, subset]));
     const unchangedCount =
       hashSequences(exportedSequences.slice(0, previousCount)) === previousHash ? previousCount : 0;

@@ -326,7 +326,10 @@ export class Catalog {
         return id === entry.id || sequence > (after?.sequence ?? 0);
       };
       return {
-        entries: rows.filter(isNew).map((row) => reader.describe(row)),
+        entries: rows
+          .filter(isNew)
+          .map((row) => reader.describe(row))
+          .filter(({ dormant }) => dormant !== true),
         head: sql && selectSyncProgress(sql)?.cursor,
       };
     });

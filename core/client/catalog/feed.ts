@@ -78,8 +78,8 @@ function findReplacement(sql: Sqlite, retirement: StoredEntry): ArrivedEntry | u
 
 /** One pass through the log, from its end. */
 class FeedScan {
-  /** The sequence numbers of the arrivals that are drafts of an existing entry. */
-  readonly draftEdits = new Set<number>();
+  /** The sequence numbers of the arrivals that are drafts. */
+  readonly drafts = new Set<number>();
   private arrivals: ArrivedEntry[] = [];
   private readonly backlogs = new Map<string, Backlog>();
 
@@ -91,9 +91,9 @@ class FeedScan {
     return { entries: arrivals.slice(0, query.limit), imports, hasMore: arrivals.length > query.limit };
   }
 
-  /** Takes a loaded entry, because only its other versions show that a draft has gone back to the text that counts. */
+  /** Takes a loaded entry, because only its other versions show that a draft has ended, or changes nothing. */
   isDropped(entry: ReceivedView): boolean {
-    return this.draftEdits.has(entry.sequence) && this.query.isSelected?.(entry) === false;
+    return this.drafts.has(entry.sequence) && (entry.dormant === true || this.query.isSelected?.(entry) === false);
   }
 
   /** Reads the next step. @returns where the step after it ends, or undefined if the scan is complete */
@@ -160,7 +160,7 @@ class FeedScan {
       if (!isListed || kinds?.includes(arrival.kind) === false || isSelected?.(arrival) === false) continue;
       if (this.isCoveredBy(findReplacement(sql, entry))) continue;
       this.arrivals.push(arrival);
-      if (entry.supersedes !== undefined && isDraft(entry)) this.draftEdits.add(entry.sequence);
+      if (isDraft(entry)) this.drafts.add(entry.sequence);
     }
   }
 }
@@ -187,7 +187,7 @@ export async function loadFeed(source: CatalogSource, query: FeedQuery): Promise
 /** Lists the feed's rows without loading most of their entries, which is enough to count them. */
 export async function scanFeed(source: CatalogSource, query: FeedQuery): Promise<Feed<ArrivedEntry>> {
   const scan = await runScan(source, query);
-  const drafts = await loadSharedEntries(source, [...scan.draftEdits]);
+  const drafts = await loadSharedEntries(source, [...scan.drafts]);
   const dropped = new Set(drafts.flatMap((draft) => (scan.isDropped(draft) ? draft.sequence : [])));
   const { entries, ...feed } = scan.result;
   return { ...feed, entries: entries.filter(({ sequence }) => !dropped.has(sequence)) };

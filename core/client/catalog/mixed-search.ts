@@ -16,10 +16,13 @@ import {
   toResultFilter,
 } from './entry-search';
 import type { HubGuideSearch } from './hub-guides';
+import { countExpiredDrafts } from '../../search/expired-drafts';
 
 export interface MixedOptions extends SearchOptions {
   /** Adds other projects' guides. Without it, the query stays on this machine. */
   readonly hubGuides?: HubGuideSearch | undefined;
+  /** Receives the number of matches that were left out because they are expired drafts. */
+  readonly onExpiredDrafts?: (count: number) => void;
 }
 
 const NO_ENTRIES: Candidates = { entries: [], corpusStats: EMPTY_CORPUS_STATS, wasCacheSearched: false };
@@ -56,6 +59,7 @@ export async function searchEntriesAndGuides(
   };
   const hits = rankWithGuides(text, { ...candidates, meaning: options.meaning }, selections, filter);
   if (hits.length === 0 && !isGuidesOnly) await requireUsableCache(source, query, candidates);
+  options.onExpiredDrafts?.(countExpiredDrafts(text, candidates.entries, query, source.options.project));
   const unreadNote = ownGuides?.describeUnread();
   if (unreadNote !== undefined && (hits.length === 0 || findMissingWords(hits) !== undefined)) source.warn(unreadNote);
   return hits;

@@ -22,7 +22,7 @@ const getLastSequence = (versions: Versions): number => versions.at(-1)?.sequenc
 
 /** Only the entries whose status doesn't tell their stage are parsed. */
 function categorize(sql: Sqlite, summaries: readonly EntrySummary[], claimedSequences: ReadonlySet<number>) {
-  const source = new CachedVersions(sql);
+  const source = new CachedVersions(sql, { nowMs: Date.now() });
   const unclear = summaries.filter(({ status, sequence }) => status === null || claimedSequences.has(sequence));
   const lifecycles = new Map(
     source
@@ -32,7 +32,11 @@ function categorize(sql: Sqlite, summaries: readonly EntrySummary[], claimedSequ
   return summaries.map((summary) => {
     const { fields, versions } = lifecycles.get(summary.sequence) ?? {};
     const stage = fields?.stage ?? STAGES_BY_STATUS[summary.status ?? 'holds'];
-    return { ...summary, category: stage === 'current' ? getEntryKind(versions?.at(-1) ?? summary) : stage };
+    return {
+      ...summary,
+      isListed: fields?.dormant !== true,
+      category: stage === 'current' ? getEntryKind(versions?.at(-1) ?? summary) : stage,
+    };
   });
 }
 
@@ -55,7 +59,10 @@ export async function loadProjectContents(source: CatalogSource, origin: string)
     isDone = batch?.length !== ENTRIES_PER_STEP;
   }
   entries.sort((a, b) => Number(a.written < b.written) - Number(a.written > b.written) || b.sequence - a.sequence);
-  const groups = groupBy(entries, ({ category }) => category);
+  const groups = groupBy(
+    entries.filter(({ isListed }) => isListed),
+    ({ category }) => category,
+  );
   return CATEGORIES.flatMap((category) => {
     const sequences = groups.get(category)?.map(({ sequence }) => sequence);
     return sequences === undefined ? [] : [[category, sequences] as const];

@@ -80,6 +80,8 @@ export interface ChangeArguments {
   readonly delete: { readonly id: string };
   /** Drops the versions that an item has queued. */
   readonly withdraw: { readonly id: string };
+  /** Hides a draft from readers. `Checkout.withdrawDraft` applies its plan. @param branch chooses among several */
+  readonly 'withdraw draft': { readonly id: string; readonly branch?: string | undefined };
   /** Sends the whole text of items, and retires the entries that they now replace. */
   readonly share: {
     readonly ids: readonly string[];

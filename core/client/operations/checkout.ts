@@ -9,7 +9,7 @@
  *
  * Modules are loaded on demand, because most commands need neither the rule engine nor a connection.
  */
-import { type HubError, onHubError } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { EntryName, FlagChange } from '../../entry/entry';
 import { getEntryStatus } from '../../entry/status';
@@ -48,6 +48,7 @@ const PLANNERS = {
     const { type, title } = await loaded.requireItem(id);
     return { steps: [{ id, type, title, withdrawal: 'edited' }] };
   },
+  'withdraw draft': async (loaded, change) => (await import('./plan-withdrawal')).planWithdrawal(loaded, change),
   share: async (...args) => (await import('./plan-share')).planShare(...args),
   'share edits': async (...args) => (await import('./plan-share')).planEditShare(...args),
   'share merged': async (loaded, change) => (await import('./plan-merge')).planMergeShare(loaded, change),
@@ -259,10 +260,7 @@ export class Checkout {
    */
   async promote(): Promise<{ readonly merged: readonly MergedDraft[]; readonly mayRetry: boolean }> {
     const { steps, totals } = await this.change({ kind: 'promote' });
-    const unsent = steps.flatMap(({ version, outcome }) =>
-      version !== undefined && outcome?.kind === 'pending' ? version.id : [],
-    );
-    if (unsent.length > 0) await (await import('./withdraw-queued')).withdrawVersions(this.loaded.getFolder(), unsent);
+    await this.dropUnsent(steps);
     const merged = steps.flatMap(({ title, version, outcome }) =>
       version !== undefined && outcome?.kind === 'shared'
         ? { title, isRetired: getEntryStatus(version) === 'past' }
@@ -270,6 +268,31 @@ export class Checkout {
     );
     if (merged.length > 0) await this.receive();
     return { merged, mayRetry: totals?.sendError?.codeInfo.retry === true };
+  }
+
+  /**
+   * Withdraws a draft now or not at all. A queued withdrawal could hide work that its user has never seen.
+   * @throws HubError if the hub doesn't confirm it
+   */
+  async withdrawDraft(plan: PlanOf<'withdraw draft'>): Promise<void> {
+    const { steps, outcomes } = await this.apply(plan);
+    await this.dropUnsent(steps);
+    const failure = outcomes.find((outcome) => outcome.kind !== 'shared');
+    if (failure !== undefined) {
+      const cause = failure.kind === 'pending' ? failure.reason : failure.error;
+      throw new HubError(cause.code, `Couldn't withdraw the draft. ${cause.problem}`, { cause });
+    }
+    await this.receive();
+  }
+
+  /** Removes an item's text from the rejected list. @param id the ID of any version @returns the number of texts */
+  async dropRejected(id: string): Promise<number> {
+    return (await import('./withdraw-queued')).dropRejected(this.loaded.getFolder(), id);
+  }
+
+  /** Lists the user's open drafts as of the last sync, and what has become of each. */
+  async listOwnDrafts() {
+    return (await import('./own-drafts')).listOwnDrafts(this.loaded);
   }
 
   /** Sends what the project's linked worktrees have queued. Call it before a sync, which then receives those entries. */
@@ -320,6 +343,14 @@ export class Checkout {
     if (this.hasReceived || findRepositoryRoot(this.paths.root) === undefined) return;
     const versions = await this.loaded.readVersions();
     if (!change.ids.every((id) => versions.has(id))) await this.receive();
+  }
+
+  /** Only for versions that repeat shared text, so that nothing is lost. */
+  private async dropUnsent(steps: readonly StepResult[]): Promise<void> {
+    const ids = steps.flatMap(({ version, outcome }) =>
+      version !== undefined && outcome?.kind !== 'shared' ? version.id : [],
+    );
+    if (ids.length > 0) await (await import('./withdraw-queued')).withdrawVersions(this.loaded.getFolder(), ids);
   }
 
   private async save({ steps }: Plan): Promise<StepResult[]> {

@@ -19,8 +19,10 @@ import type { Plan, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import { MAX_META_VALUE_BYTES } from '../../base/limits';
 import { buildCountingVersion } from './plan-promotion';
+import { isWithdrawal } from '../../lifecycle/draft-ends';
+import type { EntryVersion } from '../outbox/entry-versions';
 
-/** Learnings and tasks count at once, and rules have a stricter review of their own. */
+/** New learnings and tasks count at once, and rules have a stricter review of their own. */
 const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
 
 /** A repository that fetches every branch, and still doesn't show a default one, may have only this one. */
@@ -63,6 +65,26 @@ async function replacesDraftedType(loaded: LoadedProject, content: string, count
   return false;
 }
 
+/** Whether the default branch has had an entry. This clone's own copy of that branch may not be pushed yet. */
+async function wasMerged(loaded: LoadedProject, step: Step, versions: readonly EntryVersion[]): Promise<boolean> {
+  const branch = await findDefaultBranch(loaded.paths.root);
+  if (branch === undefined) return true;
+  const refs = ['--ignore-missing', branch.ref, `refs/heads/${branch.name}`];
+  const history = loaded.getHistory();
+  if ((await history.listCommits(step, versions, refs)).length > 0) return true;
+  return (await history.readHistory(step.type, refs))?.isTruncated === true;
+}
+
+/** Sharing an expired or withdrawn draft again needs a new version, because the hub would ignore a duplicate. */
+async function renewEndedDraft(loaded: LoadedProject, step: Step): Promise<Step> {
+  const { id, version, base } = step;
+  if (version === undefined || version.id !== base?.id) return step;
+  const versions = (await loaded.readVersions()).get(base.id) ?? [];
+  const newest = versions.slice(-1);
+  if ((await SharedTexts.load(loaded.getFolder(), newest)).dropEndedDrafts(newest).length > 0) return step;
+  return { ...step, version: buildCountingVersion({ ...version, id, versions }) };
+}
+
 const withDraft = (version: PublishedEntry, draft: string | undefined): PublishedEntry =>
   draft === undefined ? version : { ...version, meta: { ...version.meta, draft } };
 
@@ -86,13 +108,19 @@ async function markMirrored<P extends Plan>(loaded: LoadedProject, plan: P): Pro
 }
 
 export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
-  if (plan.isResend !== true && (await loaded.isMirrored())) return markMirrored(loaded, plan);
-  const isCandidate = ({ id, type, version, countsNow }: Step): boolean =>
+  if (plan.isResend === true || plan.steps.some(({ version }) => isWithdrawal(version))) return plan;
+  const steps: Step[] = [];
+  for (const step of plan.steps) steps.push(await renewEndedDraft(loaded, step));
+  return ((await loaded.isMirrored()) ? markMirrored : markUnmerged)(loaded, { ...plan, steps });
+}
+
+async function markUnmerged<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
+  const isCandidate = ({ id, type, version, base, countsNow }: Step): boolean =>
     version !== undefined &&
     countsNow !== true &&
-    (DRAFTED_TYPES.includes(type) || version.content.includes('**Replaces')) &&
+    (DRAFTED_TYPES.includes(type) || base !== undefined || version.content.includes('**Replaces')) &&
     !isRuleEntryId(id);
-  if (plan.isResend === true || !plan.steps.some(isCandidate)) return plan;
+  if (!plan.steps.some(isCandidate)) return plan;
   const folder = loaded.getFolder();
   const index = await loaded.readVersions();
   const getVersions = ({ base }: Step) => index.get(base?.id ?? '') ?? [];
@@ -116,14 +144,20 @@ export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P)
     const needsMerge =
       version.meta?.via !== VIA_NO_FILE &&
       (DRAFTED_TYPES.includes(step.type) ||
+        (newest !== undefined &&
+          (await readBranch()).branch !== undefined &&
+          (texts.getDraft(newest) !== undefined || (await wasMerged(loaded, step, versions)))) ||
         (await replacesDraftedType(loaded, content, counted && texts.getContent(counted))));
     const { branch, warning } = needsMerge ? await readBranch() : {};
     if (branch === undefined) return { ...step, warning };
     // Deleting an entry that has never counted takes nothing from its readers.
-    const isWithdrawal = isRemoval(content) && counted === undefined;
-    if (isWithdrawal || (await isMerged())) return step;
+    const isHarmless = isRemoval(content) && counted === undefined;
+    if (isHarmless || (await isMerged())) return step;
     const isRepeated =
-      newest !== undefined && texts.getDraft(newest) !== undefined && texts.getContent(newest) === content;
+      newest !== undefined &&
+      texts.getDraft(newest) !== undefined &&
+      texts.getContent(newest) === content &&
+      texts.dropEndedDrafts(versions).at(-1) === newest;
     return { ...step, warning, version: isRepeated ? undefined : withDraft(version, branch) };
   };
   const steps: Step[] = [];

@@ -21,6 +21,7 @@ import { toSendingStep } from './share-rules';
 import { buildCountingVersion } from './plan-promotion';
 import type { DecisionRecord } from '../../records/record';
 import { setField } from '../../text/edit';
+import { findDraftEnds, isWithdrawal } from '../../lifecycle/draft-ends';
 
 export interface AcceptPlan extends Plan {
   /** What the entry was. A `current` one may still have had entries to retire. */
@@ -79,7 +80,12 @@ async function findDraft(
   { versions, content = '' }: ProjectItem,
 ): Promise<SharedText | undefined> {
   const texts = await SharedTexts.load(loaded.getFolder(), versions);
-  const drafts = versions.slice(texts.dropLastDrafts(versions).length).flatMap((version) => texts.get(version) ?? []);
+  const all = versions.slice(texts.dropLastDrafts(versions).length).flatMap((version) => texts.get(version) ?? []);
+  const ends = findDraftEnds(all, Date.now());
+  // A draft edit that readers no longer see is meant only if the file has its text.
+  const isMeant = (draft: SharedText): boolean =>
+    !ends.has(draft) || ends.size === versions.length || removeFormatting(draft.content) === removeFormatting(content);
+  const drafts = all.filter((draft) => !isWithdrawal(draft) && isMeant(draft));
   const own =
     drafts.findLast((draft) => removeFormatting(draft.content) === removeFormatting(content)) ?? drafts.at(-1);
   return drafts.findLast(({ meta }) => meta?.draft === own?.meta?.draft);

@@ -23,6 +23,7 @@ import { isSuperseded } from './superseded-entries';
 import { assertUnambiguous } from './edit-files';
 import { SharedTexts } from '../share-states/shared-texts';
 import { readCommittedFile } from '../../git/committed-files';
+import { WITHDRAW_TOOL } from '../../entry/stage';
 
 /** What the user needs to know before a deletion. */
 export interface DeletionPlan extends Plan {
@@ -147,5 +148,12 @@ export const planKeeping = async (loaded: LoadedProject, item: ProjectItem): Pro
 
 export async function planDeletionShare(loaded: LoadedProject, { id }: Change<'share deletion'>): Promise<Plan> {
   const item = await loaded.findItem(id);
-  return { steps: item === undefined ? [] : [await planRetirement(loaded, item, REMOVED_STATUS)] };
+  if (item === undefined) return { steps: [] };
+  const step = await planRetirement(loaded, item, REMOVED_STATUS);
+  const { version } = step;
+  // The draft's own branch still has the entry, and may yet be merged. A mirror notices that by itself.
+  const mayBeMerged =
+    item.state !== 'deleted' && (await dropLastDrafts(loaded, item)).length === 0 && !(await loaded.isMirrored());
+  if (version === undefined || !mayBeMerged) return { steps: [step] };
+  return { steps: [{ ...step, version: { ...version, meta: { ...version.meta, tool: WITHDRAW_TOOL } } }] };
 }

@@ -90,9 +90,13 @@ async function planAfterRetraction(
 /** Sharing the merged text goes back on the user's own draft, but must not hide a colleague's. */
 async function findCountedRepetition(loaded: LoadedProject, item: ItemWithText): Promise<Step | undefined> {
   if (item.isColleagues !== true) return undefined;
-  const versions = (await SharedTexts.load(loaded.getFolder(), item.versions)).dropLastDrafts(item.versions);
+  const texts = await SharedTexts.load(loaded.getFolder(), item.versions);
+  const versions = texts.dropLastDrafts(item.versions);
   const version = buildVersion({ ...item, versions }, new Date());
-  return version.id === versions.at(-1)?.id ? toSendingStep(item, version) : undefined;
+  if (version.id !== versions.at(-1)?.id) return undefined;
+  const hasDraft = texts.dropEndedDrafts(item.versions).length > versions.length;
+  const warning = `Readers already have this text, and still see a teammate's draft of ${quote(item)}. To withdraw that: ${shellCommand`ctx withdraw ${item.id}`}`;
+  return { ...toSendingStep(item, version), ...(hasDraft && { warning }) };
 }
 
 /** Plans sending an item's whole text. */

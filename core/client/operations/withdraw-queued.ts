@@ -33,6 +33,17 @@ export async function withdrawVersions(folder: HubFolder, ids: readonly string[]
   await withUnsent(folder, (outbox, unsentEntries) =>
     outbox.withdraw(unsentEntries.filter(({ id }) => ids.includes(id))),
   );
+  await new Outbox(folder).forgetRejected(ids);
+}
+
+export async function dropRejected(folder: HubFolder, id: string): Promise<number> {
+  const outbox = new Outbox(folder);
+  const knownIds = new Set([id, ...((await readVersions(folder)).get(id) ?? []).map((version) => version.id)]);
+  const ids = (await outbox.listRejected()).flatMap(({ entry }) =>
+    knownIds.has(entry.id) || knownIds.has(entry.supersedes ?? entry.id) ? entry.id : [],
+  );
+  await outbox.forgetRejected(ids);
+  return ids.length;
 }
 
 /** Drops the queued versions of an entry or rule. @returns whether there were any */

@@ -442,6 +442,10 @@ export class Outbox {
     });
   }
 
+  forgetRejected(ids: readonly string[]): Promise<void> {
+    return this.withOutboxLock(() => this.dropRejections(new Set(ids)));
+  }
+
   private async readRejections(): Promise<readonly Rejection[]> {
     return (await this.folder.rejected.read()).values as readonly Rejection[];
   }

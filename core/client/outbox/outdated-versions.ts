@@ -24,6 +24,8 @@ import { rebaseVersion } from './replace-queued';
 import { formatOverwriteAdvice } from './entry-versions';
 import { applyRetraction } from './apply-retraction';
 import { buildSuccessor } from './build-version';
+import { rejectMergedRecords } from './merged-records';
+import { isWithdrawal } from '../../lifecycle/draft-ends';
 
 function createRejection(entry: PublishedEntry, id: string): RejectedResult {
   const problem = `Another machine has shared a newer version of entry ${id}, and your text isn't based on it.`;
@@ -125,6 +127,10 @@ export class OutdatedVersions {
   async check(pendingEntries: readonly PublishedEntry[]): Promise<readonly RejectedResult[]> {
     const { folder } = this.outbox;
     const isBackfill = isBackfilling(folder);
+    const mergedRecords = isBackfill
+      ? []
+      : await rejectMergedRecords(this.session, folder, pendingEntries).catch(onHubError(() => [], 'forbidden'));
+    if (mergedRecords.length > 0) return mergedRecords;
     if (!isBackfill && pendingEntries.every(({ supersedes }) => supersedes === undefined)) return [];
     const isCleared = (): boolean => pendingEntries.every(({ id }) => this.clearedIds.has(id));
     if (!isBackfill && isCleared()) {
@@ -163,9 +169,13 @@ export class OutdatedVersions {
       if (findSecret(newerVersion.content) !== undefined)
         rejections.push(...entries.map((entry) => createRejection(entry, entry.id)));
       else {
-        const { id, timestamp, meta: { draft } = {} } = newerVersion;
+        const { id, timestamp, meta = {} } = newerVersion;
+        const { draft } = meta;
         await this.outbox.add([
-          { ...buildSuccessor(newerVersion, id, timestamp), ...(draft !== undefined && { meta: { draft } }) },
+          {
+            ...buildSuccessor(newerVersion, id, timestamp),
+            ...(draft !== undefined && { meta: isWithdrawal(newerVersion) ? meta : { draft } }),
+          },
         ]);
       }
     }

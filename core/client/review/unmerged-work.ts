@@ -40,9 +40,9 @@ export async function addUnmergedWork(catalog: Catalog, findings: readonly Findi
     if (newest?.sequence === getNewestSequence(entry)) disagreements.push(...describeDisagreement(entry, newest));
   }
   const draftsBySequence = new Map<number | undefined, EntryView>(drafts.map((entry) => [entry.sequence, entry]));
-  const branches = drafts.length === 0 ? new Set<string>() : await listBranches(catalog.paths.root);
+  const branches = drafts.length === 0 ? [] : await listBranches(catalog.paths.root);
   const describeDraft = (entry: EntryView) => {
-    const hasBranch = branches.has(entry.draft?.branch ?? '');
+    const hasBranch = branches.some(({ name }) => name === entry.draft?.branch);
     const why = getStageNotes(entry).map(({ text }) => text);
     return { hasBranch, why: hasBranch ? why : [...why, 'This clone has no such branch.'] };
   };
@@ -57,7 +57,9 @@ export async function addUnmergedWork(catalog: Catalog, findings: readonly Findi
   const listedSequences = new Set(findings.map(({ entry }) => getNewestSequence(entry)));
   const isUnlisted = (entry: EntryView): boolean => !listedSequences.has(getNewestSequence(entry));
   const user = getPersonName((await readConnection(catalog.reader, catalog.options.env))?.client ?? '');
-  const otherDrafts = drafts.filter(({ draft }) => draft !== undefined && getPersonName(draft.client) !== user);
+  const otherDrafts = drafts.filter(
+    ({ draft, dormant }) => draft !== undefined && dormant !== true && getPersonName(draft.client) !== user,
+  );
   return [
     ...disagreements,
     ...describedFindings,

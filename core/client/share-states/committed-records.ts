@@ -85,14 +85,15 @@ export class CommittedRecords {
 
 function selectTexts(records: readonly DecisionRecord[], contents: readonly string[]): string[] {
   const known = contents.flatMap((content) => parseRecordContent(content) ?? []);
-  return records
-    .filter((record) =>
-      known.some(({ path: file, title }) => file === record.path && (record.key === '' || title === record.title)),
-    )
-    .map((record) =>
-      toSharedForm(
-        formatRecordContent(record, (location) => deriveRecordId(location, sha256)),
-        contents,
-      ),
-    );
+  const inPlace = records.filter((record) =>
+    known.some(({ path: file, title }) => file === record.path && (record.key === '' || title === record.title)),
+  );
+  const isRenumbered = (record: DecisionRecord): boolean =>
+    known.some(({ title, summary }) => title === record.title && summary === record.summary);
+  return (inPlace.length > 0 ? inPlace : records.filter(isRenumbered)).map((record) =>
+    toSharedForm(
+      formatRecordContent(record, (location) => deriveRecordId(location, sha256)),
+      contents,
+    ),
+  );
 }

@@ -90,36 +90,14 @@ export interface DraftEntry extends VersionedItem {
   readonly title: string;
   readonly number: number;
   readonly received: Versions;
-  /** The latest of its open drafts. */
-  readonly newest: Version;
-  /** All of them, from any branch. */
+  /** Whether the newest draft would change nothing, such as a retirement in favor of a deleted entry. */
+  readonly isIdle: boolean;
+  /** From any branch, including those that have expired or were withdrawn. */
   readonly openDrafts: readonly Version[];
   /** The draft whose text the default branch has. */
   readonly merged: Version | undefined;
   /** Whether the default branch has the entry with text that was never shared, as after a reviewer's edit. */
   readonly isReworded: boolean;
-}
-
-async function readCache<T>(folder: HubFolder, read: (source: CachedVersions) => readonly T[]): Promise<readonly T[]> {
-  const cache = await findProjectCache(folder.project, folder.env, () => undefined).catch(onHubError(() => undefined));
-  return (await cache?.entries.read((sql) => read(new CachedVersions(sql)))) ?? [];
-}
-
-/** Leaves out each newest draft that would change nothing, such as a retirement in favor of a withdrawn entry. */
-export async function omitIdleDrafts(
-  folder: HubFolder,
-  entries: readonly DraftEntry[],
-): Promise<readonly DraftEntry[]> {
-  if (entries.length === 0) return [];
-  return readCache(folder, ({ lifecycles }) =>
-    entries.map((entry) => {
-      const isAnnounced = lifecycles.describe(entry.received).fields.draft !== undefined;
-      return {
-        ...entry,
-        openDrafts: entry.openDrafts.filter((draft) => isAnnounced || draft !== entry.received.at(-1)),
-      };
-    }),
-  );
 }
 
 /**
@@ -131,13 +109,16 @@ export async function listDrafts(
   project: string,
   openMerged = (): Promise<MergedTexts | undefined> => MergedTexts.open(folder, project),
 ): Promise<readonly DraftEntry[]> {
-  const entries = await readCache(folder, (source) =>
-    source.listEverDrafted(project).flatMap((received) => {
+  const cache = await findProjectCache(folder.project, folder.env, () => undefined).catch(onHubError(() => undefined));
+  const entries = await cache?.entries.read((sql) => {
+    const source = new CachedVersions(sql);
+    return source.listEverDrafted(project).flatMap((received) => {
       const openDrafts = listOpenDrafts(received);
-      return openDrafts.length === 0 ? [] : { received, openDrafts };
-    }),
-  );
-  if (entries.length === 0) return [];
+      if (openDrafts.length === 0) return [];
+      return { received, openDrafts, isIdle: source.lifecycles.describe(received).fields.draft === undefined };
+    });
+  });
+  if (entries === undefined || entries.length === 0) return [];
   const index = await readVersions(folder);
   const mergedTexts = await openMerged();
   const texts = await SharedTexts.load(
@@ -145,7 +126,7 @@ export async function listDrafts(
     entries.flatMap(({ received: [{ id }] }) => index.get(id) ?? []),
   );
   const drafts: DraftEntry[] = [];
-  for (const { received, openDrafts } of entries) {
+  for (const { received, openDrafts, isIdle } of entries) {
     const [first] = received;
     const last = received.at(-1);
     const newest = openDrafts.at(-1) ?? first;
@@ -161,7 +142,7 @@ export async function listDrafts(
       ...item,
       title: getTitle(newest.content),
       number: first.sequence,
-      newest,
+      isIdle,
       received,
       openDrafts,
       merged,

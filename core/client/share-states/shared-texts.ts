@@ -8,6 +8,7 @@ import { findProjectCache } from '../cache/project-cache';
 import type { EntryVersion } from '../outbox/entry-versions';
 import type { HubFolder } from '../state/hub-folder';
 import { parseStoredEntry } from '../../machine/cache-db/stored-line';
+import { findDraftEnds } from '../../lifecycle/draft-ends';
 
 /** A version that this folder has just sent isn't in the cache yet, so it lacks the hub's fields. */
 export type SharedText = PublishedEntry & Partial<Pick<StoredEntry, 'client' | 'received_at'>>;
@@ -47,6 +48,13 @@ export class SharedTexts {
   /** Returns the versions up to the last one that isn't a draft. */
   dropLastDrafts(versions: readonly EntryVersion[]): readonly EntryVersion[] {
     return versions.slice(0, versions.findLastIndex((version) => this.getDraft(version) === undefined) + 1);
+  }
+
+  /** Returns the versions up to the last one that isn't an expired or withdrawn draft. */
+  dropEndedDrafts(versions: readonly EntryVersion[]): readonly EntryVersion[] {
+    const texts = versions.map((version) => this.get(version) ?? {});
+    const ends = findDraftEnds(texts, Date.now());
+    return versions.slice(0, texts.findLastIndex((text) => !ends.has(text)) + 1);
   }
 
   /** If the newest version only makes an earlier draft count, returns that draft's index. Later drafts stay open. */

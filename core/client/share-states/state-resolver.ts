@@ -96,8 +96,22 @@ export class StateResolver {
     return this.toItemState(item, IDENTICAL, 0);
   }
 
+  /** A checkout isn't behind a draft that has expired or was withdrawn, unless that was merged after all. */
   async resolve(item: ItemFacts): Promise<ProjectItem> {
-    const { id, legacyContent, versions } = item;
+    const result = await this.compare(item);
+    const lacksNewest = result.state === 'behind' || result.state === 'unmerged';
+    if (!lacksNewest || result.newerVersion?.merged === true) return result;
+    const versions = this.texts.dropEndedDrafts(item.versions);
+    if (versions.length === item.versions.length) return result;
+    if (versions.length === 0) return this.resolveUnchanged(item);
+    return {
+      ...(await this.compare({ ...item, versions }, `${item.id} without ended drafts`)),
+      versions: item.versions,
+    };
+  }
+
+  private async compare(item: ItemFacts, cacheKey = item.id): Promise<ProjectItem> {
+    const { legacyContent, versions } = item;
     const content = getComparedText(item);
     const newest = versions.at(-1);
     if (newest === undefined || isUnchanged(item)) return this.resolveUnchanged(item);
@@ -110,7 +124,9 @@ export class StateResolver {
     const mayBeOverdue = newest.entry !== undefined || Date.now() - sharedAtMs >= MERGE_WAIT_MS;
     const versionKeys = versions.map((version) => [version.id, version.redacted, version.entry !== undefined]);
     const inputs = [content, legacyContent, versionKeys, sharedAtMs, mayBeOverdue, this.comparer.unseenIds.size];
-    let evidence = await this.cache.get(id, inputs, () => this.gatherEvidence({ ...item, content }, mayBeOverdue));
+    let evidence = await this.cache.get(cacheKey, inputs, () =>
+      this.gatherEvidence({ ...item, content }, mayBeOverdue),
+    );
     if (evidence.match === 'withheld') return this.toItemState(item, IDENTICAL, 0, true);
     // Retracted text is never sent again, so it isn't an edit, even if there is nothing left to pull.
     if (isRetractedText && evidence.isBasedOnNewest) {

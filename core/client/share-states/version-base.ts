@@ -10,7 +10,7 @@ import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry
 import { onHubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
 import { isRemoval } from '../../lifecycle/verdicts';
-import { countDifferingTerms, includesChange } from '../../sync/text-changes';
+import { includesChange } from '../../sync/text-changes';
 import {
   type BranchHistory,
   type CommittedText,
@@ -30,7 +30,9 @@ import { SharedTexts } from './shared-texts';
 import { type ContextEntry, isDerivedId } from '../../markdown/model';
 import { lazy } from '../../base/lazy';
 import { findRecordPath } from '../../entry/record-source';
-import { listPreviousTips, listStashCommits } from '../../git/revisions';
+import { listStashCommits } from '../../git/revisions';
+import { isWithdrawal } from '../../lifecycle/draft-ends';
+import { readCurrentBranch } from '../../git/default-branch';
 
 /** Which shared version the local text is based on. */
 type VersionBase = 'newest' | 'older';
@@ -101,20 +103,6 @@ export function containsReformatted(
   );
 }
 
-/** Finds the version from which a text differs least. @returns undefined for a tie, or if either side is unknown */
-function findCloserVersion(
-  text: string,
-  newestText: string | undefined,
-  olderTexts: readonly string[],
-): VersionBase | undefined {
-  if (newestText === undefined || olderTexts.length === 0) return undefined;
-  const ownText = removeStaleWarning(text);
-  const toNewest = countDifferingTerms(newestText, ownText);
-  const toOlder = Math.min(...olderTexts.map((olderText) => countDifferingTerms(olderText, ownText)));
-  if (toNewest === toOlder) return undefined;
-  return toNewest < toOlder ? 'newest' : 'older';
-}
-
 /** What an entry's local text is compared with, when no commit on its branch has the newest version. */
 interface Comparison {
   readonly textsByHash: ReadonlyMap<string, string>;
@@ -136,7 +124,7 @@ export class VersionHistory {
   private readonly histories = new Map<string, Promise<BranchHistory | undefined>>();
   private readonly fileEntries = new Map<EntryType, Promise<ReadonlyMap<string, ContextEntry>>>();
   private stashCommits: Promise<readonly string[]> | undefined;
-  private previousTips: Promise<readonly string[]> | undefined;
+  private readonly readBranch = lazy(async () => (await readCurrentBranch(this.folder.project.root)) ?? 'HEAD');
 
   constructor(
     private readonly folder: HubFolder,
@@ -178,6 +166,7 @@ export class VersionHistory {
     const commits = await this.listCommits(localText, chain);
     if (containsNewestVersion(commits, chain)) return 'newest';
     const sharedTexts = await this.loadTexts(chain);
+    if (isWithdrawal(sharedTexts.get(newestVersion))) return this.findBase(localText, chain.slice(0, -1), originalText);
     // Making a draft count doesn't revert the drafts that a stacked branch has written on top of it.
     const draftIndex = sharedTexts.findCountedDraft(chain);
     if (draftIndex !== undefined && containsNewestVersion(commits, chain.slice(0, draftIndex + 1))) return 'newest';
@@ -219,8 +208,7 @@ export class VersionHistory {
       return branch === undefined ? 'newest' : this.findBaseAfterOwnVersion(localText, chain, comparison);
     // Without Git, the same ID shows that the text came from the first version, unless that ID is derived from a heading.
     const isCopyOfNewest = branch === undefined && newestVersion.id === localText.id && !isDerivedId(localText.id);
-    if (!isCopyOfNewest || isOlderVersion) return 'older';
-    return findCloserVersion(localText.content, newestText, baseTexts) ?? 'newest';
+    return isCopyOfNewest && !isOlderVersion ? 'newest' : 'older';
   }
 
   /**
@@ -232,7 +220,7 @@ export class VersionHistory {
     chain: readonly EntryVersion[],
     comparison: Comparison,
   ): Promise<VersionBase> {
-    const { textsByHash, newestText, baseTexts, commits, isOlderVersion } = comparison;
+    const { textsByHash, commits, isOlderVersion } = comparison;
     const sha256 = sha256Hex(localText.content);
     const plainLocalText = removeFormatting(localText.content);
     const hasLocalText = (version: EntryVersion): boolean =>
@@ -244,12 +232,19 @@ export class VersionHistory {
     const isNewer = (text: CommittedText): boolean =>
       text.sha256 === chain.at(-1)?.sha256 ||
       (isMissingHere(text) && (isOlderVersion || includesNewestChange(text.content, comparison)));
-    // Editing a word next to the change hides it from `includesChange`. Resemblance is only a fallback.
-    const resemblesNewest = (text: CommittedText): boolean =>
-      isMissingHere(text) && findCloserVersion(text.content, newestText, baseTexts) === 'newest';
-    const findFirstNewer = (texts: readonly CommittedText[]) =>
-      texts.findLast(isNewer) ?? texts.findLast(resemblesNewest);
-    return (await this.isNewestOnOtherBranch(localText, chain, findFirstNewer, isOlderVersion)) ? 'older' : 'newest';
+    const { project } = this.folder;
+    const stashes = await (this.stashCommits ??= listStashCommits(project.root));
+    const stashed = stashes.length === 0 ? [] : await this.listCommits(localText, chain, [...stashes, '^HEAD']);
+    if (stashed.some(isMissingHere)) return 'older';
+    // After an amend or a rebase, this branch's remote copy still has the original commit.
+    const ownRemote = isOlderVersion
+      ? []
+      : [`--exclude=refs/remotes/*/${await this.readBranch()}`, '--exclude=refs/remotes/*/HEAD'];
+    const otherRefs = [...ownRemote, '--all', ...stashes, '^HEAD'];
+    const isOwnRemoval = isRemoval(chain.at(-1)?.entry?.content);
+    const localEntry = { ...localText, title: getTitle(localText.content) };
+    if (isOwnRemoval && (await isDeletedInCommits(project, localEntry, otherRefs))) return 'older';
+    return (await this.listCommits(localText, chain, otherRefs)).some(isNewer) ? 'older' : 'newest';
   }
 
   /**
@@ -262,42 +257,6 @@ export class VersionHistory {
     if (newestVersion.entry !== undefined) return newestVersion.entry.content;
     const commits = await this.listCommits(localEntry ?? newestVersion, chain);
     return mapTextsByHash(chain, await this.loadTexts(chain), commits).get(newestVersion.sha256);
-  }
-
-  /** Whether the newest version is on another branch or in a stash, and wasn't rebased or squashed into this branch. */
-  private async isNewestOnOtherBranch(
-    localText: LocalText,
-    chain: readonly EntryVersion[],
-    findFirstNewer: (texts: readonly CommittedText[]) => CommittedText | undefined,
-    isOlderVersion: boolean,
-  ): Promise<boolean> {
-    const { root } = this.folder.project;
-    const stashes = await (this.stashCommits ??= listStashCommits(root));
-    const otherRefs = ['--all', ...stashes, '^HEAD'];
-    const isOwnRemoval = isRemoval(chain.at(-1)?.entry?.content);
-    const localEntry = { ...localText, title: getTitle(localText.content) };
-    if (isOwnRemoval && (await isDeletedInCommits(this.folder.project, localEntry, otherRefs))) return true;
-    const firstNewerCommit = findFirstNewer(await this.listCommits(localText, chain, otherRefs));
-    if (firstNewerCommit === undefined) return false;
-    if (isOlderVersion) return true;
-    // After an amend or a rebase, the original commit is still on the remote branch.
-    const previousTips = await (this.previousTips ??= listPreviousTips(root));
-    const rewrittenCommits =
-      previousTips.length === 0 ? [] : await this.listCommits(localText, chain, [...previousTips, '^HEAD']);
-    if (rewrittenCommits.some(({ commit }) => commit === firstNewerCommit.commit)) return false;
-    // A squash merge contains only the branch's final text.
-    const laterCommits = await this.listCommits(localText, chain, [
-      '--all',
-      '--ancestry-path',
-      `^${firstNewerCommit.commit}`,
-    ]);
-    const branchHashes = new Set([
-      sha256Hex(localText.content),
-      ...(await this.listCommits(localText, chain)).map(({ sha256 }) => sha256),
-    ]);
-    return !laterCommits.some(
-      ({ sha256 }) => branchHashes.has(sha256) && !chain.some((version) => version.sha256 === sha256),
-    );
   }
 
   /** Returns an entry's committed versions, newest first, each in the form in which it was shared. */

@@ -54,6 +54,12 @@ export function allowWithReplacement(model: Model, folder: FolderName, replaceme
   return [{ topic, what: 'file', isRequired }];
 }
 
+/** A learning counts at once until the default branch has had it. */
+const needsMerge = (model: Model, history: History, topic: Topic): boolean =>
+  KINDS[topic] === 'learning'
+    ? model.getNewest(topic)?.isDraft === true || history.list(topic, 'origin/main', 'main').length > 0
+    : KINDS[topic] === 'decision';
+
 /** Runs a command or a tool call, and records what the user chose to share with it. */
 export async function recordSharing(
   world: World,
@@ -74,7 +80,7 @@ export async function recordSharing(
         : { word: undefined, isRetired: what === 'retirement', isProposed: undefined };
     if (text === undefined) return [];
     const isOnBranch =
-      KINDS[choice.topic] === 'decision' && !model.isReleased(folder.name) && !history.isOnDefaultBranch();
+      !model.isReleased(folder.name) && !history.isOnDefaultBranch() && needsMerge(model, history, choice.topic);
     const merged = isOnBranch ? history.readMerged(choice.topic) : undefined;
     return [
       {
@@ -84,6 +90,7 @@ export async function recordSharing(
         isRetired: text.isRetired,
         isProposed: text.isProposed,
         merged,
+        ...(KINDS[choice.topic] === 'learning' && model.getNewest(choice.topic) === undefined && { mayCountNow: true }),
         isPromised: isRequired && isAccepted,
       },
     ];

@@ -138,6 +138,7 @@ const ROWS: Readonly<Record<ChangeKind, readonly [Row, ...Row[]]>> = {
     },
   ],
   withdraw: [{ name: 'ctx edit', run: (bob) => bob.cli('edit', bob.id), withdraws: true }],
+  'withdraw draft': [{ name: 'ctx withdraw without a draft', run: (bob) => bob.cli('withdraw', bob.id) }],
   update: [
     {
       name: 'ctx review confirm',

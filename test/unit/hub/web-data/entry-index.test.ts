@@ -155,7 +155,7 @@ describe('web UI entry index', () => {
     const content = 'A\n\n**Status**: Proposed';
     const index = await indexOf(
       line(1, { content }),
-      line(2, { meta: { draft: 'try' } }),
+      line(2, { meta: { draft: 'try' }, received_at: new Date().toISOString(), timestamp: new Date().toISOString() }),
       line(3, { content }),
       line(4, { supersedes: 'e-3' }),
       line(5, { supersedes: 'e-4', content: 'An edit', meta: { draft: 'try' } }),
@@ -164,6 +164,18 @@ describe('web UI entry index', () => {
     const { proposals, more_proposals: hasMore } = await index.overview(Date.parse(AT), { archivedProjects });
     assert.deepEqual([proposals.map(({ sequence }) => sequence), hasMore], [[2, 1], false]);
     assert.equal((await index.overview(Date.parse(AT), {})).more_proposals, true);
+  });
+
+  it('leaves ended drafts out of lists, counts and searches, and says how many have expired', async () => {
+    const draft = { content: 'Kafka', meta: { draft: 'try' } };
+    const recent = { ...draft, received_at: new Date().toISOString() };
+    const withdrawal = { ...recent, supersedes: 'e-3', meta: { draft: 'try', tool: 'ctx-withdraw' } };
+    const index = await indexOf(line(1, draft), line(2, recent), line(3, recent), line(4, withdrawal));
+    for (const q of ['', 'kafka']) {
+      const { rows, total, expired_notice: notice } = await index.list({ q, after: 0 }, {});
+      assert.deepEqual([rows.map(({ sequence }) => sequence), total], [[2], 1]);
+      assert.equal(notice, q === '' ? undefined : '1 expired draft was left out.');
+    }
   });
 
   it('lists a merged record as news whatever its date, but not a backlog', async () => {

@@ -26,7 +26,12 @@ const TEXT = 'Give up after thirty seconds at most.';
  * A history has the form `ada: step, step; bob: step`, with the {@link STEPS} below. The result is that of the last
  * user in it. An item is `unlisted` if it is in no file, and needs no action.
  */
-type Row = readonly [title: string, history: string, state: ShareState | 'unlisted', edits: 'sent' | 'not sent'];
+type Row = readonly [
+  title: string,
+  history: string,
+  state: ShareState | 'unlisted',
+  edits: 'sent' | 'sent as a draft' | 'not sent',
+];
 
 const CORRECT = 'ada: edit thirty ninety, share';
 
@@ -66,8 +71,8 @@ const OWN_VERSIONS: readonly Row[] = [
   [
     'an edit on an older branch, if the word next to the correction was edited before its commit',
     `${CORRECT}, edit seconds minutes, commit, git switch -c older HEAD~, edit Give Hang`,
-    'diverged',
-    'not sent',
+    'edited',
+    'sent as a draft',
   ],
   [
     'an edit while a stash has the correction, with the words next to it edited',
@@ -249,7 +254,8 @@ for (const [kind, rows] of TABLES)
         const { user, item } = await replay(kind, history);
         const { states, steps } = await (await user.open()).plan({ kind: 'share edits' });
         const listed = states.items.find(({ versions }) => versions[0]?.id === item.id);
-        const isSent = steps.some(({ version }) => version !== undefined);
-        assert.deepEqual([listed?.state ?? 'unlisted', isSent ? 'sent' : 'not sent'], [state, edits]);
+        const [version] = steps.flatMap((step) => step.version ?? []);
+        const sent = version?.meta?.draft === undefined ? 'sent' : 'sent as a draft';
+        assert.deepEqual([listed?.state ?? 'unlisted', version === undefined ? 'not sent' : sent], [state, edits]);
       });
   });

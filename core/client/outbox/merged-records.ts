@@ -1,0 +1,65 @@
+/**
+ * Finds the queued drafts of new ADRs that were merged under another name while they waited. No later merge could end
+ * such a draft, and readers would get the decision twice.
+ */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { DAY_MS } from '../../base/units';
+import type { PublishedEntry } from '../../entry/entry';
+import { parseRecordContent, type RecordContent } from '../../text/record-content';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { isDraft } from '../../lifecycle/lifecycle';
+import { isRemoval } from '../../lifecycle/verdicts';
+import { sha256 } from '../../machine/files/sha256';
+import { formatDropAdvice, type RejectedResult } from '../../sync/outbox-batches';
+import { readProjectName } from '../state/connection-file';
+import type { HubFolder } from '../state/hub-folder';
+import type { HubSession } from '../transport/hub-session';
+import { readSyncPages } from '../transport/sync-pages';
+
+/** Reads the records that have started to count since a time, and the IDs of all decisions that have arrived. */
+async function fetchRecords(session: HubSession, origin: string, sinceMs: number) {
+  const recordsByPath = new Map<string, RecordContent>();
+  const storedIds = new Set<string>();
+  const since = new Date(Math.max(0, sinceMs)).toISOString();
+  for await (const { entries } of readSyncPages(session, { origins: [origin], types: ['decision'], since })) {
+    for (const entry of entries) {
+      storedIds.add(entry.id);
+      const record = isDraft(entry) ? undefined : parseRecordContent(entry.content);
+      if (record === undefined) continue;
+      if (isRemoval(entry.content)) recordsByPath.delete(record.path);
+      else recordsByPath.set(record.path, record);
+    }
+  }
+  return { records: [...recordsByPath.values()].map((record) => ({ ...record, key: '' })), storedIds };
+}
+
+/** @throws HubError if the hub can't be read right now */
+export async function rejectMergedRecords(
+  session: HubSession,
+  { project, env }: HubFolder,
+  entries: readonly PublishedEntry[],
+): Promise<readonly RejectedResult[]> {
+  const queued = entries.flatMap((entry) => {
+    const draft = isDraft(entry) && entry.supersedes === undefined ? parseRecordContent(entry.content) : undefined;
+    return draft === undefined ? [] : { entry, draft, ids: [entry.id], path: draft.path, title: draft.title };
+  });
+  if (queued.length === 0) return [];
+  const sinceMs = Math.min(Date.now(), ...queued.map(({ entry }) => Date.parse(entry.timestamp))) - DAY_MS;
+  const { records, storedIds } = await fetchRecords(
+    session,
+    await readProjectName(project, env, () => undefined),
+    sinceMs,
+  );
+  const { matchRecords } = await import('../../records/identity');
+  const unsent = queued.filter(({ entry }) => !storedIds.has(entry.id));
+  return [...matchRecords(records, unsent, sha256)].flatMap(([record, { entry, draft }]) => {
+    // A checkout that has both files shows that they are different records.
+    const hasBoth = [record, draft].every(({ path: file }) => fs.existsSync(path.join(project.root, file)));
+    if (hasBoth || record.path === draft.path) return [];
+    const problem = `"${toSingleLine(draft.title)}" was already merged as ${toSingleLine(record.path)}, so its draft wasn't sent.`;
+    const advice = `If that is another decision, pull it, and share yours again. ${formatDropAdvice(entry.id)}`;
+    return { entry, error: new HubError('invalid', problem, { advice }) };
+  });
+}
