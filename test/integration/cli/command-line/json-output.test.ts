@@ -22,6 +22,7 @@ import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliPro
 import { runCommand } from '../../../support/run-command';
 import { fullScale } from '../../../support/scale';
 import { story } from '../../../support/story';
+import { commit, git } from '../../../support/git';
 
 const LEARNING_FIELDS = ['--context', 'It happened', '--lesson', 'It is so', '--application', 'Do it so'] as const;
 
@@ -228,6 +229,19 @@ const ROWS: Readonly<Record<string, Row>> = {
       const proposal = ['Use queues', '-m', 'They absorb peaks', '--id', 'a-proposal', '--status', 'Proposed'];
       succeeded(await inProject('add', 'decision', ...proposal)(place));
       return inProject('accept', 'a-proposal')(place);
+    },
+    wrong: ['no-such-entry'],
+  },
+  withdraw: {
+    kind: 'draft_withdrawn',
+    run: async (place) => {
+      const project = await newProject('drafting');
+      git(project, 'init', '-q');
+      await connect(project, place.hub);
+      commit(project);
+      git(project, 'switch', '-qc', 'try');
+      succeeded(await project.ctx(['add', 'convention', 'An idea', '--id', 'an-idea', '--share']));
+      return inProject('withdraw', 'an-idea')({ ...place, project });
     },
     wrong: ['no-such-entry'],
   },

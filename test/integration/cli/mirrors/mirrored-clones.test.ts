@@ -128,7 +128,7 @@ describe('the clones of a mirrored project', () => {
     const replacing = await ada.run('add', 'decision', 'Rail', '-m', 'Use trains.', '--replaces', 'road');
     assert.match(replacing.stderr, /"Road" as current until its replacement is merged/);
     await ada.print('add', 'decision', 'Air', '-m', 'Use planes.', '--id', 'air', '--share');
-    const advice = /still see it as a draft\. To withdraw it: ctx delete air --share/;
+    const advice = /still see it as a draft\. To withdraw it: ctx withdraw air/;
     assert.match((await bob.run('delete', 'air')).stderr, advice);
     const deletion = succeeded(await ada.run('delete', 'air', '--yes'));
     assert.match(deletion.stderr, advice);
