@@ -1,0 +1,42 @@
+/** See "The team simulation" in docs/internals/testing.md. */
+import fc from 'fast-check';
+import { startHub } from '../../support/hub-process';
+import { hasGit, removeTempDirs } from '../../support/processes';
+import { scaled } from '../../support/scale';
+import { type Change, CHANGES, type Ending, ENDINGS, PullRequestTeam } from './pull-requests';
+
+const RUNS = Number(process.env['CTX_TEAM_RUNS'] ?? scaled(1, 10));
+const RANDOM_REQUESTS = scaled(1, 24);
+
+/** A short run must still have a rename, a squash, a revert and a cherry-pick, and leave a draft behind. */
+const OPENING: readonly (readonly [Change, Ending])[] = [
+  ['new-adr', 'rename'],
+  ['edit-learning', 'revert'],
+  ['edit-adr', 'cherry-pick'],
+  ['new-adr', 'abandon'],
+];
+
+describe("a simulated team's pull requests (needs Git)", function () {
+  this.timeout(600_000);
+  before(function () {
+    if (!hasGit || process.env['CTX_TEAM_TRACE'] !== undefined) this.skip();
+  });
+  after(removeTempDirs);
+
+  for (let run = 0; run < RUNS; run++) {
+    const seed = (fc.readConfigureGlobal().seed ?? 1) + run;
+    const isMirrored = seed % 2 === 0;
+    it(`leave the reader with the default branch, with seed ${seed}${isMirrored ? ' and a mirror' : ''}`, async () => {
+      const request = fc.noBias(fc.tuple(fc.constantFrom(...CHANGES), fc.constantFrom(...ENDINGS)));
+      const hub = await startHub({ args: ['--no-rate-limit'] });
+      try {
+        const team = await PullRequestTeam.start(hub, isMirrored);
+        for (const [change, ending] of [...OPENING, ...fc.sample(request, { seed, numRuns: RANDOM_REQUESTS })])
+          await team.propose(change, ending);
+        await team.finish();
+      } finally {
+        await hub.stop();
+      }
+    });
+  }
+});
