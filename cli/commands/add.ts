@@ -15,7 +15,7 @@ import type { Prompter } from '../../core/machine/terminal/prompter';
 import { hasExplanation } from '../../core/markdown/completeness';
 import { readDraftParts } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
-import { capitalize } from '../../core/text/labels';
+import { capitalize, renderField } from '../../core/text/labels';
 import { hasHeadingEntries } from '../../core/markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { ERROR_CODE_INFO, getErrorMessage, onHubError } from '../../core/base/errors';
@@ -238,7 +238,7 @@ title, asks for the fields in a terminal.
 const COMMON_HELP = `
 Input formats (options override fields from the file):
   --file       A title, a blank line and a body, which is saved as written.
-               Labeled paragraphs such as "**Context**: …" are optional
+               Labeled paragraphs such as "${renderField('context', '…')}" are optional
   --json-file  {"title": "…", "context": "…"} (keys match the option names)
 
 Exit codes:

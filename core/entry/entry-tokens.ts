@@ -3,13 +3,18 @@ import { type Lexer, type MarkedOptions, type Token, type Tokens, walkTokens } f
 import { blankFencedCode, findFencedCode } from '../base/code-fence';
 import { BoundedLexer } from './bounded-lexer';
 import { listPageFields, parseRecordContent, renderRecordFields, toPageMarkdown } from '../text/record-content';
+import { removeTitleCopy } from '../text/edit';
+import { buildLabelPattern } from '../text/labels';
 
 /** Rendering a longer entry would take seconds, so it is shown verbatim. */
 export const MAX_RENDERED_LENGTH = 200_000;
 
 /** Matches a field whose value starts with a list, a table, a quote, a heading or a fence on the label's line. */
-const FIELD_WITH_BLOCK = /^(\*\*[^*\n]{1,60}\*\*:) (?=(?:[-*+>]|#{1,6}|\d{1,9}[.)]) |\||```)/gm;
-const FIELD_WITH_FENCE = /^(\*\*[^*\n]{1,60}\*\*:) (`{3,})(?=[^`\n]*$)/gm;
+const FIELD_WITH_BLOCK = new RegExp(
+  String.raw`^(${buildLabelPattern()}) (?=(?:[-*+>]|#{1,6}|\d{1,9}[.)]) |\||\x60{3})`,
+  'gm',
+);
+const FIELD_WITH_FENCE = new RegExp(String.raw`^(${buildLabelPattern()}) (\x60{3,})(?=[^\x60\n]*$)`, 'gm');
 
 /** The label at the end of `[text][label]`, `[label][]` or `[label]`. */
 const REFERENCE = /\[([^[\]]{1,1000})\](?:\[\])?$/;
@@ -18,10 +23,10 @@ const REFERENCE = /\[([^[\]]{1,1000})\](?:\[\])?$/;
 function separateFieldBlocks(text: string): string {
   if (text.search(FIELD_WITH_BLOCK) === -1) return text;
   // With the label as its language, such a fence can open a code block, but can't close one.
-  const scannedText = text.replaceAll(FIELD_WITH_FENCE, '$2 $1');
+  const scannedText = text.replaceAll(FIELD_WITH_FENCE, '$3 $1');
   const blockStarts = new Set(findFencedCode(scannedText).map(({ start }) => start));
   const prose = blankFencedCode(scannedText);
-  return text.replaceAll(FIELD_WITH_BLOCK, (match, label: string, offset: number) =>
+  return text.replaceAll(FIELD_WITH_BLOCK, (match, label: string, _name, offset: number) =>
     prose[offset] !== ' ' || blockStarts.has(offset) ? `${label}\n\n` : match,
   );
 }
@@ -68,15 +73,11 @@ export function lexEntry(text: string, options?: MarkedOptions, definitions = ''
   return tokens.filter((token) => token.type !== 'def' || !usedLabels.has((token as Tokens.Def).tag));
 }
 
-/** Returns the text below the title, without a `**Decision**` field that only repeats it, which 0.4.0 and earlier added. */
+/** Returns the text below the title. */
 export function getDisplayedBody(content: string, title: string): string {
   const record = parseRecordContent(content);
   // The fields come first, because a document may end inside a code block.
   if (record !== undefined)
     return ['', ...renderRecordFields(record, listPageFields(record)), toPageMarkdown(record)].join('\n\n');
-  const body = content.slice(title.length);
-  const field = `\n\n**Decision**: ${title}`;
-  const start = body.indexOf(field);
-  const rest = body.slice(start + field.length);
-  return start !== -1 && (rest === '' || rest.startsWith('\n\n**')) ? body.slice(0, start) + rest : body;
+  return removeTitleCopy(content.slice(title.length), title);
 }

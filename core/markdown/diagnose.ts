@@ -5,16 +5,16 @@ import { hasExplanation, omitGroupLabels } from './completeness';
 import { parseContent } from './draft';
 import { findEntryHeadings } from './entry-headings';
 import { isPlaceholder } from './fields';
-import { toFieldKey } from '../text/labels';
 import type { ContextDocument, ContextEntry, Problem } from './model';
 import { findUnparsedText, createProblem, FORMAT_HINTS } from './unparsed-text';
 import { type Outline, buildOutline } from './outline';
 import { hasHeadingEntries } from './parse';
+import { parseEntryText } from '../text/parse';
 
 function findEntryProblems({ type, title, titleSpan, fields, content }: ContextEntry): Problem[] {
   // Under a label of the author's own, as in "**Cons**: none", a short answer is meant.
-  const templateFields = omitGroupLabels(type, fields).filter(({ name }) =>
-    [...getTypeInfo(type).fields, 'questions'].includes(toFieldKey(name)),
+  const templateFields = omitGroupLabels(type, fields).filter(({ key }) =>
+    [...getTypeInfo(type).fields, 'questions'].includes(key),
   );
   const labeledValues = [
     { label: 'The title', value: title, span: titleSpan },
@@ -29,6 +29,17 @@ function findEntryProblems({ type, title, titleSpan, fields, content }: ContextE
   if (problems.length > 0 || !hasHeadingEntries(type) || hasExplanation({ type, ...parseContent(type, content) }))
     return problems;
   return [createProblem('missing-field', `This ${type} has only a title. Add a sentence that explains it.`, titleSpan)];
+}
+
+/** Reports a reference to a replaced entry under a label that readers don't look for. */
+function findLabelProblems({ content, titleSpan }: ContextEntry): Problem[] {
+  const field = parseEntryText(content).fields.find(
+    ({ name, key, value }) =>
+      name !== 'Replaces' && /^(?:replace|super[sc]ede)s?$/.test(key) && /^\([\w.:/-]+\)/.test(value),
+  );
+  if (field === undefined) return [];
+  const message = `ctx ignores **${field.name}**, so the older entry stays current. Change the label to "Replaces".`;
+  return [createProblem('misspelled-field', message, titleSpan)];
 }
 
 /** Reports duplicate entries: those that share an ID, and those that have no ID but share a heading. */
@@ -86,6 +97,7 @@ export function diagnose(document: ContextDocument, text: string, outline = buil
       createProblem('conflict', CONFLICT_MESSAGE, { start, end: start + '<<<<<<<'.length }),
     ),
     ...entries.flatMap(findEntryProblems),
+    ...entries.flatMap(findLabelProblems),
     ...findDuplicateProblems(entries),
     ...findDateProblems(document, text, outline),
     ...findUnclosedBlockProblems(outline.opaqueBlocks),

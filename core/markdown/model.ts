@@ -55,6 +55,7 @@ export interface ContextDocument {
 
 export type ProblemCode =
   | 'missing-field'
+  | 'misspelled-field'
   | 'placeholder'
   | 'malformed-heading'
   | 'duplicate-id'

@@ -1,7 +1,7 @@
 /** Reads one file's document, and the facts beside it. No I/O. */
 import { blankLooseFence } from '../base/code-fence';
 import { HubError } from '../base/errors';
-import { classifyStatusText } from '../entry/status';
+import { classifyStatusText } from '../text/status';
 import { removeDocumentComments } from '../markdown/comments';
 import type { FoundDate } from '../markdown/dates';
 import { toLf } from '../markdown/fields';

@@ -1,7 +1,8 @@
 /** Finds and reads a project's decision records, for mirrors, clones and import. All I/O goes through the tree. */
 import { groupBy } from '../base/group-by';
-import { classifyStatusText } from '../entry/status';
-import { capitalize, compareStrings } from '../markdown/fields';
+import { classifyStatusText } from '../text/status';
+import { capitalize } from '../text/labels';
+import { compareStrings } from '../markdown/fields';
 import { type Candidate, listAncestors, listCandidates } from './candidates';
 import { createFileJudge, isAboutFolder, judgeFolder, type ReadCandidate } from './discover';
 import { type FactsCache, FileReader } from './file-reader';

@@ -1,10 +1,10 @@
 /** Extracts fields and short plain-text excerpts from an entry's text, in linear time. */
+import { isOpaque } from '../markdown/outline';
 import { removeLineLabel } from './field-labels';
 import { scanBlocks } from '../base/blocks';
 import { isBookkeepingField } from '../text/labels';
-import { findFields } from '../text/fields';
 import { listPageFields, parseRecordContent, toPageMarkdown } from '../text/record-content';
-import { parseEntryText } from '../text/parse';
+import { parseEntryText, readEntryText } from '../text/parse';
 import { getTitle } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
 import { toPlainText, MAX_CONVERTED_CHARS, toPlainLine } from '../text/plain';
@@ -24,19 +24,15 @@ export function parseEntryFields(content: string) {
   const title = getTitle(content);
   // The heading truncates a long title, so keep the full title in the body.
   const start = toSingleLine(title).endsWith('…') ? 0 : title.length;
-  const opaqueBlocks = scanBlocks(content).filter(({ kind }) => kind === 'code' || kind === 'html');
-  const fieldMatches = findFields(content, { start, end: content.length }, opaqueBlocks);
-  const leadingText = content.slice(start, fieldMatches[0]?.span.start ?? content.length).trim();
-  const namedFields = fieldMatches.map(({ name, value }) => ({ name, text: value }));
-  const [ownStatus] = parseEntryText(content).findAll('status');
-  const statusIndex = fieldMatches.findIndex(({ span }) => span.start === ownStatus?.span.start);
-  const statusField = namedFields[statusIndex];
-  const status = statusField?.text.split('\n\n', 1)[0];
-  const displayedStatus = status && shortenStatus(status);
-  const fields = [{ name: '', text: leadingText }, ...namedFields].filter(
-    (field) => field.name + field.text !== '' && (field !== statusField || field.text !== displayedStatus),
-  );
-  return { status: displayedStatus, fields };
+  const text = readEntryText(content, scanBlocks(content).filter(isOpaque));
+  const ownFields = text.fields.filter(({ span }) => span.start >= start);
+  const leadingText = content.slice(start, ownFields[0]?.span.start).trim();
+  const [paragraph] = text.findAll('status');
+  const statusField = ownFields.find(({ span }) => span.start === paragraph?.span.start);
+  const status = statusField && shortenStatus(statusField.value.split('\n\n', 1)[0] ?? '');
+  const shownFields = ownFields.filter((field) => field !== statusField || field.value !== status);
+  const fields = shownFields.map(({ name, value }) => ({ name, text: value }));
+  return { status, fields: leadingText === '' ? fields : [{ name: '', text: leadingText }, ...fields] };
 }
 
 /** The fields that best summarize an entry. */

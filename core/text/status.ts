@@ -11,7 +11,7 @@ import { startsOption } from './option-statuses';
 import { isAmendment, isPartialReplacement, markPartialReplacement } from './partial-replacement';
 import * as words from './status-words';
 import { buildPhrasePattern, foldText } from './status-words';
-import { readLabelKey } from './labels';
+import { buildLabelPattern } from './labels';
 
 export type EntryStatus = 'holds' | 'proposed' | 'past';
 
@@ -267,11 +267,15 @@ function getTextBeforeOptions(text: string): string {
   return end === -1 ? text : lines.slice(0, end).join('\n').trim();
 }
 
+/** These also match `**Contexte :**`, which isn't a field. Such a line is never a notice, and it ends a status. */
+const BOLD_LEAD_IN = /^\*\*[^*\n]+(?:\*\*:|:\*\*)/;
+const NEXT_LEAD_IN = new RegExp(`\n${buildLabelPattern('[^*\n]{2,40}')}`);
+
 /** Code is an example, unless it is all that the field has. */
-const getProse = (text: string, { value, valueStart, span }: Field): string =>
-  blankFencedCode(text.slice(span.start, span.end))
-    .slice(valueStart - span.start)
-    .trim() || value;
+function getProse(text: string, { valueStart, span }: Field): string {
+  const [field = ''] = blankFencedCode(text.slice(span.start, span.end)).split(NEXT_LEAD_IN, 1);
+  return field.slice(valueStart - span.start).trim() || text.slice(valueStart, span.start + field.length).trim();
+}
 
 export const classifyField = (text: string, field: Field): EntryStatus | undefined =>
   classifyStatusText(getTextBeforeOptions(getProse(text, field)));
@@ -307,7 +311,7 @@ const DECISION_STATUS = /^\W*(?:super|reject|replaced by|withdrawn|overruled|rev
 /** Whether the line directly below the title is an obsolescence notice, such as `> **Superseded** by 12`. */
 function isObsoleteNotice(line: string, title: string): boolean {
   if (
-    readLabelKey(line) !== '' ||
+    BOLD_LEAD_IN.test(line) ||
     TECHNOLOGY_STATUS.test(line) ||
     (REMOVAL_TITLE.test(title) && !DECISION_STATUS.test(line))
   )

@@ -23,7 +23,7 @@ import { createImageReader } from './page-images';
 import { buildActionHref, buildFileHref, ACTION_TITLES, toFileHref } from './page-links';
 import { layOutEntry, type PageExtras, type PageParts, toHoverMarkdown } from './page-markdown';
 import type { ProjectRecord } from '../project/read-records';
-import { getSourcePath } from '../../core/entry/record-source';
+import { getSourcePath } from '../../core/text/parse';
 
 /** Looks up the entries that an entry refers to, among those that the project can read. */
 async function loadReferences(

@@ -28,6 +28,7 @@ import {
 } from './entry-markdown';
 import { formatDay, listRelatedSections, type PageRelations, type PageSection } from './page-sections';
 import { omitFields } from '../../core/text/edit';
+import { renderLabel } from '../../core/text/labels';
 
 /** The author's text, with its invisible characters escaped. It isn't sanitized. */
 export interface EntryBody {
@@ -220,7 +221,7 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
 
 export function toHoverMarkdown({ title, byline, banner, body }: PageParts, links = NO_LINKS): string {
   const quotedBanner = banner === '' ? '' : `⚠ ${banner}`.replaceAll(/^/gm, '> ');
-  const fields = body.fields.map(([name, value]) => `**${name}**: ${value}\n\n`).join('');
+  const fields = body.fields.map(([name, value]) => `${renderLabel(name)} ${value}\n\n`).join('');
   const text = sanitizeMarkdown(fields + body.text, links, body.isRecord);
   return [`### ${title}`, byline, quotedBanner, text].filter((part) => part !== '').join('\n\n');
 }

@@ -9,7 +9,7 @@
  */
 import { onHubError } from '../../base/errors';
 import { getTitle } from '../../entry/entry';
-import { parseRecordContent } from '../../entry/record-content';
+import { parseRecordContent } from '../../text/record-content';
 import { isDraft } from '../../lifecycle/lifecycle';
 import { isRemoval } from '../../lifecycle/verdicts';
 import type { EntryReader } from '../../machine/cache-db/entry-reader';

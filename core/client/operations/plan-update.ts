@@ -87,6 +87,19 @@ async function planInFile(
   const original = (await loaded.indexEntries()).get(item.id);
   if (original === undefined) throw new Error('expected an entry in a file');
   const { entry, source } = updateEntry(original, edit);
+  // `ctx accept` checks its own result, and restoring an entry is only a side effect of another change.
+  if (
+    verdict !== undefined &&
+    fields.status !== undefined &&
+    (getEntryStatus({ content: entry.content }) === 'past') !== (verdict.kind === 'retire')
+  )
+    throw new HubError(
+      'bad_data',
+      `The text of "${toSingleLine(item.title)}" has another status that overrides the new one.`,
+      {
+        advice: shellCommand`To change that: ctx edit ${item.id}`,
+      },
+    );
   const after = { id: getLocalId(entry, loaded.project), ...getTextForms(entry) };
   const isChanged = source.text !== original.source.text;
 

@@ -7,7 +7,9 @@ import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { MAX_CONTENT_BYTES } from '../../base/limits';
 import type { PublishedEntry } from '../../entry/entry';
-import { parseRecordContent } from '../../entry/record-content';
+import { parseRecordContent } from '../../text/record-content';
+import { getField } from '../../text/parse';
+import { removeField } from '../../text/edit';
 import { getEntryStatus } from '../../entry/status';
 import { readGitBlobs } from '../../git/changes';
 import { listFileVersions } from '../../git/file-history';
@@ -17,7 +19,6 @@ import { isRemoval } from '../../lifecycle/verdicts';
 import { sha256 } from '../../machine/files/sha256';
 import { formatLocalDate } from '../../markdown/draft';
 import { removeFormatting } from '../../markdown/formatting';
-import { getMetadataField, removeMetadataField } from '../../markdown/metadata-fields';
 import { formatRecordContent } from '../../records/content';
 import { readRecords } from '../../records/read-records';
 import type { FileTree } from '../../records/record';
@@ -72,10 +73,8 @@ async function createSourceTest(root: string, source: string, text: string, copy
             (other) => getEntryStatus({ content: other }) === status,
           ),
       );
-    const keptFields = LINKED_FIELDS.filter(
-      (name) => getMetadataField(content, name) === getMetadataField(copy.content, name),
-    );
-    const strip = (fullText: string): string => removeFormatting(keptFields.reduce(removeMetadataField, fullText));
+    const keptFields = LINKED_FIELDS.filter((name) => getField(content, name) === getField(copy.content, name));
+    const strip = (fullText: string): string => removeFormatting(keptFields.reduce(removeField, fullText));
     return copies.map(strip).includes(strip(content));
   };
 }

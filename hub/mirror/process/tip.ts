@@ -5,7 +5,7 @@ import type { EntryType, StoredEntry } from '../../../core/entry/entry';
 import { groupRuleVersions } from '../../../core/entry/rule-id';
 import { buildVersionChains } from '../../../core/entry/version-chains';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
-import { parseRecordContent } from '../../../core/entry/record-content';
+import { parseRecordContent } from '../../../core/text/record-content';
 import { findRecordPath } from '../../../core/entry/record-source';
 import { isRemoval } from '../../../core/lifecycle/verdicts';
 import type { RecordName } from '../../../core/records/identity';

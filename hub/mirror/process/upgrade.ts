@@ -4,11 +4,11 @@
  */
 import { groupBy } from '../../../core/base/group-by';
 import { parseMirrorMeta } from '../../../core/entry/mirror-meta';
-import { parseRecordContent } from '../../../core/entry/record-content';
+import { parseRecordContent } from '../../../core/text/record-content';
+import { setStatusField } from '../../../core/text/edit';
 import { findRecordPath } from '../../../core/entry/record-source';
 import { findSuccessorReference } from '../../../core/lifecycle/references';
 import { isRemoval } from '../../../core/lifecycle/verdicts';
-import { setStatusField } from '../../../core/markdown/metadata-fields';
 import { isDerivedId } from '../../../core/markdown/model';
 import type { BaselineFacts } from './baseline';
 import { type Chain, findLegacyPath, type ProjectChains, type TipItem } from './tip';
