@@ -22,6 +22,7 @@ import { parseMirrorMeta, isReread } from '../entry/mirror-meta';
 import { findMirroredRecord } from '../entry/record-source';
 import { isRemoval, wasNeverRecord } from './verdicts';
 import { endsDraft, findDraftEnds, isWithdrawal } from './draft-ends';
+import { REPLACES_MARKER } from '../text/markers';
 
 export interface Version {
   readonly origin: string;
@@ -246,7 +247,7 @@ export class Lifecycles {
 
   /** Lists the entries that an entry has replaced, and that haven't been restored since. */
   listPredecessors({ shown, versions }: Lifecycle): readonly Lifecycle[] {
-    if (!shown.content.includes('**Replaces')) return [];
+    if (!shown.content.includes(REPLACES_MARKER)) return [];
     const { project, id } = this.toRelated(versions);
     const named = findReplacedReferences(shown.content).map(({ origin = project, id: replacedId }) =>
       this.find({ origin, id: replacedId }),

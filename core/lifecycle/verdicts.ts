@@ -1,7 +1,12 @@
-/** Builds the metadata fields that record the outcome of a review. No I/O. */
+/** Builds the metadata fields that record the outcome of a review, and checks their effect. No I/O. */
+import { HubError } from '../base/errors';
+import { shellCommand } from '../base/shell-quote';
+import { toSingleLine } from '../entry/untrusted-text';
+import type { EntryStatus } from '../text/status';
+import { getTitle } from '../entry/entry';
 import type { MetadataFields } from '../markdown/metadata-fields';
 import { type EntryReference, formatSupersededStatus } from './references';
-import { listWrittenLines } from '../text/parse';
+import { listWrittenLines, parseEntryText } from '../text/parse';
 import { STATUS_MARKER } from '../text/markers';
 
 /** The status of the version that tells readers that an entry was deleted. */
@@ -25,4 +30,13 @@ export function buildRetiredFields(today: string, reason = '', replacement?: Ent
   const reasonSuffix = reason.trim() === '' ? '' : `: ${reason.trim().replaceAll(/\s+/g, ' ')}`;
   const verdict = replacement === undefined ? 'Retired' : formatSupersededStatus(replacement);
   return { status: `${verdict} on ${today}${reasonSuffix}`, 'not confirmed': '' };
+}
+
+/** Reads a changed text back, because a marker in its title or a second field can override the status that was set. */
+export function assertStatus(id: string, content: string, ...expected: readonly EntryStatus[]): void {
+  if (expected.includes(parseEntryText(content).getStatus())) return;
+  const claim = expected.includes('past') ? 'still applies' : "doesn't apply";
+  throw new HubError('bad_data', `The text of "${toSingleLine(getTitle(content))}" says elsewhere that it ${claim}.`, {
+    advice: shellCommand`To change that: ctx edit ${id}`,
+  });
 }

@@ -42,4 +42,3 @@ export function isPlaceholder(value: string): boolean {
     PLACEHOLDERS.has(normalizedValue.replaceAll(/[\s"'`*_~.,;:!?…–—-]+/gu, ' ').trim())
   );
 }
-export { capitalize, toFieldKey } from '../text/labels';

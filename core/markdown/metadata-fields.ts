@@ -58,5 +58,3 @@ export function setMetadataFields(text: string, entry: ContextEntry, metadata: M
     return start === end && newText === '' ? [] : { span: { start, end }, text: newText };
   });
 }
-export { getField as getMetadataField } from '../text/parse';
-export { removeField as removeMetadataField, removeQuestions, setStatusField } from '../text/edit';

@@ -117,4 +117,3 @@ export const deriveRevisionId = (
   { supersedes, type, content }: { readonly supersedes: string; readonly type: EntryType; readonly content: string },
   sha256: Sha256,
 ): string => hashId('r1-', ['ctx-revision-id.v1', supersedes, type, content], sha256);
-export { type Span } from '../text/fields';

@@ -12,7 +12,7 @@ export const startsOption = (line: string): boolean => OPTION_TITLE.test(HEADING
 
 /** An option's status is the first one below its heading, or below a subheading of a section such as "Alternatives". */
 export function findOptionStatuses(text: string, fields: readonly Field[]) {
-  const statuses = fields.filter(({ key, value }) => key === 'status' && !VERDICT.test(value));
+  const statuses = fields.filter(({ key, valueStart }) => key === 'status' && !VERDICT.test(text.slice(valueStart)));
   const headings = text.includes('\n##') ? [...blankFencedCode(text).matchAll(/(?<=\n)(#{2,6}) .*/g)] : [];
   const optionStatuses = new Set<Field>();
   let optionsStart: number | undefined;

@@ -2,7 +2,9 @@
  * Index queries for the web UI. Results exclude superseded versions and any entries that aren't visible to the reader.
  */
 import type { ReadFilter } from '../../core/protocol/read-access';
-import { getMetadataField } from '../../core/markdown/metadata-fields';
+import { getField } from '../../core/text/parse';
+import { parseRecordContent } from '../../core/text/record-content';
+import { STATUS_MARKER } from '../../core/text/markers';
 import { ENTRY_TYPES, type EntryType, type StoredEntry, getTitle } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind, getEntryKind, toEntryType } from '../../core/entry/entry-kind';
 import { toTitleLine, toPlainTitle } from '../../core/entry/untrusted-text';
@@ -25,14 +27,13 @@ import { getUtcTimestamp } from '../../core/entry/entry-time';
 import { parseStoredEntry } from '../../core/machine/cache-db/stored-line';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import type { ReceivedView } from '../../core/view/entry-view';
-import { parseRecordContent } from '../../core/entry/record-content';
 import { NOT_A_RECORD_STATUS } from '../../core/lifecycle/verdicts';
 import { LISTED_TIME, selectNewsTime } from './news-time';
 import type { EntryQuery } from '../../core/view/entry-query';
 import { isRuleEntryId } from '../../core/entry/rule-id';
 
 /** Matches the entries that an earlier version of ctx took for records. They aren't listed. */
-const MISTAKEN_CONDITION = `instr(line, '\\n**Status**: ${NOT_A_RECORD_STATUS}')`;
+const MISTAKEN_CONDITION = `instr(line, '\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}')`;
 
 /** Matches every entry that may be an open proposal. Only its other versions tell whether it is one. */
 const PROPOSAL_CONDITION = `(standing = 'proposed' or (type = 'decision' and instr(line, '"draft":')))`;
@@ -341,10 +342,7 @@ export const addReferenceTitles = (
 /** Describes the older entry that the given entry replaces. Returns undefined if both have the same title. */
 function describeReplacedEntry(sql: Sqlite, entry: ReceivedView, reader: ReadFilter): string | undefined {
   const { origin, supersedes, content } = entry;
-  const replacedTitle = getMetadataField(addReferenceTitles(sql, entry, reader), 'replaces')?.replace(
-    /(?:^| )\([^()]*\)$/,
-    '',
-  );
+  const replacedTitle = getField(addReferenceTitles(sql, entry, reader), 'replaces')?.replace(/(?:^| )\([^()]*\)$/, '');
   const condition = `origin = ? and id = ? and ${READABLE_CONDITION}`;
   const [previousVersion] =
     supersedes === undefined ? [] : selectEntriesWhere(sql, reader, condition, origin, supersedes);
@@ -371,9 +369,7 @@ function findEntriesToReview(
     {
       history: undefined,
       getConfirmedMs: (entry) => {
-        const [day = ''] = [entry.createdAt, getMetadataField(entry.content, 'confirmed') ?? '']
-          .toSorted()
-          .toReversed();
+        const [day = ''] = [entry.createdAt, getField(entry.content, 'confirmed') ?? ''].toSorted().toReversed();
         return Date.parse(`${day.slice(0, 10)}T23:59:59`);
       },
       getReplacements: () => [],

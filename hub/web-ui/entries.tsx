@@ -36,6 +36,8 @@ import {
 } from './components';
 import { MentionedBy, ReplacementChain } from './related-entries';
 import * as state from './state';
+import { SOURCE_MARKER } from '../../core/text/markers';
+import { renderField } from '../../core/text/labels';
 
 /* List. */
 
@@ -274,9 +276,9 @@ function toMarkdown(entry: EntryDetail): string {
   const { title, origin, written_at, sequence, number = sequence, first_id, fields } = entry;
   const status = getShortStatus(entry);
   const allFields = [...(status === undefined ? [] : [{ name: 'Status', text: status }]), ...fields];
-  const body = allFields.map(({ name, text }) => (name === '' ? text : `**${name}**: ${text}`));
+  const body = allFields.map(({ name, text }) => (name === '' ? text : renderField(name, text)));
   const source = `${origin} #${number} (${[...listCredits({ author: entry.author, authors: entry.authors }), written_at.slice(0, 10)].join(', ')})`;
-  return `${[`## ${title}`, ...body, `**Source**: ${source}, ${buildEntryLink(getLinkedHub(), number, first_id)}`].join('\n\n')}\n`;
+  return `${[`## ${title}`, ...body, `${SOURCE_MARKER}${source}, ${buildEntryLink(getLinkedHub(), number, first_id)}`].join('\n\n')}\n`;
 }
 
 /**

@@ -127,6 +127,12 @@ const NETWORKED_GIT_FILES = [
   'hub/mirror/process/git.ts',
 ];
 
+/** Matches the end of a bold label or the start of a known one, in a string or a regular expression. */
+const FIELD_PATTERN =
+  /(?<! \w+ \w+)(?:\\*\*){2}:|(?<!\(\?):(?:\\*\*){2}(?!\/\*)|(?:\\*\*){2}(?:\(\?:)?(?:status|replaces|source|record|questions|about|confirmed|copied)\b/i;
+
+const hasFieldPattern = (line: string): boolean => !/^\s*(?:\/?\*|\/\/)/.test(line) && FIELD_PATTERN.test(line);
+
 type Graph = ReadonlyMap<string, readonly string[]>;
 
 /** Builds the import graph. Type-only imports count, because a developer still has to read both files. */
@@ -233,6 +239,22 @@ describe('layers', () => {
       'core/machine/cache-db/entry-cache.ts',
       'core/machine/cache-db/entry-reader.ts',
     ]);
+  });
+
+  it('only core/text and the readers of other formats know how a field is spelled', () => {
+    // The procedure is Markdown for agents to read.
+    const allowed = /^core\/(?:text\/|records\/|import\/|agent\/draft-procedure\.ts)/;
+    const found = listSourceFiles()
+      .filter((file) => !allowed.test(file))
+      .flatMap((file) =>
+        read(file)
+          .split('\n')
+          .filter(hasFieldPattern)
+          .map((line) => `${file}: ${line.trim()}`),
+      );
+    assert.deepEqual(found, []);
+    for (const line of [String.raw`x = /^\*\*(\w+)\*\*: /`, "text.includes('**Replaces')", "x = '**Owner:** '"])
+      assert.ok(hasFieldPattern(line), line);
   });
 
   it('only core/git and the networked runners run Git with their own arguments', () => {

@@ -8,7 +8,7 @@ import type { PublishedEntry } from '../../../core/entry/entry';
 import { getEntryKind } from '../../../core/entry/entry-kind';
 import { getShareNote } from '../../../core/entry/share-notes';
 import { getStaleNote } from '../../../core/text/parse';
-import { getEntryStatus } from '../../../core/entry/status';
+import { findFinishedState, getEntryStatus } from '../../../core/entry/status';
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
 import { pluralize, sanitizeLine } from '../../common/output';
 import { formatUnmergedAnswers } from '../../common/unmerged-answers';
@@ -38,8 +38,7 @@ export function formatEntryState(
 ): string {
   if (getEntryStatus(entry) === 'past') {
     if (getEntryKind(entry) === 'rule') return ' (deleted)';
-    const [, state = 'retired'] = /^\*\*Status\*\*: (Done|Skipped)$/m.exec(entry.content) ?? [];
-    return ` (${state.toLowerCase()})`;
+    return ` (${findFinishedState(entry.content)?.toLowerCase() ?? 'retired'})`;
   }
   return getStaleNote(entry.content) === undefined ? '' : ' (not confirmed)';
 }

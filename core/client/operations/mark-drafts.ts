@@ -21,6 +21,7 @@ import { MAX_META_VALUE_BYTES } from '../../base/limits';
 import { buildCountingVersion } from './plan-promotion';
 import { isWithdrawal } from '../../lifecycle/draft-ends';
 import type { EntryVersion } from '../outbox/entry-versions';
+import { REPLACES_MARKER } from '../../text/markers';
 
 /** New learnings and tasks count at once, and rules have a stricter review of their own. */
 const DRAFTED_TYPES: readonly EntryType[] = ['decision', 'convention'];
@@ -118,7 +119,7 @@ async function markUnmerged<P extends Plan>(loaded: LoadedProject, plan: P): Pro
   const isCandidate = ({ id, type, version, base, countsNow }: Step): boolean =>
     version !== undefined &&
     countsNow !== true &&
-    (DRAFTED_TYPES.includes(type) || base !== undefined || version.content.includes('**Replaces')) &&
+    (DRAFTED_TYPES.includes(type) || base !== undefined || version.content.includes(REPLACES_MARKER)) &&
     !isRuleEntryId(id);
   if (!plan.steps.some(isCandidate)) return plan;
   const folder = loaded.getFolder();

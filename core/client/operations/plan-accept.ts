@@ -8,6 +8,7 @@ import { getEntryStatus } from '../../entry/status';
 import { toSafeName, toSingleLine } from '../../entry/untrusted-text';
 import { removeFormatting } from '../../markdown/formatting';
 import { findReplacedReferences, findSuccessorReference, isSupersededBy } from '../../lifecycle/references';
+import { assertStatus } from '../../lifecycle/verdicts';
 import type { ProjectItem } from '../share-states/project-item';
 import { type SharedText, SharedTexts } from '../share-states/shared-texts';
 import { VIA_NO_FILE } from '../history/provenance';
@@ -49,9 +50,7 @@ async function findRivals(loaded: LoadedProject, { id, content = '' }: ProjectIt
   const listSuccessors = (predecessorId: string): string[] => {
     const { origin, id: successorId } =
       findSuccessorReference(entriesById.get(predecessorId)?.entry.content ?? '') ?? {};
-    const claimants = entries.filter(
-      ({ entry }) => entry.content.includes('**Replaces') && listReplaced(entry.content).includes(predecessorId),
-    );
+    const claimants = entries.filter(({ entry }) => listReplaced(entry.content).includes(predecessorId));
     return [
       ...(origin === undefined && successorId !== undefined ? [toFileId(successorId)] : []),
       ...claimants.map((claimant) => claimant.id),
@@ -122,6 +121,7 @@ async function planDraft(loaded: LoadedProject, item: ProjectItem, draft: Shared
         : draft.content;
   });
   if (step?.version === undefined) return [];
+  assertStatus(item.id, step.version.content, 'holds');
   const ids = [item.id, ...item.versions.map(({ id }) => id)];
   const steps = [step];
   for (const { origin, id } of findReplacedReferences(step.version.content)) {
@@ -234,10 +234,7 @@ export async function planAcceptance(
   );
   assertNoRefusal(steps);
   const ownStep = steps.find((step) => step.id === id);
-  if (ownStep?.contents !== undefined && getEntryStatus({ type, content: ownStep.contents.after }) !== 'holds')
-    throw new HubError('bad_data', `The text of ${name} says elsewhere that it doesn't apply.`, {
-      advice: `To change that: ctx edit ${id}`,
-    });
+  if (ownStep?.contents !== undefined) assertStatus(id, ownStep.contents.after, 'holds');
   const isCurrentForReaders = item.versions.length > 0 && (ownStep?.version ?? ownStep?.held) === undefined;
   const awaitedId = isCurrentForReaders ? undefined : id;
   return {

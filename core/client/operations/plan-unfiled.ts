@@ -9,7 +9,7 @@ import { getEntryStatus } from '../../entry/status';
 import { sha256Hex } from '../../machine/files/sha256';
 import { toLf } from '../../markdown/fields';
 import { setStatusField } from '../../text/edit';
-import { REMOVED_STATUS } from '../../lifecycle/verdicts';
+import { assertStatus, REMOVED_STATUS } from '../../lifecycle/verdicts';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { isQueuedFromElsewhere, type ItemLocation, type ProjectItem } from '../share-states/project-item';
 import { isFromOwnFile } from '../share-states/version-base';
@@ -136,6 +136,7 @@ export async function planRetirement(loaded: LoadedProject, item: ProjectItem, s
   const content = isRuleEntryId(id)
     ? formatDeletedRuleEntry(id)
     : setStatusField(await requireNewestText(loaded, { ...item, versions: shownVersions }), status);
+  assertStatus(id, content, 'past');
   // Only a file can have a draft.
   const hasDraft = shownVersions.length < versions.length;
   const hasFile = location !== undefined || versions.some(isFromOwnFile) || state === 'deleted' || hasDraft;

@@ -8,7 +8,7 @@ import { formatAuthor, toSingleLine } from '../../entry/untrusted-text';
 import { formatLocalDay } from '../../markdown/draft';
 import type { MetadataFields } from '../../markdown/metadata-fields';
 import { updateEntry } from '../../markdown/update-entry';
-import { buildConfirmedFields, buildRetiredFields } from '../../lifecycle/verdicts';
+import { assertStatus, buildConfirmedFields, buildRetiredFields } from '../../lifecycle/verdicts';
 import type { ProjectItem } from '../share-states/project-item';
 import { isNewAndCurrent } from '../share-states/project-states';
 import { SharedTexts } from '../share-states/shared-texts';
@@ -87,19 +87,9 @@ async function planInFile(
   const original = (await loaded.indexEntries()).get(item.id);
   if (original === undefined) throw new Error('expected an entry in a file');
   const { entry, source } = updateEntry(original, edit);
-  // `ctx accept` checks its own result, and restoring an entry is only a side effect of another change.
-  if (
-    verdict !== undefined &&
-    fields.status !== undefined &&
-    (getEntryStatus({ content: entry.content }) === 'past') !== (verdict.kind === 'retire')
-  )
-    throw new HubError(
-      'bad_data',
-      `The text of "${toSingleLine(item.title)}" has another status that overrides the new one.`,
-      {
-        advice: shellCommand`To change that: ctx edit ${item.id}`,
-      },
-    );
+  if (verdict?.kind === 'retire') assertStatus(item.id, entry.content, 'past');
+  else if (verdict !== undefined && fields.status !== undefined)
+    assertStatus(item.id, entry.content, 'holds', 'proposed');
   const after = { id: getLocalId(entry, loaded.project), ...getTextForms(entry) };
   const isChanged = source.text !== original.source.text;
 

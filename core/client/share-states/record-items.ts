@@ -1,7 +1,7 @@
 /** Matches the working tree's decision records with the versions that the project has shared. */
 import path from 'node:path';
 import { getTitle } from '../../entry/entry';
-import { parseRecordContent } from '../../entry/record-content';
+import { parseRecordContent } from '../../text/record-content';
 import { findRecordPath } from '../../entry/record-source';
 import { getEntryStatus } from '../../entry/status';
 import { isRemoval } from '../../lifecycle/verdicts';

@@ -1,5 +1,5 @@
 /** Looks up the text and author of a project's shared versions. The ledger has only a hash of a teammate's text. */
-import { parseRecordContent } from '../../entry/record-content';
+import { parseRecordContent } from '../../text/record-content';
 import { findMirroredRecord } from '../../entry/record-source';
 import { onHubError } from '../../base/errors';
 import type { PublishedEntry, StoredEntry } from '../../entry/entry';

@@ -7,7 +7,7 @@ import { EntryIndex } from '../../../../hub/web-data/entry-index';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 import { recordContent } from '../../../support/record-content';
 import { NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../../core/lifecycle/verdicts';
-import { setStatusField } from '../../../../core/markdown/metadata-fields';
+import { setStatusField } from '../../../../core/text/edit';
 import { formatMirrorTool } from '../../../../core/entry/mirror-meta';
 
 const AT = '2026-01-31T09:30:00.000Z';

@@ -1,1 +1,0 @@
-export { getStaleNote } from '../text/parse';
