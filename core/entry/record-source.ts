@@ -17,4 +17,3 @@ export function findMirroredRecord(version: Text & Parameters<typeof parseMirror
   const record = parseMirrorMeta(version)?.isRecord === true ? findRecordPath(version) : undefined;
   return record === undefined || /^[/\\]|^\w:|(?:^|[/\\])\.\.[/\\]/.test(record) ? undefined : record;
 }
-export { getSourcePath } from '../text/parse';

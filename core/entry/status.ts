@@ -23,4 +23,3 @@ export function getEntryStatus({ content, superseded_by, type, standing }: Statu
   if (standing !== undefined) return standing;
   return type === 'task' && findFinishedState(content) !== undefined ? 'past' : parseEntryText(content).getStatus();
 }
-export { type EntryStatus } from '../text/status';

@@ -2,7 +2,7 @@
 import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
 import type { Role } from './roles';
-import type { EntryStatus } from '../entry/status';
+import type { EntryStatus } from '../text/status';
 import type { Correction } from '../entry/search-corrections';
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 import type { MirrorInfo } from './mirror';

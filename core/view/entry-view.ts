@@ -9,11 +9,13 @@ import { type ArrivedEntry, toArrivedEntry } from '../entry/read-mark';
 import { type ShareFields, isLeftBehind } from '../entry/share-notes';
 import type { ShareState, NewerVersion } from '../entry/share-state';
 import { type LifecycleFields, type Stage, STAGES_BY_STATUS, getStage } from '../entry/stage';
-import { type EntryStatus, getEntryStatus } from '../entry/status';
+import { getEntryStatus } from '../entry/status';
+import type { EntryStatus } from '../text/status';
+import { parseRecordContent } from '../text/record-content';
+import { getSourcePath } from '../text/parse';
 import { type Replacement, type Lifecycle, type Version, toProjectReplacements, isDraft } from '../lifecycle/lifecycle';
 import type { TaskState } from '../markdown/model';
-import { parseRecordContent } from '../entry/record-content';
-import { getSourcePath, RECORD_EXTENSION } from '../entry/record-source';
+import { RECORD_EXTENSION } from '../entry/record-source';
 import { getRecordNumber, formatLabel } from '../records/number';
 import { escapeLine } from '../entry/untrusted-text';
 
