@@ -14,6 +14,7 @@ import { formatRow, getTerminalStyle, type TerminalStyle } from '../common/termi
 import type { CommandContext } from './command-context';
 import { resolveEntryOrLink } from './entry-lookup';
 import { pickLifecycleFields } from '../../core/view/entry-json';
+import { HELD_LABELS } from '../../core/entry/held-files';
 
 const MAX_LINES = 20;
 const MAX_LINE_LENGTH = 1_000;
@@ -56,6 +57,7 @@ async function runHistory(reference: string, options: JsonFlag, { io }: CommandC
     `${fields.label ?? `${getKindInfo(kind).name} #${fields.number}`} from ${origin}`,
     fields.stage,
     ...(fields.archived === true ? ['archived'] : []),
+    ...(fields.held === undefined ? [] : [HELD_LABELS[fields.held]]),
     ...listCredits(fields),
   ];
   const sections = [

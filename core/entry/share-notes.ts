@@ -5,11 +5,13 @@ import { renderFencedEntry, toSafeName, toSingleLine } from './untrusted-text';
 import { formatBranch } from './stage-notes';
 import { getPersonName } from './entry';
 import { renderLabel } from '../text/labels';
+import type { HeldState } from './held-files';
 
 /** Set for a project's own entries and rules. */
 export interface ShareFields {
   readonly share_state?: ShareState | undefined;
   readonly mirrored?: true | undefined;
+  readonly held?: HeldState | undefined;
   readonly newer_version?: NewerVersion | undefined;
   /** For an imported entry that is behind, the file that has changed it since the last import. */
   readonly changed_source?: string | undefined;
@@ -68,6 +70,8 @@ export function getShareNote(entry: ShareFields & { readonly type?: EntryType })
   // A newer version from the hub usually is that file's text, and says more.
   if (entry.changed_source !== undefined && version === undefined) return describeChangedSource(entry.changed_source);
   if (state === undefined) return undefined;
+  // The edit may be merged already, and the note on the held file says that readers lack it.
+  if (state === 'edited' && entry.held !== undefined) return undefined;
   if (state === 'edited' && entry.mirrored === true)
     return { label: 'edited here', text: 'Edited here. Other projects get the edit once it is merged.' };
   if (version === undefined) return NOTES_BY_STATE[state];

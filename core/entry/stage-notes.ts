@@ -3,6 +3,7 @@ import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import { getPersonName } from './entry';
 import type { Abandonment, DraftEnd, LifecycleFields, RelatedEntry, Stage } from './stage';
 import { renderFencedEntry, toSafeName, toSingleLine, isRepositoryClient } from './untrusted-text';
+import { HELD_LABELS, HELD_TEXTS } from './held-files';
 
 export interface StageNote {
   /** A few words for a list. */
@@ -73,12 +74,13 @@ function describeDraft({ stage, draft, proposed }: LifecycleFields): StageNote |
 
 const ARCHIVED_NOTE: StageNote = { label: 'archived', text: 'Its project is archived, so this may no longer apply.' };
 
-/** Lists what a reader needs to know about an archived project, a draft or a successor before relying on an entry. */
+/** Lists what a reader needs to know about an archived project, a held file, a draft or a successor before relying on an entry. */
 export function getStageNotes(entry: LifecycleFields): readonly StageNote[] {
-  const { successor, conflicts_with: rival } = entry;
+  const { held, successor, conflicts_with: rival } = entry;
   const notes = [
     entry.archived && ARCHIVED_NOTE,
-    describeDraft(entry),
+    held && { label: HELD_LABELS[held], text: HELD_TEXTS[held] },
+    held === 'unpublished' ? undefined : describeDraft(entry),
     successor && { label: 'obsolete', text: `Replaced by ${formatNumber(successor)}`, replacement: successor },
     rival && {
       label: 'conflict',

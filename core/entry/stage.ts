@@ -2,6 +2,7 @@
 import type { EntryType } from './entry-types';
 import { getEntryStatus } from './status';
 import type { EntryStatus } from '../text/status';
+import type { HeldState } from './held-files';
 
 export const STAGES = ['draft', 'proposed', 'current', 'obsolete'] as const;
 export type Stage = (typeof STAGES)[number];
@@ -76,6 +77,8 @@ export interface LifecycleFields {
   readonly mirrored?: true | undefined;
   /** Set if the entry's project is archived. The stage is then the last one that its team gave it. */
   readonly archived?: true | undefined;
+  /** Set if a mirror couldn't publish what has become of the entry's file. */
+  readonly held?: HeldState | undefined;
   /** The path of the decision record that a mirror has converted the entry from. Untrusted text. */
   readonly record?: string | undefined;
   /** Set for an entry whose drafts have all expired or been withdrawn, or a mistaken record. It is listed only on request. */

@@ -1,6 +1,8 @@
 /** What a hub tells its clients about a mirrored project. The repository's address and Git's errors stay on its machine. */
 import * as z from 'zod';
 import { projectSchema } from './schemas';
+import { HELD_STATES } from '../entry/held-files';
+import { ENTRY_TYPES } from '../entry/entry';
 
 const singleLineSchema = z.string().regex(/^\P{Cc}{0,255}$/u, 'must be one line of at most 255 characters');
 
@@ -27,3 +29,10 @@ export const mirrorInfoSchema = mirrorSourceSchema.extend({
   archived: z.literal(true).optional(),
 });
 export type MirrorInfo = Readonly<z.infer<typeof mirrorInfoSchema>>;
+
+/** Says that an entry isn't what the mirrored branch has. See `HeldFiles`. */
+export const readerNoteSchema = z.object({ id: z.string(), type: z.enum(ENTRY_TYPES), state: z.enum(HELD_STATES) });
+export type ReaderNote = Readonly<z.infer<typeof readerNoteSchema>>;
+
+/** A later version may add states. */
+export const heldFilesSchema = z.record(z.string(), z.enum(HELD_STATES).catch('changed'));

@@ -115,6 +115,8 @@ const requestSchemas = [
     watch_leader: z.boolean().optional(),
     /** The same for `archived` messages. */
     watch_archived: z.boolean().optional(),
+    /** The same for `held` messages. */
+    watch_held: z.boolean().optional(),
     /** The same for a `guide_search` message. */
     watch_guides: z.boolean().optional(),
   }),

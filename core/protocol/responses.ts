@@ -11,7 +11,7 @@ import { ENTRY_TYPES, isEntryId, isTimestamp, META_KEYS, type PublishedEntry, ty
 import { HubError, isWireCode, type ErrorCode, type WireCode } from '../base/errors';
 import { escapeLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
-import { mirrorInfoSchema, mirrorSourceSchema } from './mirror';
+import { mirrorInfoSchema, mirrorSourceSchema, heldFilesSchema } from './mirror';
 import { linkSchema } from './repository-link';
 
 export const SUBPROTOCOL = 'ctx-hub.v1';
@@ -114,6 +114,8 @@ const helloSchema = () =>
     mirrored: z.boolean().optional(),
     /** The archived projects that the client may read. Absent if there are none. */
     archived: z.array(z.string()).optional(),
+    /** The readable entries whose files a mirror couldn't publish. Absent if there are none. */
+    held: heldFilesSchema.optional(),
     /** A value that changes whenever any of the fields above changes. Older hubs don't send this field. */
     etag: z
       .string()
@@ -390,6 +392,8 @@ const messageSchemas = {
   leader: () => z.object({ kind: z.literal('leader'), leaderless: z.boolean() }),
   /** Replaces `archived` of the `hello`. Sent only to listeners that asked for it. */
   archived: () => z.object({ kind: z.literal('archived'), projects: z.array(z.string()) }),
+  /** Likewise for `held`. */
+  held: () => z.object({ kind: z.literal('held'), held: heldFilesSchema }),
   /** Adds `guide_search` to a `hello` that lacked it. Sent only to listeners that asked for it. */
   guide_search: () => z.object({ kind: z.literal('guide_search'), machine: z.string().max(64) }),
   /**

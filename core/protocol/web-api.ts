@@ -6,6 +6,7 @@ import type { EntryStatus } from '../text/status';
 import type { Correction } from '../entry/search-corrections';
 import type { LifecycleFields, RelatedEntry, Stage } from '../entry/stage';
 import type { MirrorInfo } from './mirror';
+import type { HeldState } from '../entry/held-files';
 
 /**
  * The web UI's hostname for browsers on the hub's machine. Browsers send `localhost` cookies to every local server,
@@ -133,6 +134,7 @@ export interface ChainRow extends Pick<EntryLink, 'sequence' | 'title' | 'label'
   readonly date: string;
   /** The label or number of what has replaced it, such as `ADR-7` or `#12`. */
   readonly successor?: string | undefined;
+  readonly held?: HeldState | undefined;
 }
 
 export interface IndexRow extends ChainRow {
@@ -146,6 +148,8 @@ export interface IndexRows {
   readonly rows: readonly IndexRow[];
   /** The number of the project's entries that weren't read, because it has too many. */
   readonly omitted: number;
+  /** The number of entries whose files the mirror couldn't publish, including those that have no row. */
+  readonly held?: number;
 }
 
 export type IndexList = IndexRows & Pick<EntryList, 'incomplete'>;

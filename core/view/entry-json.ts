@@ -9,8 +9,21 @@ import { parseRecordContent } from '../text/record-content';
 
 export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
   const { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with } = entry;
-  const { archived } = entry;
-  return { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with, archived };
+  const { archived, held } = entry;
+  return {
+    stage,
+    number,
+    first_id,
+    author,
+    imported,
+    edited,
+    merged,
+    draft,
+    successor,
+    conflicts_with,
+    archived,
+    held,
+  };
 }
 
 /**

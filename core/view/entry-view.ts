@@ -18,6 +18,7 @@ import type { TaskState } from '../markdown/model';
 import { RECORD_EXTENSION } from '../entry/record-source';
 import { getRecordNumber, formatLabel } from '../records/number';
 import { escapeLine } from '../entry/untrusted-text';
+import type { HeldState } from '../entry/held-files';
 
 export interface RuleProvenance {
   /** Where the rule is defined or pinned, relative to the project. */
@@ -113,6 +114,7 @@ interface CommonFacts {
   readonly flag?: Flag | undefined;
   readonly share?: ShareFacts | undefined;
   readonly name?: string | undefined;
+  readonly held?: HeldState | undefined;
   readonly isProjectArchived?: boolean | undefined;
 }
 
@@ -227,13 +229,16 @@ export function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'cont
 export function buildEntryView(facts: VersionFacts): ReceivedView;
 export function buildEntryView(facts: FileFacts): EntryView;
 export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
-  const { lifecycle, predecessors = [], flag, share, name, isProjectArchived } = facts;
+  const { lifecycle, predecessors = [], flag, share, name, isProjectArchived, held } = facts;
   const otherReplacements = toProjectReplacements(lifecycle);
   const entry = 'file' in facts ? describeFile(facts) : describeReceived(facts);
   // `ctx check` enforces a rule in the project's files, whatever has become of its source.
   const isRuleInEffect = 'file' in facts && facts.file.rule !== undefined;
+  const isMergedRecord = held === 'unpublished' && entry.isRecord === true && entry.stage === 'draft';
   return {
     ...entry,
+    ...(held && { held }),
+    ...(isMergedRecord && { stage: STAGES_BY_STATUS[entry.standing], draft: undefined }),
     ...describeRecord(entry),
     ...(isProjectArchived === true && !isRuleInEffect && { archived: true as const }),
     ...{ name, flag, share_state: share?.state, newer_version: share?.newerVersion },

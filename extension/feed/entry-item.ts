@@ -118,7 +118,7 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, init
   const timeArguments = [timestamp, Date.now(), vscode.env.language] as const;
   const details = [...(initials === undefined ? [] : [escapeLine(origin)]), prefix + formatShortAge(...timeArguments)];
   const stateIcon = needsUpdate ? 'sync' : STAGE_ICONS[hasDraftChange(entry) ? 'draft' : stage];
-  const icon = (warnings.length > 0 ? 'warning' : stateIcon) ?? getKindInfo(kind).icon;
+  const icon = (warnings.length > 0 || entry.held !== undefined ? 'warning' : stateIcon) ?? getKindInfo(kind).icon;
   const color = unread ? UNREAD_COLOR : stage === 'obsolete' ? OBSOLETE_COLOR : undefined;
   const iconColor = needsAnswer ? ATTENTION_COLOR : color && new vscode.ThemeColor(color);
   const spokenDetails = [prefix + formatRelativeTime(...timeArguments), ...(unread ? ['unread'] : []), ...labels];

@@ -132,15 +132,15 @@ function renderBanner(
   links: EntryLinks,
   notes: { reason?: string | undefined; notice?: string | undefined },
 ): string {
-  const { flag, replaced_for, archived, conflicts_with: rival } = entry;
+  const { flag, replaced_for, archived, held, conflicts_with: rival } = entry;
   const shareText = [getShareNote(entry)?.text ?? [], notes.notice ?? []].flat().join(' ');
   const paragraphs = [
     describeStage(entry, links),
     notes.reason && escapeMarkdown(`Reason: ${escapeLine(notes.reason)}`),
-    describeDraft(entry),
+    held === 'unpublished' ? undefined : describeDraft(entry),
     rival && `Restored, but its replacement is still current too: ${renderTitleLink(toLinked(rival), links)}`,
     escapeMarkdown(shareText),
-    ...getWarnings({ archived, flag, replaced_for }).map((warning) => renderWarning(warning, links)),
+    ...getWarnings({ archived, held, flag, replaced_for }).map((warning) => renderWarning(warning, links)),
     describeClockSkew(entry),
   ];
   return paragraphs.filter((text) => text !== undefined && text !== '').join('\n\n');

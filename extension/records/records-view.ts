@@ -13,6 +13,7 @@ import { TreeChanges } from '../feed/tree-changes';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import type { ProjectRecord } from '../project/read-records';
+import { HELD_LABELS } from '../../core/entry/held-files';
 
 interface RecordRow extends SelectedEntry, Pick<ProjectRecord, 'actions'> {
   readonly entry: ProjectRecord['entry'] & SelectedEntry['entry'];
@@ -35,14 +36,14 @@ export const toRecordRow = ({ id, origin }: Project, { entry, actions }: Project
 /** Most titles fill the side bar, so the icon and the color show the stage too. */
 function createRecordItem(row: RecordRow): vscode.TreeItem {
   const { source, entry, actions } = row;
-  const { stage, flag, first_id: id = entry.id } = entry;
+  const { stage, flag, held, first_id: id = entry.id } = entry;
   const title = formatLabeledTitle(entry);
-  const notes = [getStageLabel(entry) ?? [], flag?.kind ?? []].flat();
+  const notes = [getStageLabel(entry) ?? [], held === undefined ? [] : HELD_LABELS[held], flag?.kind ?? []].flat();
   return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
     id: `${source} ${id}`,
     description: notes.join(' · '),
     resourceUri: stage === 'obsolete' ? getBadgeUri('', OBSOLETE_COLOR) : undefined,
-    iconPath: new vscode.ThemeIcon(flag === undefined ? (STAGE_ICONS[stage] ?? 'law') : 'warning'),
+    iconPath: new vscode.ThemeIcon((flag ?? held) === undefined ? (STAGE_ICONS[stage] ?? 'law') : 'warning'),
     contextValue: ['file.editable.record', ...actions].join('.'),
     accessibilityInformation: { label: [toPlainTitle(title), ...notes].join(', ') },
     command: createOpenCommand(row),

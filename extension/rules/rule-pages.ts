@@ -176,10 +176,10 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     const history = address && project && (await findHistory(project.openCatalog(), address));
     if (project === undefined || history === undefined) return undefined;
     const { content, origin, client, received_at: receivedAt } = history.newest;
-    const { flag, replaced_for } = history.entry;
+    const { held, flag, replaced_for } = history.entry;
     const day = new Date(receivedAt).toLocaleDateString('en-US', { dateStyle: 'medium' });
     const source = `Hub project ${origin}, shared by ${formatAuthor(getPersonName(client))} on ${day}`;
-    const warnings = getWarnings({ flag, replaced_for }).map(({ text }) => text);
+    const warnings = getWarnings({ held, flag, replaced_for }).map(({ text }) => text);
     return { root: project.id, reference: { content, origin, source }, warnings, fallback: content };
   }
 }

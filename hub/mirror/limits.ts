@@ -34,3 +34,6 @@ export const MAX_LISTING_BYTES = 64 * MIB;
 /** The size of all versions of a project's entries. */
 export const MAX_PROJECT_LOG_BYTES = 256 * MIB;
 export const MAX_HEAP_MIB = 1024;
+
+/** For one project. Every session starts with the notes of all projects. */
+export const MAX_READER_NOTES = 1_000;

@@ -5,6 +5,7 @@ import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
 import type { GuideHold } from '../data-dir/guide-holds';
 import type { GuideChanges } from '../guides/guide-index';
 import type { HashGroup } from '../state/erased-lines';
+import type { ReaderNote } from '../../core/protocol/mirror';
 
 export interface BranchTip {
   readonly branch: string;
@@ -102,6 +103,7 @@ export interface PassReport {
   /** An entry has a `file` if that is still there, but the entry was never a record. */
   readonly retired: readonly { readonly id: string; readonly title: string; readonly file?: string }[];
   readonly held: readonly HeldEntry[];
+  readonly readerNotes?: readonly ReaderNote[];
   /** Why readers may get something other than the tip. */
   readonly problems: readonly FileProblem[];
   /** Files that aren't records, and guesses that a conversion had to make. */

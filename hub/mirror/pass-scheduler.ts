@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 import { HubError } from '../../core/base/errors';
 import { HOUR_MS } from '../../core/base/units';
 import { pauseMirror, type StoredMirror } from '../data-dir/mirror-list';
-import { describeMirror } from '../state/mirrors';
+import { describeMirror, hasSameNotes } from '../state/mirrors';
 import { removeClone } from './clones';
 import { CHECK_INTERVAL_MS, getQuietIntervalMs } from './limits';
 import type { CallFailure } from './messages';
@@ -157,8 +157,10 @@ export class PassScheduler {
     if (tip.branch !== mirror.branch) await this.switchBranch(mirror, tip.branch);
     if (lastPass !== undefined && pass.commit !== lastPass.commit) activity.changedAtMs = performance.now();
     const record = context.hub.engine.clients.findMirror(project);
-    activity.isUnreported = record?.last_pass?.commit === pass.commit && !describeMirror(record, Date.now()).stale;
-    if (!activity.isUnreported) await context.hub.mirrorAdmin.report({ project, ok: true, commit: pass.commit });
+    const { commit, readerNotes: held = [] } = pass;
+    activity.isUnreported =
+      record?.last_pass?.commit === commit && hasSameNotes(record, held) && !describeMirror(record, Date.now()).stale;
+    if (!activity.isUnreported) await context.hub.mirrorAdmin.report({ project, ok: true, commit, held });
     Object.assign(activity, { lastPass: pass, failure: undefined, succeededAt: new Date().toISOString() });
   }
 

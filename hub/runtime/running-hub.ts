@@ -43,7 +43,7 @@ import type { HubContext } from '../server/hub-context';
 import { HubServer } from '../server/hub-server';
 import type { Routes } from '../server/http-routes';
 import { MirrorAdmin } from '../server/mirror-admin';
-import { listReadableArchivedProjects, listReadableMirrors } from '../server/readable-mirrors';
+import { listReadableArchivedProjects, listReadableMirrors, findReadableHeldFiles } from '../server/readable-mirrors';
 import { LastSeen } from '../server/last-seen';
 import type { SessionContext } from '../server/session';
 import { SessionTable } from '../server/session-table';
@@ -156,6 +156,7 @@ export class RunningHub {
     const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
     engine.onClients(() => sessions.recheck());
     engine.onClients(() => sessions.reportArchived());
+    engine.onClients(() => sessions.reportHeld());
     engine.onClients(() =>
       sessions.reportGuides(
         engine.clients
@@ -180,6 +181,7 @@ export class RunningHub {
       hiddenSequences: hiddenEntries.sequences,
       hiddenKeys: hiddenEntries.keys,
       listArchivedProjects: engine.clients.listArchivedProjects,
+      findHeldFiles: (reader) => findReadableHeldFiles(engine.clients, reader),
       warn: (err) => log.error({ err }, 'the search index worker failed; it will restart on the next query'),
       report: (cause) => alerts.report('search index', cause),
     });
@@ -485,6 +487,7 @@ export class RunningHub {
       drafts: getDraftSupport(engine.listRunningNodes?.() ?? []),
       ...(identity.kind === 'client' && engine.clients.findMirror(identity.project) && { mirrored: true }),
       ...(archived.length > 0 && { archived }),
+      held: findReadableHeldFiles(engine.clients, this.auth.getReadFilter(identity)),
       identity: toPublicIdentity(identity),
       access: this.auth.access(identity),
       ...(identity.kind === 'client' ? { sharing: engine.clients.listProjectUsers(identity.project) } : {}),

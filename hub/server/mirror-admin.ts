@@ -1,9 +1,9 @@
 /** Starts, archives and ends the mirroring of a project, and records its passes. Only the hub's machine can call this. */
 import { randomBytes } from 'node:crypto';
-import type { MirrorSource } from '../../core/protocol/mirror';
+import type { MirrorSource, ReaderNote } from '../../core/protocol/mirror';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
-import { PASS_RECORD_INTERVAL_MS } from '../state/mirrors';
+import { hasSameNotes, PASS_RECORD_INTERVAL_MS } from '../state/mirrors';
 import type { ClientRecord } from '../state/records';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
@@ -13,6 +13,8 @@ interface PassReport {
   readonly ok: boolean;
   /** The commit that is published in full. */
   readonly commit?: string | undefined;
+  /** Without this, readers keep the notes that they have. */
+  readonly held?: readonly ReaderNote[];
 }
 
 type PublisherKind = 'token' | 'link' | 'mirror';
@@ -83,18 +85,19 @@ export class MirrorAdmin {
   }
 
   /** Call this after every check of the repository. It writes only what changes the answer that clients get. */
-  async report({ project, ok, commit }: PassReport): Promise<void> {
+  async report({ project, ok, commit, held: notes }: PassReport): Promise<void> {
     const { engine } = this.context;
     const mirror = engine.clients.findMirror(project);
     if (mirror === undefined) return;
     const { has_failed = false, succeeded_at = '', commit: lastCommit, has_guides = false } = mirror.last_pass ?? {};
     const isRecent = Math.abs(Date.now() - Date.parse(succeeded_at)) < PASS_RECORD_INTERVAL_MS;
     const guides = this.publishesGuides(project);
-    const isSame = (commit ?? lastCommit) === lastCommit && guides === has_guides;
+    const held = notes ?? mirror.last_pass?.held ?? [];
+    const isSame = (commit ?? lastCommit) === lastCommit && guides === has_guides && hasSameNotes(mirror, held);
     if (isSame && (ok ? !has_failed && isRecent : has_failed)) return;
     await executeCommand(
       engine,
-      { kind: 'mirror_pass', project, ok, commit, guides, at: new Date().toISOString() },
+      { kind: 'mirror_pass', project, ok, commit, guides, held, at: new Date().toISOString() },
       'applied',
     );
   }
@@ -104,11 +107,11 @@ export class MirrorAdmin {
     const { engine } = this.context;
     const { id, last_pass } = engine.clients.findMirror(project) ?? {};
     if (id !== publisher || last_pass === undefined) return;
-    const { has_failed = false, has_guides = false, succeeded_at: at = new Date().toISOString() } = last_pass;
+    const { has_failed = false, has_guides = false, held, succeeded_at: at = new Date().toISOString() } = last_pass;
     const guides = this.publishesGuides(project);
     if (guides === has_guides) return;
     // If this fails, the next report makes up for it.
-    executeCommand(engine, { kind: 'mirror_pass', project, ok: !has_failed, guides, at }, 'applied').catch(
+    executeCommand(engine, { kind: 'mirror_pass', project, ok: !has_failed, guides, held, at }, 'applied').catch(
       () => undefined,
     );
   }

@@ -1,9 +1,11 @@
-/** Tells a client which of the projects that it may read are mirrored or archived. */
+/** Tells a client which of the projects that it may read are mirrored or archived, and which of their files are held. */
 import type { MirrorInfo } from '../../core/protocol/mirror';
-import type { ReadFilter } from '../../core/protocol/read-access';
+import { canRead, type ReadFilter } from '../../core/protocol/read-access';
 import type { ClientDirectory } from '../state/client-directory';
 import { describeMirror } from '../state/mirrors';
 import type { Authenticator, Identity } from './authenticator';
+import type { HeldFiles } from '../../core/entry/held-files';
+import { entryKey } from '../../core/entry/entry';
 
 const getOwnProject = (identity: Identity): string | undefined =>
   identity.kind === 'client' ? identity.project : undefined;
@@ -18,6 +20,12 @@ export function listReadableArchivedProjects(
 ): readonly string[] {
   const filter = auth.getReadFilter(identity);
   return clients.listArchivedProjects().filter((project) => canReadProject(filter, project));
+}
+
+/** @returns undefined if there are none */
+export function findReadableHeldFiles(clients: ClientDirectory, filter: ReadFilter): HeldFiles | undefined {
+  const notes = clients.listReaderNotes().filter((note) => canRead(filter, note));
+  return notes.length === 0 ? undefined : Object.fromEntries(notes.map((note) => [entryKey(note), note.state]));
 }
 
 /** @returns undefined if there are none */

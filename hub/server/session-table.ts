@@ -82,6 +82,10 @@ export class SessionTable {
     for (const session of this.sessions) session.reportArchived();
   }
 
+  reportHeld(): void {
+    for (const session of this.sessions) session.reportHeld();
+  }
+
   /** @param projects those whose mirrors publish guides. Most changes to a mirror don't affect that. */
   reportGuides(projects: readonly string[]): void {
     if (projects.join() === this.guideProjects) return;

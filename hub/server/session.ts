@@ -21,10 +21,12 @@ import { createLineFilter, findLastBefore, type LineFilter } from './line-filter
 import type { WebUiSignIn } from './web-ui-sign-in';
 import { handlePublish } from './publish';
 import type { RateLimiter } from './rate-limiter';
-import { listReadableArchivedProjects } from './readable-mirrors';
+import { listReadableArchivedProjects, findReadableHeldFiles } from './readable-mirrors';
 import { getRequestCost, requirePermission } from './permissions';
 import { encodeEntriesFrame, encodePageFrame, type SessionSocket, encodeTextFrame } from './session-socket';
 import { findJobHolds, isFromJob } from './job-holds';
+import type { ProjectNote } from '../state/client-directory';
+import type { HeldFiles } from '../../core/entry/held-files';
 
 export interface SessionContext extends AdminContext {
   readonly feed: Feed;
@@ -97,12 +99,16 @@ export class Session {
   /** What the client was last told about this node. */
   private isLeaderless = false;
   private watchesArchived = false;
+  private watchesHeld = false;
   private watchesGuides = false;
   private knowsOfGuides = false;
   /** The archived projects that the client was last told about. */
   private reportedArchived: readonly string[] = [];
   /** The hub's whole list at the last comparison. Most changes to the client table leave it as it is. */
   private comparedArchived: readonly string[] | undefined;
+  /** The same two for held files. */
+  private reportedHeld: HeldFiles = {};
+  private comparedNotes: readonly ProjectNote[] | undefined;
 
   constructor(
     private readonly context: SessionContext,
@@ -118,6 +124,7 @@ export class Session {
     const hello = this.context.hello(this.identity);
     this.isLeaderless = hello.leaderless === true;
     this.reportedArchived = hello.archived ?? [];
+    this.reportedHeld = hello.held ?? {};
     this.knowsOfGuides = hello.guide_search !== undefined;
     this.socket.send(encodeTextFrame(JSON.stringify(hello)));
     this.recordSeen();
@@ -181,6 +188,18 @@ export class Session {
     if (projects.join() === this.reportedArchived.join()) return;
     this.reportedArchived = projects;
     this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'archived', projects })));
+  }
+
+  /** Tells a listener that a mirror has fallen behind a file, or has caught up. */
+  reportHeld(): void {
+    const { engine, auth } = this.context;
+    const allNotes = engine.clients.listReaderNotes();
+    if (!this.watchesHeld || allNotes === this.comparedNotes || !this.socket.isOpen()) return;
+    this.comparedNotes = allNotes;
+    const held = findReadableHeldFiles(engine.clients, auth.getReadFilter(this.identity)) ?? {};
+    if (JSON.stringify(held) === JSON.stringify(this.reportedHeld)) return;
+    this.reportedHeld = held;
+    this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'held', held })));
   }
 
   private closeIfUnauthorized(): boolean {
@@ -381,9 +400,11 @@ export class Session {
     this.listener = listener;
     this.watchesLeader = request.watch_leader === true;
     this.watchesArchived = request.watch_archived === true;
+    this.watchesHeld = request.watch_held === true;
     this.watchesGuides = request.watch_guides === true;
-    // Both may have changed since the `hello`.
+    // These may have changed since the `hello`.
     this.reportArchived();
+    this.reportHeld();
     this.reportGuides();
     this.respond({ kind: 'listening', request: request.request, head: engine.head() });
     // Send the starting cursor, because the client needs to know its position even if no entries follow.

@@ -3,6 +3,9 @@ import type { ClientTable } from './client-table';
 import type { ClientRecord, InvitationRecord, JobRecord, MachineRecord, PersonRecord } from './records';
 import { isActiveLink, LINK_DIGEST } from './links';
 import { isActiveMirror, type MirrorRecord } from './mirrors';
+import type { ReaderNote } from '../../core/protocol/mirror';
+
+export type ProjectNote = ReaderNote & { readonly origin: string };
 
 type Owned<T> = T & { readonly person: PersonRecord };
 type LinkedJob = JobRecord & { readonly linkRecord: ClientRecord };
@@ -14,6 +17,7 @@ export class ClientDirectory {
   private invitations: ReadonlyMap<string, Owned<InvitationRecord>> = new Map();
   private jobs: ReadonlyMap<string, LinkedJob> = new Map();
   private mirrors: ReadonlyMap<string, MirrorRecord> = new Map();
+  private readerNotes: readonly ProjectNote[] = [];
   private archivedProjects: readonly string[] = [];
   /** The users who can share entries on behalf of each project, by project name. */
   private usersByProject: ReadonlyMap<string, readonly string[]> = new Map();
@@ -41,6 +45,10 @@ export class ClientDirectory {
       .flatMap(({ project, archived_at }) => (archived_at === undefined ? [] : project))
       .sort();
     if (archivedProjects.join() !== this.archivedProjects.join()) this.archivedProjects = archivedProjects;
+    const notes = this.listMirrors().flatMap(({ project, last_pass }) =>
+      (last_pass?.held ?? []).map((note) => ({ ...note, origin: project })),
+    );
+    if (JSON.stringify(notes) !== JSON.stringify(this.readerNotes)) this.readerNotes = notes;
     const usersByProject = new Map<string, Set<string>>();
     for (const { id, project, person, client } of table.records) {
       const isReader = person !== undefined && this.people.get(person)?.role === 'reader';
@@ -69,6 +77,9 @@ export class ClientDirectory {
 
   /** Returns the names in alphabetical order, as the same array until they change. */
   readonly listArchivedProjects = (): readonly string[] => this.archivedProjects;
+
+  /** Returns the notes of all mirrors, as the same array until they change. */
+  readonly listReaderNotes = (): readonly ProjectNote[] => this.readerNotes;
 
   /** Returns all clients, including revoked clients. */
   readonly list = (): readonly ClientRecord[] => this.table.records;

@@ -1,6 +1,6 @@
 /** The commands that change hub state, and their results. A command carries everything a replica needs to apply it. */
 import * as z from 'zod';
-import { commitSchema, mirrorSourceSchema } from '../../core/protocol/mirror';
+import { commitSchema, mirrorSourceSchema, readerNoteSchema } from '../../core/protocol/mirror';
 import { linkSchema } from '../../core/protocol/repository-link';
 import { accessSchema, limitsSchema, projectSchema } from '../../core/protocol/schemas';
 import { entryKey, isEntryId, isTimestamp, type StampedEntry } from '../../core/entry/entry';
@@ -131,6 +131,8 @@ export const commandSchema = z.discriminatedUnion('kind', [
     commit: commitSchema.optional(),
     /** Earlier versions ignore this. It needs no command version, because it only causes a notice. */
     guides: z.boolean().optional(),
+    /** Likewise. Every report repeats the notes, so a node has them soon after its upgrade. */
+    held: z.array(readerNoteSchema).readonly().optional(),
     at: timestampSchema,
   }),
 ]);

@@ -3,7 +3,7 @@
  * it has only one publisher. These functions are pure, so every node gets the same result.
  */
 import { HubError } from '../../core/base/errors';
-import type { MirrorInfo, MirrorSource } from '../../core/protocol/mirror';
+import type { MirrorInfo, MirrorSource, ReaderNote } from '../../core/protocol/mirror';
 import { isRepositoryClient, repositoryClientName } from '../../core/protocol/roles';
 import type { ClientTable } from './client-table';
 import type { CommandFields } from './commands';
@@ -59,17 +59,24 @@ export function withArchived(table: ClientTable, { clientId, at }: CommandFields
   return { version: table.version + 1, records, people: table.people };
 }
 
+const formatNotes = (notes: readonly ReaderNote[]): string => notes.map(({ id, state }) => `${id} ${state}`).join();
+
+export const hasSameNotes = ({ last_pass }: MirrorRecord, notes: readonly ReaderNote[]): boolean =>
+  formatNotes(last_pass?.held ?? []) === formatNotes(notes);
+
 /** Records how a pass ended. A failure keeps the last success. */
 export function withPass(table: ClientTable, command: CommandFields<'mirror_pass'>): ClientTable {
   const mirror = findMirror(table, command.project);
   if (mirror === undefined) return table;
   const commit = command.commit ?? mirror.last_pass?.commit;
-  const { has_guides: _, ...previous } = mirror.last_pass ?? {};
+  const { held = [] } = command;
+  const { has_guides: _guides, held: _held, ...previous } = mirror.last_pass ?? {};
   const result = command.ok ? { succeeded_at: command.at } : { ...previous, has_failed: true as const };
   const last_pass = {
     ...result,
     ...(commit !== undefined && { commit }),
     ...(command.guides === true && { has_guides: true as const }),
+    ...(held.length > 0 && { held }),
   };
   const records = table.records.map((record) => (record === mirror ? { ...record, last_pass } : record));
   return { version: table.version + 1, records, people: table.people };

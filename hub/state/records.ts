@@ -5,7 +5,7 @@ import { isClientName } from '../../core/entry/entry';
 import { isPersonName, repositoryClientName, ROLES } from '../../core/protocol/roles';
 import type { DeepReadonly } from '../../core/protocol/responses';
 import { linkSchema } from '../../core/protocol/repository-link';
-import { mirrorSourceSchema } from '../../core/protocol/mirror';
+import { mirrorSourceSchema, readerNoteSchema } from '../../core/protocol/mirror';
 import { JOB_PURPOSES } from '../../core/protocol/sign-in';
 
 /** The public part of a token. */
@@ -77,6 +77,7 @@ const storedRecordSchema = z.looseObject({
       succeeded_at: z.string().exactOptional(),
       /** Whether the mirror's node publishes guides. Other nodes then say that they couldn't search them. */
       has_guides: z.literal(true).exactOptional(),
+      held: z.array(readerNoteSchema).readonly().exactOptional(),
       has_failed: z.literal(true).exactOptional(),
     })
     .exactOptional(),

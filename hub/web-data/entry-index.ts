@@ -92,6 +92,7 @@ import { isGuideView } from '../../core/guides/guide';
 import { parseLabel } from '../../core/records/number';
 import { countExpiredDrafts, describeExpiredDrafts } from '../../core/search/expired-drafts';
 import { EndedDrafts } from './ended-drafts';
+import type { HeldFiles } from '../../core/entry/held-files';
 
 const MAX_OTHER_ENTRIES = 3;
 
@@ -121,6 +122,7 @@ export interface AgentResult {
 
 /** What a reader may see, and what the hub knows about projects besides its log. */
 export interface IndexReader extends ReadFilter {
+  readonly heldFiles?: HeldFiles | undefined;
   readonly archivedProjects?: readonly string[];
   /** The readable projects that publish guides. */
   readonly guideProjects?: readonly string[];
@@ -135,12 +137,12 @@ interface ReaderView {
 }
 
 function createReaderView(sql: Sqlite, reader: IndexReader, meaning?: Meaning): ReaderView {
-  const { archivedProjects } = reader;
+  const { archivedProjects, heldFiles } = reader;
   return {
     sql,
     meaning,
     reader,
-    entries: new EntryReader(sql, { canRead: (entry) => canRead(reader, entry), archivedProjects }),
+    entries: new EntryReader(sql, { canRead: (entry) => canRead(reader, entry), archivedProjects, heldFiles }),
   };
 }
 

@@ -34,6 +34,7 @@ import type { SimilarFinder } from '../../core/protocol/semantic-search';
 import { IndexWorker } from '../worker/worker-client';
 import { toEntryQuery, withAnyKind, withAnyProject } from './web-query';
 import { allowsGuides } from '../../core/view/entry-query';
+import type { HeldFiles } from '../../core/entry/held-files';
 
 /** The number of log bytes indexed per step. An incoming query waits for at most one step. */
 const PAGE_BYTES = 256 * 1024;
@@ -62,6 +63,7 @@ interface IndexServiceDeps {
   readonly log: LogReader;
   readonly hiddenSequences: ReadonlySet<number>;
   readonly hiddenKeys: ReadonlySet<string>;
+  readonly findHeldFiles: (reader: ReadFilter) => HeldFiles | undefined;
   readonly listArchivedProjects: () => readonly string[];
   /** Reports a non-fatal error that leaves the web UI's results incomplete. */
   readonly warn: (error: unknown) => void;
@@ -140,11 +142,14 @@ export class IndexService {
   /** Lists the entries that mention an entry, or returns `undefined` as {@link entry} does. */
   async mentions(sequence: number, reader: WebReader): Promise<IndexList | undefined> {
     const entry = await this.readEntry(sequence, reader);
-    return entry && this.toIndexList(await this.runQuery(() => this.worker.call('mentions', entry, reader)));
+    return (
+      entry &&
+      this.toIndexList(await this.runQuery(() => this.worker.call('mentions', entry, this.toIndexReader(reader))))
+    );
   }
 
   async project(name: string, reader: ReadFilter): Promise<IndexList> {
-    return this.toIndexList(await this.runQuery(() => this.worker.call('project', name, reader)));
+    return this.toIndexList(await this.runQuery(() => this.worker.call('project', name, this.toIndexReader(reader))));
   }
 
   projects(reader: ReadFilter): Promise<readonly Omit<ProjectRow, 'people'>[]> {
@@ -194,7 +199,11 @@ export class IndexService {
   }
 
   private toIndexReader(reader: ReadFilter): IndexReader {
-    return { ...reader, archivedProjects: this.deps.listArchivedProjects() };
+    return {
+      ...reader,
+      archivedProjects: this.deps.listArchivedProjects(),
+      heldFiles: this.deps.findHeldFiles(reader),
+    };
   }
 
   private async readEntry(sequence: number, reader: WebReader): Promise<StoredEntry | undefined> {
@@ -212,9 +221,9 @@ export class IndexService {
   }
 
   /** An entry may have been hidden while the query was running. */
-  private toIndexList({ rows, omitted }: IndexRows): IndexList {
+  private toIndexList({ rows, ...counts }: IndexRows): IndexList {
     const visibleRows = rows.filter(({ sequence }) => !this.deps.hiddenSequences.has(sequence));
-    return { rows: visibleRows, omitted, incomplete: this.isIncomplete() };
+    return { rows: visibleRows, ...counts, incomplete: this.isIncomplete() };
   }
 
   /** Drops a chain with a link that was hidden while the query was running, because the rest would show a gap. */

@@ -56,9 +56,9 @@ const getFolder = (path = ''): string =>
     .join('/');
 
 function toIndexRow(entry: ReceivedView): IndexRow {
-  const { sequence, number, kind, stage, label, path, title, date = '', successor } = entry;
+  const { sequence, number, kind, stage, label, path, title, date = '', successor, held } = entry;
   return {
-    ...{ sequence, number, kind, stage, label, date, title: toPlainTitle(title) },
+    ...{ sequence, number, kind, stage, label, date, held, title: toPlainTitle(title) },
     folder: label === undefined ? undefined : toSingleLine(getFolder(path)),
     successor: successor?.project === entry.origin ? getShortName(successor) : undefined,
   };
@@ -83,6 +83,9 @@ function loadProject({ sql, reader, entries }: ProjectReader, project: string, s
   return { stateKey, entries: listed, omitted: sequences.length - views.length, length };
 }
 
+const listHeldFiles = ({ entries }: ProjectReader, project: string): readonly unknown[] =>
+  Object.entries(entries.getHeldFiles()).filter(([key]) => key.startsWith(`${project}/`));
+
 /** Caches each project as a reader sees it, because a visitor opens many of its records in a row. */
 export class ProjectIndex {
   /** The least recently used comes first. */
@@ -95,7 +98,8 @@ export class ProjectIndex {
 
   list(view: ProjectReader, project: string): IndexRows {
     const { entries, omitted } = this.load(view, project);
-    return { rows: entries.map(toIndexRow), omitted };
+    const held = listHeldFiles(view, project).length;
+    return { rows: entries.map(toIndexRow), omitted, ...(held > 0 && { held }) };
   }
 
   /** Lists the entries of the same project that mention an entry, except those in its chain of replacements. */
@@ -114,7 +118,7 @@ export class ProjectIndex {
     const key = JSON.stringify([project, toLimitParams(view.reader)]);
     // The day is part of the state, because a draft expires.
     const stateQuery = `select count(*), max(sequence), date() from entries indexed by by_origin where origin = ?`;
-    const stateKey = JSON.stringify(view.sql.all(stateQuery, project));
+    const stateKey = JSON.stringify([view.sql.all(stateQuery, project), listHeldFiles(view, project)]);
     const cached = this.projects.get(key);
     const indexed = cached?.stateKey === stateKey ? cached : loadProject(view, project, stateKey);
     this.projects.delete(key);

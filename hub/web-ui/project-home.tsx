@@ -116,7 +116,7 @@ function Sections({ project, home }: HomeProps): JSX.Element {
 export function ProjectHomeScreen({ project }: { readonly project: string }): JSX.Element {
   const home = state.projectHome.value;
   if (home === undefined) return <main class="wide-screen" />;
-  if (home === null || (home.rows.length === 0 && (home.guides ?? home.guide_notice) === undefined))
+  if (home === null || (home.rows.length === 0 && (home.guides ?? home.guide_notice ?? home.held) === undefined))
     return (
       <main class="wide-screen">
         <h1>{project}</h1>
@@ -126,7 +126,7 @@ export function ProjectHomeScreen({ project }: { readonly project: string }): JS
         </p>
       </main>
     );
-  const { rows, omitted, mirror, incomplete, guides, guide_notice: guideNotice } = home;
+  const { rows, omitted, held, mirror, incomplete, guides, guide_notice: guideNotice } = home;
   return (
     <main class="wide-screen home">
       <h1>{project}</h1>
@@ -137,6 +137,11 @@ export function ProjectHomeScreen({ project }: { readonly project: string }): JS
         <Link href={`/?project=${project}`}>Recent activity</Link>
       </p>
       {mirror?.archived && <p class="notice">This project is archived, so its entries may no longer apply.</p>}
+      {held === undefined ? null : (
+        <p class="notice">
+          The hub hasn’t published the latest changes to {formatEntryCount(held)}, so this index may be out of date.
+        </p>
+      )}
       {incomplete ? <p class="notice">The hub is still indexing, so some entries are missing.</p> : null}
       {guideNotice === undefined ? null : <p class="notice">{guideNotice}</p>}
       {omitted === 0 ? null : (

@@ -6,7 +6,8 @@
 import { DAY_MS, pluralize } from '../../base/units';
 import { ENTRY_TYPES, type StoredEntry } from '../../entry/entry';
 import {
-  hasSameArchived,
+  hasMirrorLabels,
+  type MirrorLabels,
   isSyncTimeFresh,
   isSeeded,
   type SyncProgress,
@@ -50,7 +51,7 @@ export interface CacheListener {
   readonly onMarks?: ((marks: readonly SequencedMark[]) => void) | undefined;
   /** Called when the cache is cleared for a full resync. Entries that the hub still has will arrive again. */
   readonly onResync?: (() => void) | undefined;
-  /** Called when displayed entries must be reloaded: the project has another database, or the archived projects changed. */
+  /** Called when displayed entries must be reloaded: the project has another database, or a mirror's labels changed. */
   readonly onCacheReplaced?: (() => void) | undefined;
   readonly journal?: Journal | undefined;
   /** A fixed delay before each export. By default, the delay grows with the cost of the last export. */
@@ -186,8 +187,9 @@ export class CacheWriter {
     access,
     time,
     head,
-    archived = [],
-  }: Pick<Hello, 'access' | 'time' | 'head' | 'archived'>): Promise<void> {
+    archived,
+    held,
+  }: Pick<Hello, 'access' | 'time' | 'head' | 'archived' | 'held'>): Promise<void> {
     const { journal, env, log, folder } = this.options;
     const { connection } = this.cache;
     await unfreezeCache(env, connection);
@@ -210,15 +212,15 @@ export class CacheWriter {
     if (isFirstSync || (isCurrent && !isSyncTimeFresh(this.progress)))
       this.progress = await this.cache.entries.beginSync(since, isCurrent);
     this.saveAuthorizedPosition();
-    await this.applyArchived(archived);
+    await this.applyMirrorLabels({ archived, held });
     this.exporter.schedule(readExportPosition(folder.project) === this.exportPosition ? [] : ENTRY_TYPES);
   }
 
-  /** Records which projects are archived, so that their entries are labeled offline too. */
-  async applyArchived(projects: readonly string[]): Promise<void> {
-    await this.cache.entries.saveArchived(projects);
-    if (this.progress === undefined || hasSameArchived(this.progress, projects)) return;
-    this.progress = { ...this.progress, archived: projects };
+  /** Records which projects are archived and which files are held, so that their entries are labeled offline too. */
+  async applyMirrorLabels(changes: MirrorLabels): Promise<void> {
+    await this.cache.entries.saveMirrorLabels(changes);
+    if (this.progress === undefined || hasMirrorLabels(this.progress, changes)) return;
+    this.progress = { ...this.progress, ...changes };
     this.exporter.schedule(ENTRY_TYPES);
     this.options.onCacheReplaced?.();
   }
@@ -340,10 +342,6 @@ export class CacheWriter {
     const { connection, entries } = this.cache;
     // `freeze` relies on this position, so advance it only after confirming that this token may read the entries.
     const isConfirmed = this.isAuthorized || entries.file === getFrozenCachePath(this.options.env, connection);
-    return formatExportPosition(
-      this.progress?.epoch,
-      isConfirmed ? this.appliedCursor : undefined,
-      this.progress?.archived,
-    );
+    return formatExportPosition(this.progress?.epoch, isConfirmed ? this.appliedCursor : undefined, this.progress);
   }
 }

@@ -13,7 +13,12 @@ import { withLock } from '../../machine/files/file-lock';
 import { joinNormalized, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import { selectExportedSequences, type CacheView, type CachedEntry, selectRows } from '../../machine/cache-db/queries';
-import { selectSyncProgress, type EntryCache } from '../../machine/cache-db/entry-cache';
+import {
+  selectSyncProgress,
+  type EntryCache,
+  formatMirrorLabels,
+  type MirrorLabels,
+} from '../../machine/cache-db/entry-cache';
 import { getFileStamp } from '../../machine/files/file-watch';
 import { createIgnoredDir } from '../project/hub-directory';
 import type { HubFolder } from '../state/hub-folder';
@@ -47,12 +52,11 @@ function readExportState(paths: ProjectPaths) {
     : undefined;
 }
 
-/** @param archived is part of the position, because it changes the export without moving the cursor */
-export const formatExportPosition = (
-  epoch = '',
-  cursor?: Pick<Cursor, 'sequence'>,
-  archived: readonly string[] = [],
-): string => `${epoch} ${cursor?.sequence ?? 0}${archived.length === 0 ? '' : ` ${sha256Hex(archived.join())}`}`;
+/** @param labels are part of the position, because they change the export without moving the cursor */
+export function formatExportPosition(epoch = '', cursor?: Pick<Cursor, 'sequence'>, labels?: MirrorLabels): string {
+  const text = formatMirrorLabels(labels);
+  return `${epoch} ${cursor?.sequence ?? 0}${text === '' ? '' : ` ${sha256Hex(text)}`}`;
+}
 
 /** Returns the export's position, which may lag behind the cache if another project's process has synced since. */
 export const readExportPosition = (paths: ProjectPaths): string | undefined => readExportState(paths)?.position;
@@ -157,12 +161,12 @@ export async function writeExport(
 
 /** Loads the version that counts, as its JSON line and as the Markdown file shows it. */
 function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
-  const { number, author, stage, flag, successor, content, archived } = reader.describe(row);
+  const { number, author, stage, flag, successor, content, archived, held } = reader.describe(row);
   // A draft that reverts an earlier one has the merged text, but isn't the merged version.
   const isVersionToExport = row.entry.content === content && !isDraft(row.entry);
   const shown = isVersionToExport ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
   const { entry } = (shown && selectVersion(sql, shown)) ?? row;
-  const notes = getStageNotes({ successor, archived }).map(({ text }) => text);
+  const notes = getStageNotes({ successor, archived, held }).map(({ text }) => text);
   const labels = [...(stage === 'current' ? [] : [stage]), ...(archived === true ? ['archived'] : [])];
   const text = { ...entry, sequence: number, client: author ?? entry.client, flag, labels, notes };
   // Agents read the Markdown file, and nothing rewrites it when a draft expires.
@@ -193,6 +197,7 @@ async function exportType(
       reader.getFlags(),
       claims,
       ...reader.getArchivedProjects(),
+      ...Object.entries(reader.getHeldFiles()),
     ];
     const hashSequences = (subset: readonly number[]): string => sha256Hex(JSON.stringify([reports, subset]));
     const unchangedCount =

@@ -85,7 +85,7 @@ export async function loadLastSync(
         finalSnapshot?.outbox === 0 &&
         finalSnapshot.isAwaitingApproval !== true &&
         finalSnapshot.isLeaderless !== true &&
-        exportPosition === formatExportPosition(progress?.epoch, progress?.cursor, progress?.archived);
+        exportPosition === formatExportPosition(progress?.epoch, progress?.cursor, progress);
       // Record the sync only if it used the primary address, because a fallback node may be cut off from its cluster.
       const wasFastOnPrimary = waitMs < FAST_SESSION_MS && finalSnapshot?.address === connection.hub_addr;
       if (!isComplete || !wasFastOnPrimary || finalSnapshot.etag === undefined)

@@ -141,7 +141,7 @@ export class SyncSession {
     const { cursor, filter } = writer;
     const isSendOnly = isAwaitingApproval || filter.types?.length === 0;
     status.update({ cursor: isSendOnly ? head : cursor });
-    session.onArchived = (projects) => (this.applyTask = writer.applyArchived(projects));
+    session.onMirrorLabels = (changes) => (this.applyTask = writer.applyMirrorLabels(changes));
     session.onGuides = (machine) => (this.applyTask = connection.save({ guides_machine: machine }));
     return isSendOnly ? head : session.listen(cursor, filter, (batch) => (this.applyTask = this.applyBatch(batch)));
   }

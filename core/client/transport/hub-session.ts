@@ -31,6 +31,7 @@ import { asHubError } from '../../machine/files/file-errors';
 import { addMoveAdvice, createConnectError, createConnectTimeoutError, connectToHub } from './connect';
 import type { MoveStamp } from '../state/hub-moves';
 import { createCloseError, watchHubHeartbeat } from './session-close';
+import type { MirrorLabels } from '../../machine/cache-db/entry-cache';
 
 interface SessionOptions {
   readonly address: string;
@@ -56,7 +57,10 @@ type WithoutRequestNumber<R> = R extends Request ? Omit<R, 'request'> : never;
 export type RequestBody = WithoutRequestNumber<Request>;
 type BodyOf<K extends Request['kind']> = Omit<Extract<Request, { kind: K }>, 'kind' | 'request'>;
 type ResponseOf<K extends HubResponse['kind']> = Extract<HubResponse, { kind: K }>;
-export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor' | 'watch_leader' | 'watch_archived' | 'watch_guides'>;
+export type FeedFilter = Omit<
+  BodyOf<'listen'>,
+  'cursor' | 'watch_leader' | 'watch_archived' | 'watch_held' | 'watch_guides'
+>;
 
 /**
  * Handles pushed entries. If the handler returns a promise, the session pauses until the promise settles. If the
@@ -121,8 +125,8 @@ export class HubSession {
   /** Whether the node can't reach a leader. Updated after the `hello` only while the session is listening. */
   isLeaderless = false;
   onLeaderChange: () => void = () => undefined;
-  /** Called while the session is listening, when `archived` of the `hello` changes. Pauses it like an entries handler. */
-  onArchived: ((projects: readonly string[]) => Promise<void>) | undefined;
+  /** Called while the session is listening, when `archived` or `held` of the `hello` changes. Pauses it like an entries handler. */
+  onMirrorLabels: ((changes: MirrorLabels) => Promise<void>) | undefined;
   /** Likewise, when the hub starts to offer guides. */
   onGuides: ((machine: string) => Promise<void>) | undefined;
   private receivedHello: Hello | undefined;
@@ -204,7 +208,9 @@ export class HubSession {
         this.isLeaderless = message.leaderless;
         return this.onLeaderChange();
       case 'archived':
-        return this.onArchived?.(message.projects);
+        return this.onMirrorLabels?.({ archived: message.projects });
+      case 'held':
+        return this.onMirrorLabels?.({ held: message.held });
       case 'guide_search':
         return this.onGuides?.(message.machine);
       case 'going_away':
@@ -288,7 +294,7 @@ export class HubSession {
     this.onEntries = onEntries;
     const watches = {
       watch_leader: true,
-      ...(this.onArchived && { watch_archived: true }),
+      ...(this.onMirrorLabels && { watch_archived: true, watch_held: true }),
       ...(this.onGuides && { watch_guides: true }),
     };
     return (await this.request({ kind: 'listen', ...filter, cursor, ...watches }, 'listening')).head;

@@ -19,6 +19,7 @@ import { CLEAR_STATEMENTS, CACHE_SCHEMA } from './schema';
 import { getUtcTimestamp } from '../../entry/entry-time';
 import { parseStoredEntry, serializeEntry } from './stored-line';
 import { updateTermCounts } from './term-counts';
+import type { HeldFiles } from '../../entry/held-files';
 
 /** The cache's position in the hub's log, and the range that was requested. */
 export interface SyncProgress {
@@ -45,7 +46,11 @@ export interface SyncProgress {
   readonly swept?: number | undefined;
   /** The archived projects, as the hub last reported them. The log doesn't record them. */
   readonly archived?: readonly string[] | undefined;
+  /** Likewise, the entries whose files a mirror couldn't publish. */
+  readonly held?: HeldFiles | undefined;
 }
+
+export type MirrorLabels = Pick<SyncProgress, 'archived' | 'held'>;
 
 export const isSeeded = (progress: SyncProgress | undefined): boolean =>
   progress?.seeded !== undefined && progress.cursor === undefined;
@@ -54,8 +59,12 @@ export const isSeeded = (progress: SyncProgress | undefined): boolean =>
 export const isSyncTimeFresh = (progress: SyncProgress | undefined): boolean =>
   Date.now() - Date.parse(progress?.at ?? '') < 30_000;
 
-export const hasSameArchived = ({ archived = [] }: SyncProgress, projects: readonly string[]): boolean =>
-  archived.join() === projects.join();
+/** Returns a text to compare, which is empty if nothing is labeled. */
+export const formatMirrorLabels = ({ archived = [], held = {} }: MirrorLabels = {}): string =>
+  [...archived, ...Object.entries(held)].join();
+
+export const hasMirrorLabels = (progress: SyncProgress, changes: MirrorLabels): boolean =>
+  formatMirrorLabels(progress) === formatMirrorLabels({ ...progress, ...changes });
 
 /** The contents of one message from the hub. */
 export interface ReceivedBatch {
@@ -340,14 +349,13 @@ export class EntryCache {
     });
   }
 
-  /** Sets {@link SyncProgress.archived}. Every session calls this, so it writes only if the list has changed. */
-  async saveArchived(projects: readonly string[]): Promise<void> {
+  /** Every session calls this, so it writes only if a label has changed. */
+  async saveMirrorLabels(changes: MirrorLabels): Promise<void> {
     const savedProgress = await this.progress();
-    if (savedProgress === undefined || hasSameArchived(savedProgress, projects)) return;
+    if (savedProgress === undefined || hasMirrorLabels(savedProgress, changes)) return;
     await this.write((sql) => {
       const progress = selectSyncProgress(sql);
-      if (progress !== undefined)
-        saveProgress(sql, { ...progress, archived: projects.length === 0 ? undefined : projects });
+      if (progress !== undefined) saveProgress(sql, { ...progress, ...changes });
     });
   }
 
@@ -369,8 +377,8 @@ export class EntryCache {
         // Unhidden entries reappear at their original log positions, which are before the cursor, so start a full
         // resync.
         sql.exec(CLEAR_STATEMENTS);
-        const { since, adopted, archived } = progress;
-        saveProgress(sql, createProgress({ since, adopted, archived, shown: unhideMark.sequence }));
+        const { since, adopted, archived, held } = progress;
+        saveProgress(sql, createProgress({ since, adopted, archived, held, shown: unhideMark.sequence }));
         return 'behind';
       }
       insertEntries(
@@ -445,7 +453,13 @@ export class EntryCache {
       if (selectSyncProgress(sql) === undefined)
         saveProgress(
           sql,
-          createProgress({ since, at: progress?.at, seeded: seedCursor, archived: progress?.archived }),
+          createProgress({
+            since,
+            at: progress?.at,
+            seeded: seedCursor,
+            archived: progress?.archived,
+            held: progress?.held,
+          }),
         );
     });
     await this.copyFrom(source, isIncluded);
@@ -460,8 +474,8 @@ export class EntryCache {
     const { cursor, at: syncedAt } = isComplete
       ? progress
       : { cursor: lastEntry && { sequence: lastEntry.sequence, digest: lastEntry.digest }, at: lastEntry?.received_at };
-    const archived = lastEntry && progress?.archived;
-    await this.write((sql) => saveProgress(sql, createProgress({ cursor, at: syncedAt, archived })));
+    const { archived, held } = (lastEntry && progress) ?? {};
+    await this.write((sql) => saveProgress(sql, createProgress({ cursor, at: syncedAt, archived, held })));
   }
 
   /** Copies entries with their flags. @returns the last entry that was included */
@@ -518,8 +532,8 @@ export class EntryCache {
       const progress = selectSyncProgress(sql);
       if (progress !== undefined && progress.epoch !== epoch) return;
       sql.exec(CLEAR_STATEMENTS);
-      const { since, adopted, shown, archived } = progress ?? {};
-      saveProgress(sql, createProgress({ since, adopted, shown, archived }));
+      const { since, adopted, shown, archived, held } = progress ?? {};
+      saveProgress(sql, createProgress({ since, adopted, shown, archived, held }));
     });
   }
 

@@ -28,6 +28,7 @@ import { selectVersion } from './feed-queries';
 import { selectFlags, type FlagAnswer, selectFlagAnswers } from './flag-queries';
 import type { CachedEntry } from './queries';
 import { type CheckoutEntries, CachedVersions } from './version-source';
+import type { HeldFiles, HeldState } from '../../entry/held-files';
 
 /** What a checkout adds to the cache. */
 export interface CheckoutFacts extends CheckoutEntries {
@@ -42,6 +43,8 @@ interface ReaderOptions {
   readonly checkout?: CheckoutFacts | undefined;
   /** The hub knows these itself. A cache has those that the hub last reported. */
   readonly archivedProjects?: readonly string[] | undefined;
+  /** Likewise. */
+  readonly heldFiles?: HeldFiles | undefined;
   /** Finds an entry's place in the export. */
   readonly locate?: ((entry: StoredEntry) => Pick<FileEntry, 'file' | 'line'>) | undefined;
 }
@@ -67,6 +70,9 @@ export class EntryReader {
   readonly getArchivedProjects = lazy(
     (): ReadonlySet<string> =>
       new Set(this.options.archivedProjects ?? (this.sql && selectSyncProgress(this.sql)?.archived)),
+  );
+  readonly getHeldFiles = lazy(
+    (): HeldFiles => this.options.heldFiles ?? (this.sql && selectSyncProgress(this.sql)?.held) ?? {},
   );
 
   /** @param sql undefined if the project has no cache */
@@ -97,6 +103,7 @@ export class EntryReader {
       name: ambiguousIds.has(version.id) ? entryKey(version) : undefined,
       location: locate?.(version),
       isProjectArchived: this.getArchivedProjects().has(version.origin),
+      held: lifecycle.versions.at(-1)?.id === version.id ? this.findHeldState(lifecycle) : undefined,
       ...facts,
     });
   }
@@ -124,10 +131,12 @@ export class EntryReader {
     return entries.map(({ file, share }, index) => {
       const name = { origin, id: file.id };
       const sharedVersions = versionsByKey.get(entryKey({ origin, id: firstVersions[index]?.id ?? '' }));
+      const shared = sharedVersions && this.shared.lifecycles.describe(sharedVersions);
       return buildEntryView({
         file,
         lifecycle: this.inCheckout.lifecycles.find(name) ?? describeVersion(toFileVersion(file, origin)),
-        shared: sharedVersions && this.shared.lifecycles.describe(sharedVersions),
+        shared,
+        held: shared === undefined ? this.getHeldFiles()[entryKey(name)] : this.findHeldState(shared),
         flag: this.getFlags()[entryKey({ origin, id: numberedVersions[index]?.at(-1)?.id ?? '' })],
         share,
         name: ambiguousIds.has(file.id) ? entryKey(name) : undefined,
@@ -170,6 +179,13 @@ export class EntryReader {
   listFlagAnswers(client: string): FlagAnswer[] {
     const answers = this.sql === undefined ? [] : selectFlagAnswers(this.sql, client, this.getFlags());
     return answers.map((answer) => ({ ...answer, entry: this.describeVersion(answer.entry) }));
+  }
+
+  /** A note on a version before the one that counts is outdated. */
+  private findHeldState({ versions, shown }: Lifecycle): HeldState | undefined {
+    const held = this.getHeldFiles();
+    const noted = versions.find((version) => version.sequence >= shown.sequence && entryKey(version) in held);
+    return noted && held[entryKey(noted)];
   }
 
   private findRow(entry: StoredEntry): CachedEntry {

@@ -6,8 +6,7 @@ import { isImportable } from '../../../core/records/formats/source-locations';
 import { isReviewedVersion } from '../../../core/rules/following/hub-rules';
 import { isRecordSetting, isInFolder } from '../../../core/records/paths';
 import type { MirrorSettings } from '../../data-dir/mirror-list';
-import type { FileProblem } from '../messages';
-import type { PassInput } from './plan-pass';
+import type { Doubt, PassInput } from './plan-pass';
 import type { TipEntries } from './read-entries';
 import { findRecordFolder, type TipRecords } from './read-records';
 import type { TipRules } from './read-rules';
@@ -24,8 +23,9 @@ export interface Tip {
 
 export type FormerPaths = ReadonlyMap<string, readonly string[]>;
 
-const reportMissingFolder = (file: string): FileProblem => ({
+const reportMissingFolder = (file: string): Doubt => ({
   file,
+  isMissing: true,
   message: 'It is missing, so nothing from it was retired. To retire all of it, commit the folder with only a README.',
 });
 
@@ -40,7 +40,7 @@ export function createDoubtFinder(
       [file, ...(formerPaths.get(file) ?? [])].map((name) => [name, { file, message }] as const),
     ),
   );
-  const findMissingFolder = (folder: string): FileProblem | undefined => {
+  const findMissingFolder = (folder: string): Doubt | undefined => {
     const link = files.findLink(folder);
     if (link !== undefined) return { file: link, message: LINK_MESSAGE };
     return folder === '' || files.exists(folder) ? undefined : reportMissingFolder(folder);

@@ -20,6 +20,13 @@ import type { Upgrade } from './upgrade';
 import { buildVersionChains } from '../../../core/entry/version-chains';
 import { isRemoval, NOT_A_RECORD_STATUS, REMOVED_STATUS } from '../../../core/lifecycle/verdicts';
 import { createHoldFinder, type HoldInput } from './find-hold';
+import type { ReaderNote } from '../../../core/protocol/mirror';
+import { listReaderNotes } from './reader-notes';
+import { MAX_READER_NOTES } from '../limits';
+
+export interface Doubt extends FileProblem {
+  readonly isMissing?: boolean;
+}
 
 export interface PassInput extends HoldInput {
   readonly project: string;
@@ -27,7 +34,7 @@ export interface PassInput extends HoldInput {
   readonly items: readonly TipItem[];
   readonly upgrade: Pick<Upgrade, 'findLeftover' | 'updateStatus'>;
   /** Says why something that the tip lacks may only be out of reach, in which case it isn't retired. */
-  readonly findDoubt: (chain: Chain, shown: LoggedVersion) => FileProblem | undefined;
+  readonly findDoubt: (chain: Chain, shown: LoggedVersion) => Doubt | undefined;
   /** The keys that an operator has released. */
   readonly allowed: ReadonlySet<string>;
   /** The `meta.via` of entries, and that of rules and adoption reports. */
@@ -119,6 +126,7 @@ interface Steps {
   readonly publishedIds: string[];
   readonly retired: PassPlan['retired'][number][];
   readonly held: HeldEntry[];
+  readonly readerNotes: ReaderNote[];
   readonly problems: FileProblem[];
   readonly waiting: string[];
 }
@@ -148,8 +156,10 @@ function planItems(input: PassInput, steps: Steps): void {
     const isKept = item.waits === true && item.kind === 'record' && chain?.counting?.isWithheld === false;
     const problem = isKept ? undefined : findContentProblem(item);
     const hold = isKept || problem !== undefined ? undefined : findHold(item, chain);
+    const isHeld = hold !== undefined && !allowed.has(hold.key);
+    if (isHeld || problem !== undefined) steps.readerNotes.push(...listReaderNotes(item, chain));
     if (problem !== undefined) steps.problems.push(problem);
-    else if (hold !== undefined && !allowed.has(hold.key)) steps.held.push(hold);
+    else if (isHeld) steps.held.push(hold);
     else if (hold === undefined && item.waits === true) keepText(item.file, chain, input, steps);
     else {
       steps.versions.push(buildMirrorVersion(item, chain, input));
@@ -169,8 +179,12 @@ function planRetirements(input: PassInput, steps: Steps): void {
     const { file = '', waits = false, wasNeverRecord = false } = upgrade.findLeftover(chain) ?? {};
     const doubt = waits || wasNeverRecord ? undefined : input.findDoubt(chain, shown);
     if (waits) keepText(file, chain, input, steps);
-    else if (doubt !== undefined) steps.problems.push(doubt);
-    else if (!wasNeverRecord) {
+    else if (doubt !== undefined) {
+      const { isMissing = false, ...problem } = doubt;
+      steps.problems.push(problem);
+      if (chain.kind !== 'adoption')
+        steps.readerNotes.push({ id: shown.id, type: shown.type, state: isMissing ? 'missing' : 'unreadable' });
+    } else if (!wasNeverRecord) {
       steps.versions.push(buildStatusVersion(chain, shown, removal, input));
       steps.retired.push({ id, title: getTitle(shown.content) });
     } else if (!unpublishedFiles.has(file)) {
@@ -195,8 +209,22 @@ function markBacklog(versions: readonly PublishedEntry[], { chains }: PassInput)
 }
 
 export function planPass(input: PassInput): Pick<PassPlan, keyof Steps> {
-  const steps: Steps = { versions: [], publishedIds: [], retired: [], held: [], problems: [], waiting: [] };
+  const steps: Steps = {
+    versions: [],
+    publishedIds: [],
+    retired: [],
+    held: [],
+    readerNotes: [],
+    problems: [],
+    waiting: [],
+  };
   planItems(input, steps);
   planRetirements(input, steps);
+  const untoldCount = steps.readerNotes.splice(MAX_READER_NOTES).length;
+  if (untoldCount > 0)
+    steps.problems.push({
+      file: '.',
+      message: `Too many entries are out of date, so readers get no note on ${untoldCount} of them.`,
+    });
   return { ...steps, versions: markBacklog(steps.versions, input), waiting: [...new Set(steps.waiting)].sort() };
 }

@@ -8,6 +8,11 @@ export const mirrorPassMutants = [
     edits: [['listReadableArchivedProjects', 'canReadProject(filter, project)', 'true']],
   },
   {
+    name: "held files: a restricted reader gets the notes on entries that it can't read",
+    tests: ['test/integration/cli/mirrors/held-files.test.ts'],
+    edits: [['findReadableHeldFiles', 'canRead(filter, note)', 'true']],
+  },
+  {
     name: 'archive: hooks offer an archived entry',
     tests: ['test/integration/cli/mirrors/archived-projects.test.ts'],
     grep: 'ranks last',

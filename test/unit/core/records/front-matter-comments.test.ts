@@ -3,6 +3,9 @@ import { parseGuide } from '../../../../core/guides/parse-guide';
 import { removeFrontMatterComments } from '../../../../core/markdown/front-matter-comments';
 import { formatRecordContent } from '../../../../core/records/content';
 import { readFiles } from '../../../support/record-trees';
+import { parseSource } from '../../../../core/import/convert-sources';
+import { parseRuleFile } from '../../../../core/rules/formats/rule-file';
+import { formatRuleEntry } from '../../../../core/rules/formats/rule-entry';
 
 const BODY = '\n# Use one carrier\n\n## Context\n\nThree are too many.\n\n## Decision\n\nUse one.\n';
 const yaml = (settings: string): string => `---\n${settings}\n---\n${BODY}`;
@@ -34,6 +37,22 @@ describe('comments in front matter', () => {
         assert.match(published, /Three are too many/, text);
         assert.doesNotMatch(published, /haggle/, text);
       }
+    }
+  });
+
+  it('are in no imported entry and no shared rule', () => {
+    const text = yaml('# haggle\nteam: a: b\nstatus: accepted # haggle');
+    const imported = JSON.stringify(
+      parseSource({ source: 'adr/0001-a.md', text }, () => false),
+      (key, value: unknown) => (key === 'sourceText' ? undefined : value),
+    );
+    const rules = [yaml('# haggle'), '---\ndescription: Carriers: one # haggle\n---\nThree are too many.'].map(
+      (source) =>
+        formatRuleEntry(parseRuleFile(source, { file: '.context/rules/a.md', name: 'a' }).rule ?? assert.fail(source)),
+    );
+    for (const published of [imported, ...rules]) {
+      assert.match(published, /Three are too many/);
+      assert.doesNotMatch(published, /haggle/);
     }
   });
 

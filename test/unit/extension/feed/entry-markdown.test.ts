@@ -77,6 +77,12 @@ describe("an entry's page", () => {
     assert.match(layOutEntry(entryOf([], { archived: true })).banner, /^Its project is archived/);
   });
 
+  it("says that a mirror hasn't published its file", () => {
+    assert.match(layOutEntry(entryOf([], { held: 'changed' })).banner, /^Its file has changed/);
+    const merged = entryOf([], { held: 'unpublished', stage: 'draft', draft: { client: 'ada@laptop', branch: 'x' } });
+    assert.match(layOutEntry(merged).banner, /^Its file is merged/);
+  });
+
   it('leaves a status in a code block alone', () => {
     const code = '````text\nx\n\n**Status**: Accepted\n\n\ny\n````';
     assert.equal(layOutEntry(entryOf([code, '**Status**: Accepted'])).body.text.trim(), code);

@@ -1,0 +1,22 @@
+/** What readers are told when a mirror couldn't publish an entry's file. The reason is only for operators. No I/O. */
+
+/** `unpublished` means that the file is merged, but readers have at most a draft of it. */
+export const HELD_STATES = ['changed', 'missing', 'unreadable', 'unpublished'] as const;
+export type HeldState = (typeof HELD_STATES)[number];
+
+/** By `<project>/<ID>`. The ID is that of the version that readers have, so a newer one ends the note. */
+export type HeldFiles = Readonly<Record<string, HeldState>>;
+
+export const HELD_LABELS: Readonly<Record<HeldState, string>> = {
+  changed: 'file has changed',
+  missing: 'file is missing',
+  unreadable: 'may be out of date',
+  unpublished: 'not published',
+};
+
+export const HELD_TEXTS: Readonly<Record<HeldState, string>> = {
+  changed: "Its file has changed, but the hub hasn't published the change, so the shared text may be out of date.",
+  missing: 'Its file is missing from the repository, so this may no longer apply.',
+  unreadable: 'The hub can no longer read it from its file, so the shared text may be out of date.',
+  unpublished: "Its file is merged, but the hub hasn't published it, so any shared text may be out of date.",
+};
