@@ -71,6 +71,8 @@ const MAX_LEXED_VALUE_LENGTH = 2_000;
 /** A cell with more text gets a minimum width, so that a wide table scrolls instead of becoming very tall. */
 const LONG_CELL_LENGTH = 30;
 const ALERT = /^\[!(note|tip|important|warning|caution)\][ \t]*(?:\n|$)/i;
+/** GitLab puts a table of contents here, and a page has its outline. */
+const CONTENTS_MARKER = /^\[(?:\[_TOC_\]|TOC)\]$/;
 
 type AnyToken = Tokens.Generic & { readonly text?: string };
 
@@ -107,6 +109,7 @@ function buildHeading(depth: number, tokens: readonly Token[], scope: Scope): Pa
 /** Puts a field's name on its own line above the value. */
 function buildParagraph(paragraph: Tokens.Paragraph, scope: Scope): PageNode {
   const { form, buildReferences } = scope.source;
+  if (form === 'document' && CONTENTS_MARKER.test(paragraph.text)) return [];
   const fields = form === 'fields' && scope.depth === 1 ? splitFields(paragraph) : [];
   if (fields.length === 0) return element('p', {}, buildTokens(paragraph.tokens, scope));
   return fields.map(({ name, value, tokens }) => [
@@ -160,7 +163,11 @@ function buildCode({ text, lang = '' }: Tokens.Code, { codeBlocks }: Scope): Pag
 }
 
 const buildLabeledLink = (link: Omit<Destination, 'text'>, tokens: readonly Token[], scope: Scope): PageNode =>
-  buildLink(buildTokens(tokens, { ...scope, isInLink: true }), { ...link, text: getShownText(tokens) }, scope);
+  buildLink(
+    buildTokens(tokens, { ...scope, outerHref: scope.outerHref ?? link.href }),
+    { ...link, text: getShownText(tokens) },
+    scope,
+  );
 
 function buildElement({ name, attributes, tokens }: ElementToken, scope: Scope): PageNode {
   const { href, title, src = '', alt = '', width, name: anchor, id = anchor } = Object.fromEntries(attributes);
@@ -222,7 +229,7 @@ function buildToken(token: AnyToken, scope: Scope): PageNode {
     case 'element':
       return buildElement(token as ElementToken, scope);
     case 'footnoteUse':
-      return scope.footnotes.buildUse(token as FootnoteToken, scope.isInLink);
+      return scope.footnotes.buildUse(token as FootnoteToken, scope.outerHref !== undefined);
     case 'footnote':
       return scope.footnotes.has(token as FootnoteToken) ? [] : element('p', {}, raw);
     case 'comment':
@@ -261,6 +268,7 @@ function buildFrontMatter(scope: Scope): PageNode {
 
 /** A value expands its definitions if no other field uses one of them. */
 function buildDefinitions({ unusedDefinitions, source: { form, context = '' } }: Scope): PageNode {
+  if (unusedDefinitions.length === 0) return [];
   const labels = new Set(context.toLowerCase().match(/\[[^[\]]+\](?!:)/g));
   const isOpen = form === 'value' && unusedDefinitions.some(({ tag }) => !labels.has(`[${tag}]`));
   const lines = unusedDefinitions.map(({ raw }) => raw.trim());

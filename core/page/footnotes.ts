@@ -17,7 +17,7 @@ export class Footnotes {
     return this.definitions.get(token.label) === token;
   }
 
-  buildUse({ label, raw }: FootnoteToken, isInLink = false): PageNode {
+  buildUse({ label, raw }: FootnoteToken, isInLink: boolean): PageNode {
     const footnote = this.definitions.get(label);
     if (footnote === undefined) return raw;
     const number = this.numbers.get(footnote) ?? this.numbers.size + 1;

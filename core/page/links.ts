@@ -35,8 +35,8 @@ export interface TextLinks {
 }
 
 export interface LinkScope extends TextLinks {
-  /** A link can't have another inside it. */
-  readonly isInLink?: boolean;
+  /** The destination of the link around the text. A link can't have another inside it. */
+  readonly outerHref?: string;
   /** Shows every destination in the text, and not only in a tooltip. */
   readonly showsDestinations: boolean;
 }
@@ -53,6 +53,7 @@ export interface Destination {
 const LINE_PART = /.{1,1500}(?!\S)|[^]{1,1500}?(?=\n|$)|[^]{1,1500}/g;
 /** A link with such a text claims no more about a code host than about any other site. */
 const ORDINARY_WORDS = /^[\p{L}\p{N} ,'’-]+$/u;
+const MAX_REPEATED_LENGTH = 500;
 
 const buildNote = (text: string): PageNode => [' ', element('span', { class: 'muted' }, escapeLine(text))];
 
@@ -78,7 +79,7 @@ const getPathLabel = (path: string, { title }: LinkTarget, textBefore = ''): str
   title === undefined || textBefore.toLowerCase().endsWith(`${title.toLowerCase()} (`) ? path : title;
 
 export function buildText(text: string, scope: LinkScope): PageNode {
-  if (scope.isInLink === true) return replaceSymbols(text);
+  if (scope.outerHref !== undefined) return replaceSymbols(text);
   return splitAtPaths(text, scope.paths ?? new Map<string, LinkTarget>()).map(([part, target], index, parts) =>
     target === undefined
       ? (part.match(LINE_PART) ?? []).map((line) => linkCitations(line, scope))
@@ -86,15 +87,15 @@ export function buildText(text: string, scope: LinkScope): PageNode {
   );
 }
 
-export function buildCodeSpan(text: string, { isInLink, paths, findCited }: LinkScope): PageNode {
+export function buildCodeSpan(text: string, { outerHref, paths, findCited }: LinkScope): PageNode {
   const code = element('code', {}, text);
   const citation = findCited && findCitations([text])[0];
   const target = paths?.get(text) ?? (citation?.text === text ? findCited?.(citation, text) : undefined);
-  return target === undefined || isInLink === true ? code : buildAnchor(code, target);
+  return target === undefined || outerHref !== undefined ? code : buildAnchor(code, target);
 }
 
 function resolveLink(href: string, url: URL | undefined, scope: LinkScope): LinkTarget | undefined {
-  if (scope.isInLink === true) return undefined;
+  if (scope.outerHref !== undefined) return undefined;
   if (url !== undefined) return { href: url.href, tooltip: url.href };
   if (!href.startsWith('#')) return scope.findTarget?.(href) ?? scope.paths?.get(href);
   return scope.showsDestinations ? undefined : { href: `#${toAnchorId(href.slice(1))}`, tooltip: href };
@@ -102,7 +103,8 @@ function resolveLink(href: string, url: URL | undefined, scope: LinkScope): Link
 
 /** The reader can see every destination, if only in a tooltip, because agents read it. */
 export function buildLink(label: PageNode, { href, title, text }: Destination, scope: LinkScope): PageNode {
-  const { showsDestinations, isInLink = false } = scope;
+  const { showsDestinations, outerHref } = scope;
+  const isInLink = outerHref !== undefined;
   const withTitle = (address: string): string => (title ? `${address} "${title}"` : address);
   const url = toSafeLink(href);
   const target = resolveLink(href, url, scope);
@@ -111,7 +113,10 @@ export function buildLink(label: PageNode, { href, title, text }: Destination, s
   if (target === undefined) {
     // A reader may want to copy an address, but a path is of no use without its file.
     if (showsDestinations || text === '' || (URL.canParse(href) && !isInLink)) return isBare ? label : [label, address];
-    const tooltip = escapeLine(withTitle(isInLink ? href : `Not found: ${href}`));
+    // This tooltip covers that of the outer link.
+    const tooltip = escapeLine(
+      withTitle(isInLink ? `${outerHref.slice(0, MAX_REPEATED_LENGTH)}, shown as ${href}` : `Not found: ${href}`),
+    );
     return element('span', { class: !isInLink && 'dead-link', title: tooltip }, label);
   }
   const showsHost = showsDestinations || !ORDINARY_WORDS.test(text);
@@ -128,14 +133,16 @@ export function buildImage(image: Destination, scope: LinkScope, width = ''): Pa
   const result = target?.readImage?.();
   if (result !== undefined && 'uri' in result) {
     const picture = element('img', { src: result.uri, alt: text, width: /^\d{1,4}(?:%|px)?$/.test(width) && width });
-    return scope.isInLink === true ? picture : buildLink(picture, { href, title: title ?? text, text: 'Image' }, scope);
+    return scope.outerHref !== undefined
+      ? picture
+      : buildLink(picture, { href, title: title ?? text, text: 'Image' }, scope);
   }
   const name = text || (isOmittedImage(href) ? '' : href.split(/[?#]/, 1)[0]?.split('/').at(-1));
   const label = name ? `Image: ${replaceSymbols(name)}` : 'Image';
   const titledLabel = title ? `${label} "${title}"` : label;
   if (isOmittedImage(href)) return [titledLabel, buildNote(EMBEDDED_IMAGE_NOTE)];
   const isMissing = target === undefined && !/^(?:$|#|\/\/)/.test(href) && !URL.canParse(href);
-  if (isMissing && scope.missingImageNote !== undefined && scope.isInLink !== true)
+  if (isMissing && scope.missingImageNote !== undefined && scope.outerHref === undefined)
     return [titledLabel, buildNote(`(${href} ${scope.missingImageNote})`)];
   return [
     buildLink(label, { ...image, text: label }, scope),
