@@ -146,7 +146,7 @@ function buildTable({ header, rows }: Tokens.Table, scope: Scope): PageNode {
   const buildCell = ({ tokens, align, header: isHeader }: Tokens.TableCell): PageNode => {
     const text = getShownText(tokens);
     // A browser would break a date at its hyphens.
-    const kind = text.length > LONG_CELL_LENGTH ? 'long' : /^\S+-\S+$/.test(text) && 'word';
+    const kind = text.length > LONG_CELL_LENGTH ? 'long' : /^[^\s-]*-\S+$/.test(text) && 'word';
     return element(isHeader ? 'th' : 'td', { align: align ?? undefined, class: kind }, buildTokens(tokens, scope));
   };
   const buildRow = (cells: readonly Tokens.TableCell[]): PageNode =>

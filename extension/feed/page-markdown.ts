@@ -31,7 +31,7 @@ import { omitFields } from '../../core/text/edit';
 import { renderLabel } from '../../core/text/labels';
 
 /** The author's text, with its invisible characters escaped. It isn't sanitized. */
-export interface EntryBody {
+interface EntryBody {
   readonly isRecord: boolean;
   /** What ctx knows beside a record's document, such as its source. */
   readonly fields: readonly (readonly [name: string, value: string])[];

@@ -88,7 +88,7 @@ function createPostingsFinder({ indexes }: SnapshotParts, entries: readonly Inde
   });
   return (groupCount, classify) => {
     let merged: Postings[] = [];
-    let start: number = 0;
+    let start = 0;
     for (const { index, rows } of listTables()) {
       const postings = findPostings(index.getTerms(), rows, groupCount, classify);
       const shift = (value: number, offset: number): number => (offset % 2 === 0 ? start + value : value);

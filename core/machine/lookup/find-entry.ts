@@ -19,7 +19,7 @@ interface EntryIdentifier {
 export function parseIdentifier(text: string): EntryIdentifier {
   const bareText = text.trim().replace(/^\((.*)\)$/, '$1');
   const [id = '', project] = bareText
-    .replace(/#\s*0*(?=\d+$)/, '#')
+    .replace(/#\s*0*(?=[1-9]\d*$)/, '#')
     .replace(/(?<=[^/]) ?#/, '/')
     .split('/')
     .reverse();
