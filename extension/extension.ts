@@ -37,6 +37,7 @@ import { provideRowBadges } from './common/row-badges';
 import { RecordsView } from './records/records-view';
 import { provideRecordLenses } from './records/record-lenses';
 import { setGitCondition } from '../core/git/process';
+import { watchDecisionLogs } from './records/log-diagnostics';
 
 declare const CTX_VERSION: string;
 
@@ -175,6 +176,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     ...[recordsView, provideRecordLenses(projects), provideEntryWarnings(projects)],
     registerCommands(createCommandTable(app), log),
     watchImports(app),
+    watchDecisionLogs(app.projects, app.log),
     watchProxySettings(),
     watchSignInExpiry(projects),
     vscode.window.registerUriHandler({ handleUri }),

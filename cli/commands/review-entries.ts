@@ -41,7 +41,7 @@ import { openCatalog } from '../common/open-catalog';
 import { CodeLinks } from '../../core/client/catalog/code-links';
 import { buildDiffArgs } from '../../core/git/diff';
 import { findChangeDecisions, findObsoleteCitations } from '../../core/client/review/change-decisions';
-import { formatChangeDecisions } from '../../core/code-links/change-comment';
+import { formatChangeDecisions, formatLogFindings } from '../../core/code-links/change-comment';
 import type { LinkedEntry, ChangeLink } from '../../core/code-links/file-links';
 import { toLinkedJson } from '../../core/code-links/link-json';
 import { describeChangeLinks, formatLabeledTitle } from '../../core/code-links/link-text';
@@ -49,6 +49,8 @@ import { getWarnings, formatWarning } from '../../core/entry/entry-warnings';
 import { toTitleLine } from '../../core/entry/untrusted-text';
 import { extractSentences } from '../../core/search/excerpts';
 import { findReadableProject } from '../../core/client/records/find-project';
+import { checkLog, checkLogChange } from '../../core/client/review/check-log';
+import { describeLogFinding, type LogFinding } from '../../core/review/log-findings';
 
 export interface ReviewOptions extends JsonFlag {
   readonly questions?: boolean;
@@ -91,6 +93,7 @@ interface Review {
   readonly findings: readonly ReviewFinding<EntryView>[];
   /** The decisions about a change, or else the obsolete ones that code still cites. */
   readonly decisions: readonly LinkedEntry<ChangeLink>[];
+  readonly log: readonly LogFinding[];
   readonly isDiff: boolean;
   readonly project: string;
   /** Set if the hub's entries couldn't be read. */
@@ -108,7 +111,8 @@ async function collectFindings(base: string | undefined, context: CommandContext
     const findings = await reviewDiff(catalog, base, diffArgs);
     const isListed = ({ entry }: LinkedEntry): boolean => findings.some((finding) => finding.entry.id === entry.id);
     const decisions = (await findChangeDecisions(catalog, diffArgs)).filter((decision) => !isListed(decision));
-    return { findings, decisions, isDiff: true, project: catalog.project, cacheError: catalog.cacheError };
+    const log = await checkLogChange(catalog, base, diffArgs);
+    return { findings, decisions, log, isDiff: true, project: catalog.project, cacheError: catalog.cacheError };
   }
   const links = await CodeLinks.load(catalog);
   const localFindings = await reviewProject(catalog, new Date(), true, links.entries);
@@ -117,6 +121,7 @@ async function collectFindings(base: string | undefined, context: CommandContext
   return {
     findings,
     decisions: await findObsoleteCitations(catalog, links),
+    log: await checkLog(catalog, links.entries),
     isDiff: false,
     project: catalog.project,
     cacheError: catalog.cacheError,
@@ -125,8 +130,9 @@ async function collectFindings(base: string | undefined, context: CommandContext
 
 /** Describes the entries that relate to the changes since a commit, for a pull request. */
 export async function formatDiffAsMarkdown(base: string, context: CommandContext): Promise<string> {
-  const { findings, decisions, cacheError } = await collectFindings(base, context);
+  const { findings, decisions, log, cacheError } = await collectFindings(base, context);
   const sections = [
+    formatLogFindings(log),
     formatChangeDecisions(decisions, (entry) => entry.record ?? formatLocation(entry, context)),
     formatDiffReview(
       findings.map(({ entry, about }) => ({
@@ -158,9 +164,20 @@ function printDecisions({ decisions, isDiff }: Review, limit: number, context: C
   if (decisions.length > limit) io.stderr(`${decisions.length - limit} more. Raise --limit to see them.\n`);
 }
 
+function printLog(log: readonly LogFinding[], limit: number, io: ProgramIo): void {
+  if (log.length > 0) io.stdout('Decision log:\n');
+  for (const finding of log.slice(0, limit)) {
+    const level = finding.kind === 'forgotten_proposal' ? 'question' : 'warning';
+    io.stdout(
+      `${sanitizeLine(finding.file)}:${finding.line}  ${level}\n    ${describeLogFinding(finding, sanitizeLine)}\n`,
+    );
+  }
+  if (log.length > limit) io.stderr(`${log.length - limit} more. Raise --limit to see them.\n`);
+}
+
 function printFindings(review: Review, limit: number, flags: JsonFlag, context: CommandContext): void {
   const { io } = context;
-  const { findings, decisions, isDiff, cacheError } = review;
+  const { findings, decisions, log, isDiff, cacheError } = review;
   if (cacheError !== undefined) io.stderr(`${INCOMPLETE_NOTE}\n`);
   const shownFindings = findings.slice(0, limit);
   if (flags.json === true) {
@@ -171,6 +188,7 @@ function printFindings(review: Review, limit: number, flags: JsonFlag, context: 
         entries,
         left: findings.length - shownFindings.length,
         ...linked,
+        ...(log.length > 0 && { log }),
         incomplete: cacheError && true,
       }),
     );
@@ -190,11 +208,14 @@ function printFindings(review: Review, limit: number, flags: JsonFlag, context: 
     if (entry.flag !== undefined && about === undefined)
       io.stdout(`    ${formatFlagAnswers(entry.kind, getEntryNumber(entry) ?? entry.id, entry.record)}\n`);
   }
-  if (findings.length + decisions.length === 0 && cacheError === undefined) io.stderr('No entries need review.\n');
+  if (findings.length + decisions.length + log.length === 0 && cacheError === undefined)
+    io.stderr('No entries need review.\n');
   else if (findings.length > shownFindings.length)
     io.stderr(`${findings.length - shownFindings.length} more. Raise --limit to see them.\n`);
   if (findings.length > 0 && decisions.length > 0) io.stdout('\n');
   printDecisions(review, limit, context);
+  if (findings.length + decisions.length > 0 && log.length > 0) io.stdout('\n');
+  printLog(log, limit, io);
 }
 
 /** Lists current entries that have no search questions. */

@@ -1,7 +1,7 @@
 /** Checks a project's decision records, and the settings in `project.yml`. */
 import path from 'node:path';
-import { groupBy } from '../../core/base/group-by';
-import { splitRecordPath } from '../../core/client/operations/record-neighbors';
+import { listSeries } from '../../core/records/series';
+import { findDuplicateNumbers } from '../../core/review/log-findings';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { loadRecords } from '../../core/client/records/load-records';
 import { PROJECT_FILE } from '../../core/git/project-settings';
@@ -28,14 +28,9 @@ export async function checkSettings({ root }: ProjectPaths): Promise<CheckResult
 /** @returns no result for a project without records */
 export async function checkRecords(paths: ProjectPaths, env: Env): Promise<CheckResults> {
   const { records, folders, skipped, doubtful } = await loadRecords(paths, env);
-  // Each folder counts on its own.
-  const groups = groupBy(
-    records.filter(({ label }) => label !== undefined),
-    (record) => [record.label, record.key === '' ? splitRecordPath(record.path)[0] : record.path].join(),
+  const duplicates = findDuplicateNumbers(listSeries(records)).map(
+    ({ label, other, file }) => `duplicate number ${label}: ${other}, ${file}`,
   );
-  const duplicates = [...groups.values()]
-    .filter((group) => group.length > 1)
-    .map((group) => `duplicate number ${group[0]?.label ?? ''}: ${group.map((record) => record.path).join(', ')}`);
   const otherFormats = skipped.filter((file) => !file.isError && isUnsupportedFormat(file.path));
   const [errors = [], doubts = []] = [skipped.filter(({ isError }) => isError), [...doubtful, ...otherFormats]].map(
     (notes) => notes.map((note) => `${note.path}: ${note.message}`),

@@ -1,9 +1,15 @@
-/** Formats the part of a pull request's comment that lists the decisions about its change. No I/O. */
-import { toPlainTitle } from '../entry/untrusted-text';
+/** Formats the parts of a pull request's comment that are about the project's decisions. No I/O. */
+import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
 import { formatCodeSpan } from '../review/diff-relevance';
 import type { EntryView } from '../view/entry-view';
 import { type LinkedEntry, type ChangeLink, MAX_CHANGE_DECISIONS } from './file-links';
 import { describeChangeLinks, formatLabeledTitle } from './link-text';
+import { describeLogFinding, type LogFinding } from '../review/log-findings';
+
+function formatSection(heading: string, items: readonly string[], count: number): string {
+  const overflow = count === items.length ? '' : `\n${count - items.length} more: \`ctx review --diff\`\n`;
+  return `**${heading}**\n\n${items.join('\n')}\n${overflow}`;
+}
 
 /**
  * @param getLocation says where to read an entry
@@ -22,7 +28,19 @@ export function formatChangeDecisions(
     const note = stage === 'obsolete' ? ` is **obsolete**${successorNote}` : flagNote;
     return `- ${formatCodeSpan(toPlainTitle(formatLabeledTitle(entry)))}${note}. ${describeChangeLinks(links, formatCodeSpan)} (${formatCodeSpan(getLocation(entry))})`;
   });
-  const omittedCount = decisions.length - items.length;
-  const overflow = omittedCount === 0 ? '' : `\n${omittedCount} more: \`ctx review --diff\`\n`;
-  return `**Decisions about this change**\n\n${items.join('\n')}\n${overflow}`;
+  return formatSection('Decisions about this change', items, decisions.length);
+}
+
+const MAX_LOG_FINDINGS = 20;
+
+/** @returns an empty string if there are no findings */
+export function formatLogFindings(findings: readonly LogFinding[]): string {
+  if (findings.length === 0) return '';
+  const quote = (text: string): string => formatCodeSpan(toSingleLine(text));
+  const items = findings
+    .slice(0, MAX_LOG_FINDINGS)
+    .map(
+      (finding) => `- Warning in ${quote(`${finding.file}:${finding.line}`)}: ${describeLogFinding(finding, quote)}`,
+    );
+  return formatSection('Decision log', items, findings.length);
 }

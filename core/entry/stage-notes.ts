@@ -1,7 +1,7 @@
 /** The wording of an entry's lifecycle, for the CLI, agents, the editor and the web UI. No I/O. */
 import { DAY_MS, HOUR_MS, pluralize } from '../base/units';
 import { getPersonName } from './entry';
-import type { Abandonment, DraftEnd, LifecycleFields, RelatedEntry, Stage } from './stage';
+import type { Abandonment, DraftEnd, Forgotten, LifecycleFields, RelatedEntry, Stage } from './stage';
 import { renderFencedEntry, toSafeName, toSingleLine, isRepositoryClient } from './untrusted-text';
 import { HELD_LABELS, HELD_TEXTS } from './held-files';
 
@@ -72,6 +72,9 @@ function describeDraft({ stage, draft, proposed }: LifecycleFields): StageNote |
   return { label: `draft ${change}`, text: `Draft ${change} ${source}. It counts once it is merged.` };
 }
 
+export const describeForgotten = ({ days, later }: Forgotten): string =>
+  `Proposed for ${days} days, and ${later} later records are accepted. Is it in force?`;
+
 const ARCHIVED_NOTE: StageNote = { label: 'archived', text: 'Its project is archived, so this may no longer apply.' };
 
 /** Lists what a reader needs to know about an archived project, a held file, a draft or a successor before relying on an entry. */
@@ -82,6 +85,7 @@ export function getStageNotes(entry: LifecycleFields): readonly StageNote[] {
     held && { label: HELD_LABELS[held], text: HELD_TEXTS[held] },
     held === 'unpublished' ? undefined : describeDraft(entry),
     successor && { label: 'obsolete', text: `Replaced by ${formatNumber(successor)}`, replacement: successor },
+    entry.forgotten && { label: 'proposed', text: describeForgotten(entry.forgotten) },
     rival && {
       label: 'conflict',
       text: `Restored, but its replacement ${formatNumber(rival)} is still current too`,

@@ -73,6 +73,8 @@ export interface LifecycleFields {
   readonly successor?: RelatedEntry | undefined;
   /** For a restored entry, the entry that had replaced it, if that is still current too. */
   readonly conflicts_with?: RelatedEntry | undefined;
+  /** Set only where an entry is read in full. */
+  readonly forgotten?: Forgotten | undefined;
   /** Set if a mirror publishes the entry's project, so that only a merge changes what counts. */
   readonly mirrored?: true | undefined;
   /** Set if the entry's project is archived. The stage is then the last one that its team gave it. */
@@ -104,3 +106,6 @@ export function getStageLabel(entry: StagedEntry): string | undefined {
 /** Whether a draft edit or retirement is waiting to be merged. */
 export const hasDraftChange = ({ draft, proposed }: LifecycleFields): boolean =>
   proposed !== undefined && draft?.branch !== undefined;
+
+/** Why a proposal may have been forgotten: its age, and how many later records of its series are accepted. */
+export type Forgotten = Readonly<Record<'days' | 'later', number>>;

@@ -33,9 +33,10 @@ export async function listMatchingFiles(
 export async function findMatchingLines(
   cwd: string,
   pattern: string,
+  excludedPathspecs: readonly string[] = [],
 ): Promise<{ readonly lines: readonly MatchingLine[]; readonly hasFailed: boolean }> {
   const format = ['--no-color', '--no-column', '--no-full-name', '--no-recurse-submodules', '--untracked', '-IinzE'];
-  const result = await runGit(cwd, ['grep', ...format, '-e', pattern, '--', '.']);
+  const result = await runGit(cwd, ['grep', ...format, '-e', pattern, '--', '.', ...excludedPathspecs]);
   const matches = (result?.stdout.toString() ?? '').matchAll(/([^\0]+)\0(\d+)\0([^\n]*)\n/gy);
   return {
     lines: Array.from(matches, ([, file = '', line, text = '']) => ({ file, line: Number(line), text })),

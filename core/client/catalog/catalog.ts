@@ -51,6 +51,7 @@ import { isGuideHit, listEntryHits, type MixedHit } from '../../search/guide-hit
 import { type MixedOptions, searchEntriesAndGuides } from './mixed-search';
 import { readHubGuide } from './hub-guides';
 import type { QueryAccess } from './query-access';
+import { markForgotten } from './forgotten-proposals';
 
 function listOpenFlags(reader: EntryReader, { project, client }: Connection): FlaggedView[] {
   return reader
@@ -169,7 +170,14 @@ export class Catalog {
     );
     if (results.includes(undefined)) await this.warnAboutDoubts();
     const mark = await this.checkSources(listEntriesOf(results));
-    return results.map((found) => found && { ...found, entry: mark(found.entry) });
+    return Promise.all(
+      results.map(async (found) => found && { ...found, entry: await this.markForgotten(mark(found.entry)) }),
+    );
+  }
+
+  /** Sets `forgotten` on a proposal that later records have long overtaken, as `get` does. */
+  markForgotten<E extends EntryView>(entry: E): Promise<E> {
+    return markForgotten(this.source, this.paths.root, entry);
   }
 
   /**

@@ -27,6 +27,7 @@ import { listNeighbors, listTakenNames, readNeighbors, readTemplate, splitRecord
 import { scanBlocks } from '../../base/blocks';
 import { classifyStatusText } from '../../text/status';
 import { readAuthorName } from '../../git/config';
+import { chooseSeries } from '../../records/series';
 
 type Addition = Change<'add record'>;
 
@@ -58,12 +59,19 @@ async function buildFile(
     body = '',
     fields: { status = 'Accepted', ...fields },
   } = toDraft(change);
-  const neighbors = listNeighbors((await loaded.readRecords()).collection.records, folder);
+  const records = (await loaded.readRecords()).collection.records.filter(({ key }) => key === '');
+  const series = chooseSeries(
+    records,
+    folder,
+    targets.flatMap((target) => target.path ?? []),
+  );
+  const inFolder = listNeighbors(series?.records ?? records, folder);
+  const neighbors = inFolder.length > 0 ? inFolder : listNeighbors(series?.records ?? [], '.');
   const { name, digits } = nameRecord(
     title,
     day,
     neighbors.map((file) => splitRecordPath(file)[1]),
-    await listTakenNames(loaded, folder),
+    await listTakenNames(loaded, folder, series),
   );
   const file = path.posix.join(folder, name);
   if (fs.existsSync(resolveInside(root, file)))

@@ -16,6 +16,8 @@ import { listNamedFolders } from '../../records/named-folders';
 import { openTree } from './record-files';
 import { getFolderStatus, getName, isInFolder } from '../../records/paths';
 import { getScopeDepth, keepBest } from '../../view/record-reference';
+import { getTopic, listSeries } from '../../records/series';
+import type { DecisionRecord } from '../../records/record';
 
 export interface DecisionPlace {
   /** `undecided` if the project has both ADRs and `.context`, and no setting. Ask then, or else use `.context`. */
@@ -38,6 +40,17 @@ const selectNearest = (folders: readonly string[], files: readonly string[]): re
     (folder) => (folder !== '.' && files.some((file) => isInFolder(file, folder)) ? folder.length : 0),
     (folder) => Math.max(...files.map((file) => getScopeDepth({ path: `${folder}/` }, `${file}/`))),
   );
+
+/** Narrows a folder down to the topic that has one of the files. If it only holds several series, any may be meant. */
+function selectTopics(folder: string, records: readonly DecisionRecord[], files: readonly string[]): readonly string[] {
+  const inFolder = records.filter((record) => record.key === '' && isInFolder(record.path, folder));
+  const topics = [...new Set(inFolder.map((record) => getTopic(record.path) || '.'))];
+  // A year's folder takes no new records once that year is over.
+  const below = topics.filter((topic) => topic.length > folder.length && !/\/20\d\d(?:\/|$)/.test(topic));
+  const visited = below.filter((topic) => files.some((file) => isInFolder(file, topic)));
+  if (visited.length > 0) return selectNearest(visited, files);
+  return below.length === topics.length && listSeries(inFolder).length > 1 ? below : [folder];
+}
 
 async function readSetting({ paths, options }: LoadedProject): Promise<string | undefined> {
   const { bytes } = (await readRegularFile(path.join(paths.root, PROJECT_FILE))) ?? {};
@@ -84,13 +97,9 @@ export async function findDecisionPlace(
   const predecessors = replaces.flatMap(({ origin, id }) => (origin === undefined ? (items.find(id)?.path ?? []) : []));
   if (folders.length === 0 || (namedFolder !== undefined && predecessors.length === 0))
     return { usual, folders: [namedFolder ?? DEFAULT_FOLDER] };
-  return {
-    usual,
-    folders: selectNearest(
-      folders,
-      predecessors.length > 0 ? predecessors : [toRelativePath(root, near ?? root), ...about],
-    ),
-  };
+  const files = predecessors.length > 0 ? predecessors : [toRelativePath(root, near ?? root), ...about];
+  const { records } = items.collection;
+  return { usual, folders: selectNearest(folders, files).flatMap((folder) => selectTopics(folder, records, files)) };
 }
 
 /** @param folder undefined for `.context` */

@@ -10,7 +10,10 @@ import { outlineRecord } from '../../records/writing/outline';
 import type { Neighbor } from '../../records/writing/template-header';
 import type { LoadedProject } from './loaded-project';
 import { formatPath, isMarkdown, readRecordText } from './record-files';
-import { getFolderStatus, getName, isInFolder } from '../../records/paths';
+import { isInFolder } from '../../records/paths';
+import { listOtherWorktrees } from '../../git/worktrees';
+import { isImportable } from '../../records/formats/source-locations';
+import { getTopic, type Series } from '../../records/series';
 
 const { posix } = path;
 /** Older records may follow a style that the team has left. */
@@ -78,13 +81,25 @@ export function readTemplate(root: string, folder: string): string | undefined {
   });
 }
 
-/** Lists the documents whose numbers a new record must avoid. */
-export async function listTakenNames({ paths: { root }, options }: LoadedProject, folder: string): Promise<string[]> {
-  const scope = getFolderStatus(getName(folder)) === undefined ? folder : posix.dirname(folder);
-  const localFiles = listDirectory(path.join(root, scope)).flatMap((name) => [
-    name,
-    ...listDirectory(path.join(root, scope, name)).map((child) => `${name}/${child}`),
-  ]);
+/** Deep enough for a topic, a status and a record's own folder. */
+const MAX_DEPTH = 4;
+
+const listFiles = (folder: string, depth = MAX_DEPTH): string[] =>
+  listDirectory(folder)
+    .filter((name) => !/^(?:\.git|node_modules)$/.test(name))
+    .flatMap((name) => {
+      const children = depth > 1 && !isImportable(name) ? listFiles(path.join(folder, name), depth - 1) : [];
+      return children.length === 0 ? name : children.map((child) => `${name}/${child}`);
+    });
+
+/** Lists the documents whose numbers a new record must avoid: its series' files in every worktree and on every branch. */
+export async function listTakenNames(
+  { paths: { root }, options }: LoadedProject,
+  folder: string,
+  series: Series<DecisionRecord> | undefined,
+): Promise<string[]> {
+  const scope = (series?.home ?? getTopic(`${folder}/0001-new.md`)) || '.';
+  const localFiles = [root, ...listOtherWorktrees(root)].flatMap((worktree) => listFiles(path.join(worktree, scope)));
   const warn = ({ message }: HubError): string[] => {
     options.onNotice?.(`Couldn't check which numbers other branches use. ${message}`);
     return [];
@@ -92,6 +107,7 @@ export async function listTakenNames({ paths: { root }, options }: LoadedProject
   const branchFiles =
     findRepositoryRoot(root) === undefined ? [] : await listBranchFiles(root, scope).catch(onHubError(warn));
   return [...localFiles, ...branchFiles]
-    .filter((file) => isMarkdown(file) || /\.(?:adoc|asciidoc|rst)$/i.test(file))
+    .filter((file) => isImportable(file) || !/\.\w{1,10}$/.test(file))
+    .filter((file) => series?.covers(posix.join(scope, file)) !== false)
     .map((file) => splitRecordPath(file)[1]);
 }

@@ -27,7 +27,7 @@ export const readChange = (root: string, diffArgs: readonly string[]): Promise<M
   readChangedLines(root, diffArgs, GENERATED_FILES, mayHaveCitation);
 
 /** A file that can't be read still has its links by name. */
-function readLines(root: string, file: string): readonly string[] {
+export function readLines(root: string, file: string): readonly string[] {
   try {
     return readCodeText(path.join(root, file)).lines;
   } catch (error) {

@@ -1,0 +1,97 @@
+/** Checks a checkout's decision log, as a whole or for what a change adds. It needs no rule and no `.context`. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { overlaps } from '../../code-links/follow-lines';
+import { listTreeEntries } from '../../git/committed-tree';
+import { findMergeTimes } from '../../git/merge-times';
+import { isImportable } from '../../records/formats/source-locations';
+import { getFileNumber } from '../../records/number';
+import { getTopic, listSeries, type NamedRecord } from '../../records/series';
+import { findDuplicateNumbers, findOvertaken, hasPath, type LogFinding, toForgotten } from '../../review/log-findings';
+import type { EntryView } from '../../view/entry-view';
+import type { Catalog } from '../catalog/catalog';
+import { readChange } from './change-decisions';
+import { createLinkReporter, listRecordLinks, type LocalRecord } from './record-links';
+
+const selectRecords = (entries: readonly EntryView[]): LocalRecord[] =>
+  entries.filter(hasPath).filter(({ isRecord }) => isRecord === true);
+
+/** @param entries the project's */
+export async function checkLog(catalog: Catalog, entries: readonly EntryView[]): Promise<LogFinding[]> {
+  const { root } = catalog.paths;
+  const records = selectRecords(entries);
+  if (records.length === 0) return [];
+  const files = new Set(records.map((record) => record.path));
+  const allSeries = listSeries(records);
+  const overtaken = [...findOvertaken(allSeries)].reverse();
+  const [links, mergeTimes] = await Promise.all([
+    listRecordLinks(catalog, records),
+    findMergeTimes(
+      root,
+      overtaken.map(([record]) => record.path),
+    ),
+  ]);
+  const exists = (file: string): boolean => files.has(file) || fs.existsSync(path.join(root, file));
+  return [
+    ...findDuplicateNumbers(allSeries),
+    ...links.filter(({ candidates }) => !candidates.some(exists)).map(createLinkReporter(root, [...files])),
+    ...overtaken.flatMap(([{ path: file, title }, later]) => {
+      const forgotten = toForgotten(later, mergeTimes.get(file), Date.now());
+      return forgotten === undefined ? [] : { kind: 'forgotten_proposal' as const, file, line: 1, title, ...forgotten };
+    }),
+  ];
+}
+
+/** Labels another commit's files like the records whose names have the same form, without reading them. */
+function labelFiles(files: readonly string[], records: readonly NamedRecord[]): NamedRecord[] {
+  const getForm = (file: string): string => JSON.stringify({ ...getFileNumber(file), value: 0 });
+  const prefixes = new Map(
+    records.flatMap(({ path: file, label }) => (label ? [[getForm(file), label.replace(/(?<=-)\d+$/, '')]] : [])),
+  );
+  return files.flatMap((file) => {
+    const number = isImportable(file) ? getFileNumber(file) : undefined;
+    const prefix = prefixes.get(getForm(file));
+    return number === undefined || prefix === undefined ? [] : { path: file, label: `${prefix}${number.value}` };
+  });
+}
+
+/**
+ * Finds the warnings that the log would gain if a change were merged into its base as that is now.
+ * @param diffArgs the result of `buildDiffArgs` for that base
+ */
+export async function checkLogChange(
+  catalog: Catalog,
+  base: string,
+  diffArgs: readonly string[],
+): Promise<LogFinding[]> {
+  const { root } = catalog.paths;
+  const records = selectRecords(await catalog.listOwn(['decision']));
+  const changes = records.length === 0 ? undefined : await readChange(root, diffArgs);
+  if (changes === undefined || changes.size === 0) return [];
+  const topFolders = [...new Set(records.map((record) => getTopic(record.path).split('/', 1).join() || '.'))];
+  const listFiles = async (commit = ''): Promise<ReadonlySet<string>> =>
+    new Set((await listTreeEntries(root, commit, topFolders)).map((entry) => entry.path));
+  const atStart = await listFiles(diffArgs.at(-1));
+  const atBase = await listFiles(base);
+  const isHere = (file: string): boolean => fs.existsSync(path.join(root, file));
+  const isMerged = (file: string): boolean =>
+    atStart.has(file) ? atBase.has(file) && isHere(file) : atBase.has(file) || isHere(file);
+  const theirs = labelFiles(
+    [...atBase].filter((file) => !atStart.has(file) && !isHere(file)),
+    records,
+  );
+  const merged = [...records.filter((record) => isMerged(record.path)), ...theirs];
+  const report = createLinkReporter(
+    root,
+    merged.map((record) => record.path),
+  );
+  const brokenLinks = (await listRecordLinks(catalog, records)).flatMap((link) => {
+    if (link.candidates.some(isMerged)) return [];
+    const finding = report(link);
+    const { isUntracked = false, ranges = [] } = changes.get(link.file) ?? {};
+    const isWritten =
+      isUntracked || ranges.some((range) => overlaps(range, { start: finding.line, end: finding.line }));
+    return isWritten || link.candidates.some((file) => atBase.has(file)) ? finding : [];
+  });
+  return [...findDuplicateNumbers(listSeries(merged), (record) => !atBase.has(record.path)), ...brokenLinks];
+}

@@ -1,0 +1,83 @@
+/** Finds the links to decision records that lead nowhere, in other records and in code. */
+import path from 'node:path';
+import { onHubError } from '../../base/errors';
+import { groupBy } from '../../base/group-by';
+import { lazy } from '../../base/lazy';
+import { findCitations } from '../../code-links/citations';
+import { isCode } from '../../code-links/file-links';
+import { findMatchingLines } from '../../git/grep';
+import { findRepositoryRoot } from '../../git/repository';
+import { isImportable } from '../../records/formats/source-locations';
+import { getName, getParent, isSerialName, toNameWords } from '../../records/paths';
+import type { NamedRecord } from '../../records/series';
+import type { LogFinding } from '../../review/log-findings';
+import { isTestPath } from '../../syntax/test-code';
+import { parseRecordContent } from '../../text/record-content';
+import type { EntryView } from '../../view/entry-view';
+import type { Catalog } from '../catalog/catalog';
+import { readLines } from './change-decisions';
+
+export type LocalRecord = EntryView & NamedRecord;
+
+export interface RecordLink {
+  readonly file: string;
+  /** Unknown for a record, until the link turns out to be broken. */
+  readonly line?: number;
+  readonly target: string;
+  /** The files that the target may mean. Code often leaves out the first folders. */
+  readonly candidates: readonly string[];
+}
+
+const CITED_PATH = String.raw`/[^/ ]*[0-9][0-9][^/ ]*\.(md|markdown|adoc|rst)`;
+const DOCUMENTS = ['md', 'mdx', 'rst', 'adoc'].map((extension) => `:!*.${extension}`);
+const PLACEHOLDER = /\.\.\.|…|(?:^|\d[-_])(?:example|template|title|slug|foo|x+)\.|[{<*]/i;
+
+const isRecordName = (file: string): boolean =>
+  isImportable(file) && isSerialName(getName(file)) && !PLACEHOLDER.test(getName(file));
+const endsWithPath = (file: string, end: string): boolean => `/${file}`.endsWith(`/${end}`);
+
+async function listCitedPaths({ paths: { root }, warn }: Catalog): Promise<Omit<RecordLink, 'candidates'>[]> {
+  if (findRepositoryRoot(root) === undefined) return [];
+  const result = await findMatchingLines(root, CITED_PATH, DOCUMENTS).catch(onHubError(() => undefined));
+  if (result?.hasFailed !== false) warn('Skipped the paths that code cites, because "git grep" failed.');
+  return (result?.lines ?? [])
+    .filter(({ file }) => isCode(file) && !isTestPath(file) && !/fixture/i.test(file))
+    .flatMap(({ file, line, text }) =>
+      findCitations([text]).map((citation) => ({
+        file,
+        line,
+        target: citation.text.replace(/^(?:\.{0,2}\/)+|:\d+$/g, ''),
+      })),
+    );
+}
+
+export async function listRecordLinks(catalog: Catalog, records: readonly LocalRecord[]): Promise<RecordLink[]> {
+  const folders = [...new Set(records.map((record) => getParent(record.path)))];
+  const folderNames = new Set(folders.map(getName));
+  const complete = (target: string): string[] =>
+    folders
+      .filter((folder) => endsWithPath(folder, getParent(target)))
+      .map((folder) => path.posix.join(folder, getName(target)));
+  const inRecords = records.flatMap(({ path: file, content }) =>
+    (parseRecordContent(content)?.fields.get('Links')?.slice(1, -1).split('`, `') ?? [])
+      .filter((target) => isRecordName(target) && folderNames.has(getName(getParent(target))))
+      .map((target) => ({ file, target, candidates: [target, ...complete(target)] })),
+  );
+  const inCode = (await listCitedPaths(catalog))
+    .filter(({ target }) => isRecordName(target))
+    .map((link) => ({ ...link, candidates: complete(link.target) }));
+  return [...inRecords, ...inCode.filter(({ candidates }) => candidates.length > 0)];
+}
+
+/** Creates a function that describes a broken link. @param files the records, of which one may be meant */
+export function createLinkReporter(root: string, files: readonly string[]): (link: RecordLink) => LogFinding {
+  const getWords = (file: string): string => toNameWords(getName(file).replace(/^\D*[\d-]+/, ''));
+  const getDigits = (file: string): string | undefined => /^\D*\d[\d-]*\d/.exec(getName(file))?.[0];
+  const listIndexes = lazy(() => [getWords, getDigits].map((getKey) => ({ getKey, byKey: groupBy(files, getKey) })));
+  return ({ file, line, target }) => {
+    const matches = listIndexes().map(({ getKey, byKey }) => byKey.get(getKey(target)) ?? []);
+    const findLine = (): number => readLines(root, file).findIndex((text) => text.includes(getName(target))) + 1;
+    const suggestion = matches.find(({ length }) => length === 1)?.[0];
+    return { kind: 'broken_link', file, line: line ?? Math.max(1, findLine()), target, suggestion };
+  };
+}

@@ -1,0 +1,93 @@
+/** Checks a decision log for numbers that are used twice, and for proposals that were forgotten. No I/O. */
+import { groupBy } from '../base/group-by';
+import { DAY_MS } from '../base/units';
+import type { Forgotten, Stage } from '../entry/stage';
+import { describeForgotten } from '../entry/stage-notes';
+import { getName } from '../records/paths';
+import { getSerial, listSeries, type NamedRecord, type Series } from '../records/series';
+
+/** The field names are those of `--json`. Paths and titles are untrusted text. */
+export type LogFinding = { readonly file: string; readonly line: number } & (
+  | { readonly kind: 'duplicate_number'; readonly label: string; readonly other: string; readonly next: number }
+  | { readonly kind: 'broken_link'; readonly target: string; readonly suggestion?: string | undefined }
+  | ({ readonly kind: 'forgotten_proposal'; readonly title: string } & Forgotten)
+);
+
+/** @param quote makes untrusted text safe where the message is shown */
+export function describeLogFinding(finding: LogFinding, quote: (text: string) => string): string {
+  if (finding.kind === 'forgotten_proposal') return `${quote(finding.title)}: ${describeForgotten(finding)}`;
+  if (finding.kind === 'duplicate_number')
+    return `${finding.label} is also the number of ${quote(finding.other)}. The next free number is ${finding.next}.`;
+  const hint = finding.suggestion === undefined ? '' : ` Did you mean ${quote(finding.suggestion)}?`;
+  return `The link to ${quote(finding.target)} leads nowhere.${hint}`;
+}
+
+/** `0034a` is an appendix, `0034.1` a part, and `0034-queue.de.md` a translation. */
+const COMPANION_NAME = /^\D*\d+(?:[a-z](?![a-z])|[-._]\d\d?[-._])|\.[a-z]{2}(?:[-_][a-z]{2,4})?\.\w+$/i;
+
+/**
+ * Reports each record that has the number of another one in its series.
+ * @param isNew limits the findings to the records that a change adds
+ */
+export function findDuplicateNumbers(
+  allSeries: readonly Series<NamedRecord>[],
+  isNew: (record: NamedRecord) => boolean = () => true,
+): (LogFinding & { readonly kind: 'duplicate_number' })[] {
+  return allSeries.flatMap(({ prefix, records }) => {
+    const next = records.reduce((max, record) => Math.max(max, getSerial(record)), 0) + 1;
+    const numbered = prefix === '' ? [] : records.filter(({ path }) => !COMPANION_NAME.test(getName(path)));
+    return [...groupBy(numbered, ({ label = '' }) => label)].flatMap(([label, group]) => {
+      const [first, ...rest] = group.toSorted(
+        (a, b) => Number(isNew(a)) - Number(isNew(b)) || (a.path < b.path ? -1 : 1),
+      );
+      const other = first?.path ?? '';
+      return rest
+        .filter(isNew)
+        .map(({ path: file }) => ({ kind: 'duplicate_number' as const, file, line: 1, label, other, next }));
+    });
+  });
+}
+
+interface StagedRecord {
+  readonly path?: string | undefined;
+  readonly label?: string | undefined;
+  readonly date?: string | undefined;
+  readonly stage?: Stage | undefined;
+}
+
+const MIN_LATER_RECORDS = 3;
+const MIN_DAYS = 30;
+
+export const hasPath = <R extends StagedRecord>(record: R): record is R & NamedRecord => record.path !== undefined;
+
+/** Finds the proposals that several accepted records of their series have overtaken. @returns how many have */
+export function findOvertaken<R extends StagedRecord & NamedRecord>(allSeries: readonly Series<R>[]): Map<R, number> {
+  const counts = new Map<R, number>();
+  for (const { prefix, records } of allSeries) {
+    const getRank = (record: R): number => (prefix === '' ? Date.parse(record.date ?? '') : getSerial(record));
+    const ranks = [...groupBy(records, getRank)].filter(([rank]) => !Number.isNaN(rank)).sort(([a], [b]) => b - a);
+    let count = 0;
+    for (const [, peers] of ranks) {
+      for (const record of peers)
+        if (record.stage === 'proposed' && count >= MIN_LATER_RECORDS) counts.set(record, count);
+      count += peers.filter(({ stage }) => stage === 'current').length;
+    }
+  }
+  return counts;
+}
+
+/** @returns undefined for a proposal that is still young, or whose age is unknown */
+export function toForgotten(
+  later: number | undefined,
+  sinceMs: number | undefined,
+  nowMs: number,
+): Forgotten | undefined {
+  const days = Math.floor((nowMs - (sinceMs ?? nowMs)) / DAY_MS);
+  return later !== undefined && days >= MIN_DAYS ? { days, later } : undefined;
+}
+
+/** Counts the accepted records that have overtaken one proposal, if there are enough. @param entries its project's */
+export const countOvertaking = ({ path, label }: StagedRecord, entries: readonly StagedRecord[]): number | undefined =>
+  [...findOvertaken(listSeries(entries.filter(hasPath)))].find(
+    ([other]) => other.path === path && other.label === label,
+  )?.[1];

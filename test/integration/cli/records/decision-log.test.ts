@@ -1,0 +1,115 @@
+/** New records join their series, and `ctx review` keeps the log sound without any setup. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { commit, git } from '../../../support/git';
+import { removeTempDirs } from '../../../support/processes';
+import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
+import { type Folder, openFolder } from '../../../support/team';
+
+const toRecords = (...names: readonly string[]): Record<string, string> =>
+  Object.fromEntries(names.map((name, index) => [`docs/adr/${name}`, formatAdr(`Choice ${'ABCDEFGH'[index]}`)]));
+
+async function review(shop: Folder, ...args: readonly string[]): Promise<string[]> {
+  const { log = [] } = await shop.json<{ log?: { kind: string; file: string; line: number }[] }>('review', ...args);
+  return log.map(({ kind, file, line }) => `${kind} ${file}:${line}`);
+}
+
+describe('a decision log', () => {
+  after(removeTempDirs);
+
+  describe('a new record', () => {
+    const TEAMS = ['web/WEB-001-a.md', 'web/WEB-002-b.md', 'ops/OPS-001-c.md'];
+    const CASES: readonly (readonly [expected: string, names: string[], cwd: string, ...args: string[]])[] = [
+      ['ops/OPS-002-new.md', TEAMS, '.', '--replaces', 'OPS-1'],
+      ['ops/OPS-002-new.md', TEAMS, 'docs/adr/ops'],
+      ['OPS-002-new.md', TEAMS.map((name) => name.slice(4)), '.', '--replaces', 'OPS-1'],
+      ['auth/0004-new.md', ['0001-a.md', 'auth/0002-b.md', 'data/sql/0003-c.md'], 'docs/adr/auth'],
+      ['news/0003-new.md', ['0001-a.md', 'auth/0002-b.md'], '.', '--adr-folder', 'docs/adr/news'],
+      ['auth/0002-new.md', ['0001-a.md', '0002-b.md', '0003-c.md', 'auth/0001-d.md'], 'docs/adr/auth'],
+      ['auth/0102-new.md', ['0001-a.md', 'auth/0101-b.md', 'data/0201-c.md'], 'docs/adr/auth'],
+      ['0003-new.md', ['0001-a.md', 'superseded/0002-b.md'], 'docs/adr/superseded'],
+      ['0003-new.md', ['0001-a.md', '0002-no-extension'], '.'],
+    ];
+    for (const [expected, names, cwd, ...args] of CASES) {
+      it(`is ${expected} beside ${names.join(', ')}, from ${cwd}`, async () => {
+        const shop = createRepository(toRecords(...names));
+        await openFolder(path.join(shop.cwd, cwd), shop.env).print('add', 'decision', 'New', '-m', 'Why not.', ...args);
+        assert.equal(git(shop, 'ls-files', '--others').trim(), `docs/adr/${expected}`);
+      });
+    }
+
+    it("avoids the number of another worktree's uncommitted record", async () => {
+      const shop = createRepository(toRecords('0001-a.md'));
+      git(shop, 'worktree', 'add', '-q', '../other');
+      writeFiles(shop, { '../other/docs/adr/0002-b.md': formatAdr('Other') });
+      await shop.print('add', 'decision', 'New', '-m', 'Why not.');
+      assert.equal(git(shop, 'ls-files', '--others').trim(), 'docs/adr/0003-new.md');
+    });
+  });
+
+  it('reports a number that one series has twice, but no appendix, translation or other series', async () => {
+    const names = ['0001-a.md', '0001a-b.md', '0001-a.de.md', '0002-c.md', '0003-d.md', 'auth/0003-e.md'];
+    const shop = createRepository(toRecords(...names, 'app/0001-f.md', 'OPS-002-g.md'));
+    assert.deepEqual(await review(shop), ['duplicate_number docs/adr/auth/0003-e.md:1']);
+    assert.match(
+      await shop.print('review'),
+      /ADR-3 is also the number of docs\/adr\/0003-d\.md\. The next free number is 4/,
+    );
+  });
+
+  it('reports links and cited paths that lead nowhere, except in tests and to other repositories', async () => {
+    const shop = createRepository({
+      'docs/adr/0001-a.md': formatAdr('A', 'Accepted', 'See [B](0002-b.md), [C](0003-gone.md) and [a note](notes.md).'),
+      'docs/adr/0002-b.md': formatAdr('B'),
+      'src/a.ts': '// ../docs/adr/0002-b.md\n// See docs/adr/0002-old-name.md.\n// docs/adr/0009-like-...md',
+      'src/b.ts': '// https://example.org/web/docs/adr/0007-x.md\n// billing/docs/adr/0007-x.md',
+      'test/a.test.ts': '// docs/adr/0008-fixture.md',
+    });
+    assert.deepEqual(await review(shop), ['broken_link docs/adr/0001-a.md:15', 'broken_link src/a.ts:2']);
+    assert.match(await shop.print('review'), /Did you mean docs\/adr\/0002-b\.md\?/);
+  });
+
+  it("lists only what a change adds, also against the base's newest commit", async () => {
+    const shop = createRepository({
+      ...toRecords('0001-a.md', '0001-old-duplicate.md', '0002-b.md', '0003-c.md'),
+      'a.ts': '// docs/adr/0002-b.md\n// docs/adr/0009-always-missing.md\n',
+    });
+    git(shop, 'branch', 'work');
+    writeFiles(shop, toRecords('0004-theirs.md'));
+    git(shop, 'mv', 'docs/adr/0003-c.md', 'docs/adr/0003-renamed.md');
+    commit(shop);
+    git(shop, 'switch', '-q', 'work');
+    assert.deepEqual(await review(shop, '--diff', 'main'), []);
+    git(shop, 'mv', 'docs/adr/0002-b.md', 'docs/adr/0002-better.md');
+    writeFiles(shop, { 'docs/adr/0004-ours.md': formatAdr('Ours', 'Accepted', 'As in [C](0003-c.md).') });
+    const expected = [
+      'duplicate_number docs/adr/0004-ours.md:1',
+      'broken_link docs/adr/0004-ours.md:15',
+      'broken_link a.ts:1',
+    ];
+    assert.deepEqual(await review(shop, '--diff', 'main'), expected);
+    commit(shop);
+    assert.deepEqual(await review(shop, '--diff', 'main'), expected);
+    assert.match(await shop.print('review', '--diff', 'main', '--markdown'), /`docs\/adr\/0004-theirs\.md`.* is 5/);
+  });
+
+  it('asks about a proposal that was merged 30 days ago, once three later records are accepted', async () => {
+    const shop = createRepository(toRecords('0001-a.md'));
+    const proposal = { 'docs/adr/0002-old.md': formatAdr('Old', 'Proposed') };
+    writeFiles(shop, proposal);
+    const date = new Date(Date.now() - 77.5 * 86_400_000).toISOString();
+    commit({ ...shop, env: { ...shop.env, GIT_COMMITTER_DATE: date } });
+    writeFiles(shop, { 'docs/adr/0003-new.md': formatAdr('New', 'Proposed'), ...toRecords('0004-a.md', '0005-b.md') });
+    commit(shop);
+    assert.deepEqual(await review(shop), []);
+    writeFiles(shop, toRecords('0006-c.md'));
+    assert.deepEqual(await review(shop), ['forgotten_proposal docs/adr/0002-old.md:1']);
+    assert.match(
+      await shop.print('show', 'ADR-2'),
+      /Proposed for 77 days, and 3 later records are accepted\. Is it in force\?/,
+    );
+    assert.doesNotMatch(await shop.print('show', 'ADR-3'), /in force/);
+    assert.deepEqual([fs.readFileSync(path.join(shop.cwd, 'docs/adr/0002-old.md'), 'utf8')], Object.values(proposal));
+  });
+});
