@@ -8,6 +8,7 @@ import {
   findRelevantEntries,
   toSubject,
   isOnSubject,
+  isOneWordTitle,
 } from '../../core/agent/prompt-matching';
 import { HubError } from '../../core/base/errors';
 import type { Catalog } from '../../core/client/catalog/catalog';
@@ -20,12 +21,15 @@ import { isDerivedId } from '../../core/markdown/model';
 import { decodeTextFile } from '../../core/rules/base/decode';
 import { type HookContext, openHookCatalog } from './hook-context';
 import { type EntryView, isReliable, isInCheckout } from '../../core/view/entry-view';
+import { parseRecordContent } from '../../core/text/record-content';
 
 interface Candidate extends PromptCandidate {
   readonly key: string;
   /** Where the agent can read the full text. */
   readonly location: string;
   readonly title: string;
+  /** What a record decides, if its title doesn't say. */
+  readonly sentence?: string | undefined;
 }
 
 /** About how many local entries, and how many received ones, to consider. */
@@ -116,5 +120,9 @@ export async function findPromptMatches(query: PromptQuery, context: HookContext
   const matches = await findMatches(query, catalog);
   const toName = ({ key }: Candidate): ShareFields & { readonly id: string } => ({ id: key });
   const mark = await catalog.checkSources(matches.map(toName));
-  return matches.map((match) => ({ ...match, title: formatNewerVersionTag(mark(toName(match))) + match.title }));
+  return matches.map((match) => ({
+    ...match,
+    title: formatNewerVersionTag(mark(toName(match))) + match.title,
+    sentence: isOneWordTitle(match.title) ? parseRecordContent(match.content)?.summary : undefined,
+  }));
 }

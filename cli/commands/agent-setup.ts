@@ -22,6 +22,8 @@ import { createConfigEdit, detectAgents, findConfigTargets } from '../../core/cl
 import { formatJsonOutput, type JsonFlag, sanitizeLine } from '../common/output';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { requireCurrentProject, type CommandContext } from './command-context';
+import { loadRecords } from '../../core/client/records/load-records';
+import { projectPaths } from '../../core/client/project/project-directory';
 
 export interface SetupOptions extends JsonFlag {
   readonly install?: boolean;
@@ -71,7 +73,7 @@ async function findUninstallTargets(agentNames: readonly AgentName[], root: stri
   // with the full text.
   return [
     ...selectedTargets,
-    ...findInstructionTargets(remainingAgents, root, env).map((target) => ({
+    ...findInstructionTargets(remainingAgents, root, env, await listRecordFolders(root, env)).map((target) => ({
       ...target,
       edit: asUpdateEdit(target.edit),
     })),
@@ -88,7 +90,10 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
   const agentNames = options.client ?? (isInstall ? detectedAgents : CLIENT_NAMES);
   const agentsInUse = [...new Set([...agentNames, ...detectedAgents])];
   const targets = isInstall
-    ? [...findConfigTargets(agentNames, root, io.env), ...findInstructionTargets(agentsInUse, root, io.env)]
+    ? [
+        ...findConfigTargets(agentNames, root, io.env),
+        ...findInstructionTargets(agentsInUse, root, io.env, await listRecordFolders(root, io.env)),
+      ]
     : await findUninstallTargets(agentNames, root, io.env);
   const { changes: allChanges, problems } = await applyAgentEdits(targets, { root, env: io.env, isInstall, dryRun });
   const changes = allChanges.filter(({ oldText, newText }) => oldText !== newText);
@@ -150,6 +155,10 @@ function formatConfigSnippet(config: AgentConfigFile): string {
   if (config.format === 'yaml') return `${parent}:\n  ${name}: ${formatInlineJson(value)}\n`;
   if (config.format === 'script') return `#!/bin/sh\n${Object.values(value).join('\n')}\n`;
   return createConfigEdit(config).insert(undefined) ?? '';
+}
+
+async function listRecordFolders(root: string, env: Env): Promise<readonly string[]> {
+  return (await loadRecords(projectPaths(root), env)).folders;
 }
 
 /** Prints an agent's config files and instructions, for manual setup. */

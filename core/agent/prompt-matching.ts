@@ -112,8 +112,18 @@ const sumWeights = (termMatches: readonly TermMatch[]): number => sum(termMatche
 const countHeadlineTerms = (termMatches: readonly TermMatch[]): number =>
   termMatches.filter(({ factor }) => factor === 1).length;
 
-const matchesHeadline = (termMatches: readonly TermMatch[]): boolean =>
-  countHeadlineTerms(termMatches) >= MIN_HEADLINE_TERMS &&
+/** Such a title only names a topic, as in "Wizards". */
+export const isOneWordTitle = (title: string): boolean => toSubject(title).terms.length === 1;
+
+/** A one-word title can't have two of the terms, so its text must have two others. */
+function hasEnoughTerms(termMatches: readonly TermMatch[], content: string): boolean {
+  const headlineCount = countHeadlineTerms(termMatches);
+  if (headlineCount !== 1) return headlineCount >= MIN_HEADLINE_TERMS;
+  return termMatches.filter(({ factor }) => factor > 0).length >= MIN_SHORT_TERMS && isOneWordTitle(getTitle(content));
+}
+
+const matchesHeadline = (termMatches: readonly TermMatch[], content: string): boolean =>
+  hasEnoughTerms(termMatches, content) &&
   sum(termMatches.map(({ weight, factor }) => weight * factor)) >=
     Math.max(MIN_WEIGHT, MIN_WEIGHT_FRACTION * sumWeights(termMatches));
 
@@ -161,7 +171,8 @@ function scoreMatches<E extends PromptCandidate>(
       // Judging every sentence against long entries too would multiply the chance matches.
       const isJudgedByHeadline = passageIndex === 0 || isQuestion;
       return (
-        (isJudgedByHeadline && matchesHeadline(termMatches)) || matchesShortEntry(termMatches, isQuestion, content)
+        (isJudgedByHeadline && matchesHeadline(termMatches, content)) ||
+        matchesShortEntry(termMatches, isQuestion, content)
       );
     });
   return parsedEntries
@@ -260,10 +271,13 @@ export function findRelevantEntries<E extends PromptCandidate>(
  * @param entries the matches, each with a `location` that tells the agent where to read the full entry
  */
 export function formatRelevantEntries(
-  entries: readonly { readonly location: string; readonly title: string }[],
+  entries: readonly { readonly location: string; readonly title: string; readonly sentence?: string | undefined }[],
 ): string {
   for (let maxTitleLength = MAX_TITLE_LENGTH; ; maxTitleLength -= 5) {
-    const lines = entries.map(({ location, title }) => `${location}  ${toTitleLine(title, maxTitleLength)}`);
+    const lines = entries.map(
+      ({ location, title, sentence }) =>
+        `${location}  ${toTitleLine(title, maxTitleLength)}${sentence ? `: ${toTitleLine(sentence, 2 * maxTitleLength)}` : ''}`,
+    );
     const text = `${LIST_HEADER}\n${wrapInFence(lines.join('\n'))}\n`;
     if (maxTitleLength <= 10 || utf8Length(text) <= MAX_LIST_BYTES) return text;
   }

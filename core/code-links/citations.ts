@@ -1,7 +1,7 @@
 /** Finds the places in a file that may cite an entry. Whether they do depends on the entries. No I/O. */
 import { RECORD_EXTENSION } from '../entry/record-source';
 import { type ParsedEntryLink, parseEntryLink } from '../protocol/entry-link';
-import type { RecordNumber } from '../records/number';
+import { parseLabel, type RecordNumber } from '../records/number';
 
 export type CitationTarget =
   | { readonly kind: 'number'; readonly number: RecordNumber }
@@ -28,6 +28,11 @@ const NUMBER_END = String.raw`(?![\p{L}\p{N}]|\.\d|-\d\d-\d\d)`;
 const NUMBER = new RegExp(
   String.raw`(?<![\p{L}\p{N}])(adr|rfc)s?(?:[-_]([a-z]{1,8})[-_]|[-_ #(:–‑\u00a0]{1,2}|(?=\d{3}))(\d{1,5})${NUMBER_END}`,
   'giu',
+);
+/** Matches a label of any other series, such as `WEB-012` or `SHOP-ADR-PAY-2`, and also `UTF-8`, which no record has. */
+const LABEL = new RegExp(
+  String.raw`(?<![\p{L}\p{N}-])(?!(?:ADR|RFC)S?-(?:[A-Z]{1,8}-)?\d)[A-Z]{2,12}(?:-[A-Z]{1,12}){0,2}-\d{1,5}${NUMBER_END}`,
+  'gu',
 );
 /** Continues a list such as `ADR 0012/0013 and 0020`. Without a leading zero, the number may be anything. */
 const NEXT_NUMBER = new RegExp(String.raw`(?: ?[/+&] ?|,? and |, ?)(0\d{2,4})${NUMBER_END}`, 'uy');
@@ -60,9 +65,14 @@ function findInLine(text: string, line: number): Citation[] {
     const target = /[./\\]/.test(word) ? parseWord(word) : undefined;
     if (target !== undefined) citations.push({ text: word, line, column, target });
   }
-  const paths = [...citations];
+  const isTaken = (column: number): boolean =>
+    citations.some((other) => other.column <= column && column < other.column + other.text.length);
+  for (const { 0: label, index: column } of text.matchAll(LABEL)) {
+    const number = isTaken(column) ? undefined : parseLabel(label);
+    if (number !== undefined) citations.push({ text: label, line, column, target: { kind: 'number', number } });
+  }
   for (const { 0: match, 1: series = '', 2: area, 3: digits, index: column } of text.matchAll(NUMBER)) {
-    if (paths.some((path) => path.column <= column && column < path.column + path.text.length)) continue;
+    if (isTaken(column)) continue;
     const toTarget = (value = ''): CitationTarget => ({
       kind: 'number',
       number: { series: series.toLowerCase(), area: area?.toLowerCase(), value: Number(value) },
@@ -78,14 +88,20 @@ function findInLine(text: string, line: number): Citation[] {
   return citations.sort((a, b) => a.column - b.column);
 }
 
-/**
- * Matches every line that may have a citation, and rules out most others. It ignores case, and is also a POSIX extended
- * regular expression, for `git grep`.
- */
-export const CITATION_HINT = String.raw`adr|rfc|[0-9][0-9][-_][^0-9 ]|\.(md|markdown|adoc|asciidoc|rst|html)|/e/[0-9]|ctx-hub/entry/`;
-const HINT = new RegExp(CITATION_HINT, 'i');
+/** Builds a pattern for the words that may precede these records' numbers in a citation. */
+export const buildSeriesPattern = (labels: readonly string[]): string =>
+  [...new Set(['adr', 'rfc', ...labels.flatMap((label) => /^(?!ADR|RFC)[A-Z]+-/.exec(label)?.[0] ?? [])])].join('|');
 
-export const mayHaveCitation = (line: string): boolean => line.length <= MAX_LINE_LENGTH && HINT.test(line);
+/**
+ * Builds a pattern that matches every line that may cite one of these records, and rules out most others. It ignores
+ * case, and is also a POSIX extended regular expression, for `git grep`.
+ */
+export const buildCitationHint = (labels: readonly string[]): string =>
+  String.raw`${buildSeriesPattern(labels)}|[0-9][0-9][-_][^0-9 ]|\.(md|markdown|adoc|asciidoc|rst|html)|/e/[0-9]|ctx-hub/entry/`;
+const HINT = new RegExp(buildCitationHint([]), 'i');
+
+export const mayHaveCitation = (line: string): boolean =>
+  line.length <= MAX_LINE_LENGTH && (HINT.test(line) || /[A-Z]-\d/.test(line));
 
 export const splitLines = (text: string): string[] => text.split(/\r\n?|\n/);
 

@@ -71,12 +71,13 @@ export class CitedRecords {
   }
 
   private findByNumber({ number: { series, area, value } }: CitationTarget & { kind: 'number' }): EntryView[] {
-    // Code says "ADR" for a record of any series but an RFC.
-    return (this.recordsByNumber.get(value) ?? []).filter(
-      ({ label = '', path = '' }) =>
-        label.startsWith('RFC-') === (series === 'rfc') &&
-        (area === undefined || `${label}/${path}`.toLowerCase().split(/[-_/]/).includes(area)),
-    );
+    return (this.recordsByNumber.get(value) ?? []).filter(({ label = '', path = '' }) => {
+      const own = parseLabel(label)?.series;
+      // Code says "ADR" for a record of any series but an RFC.
+      if (series === 'adr' ? own === 'rfc' : own !== series) return false;
+      const words = `${label}/${path}`.toLowerCase().split(/[-_/]/);
+      return area === undefined || area.split('-').every((word) => words.includes(word));
+    });
   }
 
   private findByPath({ name, folder }: CitationTarget & { kind: 'path' }): EntryView[] {

@@ -69,6 +69,10 @@ export const keepObsoleteCitations = <L extends FileLink>(links: readonly L[]): 
     .filter((citedLinks) => citedLinks.every(({ entry, citation }) => citation && entry.stage === 'obsolete'))
     .flat();
 
+/** Matches a file's page on GitHub, GitLab, Gitea or Bitbucket, at any branch or commit. */
+const HOST_LINK =
+  /(https?:\/\/[^\s()<>]{1,200}?)\/(?:-\/)?(?:blob|tree|src(?:\/(?:branch|commit|tag))?)\/[^\s/]{1,100}\/([^\s()<>[\]"'`#?]{0,400}\w)/g;
+
 /** A teammate's edit applies before it is pulled, unless it is a draft. */
 const getLinkingText = ({ content, newer_version: newer }: EntryView): string =>
   (newer?.draft === undefined ? newer?.content : undefined) ?? content;
@@ -114,6 +118,16 @@ export class FileLinker {
     return this.suggestions
       .filter(({ text, getPaths }) => text.includes(name) && getPaths().includes(file))
       .map(({ entry }) => ({ kind: 'text', entry, text: file }));
+  }
+
+  /** Finds the entries that link to a file of this name on a code host. The caller knows which repository is its own. */
+  listHostLinks(file: string): (FileLink & Readonly<Record<'repository' | 'path', string>>)[] {
+    const name = file.slice(file.lastIndexOf('/') + 1);
+    return this.suggestions.flatMap(({ entry, text }) =>
+      (text.includes(`/${name}`) ? [...text.matchAll(HOST_LINK)] : [])
+        .map(([, repository = '', path = '']) => ({ kind: 'text' as const, entry, text: file, repository, path }))
+        .filter(({ path }) => path.endsWith(file)),
+    );
   }
 
   /** Resolves the citations of records, whatever their stage. It skips links, which may be for any project. */

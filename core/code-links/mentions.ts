@@ -7,7 +7,7 @@ import { findLinkedPaths } from '../markdown/linked-paths';
 import { parseLabel } from '../records/number';
 import type { EntryView } from '../view/entry-view';
 import { keepBest, rankPresence } from '../view/record-reference';
-import { type Citation, findCitations, isExternalNumber, listUrlPaths } from './citations';
+import { type Citation, buildSeriesPattern, findCitations, isExternalNumber, listUrlPaths } from './citations';
 import { CitedRecords } from './cited-records';
 
 /** Splits a paragraph between words, because `findCitations` takes a very long line for data. */
@@ -136,7 +136,9 @@ function toNamePattern(path: string): string {
 export function createMentionTest(target: EntryView): (content: string) => boolean {
   const number = parseLabel(target.label ?? '')?.value;
   const patterns = [
-    ...(number === undefined ? [] : [String.raw`(?:(?:adr|rfc)\D{0,12}|(?<!\d)0)0{0,4}${number}(?!\d)`]),
+    ...(number === undefined
+      ? []
+      : [String.raw`(?:(?:${buildSeriesPattern([target.label ?? ''])})\D{0,12}|(?<!\d)0)0{0,4}${number}(?!\d)`]),
     ...(target.path ? [toNamePattern(target.path)] : []),
   ];
   const pattern = patterns.length === 0 ? undefined : new RegExp(patterns.join('|'), 'i');

@@ -19,11 +19,17 @@ const NUMBER_IN_QUERY = /(?<![\p{L}\p{N}])([a-z]{2,8})[-_ #]{0,2}(\d{1,5})(?![\p
 /** Each number adds terms to the search. */
 const MAX_QUERY_NUMBERS = 3;
 
+/** Matches a label with an area, such as `SHOP-ADR-PAY-2`. */
+const LONG_LABEL = /(?<![\w-])((?:[a-z]{1,12}[-_]){2,3})(\d{1,5})\b/gi;
+
 export const findQueryNumbers = (text: string): readonly RecordNumber[] =>
-  [...text.matchAll(NUMBER_IN_QUERY)].slice(0, MAX_QUERY_NUMBERS).map(([, series = '', digits, onlyDigits]) => ({
-    series: series.toLowerCase(),
-    value: Number(digits ?? onlyDigits),
-  }));
+  [
+    ...Array.from(text.matchAll(LONG_LABEL), ([, words = '', digits = '']) => toNumber(words, digits)),
+    ...Array.from(text.matchAll(NUMBER_IN_QUERY), ([, series = '', digits, onlyDigits]) => ({
+      series: series.toLowerCase(),
+      value: Number(digits ?? onlyDigits),
+    })),
+  ].slice(0, MAX_QUERY_NUMBERS);
 
 /** Lists the ways in which a file name or a title may spell the number. */
 export const listPaddings = ({ value }: RecordNumber): readonly string[] => [
@@ -174,7 +180,5 @@ export function getRecordNumber(content: string): RecordNumber | undefined {
 export function hasRecordNumber(content: string, numbers: readonly RecordNumber[]): boolean {
   const candidates = numbers.filter(({ value }) => content.includes(String(value)));
   const own = candidates.length === 0 ? undefined : getRecordNumber(content);
-  return candidates.some(
-    ({ series, value }) => value === own?.value && (series === own.series || isGeneralSeries(series)),
-  );
+  return own !== undefined && candidates.some((wanted) => fitsLabel(wanted, own));
 }

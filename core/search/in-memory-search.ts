@@ -17,7 +17,7 @@ import {
   type Searchable,
   HEADLINE_BOOST,
 } from './rank';
-import { hasRecordNumber } from '../records/number';
+import { getRecordNumber, hasRecordNumber } from '../records/number';
 import { type Alternative, correctWords, findCompletions, listVocabulary } from './spelling';
 import { getTitle } from '../entry/entry';
 import { lazy } from '../base/lazy';
@@ -33,7 +33,8 @@ const CORRECTION_DISCOUNT = 0.5;
  * An entry that is asked for by name comes first at any stage. Each score outweighs words, similarity, and the scores
  * below it after any discount. Many projects have an ADR 12, and a title may mention another record's number.
  */
-const NAME_SCORES = { title: 27_000, projectAndNumber: 9_000, ownNumber: 3_000, number: 1_000 } as const;
+const NAME_SCORES = { title: 729_000, projectAndNumber: 243_000, ownNumber: 27_000, number: 3_000 } as const;
+const INEXACT_LABEL_FACTOR = 1 / 3;
 /** A title can be a megabyte long, which is slow to compare, and which nobody types. */
 const MAX_TYPED_TITLE_LENGTH = 4_000;
 
@@ -143,9 +144,14 @@ class Search<E extends Searchable> {
     if (titleKey !== '' && title.length <= MAX_TYPED_TITLE_LENGTH && toTitleKey(title) === titleKey)
       return NAME_SCORES.title;
     if (type !== 'decision' || !hasRecordNumber(content, numbers)) return 0;
+    const own = getRecordNumber(content);
+    // `ADR-8` also fits `WEB-8`, but the record that has exactly that label comes first.
+    const factor = numbers.some(({ series, area }) => series === own?.series && area === own.area)
+      ? 1
+      : INEXACT_LABEL_FACTOR;
     if (origin !== undefined && ` ${titleKey} `.includes(` ${toTitleKey(origin)} `))
-      return NAME_SCORES.projectAndNumber;
-    return origin === this.filter.ownProject ? NAME_SCORES.ownNumber : NAME_SCORES.number;
+      return factor * NAME_SCORES.projectAndNumber;
+    return factor * (origin === this.filter.ownProject ? NAME_SCORES.ownNumber : NAME_SCORES.number);
   }
 
   private addCompletions(word: QueryWord, entryIndexes: readonly number[]): void {

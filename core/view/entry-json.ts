@@ -9,7 +9,7 @@ import { parseRecordContent } from '../text/record-content';
 
 export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
   const { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with } = entry;
-  const { archived, held } = entry;
+  const { archived, held, forgotten } = entry;
   return {
     stage,
     number,
@@ -23,6 +23,7 @@ export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
     conflicts_with,
     archived,
     held,
+    forgotten,
   };
 }
 

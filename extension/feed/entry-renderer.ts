@@ -166,7 +166,8 @@ async function loadRelations(
     catalog.findRelated({ ...view, content }).catch(onHubError(() => undefined)),
     owner === undefined || (view.path ?? view.label) === undefined ? undefined : search.find(catalog, view),
   ]);
-  return related && { ...related, citing, source: project.id, path: view.path };
+  const { forgotten } = await catalog.markForgotten(view).catch(onHubError(() => view));
+  return related && { ...related, citing, forgotten, source: project.id, path: view.path };
 }
 
 export async function describePage(
@@ -203,5 +204,5 @@ export async function describePage(
       },
     },
   };
-  return { parts: layOutEntry(shown, links, extras), links };
+  return { parts: layOutEntry({ ...shown, forgotten: related?.forgotten }, links, extras), links };
 }

@@ -132,7 +132,7 @@ function renderBanner(
   links: EntryLinks,
   notes: { reason?: string | undefined; notice?: string | undefined },
 ): string {
-  const { flag, replaced_for, archived, held, conflicts_with: rival } = entry;
+  const { flag, replaced_for, archived, held, forgotten, conflicts_with: rival } = entry;
   const shareText = [getShareNote(entry)?.text ?? [], notes.notice ?? []].flat().join(' ');
   const paragraphs = [
     describeStage(entry, links),
@@ -140,7 +140,7 @@ function renderBanner(
     held === 'unpublished' ? undefined : describeDraft(entry),
     rival && `Restored, but its replacement is still current too: ${renderTitleLink(toLinked(rival), links)}`,
     escapeMarkdown(shareText),
-    ...getWarnings({ archived, held, flag, replaced_for }).map((warning) => renderWarning(warning, links)),
+    ...getWarnings({ archived, held, forgotten, flag, replaced_for }).map((warning) => renderWarning(warning, links)),
     describeClockSkew(entry),
   ];
   return paragraphs.filter((text) => text !== undefined && text !== '').join('\n\n');

@@ -425,7 +425,7 @@ export class EntryIndex {
       // An entry may have been redacted since the lookup, so its text is read again.
       const matchesById = found.map((matches) => matches.flatMap((match) => selectStoredEntry(view, match)));
       const entries = matchesById.flat().map((version) => {
-        const entry = toAgentEntry(view, toShownEntry(view, version));
+        const entry = toAgentEntry(view, this.projectIndex.markForgotten(view, toShownEntry(view, version)));
         return { ...entry, content: addReferenceTitles(sql, entry, reader) };
       });
       const otherLookups = lookups.filter((_, index) => matchesById[index]?.length === 0);
@@ -488,7 +488,7 @@ export class EntryIndex {
 
   private buildEntryDetail(view: ReaderView, version: StoredEntry, isHidden = false): EntryDetail {
     const { sql, reader } = view;
-    const entry = toShownEntry(view, version);
+    const entry = this.projectIndex.markForgotten(view, toShownEntry(view, version));
     const { id, origin, client, timestamp, digest, sequence, supersedes, content } = entry;
     const selectLinks = (condition: string, value: SqlValue): readonly EntryLink[] =>
       selectEntriesWhere(sql, reader, `origin = ? and ${condition}`, origin, value).map((other) =>

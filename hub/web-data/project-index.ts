@@ -12,6 +12,7 @@ import type { ReadFilter } from '../../core/protocol/read-access';
 import type { ChainRow, IndexRow, IndexRows } from '../../core/protocol/web-api';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { CURRENT_CONDITION, READER_CTE, toLimitParams } from './index-queries';
+import { countOvertaking, toForgotten } from '../../core/review/log-findings';
 
 /** The index answers one query at a time, so a huge project must not hold up other readers. */
 const MAX_INDEXED_ENTRIES = 10_000;
@@ -100,6 +101,13 @@ export class ProjectIndex {
     const { entries, omitted } = this.load(view, project);
     const held = listHeldFiles(view, project).length;
     return { rows: entries.map(toIndexRow), omitted, ...(held > 0 && { held }) };
+  }
+
+  /** Sets `forgotten` on a proposal that later records have long overtaken. */
+  markForgotten<E extends ReceivedView>(view: ProjectReader, entry: E): E {
+    if (entry.stage !== 'proposed' || entry.path === undefined) return entry;
+    const later = countOvertaking(entry, this.load(view, entry.origin).entries);
+    return { ...entry, forgotten: toForgotten(later, Date.parse(entry.date ?? ''), Date.now()) };
   }
 
   /** Lists the entries of the same project that mention an entry, except those in its chain of replacements. */

@@ -53,6 +53,7 @@ import { toCheckoutOptions } from '../../common/checkout-options';
 import { describeMirrorState } from '../../../core/entry/mirror-notes';
 import type { MirrorInfo } from '../../../core/protocol/mirror';
 import { openCommandCheckout } from '../../common/open-checkout';
+import { showRecordStatus } from './record-status';
 
 const SYNC_TIMEOUT_MS = 1_000;
 
@@ -287,6 +288,7 @@ function formatSummary({
 async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?: boolean }, context: CommandContext) {
   const printLines = (lines: readonly string[]): void => context.io.stdout(`${lines.join('\n')}\n`);
   if (isBrief === true) await warnAboutNestedProjects('status', context.io);
+  if (isBrief === true && (await showRecordStatus(json === true, context.io))) return;
   const paths = await requireHubProject(context.io.cwd, context.io.env);
   const staleImports = await findStaleSources(paths, context.io.signal);
   const status = await collectStatus(context, isBrief === true, staleImports).catch((error: unknown) => {

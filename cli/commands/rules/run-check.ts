@@ -189,7 +189,9 @@ export async function runCheck(
   const rule = flags.rule && (await (await import('./rule-identifier')).toRuleReferences(flags.rule, context));
   const options = rule === undefined ? flags : { ...flags, rule };
   const root = await requireRuleRoot(io.cwd, userHome(io.env)).catch(
-    onHubError(async (error) => (await findCommittedProject(io.cwd, options.base))?.root ?? Promise.reject(error)),
+    onHubError(
+      async (error) => (await findCommittedProject(io.cwd, options.base))?.root ?? rejectMissingRules(error, context),
+    ),
   );
   const paths = await resolveCheckedPaths(root, io, args, options.base);
   const buildReport = (): Promise<CheckReport> => buildCheckReport(root, { ...options, paths }, io);
@@ -199,4 +201,13 @@ export async function runCheck(
   const report = fixedViolations === undefined || fixedViolations.length === 0 ? firstReport : await buildReport();
   context.exit.code = getCheckExitCode(report, options);
   io.stdout(formatReport(report, root, options, io, fixedViolations));
+}
+
+/** A repository with decision records is a project already, and only lacks rules. */
+async function rejectMissingRules(error: HubError, { io }: CommandContext): Promise<never> {
+  const { findReadableProject } = await import('../../../core/client/records/find-project');
+  if ((await findReadableProject(io.cwd, io.env)) === undefined) throw error;
+  throw new HubError(error.code, 'This repository has no rules to check.', {
+    advice: 'To check its decision records, run "ctx review". To write a rule, run "ctx init" and then "ctx add rule".',
+  });
 }

@@ -60,6 +60,22 @@ const createBlockEdit = (instructions: readonly string[]): ConfigEdit => ({
 });
 
 export const instructionEdit = createBlockEdit(INSTRUCTIONS);
+
+const MAX_NAMED_FOLDERS = 5;
+
+/** Creates the edit for a project that may keep decisions as ADRs. An unusual folder name could pass for an instruction. */
+export function createInstructionEdit(recordFolders: readonly string[]): ConfigEdit {
+  const names = recordFolders.filter((folder) => /^[\p{L}\d_./-]+$/u.test(folder)).map((folder) => `\`${folder}\``);
+  if (names.length === 0) return instructionEdit;
+  const places =
+    names.slice(0, MAX_NAMED_FOLDERS).join(', ') + (names.length > MAX_NAMED_FOLDERS ? ' and other folders' : '');
+  return createBlockEdit([
+    `This project records its decisions as ADRs in ${places}.`,
+    'Its learnings, conventions, tasks and any other decisions are in `.context/`. Follow its conventions. Before a design',
+    ...INSTRUCTIONS.slice(1),
+  ]);
+}
+
 export const referenceBlockEdit = createBlockEdit(REFERENCE_LINES);
 export const importBlockEdit = createBlockEdit(IMPORT_LINES);
 

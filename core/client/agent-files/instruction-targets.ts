@@ -13,7 +13,7 @@ import type { ConfigEdit } from './config-edit';
 import {
   emptyBlockEdit,
   importBlockEdit,
-  instructionEdit,
+  createInstructionEdit,
   mentionsAgentBlock,
   referenceBlockEdit,
   removeAgentBlock,
@@ -130,6 +130,7 @@ export function findInstructionTargets(
   agentNames: readonly AgentName[],
   root: string,
   env: Env,
+  recordFolders: readonly string[] = [],
 ): readonly TargetFile[] {
   const files = new Set(
     agentNames.length === 0 ? [MAIN] : agentNames.map((agentName) => chooseInstructionFile(agentName, root)),
@@ -144,7 +145,7 @@ export function findInstructionTargets(
     const isAlias = name !== MAIN && isMainFile(root, name);
     if (!needsBlock && (isAlias || !mentionsAgentBlock(readSource(root, name)))) return [];
     const referenceEdit = needsImport && name === 'CLAUDE.md' ? importBlockEdit : referenceBlockEdit;
-    const blockEdit = name !== MAIN && files.has(MAIN) ? referenceEdit : instructionEdit;
+    const blockEdit = name !== MAIN && files.has(MAIN) ? referenceEdit : createInstructionEdit(recordFolders);
     const readers = agentNames
       .map((agentName) => AGENTS[agentName])
       .filter(({ instructionFiles }) => name !== MAIN && instructionFiles.includes(name));

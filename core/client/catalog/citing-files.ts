@@ -1,7 +1,7 @@
 /** Finds the files in a checkout whose code cites one of its records. */
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
-import { findCitations, toCitedName } from '../../code-links/citations';
+import { buildSeriesPattern, findCitations, toCitedName } from '../../code-links/citations';
 import { isCode } from '../../code-links/file-links';
 import { createMentionTest } from '../../code-links/mentions';
 import { findRepositoryRoot } from '../../git/repository';
@@ -34,7 +34,7 @@ async function listCandidates(root: string, { label = '', path: file = '', numbe
   const value = parseLabel(label)?.value;
   const { name } = toCitedName(file);
   const patterns = [
-    ...(value === undefined ? [] : [`(adr|rfc)(.*[^0-9])?0*${value}([^0-9]|$)`]),
+    ...(value === undefined ? [] : [`(${buildSeriesPattern([label])})(.*[^0-9])?0*${value}([^0-9]|$)`]),
     ...(name === '' ? [] : [name.replaceAll(/[^\p{L}\p{N}_-]/gu, '.')]),
     ...(number === undefined ? [] : [`/(e|entry/[^/]+)/${number}([^0-9]|$)`]),
   ];

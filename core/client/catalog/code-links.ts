@@ -21,6 +21,10 @@ import type { Catalog } from './catalog';
 import { isLinkedHub } from './entry-links';
 import { readFileAsNamed } from './named-lines';
 import type { CitationContext } from '../../code-links/cited-records';
+import { listMainRemoteUrls } from '../../git/default-branch';
+import { readFolderPrefix } from '../../git/file-history';
+import { isSameRepository } from '../../git/remote-url';
+import { lazy } from '../../base/lazy';
 
 /** A file, or a folder, whose entries are wanted. */
 export interface CodeFile {
@@ -37,6 +41,11 @@ export class CodeLinks {
   readonly linker: FileLinker;
   private readonly oldLines = new Map<string, Promise<readonly string[] | undefined>>();
   private readonly linkedEntries = new Map<string, Promise<EntryView | undefined>>();
+  private readonly readRemote = lazy(async () => {
+    const { root } = this.catalog.paths;
+    const urls = await listMainRemoteUrls(root);
+    return { urls, prefix: urls.length === 0 ? '' : await readFolderPrefix(root) };
+  });
 
   private constructor(
     private readonly catalog: Catalog,
@@ -70,7 +79,7 @@ export class CodeLinks {
     const aboutEntries = new Set(
       aboutLinks.flatMap(({ entry, kind }) => (['lines', 'file'].includes(kind) ? entry : [])),
     );
-    const textLinks = this.linker.findByText(code.file).filter(({ entry }) => !aboutEntries.has(entry));
+    const textLinks = (await this.findByText(code.file)).filter(({ entry }) => !aboutEntries.has(entry));
     return [...aboutLinks, ...(await this.findCited(code.file, citations, code)), ...textLinks];
   }
 
@@ -101,6 +110,16 @@ export class CodeLinks {
       if (entry !== undefined) links.push(toCitationLink(entry, citation));
     }
     return links;
+  }
+
+  /** Finds the entries that have the file's path, or its address on the repository's code host. */
+  private async findByText(file: string): Promise<FileLink[]> {
+    const links = new Map(this.linker.findByText(file).map((link) => [link.entry, link]));
+    for (const { repository, path, ...link } of this.linker.listHostLinks(file)) {
+      const { urls, prefix } = await this.readRemote();
+      if (path === prefix + file && urls.some((url) => isSameRepository(repository, url))) links.set(link.entry, link);
+    }
+    return [...links.values()];
   }
 
   private async findLinkedEntry(link: ParsedEntryLink): Promise<EntryView | undefined> {

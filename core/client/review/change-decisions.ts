@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { mayHaveCitation, findCitations, CITATION_HINT } from '../../code-links/citations';
+import { mayHaveCitation, findCitations, buildCitationHint } from '../../code-links/citations';
 import {
   type ChangeLink,
   isContextPath,
@@ -139,7 +139,8 @@ export async function findObsoleteCitations(catalog: Catalog, links: CodeLinks):
   const { root } = catalog.paths;
   if (findRepositoryRoot(root) === undefined) return [];
   if (!links.entries.some(({ kind, stage }) => kind === 'decision' && stage === 'obsolete')) return [];
-  const result = await findMatchingLines(root, CITATION_HINT).catch(
+  const hint = buildCitationHint(links.entries.flatMap(({ label }) => label ?? []));
+  const result = await findMatchingLines(root, hint).catch(
     onHubError(({ message }) => catalog.warn(`Skipped the citations in the code. ${message}`)),
   );
   if (result?.hasFailed === true) catalog.warn('Skipped the citations in the code, because "git grep" failed.');

@@ -57,11 +57,14 @@ export async function describeMissingConnection(readerProject: ProjectPaths, env
   return `Entries from other projects are not included. ${(await createNotConnectedError(readerProject, env)).message}`;
 }
 
+export const NO_HUB_MESSAGE = `This repository isn't connected to a hub. To join your team's, run "ctx join <invitation>". To start one, run "ctx init --share".`;
+
 /** Like `requireProject`, but for commands that need only a connection. Outside a project, that is the user's. */
 export async function requireHubProject(cwd: string, env: Env): Promise<ProjectPaths> {
   const home = userHome(env);
   const project = findProject(cwd, home) ?? (await ensureReadOnlyProject(env));
   if (project !== undefined) return project;
+  if ((await findReadableProject(cwd, env)) !== undefined) throw new HubError('config', NO_HUB_MESSAGE);
   const advice =
     'Run "ctx init" in your project, or join a hub to read its entries from any folder: ctx join <invitation>';
   throw new HubError('config', `No .context folder in ${cwd} or its parents. ${advice}`);

@@ -1,0 +1,20 @@
+/** `ctx status` in a repository that has decision records, and no `.context`. */
+import type { ProgramIo } from '../../../core/base/program-io';
+import { findReadableProject, getFoundRecords } from '../../../core/client/records/find-project';
+import { NO_HUB_MESSAGE, resolveReaderProject } from '../../../core/client/setup/reader-project';
+import { formatJsonOutput, pluralize, sanitizeLine } from '../../common/output';
+
+/** @returns whether that was the whole status, because there is no hub to report on */
+export async function showRecordStatus(isJson: boolean, io: ProgramIo): Promise<boolean> {
+  const paths = await findReadableProject(io.cwd, io.env);
+  const found = paths && getFoundRecords(paths);
+  if (paths === undefined || found === undefined) return false;
+  const { count: records, warnings } = found;
+  const folders = (await found.read()).collection.folders.map((folder) => folder || '.');
+  const hasHub = (await resolveReaderProject(paths, io.env)) !== paths;
+  const summary = `${pluralize(records, 'decision record')} in ${folders.join(', ')}. To check the log, run "ctx review".`;
+  if (!isJson)
+    io.stdout(`${[summary, ...warnings, ...(hasHub ? [] : [NO_HUB_MESSAGE])].map(sanitizeLine).join('\n')}\n`);
+  else if (!hasHub) io.stdout(formatJsonOutput('record_status', { records, folders }));
+  return !hasHub;
+}
