@@ -1,14 +1,18 @@
 /** Fits rows to a terminal and colors them. Piped output is left as it is. */
+import { eastAsianWidth } from 'get-east-asian-width';
 import type { ProgramIo } from '../../core/base/program-io';
-
-const WIDE_CHARACTER = /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFF00-\uFF60\p{Emoji_Presentation}]/gu;
 
 /** Matches text with one column per character, which needs none of the slow Unicode property patterns. */
 const NARROW_TEXT = /^[ -\u024F\u2010-\u203A]*$/;
 
 /** Returns the width of escaped text in terminal columns. */
 export const measureWidth = (text: string): number =>
-  NARROW_TEXT.test(text) ? text.length : text.replaceAll(/\p{M}/gu, '').replaceAll(WIDE_CHARACTER, '  ').length;
+  NARROW_TEXT.test(text)
+    ? text.length
+    : (text.match(/\P{M}/gu) ?? []).reduce(
+        (width, character) => width + eastAsianWidth(character.codePointAt(0) ?? 0),
+        0,
+      );
 
 /** Shortens escaped text to a number of terminal columns. */
 export function fitToWidth(text: string, width: number): string {

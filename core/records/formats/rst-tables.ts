@@ -1,4 +1,5 @@
 /** Splits reStructuredText's grid tables and simple tables into cells. No I/O. */
+import { eastAsianWidth } from 'get-east-asian-width';
 import { checkTableSize, findLine, isBlank } from './markdown-writer';
 
 export interface RstTable {
@@ -13,8 +14,8 @@ const GRID_BORDER = /^\+[-=][-=+]*\+$/;
 const SIMPLE_BORDER = /^=+ [ =]*$/;
 
 /** Wide characters take two columns, so a filler follows each one while the line is cut. */
-const WIDE_CHARACTER = /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFF00-\uFF60]/g;
-const widen = (line: string): string => line.replaceAll(WIDE_CHARACTER, '$&\0');
+const widen = (line: string): string =>
+  line.replaceAll(/[^ -~]/gu, (character) => character.padEnd(eastAsianWidth(character.codePointAt(0) ?? 0), '\0'));
 const cut = (line: string, start: number, end?: number): string =>
   line.slice(start, end).replaceAll('\0', '').trimEnd();
 
