@@ -3,7 +3,8 @@
  * other tag becomes text. This module has no side effects.
  */
 import type { Token } from 'marked';
-import { decodeText, MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
+import { MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
+import { decodeText } from '../entry/text-symbols';
 
 export interface ElementToken {
   readonly type: 'element';

@@ -38,7 +38,7 @@ const RULES: readonly Rule[] = [
   { folder: 'core/rules', packages: /^(yaml|re2js|picomatch|node:buffer)$/, forbidden: IMPURE },
   { folder: 'core/ci', packages: /^(yaml|zod)$/, forbidden: IMPURE },
   { folder: 'core/page', packages: /^(marked|github-slugger)$/, forbidden: IMPURE },
-  { folder: 'core/entry', packages: /^(zod|marked)$/, forbidden: IMPURE },
+  { folder: 'core/entry', packages: /^(zod|marked|entities\/decode)$/, forbidden: IMPURE },
   { folder: 'core/base', packages: /^(zod|diff|yaml|node:zlib)$/, forbidden: IMPURE },
   { folder: 'core', packages: /^(zod|node:zlib)$/, forbidden: IMPURE },
   { folder: 'hub/web-ui', packages: /^(preact|preact\/hooks|@preact\/signals|marked)$/ },

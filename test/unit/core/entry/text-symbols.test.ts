@@ -1,0 +1,9 @@
+import assert from 'node:assert/strict';
+import { decodeText } from '../../../../core/entry/text-symbols';
+
+describe('a character reference', () => {
+  it('is decoded once, unless it is unknown or invisible', () => {
+    const text = '&alpha; &amp;rarr; &notit; &rlm; &shy; &NewLine;';
+    assert.equal(decodeText({ raw: text, text }), 'α &rarr; &notit; &rlm; &shy; &NewLine;');
+  });
+});
