@@ -14,4 +14,3 @@ export function toSafeLink(href: string): URL | undefined {
   const url = URL.canParse(href) ? new URL(href) : undefined;
   return url?.protocol === 'https:' && url.username + url.password === '' ? url : undefined;
 }
-export { decodeText } from './text-symbols';

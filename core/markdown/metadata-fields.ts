@@ -45,7 +45,8 @@ export function setMetadataFields(text: string, entry: ContextEntry, metadata: M
   // Readers get a list item without its indentation. Moving that to the end of each line keeps the lines' offsets.
   const indentedLine = new RegExp(String.raw`^( {0,3}\t| {0,${indent.length}})(.*)`, 'gm');
   const readerText = indent === '' ? ownText : ownText.replaceAll(indentedLine, '$2$1');
-  const entryText = readEntryText(readerText, scanBlocks(ownText).filter(isOpaque));
+  const title = { start: 0, end: entry.titleSpan.end - span.start };
+  const entryText = readEntryText(readerText, [title, ...scanBlocks(ownText).filter(isOpaque)]);
   return (Object.entries(metadata) as [MetadataFieldName, string][]).flatMap(([key, value]) => {
     const change = planFieldChange(entryText, key, value, indent);
     const oldValue = removeLabel(ownText.slice(change.span.start, change.span.end)).replace(/^[ \t]+/, '');

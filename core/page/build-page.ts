@@ -5,7 +5,8 @@
 import { slug } from 'github-slugger';
 import type { Token, Tokens } from 'marked';
 import { BoundedLexer } from '../entry/bounded-lexer';
-import { MAX_MARKDOWN_DEPTH, decodeText } from '../entry/untrusted-markdown';
+import { MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
+import { decodeText } from '../entry/text-symbols';
 import { capitalize } from '../text/labels';
 import { Footnotes } from './footnotes';
 import { listFrontMatterRows } from './front-matter-rows';

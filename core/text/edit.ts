@@ -2,7 +2,7 @@
 import type { Field } from './fields';
 import { type MetadataFieldName, renderLabel } from './labels';
 import { type EntryText, parseEntryText, getField } from './parse';
-import { STATUS_MARKER } from './markers';
+import { STATUS_MARKER, mayHaveField } from './markers';
 
 /**
  * Returns the splice that sets a field. An empty value removes it. The label gets its standard spelling, because
@@ -60,9 +60,8 @@ export const omitFields = (text: string, fields: readonly Field[]): string =>
   text.slice(fields.at(-1)?.span.end);
 
 /** Removes the search questions, which help with ranking but add nothing for readers. */
-export function removeQuestions(content: string): string {
-  return /\*\*questions/i.test(content) ? omitFields(content, parseEntryText(content).findAll('questions')) : content;
-}
+export const removeQuestions = (content: string): string =>
+  mayHaveField(content, 'questions') ? omitFields(content, parseEntryText(content).findAll('questions')) : content;
 
 /** Removes a `**Decision**` field that only repeats the title, which 0.4.0 and earlier added. */
 export function removeTitleCopy(text: string, title: string): string {

@@ -9,7 +9,11 @@ export const SOURCE_MARKER = '**Source**: ';
 export const RECORD_MARKER = '**Record**: ';
 export const COPY_MARKER = '**Copied from';
 
-export const mayHaveAbout = (text: string): boolean => /\*\*about/i.test(text);
+/** A status can have many names, so only parsing rules it out. */
+export const mayHaveField = (text: string, key: string): boolean =>
+  key === 'replaces' ? text.includes(REPLACES_MARKER) : key === 'status' || new RegExp(`\\*\\*${key}`, 'i').test(text);
+
+export const mayHaveAbout = (text: string): boolean => mayHaveField(text, 'about');
 
 /** Finds the line that search indexes store with the title. Released clients write to the same index. */
 export const findQuestionsLine = (text: string): string | undefined =>

@@ -4,9 +4,9 @@ import { lazy } from '../base/lazy';
 import { type Field, findFields, type Span } from './fields';
 import { type EntryStatus, classifyField, classifyEntry } from './status';
 import { findOptionStatuses } from './option-statuses';
-import { REPLACES_MARKER, SOURCE_MARKER } from './markers';
+import { SOURCE_MARKER, mayHaveField } from './markers';
 import { parseRecordContent } from './record-content';
-import { STATUS_NAME } from './labels';
+import { type MetadataFieldName, STATUS_NAME } from './labels';
 
 export interface EntryText {
   readonly raw: string;
@@ -20,7 +20,7 @@ export interface EntryText {
 }
 
 /** Matches up to a blank line, a bold line, a heading, a code block, an ID comment or the end of an HTML block. */
-const PARAGRAPH = /^[^\r\n]*(?:\r?\n(?![ \t]*(?:\*\*|#{1,6} |```|~~~|<!-- ?ctx:|-->|<\/|\r?\n|$))[^\r\n]+)*/;
+const PARAGRAPH = /^.*(?:\r?\n(?![ \t]*(?:\*\*|#{1,6} |```|~~~|<!-- ?ctx:|-->|<\/|\r?\n|$)).+)*/;
 
 function toFirstParagraph(text: string, field: Field): Field {
   const [paragraph = ''] = PARAGRAPH.exec(text.slice(field.valueStart)) ?? [];
@@ -63,8 +63,8 @@ export function parseEntryText(content: string): EntryText {
 }
 
 /** Returns the first paragraph of a field, if the entry has it. */
-export const getField = (content: string, key: string): string | undefined =>
-  key === 'replaces' && !content.includes(REPLACES_MARKER) ? undefined : parseEntryText(content).findAll(key)[0]?.value;
+export const getField = (content: string, key: MetadataFieldName): string | undefined =>
+  mayHaveField(content, key) ? parseEntryText(content).findAll(key)[0]?.value : undefined;
 
 /** Returns the note that a project adds when an entry refers to deleted code. */
 export const getStaleNote = (content: string): string | undefined => getField(content, 'not confirmed') || undefined;

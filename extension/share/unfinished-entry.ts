@@ -71,8 +71,7 @@ export function findGap({ type, title, titleSpan, span, fields, content }: Conte
   if (isPlaceholder(title)) return { message: `Give this ${type} a title.`, span: titleSpan };
   const placeholderKeys = listPlaceholderFields({ type, content });
   const placeholder = fields.find(
-    (field) =>
-      placeholderKeys.includes(toFieldKey(field.name)) && isPlaceholder(field.value) && !isUnfilled(type, field),
+    (field) => placeholderKeys.includes(field.key) && isPlaceholder(field.value) && !isUnfilled(type, field),
   );
   if (placeholder !== undefined) {
     const message = `Fill in or delete the ${placeholder.name} field.`;

@@ -112,6 +112,12 @@ describe('a change to a field', () => {
       }
   });
 
+  it("leaves a list item's title alone, and lines up with its text", () => {
+    const layout: Layout = { type: 'convention', above: [], below: [], lineEnding: '\n' };
+    const item = '-   Poll\n    **Status**: hourly';
+    assert.equal(change(layout, item, { status: 'Retired' }).text, `${item}\n\n    **Status**: Retired`);
+  });
+
   it('marks shared text as removed, even with a second status or an unclosed code block', () => {
     for (const body of ['**State**: Accepted\n\n**Status**: Accepted', '**Status**: Accepted\n\n```\npoll()']) {
       const content = setStatusField(`Poll\n\n${body}`, REMOVED_STATUS);
