@@ -55,7 +55,9 @@ function tryParseYamlSettings(frontMatterText: string): readonly LabeledPart[] |
     if (document.errors.length > 0) return undefined;
     let aliasCount = 0;
     visit(document, {
-      Alias: () => void aliasCount++,
+      Alias() {
+        aliasCount++;
+      },
       // As numbers, the version 1.10 and the ticket 0123 would each lose a zero.
       Scalar(_key, node) {
         if (node.value !== null && JSON.stringify(node.value) !== node.source) node.value = node.source;
