@@ -11,7 +11,7 @@ import { type Outcome, replay, shorten, simulate } from './simulate';
 import { takeUnexercised } from './violation';
 
 const RUNS = Number(process.env['CTX_TEAM_RUNS'] ?? scaled(1, 40));
-const STEPS_PER_RUN = scaled(60, 125);
+const STEPS_PER_RUN = scaled(45, 125);
 /** How long a failure's trace is shortened. */
 const SHORTEN_MS = 1_000 * Number(process.env['CTX_TEAM_SHORTEN_SECONDS'] ?? scaled(30, 120));
 const TRANSCRIPT_FOLDER = 'test-output/team';

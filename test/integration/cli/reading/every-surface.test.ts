@@ -233,7 +233,6 @@ describe('the same entries on every surface', () => {
   }
 
   const OTHER_SURFACES: Record<string, () => Promise<string[]>> = {
-    'the Markdown export': () => Promise.resolve(parseText(readExport(folders['another project']), FULL_ENTRY)),
     "MCP's full entries": async () =>
       parseText(await askAgent(folders['another project'], 'get_team_entries', { ids: NUMBERS }), FULL_ENTRY),
     "the hub's /mcp": async () => parseText(await hubAgent.call('get_team_entries', { ids: NUMBERS }), FULL_ENTRY),
@@ -248,6 +247,11 @@ describe('the same entries on every surface', () => {
 
   for (const [surface, read] of Object.entries(OTHER_SURFACES))
     it(surface, async () => assert.deepEqual(sortLines(await read()), sortLines(EXPECTED)));
+
+  it('the Markdown export, which has no drafts', () => {
+    const exported = parseText(readExport(folders['another project']), FULL_ENTRY);
+    assert.deepEqual(sortLines(exported), sortLines(EXPECTED.filter((line) => !line.endsWith(' draft'))));
+  });
 
   it("no screen mentions a later version's number", async () => {
     for (const args of [['list'], ['feed', '--since', '1h'], ['status'], ['review'], ['show', '3'], ['history', '3']]) {
