@@ -18,6 +18,8 @@ for (const form of ['document', 'fields', 'value'] as const)
       const property = fc.property(header, fc.array(row), place, (head, rows, [start, indent]) => {
         let count = 0;
         const text = (start + [head, '|-|-|', ...rows].join(`\n${indent}`)).replaceAll('WORD', () => `w${count++}`);
+        // A fence ends the table, and the word after it is a language.
+        fc.pre(!text.includes('```'));
         const listWords = (source: string): string[] => Array.from(source.match(/w\d+/g) ?? []).sort();
         assert.deepEqual(listWords(render(text).replaceAll(/<[^>]*>/g, ' ')), listWords(text), text);
       });
