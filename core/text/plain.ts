@@ -19,7 +19,7 @@ const OTHER_MARKUP = [
   /(?<![\w/.*-])_([^_\s](?:[^_]*[^_\s])?)_(?![\w*])/,
   // Require two words, so that `__init__` stays.
   /(?<!\w)__([^_\s]+ [^_]*)__(?!\w)/,
-].map(({ source }) => new RegExp(`${CODE_OR_ESCAPE.source}|${source}`, 'g'));
+].map((markup) => ({ markup, outsideCode: new RegExp(`${CODE_OR_ESCAPE.source}|${markup.source}`, 'g') }));
 
 export const removeEscapes = (text: string): string =>
   text.replaceAll(CODE_OR_ESCAPE, (match, _ticks, _code, escaped?: string) => escaped ?? match);
@@ -33,8 +33,9 @@ export const toVisibleText = (text: string): string =>
 /** Converts a paragraph to one line. Links keep only their text, and comments are dropped. */
 export function toPlainLine(markdown: string): string {
   let line = markdown.replaceAll(/\s+/g, ' ');
-  for (const markup of /[<[_]/.test(line) ? OTHER_MARKUP : [])
-    line = line.replaceAll(markup, (match, _ticks, _code, _escaped, text?: string) => text ?? match);
+  for (const { markup, outsideCode } of OTHER_MARKUP)
+    if (markup.test(line))
+      line = line.replaceAll(outsideCode, (match, _ticks, _code, _escaped, text?: string) => text ?? match);
   return toVisibleText(line).trim();
 }
 
