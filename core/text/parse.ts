@@ -67,7 +67,8 @@ export const getField = (content: string, key: MetadataFieldName): string | unde
   mayHaveField(content, key) ? parseEntryText(content).findAll(key)[0]?.value : undefined;
 
 /** Returns the note that a project adds when an entry refers to deleted code. */
-export const getStaleNote = (content: string): string | undefined => getField(content, 'not confirmed') || undefined;
+export const getStaleNote = (content: string): string | undefined =>
+  getField(content, 'not confirmed')?.match(/.+/)?.[0];
 
 /** Lists the first lines of the fields that are spelled as ctx writes them. An author's `**source:**` is only prose. */
 export const listWrittenLines = (content: string, marker: string): string[] =>
