@@ -958,13 +958,7 @@ export const mutants = [
     name: 'shares an edit from a branch that lacks the newest version',
     tests: ['test/integration/cli/sharing/outdated-versions.test.ts'],
     grep: 'no command or tool',
-    edits: [
-      [
-        'VersionHistory.isNewestOnOtherBranch',
-        'if (firstNewerCommit === undefined) return false;',
-        'if (Date.now() > 0) return false;',
-      ],
-    ],
+    edits: [['VersionHistory.findBaseAfterOwnVersion', '.some(isNewer)', '.some(() => false)']],
   },
   {
     name: 'lets a branch from before a revert undo it',
