@@ -194,7 +194,9 @@ function reportPassedSteps({ session: { address, hello }, addressErrors: [addres
 function checkRole({ hello: { role }, status }: HubProbe): CheckResult {
   if (status instanceof HubError)
     return warningResult(`${role}; could not get the hub's status: ${sanitizeLine(status.message)}`, 'Try again.');
-  const [[problem], [alert] = [], version] = [status.problems, status.troubles, status.version];
+  const { version } = status;
+  const [problem] = status.problems;
+  const [alert] = status.troubles ?? [];
   if (problem === undefined) return okResult(`${role}, version ${sanitizeLine(version)}`);
   const mirrorWarning = warnAboutMirrors(status);
   if (mirrorWarning !== undefined) return mirrorWarning;

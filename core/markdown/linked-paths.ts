@@ -92,7 +92,8 @@ export function findLinkedPaths(content: string, linkFolder?: string): ReadonlyM
     const linkedPath = paths.size < MAX_LINKED_PATHS && !paths.has(text) ? parse(text) : undefined;
     if (linkedPath !== undefined) paths.set(text, linkedPath);
   };
-  const [source = '', record] = [getSourcePath(content), parseRecordContent(content)];
+  const source = getSourcePath(content) ?? '';
+  const record = parseRecordContent(content);
   const folder = record === undefined ? linkFolder : source.slice(0, source.lastIndexOf('/') + 1);
   const parseLink = (href: string): LinkedPath | undefined => parseHref(href, folder);
   if (/\.\w+$/.test(source)) add(source);

@@ -217,7 +217,8 @@ export function describeRecord({ type, content }: Pick<FileEntry, 'type' | 'cont
     const { label, path, authors, date } = record;
     return { label, path, authors, ...(date !== undefined && { date }) };
   }
-  const [source = '', number] = [getSourcePath(content), getRecordNumber(content)];
+  const source = getSourcePath(content) ?? '';
+  const number = getRecordNumber(content);
   const isFile = RECORD_EXTENSION.test(source) && !source.includes('://');
   return {
     label: number && formatLabel(number),

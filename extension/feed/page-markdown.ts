@@ -99,7 +99,8 @@ const RETIREMENT_ENDING = /^(?: on \d{4}-\d\d-\d\d)?(?:(?::|, because) (.+))?$/;
  * @returns the status, with the reason that it gives for a retirement
  */
 function findRedundantStatus(entry: ShownEntry, links: EntryLinks): { status: string; reason?: string } | undefined {
-  const [stage, status = ''] = [getStage(entry), getField(entry.content, 'status')];
+  const stage = getStage(entry);
+  const status = getField(entry.content, 'status') ?? '';
   if (/^accepted\.?$/i.test(status) || (stage === 'proposed' && /^(?:proposed|pending|draft)\.?$/i.test(status)))
     return { status };
   if (stage !== 'obsolete') return undefined;

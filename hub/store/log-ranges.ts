@@ -103,7 +103,7 @@ export class LogRanges {
     // Verify each line against the sequence number and digest stated in the previous line.
     let previousLine: Cursor | undefined =
       block.first === 0 ? emptyLogEnd(this.initialMeta.hub_id) : await tryReadLine(block.first - 1);
-    for (let [ordinal, offset] = [block.first, 0]; ordinal < block.end; ordinal++) {
+    for (let ordinal = block.first, offset = 0; ordinal < block.end; ordinal++) {
       const end = offset + lines.getLength(ordinal) - 1;
       const line =
         typeof splitLine(bytes, offset, end) === 'string' ? undefined : new StoredLine(bytes.subarray(offset, end));
@@ -148,7 +148,7 @@ export class LogRanges {
       const error = this.checkBlock(block);
       if (error !== undefined && lines.length === 0) throw error;
       if (error !== undefined) break;
-      for (let [ordinal, offset] = [block.first, 0]; ordinal < Math.min(endOrdinal, block.end); ordinal++) {
+      for (let ordinal = block.first, offset = 0; ordinal < Math.min(endOrdinal, block.end); ordinal++) {
         const nextOffset = offset + this.tables.lines.getLength(ordinal);
         if (ordinal >= firstOrdinal) lines.push(new StoredLine(block.bytes.subarray(offset, nextOffset - 1)));
         offset = nextOffset;

@@ -59,7 +59,8 @@ export async function withdrawQueued(folder: HubFolder, id: string): Promise<boo
 /** Drops the queued versions of a deleted entry or rule, and the retirements of the entries that it replaced. */
 export async function withdrawDeleted(folder: HubFolder, id: string): Promise<void> {
   await withUnsent(folder, async (outbox, unsentEntries, versions) => {
-    const [chain = [], entries] = [versions.get(id), selectVersionsOf(id, unsentEntries, versions)];
+    const chain = versions.get(id) ?? [];
+    const entries = selectVersionsOf(id, unsentEntries, versions);
     const newestEntry = entries.at(-1);
     // Readers who have the entry must still learn that it was retired.
     const isNeeded =

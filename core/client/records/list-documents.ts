@@ -102,7 +102,8 @@ async function searchTree(root: string, env: Env, saved: SavedList | undefined):
   const folders: WatchedPath[] = [];
   const visit = (folder: string, depthLeft: number): void => {
     const dir = `${root}/${folder}`;
-    const [stamp, [, knownStamp, digest = ''] = []] = [readStamp(dir), knownFolders.get(folder)];
+    const stamp = readStamp(dir);
+    const [, knownStamp, digest = ''] = knownFolders.get(folder) ?? [];
     const names =
       stamp !== '' && stamp === knownStamp ? ((JSON.parse(digest) as string[] | null) ?? undefined) : readNames(dir);
     folders.push([folder, stamp, digestNames(names)]);

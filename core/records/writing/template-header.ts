@@ -134,7 +134,8 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
   const isRequired = style.isTemplate && !/optional|remove|super[sc]ed|replace|applies.to/i.test(source);
   if (values.every((value) => value === undefined) && !isRequired && fields[0]?.form !== 'column') return [];
   const edits = fields.map((field, index) => {
-    const [value = '', isTitle] = [values[index], classifyFieldName(field.name) === 'title'];
+    const value = values[index] ?? '';
+    const isTitle = classifyFieldName(field.name) === 'title';
     // YAML would read a title such as 2048 as a number.
     const { start, end, text } = setField(
       isTitle && /^\d/.test(value) ? { ...field, value: '""' } : field,

@@ -66,11 +66,9 @@ export function splitSpacedGlobs(text: string): string[] {
   const [firstPart = '', ...remainingParts] = text.split(/([\s;|]+)/);
   const globs = [firstPart];
   for (let index = 0; index < remainingParts.length; index += 2) {
-    const [previousPart = '', separator = '', nextPart = ''] = [
-      globs.pop(),
-      remainingParts[index],
-      remainingParts[index + 1],
-    ];
+    const previousPart = globs.pop() ?? '';
+    const separator = remainingParts[index] ?? '';
+    const nextPart = remainingParts[index + 1] ?? '';
     const isInBrackets =
       previousPart.lastIndexOf('[') > previousPart.lastIndexOf(']') ||
       previousPart.lastIndexOf('{') > previousPart.lastIndexOf('}');
