@@ -116,6 +116,7 @@ function hasDraftText(version: Version, draft: Version): boolean {
   return (
     document !== undefined &&
     document === parseRecordContent(version.content)?.document &&
+    getTitle(version.content) === getTitle(draft.content) &&
     getEntryStatus(version) === getEntryStatus(draft) &&
     isRemoval(version.content) === isRemoval(draft.content)
   );

@@ -29,6 +29,16 @@ describe('the share job and a renamed ADR', function () {
     removeTempDirs();
   });
 
+  it("shows a draft that changes only a record's title", async () => {
+    const repository = await MirroredRepository.create('retitled');
+    const ada = await repository.connect(users.ada);
+    await ada.print('add', 'decision', 'Use REST', '-m', 'It is simple.', '--adr', '--share');
+    startBranch(ada, 'title');
+    replaceText(ada, OLD_FILE, 'Use REST', 'Offer HTTP');
+    await ada.print('share', 'ADR-1');
+    assert.match(await users.reader.print('show', 'retitled/ADR-1'), /Draft edit by ada/);
+  });
+
   for (const kind of ['record', 'draft']) {
     for (const clone of ['same', 'fresh']) {
       it(`continues a shared ${kind}, in the ${clone} clone`, async () => {
