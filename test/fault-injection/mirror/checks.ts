@@ -12,6 +12,7 @@ interface Listed {
   readonly stage: string;
   readonly number: number;
   readonly first_id: string;
+  readonly held?: string;
   readonly flag?: object;
   readonly edited?: object;
   readonly counted?: { readonly content: string };
@@ -97,6 +98,10 @@ export async function checkAfterAMonth(world: World): Promise<void> {
     shown.map(({ counted: _, ...entry }) => entry),
     'the list after 31 days',
   );
+  for (const { content, held } of shown) {
+    const merged = world.pushedTip.get(findTopic(content)) ?? assert.fail();
+    assert.equal(held, findKey(content) === getKey(merged) ? undefined : 'changed', `the note on ${merged.topic}`);
+  }
 }
 
 /** A laptop has nothing pending or rejected. An up-to-date one also has no chores, whatever its files say. */

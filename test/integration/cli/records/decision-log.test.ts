@@ -5,7 +5,11 @@ import path from 'node:path';
 import { commit, git } from '../../../support/git';
 import { removeTempDirs } from '../../../support/processes';
 import { createRepository, formatAdr, writeFiles } from '../../../support/record-repository';
-import { type Folder, openFolder } from '../../../support/team';
+import { type Folder, joinTeam, openFolder, startProject } from '../../../support/team';
+import { connectAgent, startAgent } from '../../../support/agent-client';
+import { registerClient, startHub } from '../../../support/hub-process';
+import { operate } from '../../../support/people';
+import { visitPage } from '../../../support/web-ui-client';
 
 const toRecords = (...names: readonly string[]): Record<string, string> =>
   Object.fromEntries(names.map((name, index) => [`docs/adr/${name}`, formatAdr(`Choice ${'ABCDEFGH'[index]}`)]));
@@ -92,6 +96,35 @@ describe('a decision log', () => {
     commit(shop);
     assert.deepEqual(await review(shop, '--diff', 'main'), expected);
     assert.match(await shop.print('review', '--diff', 'main', '--markdown'), /`docs\/adr\/0004-theirs\.md`.* is 5/);
+  });
+
+  it('asks the readers of a mirror about a forgotten proposal too', async () => {
+    const shop = createRepository({
+      'docs/adr/0001-old.md': formatAdr('Old', 'Proposed'),
+      ...toRecords('0002-a.md', '0003-b.md', '0004-c.md'),
+    });
+    const question = /3 later records are accepted\. Is it in force\?/;
+    const hub = await startHub();
+    try {
+      await operate(hub, 'mirror', shop.dir, '--yes');
+      const reader = await startProject(await joinTeam(hub, 'ada'), 'web');
+      assert.match(await reader.print('show', 'shop/ADR-1'), question);
+      const { token } = await registerClient(hub, 'remote');
+      for (const start of [
+        () => startAgent({ dir: reader.cwd, env: reader.env }),
+        () => connectAgent(hub.address, token),
+      ]) {
+        const agent = await start();
+        assert.match(
+          await agent.call('get_team_entries', { ids: ['shop/ADR-1'] }).finally(() => agent.close()),
+          question,
+        );
+      }
+      const page = await visitPage(hub.address, token);
+      assert.match(JSON.stringify((await page.get('/v1/entries?q=ADR-1')).body), question);
+    } finally {
+      await hub.stop();
+    }
   });
 
   it('asks about a proposal that was merged 30 days ago, once three later records are accepted', async () => {

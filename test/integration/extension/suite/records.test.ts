@@ -66,7 +66,11 @@ story('decision records in place', () => {
     fs.writeFileSync(toPath('docs/adr/2-timers.md'), formatAdr('Use timers'));
     await waitForRow('ADR-2: Use timers');
     assert.match(await readHover(), /^ADR-2 is ambiguous[^]*2-cron\.md[^]*2-timers\.md/);
+    const listProblems = () => vscode.languages.getDiagnostics(vscode.Uri.file(toPath('docs/adr/2-timers.md')));
+    const { message } = await until('the Problems view has the duplicate', () => listProblems()[0], 60_000);
+    assert.equal(message, 'ADR-2 is also the number of docs/adr/2-cron.md. The next free number is 11.');
     fs.rmSync(toPath('docs/adr/2-timers.md'));
+    await until('the problem is gone', () => listProblems().length === 0, 60_000);
     await until('the row is gone', async () => (await listRows()).length === 3, 60_000);
   });
 
