@@ -10,10 +10,10 @@ const RANDOM_REQUESTS = scaled(1, 24);
 
 /** A short run must still have a rename, a squash, a revert and a cherry-pick, and leave a draft behind. */
 const OPENING: readonly (readonly [Change, Ending])[] = [
-  ['new-adr', 'rename'],
+  ['new-record', 'rename'],
   ['edit-learning', 'revert'],
-  ['edit-adr', 'cherry-pick'],
-  ['new-adr', 'abandon'],
+  ['edit-record', 'cherry-pick'],
+  ['new-record', 'abandon'],
 ];
 
 describe("a simulated team's pull requests (needs Git)", function () {

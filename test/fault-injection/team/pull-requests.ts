@@ -13,7 +13,7 @@ import { logOf, succeeded } from '../../support/projects';
 import { type Folder, joinTeam, startProject } from '../../support/team';
 import { ENTRY_FILES, WORD } from './texts';
 
-export const CHANGES = ['new-adr', 'edit-adr', 'edit-decision', 'edit-learning'] as const;
+export const CHANGES = ['new-record', 'edit-record', 'edit-decision', 'edit-learning'] as const;
 const MERGES = ['merge', 'squash', 'cherry-pick', 'rename', 'withdraw-merge'] as const;
 export const ENDINGS = [...MERGES, 'abandon', 'revert', 'withdraw', 'withdraw-retract'] as const;
 
@@ -50,7 +50,7 @@ export class PullRequestTeam {
   private readonly mergedWords = new Map([
     ['decision', 'w1'],
     ['learning', 'w2'],
-    ['adr3', 'w3'],
+    ['record3', 'w3'],
   ]);
   private readonly erasedWords: string[] = [];
   private open: PullRequest[] = [];
@@ -69,7 +69,7 @@ export class PullRequestTeam {
     await ada.print('delete', 'road');
     await ada.print('add', 'decision', 'decision', '-m', 'Says w1.', '--id', 'decision', '--share');
     await ada.print('add', 'learning', 'learning', '-m', 'Says w2.', '--id', 'learning', '--share');
-    await ada.print('add', 'decision', 'adr3', '-m', 'Says w3.', '--adr', '--share');
+    await ada.print('add', 'decision', 'record3', '-m', 'Says w3.', '--adr', '--share');
     repository.push(ada);
     if (isMirrored) succeeded(await repository.add(hub));
     const bob = await repository.connect(await joinTeam(hub, 'bob'));
@@ -81,8 +81,8 @@ export class PullRequestTeam {
     const word = `w${++this.count}`;
     const author = this.users[this.count % 2 === 0 ? 0 : 1];
     const topic =
-      change === 'new-adr'
-        ? `adr${this.count}`
+      change === 'new-record'
+        ? `record${this.count}`
         : ([...this.mergedWords.keys()].findLast((name) => name.startsWith(change.slice('edit-'.length))) ?? '');
     for (const request of this.open)
       if (request.author === author || request.topic === topic) await this.close(request);
