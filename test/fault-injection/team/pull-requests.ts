@@ -43,14 +43,14 @@ const EXPIRY_MS = 31 * 24 * 60 * 60 * 1_000;
 
 function findFile({ cwd }: Folder, topic: string): string {
   if (topic === 'decision' || topic === 'learning') return ENTRY_FILES[topic];
-  return `${ADR_FOLDER}/${fs.readdirSync(path.join(cwd, ADR_FOLDER)).find((name) => name.endsWith(`-${topic}.md`))}`;
+  return `${ADR_FOLDER}/${fs.readdirSync(path.join(cwd, ADR_FOLDER)).find((name) => name.endsWith(`-${topic.toLowerCase()}.md`))}`;
 }
 
 export class PullRequestTeam {
   private readonly mergedWords = new Map([
     ['decision', 'w1'],
     ['learning', 'w2'],
-    ['record3', 'w3'],
+    ['Record3', 'w3'],
   ]);
   private readonly erasedWords: string[] = [];
   private open: PullRequest[] = [];
@@ -69,7 +69,7 @@ export class PullRequestTeam {
     await ada.print('delete', 'road');
     await ada.print('add', 'decision', 'decision', '-m', 'Says w1.', '--id', 'decision', '--share');
     await ada.print('add', 'learning', 'learning', '-m', 'Says w2.', '--id', 'learning', '--share');
-    await ada.print('add', 'decision', 'record3', '-m', 'Says w3.', '--adr', '--share');
+    await ada.print('add', 'decision', 'Record3', '-m', 'Says w3.', '--adr', '--share');
     repository.push(ada);
     if (isMirrored) succeeded(await repository.add(hub));
     const bob = await repository.connect(await joinTeam(hub, 'bob'));
@@ -82,8 +82,10 @@ export class PullRequestTeam {
     const author = this.users[this.count % 2 === 0 ? 0 : 1];
     const topic =
       change === 'new-record'
-        ? `record${this.count}`
-        : ([...this.mergedWords.keys()].findLast((name) => name.startsWith(change.slice('edit-'.length))) ?? '');
+        ? `Record${this.count}`
+        : ([...this.mergedWords.keys()].findLast((name) =>
+            name.toLowerCase().startsWith(change.slice('edit-'.length)),
+          ) ?? '');
     for (const request of this.open)
       if (request.author === author || request.topic === topic) await this.close(request);
     git(author, 'pull', '-q', '--prune');
@@ -160,7 +162,7 @@ function endBranch({ author, topic, word, ending }: PullRequest): void {
   const file = findFile(author, topic);
   if (ending === 'revert') git(author, 'revert', '--no-edit', 'HEAD');
   if (ending === 'rename' && file.startsWith(ADR_FOLDER)) {
-    git(author, 'mv', file, `${ADR_FOLDER}/${word.slice(1).padStart(4, '0')}-renamed-${topic}.md`);
+    git(author, 'mv', file, `${ADR_FOLDER}/${word.slice(1).padStart(4, '0')}-renamed-${topic.toLowerCase()}.md`);
     commit(author);
   }
   git(author, 'switch', '-q', 'main');
