@@ -10,7 +10,7 @@ import { readRegularFile } from '../../core/machine/files/regular-file';
 import { parseSettings } from '../../core/records/settings';
 import { pluralize, sanitizeLine } from '../common/output';
 import { type CheckResult, type CheckResults, okResult, warningResult } from './check-result';
-import { isUnsupportedFormat } from '../../core/records/formats/source-locations';
+import { isUnreadableDocument } from '../../core/records/paths';
 
 const MAX_DUPLICATES = 10;
 
@@ -31,7 +31,7 @@ export async function checkRecords(paths: ProjectPaths, env: Env): Promise<Check
   const duplicates = findDuplicateNumbers(listSeries(records)).map(
     ({ label, other, file }) => `duplicate number ${label}: ${other}, ${file}`,
   );
-  const otherFormats = skipped.filter((file) => !file.isError && isUnsupportedFormat(file.path));
+  const otherFormats = skipped.filter((file) => !file.isError && isUnreadableDocument(file.path));
   const [errors = [], doubts = []] = [skipped.filter(({ isError }) => isError), [...doubtful, ...otherFormats]].map(
     (notes) => notes.map((note) => `${note.path}: ${note.message}`),
   );

@@ -79,12 +79,14 @@ const ARCHIVED_NOTE: StageNote = { label: 'archived', text: 'Its project is arch
 
 /** Lists what a reader needs to know about an archived project, a held file, a draft or a successor before relying on an entry. */
 export function getStageNotes(entry: LifecycleFields): readonly StageNote[] {
-  const { held, successor, conflicts_with: rival } = entry;
+  const { held, successor, doubt, retired_by: claimant, conflicts_with: rival } = entry;
   const notes = [
     entry.archived && ARCHIVED_NOTE,
     held && { label: HELD_LABELS[held], text: HELD_TEXTS[held] },
     held === 'unpublished' ? undefined : describeDraft(entry),
     successor && { label: 'obsolete', text: `Replaced by ${formatNumber(successor)}`, replacement: successor },
+    claimant && { label: 'obsolete', text: `Retired by the text of ${formatNumber(claimant)}, and not by its own status`, ...(claimant.id !== successor?.id && { replacement: claimant }) },
+    doubt === undefined ? undefined : { label: 'check status', text: `The record says: "${doubt}"` },
     entry.forgotten && { label: 'proposed', text: describeForgotten(entry.forgotten) },
     rival && {
       label: 'conflict',

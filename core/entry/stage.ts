@@ -73,6 +73,12 @@ export interface LifecycleFields {
   readonly successor?: RelatedEntry | undefined;
   /** For a restored entry, the entry that had replaced it, if that is still current too. */
   readonly conflicts_with?: RelatedEntry | undefined;
+  /** The sentence in which a record that isn't obsolete says that it is. Untrusted text. */
+  readonly doubt?: string | undefined;
+  /** The team's word for an obsolete record that never applied, such as `rejected`. */
+  readonly rejection?: string | undefined;
+  /** The record whose text has retired this one, if this one doesn't say so itself. */
+  readonly retired_by?: RelatedEntry | undefined;
   /** Set only where an entry is read in full. */
   readonly forgotten?: Forgotten | undefined;
   /** Set if a mirror publishes the entry's project, so that only a merge changes what counts. */
@@ -87,7 +93,7 @@ export interface LifecycleFields {
   readonly dormant?: true | undefined;
 }
 
-export type StagedEntry = Parameters<typeof getEntryStatus>[0] & Pick<LifecycleFields, 'stage' | 'archived'>;
+export type StagedEntry = Parameters<typeof getEntryStatus>[0] & Pick<LifecycleFields, 'stage' | 'archived' | 'rejection'>;
 
 export const STAGES_BY_STATUS = { holds: 'current', proposed: 'proposed', past: 'obsolete' } as const;
 
@@ -99,7 +105,7 @@ export const getStage = (entry: StagedEntry): Stage =>
 export function getStageLabel(entry: StagedEntry): string | undefined {
   if (entry.superseded_by !== undefined) return 'earlier version';
   const stage = getStage(entry);
-  if (stage !== 'current') return stage;
+  if (stage !== 'current') return entry.rejection ?? stage;
   return entry.archived === true ? 'archived' : undefined;
 }
 

@@ -63,6 +63,8 @@ export interface EntryLink {
   readonly kind: EntryKind;
   /** Absent in a reference from another entry. */
   readonly stage?: Stage | undefined;
+  /** The team's word for an obsolete record that never applied, such as `rejected`. */
+  readonly rejection?: string | undefined;
   /** Set if the entry's project is archived. Absent in a reference from another entry. */
   readonly archived?: true | undefined;
   /** Whether the entry was edited. */
@@ -127,7 +129,7 @@ interface EntryHistory {
 }
 
 /** An entry in a compact list. */
-export interface ChainRow extends Pick<EntryLink, 'sequence' | 'title' | 'label'> {
+export interface ChainRow extends Pick<EntryLink, 'sequence' | 'title' | 'label' | 'rejection'> {
   readonly number: number;
   readonly stage: Stage;
   /** `YYYY-MM-DD` */

@@ -28,7 +28,12 @@ export interface Candidate {
   readonly mayBeLog: boolean;
   /** Whether it only accompanies a record. */
   readonly isAttachment: boolean;
+  /** Set if the team has declared its folder's documents to be records, whatever they look like. */
+  readonly isListed?: boolean;
 }
+
+/** A folder such as `docs`, or the project's root, also has other documents. */
+export const isGeneralFolder = (folder: string): boolean => /^(?:docs?|)$/.test(getName(folder));
 
 const MAIN_NAME = /^(?:readme|index|adr|decision(?: record)?|rf[cd]|proposal)$/;
 const ATTACHMENTS =
@@ -124,9 +129,12 @@ class CandidateFinder {
   }
 }
 
-/** @param namedPaths the folders and files that settings name */
-export function listCandidates(paths: readonly string[], namedPaths: ReadonlySet<string>): readonly Candidate[] {
+/**
+ * @param namedPaths the folders and files that settings name
+ * @param listedPaths those of them that are listed under `records`
+ */
+export function listCandidates(paths: readonly string[], namedPaths: ReadonlySet<string>, listedPaths?: ReadonlySet<string>): readonly Candidate[] {
   const documents = paths.filter((file) => isImportable(file) && !/(?:^|\/)\.context\//.test(file)).sort();
   const finder = new CandidateFinder(documents, namedPaths);
-  return [...finder.filesByFolder].flatMap(([folder, files]) => finder.list(folder, files));
+  return [...finder.filesByFolder].flatMap(([folder, files]) => finder.list(folder, files)).map((file) => listedPaths?.has(file.home.normalize('NFC')) === true && !isGeneralFolder(file.home) ? { ...file, isListed: true, isAttachment: false } : file);
 }

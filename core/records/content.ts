@@ -40,3 +40,9 @@ export function formatRecordContent(record: DecisionRecord, getId: (location: Re
   ];
   return paragraphs.join('\n\n').replaceAll('\0', '\uFFFD').toWellFormed();
 }
+
+/** Lists a record's content, and then that of its `formerReading`, if it has one. */
+export function listRecordContents(record: DecisionRecord, getId: (location: RecordLocation) => string): readonly [string, ...string[]] {
+  const content = formatRecordContent(record, getId);
+  return record.formerReading ? [content, formatRecordContent({ ...record, ...record.formerReading }, getId)] : [content];
+}

@@ -1,5 +1,5 @@
 /** Judges whether a folder holds decision records, and which of its files they are. No I/O. */
-import type { Candidate } from './candidates';
+import { type Candidate, isGeneralFolder } from './candidates';
 import { getNameNumber } from './number';
 import { getName, getParent, isDatedName, isLogName, isSerialName, toNameWords } from './paths';
 import type { FileFacts } from './read-file';
@@ -67,7 +67,7 @@ function judgeFiles({ kind, home, name }: Candidate, files: readonly ReadCandida
     case 'designs':
     case 'other': {
       const isAdr: Test = (file) =>
-        (isCalledRecord(file) && (hasSections(file) || files.length > 2)) ||
+        (isCalledRecord(file) && (hasSections(file) || files.length > 2 || kind === 'designs' || /^adr/i.test(file.name))) ||
         ((isDecision(file) || file.facts.sections.includes('drivers')) && file.facts.sections.length > 2);
       const isRfc: Test = (file) =>
         isCalledProposal(file) ? hasStatus(file) : kind === 'designs' && isNumbered(file) && isProposal(file);
@@ -101,18 +101,19 @@ export function judgeFolder(first: Candidate, files: readonly ReadCandidate[]): 
 
 const INDEX_NAME =
   /^(?:(?:adrs?|rfcs?|decisions?) (?:\d+ )?)?(?:readme(?: \w\w){0,2}|index|summary|toc|(?:table of )?contents|sidebar|overview|list)$/;
+const STANDARD_NAME = /^(?:agents|claude|gemini|contributing|license)$/;
 const GUIDE_NAME =
   /^(?:(?:adrs?|rfcs?|decisions?) )?(?:agents|claude|gemini|skill|contributing|changelog|license|code of conduct|owners|glossary|about|intro(?:duction)?|process|guide(?:lines)?|how ?to(?: .*)?|backlog|todo)$/;
 const NOTE_NAME =
   /(?:^| )(?:review|notes|appendix|research|analysis|plan|checklist|summary|report|examples?|verdict|comments|feedback)(?: \w)?$/;
 
 /** Whether a file is an index or a guide to the folder, by its name alone. */
-export function isAboutFolder({ name, path, home, isNested }: Candidate): boolean {
+export function isAboutFolder({ name, path, home, isNested, isListed }: Candidate): boolean {
   const words = toNameWords(name);
   if (path === home) return false;
   if (isSerialName(name)) return getNameNumber(name)?.value === 0 && INDEX_NAME.test(words);
   // A record may be the README in a folder without a number.
-  return GUIDE_NAME.test(words) || (INDEX_NAME.test(words) && !isNested);
+  return (isListed === true ? STANDARD_NAME : GUIDE_NAME).test(words) || (INDEX_NAME.test(words) && !isNested);
 }
 
 /** Returns a function that says why one of a folder's files isn't a record. */
@@ -125,8 +126,8 @@ export function createFileJudge(files: readonly ReadCandidate[]): (file: ReadCan
   const isRecord: Test = (file) => {
     const { path, home, name, kind, isNested, facts } = file;
     if (facts.isLog || path === home || isDecision(file)) return true;
-    // A folder such as `docs`, or the project's root, also has other documents.
-    const isShared = kind === 'named' && /^(?:docs?|)$/.test(getName(home));
+    if (file.isListed === true) return isSerial(file) || !facts.isIndex;
+    const isShared = kind === 'named' && isGeneralFolder(home);
     if (isSerial(file)) return !(isShared && isNested) || hasSections(file);
     if (facts.isIndex || file.mayBeLog || isShared) return false;
     if (isSeries) return hasStatus(file) && facts.sections.length > 1 && !isNote(file);
@@ -135,6 +136,7 @@ export function createFileJudge(files: readonly ReadCandidate[]): (file: ReadCan
   return (file) => {
     if (file.facts.isTemplate) return 'It is a template.';
     if (file.facts.records.length === 0) return 'It is empty.';
+    if (file.isListed === true) return isRecord(file) ? undefined : 'It is an index.';
     if (isNote(file) && !isDecision(file) && numbers.has(toKey(file))) return 'It is a note about a record.';
     const original = file.path.replace(/[._](?:[a-z]{2}(?:[-_][a-z]{2,4})?)(?=\.\w+$)/i, '');
     if (original !== file.path && paths.has(original)) return `It is a translation of ${original}.`;

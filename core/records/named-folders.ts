@@ -11,6 +11,8 @@ export interface NamedFolder {
   readonly path: string;
   /** The file that names it, or undefined if the caller does. */
   readonly setting?: string;
+  /** Set if it is listed under `records`. */
+  readonly isListed?: boolean;
 }
 
 const MAX_SETTING_BYTES = 256 * 1024;
@@ -28,7 +30,7 @@ function parseSetting(setting: string, bytes: Uint8Array): readonly NamedFolder[
     const settings = parseSettings(bytes);
     if (settings === undefined) throw new HubError('bad_data', "It isn't valid YAML, so its settings were ignored.");
     const decisions = toFolders('.', settings.list('decisions')).filter((folder) => folder.path !== '.context');
-    return [...toFolders('.', settings.list('records')), ...decisions];
+    return [...toFolders('.', settings.list('records')).map((folder) => ({ ...folder, isListed: true })), ...decisions];
   }
   const text = decodeSource(bytes);
   const names =

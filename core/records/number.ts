@@ -9,6 +9,8 @@ export interface RecordNumber {
   readonly series: string;
   /** The lowercase team or topic in a number such as `ADR-PAY-12`. */
   readonly area?: string | undefined;
+  /** How many words of the area precede the series: 1 in `SHOP-ADR-PAY-2`. Comparisons ignore it. */
+  readonly seriesIndex?: number;
   readonly value: number;
 }
 
@@ -67,7 +69,8 @@ function toNumber(words: string, digits: string): RecordNumber {
   const names = words.toLowerCase().match(/[a-z]+/g) ?? ([] as string[]);
   const series = names.find(isKnownSeries) ?? names[0] ?? '';
   const area = names.filter((name) => name !== series && !/^(?:no|nr|record)$/.test(name)).join('-');
-  return { series, ...(area !== '' && { area }), value: Number(digits) };
+  const seriesIndex = names.indexOf(series);
+  return { series, ...(area !== '' && { area }), ...(seriesIndex > 0 && { seriesIndex }), value: Number(digits) };
 }
 
 const WORDS = String.raw`(?:[a-z]{1,12}[-_ ]){0,2}[a-z]{1,12}[-_ #.:]{0,3}`;
@@ -83,9 +86,9 @@ export function parseLabel(text: string): RecordNumber | undefined {
   return digits === undefined ? undefined : toNumber(words, digits);
 }
 
-export function formatLabel({ series, area, value }: RecordNumber): string {
+export function formatLabel({ series, area, seriesIndex = 0, value }: RecordNumber): string {
   const name = /^(?:decision|record|entscheidung|)$|[^a-z]/.test(series) ? 'adr' : series;
-  return [name, ...(area === undefined ? [] : [area]), value].join('-').toUpperCase();
+  return [...(area?.split('-') ?? []).toSpliced(seriesIndex, 0, name), value].join('-').toUpperCase();
 }
 
 /** Whether a label may mean a record, as `ADR-12` may mean `ADR-PAY-12` or `DR-12`. */

@@ -1,6 +1,6 @@
 /** What a path alone says about decision records. It loads no parser, so that hooks can use it. No I/O. */
 import { normalizeFieldName } from './formats/field-names';
-import { isImportable, isProjectFolder, isRuleFile, SAMPLE_FOLDER } from './formats/source-locations';
+import { isImportable, isProjectFolder, isRuleFile, isUnsupportedFormat, SAMPLE_FOLDER } from './formats/source-locations';
 import { getNameNumber } from './number';
 
 export const getParent = (file: string): string => file.slice(0, Math.max(0, file.lastIndexOf('/')));
@@ -29,6 +29,10 @@ export const isDatedName = (name: string): boolean =>
 
 /** Whether a name starts with a number or a date. */
 export const isSerialName = (name: string): boolean => isDatedName(name) || getNameNumber(name) !== undefined;
+
+/** Whether a file may be a record that ctx can't read: one in another format, or a numbered one without an extension. */
+export const isUnreadableDocument = (file: string): boolean =>
+  isUnsupportedFormat(file) || /^(?:[a-z]{2,8}[-_]){0,3}\d{1,5}(?:[-_ ](?:[^.]|\.\d)+)?$/i.test(getName(file));
 
 const DECISIONS =
   'decisions?|\\w{0,20}entscheidungen|decisiones|decisoes|decisioni|beslissingen|besluiten|decyzje|(?:意思)?決定|决策';

@@ -27,16 +27,25 @@ import { findClaims } from './replacement-claims';
 import type { ClaimingRecord } from './replacements';
 import { countRecordLinks, isIndexText, isRecordTemplate, listSections } from './shape';
 import { findStatusText, listNoticeHeadings, readStatus } from './status';
+import { findHeadNotice, removeMisleadingText } from './status-corrections';
+import { type DateOrder, findDateOrder } from './record-date';
 import { summarize } from './summary';
 import { readTitle } from './title';
 import { removeFrontMatterComments } from '../markdown/front-matter-comments';
+
+type StatusFacts = Pick<ClaimingRecord, 'status' | 'stage' | 'claims'>;
 
 /** What a record says by itself, before it is linked to others. */
 export interface RecordFacts
   extends
     ClaimingRecord,
-    Pick<DecisionRecord, 'key' | 'authors' | 'about' | 'links' | 'summary' | 'document' | 'withComments'> {
+    Pick<DecisionRecord, 'key' | 'authors' | 'about' | 'links' | 'summary' | 'document'> {
   readonly date: FoundDate | undefined;
+  /** What its other dates say about an ambiguous one. */
+  readonly dateOrder?: DateOrder;
+  /** These two are the parts of `DecisionRecord.formerReading` that the file alone tells. */
+  readonly withComments?: Partial<DecisionRecord>;
+  readonly formerStatus?: StatusFacts;
 }
 
 export interface FileFacts {
@@ -80,6 +89,17 @@ function listProperties({ parts, body }: RecordParts): readonly LabeledPart[] {
   return [...parts, ...findLabeledParts(lines.map((line) => line.replace(/^> ?/, '')).join('\n\n')).parts];
 }
 
+function readCorrectedStatus(
+  read: (correct: (text: string) => string) => StatusFacts,
+  statusText: string,
+  document: string,
+): StatusFacts & Pick<RecordFacts, 'formerStatus'> {
+  const formerStatus = read((text) => text);
+  const notice = formerStatus.stage === 'past' ? undefined : findHeadNotice(document);
+  const correct = (text: string): string => [removeMisleadingText(text), notice ?? ''].join('\n\n').trim();
+  return correct(statusText) === statusText ? formerStatus : { ...read(correct), formerStatus };
+}
+
 function readRecord({ path, name }: Location, markdown: string, exists: Exists, logEntry?: ParsedEntry) {
   const { settings, text: body } = splitSettings(normalizeText(markdown));
   // Rust's RFCs have an anchor such as `[summary]: #summary` below each heading.
@@ -100,19 +120,24 @@ function readRecord({ path, name }: Location, markdown: string, exists: Exists, 
       ? statusText
       : [entry.fields['status'], ...listNoticeHeadings(record)].join('\n\n');
   const links = createLinkResolver(path, text, exists);
+  const document = trimLines(heading.isInHeading ? removeTitleLine(markdown) : markdown);
+  const readStatusFacts = (correct: (text: string) => string): StatusFacts => ({
+    ...readStatus(path, { ...record, title }, correct(statusText)),
+    claims: findClaims({ ...entry, fields: { ...entry.fields, status: correct(claimingStatus) } }, links),
+  });
   const facts: RecordFacts = {
     source: path,
     key: entry.key,
     title,
     number: heading.number ?? (logEntry && getLogNumber(logEntry)),
-    ...readStatus(path, { ...record, title }, statusText),
     date: entry.date,
+    ...(entry.date?.alternativeDay !== undefined && { dateOrder: findDateOrder(markdown) }),
     authors: readAuthors(properties),
     about: readAbout(properties, links.resolve, exists),
     links: links.listTargets(),
-    claims: findClaims({ ...entry, fields: { ...entry.fields, status: claimingStatus } }, links),
+    ...readCorrectedStatus(readStatusFacts, statusText, document),
     summary: summarize(title, record),
-    document: trimLines(heading.isInHeading ? removeTitleLine(markdown) : markdown),
+    document,
   };
   return { facts, record, sections: listSections(record, classifyStatusText(statusText) !== undefined) };
 }

@@ -9,7 +9,8 @@ import { type FactsCache, FileReader } from './file-reader';
 import { isUnsupportedFormat } from './formats/source-locations';
 import { listNamedFolders, type NamedFolder } from './named-folders';
 import { formatLabel, getFolderSeries } from './number';
-import { getParent } from './paths';
+import { getParent, isUnreadableDocument } from './paths';
+import { chooseDay, type DateOrder, findCommonOrder } from './record-date';
 import type { RecordFacts } from './read-file';
 import type {
   DecisionRecord,
@@ -88,8 +89,10 @@ function selectFiles(
   });
 }
 
+type StyledFacts = RecordFacts & { readonly folderDateOrder: DateOrder };
+
 /** Fills in what a record's neighbors reveal: the name of the series, and whether dates start with the month. */
-function applyFolderStyle(files: readonly ReadCandidate[], notes: RecordNote[]): readonly RecordFacts[] {
+function applyFolderStyle(files: readonly ReadCandidate[]): readonly StyledFacts[] {
   const records = files.flatMap(({ facts }) => facts.records);
   const [usualSeries] =
     [...groupBy(records, ({ number }) => number?.series ?? '')].find(
@@ -103,15 +106,13 @@ function applyFolderStyle(files: readonly ReadCandidate[], notes: RecordNote[]):
   const isByYear = records.every(
     ({ number }) => number === undefined || (number.series === '' && /^20[0-4]\d$/.test(String(number.value))),
   );
-  const orders = new Set(records.flatMap(({ date }) => date?.order ?? []));
+  const folderDateOrder = findCommonOrder(records.map(({ date }) => date));
   return records.map((record) => {
-    const { source: path, number, date } = record;
-    if (date?.alternativeDay !== undefined && orders.size !== 1)
-      notes.push({ path, message: `"${date.text}" could be ${date.day} or ${date.alternativeDay}; using the first.` });
+    const { number } = record;
     return {
       ...record,
       number: number === undefined || isByYear ? undefined : { ...number, series: number.series || series },
-      date: date && orders.size === 1 && orders.has('month') ? { ...date, day: date.alternativeDay ?? date.day } : date,
+      folderDateOrder,
     };
   });
 }
@@ -134,19 +135,27 @@ function resolveStatus(record: LinkedRecord<RecordFacts>, notes: RecordNote[]): 
 
 const toLocation = ({ source, key }: RecordFacts): RecordLocation => ({ path: source, key });
 
+function resolveDay(record: StyledFacts, origin: FileOrigin | undefined, notes: RecordNote[]): string | undefined {
+  const { source: path, date, dateOrder, folderDateOrder } = record;
+  const day = chooseDay(date, dateOrder ?? folderDateOrder, origin?.day);
+  if (day === undefined && date?.alternativeDay !== undefined)
+    notes.push({ path, message: `"${date.text}" could be ${date.day} or ${date.alternativeDay}, so the date comes from Git.` });
+  return (day ?? origin?.day)?.slice(0, 'YYYY-MM-DD'.length);
+}
+
 function toRecord(
-  record: LinkedRecord<RecordFacts>,
+  record: LinkedRecord<StyledFacts>,
   origin: FileOrigin | undefined,
   notes: RecordNote[],
 ): DecisionRecord {
-  const { number, title, date, authors, about, links, summary, document, withComments, successor } = record;
+  const { number, title, authors, about, links, summary, document, successor } = record;
   const otherSuccessors = [...record.candidates].filter((other) => other !== successor && other.stage !== 'proposed');
   return {
     ...toLocation(record),
     label: number && formatLabel(number),
     title,
     status: resolveStatus(record, notes),
-    date: (date?.day ?? origin?.day)?.slice(0, 'YYYY-MM-DD'.length),
+    date: resolveDay(record, origin, notes),
     authors: authors.length > 0 || origin?.author === undefined ? authors : [origin.author.replace(/(?<=\S)@.*/, '')],
     about,
     links,
@@ -154,8 +163,41 @@ function toRecord(
     replacedBy: successor === undefined ? [] : [successor, ...otherSuccessors].map(toLocation),
     summary,
     document,
-    ...(withComments && { withComments }),
   };
+}
+
+/** Returns the facts as 0.8.0 read them, which put a label's series first, and guessed that a date starts with the day. */
+function toFormerFacts(facts: StyledFacts): StyledFacts {
+  const { number, date, formerStatus, folderDateOrder = 'day' } = facts;
+  if ((number?.seriesIndex ?? date?.alternativeDay ?? formerStatus) === undefined) return facts;
+  return {
+    ...facts,
+    // The cache drops a status that is undefined.
+    ...(formerStatus && { ...formerStatus, status: formerStatus.status }),
+    number: number && { ...number, seriesIndex: 0 },
+    dateOrder: folderDateOrder,
+  };
+}
+
+const CORRECTED_FACTS = ['label', 'date', 'status', 'replaces', 'replacedBy'] as const;
+
+/** One record's status can change what others replace, so the former facts are linked as a whole. */
+function addFormerReadings(
+  records: readonly DecisionRecord[],
+  facts: readonly StyledFacts[],
+  origins: ReadonlyMap<string, FileOrigin> | undefined,
+): readonly DecisionRecord[] {
+  const formerFacts = facts.map(toFormerFacts);
+  const linked = formerFacts.every((former, index) => former === facts[index]) ? [] : linkRecords(formerFacts).records;
+  const formerRecords = linked.map((record) => toRecord(record, origins?.get(record.source), []));
+  return records.map((record, index) => {
+    const former = formerRecords[index];
+    const differences = CORRECTED_FACTS.flatMap((name) =>
+      former === undefined || JSON.stringify(former[name]) === JSON.stringify(record[name]) ? [] : [[name, former[name]] as const],
+    );
+    const formerReading = { ...Object.fromEntries(differences), ...facts[index]?.withComments };
+    return Object.keys(formerReading).length === 0 ? record : { ...record, formerReading };
+  });
 }
 
 function listEmptyFolders(named: readonly NamedFolder[], candidates: readonly Candidate[]): readonly SkippedFile[] {
@@ -180,7 +222,8 @@ export async function readRecords(
   const notes: RecordNote[] = [];
   const named = await listNamedFolders(tree, folders, skipped);
   const namedPaths = new Set(named.map(({ path }) => path));
-  const candidates = listCandidates(tree.paths, namedPaths).filter(
+  const listedPaths = new Set(named.flatMap(({ path, isListed }) => (isListed === true ? path : [])));
+  const candidates = listCandidates(tree.paths, namedPaths, listedPaths).filter(
     ({ kind }) => folders.length === 0 || namedPaths.has('') || kind === 'named',
   );
   const reader = new FileReader(tree, cache);
@@ -189,20 +232,21 @@ export async function readRecords(
   const groups = [...groupBy(selected, ({ home }) => home).values()];
   const homes = new Set(groups.flatMap(([first]) => first?.home ?? []));
   for (const path of tree.paths)
-    if (isUnsupportedFormat(path) && path.includes('/') && homes.has(getParent(path)))
-      skipped.push({ path, message: 'ctx reads only Markdown, AsciiDoc and reStructuredText.', isError: false });
+    if (isUnreadableDocument(path) && path.includes('/') && homes.has(getParent(path)))
+      skipped.push({ path, message: isUnsupportedFormat(path) ? 'ctx reads only Markdown, AsciiDoc and reStructuredText.' : 'Its name has no extension, such as .md.', isError: false });
 
   const facts = groups
-    .flatMap((files) => applyFolderStyle(files, notes))
+    .flatMap(applyFolderStyle)
     .sort((a, b) => compareStrings(a.source, b.source));
   const linked = linkRecords(facts);
   for (const { source, text } of linked.notices) notes.push({ path: source, message: `${capitalize(text)}.` });
   const incomplete = new Set(
-    facts.flatMap(({ source, date, authors }) => (date === undefined || authors.length === 0 ? source : [])),
+    facts.flatMap(({ source, date, dateOrder, folderDateOrder, authors }) => (chooseDay(date, dateOrder ?? folderDateOrder) === undefined || authors.length === 0 ? source : [])),
   );
   const origins = incomplete.size === 0 ? undefined : await tree.findOrigins?.([...incomplete]);
+  const records = linked.records.map((record) => toRecord(record, origins?.get(record.source), notes));
   return {
-    records: linked.records.map((record) => toRecord(record, origins?.get(record.source), notes)),
+    records: addFormerReadings(records, facts, origins),
     folders: [...homes].sort(compareStrings),
     doubtful: doubted.map(([first]) => ({
       path: (first?.home ?? '') || '.',

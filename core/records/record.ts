@@ -47,10 +47,10 @@ export interface DecisionRecord extends RecordLocation {
   /** The whole file as Markdown with LF line ends, including its front matter, but without its title and comments. */
   readonly document: string;
   /**
-   * What 0.8.0 read differently, because it kept the comments in front matter. This only serves to recognize what that
-   * version published or erased, and must never be shared.
+   * What 0.8.0 read differently: it kept the comments in front matter, and misread some labels, dates and statuses. This
+   * only serves to recognize what that version published or erased, and must never be shared.
    */
-  readonly withComments?: Partial<DecisionRecord>;
+  readonly formerReading?: Partial<DecisionRecord>;
 }
 
 /** Something to tell the user about a file or folder. */

@@ -9,7 +9,7 @@ import { parseRecordContent } from '../text/record-content';
 
 export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
   const { stage, number, first_id, author, imported, edited, merged, draft, successor, conflicts_with } = entry;
-  const { archived, held, forgotten } = entry;
+  const { archived, held, forgotten, doubt, rejection, retired_by } = entry;
   return {
     stage,
     number,
@@ -24,6 +24,9 @@ export function pickLifecycleFields(entry: LifecycleFields): LifecycleFields {
     archived,
     held,
     forgotten,
+    doubt,
+    rejection,
+    retired_by,
   };
 }
 

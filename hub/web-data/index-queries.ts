@@ -80,11 +80,12 @@ export const selectEntriesWhere = (
     .map(({ line }) => parseStoredEntry(line));
 
 export function toEntryLink(entry: (StoredEntry & LifecycleFields) | ReceivedView): EntryLink {
-  const { sequence, type, content, received_at, supersedes, stage, archived, edited } = entry;
+  const { sequence, type, content, received_at, supersedes, stage, rejection, archived, edited } = entry;
   const record = parseRecordContent(content);
   return {
     sequence,
     stage,
+    rejection,
     archived,
     type,
     kind: getEntryKind(entry),

@@ -57,9 +57,9 @@ const getFolder = (path = ''): string =>
     .join('/');
 
 function toIndexRow(entry: ReceivedView): IndexRow {
-  const { sequence, number, kind, stage, label, path, title, date = '', successor, held } = entry;
+  const { sequence, number, kind, stage, label, path, title, date = '', successor, held, rejection } = entry;
   return {
-    ...{ sequence, number, kind, stage, label, date, held, title: toPlainTitle(title) },
+    ...{ sequence, number, kind, stage, label, date, held, rejection, title: toPlainTitle(title) },
     folder: label === undefined ? undefined : toSingleLine(getFolder(path)),
     successor: successor?.project === entry.origin ? getShortName(successor) : undefined,
   };

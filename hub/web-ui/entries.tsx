@@ -85,7 +85,7 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
         <time dateTime={time}>{formatShortDate(time)}</time>
         <span class="passage">
           <b>{row.label === undefined ? origin : `${origin}/${row.label}`}</b>{' '}
-          {stage === 'current' ? null : <i>{stage}</i>} {row.archived ? <i>archived</i> : null}{' '}
+          {stage === 'current' ? null : <i>{row.rejection ?? stage}</i>} {row.archived ? <i>archived</i> : null}{' '}
           {row.via === 'meaning' ? <i>related</i> : null}{' '}
           {updated ? <i>updated{newsTime === undefined ? ` ${formatShortDate(received_at)}` : ''}</i> : null}{' '}
           <Highlighted text={row.summary ?? passage} />
@@ -327,7 +327,7 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
       )}
       {/* A warning names the successor, if there is one. */}
       {stage === 'obsolete' && (newerVersion ?? successor) === undefined ? (
-        <p class="notice">This entry is obsolete{status === 'Accepted' ? '.' : `: ${status}`}</p>
+        <p class="notice">{entry.rejection === undefined ? 'This entry is obsolete' : 'This proposal doesn’t apply'}{status === 'Accepted' ? '.' : `: ${status}`}</p>
       ) : null}
       {flags.includes('hidden') ? <p class="notice">Hidden: only operators can see this entry.</p> : null}
       {warnings.map(({ text, link }) => (
@@ -349,7 +349,7 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
 
 function describeOther(entry: EntryLink): string {
   const { stage = 'current' } = entry;
-  return `${stage === 'current' ? '' : `${stage} · `}${formatShortDate(getWrittenTime(entry))}`;
+  return `${stage === 'current' ? '' : `${entry.rejection ?? stage} · `}${formatShortDate(getWrittenTime(entry))}`;
 }
 
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import type { Stage } from '../../core/entry/stage';
 import type { ChainRow } from '../../core/protocol/web-api';
 import { formatFullDay, Link } from './components';
+import { capitalize } from '../../core/text/labels';
 import { HELD_LABELS } from '../../core/entry/held-files';
 
 export const STAGE_NAMES: Readonly<Record<Stage, string>> = {
@@ -31,7 +32,7 @@ export function EntryIndex({ title, rows, getHref, openNumber, isArchived, ...pr
     <section class={`index ${props.class ?? ''}`} aria-label={title}>
       <h2>{title}</h2>
       <ul>
-        {rows.map(({ sequence, number, label = `#${number}`, title: name, stage, date, successor, held }) => (
+        {rows.map(({ sequence, number, label = `#${number}`, title: name, stage, date, successor, held, rejection }) => (
           <li key={sequence}>
             <Link
               href={getHref(sequence)}
@@ -43,7 +44,7 @@ export function EntryIndex({ title, rows, getHref, openNumber, isArchived, ...pr
                 {name}
                 {held && <em class="stale"> ({HELD_LABELS[held]})</em>}
               </bdi>
-              <small>{successor === undefined ? getStageName(stage, isArchived) : `Replaced by ${successor}`}</small>
+              <small>{successor === undefined ? capitalize(rejection ?? getStageName(stage, isArchived)) : `Replaced by ${successor}`}</small>
               <time dateTime={date}>{formatFullDay(date)}</time>
             </Link>
           </li>

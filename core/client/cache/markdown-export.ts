@@ -161,13 +161,13 @@ export async function writeExport(
 
 /** Loads the version that counts, as its JSON line and as the Markdown file shows it. */
 function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
-  const { number, author, stage, flag, successor, content, archived, held } = reader.describe(row);
+  const { number, author, stage, flag, successor, content, archived, held, doubt, rejection, retired_by } = reader.describe(row);
   // A draft that reverts an earlier one has the merged text, but isn't the merged version.
   const isVersionToExport = row.entry.content === content && !isDraft(row.entry);
   const shown = isVersionToExport ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;
   const { entry } = (shown && selectVersion(sql, shown)) ?? row;
-  const notes = getStageNotes({ successor, archived, held }).map(({ text }) => text);
-  const labels = [...(stage === 'current' ? [] : [stage]), ...(archived === true ? ['archived'] : [])];
+  const notes = getStageNotes({ successor, archived, held, doubt, retired_by }).map(({ text }) => text);
+  const labels = [...(stage === 'current' ? [] : [rejection ?? stage]), ...(archived === true ? ['archived'] : [])];
   const text = { ...entry, sequence: number, client: author ?? entry.client, flag, labels, notes };
   // Agents read the Markdown file, and nothing rewrites it when a draft expires.
   return { line: serializeEntry(entry), text: isDraft(entry) ? undefined : text };

@@ -3,7 +3,7 @@ import { onHubError } from '../../base/errors';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { CachedFile, FactsCache } from '../../records/file-reader';
-import { isDecisionsName, isUnsupportedFormat } from '../../records/formats/source-locations';
+import { isDecisionsName } from '../../records/formats/source-locations';
 import { readRecords } from '../../records/read-records';
 import type { FileTree, RecordCollection, RecordFiles, RecordNote } from '../../records/record';
 import { readVersions } from '../outbox/entry-versions';
@@ -16,7 +16,7 @@ import { findOrigins, readHistoryHead } from './record-history';
 import { getRecordContent, getRecordId } from './record-text';
 import { digestProjectFile, readStamp, type WatchedPath } from './watched-paths';
 import { readOnDemand, readRecordBytes } from './record-bytes';
-import { getName } from '../../records/paths';
+import { getName, isUnreadableDocument } from '../../records/paths';
 
 export interface TreeSummary {
   readonly count: number;
@@ -118,7 +118,7 @@ function listProblems({ skipped, doubtful }: RecordCollection, { unreadableFolde
     doubts: formatNotes([
       ...doubtful.map(({ path }) => ({ path: path === '.' ? 'the top folder (".")' : path, message: advice })),
       ...skipped.filter(
-        ({ path, isError }) => !isError && isUnsupportedFormat(path) && path.includes('/') && /\d/.test(getName(path)),
+        ({ path, isError }) => !isError && isUnreadableDocument(path) && path.includes('/') && /\d/.test(getName(path)),
       ),
     ]),
   };
@@ -130,7 +130,7 @@ async function listRetractedPaths(paths: ProjectPaths, env: Env, { records }: Re
   const retracted = records.filter((record) => {
     const chain = versions?.get(getRecordId(record)) ?? [];
     if (!chain.some(({ redacted }) => redacted === true)) return false;
-    const contents = [record, { ...record, ...record.withComments }].map(getRecordContent);
+    const contents = [record, { ...record, ...record.formerReading }].map(getRecordContent);
     return chain.at(-1)?.redacted === true || contents.some((content) => wasRetracted(chain, sha256Hex(content)));
   });
   return new Set(retracted.map(({ path }) => path));

@@ -6,7 +6,6 @@ import { readGitBlobs } from '../../git/changes';
 import { listTreeEntries } from '../../git/committed-tree';
 import { listFileVersions } from '../../git/file-history';
 import { sha256, sha256Hex } from '../../machine/files/sha256';
-import { formatRecordContent } from '../../records/content';
 import { deriveRecordId } from '../../records/identity';
 import { readRecords } from '../../records/read-records';
 import type { DecisionRecord, FileTree } from '../../records/record';
@@ -92,7 +91,7 @@ function selectTexts(records: readonly DecisionRecord[], contents: readonly stri
     known.some(({ title, summary }) => title === record.title && summary === record.summary);
   return (inPlace.length > 0 ? inPlace : records.filter(isRenumbered)).map((record) =>
     toSharedForm(
-      formatRecordContent(record, (location) => deriveRecordId(location, sha256)),
+      record, (location) => deriveRecordId(location, sha256),
       contents,
     ),
   );

@@ -9,7 +9,7 @@ import type { Env } from '../../machine/files/platform';
 import { readSmallFileBytes } from '../../machine/files/regular-file';
 import { sha256, sha256Hex } from '../../machine/files/sha256';
 import { removeFormatting } from '../../markdown/formatting';
-import { formatRecordContent } from '../../records/content';
+import { formatRecordContent, listRecordContents } from '../../records/content';
 import { deriveRecordId, type KnownEntry } from '../../records/identity';
 import type { DecisionRecord, RecordCollection, RecordLocation } from '../../records/record';
 import { decodeTextFile } from '../../rules/base/decode';
@@ -35,7 +35,7 @@ export type RecordFacts = ItemFacts &
  * Returns the shared text that says the same as a record's content, or else that content. Its date and authors may come
  * from Git, so they differ between clones, and change with the first commit.
  */
-export function toSharedForm(content: string, sharedContents: readonly string[]): string {
+export function toSharedForm(record: DecisionRecord, getId: RecordItems['getId'], shared: readonly string[]): string {
   const getEssence = (text: string): string => {
     const { title, path: file, document = '' } = parseRecordContent(text) ?? {};
     return [
@@ -46,7 +46,9 @@ export function toSharedForm(content: string, sharedContents: readonly string[])
       removeFormatting(removeFrontMatterComments(document)),
     ].join('\n');
   };
-  return sharedContents.findLast((text) => text === content || getEssence(text) === getEssence(content)) ?? content;
+  const contents = listRecordContents(record, getId);
+  const isSame = (text: string): boolean => contents.some((own) => text === own || getEssence(text) === getEssence(own));
+  return shared.findLast(isSame) ?? contents[0];
 }
 
 async function listChains(folder: HubFolder, index: VersionIndex): Promise<SharedChain[]> {
@@ -108,10 +110,10 @@ export class RecordItems {
       ? [{}, { authors: [] }, { date: undefined }, { authors: [], date: undefined }]
       : [];
     const retracted = earlierForms
-      .flatMap((facts) => (record.withComments ? [facts, { ...record.withComments, ...facts }] : [facts]))
+      .flatMap((facts) => (record.formerReading ? [facts, { ...record.formerReading, ...facts }] : [facts]))
       .map((facts) => formatRecordContent({ ...record, ...facts }, this.getId))
       .find((text) => wasRetracted(versions, sha256Hex(text)));
-    return retracted ?? toSharedForm(formatRecordContent(record, this.getId), contents);
+    return retracted ?? toSharedForm(record, this.getId, contents);
   }
 
   toFacts(record: DecisionRecord): RecordFacts {

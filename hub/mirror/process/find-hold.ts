@@ -14,8 +14,8 @@ export interface HoldInput {
   readonly listLegacyContents: (item: TipItem) => readonly string[];
 }
 
-const isReadableCopy = (version: LoggedVersion, { content, contentWithComments }: TipItem): boolean =>
-  !version.isWithheld && (version.content === content || version.content === contentWithComments);
+const isReadableCopy = (version: LoggedVersion, { content, formerContent }: TipItem): boolean =>
+  !version.isWithheld && (version.content === content || version.content === formerContent);
 
 /** Creates a function that lists the withheld versions which an item continues, or repeats as a whole. */
 function createVersionFinder({ chains, withheldLines, listLegacyContents }: HoldInput) {
@@ -29,7 +29,7 @@ function createVersionFinder({ chains, withheldLines, listLegacyContents }: Hold
     // A text that has counted since, or that was never taken from readers, needs no second release.
     const hasCounted = (text: string): boolean => counted.some(({ content }) => content === text);
     if (withheld.length === 0 || counted.some((version) => isReadableCopy(version, item))) return undefined;
-    const [sameText] = [item.content, item.contentWithComments ?? []].flat().flatMap((text) => findText(text) ?? []);
+    const [sameText] = [item.content, item.formerContent ?? []].flat().flatMap((text) => findText(text) ?? []);
     if (sameText !== undefined || item.record === undefined) return sameText;
     // A record's hash also depends on its layout and on Git's facts, so only its lines show that an edit was corrected.
     const newest = versions.at(-1);

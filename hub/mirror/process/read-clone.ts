@@ -35,7 +35,7 @@ import { formatLocation, type LoggedVersion, ProjectChains, requireItemCount, ty
 import { TipFiles, tryRead } from './tip-files';
 import { isRemoval } from '../../../core/lifecycle/verdicts';
 import { isReread } from '../../../core/entry/mirror-meta';
-import { formatRecordContent } from '../../../core/records/content';
+import { listRecordContents } from '../../../core/records/content';
 import { deriveRecordId, listRecordIds } from '../../../core/records/identity';
 import type { RecordLocation } from '../../../core/records/record';
 import { readBaseline } from './baseline';
@@ -137,15 +137,13 @@ function identifyItems(
   const recordItems = named.map((record): TipItem => {
     const { path: file, date } = record;
     const [ownId, ...ids] = listRecordIds(record, sha256);
-    const content = formatRecordContent(record, getId);
-    const contentWithComments =
-      record.withComments && formatRecordContent({ ...record, ...record.withComments }, getId);
+    const [content, formerContent] = listRecordContents(record, getId);
     return {
       kind: 'record',
       id: getId(record),
       type: 'decision',
       content,
-      contentWithComments,
+      formerContent,
       file,
       date,
       ownId,

@@ -63,7 +63,7 @@ export class Upgrade {
       if (item.record === undefined) return item;
       const isReread =
         chain?.shown !== undefined &&
-        (chain.shown.content === item.contentWithComments ||
+        (chain.shown.content === item.formerContent ||
           (findLegacyPath(chain) === item.file && isSameRecord(item.record)));
       const isOverdue = wasMirrored && chain === undefined && hadRecord(item.record);
       return { ...item, isReread, isOverdue, withheldParts: this.mayHaveOrphans(item, chain) ? this.orphanIds : [] };

@@ -1,0 +1,31 @@
+/**
+ * Removes misleading words from a status, and finds the notices that it lacks. These steps are separate from
+ * `readStatus`, because skipping them gives `DecisionRecord.formerReading`. No I/O.
+ */
+import { getRecordHead, isStatusMenu } from '../text/record-head';
+
+/** In "Extended by ADR 2, which adds notes. Superseded by ADR 3", the paragraph has turned to the extension. */
+const REPLACED_EXTENSION =
+  /^(\W{0,4}(?:extended|amended|refined|clarified) by [^]{1,300}?,\s(?:which|that)\s[^]{1,400}?\.)\s(?:super[sc]eded|replaced)\sby\s[^]*/i;
+const HEADING_WITH_REASON =
+  /^#{1,6} \W{0,9}(super[sc]eded|deprecated|obsolete|withdrawn|rejected)(?:,| ?[:(–—-])? ?(?:because|since|due to|as the)\b|^#{1,6} \W{0,9}(super[sc]eded)(?:[,:]| [–—-]) (?!.*\b(?:part|only|no\b|none|n\/a))/im;
+/** Any words after the successor might limit the claim, so such a sentence only raises a doubt. */
+const SENTENCE_WITH_SUCCESSOR =
+  /^[>*_ ]{0,9}this (?:adr|rfc|decision|record|choice|design|proposal) (?:is|was|has been) (?:now )?(?:super[sc]eded|replaced) by(?: (?:the )?(?:decision|record))?:? (\[[^[\]\n]{1,200}\]\([^()\s]{1,300}\)|(?:adr|rfc)[- ]?\d+)[.*_ ]{0,4}$/im;
+
+export const removeMisleadingText = (statusText: string): string =>
+  statusText
+    .split('\n')
+    .filter((line) => !isStatusMenu(line))
+    .join('\n')
+    .split('\n\n')
+    .map((paragraph) => paragraph.replace(REPLACED_EXTENSION, '$1'))
+    .join('\n\n');
+
+/** Returns a notice at the top of a record, in the words of a status. */
+export function findHeadNotice(document: string): string | undefined {
+  const head = getRecordHead(document);
+  const [, successor] = SENTENCE_WITH_SUCCESSOR.exec(head) ?? [];
+  const [, wordBeforeReason, wordBeforeRemark] = HEADING_WITH_REASON.exec(head) ?? [];
+  return successor === undefined ? (wordBeforeReason ?? wordBeforeRemark) : `Superseded by ${successor}`;
+}
