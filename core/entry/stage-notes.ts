@@ -85,7 +85,10 @@ export function getStageNotes(entry: LifecycleFields): readonly StageNote[] {
     held && { label: HELD_LABELS[held], text: HELD_TEXTS[held] },
     held === 'unpublished' ? undefined : describeDraft(entry),
     successor && { label: 'obsolete', text: `Replaced by ${formatNumber(successor)}`, replacement: successor },
-    claimant && { label: 'obsolete', text: `Retired by the text of ${formatNumber(claimant)}, and not by its own status`, ...(claimant.id !== successor?.id && { replacement: claimant }) },
+    claimant && {
+      label: 'obsolete',
+      text: `Retired by the text of ${formatNumber(claimant)}, and not by its own status.`,
+    },
     doubt === undefined ? undefined : { label: 'check status', text: `The record says: "${doubt}"` },
     entry.forgotten && { label: 'proposed', text: describeForgotten(entry.forgotten) },
     rival && {

@@ -93,7 +93,8 @@ export interface LifecycleFields {
   readonly dormant?: true | undefined;
 }
 
-export type StagedEntry = Parameters<typeof getEntryStatus>[0] & Pick<LifecycleFields, 'stage' | 'archived' | 'rejection'>;
+export type StagedEntry = Parameters<typeof getEntryStatus>[0] &
+  Pick<LifecycleFields, 'stage' | 'archived' | 'rejection'>;
 
 export const STAGES_BY_STATUS = { holds: 'current', proposed: 'proposed', past: 'obsolete' } as const;
 

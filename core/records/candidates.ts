@@ -133,8 +133,18 @@ class CandidateFinder {
  * @param namedPaths the folders and files that settings name
  * @param listedPaths those of them that are listed under `records`
  */
-export function listCandidates(paths: readonly string[], namedPaths: ReadonlySet<string>, listedPaths?: ReadonlySet<string>): readonly Candidate[] {
+export function listCandidates(
+  paths: readonly string[],
+  namedPaths: ReadonlySet<string>,
+  listedPaths?: ReadonlySet<string>,
+): readonly Candidate[] {
   const documents = paths.filter((file) => isImportable(file) && !/(?:^|\/)\.context\//.test(file)).sort();
   const finder = new CandidateFinder(documents, namedPaths);
-  return [...finder.filesByFolder].flatMap(([folder, files]) => finder.list(folder, files)).map((file) => listedPaths?.has(file.home.normalize('NFC')) === true && !isGeneralFolder(file.home) ? { ...file, isListed: true, isAttachment: false } : file);
+  return [...finder.filesByFolder]
+    .flatMap(([folder, files]) => finder.list(folder, files))
+    .map((file) =>
+      listedPaths?.has(file.home.normalize('NFC')) === true && !isGeneralFolder(file.home)
+        ? { ...file, isListed: true, isAttachment: false }
+        : file,
+    );
 }

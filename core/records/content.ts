@@ -42,7 +42,12 @@ export function formatRecordContent(record: DecisionRecord, getId: (location: Re
 }
 
 /** Lists a record's content, and then that of its `formerReading`, if it has one. */
-export function listRecordContents(record: DecisionRecord, getId: (location: RecordLocation) => string): readonly [string, ...string[]] {
+export function listRecordContents(
+  record: DecisionRecord,
+  getId: (location: RecordLocation) => string,
+): readonly [string, ...string[]] {
   const content = formatRecordContent(record, getId);
-  return record.formerReading ? [content, formatRecordContent({ ...record, ...record.formerReading }, getId)] : [content];
+  return record.formerReading
+    ? [content, formatRecordContent({ ...record, ...record.formerReading }, getId)]
+    : [content];
 }

@@ -67,7 +67,8 @@ function judgeFiles({ kind, home, name }: Candidate, files: readonly ReadCandida
     case 'designs':
     case 'other': {
       const isAdr: Test = (file) =>
-        (isCalledRecord(file) && (hasSections(file) || files.length > 2 || kind === 'designs' || /^adr/i.test(file.name))) ||
+        (isCalledRecord(file) &&
+          (hasSections(file) || files.length > 2 || kind === 'designs' || /^adr/i.test(file.name))) ||
         ((isDecision(file) || file.facts.sections.includes('drivers')) && file.facts.sections.length > 2);
       const isRfc: Test = (file) =>
         isCalledProposal(file) ? hasStatus(file) : kind === 'designs' && isNumbered(file) && isProposal(file);

@@ -1,6 +1,12 @@
 /** What a path alone says about decision records. It loads no parser, so that hooks can use it. No I/O. */
 import { normalizeFieldName } from './formats/field-names';
-import { isImportable, isProjectFolder, isRuleFile, isUnsupportedFormat, SAMPLE_FOLDER } from './formats/source-locations';
+import {
+  isImportable,
+  isProjectFolder,
+  isRuleFile,
+  isUnsupportedFormat,
+  SAMPLE_FOLDER,
+} from './formats/source-locations';
 import { getNameNumber } from './number';
 
 export const getParent = (file: string): string => file.slice(0, Math.max(0, file.lastIndexOf('/')));

@@ -27,7 +27,7 @@ import { findClaims } from './replacement-claims';
 import type { ClaimingRecord } from './replacements';
 import { countRecordLinks, isIndexText, isRecordTemplate, listSections } from './shape';
 import { findStatusText, listNoticeHeadings, readStatus } from './status';
-import { findHeadNotice, removeMisleadingText } from './status-corrections';
+import { findHeadNotice, clarifyStatus } from './status-corrections';
 import { type DateOrder, findDateOrder } from './record-date';
 import { summarize } from './summary';
 import { readTitle } from './title';
@@ -37,9 +37,7 @@ type StatusFacts = Pick<ClaimingRecord, 'status' | 'stage' | 'claims'>;
 
 /** What a record says by itself, before it is linked to others. */
 export interface RecordFacts
-  extends
-    ClaimingRecord,
-    Pick<DecisionRecord, 'key' | 'authors' | 'about' | 'links' | 'summary' | 'document'> {
+  extends ClaimingRecord, Pick<DecisionRecord, 'key' | 'authors' | 'about' | 'links' | 'summary' | 'document'> {
   readonly date: FoundDate | undefined;
   /** What its other dates say about an ambiguous one. */
   readonly dateOrder?: DateOrder;
@@ -96,7 +94,7 @@ function readCorrectedStatus(
 ): StatusFacts & Pick<RecordFacts, 'formerStatus'> {
   const formerStatus = read((text) => text);
   const notice = formerStatus.stage === 'past' ? undefined : findHeadNotice(document);
-  const correct = (text: string): string => [removeMisleadingText(text), notice ?? ''].join('\n\n').trim();
+  const correct = (text: string): string => [clarifyStatus(text), notice ?? ''].join('\n\n').trim();
   return correct(statusText) === statusText ? formerStatus : { ...read(correct), formerStatus };
 }
 

@@ -139,7 +139,10 @@ function resolveDay(record: StyledFacts, origin: FileOrigin | undefined, notes: 
   const { source: path, date, dateOrder, folderDateOrder } = record;
   const day = chooseDay(date, dateOrder ?? folderDateOrder, origin?.day);
   if (day === undefined && date?.alternativeDay !== undefined)
-    notes.push({ path, message: `"${date.text}" could be ${date.day} or ${date.alternativeDay}, so the date comes from Git.` });
+    notes.push({
+      path,
+      message: `"${date.text}" could be ${date.day} or ${date.alternativeDay}, so the date comes from Git.`,
+    });
   return (day ?? origin?.day)?.slice(0, 'YYYY-MM-DD'.length);
 }
 
@@ -193,7 +196,9 @@ function addFormerReadings(
   return records.map((record, index) => {
     const former = formerRecords[index];
     const differences = CORRECTED_FACTS.flatMap((name) =>
-      former === undefined || JSON.stringify(former[name]) === JSON.stringify(record[name]) ? [] : [[name, former[name]] as const],
+      former === undefined || JSON.stringify(former[name]) === JSON.stringify(record[name])
+        ? []
+        : [[name, former[name]] as const],
     );
     const formerReading = { ...Object.fromEntries(differences), ...facts[index]?.withComments };
     return Object.keys(formerReading).length === 0 ? record : { ...record, formerReading };
@@ -233,15 +238,21 @@ export async function readRecords(
   const homes = new Set(groups.flatMap(([first]) => first?.home ?? []));
   for (const path of tree.paths)
     if (isUnreadableDocument(path) && path.includes('/') && homes.has(getParent(path)))
-      skipped.push({ path, message: isUnsupportedFormat(path) ? 'ctx reads only Markdown, AsciiDoc and reStructuredText.' : 'Its name has no extension, such as .md.', isError: false });
+      skipped.push({
+        path,
+        message: isUnsupportedFormat(path)
+          ? 'ctx reads only Markdown, AsciiDoc and reStructuredText.'
+          : 'Its name has no extension, such as .md.',
+        isError: false,
+      });
 
-  const facts = groups
-    .flatMap(applyFolderStyle)
-    .sort((a, b) => compareStrings(a.source, b.source));
+  const facts = groups.flatMap(applyFolderStyle).sort((a, b) => compareStrings(a.source, b.source));
   const linked = linkRecords(facts);
   for (const { source, text } of linked.notices) notes.push({ path: source, message: `${capitalize(text)}.` });
   const incomplete = new Set(
-    facts.flatMap(({ source, date, dateOrder, folderDateOrder, authors }) => (chooseDay(date, dateOrder ?? folderDateOrder) === undefined || authors.length === 0 ? source : [])),
+    facts.flatMap(({ source, date, dateOrder, folderDateOrder, authors }) =>
+      chooseDay(date, dateOrder ?? folderDateOrder) === undefined || authors.length === 0 ? source : [],
+    ),
   );
   const origins = incomplete.size === 0 ? undefined : await tree.findOrigins?.([...incomplete]);
   const records = linked.records.map((record) => toRecord(record, origins?.get(record.source), notes));

@@ -7,14 +7,18 @@ import { getRecordHead, isStatusMenu } from '../text/record-head';
 /** In "Extended by ADR 2, which adds notes. Superseded by ADR 3", the paragraph has turned to the extension. */
 const REPLACED_EXTENSION =
   /^(\W{0,4}(?:extended|amended|refined|clarified) by [^]{1,300}?,\s(?:which|that)\s[^]{1,400}?\.)\s(?:super[sc]eded|replaced)\sby\s[^]*/i;
+/** In "Rejected April 2022", the status would be taken for an adjective. */
+const WORD_BEFORE_MONTH =
+  /^(\W{0,9}(?:rejected|deprecated|super[sc]eded|withdrawn|obsolete|retired|abandoned|proposed|draft)[*_]{0,2})(?= (?:jan|feb|ma[ry]|apr|ju[nl]|aug|sep|oct|nov|dec)[a-z]{0,6}\.? \d)/gim;
 const HEADING_WITH_REASON =
   /^#{1,6} \W{0,9}(super[sc]eded|deprecated|obsolete|withdrawn|rejected)(?:,| ?[:(–—-])? ?(?:because|since|due to|as the)\b|^#{1,6} \W{0,9}(super[sc]eded)(?:[,:]| [–—-]) (?!.*\b(?:part|only|no\b|none|n\/a))/im;
 /** Any words after the successor might limit the claim, so such a sentence only raises a doubt. */
 const SENTENCE_WITH_SUCCESSOR =
   /^[>*_ ]{0,9}this (?:adr|rfc|decision|record|choice|design|proposal) (?:is|was|has been) (?:now )?(?:super[sc]eded|replaced) by(?: (?:the )?(?:decision|record))?:? (\[[^[\]\n]{1,200}\]\([^()\s]{1,300}\)|(?:adr|rfc)[- ]?\d+)[.*_ ]{0,4}$/im;
 
-export const removeMisleadingText = (statusText: string): string =>
+export const clarifyStatus = (statusText: string): string =>
   statusText
+    .replaceAll(WORD_BEFORE_MONTH, '$1,')
     .split('\n')
     .filter((line) => !isStatusMenu(line))
     .join('\n')

@@ -3,9 +3,10 @@ import { blankFencedCode } from '../base/code-fence';
 import { classifyStatusText } from './status';
 
 const MAX_PART_LENGTH = 3_000;
-const STATUS_HEADING = /^#{1,6} [^a-z\n]{0,9}(?:(?:current|decision) )?(?:status|state|statut|estado|stato)\W{0,4}(?::.*)?$/im;
+const STATUS_HEADING =
+  /^#{1,6} [^a-z\n]{0,9}(?:(?:current|decision) )?(?:status|state|statut|estado|stato)\W{0,4}(?::.*)?$/im;
 const NOTICE_HEADING =
-  /^#{1,6} \W{0,9}(?:(?:notes?|notice|warning|update|important|metadata|date|authors?|deciders|rejected|deprecated|obsolete)(?:[^a-z]*$|[:,]| [(–—-]| (?:by|in|on|as|because)\b)|super[sc]e|withdrawn|deprecation not|this \w+ (?:is|was|has)\b)/i;
+  /^#{1,6} \W{0,9}(?:(?:notes?|notice|warning|update|important|metadata|date|authors?|deciders|rejected|deprecated|obsolete)(?:[^a-z]*$|[:,]| [(–—-]| (?:by|in|on|as|because|due|since|\w+ \d{4})\b)|super[sc]e|withdrawn|deprecation not|this \w+ (?:is|was|has)\b)/i;
 
 const getHeading = (section: string): string => section.slice(0, 300).split('\n', 1).join();
 
@@ -20,7 +21,10 @@ export function getRecordHead(document: string): string {
   );
   const head = end === -1 ? sections : sections.slice(0, end);
   const parts = head.some(isStatus) ? head : [...head, sections.find(isStatus) ?? ''];
-  return parts.map((part) => part.slice(0, MAX_PART_LENGTH)).join('\n').slice(0, 2 * MAX_PART_LENGTH);
+  return parts
+    .map((part) => part.slice(0, MAX_PART_LENGTH))
+    .join('\n')
+    .slice(0, 2 * MAX_PART_LENGTH);
 }
 
 /** Whether a line lists the statuses that a template offers, with none of them chosen. */

@@ -16,20 +16,26 @@ const SELF = String.raw`this (?:\w+ )?(?:adr|rfc|decision|record|document|propos
 const getPatterns = lazy(() => ({
   word: new RegExp(`${RETIRED}|(?:super[sc]edes|replaces) this`, 'i'),
   rejection: new RegExp(`^(?:${REJECTED})`, 'i'),
-  successorLine: new RegExp(String.raw`^[^a-z\n]{0,9}(?:${SELF}[a-z ]{1,20})?${REPLACED}[-_ ]by\W{1,9}\S{0,9} ?\d`, 'im'),
+  successorLine: new RegExp(
+    String.raw`^[^a-z\n]{0,9}(?:${SELF}[a-z ]{1,20})?${REPLACED}[-_ ]by\W{1,9}\S{0,9} ?\d`,
+    'im',
+  ),
   /** The record is the subject, or the sentence has none. */
   aboutItself: new RegExp(
     [
-      String.raw`(?:^[^a-z]*|[:·] |\b(?:accepted|approved)\b[^a-z]+(?:(?:but|and) )?)(?:(?:now|later|since|then|in part|\w+ly)[-_ ]){0,2}${RETIRED}(?! (?!by|in|on|as|with|for|because|due|since|and|durch|par|por)[a-z])`,
+      String.raw`(?:^[^a-z]*|[:·] |\b(?:accepted|approved)\b[^a-z/]+(?:(?:but|and) )?)(?:(?:now|later|since|then|in part|\w+ly)[-_ ]){0,2}${RETIRED}(?! (?!by|in|on|as|with|for|because|due|since|and|durch|par|por|\w+ \d)[a-z])`,
       String.raw`(?:${SELF}[^.;:]{0,60}|\bthis|^it) (?:is|are|was|were|be|been) (?:(?!not|never)\w+ ){0,2}${RETIRED}`,
       String.raw`(?:super[sc]edes|replaces) ${SELF}`,
+      String.raw`^(?:status|accepted)\b.{0,120}(?<!not) ${REPLACED} by`,
     ].join('|'),
     'i',
   ),
 }));
 
-const UNUSED_LABEL = /ed(?:[-_ ]?(?:by|on))?(?: ?[:·]|(?<=by)$)\W*(?:$|(?:none|no|not|nothing|n\/a|null|false|tbd)\b|(?:adr-)?(?:xx|nn))/i;
-const ABOUT_OTHERS = /^\W*(?:super[sc]edes|replaces|amends|extends|relate[sd]|see also|title|tags|if|when|once)\b|\bby this\b/i;
+const UNUSED_LABEL =
+  /(?:ed|wn)(?:[-_ ]?(?:by|on|at|date|reason))?(?: ?[:·]|(?<=by)$)\W*(?:$|(?:none|no|not|nothing|n\/a|null|false|tbd)\b|(?:adr-)?(?:xx|nn))/i;
+const ABOUT_OTHERS =
+  /^\W*(?:super[sc]edes|replaces|amends|extends|relate[sd]|see also|title|tags|if|when|once)\b|\bby this\b/i;
 
 /** Lists the sentences of each paragraph, heading, list item, table row and label. */
 const listSentences = (markdown: string): readonly string[] =>
@@ -55,4 +61,6 @@ export const statesRetirement = (record: RecordContent): boolean =>
 
 /** Returns the team's word for a proposal that was turned down, such as `rejected`. */
 export const findRejection = ({ fields }: RecordContent): string | undefined =>
-  getPatterns().rejection.exec(fields.get('Status') ?? '')?.[0].toLowerCase();
+  getPatterns()
+    .rejection.exec(fields.get('Status') ?? '')?.[0]
+    .toLowerCase();

@@ -18,6 +18,7 @@ import type { TaskState } from '../markdown/model';
 import { RECORD_EXTENSION } from '../entry/record-source';
 import { getRecordNumber, formatLabel } from '../records/number';
 import { escapeLine } from '../entry/untrusted-text';
+import { describeStatus } from './status-remarks';
 import type { HeldState } from '../entry/held-files';
 
 export interface RuleProvenance {
@@ -241,6 +242,7 @@ export function buildEntryView(facts: FileFacts | VersionFacts): EntryView {
     ...(held && { held }),
     ...(isMergedRecord && { stage: STAGES_BY_STATUS[entry.standing], draft: undefined }),
     ...describeRecord(entry),
+    ...describeStatus(entry, lifecycle.replacements),
     ...(isProjectArchived === true && !isRuleInEffect && { archived: true as const }),
     ...{ name, flag, share_state: share?.state, newer_version: share?.newerVersion },
     replacements: lifecycle.replacements,

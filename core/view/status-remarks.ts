@@ -21,7 +21,9 @@ export function describeStatus(
   if (stage !== 'obsolete') {
     const sentence = findRetiringSentence(record);
     // A double quote would let the sentence pass for ctx's own words.
-    return sentence === undefined ? undefined : { doubt: toSingleLine(sentence.replaceAll('"', "'"), MAX_DOUBT_LENGTH) };
+    return sentence === undefined
+      ? undefined
+      : { doubt: toSingleLine(sentence.replaceAll('"', "'"), MAX_DOUBT_LENGTH) };
   }
   if (successor === undefined) return { rejection: findRejection(record) };
   const claimant = replacements.findLast(({ project }) => project === successor.project);

@@ -129,12 +129,13 @@ function describeEntry(entry: ReadEntry, getExcerpt = (content: string): string 
   const content = (hasUnsentText(entry) ? local?.content : undefined) ?? fields?.content ?? version.content;
   // The note on a draft already says what a newer version did.
   const isExplained = share?.state === 'behind' && fields?.draft !== undefined;
+  const { doubt, rejection, retired_by } = entry.record?.entry ?? fields ?? {};
   const day = local?.date?.slice(0, 'YYYY-MM-DD'.length);
   return {
     ...(shared === undefined
       ? { ...(day !== undefined && { timestamp: day }) }
       : { ...shared.entry, timestamp: shared.newest.timestamp }),
-    ...{ origin, type, id, content: getExcerpt(content) },
+    ...{ origin, type, id, content: getExcerpt(content), doubt, rejection, retired_by },
     ...(!isExplained && { share_state: share?.state, newer_version: share?.newerVersion }),
   };
 }

@@ -28,7 +28,7 @@ import {
 } from './entry-markdown';
 import { formatDay, listRelatedSections, type PageRelations, type PageSection } from './page-sections';
 import { omitFields } from '../../core/text/edit';
-import { renderLabel } from '../../core/text/labels';
+import { capitalize, renderLabel } from '../../core/text/labels';
 
 /** The author's text, with its invisible characters escaped. It isn't sanitized. */
 interface EntryBody {
@@ -117,6 +117,7 @@ function describeStage(entry: ShownEntry, links: EntryLinks): string | undefined
   const successor = findSuccessor(entry, links);
   if (stage === 'proposed') return "**Proposed.** It doesn't apply until it is accepted.";
   if (stage !== 'obsolete') return undefined;
+  if (entry.rejection !== undefined) return `**${capitalize(entry.rejection)}.** It doesn't apply.`;
   return `**Obsolete.** ${successor === undefined ? 'It no longer applies.' : `Use ${renderTitleLink(successor, links)} instead.`}`;
 }
 
@@ -133,7 +134,7 @@ function renderBanner(
   links: EntryLinks,
   notes: { reason?: string | undefined; notice?: string | undefined },
 ): string {
-  const { flag, replaced_for, archived, held, forgotten, conflicts_with: rival } = entry;
+  const { flag, replaced_for, archived, held, forgotten, doubt, retired_by, conflicts_with: rival } = entry;
   const shareText = [getShareNote(entry)?.text ?? [], notes.notice ?? []].flat().join(' ');
   const paragraphs = [
     describeStage(entry, links),
@@ -141,7 +142,9 @@ function renderBanner(
     held === 'unpublished' ? undefined : describeDraft(entry),
     rival && `Restored, but its replacement is still current too: ${renderTitleLink(toLinked(rival), links)}`,
     escapeMarkdown(shareText),
-    ...getWarnings({ archived, held, forgotten, flag, replaced_for }).map((warning) => renderWarning(warning, links)),
+    ...getWarnings({ archived, held, forgotten, doubt, retired_by, flag, replaced_for }).map((warning) =>
+      renderWarning(warning, links),
+    ),
     describeClockSkew(entry),
   ];
   return paragraphs.filter((text) => text !== undefined && text !== '').join('\n\n');

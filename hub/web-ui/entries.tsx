@@ -327,7 +327,10 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
       )}
       {/* A warning names the successor, if there is one. */}
       {stage === 'obsolete' && (newerVersion ?? successor) === undefined ? (
-        <p class="notice">{entry.rejection === undefined ? 'This entry is obsolete' : 'This proposal doesn’t apply'}{status === 'Accepted' ? '.' : `: ${status}`}</p>
+        <p class="notice">
+          {entry.rejection === undefined ? 'This entry is obsolete' : 'This proposal doesn’t apply'}
+          {status === 'Accepted' ? '.' : `: ${status}`}
+        </p>
       ) : null}
       {flags.includes('hidden') ? <p class="notice">Hidden: only operators can see this entry.</p> : null}
       {warnings.map(({ text, link }) => (

@@ -32,23 +32,29 @@ export function EntryIndex({ title, rows, getHref, openNumber, isArchived, ...pr
     <section class={`index ${props.class ?? ''}`} aria-label={title}>
       <h2>{title}</h2>
       <ul>
-        {rows.map(({ sequence, number, label = `#${number}`, title: name, stage, date, successor, held, rejection }) => (
-          <li key={sequence}>
-            <Link
-              href={getHref(sequence)}
-              class={stage === 'current' && isArchived === true ? '' : stage}
-              current={number === openNumber}
-            >
-              <span>{label}</span>
-              <bdi>
-                {name}
-                {held && <em class="stale"> ({HELD_LABELS[held]})</em>}
-              </bdi>
-              <small>{successor === undefined ? capitalize(rejection ?? getStageName(stage, isArchived)) : `Replaced by ${successor}`}</small>
-              <time dateTime={date}>{formatFullDay(date)}</time>
-            </Link>
-          </li>
-        ))}
+        {rows.map(
+          ({ sequence, number, label = `#${number}`, title: name, stage, date, successor, held, rejection }) => (
+            <li key={sequence}>
+              <Link
+                href={getHref(sequence)}
+                class={stage === 'current' && isArchived === true ? '' : stage}
+                current={number === openNumber}
+              >
+                <span>{label}</span>
+                <bdi>
+                  {name}
+                  {held && <em class="stale"> ({HELD_LABELS[held]})</em>}
+                </bdi>
+                <small>
+                  {successor === undefined
+                    ? capitalize(rejection ?? getStageName(stage, isArchived))
+                    : `Replaced by ${successor}`}
+                </small>
+                <time dateTime={date}>{formatFullDay(date)}</time>
+              </Link>
+            </li>
+          ),
+        )}
       </ul>
     </section>
   );

@@ -161,7 +161,8 @@ export async function writeExport(
 
 /** Loads the version that counts, as its JSON line and as the Markdown file shows it. */
 function readExportedEntry(sql: Sqlite, reader: EntryReader, row: CachedEntry) {
-  const { number, author, stage, flag, successor, content, archived, held, doubt, rejection, retired_by } = reader.describe(row);
+  const { number, author, stage, flag, successor, content, archived, held, doubt, rejection, retired_by } =
+    reader.describe(row);
   // A draft that reverts an earlier one has the merged text, but isn't the merged version.
   const isVersionToExport = row.entry.content === content && !isDraft(row.entry);
   const shown = isVersionToExport ? undefined : reader.shared.lifecycles.find(row.entry)?.shown;

@@ -9,11 +9,11 @@ import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../git/repo
 import { walkUp, isDirectory } from '../../machine/files/folders';
 import { type Env, userHome } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import { isImportable, isUnsupportedFormat } from '../../records/formats/source-locations';
+import { isImportable } from '../../records/formats/source-locations';
 import { CONTEXT_DIR, type ProjectPaths } from '../project/project-directory';
 import { IndexPart } from '../state/index-folder';
 import { digestFile, readStamp, refreshStamps, type WatchedPath } from './watched-paths';
-import { isRecordSetting, isRecordCandidate } from '../../records/paths';
+import { isRecordSetting, isRecordCandidate, isUnreadableDocument } from '../../records/paths';
 import { lazy } from '../../base/lazy';
 import { readRegularFile } from '../../machine/files/regular-file';
 import { onHubError } from '../../base/errors';
@@ -46,7 +46,7 @@ const MAX_DEPTH_IN_HOME = 2;
 /** A smaller tree is quick to list, so it isn't worth creating the user's ctx folder to cache it. */
 const MIN_SLOW_FOLDERS = 50;
 
-const isListed = (name: string): boolean => isImportable(name) || isUnsupportedFormat(name) || isRecordSetting(name);
+const isListed = (name: string): boolean => isImportable(name) || isUnreadableDocument(name) || isRecordSetting(name);
 
 /** Lists the names that matter, with a slash after a folder's. @returns undefined if the folder can't be read */
 function readNames(dir: string): string[] | undefined {

@@ -90,9 +90,6 @@ function selectTexts(records: readonly DecisionRecord[], contents: readonly stri
   const isRenumbered = (record: DecisionRecord): boolean =>
     known.some(({ title, summary }) => title === record.title && summary === record.summary);
   return (inPlace.length > 0 ? inPlace : records.filter(isRenumbered)).map((record) =>
-    toSharedForm(
-      record, (location) => deriveRecordId(location, sha256),
-      contents,
-    ),
+    toSharedForm(record, (location) => deriveRecordId(location, sha256), contents),
   );
 }

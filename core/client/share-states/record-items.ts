@@ -47,7 +47,8 @@ export function toSharedForm(record: DecisionRecord, getId: RecordItems['getId']
     ].join('\n');
   };
   const contents = listRecordContents(record, getId);
-  const isSame = (text: string): boolean => contents.some((own) => text === own || getEssence(text) === getEssence(own));
+  const isSame = (text: string): boolean =>
+    contents.some((own) => text === own || getEssence(text) === getEssence(own));
   return shared.findLast(isSame) ?? contents[0];
 }
 
