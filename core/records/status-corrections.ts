@@ -7,11 +7,14 @@ import { getRecordHead, isStatusMenu } from '../text/record-head';
 /** In "Extended by ADR 2, which adds notes. Superseded by ADR 3", the paragraph has turned to the extension. */
 const REPLACED_EXTENSION =
   /^(\W{0,4}(?:extended|amended|refined|clarified) by [^]{1,300}?,\s(?:which|that)\s[^]{1,400}?\.)\s(?:super[sc]eded|replaced)\sby\s[^]*/i;
+const RETIRED = 'super[sc]eded|deprecated|obsolete|withdrawn|rejected';
+const MONTH = String.raw`(?:jan|feb|ma[ry]|apr|ju[nl]|aug|sep|oct|nov|dec)[a-z]{0,6}\.? \d+`;
 /** In "Rejected April 2022", the status would be taken for an adjective. */
-const WORD_BEFORE_MONTH =
-  /^(\W{0,9}(?:rejected|deprecated|super[sc]eded|withdrawn|obsolete|retired|abandoned|proposed|draft)[*_]{0,2})(?= (?:jan|feb|ma[ry]|apr|ju[nl]|aug|sep|oct|nov|dec)[a-z]{0,6}\.? \d)/gim;
-const HEADING_WITH_REASON =
-  /^#{1,6} \W{0,9}(super[sc]eded|deprecated|obsolete|withdrawn|rejected)(?:,| ?[:(–—-])? ?(?:because|since|due to|as the)\b|^#{1,6} \W{0,9}(super[sc]eded)(?:[,:]| [–—-]) (?!.*\b(?:part|only|no\b|none|n\/a))/im;
+const WORD_BEFORE_MONTH = new RegExp(String.raw`^(\W{0,9}(?:${RETIRED}|proposed|draft)[*_]{0,2})(?= ${MONTH})`, 'gim');
+const HEADING_WITH_REASON = new RegExp(
+  String.raw`^#{1,6} \W{0,9}(${RETIRED})[ ,:(–—-]{1,3}(?:because|since|due to|as the|${MONTH})\b`,
+  'im',
+);
 /** Any words after the successor might limit the claim, so such a sentence only raises a doubt. */
 const SENTENCE_WITH_SUCCESSOR =
   /^[>*_ ]{0,9}this (?:adr|rfc|decision|record|choice|design|proposal) (?:is|was|has been) (?:now )?(?:super[sc]eded|replaced) by(?: (?:the )?(?:decision|record))?:? (\[[^[\]\n]{1,200}\]\([^()\s]{1,300}\)|(?:adr|rfc)[- ]?\d+)[.*_ ]{0,4}$/im;
@@ -30,6 +33,6 @@ export const clarifyStatus = (statusText: string): string =>
 export function findHeadNotice(document: string): string | undefined {
   const head = getRecordHead(document);
   const [, successor] = SENTENCE_WITH_SUCCESSOR.exec(head) ?? [];
-  const [, wordBeforeReason, wordBeforeRemark] = HEADING_WITH_REASON.exec(head) ?? [];
-  return successor === undefined ? (wordBeforeReason ?? wordBeforeRemark) : `Superseded by ${successor}`;
+  const [, word] = HEADING_WITH_REASON.exec(head) ?? [];
+  return successor === undefined ? word : `Superseded by ${successor}`;
 }

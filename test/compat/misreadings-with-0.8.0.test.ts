@@ -51,7 +51,7 @@ describe('records that 0.8.0 misread', function () {
     await operate(hub, 'mirror', '--now');
     assert.match(await reader.print('list'), /SHOP-ADR-PAY-2 +2023-06-09 +\[obsolete\]/);
     assert.match(await reader.print('show', 'ADR-SHOP-PAY-2'), /Send JSON/);
-    assert.match(await reader.print('feed'), /^Nothing unread/);
+    assert.match(await reader.print('feed'), /^Nothing new/);
 
     shop.merge(LEAK);
     await operate(hub, 'mirror', '--now');

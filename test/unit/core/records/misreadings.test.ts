@@ -33,6 +33,8 @@ describe('a record that is easy to misread', () => {
     [withStatus('Accepted\n\nSupersedes ADR 9, which was rejected.'), 'current'],
     [withHead('## Superseded, because the depot has closed'), 'obsolete'],
     [withHead('## Deprecated due to cost'), 'obsolete'],
+    [withHead('# Status\n\n## Rejected April 2022'), 'obsolete'],
+    [withHead('## Superseded: the retry limit'), 'current', 'Superseded: the retry limit'],
     [withHead('## Rejected options\n\nRejected: a queue.'), 'current'],
     [withHead('This choice has been superseded by decision: [Queue](0002-queue.md)'), 'obsolete'],
     [withHead('Sadly this approach was largely abandoned.'), 'current', 'Sadly this approach was largely abandoned.'],
