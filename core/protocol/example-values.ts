@@ -8,7 +8,7 @@ const SECRET_NOUN = 'pass(?:word|wd|phrase|code)?|pwd?|secret|token|key|credenti
 const QUALIFIER = 'my|your|some|the|insert|enter|test|dummy|fake|sample|new|old|user|db|app|api|access|client|secret';
 /** Such as `mypassword` and `YourTokenHere`. */
 const DESCRIPTION = new RegExp(`^(?:(?:${QUALIFIER})[_-]?){0,4}(?:${SECRET_NOUN})(?:[_-]?(?:goes|here)){0,2}$`, 'i');
-const SECRET_NAME_END = new RegExp(`(?:${SECRET_NOUN})(?:[_-]?(?:v\\d{1,2}|name|file|hash))?$`, 'i');
+const SECRET_NAME_END = new RegExp(`_(?:${SECRET_NOUN})(?:_(?:v\\d{1,2}|name|file|hash))?$`, 'i');
 
 const SHORT_TERM = /^(?:v\d{1,2}|s3|ec2|k8s|oauth2|auth0|b2[bc]|m2m|e2e|[hre]s256|jwt|kms|smtp|pwd?|id|csv|pdf|png)$/i;
 const isWord = (word: string): boolean =>
@@ -17,11 +17,10 @@ const isWord = (word: string): boolean =>
   (/^(?:[A-Za-z][a-z]{2,13}|[A-Z]{3,14})$/.test(word) && isPronounceable(word));
 const splitWords = (name: string): string[] => name.split(/[-_./]+|(?<=[a-z])(?=[A-Z])/).filter((word) => word !== '');
 
-/** Such as `DB_PASSWORD` and `config.apiKey`. A capitalized phrase such as `WinterSecret` may be a password. */
+/** Such as `DB_PASSWORD`, `config.apiKey` and `k8s-s3-key`. Plain words such as `acme_prod_pass` may be a password. */
 function isSecretName(text: string): boolean {
-  if (!SECRET_NAME_END.test(text) || /^[A-Z][a-z]+[^a-z.]/.test(text)) return false;
   const words = splitWords(text);
-  return words.length > 1 && words.every(isWord);
+  return /^[^a-z]+$|[.\d]/.test(text) && SECRET_NAME_END.test(words.join('_')) && words.every(isWord);
 }
 
 /** Whether people write this instead of a secret. */

@@ -148,14 +148,14 @@ const SECRET_LABEL = new RegExp(
 const PLAIN_KEY_LABEL = new RegExp(`(?<![\\w-])key${ASSIGNMENT}`, 'i');
 /** Matches the kinds of key that only look something up. */
 const LOOKUP_KEY_LABEL = new RegExp(
-  `(?:cache|idempotency|dedupe?|partition|sort|shard|foreign|row|object|lookup|lock|flag|translation|websocket|pub|public)[ _-]?key${ASSIGNMENT}`,
+  `(?<![a-z])(?:cache|idempotency|dedupe?|partition|sort|shard|foreign|row|object|lookup|lock|translation|sec-websocket|pub|public)[ _-]?key${ASSIGNMENT}`,
   'i',
 );
 /** Matches the name of a field that identifies something: `"id"`, `request_id`, `secretName`. */
 const ID_LABEL = new RegExp(
   `(?:(?:^[\\s>]*|[_"'\`?&-])(?:id|uuid|kid|etag|name|ID|NAME)|[a-z](?:Id|ID|Name)|-Id)${ASSIGNMENT}`,
 );
-const ID_MENTION = /\b(?:ids?|identifiers?|ulids?|ksuids?|nanoids?)\b/i;
+const ID_MENTION = /\b(?:ids?|identifiers?|ulids?|ksuids?|nanoids?)\b(?!.*\bkey\b)/i;
 /** These IDs grant access. */
 const SECRET_ID = /(?:sess(?:ion)?|secret|token)[ _-]?id/i;
 /** Matches the text before an image's address, or before SVG in a data URL. A query's values are still checked. */
@@ -230,7 +230,8 @@ function isShortened({ text, offset }: Candidate, fullText: string): boolean {
 
 /** Whether the text before a value says that it only identifies something. */
 function isIdentifier(text: string, precedingText: string): boolean {
-  if (LOOKUP_KEY_LABEL.test(precedingText) || IMAGE_START.test(precedingText)) return true;
+  if (IMAGE_START.test(precedingText)) return true;
+  if (LOOKUP_KEY_LABEL.test(precedingText)) return !/secret|private/i.test(precedingText);
   if (PLAIN_KEY_LABEL.test(precedingText)) return !SECRET_MENTION.test(precedingText) && isKeyName(text);
   return ID_LABEL.test(precedingText) && !SECRET_ID.test(precedingText);
 }

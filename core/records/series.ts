@@ -36,18 +36,24 @@ export function getTopic(file: string): string {
 
 const getHome = (topic: string): string => findHome(topic)?.path ?? topic.split('/', 1).join();
 
-/** Finds the topics that count by themselves: with the same numbers as another one, or in a block of their own. */
+/** Finds the topics that have their own numbering: one that starts again beside another, or a block. */
 function findSeparateTopics(topics: ReadonlyMap<string, readonly NamedRecord[]>): ReadonlySet<string> {
   const runs = [...topics].map(([topic, records]) => ({ topic, numbers: [...new Set(records.map(getSerial))] }));
   const uses = groupBy(
     runs.flatMap(({ numbers }) => numbers),
     (value) => value,
   );
+  const descending = [...uses.keys()].sort((a, b) => b - a);
   const isSeparate = ({ numbers }: (typeof runs)[number]): boolean => {
     const first = numbers.reduce((a, b) => Math.min(a, b));
     if (first >= BLOCK_SIZE) return first % BLOCK_SIZE <= 1 && !uses.has(first - 1) && !uses.has(first - 2);
-    const shared = numbers.filter((value) => uses.get(value)?.length !== 1);
-    return shared.includes(1) || (shared.length > 1 && shared.length === numbers.length);
+    if (Number.isNaN(first) || first > 2) return false;
+    const own = new Set(numbers);
+    const isShared = (value: number): boolean => uses.get(value)?.length !== 1;
+    const otherMax = descending.find((value) => !own.has(value) || isShared(value)) ?? 0;
+    const sharedCount = numbers.filter(isShared).length;
+    // A few shared numbers are duplicates.
+    return sharedCount >= first && 2 * sharedCount > numbers.filter((value) => value <= otherMax).length;
   };
   return new Set(runs.filter(isSeparate).map(({ topic }) => topic));
 }

@@ -3,7 +3,6 @@ import { groupBy } from '../base/group-by';
 import { DAY_MS } from '../base/units';
 import type { Forgotten, Stage } from '../entry/stage';
 import { describeForgotten } from '../entry/stage-notes';
-import { getName } from '../records/paths';
 import { getSerial, listSeries, type NamedRecord, type Series } from '../records/series';
 
 /** The field names are those of `--json`. Paths and titles are untrusted text. */
@@ -22,8 +21,9 @@ export function describeLogFinding(finding: LogFinding, quote: (text: string) =>
   return `The link to ${quote(finding.target)} leads nowhere.${hint}`;
 }
 
-/** `0034a` is an appendix, `0034.1` a part, and `0034-queue.de.md` a translation. */
-const COMPANION_NAME = /^\D*\d+(?:[a-z](?![a-z])|[-._]\d\d?[-._])|\.[a-z]{2}(?:[-_][a-z]{2,4})?\.\w+$/i;
+/** `0034a` is an appendix, `0034.1` a part, and `ja/0034-queue.md` a translation. */
+const COMPANION =
+  /(?:^|\/)[^\d/]*\d+(?:[a-z](?![a-z])|\.\d)[^/]*$|\/(?:de|es|fr|ja|ko|pt|ru|zh)(?:[-_][a-z]{2,4})?\/[^/]+$/i;
 
 /**
  * Reports each record that has the number of another one in its series.
@@ -34,8 +34,8 @@ export function findDuplicateNumbers(
   isNew: (record: NamedRecord) => boolean = () => true,
 ): (LogFinding & { readonly kind: 'duplicate_number' })[] {
   return allSeries.flatMap(({ prefix, records }) => {
-    const next = records.reduce((max, record) => Math.max(max, getSerial(record)), 0) + 1;
-    const numbered = prefix === '' ? [] : records.filter(({ path }) => !COMPANION_NAME.test(getName(path)));
+    let next = records.reduce((max, record) => Math.max(max, getSerial(record)), 0) + 1;
+    const numbered = prefix === '' ? [] : records.filter(({ path }) => !COMPANION.test(path));
     return [...groupBy(numbered, ({ label = '' }) => label)].flatMap(([label, group]) => {
       const [first, ...rest] = group.toSorted(
         (a, b) => Number(isNew(a)) - Number(isNew(b)) || (a.path < b.path ? -1 : 1),
@@ -43,7 +43,7 @@ export function findDuplicateNumbers(
       const other = first?.path ?? '';
       return rest
         .filter(isNew)
-        .map(({ path: file }) => ({ kind: 'duplicate_number' as const, file, line: 1, label, other, next }));
+        .map(({ path: file }) => ({ kind: 'duplicate_number' as const, file, line: 1, label, other, next: next++ }));
     });
   });
 }

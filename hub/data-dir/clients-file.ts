@@ -229,7 +229,7 @@ export async function openClients(
   warn(`${files.clients} ${problem}; ${isEdited ? 'applying the edit' : 'using it anyway'}${details}.`);
   const { records, people } = table;
   const version = Math.max(table.version, referenceTable?.version ?? 0) + 1;
-  const newTable = withErasedLines({ version, records, people }, table.erasedLines);
+  const newTable = withErasedLines({ version, records, people }, table.erasedLines, referenceTable?.erasedLines);
   await writeClients(disk, files, newTable);
   return newTable;
 }

@@ -8,9 +8,19 @@ import { hashWithKey, listHashGroups, type Remembered } from '../erasure/erased-
 import { HASH_LENGTH, type HashGroup } from '../state/erased-lines';
 import { parseStoredEntry } from '../store/log-reader';
 import { executeCommand, type LogEngine } from './log-engine';
+import type { ClientTable } from '../state/client-table';
 
-/** Writers and operators each have this many for the whole hub, which keeps the client table at a few megabytes. */
-const MAX_HASHES = 250_000;
+/** Writers and operators each have these limits, which keep the client table at a few megabytes. */
+const MAX_HUB_LINES = 250_000;
+const MAX_PROJECT_LINES = 100_000;
+
+/** @throws HubError `too_large` */
+function requireRoom(table: ClientTable, project: string, by: HashGroup['by'], addedCount: number): void {
+  const count = (groups: readonly HashGroup[] = []): number =>
+    groups.reduce((sum, group) => sum + (group.by === by ? group.hashes.length / HASH_LENGTH : 0), addedCount);
+  if (count(table.erasedLines) > MAX_HUB_LINES || count(listHashGroups(table, project)) > MAX_PROJECT_LINES)
+    throw new HubError('too_large', `It has reached its limit for lines that ${by}s have erased.`);
+}
 
 /** @throws HubError `unsupported_version` until every node can store them */
 export async function storeHashes(
@@ -19,11 +29,9 @@ export async function storeHashes(
   by: HashGroup['by'],
   texts: ReadonlySet<Remembered>,
 ): Promise<void> {
-  const { table } = engine.clients;
-  const sizes = (table.erasedLines ?? []).map((group) => (group.by === by ? group.hashes.length / HASH_LENGTH : 0));
-  if (sizes.reduce((sum, size) => sum + size, texts.size) > MAX_HASHES)
-    throw new HubError('too_large', `A hub remembers at most ${MAX_HASHES} lines that ${by}s have erased.`);
-  const key = listHashGroups(table, project).find((group) => group.by === by)?.key ?? randomBytes(16).toString('hex');
+  const key =
+    listHashGroups(engine.clients.table, project).find((group) => group.by === by)?.key ??
+    randomBytes(16).toString('hex');
   // Sorted, so that their order says nothing about the text.
   const hashes = [...texts].map((text) => hashWithKey(key, text)).sort();
   await executeCommand(
@@ -47,11 +55,11 @@ export async function rememberLines(
       const texts = new Set<Remembered>();
       for (const version of projectVersions) {
         const stored = await engine.find(version);
-        if (stored === undefined || texts.size > MAX_HASHES) continue;
-        texts.add(`version ${version.id}`);
+        if (stored === undefined || texts.size > MAX_PROJECT_LINES) continue;
         for (const line of listErasedLines(parseStoredEntry(stored).content)) texts.add(`line ${line}`);
       }
-      await storeHashes(engine, project, by, texts);
+      requireRoom(engine.clients.table, project, by, texts.size);
+      if (texts.size > 0) await storeHashes(engine, project, by, texts);
     }
     return undefined;
   } catch (error) {

@@ -4,11 +4,8 @@ import { lazy } from '../../core/base/lazy';
 import type { ClientTable } from '../state/client-table';
 import { HASH_LENGTH, type HashGroup, splitHashes } from '../state/erased-lines';
 
-/**
- * Besides lines, a group remembers the versions that they came from, and the holds of the share job that an operator
- * has released.
- */
-export type Remembered = `${'line' | 'version' | 'release'} ${string}`;
+/** Besides lines, a group remembers the holds of the share job that an operator has released. */
+export type Remembered = `${'line' | 'release'} ${string}`;
 
 export const hashWithKey = (key: string, text: Remembered): string =>
   createHmac('sha256', key).update(text).digest('base64url').slice(0, HASH_LENGTH);

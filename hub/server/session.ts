@@ -106,7 +106,7 @@ export class Session {
   private reportedArchived: readonly string[] = [];
   /** The hub's whole list at the last comparison. Most changes to the client table leave it as it is. */
   private comparedArchived: readonly string[] | undefined;
-  /** The same two for held files. */
+  /** The held files that the client knows of, and the notes that they were last compared with. */
   private reportedHeld: HeldFiles = {};
   private comparedNotes: readonly ProjectNote[] | undefined;
 

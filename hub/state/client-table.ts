@@ -19,7 +19,7 @@ export interface ClientTable {
 
 export const NO_CLIENTS: ClientTable = { version: 0, records: [], people: [] };
 
-/** Gives a table the hashes of these lists. A table that has none is stored as it was before there were any. */
+/** Gives a table the hashes of these lists. Omits the field if there are none. */
 export function withErasedLines(table: ClientTable, ...lists: readonly ClientTable['erasedLines'][]): ClientTable {
   const erasedLines = mergeHashGroups(lists.flatMap((list) => list ?? []));
   return erasedLines.length === 0 ? table : { ...table, erasedLines };

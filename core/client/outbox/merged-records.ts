@@ -17,6 +17,7 @@ import { readProjectName } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
+import { hasCommittedPath } from '../../git/committed-files';
 
 /** Reads the records that have started to count since a time, and the IDs of all decisions that have arrived. */
 async function fetchRecords(session: HubSession, origin: string, sinceMs: number) {
@@ -33,6 +34,14 @@ async function fetchRecords(session: HubSession, origin: string, sinceMs: number
     }
   }
   return { records: [...recordsByPath.values()].map((record) => ({ ...record, key: '' })), storedIds };
+}
+
+/** Whether the checkout or the draft's branch has both files, which shows that they are different records. */
+async function hasBoth(root: string, branch: string | undefined, files: readonly string[]): Promise<boolean> {
+  if (files.every((file) => fs.existsSync(path.join(root, file)))) return true;
+  return (await Promise.all(files.map((file) => hasCommittedPath(root, `refs/heads/${branch}`, `./${file}`)))).every(
+    Boolean,
+  );
 }
 
 /** @throws HubError if the hub can't be read right now */
@@ -54,12 +63,14 @@ export async function rejectMergedRecords(
   );
   const { matchRecords } = await import('../../records/identity');
   const unsent = queued.filter(({ entry }) => !storedIds.has(entry.id));
-  return [...matchRecords(records, unsent, sha256)].flatMap(([record, { entry, draft }]) => {
-    // A checkout that has both files shows that they are different records.
-    const hasBoth = [record, draft].every(({ path: file }) => fs.existsSync(path.join(project.root, file)));
-    if (hasBoth || record.path === draft.path) return [];
+  const rejections: RejectedResult[] = [];
+  for (const [record, { entry, draft }] of matchRecords(records, unsent, sha256)) {
+    const isSameFolder = path.posix.dirname(record.path) === path.posix.dirname(draft.path);
+    if (!isSameFolder || record.path === draft.path) continue;
+    if (await hasBoth(project.root, entry.meta?.draft, [record.path, draft.path])) continue;
     const problem = `"${toSingleLine(draft.title)}" was already merged as ${toSingleLine(record.path)}, so its draft wasn't sent.`;
     const advice = `If that is another decision, pull it, and share yours again. ${formatDropAdvice(entry.id)}`;
-    return { entry, error: new HubError('invalid', problem, { advice }) };
-  });
+    rejections.push({ entry, error: new HubError('invalid', problem, { advice }) });
+  }
+  return rejections;
 }

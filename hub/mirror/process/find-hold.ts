@@ -18,22 +18,22 @@ const isReadableCopy = (version: LoggedVersion, { content, formerContent }: TipI
   !version.isWithheld && (version.content === content || version.content === formerContent);
 
 /** Creates a function that lists the withheld versions which an item continues, or repeats as a whole. */
-function createVersionFinder({ chains, withheldLines, listLegacyContents }: HoldInput) {
+function createVersionFinder({ chains, listLegacyContents }: HoldInput) {
   const withheld = chains.versions.filter(({ isWithheld }) => isWithheld);
   const byHash = new Map(withheld.map((version) => [version.content_sha256, version]));
   const findText = (content: string): LoggedVersion | undefined =>
     byHash.get(hashContent(sha256, encodeJsonString(content)));
 
-  const findRepeated = (item: TipItem, { versions = [], shown }: Partial<Chain> = {}): LoggedVersion | undefined => {
+  const findRepeated = (item: TipItem, { versions = [] }: Partial<Chain> = {}): LoggedVersion | undefined => {
     const counted = versions.filter(({ meta, isWithheld }) => meta?.draft === undefined && !isWithheld);
     // A text that has counted since, or that was never taken from readers, needs no second release.
     const hasCounted = (text: string): boolean => counted.some(({ content }) => content === text);
     if (withheld.length === 0 || counted.some((version) => isReadableCopy(version, item))) return undefined;
     const [sameText] = [item.content, item.formerContent ?? []].flat().flatMap((text) => findText(text) ?? []);
     if (sameText !== undefined || item.record === undefined) return sameText;
-    // A record's hash also depends on its layout and on Git's facts, so only its lines show that an edit was corrected.
+    // Neither a hash nor the lines show that a retracted edit was corrected, because it may have added only a short line.
     const newest = versions.at(-1);
-    if (newest?.isWithheld === true && (shown === undefined || !withheldLines.covers(newest))) return newest;
+    if (newest?.isWithheld === true) return newest;
     return listLegacyContents(item).flatMap((text) => (hasCounted(text) ? [] : (findText(text) ?? [])))[0];
   };
 

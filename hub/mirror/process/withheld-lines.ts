@@ -30,11 +30,6 @@ export class WithheldLines {
     );
   }
 
-  /** False for a version that was erased without hashes, as before 0.9.0. */
-  covers({ id }: LoggedVersion): boolean {
-    return this.hashes.has(`version ${id}`);
-  }
-
   /** Reads only as many versions as it takes, since most matches are a template's lines. */
   private isReadable(line: string): boolean {
     while (!this.readableLines.has(line) && this.readCount < this.versions.length) {

@@ -105,7 +105,7 @@ describe('erased lines', function () {
     assert.equal(findVersion(SECRET)?.origin, 'web');
   });
 
-  it("lets other edits and merged rules through after a writer's retraction", async () => {
+  it("holds back a retracted edit however short it is, but no merged rule for a writer's lines", async () => {
     const shop = await MirroredRepository.create('shop');
     const merge = (file: string, text: string): Promise<string[]> => {
       write(shop.maintainer, file, text);
@@ -115,9 +115,11 @@ describe('erased lines', function () {
     await shop.add(hub);
     await merge(PAUSE, formatAdr('Pause'));
     const ada = await shop.connect(await joinTeam(hub, 'ada'));
-    write(ada, PAUSE, formatAdr('Pause', SECRET));
+    write(ada, PAUSE, formatAdr('Pause', `${SECRET}\nPIN: 4821`));
     await ada.print('share', 'ADR-2');
     await ada.print('retract', 'ADR-2');
+    assert.deepEqual(await merge(PAUSE, formatAdr('Pause', 'PIN: 4821')), [PAUSE]);
+    await operate(hub, 'mirror', '--allow', PAUSE);
     assert.deepEqual(await merge(PAUSE, formatAdr('Pause', 'We wait for the holidays to end.')), []);
     assert.deepEqual(await merge(PAUSE, formatAdr('Wait', SECRET)), [PAUSE]);
     await merge('.context/rules/pause.md', `# Never deploy on Fridays\n\n${SECRET}\n`);

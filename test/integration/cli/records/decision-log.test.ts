@@ -32,6 +32,11 @@ describe('a decision log', () => {
       ['news/0003-new.md', ['0001-a.md', 'auth/0002-b.md'], '.', '--adr-folder', 'docs/adr/news'],
       ['auth/0002-new.md', ['0001-a.md', '0002-b.md', '0003-c.md', 'auth/0001-d.md'], 'docs/adr/auth'],
       ['auth/0102-new.md', ['0001-a.md', 'auth/0101-b.md', 'data/0201-c.md'], 'docs/adr/auth'],
+      [
+        'db/0006-new.md',
+        ['api/0001-a.md', 'api/0002-b.md', 'api/0005-c.md', 'db/0001-d.md', 'db/0003-e.md'],
+        'docs/adr/db',
+      ],
       ['0003-new.md', ['0001-a.md', 'superseded/0002-b.md'], 'docs/adr/superseded'],
       ['0003-new.md', ['0001-a.md', '0002-no-extension'], '.'],
     ];
@@ -53,9 +58,9 @@ describe('a decision log', () => {
   });
 
   it('reports a number that one series has twice, but no appendix, translation or other series', async () => {
-    const names = ['0001-a.md', '0001a-b.md', '0001-a.de.md', '0002-c.md', '0003-d.md', 'auth/0003-e.md'];
+    const names = ['0001-a.md', '0001a-b.md', '0001-a.de.md', '0002-c.md', '0003-d.md', 'auth/0003-12-factor.js.md'];
     const shop = createRepository(toRecords(...names, 'app/0001-f.md', 'OPS-002-g.md'));
-    assert.deepEqual(await review(shop), ['duplicate_number docs/adr/auth/0003-e.md:1']);
+    assert.deepEqual(await review(shop), ['duplicate_number docs/adr/auth/0003-12-factor.js.md:1']);
     assert.match(
       await shop.print('review'),
       /ADR-3 is also the number of docs\/adr\/0003-d\.md\. The next free number is 4/,

@@ -77,6 +77,12 @@ describe('the secret scanner', () => {
       `id: ghp_${RANDOM}`,
       `Confirm pi_${RANDOM}_secret_${RANDOM}`,
       `The token is ${RANDOM}...`,
+      ...['tiger-monkey', 'acme_prod_pass', 'shopProdPassword'].map((password) => `postgres://app:${password}@db`),
+      ...['unlock_key', 'escrow_key', 'SECRET_CACHE_KEY', 'FEATURE_FLAG_KEY', 'WEBSOCKET_KEY'].map(
+        (name) => `${name}=${RANDOM}`,
+      ),
+      `Use client id shop and key ${RANDOM}`,
+      'password: goldenCompass',
       'password: MyPassword7!',
       'password: pass@Word7',
       'password: secret&x7Kq9Zt2',
