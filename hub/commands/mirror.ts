@@ -287,7 +287,7 @@ async function runRemove(run: MirrorRun, name: string): Promise<void> {
   if (!removed) throw createNotMirroredError(project);
   // The log doesn't record the removal, so readers can't tell.
   const text = `Stopped mirroring ${project}. Its entries stay, drafts stay drafts, and people share as before.
-Readers still hide its drafts after 30 days, and VS Code doesn't offer Accept for them. Use "ctx accept" instead.\n`;
+VS Code doesn't offer Accept for its drafts. Use "ctx accept" instead.\n`;
   run.printResult('hub_mirror_removed', { project }, text);
 }
 
