@@ -1,6 +1,7 @@
 /** Reads the text of a new entry from flags, a Markdown file, a JSON file or standard input. Flags take precedence. */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
+import type { NewEntry } from '../../core/client/operations/change';
 import { removeEmptyFields } from '../../core/markdown/body-fields';
 import { splitContent } from '../../core/markdown/draft';
 import { capitalize, readLabelKey } from '../../core/text/labels';
@@ -35,7 +36,7 @@ export interface AddFlags extends InputFlags {
   readonly allowSecret?: boolean;
 }
 
-interface EntryInput extends Omit<Draft, 'type' | 'date'> {
+interface EntryInput extends Omit<Draft, 'type' | 'date'>, Pick<NewEntry, 'source'> {
   readonly questions: readonly string[];
   readonly about: readonly string[];
   /** The IDs of the entries that this one replaces. */
@@ -106,10 +107,12 @@ const HELP_COMMENT = new RegExp(`^${HELP_COMMENT_START}[^<>]*-->(?:\\r?\\n){0,2}
 /** Matches the `#` before a title, or a title and its `===` underline. */
 const TITLE_MARKUP = /^#{1,6}[ \t]+|^(.+)\r?\n=+[ \t]*(?=[\r\n]|$)/;
 
-type WholeText = Pick<Draft, 'title' | 'fields' | 'body' | 'isWholeText'>;
+type WholeText = Pick<Draft, 'title' | 'fields' | 'body' | 'isWholeText'> & Pick<NewEntry, 'source'>;
+
+const listTemplateLabels = (type: EntryType): string[] => getTypeInfo(type).requiredFields.map(capitalize);
 
 function toWholeText(type: EntryType, content: string, isTemplate = false): WholeText {
-  const templateLabels = isTemplate ? getTypeInfo(type).requiredFields.map(capitalize) : [];
+  const templateLabels = isTemplate ? listTemplateLabels(type) : [];
   const { title, body = '' } = splitContent(content);
   return { title, fields: {}, body: removeEmptyFields(type, body, templateLabels), isWholeText: true };
 }
@@ -121,8 +124,17 @@ export function parseMarkdownInput(type: EntryType, text: string): WholeText {
   // Don't take the first sentence or field for a title that was left empty.
   const startsWithField = ['context', 'rationale', 'lesson'].includes(readLabelKey(markdown));
   const [emptyTitle] = startsWithField ? [''] : (/^#{1,6}[ \t]*(?=[\r\n]|$)/.exec(markdown) ?? []);
-  if (emptyTitle === undefined) return toWholeText(type, markdown.replace(TITLE_MARKUP, '$1'), isTemplate);
-  return { ...toWholeText(type, `Untitled\n\n${markdown.slice(emptyTitle.length)}`, isTemplate), title: '' };
+  const source = {
+    text: isTemplate ? removeEmptyFields(type, markdown, listTemplateLabels(type)) : markdown,
+    hasTitle: true,
+  };
+  if (emptyTitle === undefined)
+    return { ...toWholeText(type, markdown.replace(TITLE_MARKUP, '$1'), isTemplate), source };
+  return {
+    ...toWholeText(type, `Untitled\n\n${markdown.slice(emptyTitle.length)}`, isTemplate),
+    title: '',
+    source: undefined,
+  };
 }
 
 async function readInputFile(
@@ -142,7 +154,7 @@ async function readInputFile(
   const text = await readFileOrStdin(markdownSource, io);
   if (title === undefined || title === '-') return parseMarkdownInput(type, text);
   // The title came from the command line, so the whole file is the body.
-  return toWholeText(type, `Untitled\n\n${text}`);
+  return { ...toWholeText(type, `Untitled\n\n${text}`), source: { text, hasTitle: false } };
 }
 
 export async function readEntryInput(
@@ -169,6 +181,7 @@ export async function readEntryInput(
     fields,
     body: options.message === undefined ? fileInput.body : [...options.message, fileInput.body ?? ''].join('\n\n'),
     isWholeText: fileInput.isWholeText,
+    source: fileInput.source && { ...fileInput.source, message: options.message?.join('\n\n') },
     section: options.section ?? fileInput.section,
     priority: options.priority ?? fileInput.priority,
     id: options.id ?? fileInput.id,

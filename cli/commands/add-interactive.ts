@@ -1,6 +1,7 @@
 /** Gets the text of a new entry from the user: with questions, or in their editor. */
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import type { NewEntry } from '../../core/client/operations/change';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { overrideBodyFields, readBodyFields } from '../../core/markdown/body-fields';
@@ -14,7 +15,7 @@ import { sanitizeLine } from '../common/output';
 import { type AddFlags, HELP_COMMENT_START, parseMarkdownInput } from './add-input';
 import { shellQuote } from '../../core/base/shell-quote';
 
-export type EntryText = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'>;
+export type EntryText = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'> & Pick<NewEntry, 'source'>;
 
 const QUESTIONS: Readonly<Record<string, string>> = {
   context: 'what led to this?',
@@ -51,16 +52,23 @@ export async function addInEditor<T>(
   io: ProgramIo,
   prompter: Prompter | undefined,
 ): Promise<T> {
-  const { type } = entry;
+  const { type, fields, source } = entry;
+  // A whole ADR is edited as it is, and the options apply afterward.
+  const document = source !== undefined && /^(?:# |---)[^]*\n## /.test(source.text) ? source : undefined;
+  const parse = (text: string): EntryText => ({
+    type,
+    ...parseMarkdownInput(type, text),
+    ...(document && { fields, source: { ...document, text } }),
+  });
   const isComplete = !isPlaceholder(entry.title) && hasExplanation(readDraftParts(entry));
   const result = await editText(
     {
       fileName: `${type}.md`,
-      text: renderTemplate(entry),
+      text: document?.text ?? renderTemplate(entry),
       acceptsUnchanged: isComplete,
       alternative: 'Pass the text with -m or --file instead.',
       describeDraft: (file) => describeDraft(entry, file),
-      save: (text) => save({ type, ...parseMarkdownInput(type, text) }),
+      save: (text) => save(parse(text)),
     },
     flags,
     io,

@@ -121,7 +121,17 @@ async function createFromInput(input: NewEntry & EntryText, checkout: Checkout, 
   };
   const isTitleOnly = !isPlaceholder(input.title) && !hasExplanation(readDraftParts(input));
   const prompter = options.edit === true || isTitleOnly ? terminal : undefined;
-  if (options.edit === true) return { result: await addInEditor(input, save, options, io, prompter), prompter };
+  if (options.edit === true)
+    return {
+      result: await addInEditor(
+        folder === undefined ? { ...input, source: undefined } : input,
+        save,
+        options,
+        io,
+        prompter,
+      ),
+      prompter,
+    };
   if (prompter === undefined) return { result: await save(input), prompter };
   return { result: await addWithPrompts(input, save, io, prompter), prompter };
 }
@@ -202,7 +212,10 @@ const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
       ['--consequence <text>', 'What changes as a result'],
       ['--decision <text>', 'What was decided, if the title leaves something out'],
       ['--status <text>', 'Status, such as Accepted (default) or Proposed'],
-      ['--adr', 'Write it as the next ADR (default if there are ADRs and no .context)'],
+      [
+        '--adr',
+        'Write it as the next ADR (default if there are ADRs and no .context). A whole document is only numbered and linked',
+      ],
       ['--no-adr', 'Write it in .context'],
       ['--adr-folder <folder>', 'Write it as the next ADR in this folder'],
     ],

@@ -97,7 +97,7 @@ const ADD_INPUT = {
   type: z.enum(ENTRY_TYPES),
   title: z.string().min(1).max(500).describe('one-line summary'),
   ...Object.fromEntries(ENTRY_FIELDS.map((name) => [name, textFieldSchema])),
-  body: textFieldSchema.describe('text that fits no other field'),
+  body: textFieldSchema.describe('other text, or a whole ADR'),
   section: textFieldSchema.describe('for a convention or task: the heading to add it under'),
   questions: QUESTIONS_INPUT.default([]).describe(
     'two short questions the entry answers, worded differently from it, as a user would ask them',

@@ -5,10 +5,9 @@ import { HubError } from '../../base/errors';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { listDirectory } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { checkCompleteness, cleanDraft, formatLocalDay, readDraftParts } from '../../markdown/draft';
-import type { Draft } from '../../markdown/model';
+import { formatLocalDate, formatLocalDay } from '../../markdown/draft';
 import { nameRecord, parseName } from '../../records/writing/file-name';
-import { renderRecord, takeStatus } from '../../records/writing/template';
+import { renderRecord } from '../../records/writing/template';
 import type { Change, EntryUpdate, Plan, Policy, RecordEdit, Step } from './change';
 import type { LoadedProject } from './loaded-project';
 import {
@@ -24,41 +23,23 @@ import {
 import { planUpdates } from './plan-update';
 import { formatPath, previewRecords, resolveInside } from './record-files';
 import { listNeighbors, listTakenNames, readNeighbors, readTemplate, splitRecordPath } from './record-neighbors';
-import { scanBlocks } from '../../base/blocks';
+import { readRecordInput } from './record-input';
+import { listEmptySections } from '../../records/writing/outline';
+import { removeNumber } from '../../records/writing/whole-document';
 import { classifyStatusText } from '../../text/status';
 import { readAuthorName } from '../../git/config';
 import { chooseSeries } from '../../records/series';
 
 type Addition = Change<'add record'>;
 
-function toDraft({ entry, formatLabel = String, isUnfinished = false }: Addition): Draft {
-  const input = { ...entry, type: 'decision', id: '', date: '', fields: entry.fields ?? {} } as const;
-  // A text with headings is already a record's, and keeps its labels where they are.
-  const draft = cleanDraft(/^##? /m.test(input.body ?? '') ? input : readDraftParts(input));
-  checkCompleteness({ ...draft, isWholeText: false, ...(isUnfinished && { body: draft.title }) }, formatLabel);
-  const blocks = [draft.body ?? '', ...Object.values(draft.fields)].flatMap(scanBlocks);
-  if (blocks.some((block) => 'isClosed' in block && !block.isClosed))
-    throw new HubError(
-      'invalid',
-      'The text has an unclosed code block or comment, which would hide the sections after it. Close it.',
-    );
-  const { body, status } = takeStatus(draft.body ?? '');
-  return { ...draft, body, fields: { ...(status && { status }), ...draft.fields } };
-}
-
 async function buildFile(
   loaded: LoadedProject,
-  change: Addition,
+  input: ReturnType<typeof readRecordInput> & { readonly about: readonly string[] },
   folder: string,
   targets: readonly Target[],
 ): Promise<RecordEdit> {
   const { root } = loaded.paths;
-  const day = formatLocalDay(new Date());
-  const {
-    title,
-    body = '',
-    fields: { status = 'Accepted', ...fields },
-  } = toDraft(change);
+  const now = new Date();
   const records = (await loaded.readRecords()).collection.records.filter(({ key }) => key === '');
   const series = chooseSeries(
     records,
@@ -67,9 +48,11 @@ async function buildFile(
   );
   const inFolder = listNeighbors(series?.records ?? records, folder);
   const neighbors = inFolder.length > 0 ? inFolder : listNeighbors(series?.records ?? [], '.');
+  const outlines = readNeighbors(root, neighbors);
+  const title = input.isDocument ? removeNumber(input.title, outlines) : input.title;
   const { name, digits } = nameRecord(
     title,
-    day,
+    formatLocalDate(now),
     neighbors.map((file) => splitRecordPath(file)[1]),
     await listTakenNames(loaded, folder, series),
   );
@@ -79,12 +62,15 @@ async function buildFile(
       'cannot_create',
       `${formatPath(file)} already exists, so nothing was changed. Choose another title.`,
     );
-  const header = {
-    ...{ title, digits, day, status: status.replaceAll(/\s+/g, ' '), about: change.entry.about ?? [] },
+  const record = {
+    ...input,
+    title,
+    digits,
+    day: formatLocalDay(now),
     author: await readAuthorName(root),
     replaces: targets.map((target) => toMention(target, file)),
   };
-  const text = renderRecord({ ...header, fields, body }, readTemplate(root, folder), readNeighbors(root, neighbors));
+  const text = renderRecord(record, readTemplate(root, folder, series?.home), outlines);
   return {
     kind: 'record',
     path: file,
@@ -118,12 +104,20 @@ async function planRetirements(
 }
 
 /** Says what is left for the user to do. */
-function listNotes(root: string, { entry }: Addition, folder: string, targets: readonly Target[]): string[] {
+function listNotes(
+  root: string,
+  { entry, isUnfinished }: Addition,
+  folder: string,
+  targets: readonly Target[],
+  text: string,
+): string[] {
+  const empty = isUnfinished ? [] : listEmptySections(text);
   const index = listDirectory(path.join(root, folder)).find((name) =>
     /^(?:readme|index|toc|summary)\.\w+$/i.test(name),
   );
   const unmarked = targets.filter(({ id = '', path: file }) => file === undefined || isRuleEntryId(id));
   return [
+    ...(empty.length === 0 ? [] : [`Fill in or remove the empty sections: ${formatPath(empty.join(', '))}.`]),
     ...(index === undefined
       ? []
       : [`If ${formatPath(path.posix.join(folder, index))} lists the records, add this one. ctx doesn't edit it.`]),
@@ -142,7 +136,8 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
   const folder = toRelativePath(root, resolveInside(root, change.folder)) || '.';
   const allTargets = await Promise.all((change.entry.replaces ?? []).map((reference) => findTarget(loaded, reference)));
   const targets = [...new Map(allTargets.map((target) => [target.id ?? target.title, target])).values()];
-  const edit = await buildFile(loaded, change, folder, targets);
+  const input = readRecordInput(change);
+  const edit = await buildFile(loaded, { ...input, about: change.entry.about ?? [] }, folder, targets);
   const record = (await previewRecords(loaded, [edit])).find((candidate) => candidate.path === edit.path);
   if (record === undefined)
     throw new HubError(
@@ -155,14 +150,18 @@ export async function planRecord(loaded: LoadedProject, change: Addition, policy
   const id = items.getId(record);
   const file = path.join(root, edit.path);
   const { title, label } = record;
-  if (getRecordStatus(record) === 'past' && classifyStatusText(toDraft(change).fields['status'] ?? '') !== 'past')
+  if (
+    !input.isDocument &&
+    getRecordStatus(record) === 'past' &&
+    classifyStatusText(input.fields['status'] ?? '') !== 'past'
+  )
     throw new HubError('invalid', 'The title or text would mark the new record itself as obsolete. Reword it.');
   // A proposal replaces nothing until it is accepted.
   const isCurrent = getRecordStatus(record) === 'holds';
   const retirements = isCurrent
     ? await planRetirements(loaded, targets, { ...toTarget(record, id, edit.text), id }, edit, policy)
     : [];
-  const notes = listNotes(root, change, folder, targets);
+  const notes = listNotes(root, change, folder, targets, edit.text);
   const added = {
     id,
     file,

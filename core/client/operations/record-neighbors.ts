@@ -1,13 +1,15 @@
 /** Reads what a record takes its style and number from: its neighbors, the folder's template, and other branches. */
+import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { findRepositoryRoot } from '../../git/repository';
 import { listBranchFiles } from '../../git/committed-files';
+import { withFileErrors } from '../../machine/files/file-errors';
 import { listDirectory } from '../../machine/files/regular-file';
 import type { DecisionRecord } from '../../records/record';
 import { parseName } from '../../records/writing/file-name';
 import { outlineRecord } from '../../records/writing/outline';
-import type { Neighbor } from '../../records/writing/template-header';
+import type { Neighbor } from '../../records/writing/style';
 import type { LoadedProject } from './loaded-project';
 import { formatPath, isMarkdown, readRecordText } from './record-files';
 import { isInFolder } from '../../records/paths';
@@ -60,8 +62,26 @@ export const readNeighbors = (root: string, files: readonly string[]): Neighbor[
 const TEMPLATE_NAME =
   /^(?:[\d._ -]|m?adr|rfc|decision|record|[xnymd])*(?:template|vorlage)(?:[._ -]|adr|full|minimal|short|long)*\.(?:mdx?|markdown)$/i;
 
-/** @throws HubError if there is one, but it can't be used */
-export function readTemplate(root: string, folder: string): string | undefined {
+/** Packages often link to one template. A link that leaves the repository could copy a private file into a record. */
+function readLinkedText(root: string, file: string): string {
+  const resolve = (place: string): string => withFileErrors('read', place, () => fs.realpathSync(place));
+  const repository = resolve(findRepositoryRoot(root) ?? root);
+  const target = path.relative(repository, resolve(path.join(root, file)));
+  const parts = target.split(path.sep);
+  if (parts[0] !== '..' && !path.isAbsolute(target) && isMarkdown(target))
+    return readRecordText(repository, parts.join('/'));
+  throw new HubError(
+    'cannot_create',
+    `The template ${formatPath(file)} is a symbolic link that doesn't lead to a Markdown file in this repository.`,
+    { advice: 'Replace it with a copy.' },
+  );
+}
+
+/**
+ * @param home the folder of the series, whose template also serves its topics
+ * @throws HubError if there is one, but it can't be used
+ */
+export function readTemplate(root: string, folder: string, home = folder): string | undefined {
   const list = (dir: string, pattern = TEMPLATE_NAME): string[] =>
     listDirectory(path.join(root, dir))
       .filter((name) => pattern.test(name))
@@ -71,13 +91,14 @@ export function readTemplate(root: string, folder: string): string | undefined {
   const [file] = [
     ...list(folder, /^[._]?templates?$/).flatMap((dir) => [...list(dir), ...list(dir, /^(?:adr|decision)\.md$/)]),
     ...list(folder),
+    ...list(home),
     ...[posix.dirname(folder), '.'].flatMap((dir) => list(dir)).filter((name) => series.test(posix.basename(name))),
   ];
   if (file === undefined) return undefined;
-  const text = readRecordText(root, file);
+  const text = readLinkedText(root, file);
   if (outlineRecord(text).sections.length > 0 && !/^<{7} /m.test(text)) return text;
   throw new HubError('bad_data', `The template ${formatPath(file)} has no section headings, or has a merge conflict.`, {
-    advice: 'Fix it, or delete it to follow the newest record.',
+    advice: 'Fix it, or delete it to follow the other records.',
   });
 }
 

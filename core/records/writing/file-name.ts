@@ -18,7 +18,10 @@ const MAX_SLUG_LENGTH = 60;
 /** The spelling of names drifts, so only the latest ones count. */
 const RECENT_COUNT = 7;
 const YEAR = String.raw`(?:19|20)\d\d`;
-const DATE = String.raw`${YEAR}[-_.]?[01]\d[-_.]?[0-3]\d|(?:${YEAR}[-_.][01]\d|\d\d[-_.]\d\d[-_.]${YEAR}|[12]\d[01]\d[0-3]\d)(?!\d)`;
+const DAY = String.raw`${YEAR}[-_.]?[01]\d[-_.]?[0-3]\d`;
+/** Four digits that start with `00` are more likely a number. */
+const TIME = String.raw`(?![-_.]00\d\d\D)[-_.T]?(?:[01]\d|2[0-3])(?:[-_.]?[0-5]\d){1,2}(?!\d)`;
+const DATE = String.raw`${DAY}(?:${TIME})?|(?:${YEAR}[-_.][01]\d|\d\d[-_.]\d\d[-_.]${YEAR}|[12]\d[01]\d[0-3]\d)(?!\d)`;
 /** The prefix includes the year of a number that starts again each year, as in `2024-007`. */
 const SERIAL = new RegExp(
   String.raw`^(\[?(?:[a-z]{1,12}[-_. ]){0,2}[a-z]{0,8}(?:${YEAR}[-_](?=0\d\d))?)(?:(${DATE})|(\d{1,6})(?!\d))(\]?[-_. ]*)`,
@@ -38,10 +41,14 @@ export function parseName(name: string): NameParts {
   return { prefix, date, digits, separator, slug: stem.slice(start.length), ending };
 }
 
-/** Writes a day like the first of the dates. Unless one of them shows otherwise, the day precedes the month. */
-function formatDate(day: string, dates: readonly string[]): string {
-  const [year = '', month = '', dayOfMonth = ''] = day.split('-');
-  const [model = ''] = dates;
+/** Writes a date like most of the others. Unless one of them shows otherwise, the day precedes the month. */
+function formatDate(now: string, dates: readonly string[]): string {
+  const [year = '', month = '', dayOfMonth = ''] = now.split('-');
+  const model = findMostCommon(dates, (date) => date.length) ?? '';
+  if (new RegExp(`^${DAY}`).test(model)) {
+    const digits = now.match(/\d/g) ?? [];
+    return model.replaceAll(/\d/g, () => digits.shift() ?? '0');
+  }
   const separator = /\D/.exec(model)?.[0] ?? '';
   if (/^\d\d\D/.test(model)) {
     const isMonthFirst = dates.some((date) => Number(date.split(separator)[1]) > 12);
@@ -60,7 +67,11 @@ function findNextNumber(prefix: string, records: readonly NameParts[], takenName
     .flatMap((name) => [name, name.slice(name.indexOf('/') + 1)].map(parseName))
     .filter((part) => /^(?:adr.?)?$/i.test(part.prefix) || part.prefix.toLowerCase() === prefix.toLowerCase())
     .filter(({ slug, digits }) => !/^(?:adr.)?template$/i.test(slug) && Number(digits) < limit);
-  return findHighest(taken) + 1;
+  // A draft on a branch is often parked at 99 or 999.
+  const highest = findHighest(taken.filter(({ digits = '' }) => !/^0*99+$/.test(digits)));
+  const isTaken = (number: number): boolean => taken.some(({ digits }) => Number(digits) === number);
+  const next = Math.max(highest, findHighest(records.filter((part) => part.prefix === prefix))) + 1;
+  return isTaken(next) ? next + 1 : next;
 }
 
 function toSlug(title: string, slugs: readonly string[]): string {
@@ -80,12 +91,12 @@ function toSlug(title: string, slugs: readonly string[]): string {
 /**
  * @param names the paths of the folder's records from that folder, newest first
  * @param takenNames the paths of all files whose numbers are in use, including those on other branches
- * @param day `YYYY-MM-DD`
+ * @param now `YYYY-MM-DD-HHMMSS`
  * @returns the path from the folder, and the number as it is written there
  */
 export function nameRecord(
   title: string,
-  day: string,
+  now: string,
   names: readonly string[],
   takenNames: readonly string[],
 ): { readonly name: string; readonly digits: string | undefined } {
@@ -94,12 +105,12 @@ export function nameRecord(
     [prefix, !date, !digits, ending.includes('/')].join();
   const model = findMostCommon(parts, getShape) ?? parseName('0000-title.md');
   const siblings = parts.filter((part) => getShape(part) === getShape(model)).slice(0, RECENT_COUNT);
-  const prefix = model.prefix.replace(/\d{4}/, day.slice(0, 4));
+  const prefix = model.prefix.replace(/\d{4}/, now.slice(0, 4));
   const digits = model.digits && String(findNextNumber(prefix, parts, takenNames)).padStart(model.digits.length, '0');
   const date =
     model.date &&
     formatDate(
-      day,
+      now,
       siblings.flatMap((part) => part.date ?? []),
     );
   const separator = findMostCommon(siblings.map((part) => part.separator)) ?? '-';

@@ -192,3 +192,13 @@ export function isBlankRecord(document: string): boolean {
     prose.every(({ lines }) => lines.every(({ start, end }) => document.slice(start, end).trim() === ''))
   );
 }
+
+/** Names the sections that have neither text nor subsections. */
+export function listEmptySections(text: string): string[] {
+  const { sections } = outlineRecord(text);
+  return sections.flatMap(({ name, heading }, index) => {
+    const next = sections[index + 1]?.heading;
+    const isEmpty = (next?.level ?? 0) <= heading.level && text.slice(heading.end, next?.start).trim() === '';
+    return isEmpty && !name.includes(': ') ? name : [];
+  });
+}

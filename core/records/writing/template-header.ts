@@ -13,19 +13,8 @@ import {
   setField,
 } from './outline';
 import { findMostCommon, isStatusName, locateStatuses } from './status-style';
-
-export interface Neighbor extends Outline {
-  /** The number in its file name. */
-  readonly digits: string | undefined;
-}
-
-export interface RecordStyle {
-  /** The folder's template, or else its newest record. */
-  readonly model: Outline;
-  readonly isTemplate: boolean;
-  /** Newest first. */
-  readonly neighbors: readonly Neighbor[];
-}
+import { formatDay } from './format-day';
+import { getNameKey, isUsual, type RecordStyle } from './style';
 
 export interface RecordHeader {
   readonly title: string;
@@ -49,7 +38,7 @@ const padLike = (digits: string, model: string): string =>
   String(Number(digits)).padStart(model.startsWith('0') ? model.length : 0, '0');
 
 /** Returns what the folder's titles start with, such as `8. ` or `ADR-008: `. */
-function formatTitlePrefix(
+export function formatTitlePrefix(
   getTitle: (outline: Outline) => string | undefined,
   digits: string | undefined,
   { model, neighbors }: RecordStyle,
@@ -74,19 +63,37 @@ function findValue({ fields }: Outline, name: string): string | undefined {
   return field && decodeValue(field);
 }
 
-/** Follows the formats in which a day can't be mistaken for a month. */
-function formatDay(day: string, model: string): string {
-  if (/^\d\d\.\d\d\.\d{4}/.test(model)) return day.split('-').toReversed().join('.');
-  return /^\d{4}\/\d/.test(model) ? day.replaceAll('-', '/') : day;
+/** Lists what the neighbors and the model have in a field, or at the start of a section. */
+const listExamples = (name: string, { neighbors, model }: RecordStyle): string[] =>
+  [...neighbors, model].flatMap(
+    (outline) =>
+      findValue(outline, name) ??
+      outline.sections.find((section) => section.name === name)?.lines.find(({ text }) => text.trim() !== '')?.text ??
+      [],
+  );
+
+/** Writes a key as a list, if it is one in the newest outline that gives it a value. */
+function formatList(name: string, values: readonly string[], outlines: readonly Outline[]): string | undefined {
+  const items = values.map((value) => encodeValue({ form: 'front matter', value: '' }, value));
+  for (const { text, fields } of outlines) {
+    const field = fields.find((candidate) => candidate.form === 'front matter' && candidate.name === name);
+    if (field === undefined) continue;
+    const [, marker] = /^(?:\r?\n *#.*)*\r?(\n *-)\s/.exec(text.slice(field.line.end)) ?? [];
+    if (marker !== undefined && items.length > 0) return `${name}:${items.map((item) => `${marker} ${item}`).join('')}`;
+    if (marker !== undefined || field.value.startsWith('[')) return `${name}: [${items.join(', ')}]`;
+    if (field.value !== '') break;
+  }
+  return undefined;
 }
 
 /** @returns undefined if ctx doesn't know the new record's value for a field or section */
 export function fillValue(name: string, header: RecordHeader, style: RecordStyle): string | undefined {
   const key = normalizeFieldName(name);
   const kind = classifyFieldName(name);
-  const [example = ''] = [...style.neighbors, style.model].flatMap((outline) => findValue(outline, name) ?? []);
+  const examples = listExamples(name, style);
+  const [example = ''] = examples;
   if (kind === 'status') return header.status;
-  if (kind === 'date' || kind === 'updated') return formatDay(header.day, example);
+  if (kind === 'date' || kind === 'updated') return formatDay(header.day, examples);
   if (kind === 'title' || key === 'sidebar label')
     return formatTitlePrefix((outline) => findValue(outline, name), header.digits, style) + header.title;
   if (AUTHOR_NAME.test(key)) return header.author;
@@ -111,14 +118,22 @@ export function listExtraFields(
 }
 
 /** Writes them in the form of the status field. */
-function formatExtraFields(status: Field, header: RecordHeader, { text }: Outline): string[] {
+export function formatExtraFields(
+  status: Field,
+  header: RecordHeader,
+  model: Outline,
+  neighbors: readonly Outline[] = [],
+): string[] {
+  const { text } = model;
   const { form, name: statusName, line, start, end } = status;
   const isParagraph =
     !/^\s*[-*+>] /.test(line.text) && text.startsWith('\n\n', line.start - 2) && text.startsWith('\n\n', line.end);
   return listExtraFields(header, form === 'front matter' ? 'plain' : 'markdown').map(([name, values]) => {
     const value = encodeValue({ form, value: '' }, values.join(', '));
     if (form === 'front matter')
-      return `${name.toLowerCase().replace(' ', '_')}: ${name === 'Supersedes' ? value : JSON.stringify(values)}`;
+      return name === 'Supersedes'
+        ? (formatList('supersedes', values, [...neighbors, model]) ?? `supersedes: ${value}`)
+        : `applies_to: ${JSON.stringify(values)}`;
     if (form !== 'line') return form === 'row' ? `| ${name} | ${value} |` : `\n${name}: ${value}`;
     const label = line.text
       .slice(0, start - line.start)
@@ -127,12 +142,41 @@ function formatExtraFields(status: Field, header: RecordHeader, { text }: Outlin
   });
 }
 
+/** Writes a field for which ctx has no value, if the team would miss it. */
+function renderUnknownField(
+  { name, form, line, start, end }: Field,
+  header: RecordHeader,
+  style: RecordStyle,
+): string[] {
+  const { model, isTemplate, neighbors } = style;
+  const key = getNameKey(name);
+  const source = model.text.slice(line.start, line.end);
+  const isRequired = isTemplate && !/optional|remove|super[sc]ed|replace|applies.to/i.test(source);
+  const hasField = ({ fields }: Outline): boolean => fields.some((field) => getNameKey(field.name) === key);
+  const isExpected = isUsual(neighbors, hasField) ?? isRequired;
+  if (!isExpected || listExtraFields(header, 'plain').some(([extra]) => getNameKey(extra) === key)) return [];
+  const list = form === 'front matter' ? formatList(name, [], [...neighbors, model]) : undefined;
+  if (list !== undefined) return [list];
+  const withValue = (value: string): string[] => [
+    `${line.text.slice(0, start - line.start).trimEnd()} ${value}${form === 'front matter' ? '' : line.text.slice(end - line.start)}`.trimEnd() +
+      (source.endsWith('  ') ? '  ' : ''),
+  ];
+  const usual = findMostCommon(listExamples(name, style)) ?? '';
+  if (/^(?:null|~|false|none|n\/a|[–—])$/i.test(usual)) return withValue(usual);
+  if (form === 'front matter' && /^(?:description|summary)$/.test(key)) return withValue(JSON.stringify(header.title));
+  return isRequired && neighbors.every(hasField) ? withValue(form === 'row' ? ' '.repeat(end - start) : '') : [];
+}
+
 function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
   const source = style.model.text.slice(line.start, line.end);
   const values = fields.map(({ name }) => fillValue(name, header, style));
-  // A template's required field stays, empty. A neighbor's may be peculiar to that record.
-  const isRequired = style.isTemplate && !/optional|remove|super[sc]ed|replace|applies.to/i.test(source);
-  if (values.every((value) => value === undefined) && !isRequired && fields[0]?.form !== 'column') return [];
+  const [first] = fields;
+  if (first !== undefined && first.form !== 'column' && values[0] === undefined)
+    return renderUnknownField(first, header, style);
+  if (first?.form === 'front matter' && AUTHOR_NAME.test(normalizeFieldName(first.name))) {
+    const list = formatList(first.name, [values[0] ?? ''], [...style.neighbors, style.model]);
+    if (list !== undefined) return [list];
+  }
   const edits = fields.map((field, index) => {
     const value = values[index] ?? '';
     const isTitle = classifyFieldName(field.name) === 'title';
@@ -152,7 +196,7 @@ function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHea
   const hasExtras = status !== undefined && status.start === locateStatuses(style.model).at(-1)?.start;
   return [
     replaceSpans(line.text, edits).trimEnd(),
-    ...(hasExtras ? formatExtraFields(status, header, style.model) : []),
+    ...(hasExtras ? formatExtraFields(status, header, style.model, style.neighbors) : []),
   ].map((text) => text + lineBreak);
 }
 

@@ -1,60 +1,79 @@
-/** Writes a new record in the shape of its folder's template, or else of the newest record. No I/O. */
+/** Writes a new record in the shape of its folder's template, or else of its most typical record. No I/O. */
 import { detectLineEnding } from '../../markdown/insert';
 import { toLf } from '../../markdown/fields';
 import { capitalize } from '../../text/labels';
 import { classifyStatusText } from '../../text/status';
-import { classifyFieldName, isSummaryHeading, normalizeFieldName } from '../formats/field-names';
+import { classifyFieldName, normalizeFieldName } from '../formats/field-names';
 import { escapeInline, holdsFields, type Outline, outlineRecord, replaceSpans, type Section } from './outline';
 import { isStatusName, locateStatuses, wordStatus } from './status-style';
-import {
-  fillValue,
-  formatHeading,
-  listExtraFields,
-  type Neighbor,
-  type RecordHeader,
-  type RecordStyle,
-  renderLines,
-} from './template-header';
+import { fillValue, formatHeading, listExtraFields, type RecordHeader, renderLines } from './template-header';
+import { findMainSections, findSection } from './section-roles';
+import { findTypical, getNameKey, isUsual, type Neighbor, RECENT_NEIGHBORS, type RecordStyle } from './style';
+import { completeDocument, ensureStatus, readOwnTitle } from './whole-document';
 
-export interface NewRecord extends RecordHeader {
-  /** Texts by the name of their section, such as `context`. */
+export interface NewRecord extends Omit<RecordHeader, 'status'> {
+  /** The status, if one was given, and texts by the name of their section, such as `context`. */
   readonly fields: Readonly<Record<string, string>>;
   /** May have sections of its own. */
   readonly body: string;
+  /** Whether the body is the whole record, to be kept as it is. */
+  readonly isDocument?: boolean;
 }
 
 /** Michael Nygard's sections, which adr-tools writes too. */
 const DEFAULT_TEMPLATE =
   '# NUMBER. TITLE\n\nDate: DATE\n\n## Status\n\nSTATUS\n\n## Context\n\n## Decision\n\n## Consequences\n';
 
-const getKey = (name: string): string => classifyFieldName(name) ?? normalizeFieldName(name);
+const COMMON_SECTION =
+  /^(?:status:|(?:considered options|decision drivers|alternatives(?: considered)?|metadata|summary|context and problem statement)$)/i;
+/** These only make sense with something in them. */
+const APPENDIX = /^(?:related\b|(?:link|lien|reference|note|see also|more information|further reading|open question)$)/;
+const LEGAL_SECTION = /^(?:notice|licen[cs]e|copyright(?: waiver)?)$/i;
 
 function listTopSections({ sections }: Outline): readonly Section[] {
   let level = Infinity;
   return sections.filter(({ heading }) => heading.level <= (level = Math.min(level, heading.level)));
 }
 
-/** Gives a model the plain status statement that ctx needs in order to replace the record later. */
-function outlineModel(source: string): Outline {
-  const text = toLf(source).replace(/^\uFEFF/, '');
-  const outline = outlineRecord(text);
-  const { frontMatter, title, sections } = outline;
-  if (locateStatuses(outline).length > 0 || sections.some(({ name }) => isStatusName(name))) return outline;
-  const key = frontMatter?.at(-1);
-  const offset = key?.end ?? title?.heading.end ?? 0;
-  return outlineRecord(`${text.slice(0, offset)}${key ? '\nstatus: x' : '\n\nStatus: x\n\n'}${text.slice(offset)}`);
+/** Lists a section, and those that it is part of. */
+function listPath(section: Section, { sections }: Outline): readonly Section[] {
+  const path = [section];
+  for (const above of sections.slice(0, sections.indexOf(section)).toReversed())
+    if (path.every(({ heading }) => above.heading.level < heading.level)) path.push(above);
+  return path;
 }
 
+/** Whether a new record has the section even without a text for it. */
+function isExpected({ name, heading }: Section, { model: { text }, isTemplate, neighbors }: RecordStyle): boolean {
+  const key = getNameKey(name);
+  const isHabit = isUsual(neighbors, ({ sections }) =>
+    sections.some((other) => getNameKey(other.name) === key && other.heading.level <= Math.max(2, heading.level)),
+  );
+  if (APPENDIX.test(key)) return false;
+  if (!isTemplate) return isHabit ?? (isStandard(name) && key !== 'history');
+  const commentAbove =
+    /^<!--.*-->\n+$/.exec(text.slice(text.lastIndexOf('\n', heading.start - 3) + 1, heading.start))?.[0] ?? '';
+  return isHabit !== false && !/optional/i.test(commentAbove + text.slice(heading.start, heading.end));
+}
+
+const isStandard = (name: string): boolean =>
+  COMMON_SECTION.test(name) || (classifyFieldName(name) !== undefined && name.split(' ').length <= 3);
+
 /** Leaves out a template's placeholders, and the sections that are about the neighbor's own subject. */
-function selectSections({ model, isTemplate, neighbors }: RecordStyle): readonly Section[] {
+function listReusableSections({ model, isTemplate, neighbors }: RecordStyle): readonly Section[] {
   const names = neighbors.map(({ sections }) => new Set(sections.map(({ name }) => normalizeFieldName(name))));
-  const isUsual = ({ name }: Section): boolean =>
-    names.filter((set) => set.has(normalizeFieldName(name))).length > Math.max(1, names.length / 2) ||
-    /^(?:status:|(?:considered options|decision drivers|alternatives(?: considered)?|metadata|summary|context and problem statement)$)/i.test(
-      name,
-    ) ||
-    (classifyFieldName(name) !== undefined && name.split(' ').length <= 3 && classifyFieldName(name) !== 'history');
-  return listTopSections(model).filter((section) => (isTemplate ? !/^[[{<]/.test(section.name) : isUsual(section)));
+  const isReusable = (section: Section): boolean =>
+    isTemplate
+      ? !/^[[{<]|^\W*(?:option|alternative) \w\b/i.test(section.name)
+      : isStandard(section.name) ||
+        names.filter((set) => set.has(normalizeFieldName(section.name))).length > Math.max(1, names.length / 3) ||
+        (!section.name.includes(' ') && ['context', 'decision'].some((role) => findSection([section], role)));
+  // A lone heading above all others is a subtitle.
+  const top = listTopSections(model);
+  const reusable = new Set(model.sections.filter(isReusable));
+  return [...reusable].filter((section) =>
+    listPath(section, model).every((part) => reusable.has(part) || (top.length === 1 && part === top[0])),
+  );
 }
 
 /** Takes the status out of the user's text, so that the record states only one. */
@@ -67,45 +86,55 @@ export function takeStatus(body: string): { readonly body: string; readonly stat
   return { body: replaceSpans(title + body, edits).slice(title.length), status: field?.value };
 }
 
-/** Sorts the user's text into sections. @returns each section's name and paragraphs, by key */
+/** Words the title as the decision's sentence. */
+function toSentence(title: string, { model, neighbors }: RecordStyle): string {
+  const namesOption = ({ text }: Outline): boolean => /^Chosen option:/m.test(text);
+  const text = escapeInline(title.trim());
+  if (isUsual(neighbors, namesOption) ?? namesOption(model)) return `Chosen option: "${text}".`;
+  return text.replace(/^[#>~*+-]/, String.raw`\$&`).replace(/[\p{L}\d`)]$/u, '$&.');
+}
+
+/** Sorts the user's text into sections. @returns the paragraphs by section, or by name if the model has none for them */
 function sortTexts(
   { title, fields, body }: NewRecord,
   sections: readonly Section[],
-): Map<string, { name: string; texts: string[] }> {
-  const parts = new Map<string, { name: string; texts: string[] }>();
-  const has = (key: string): boolean => sections.some(({ name }) => getKey(name) === key);
-  const decisionName =
-    (has('decision') ? undefined : sections.find(({ name }) => isSummaryHeading(name))?.name) ?? 'Decision';
-  const add = (name: string, text = ''): void => {
-    const part = parts.get(getKey(name)) ?? { name, texts: [] };
-    if (text.trim() !== '')
-      parts.set(getKey(name), { ...part, texts: [...part.texts, text.replace(/^\n+/, '').trimEnd()] });
+  style: RecordStyle,
+): Map<Section | string, string[]> {
+  const parts = new Map<Section | string, string[]>();
+  const add = (place: Section | string, text = ''): void => {
+    if (text.trim() !== '') parts.set(place, [...(parts.get(place) ?? []), text.replace(/^\n+/, '').trimEnd()]);
   };
+  const main = findMainSections(sections);
+  const decisionPlace = main.decision ?? 'Decision';
   const outline = outlineRecord(`# Title\n\n${body}`);
   const ownSections = listTopSections(outline).filter(({ heading }) => heading.level <= 2);
   const lead = outline.text.slice(outline.title?.heading.end, ownSections[0]?.heading.start);
-  const { context, decision, rationale, consequence, ...otherFields } = fields;
-  add('Context', context);
-  add(decisionName, decision);
+  const { status: _, context, decision, rationale, consequence, ...otherFields } = fields;
+  const hasText = body !== '' || Object.keys(fields).some((name) => name !== 'status');
+  const needsSentence = hasText && findSection(ownSections, 'decision') === undefined;
+  add(decisionPlace, decision ?? (needsSentence ? toSentence(title, style) : ''));
+  // The title says what was decided, so text without a section says why.
+  for (const reason of [context, lead]) add(main.context ?? decisionPlace, reason);
   for (const [index, { name, heading }] of ownSections.entries())
-    add(name, outline.text.slice(heading.end, ownSections[index + 1]?.heading.start));
-  if (!parts.has(getKey(decisionName)) && (body !== '' || Object.keys(fields).length > 0))
-    add(
-      decisionName,
-      escapeInline(title.trim())
-        .replace(/^[#>~*+-]/, String.raw`\$&`)
-        .replace(/[\p{L}\d]$/u, '$&.'),
-    );
-  // The title says what was decided, so text without a section usually says why.
-  for (const reason of [lead, rationale]) add(has('rationale') ? 'Rationale' : decisionName, reason);
-  add('Consequences', consequence);
-  for (const [name, text] of Object.entries(otherFields)) add(capitalize(name), text);
+    add(findSection(sections, name) ?? name, outline.text.slice(heading.end, ownSections[index + 1]?.heading.start));
+  add(findSection(sections, 'rationale') ?? decisionPlace, rationale);
+  for (const [name, text] of Object.entries({ consequences: consequence, ...otherFields }))
+    add(findSection(sections, name) ?? capitalize(name), text);
   return parts;
 }
 
 /** @returns undefined for a section that holds the user's text instead of facts */
-function renderFacts(section: Section, record: NewRecord, style: RecordStyle): string | undefined {
+function renderFacts(section: Section, record: RecordHeader, style: RecordStyle): string | undefined {
   const { name, lines } = section;
+  if (LEGAL_SECTION.test(name)) {
+    const isShared = (line: string): boolean =>
+      style.isTemplate || style.neighbors.filter(({ text }) => text.includes(line)).length > 1;
+    return lines
+      .map(({ text }) => text)
+      .filter(isShared)
+      .join('\n')
+      .trim();
+  }
   const hasStatusField = style.model.fields.some((field) => isStatusName(field.name) && lines.includes(field.line));
   if (holdsFields(section) && (hasStatusField || !isStatusName(name))) return renderLines(lines, record, style);
   if (!isStatusName(name.replace(/:.*/, '')))
@@ -116,44 +145,55 @@ function renderFacts(section: Section, record: NewRecord, style: RecordStyle): s
   return [...(/: ./.test(name) ? [] : [record.status]), ...extras].join('\n\n');
 }
 
-function renderSections(record: NewRecord, style: RecordStyle): string[] {
-  const sections = selectSections(style);
-  const { text } = style.model;
-  const parts = sortTexts(record, sections);
-  const isBlank = parts.size === 0;
-  const blocks = sections.flatMap((section) => {
-    const { heading, lines } = section;
-    const name = section.name
-      .replace(/^(status: +)\S.*/i, (_, label: string) => label + record.status)
-      .replace(/ \(optional\)$/i, '');
-    const texts = [renderFacts(section, record, style) ?? '', ...(parts.get(getKey(name))?.texts ?? [])].filter(
-      Boolean,
-    );
-    parts.delete(getKey(name));
-    if (texts.length > 0 || !style.isTemplate) return [formatHeading(name, heading), ...texts];
-    // For a user who has yet to write, the template's guidance becomes a comment, which is never published.
-    const guidance = lines
-      .map((line) => line.text.trimEnd())
-      .join('\n')
-      .replaceAll(/--+>?/g, '')
-      .trim();
-    if (isBlank) return [formatHeading(name, heading), guidance && `<!-- ${guidance} -->`];
-    const commentAbove =
-      /^<!--.*-->\n$/.exec(text.slice(text.lastIndexOf('\n', heading.start - 2) + 1, heading.start))?.[0] ?? '';
-    return /optional/i.test(commentAbove + text.slice(heading.start, heading.end)) ? [] : formatHeading(name, heading);
-  });
-  const form = sections[0]?.heading ?? { level: 2, isSetext: false };
-  return [...blocks, ...[...parts.values()].flatMap(({ name, texts }) => [formatHeading(name, form), ...texts])];
+/** For a user who has yet to write, a template's guidance becomes a comment, which is never published. */
+function renderGuidance({ lines }: Section): string {
+  const guidance = lines
+    .map((line) => line.text.trimEnd())
+    .join('\n')
+    .replaceAll(/--+>?/g, '')
+    .trim();
+  return guidance && `<!-- ${guidance} -->`;
 }
 
-/** @param neighbors the folder's Markdown records, newest first */
-export function renderRecord(input: NewRecord, template: string | undefined, neighbors: readonly Neighbor[]): string {
-  const source = template ?? neighbors.find(({ sections }) => sections.length > 0)?.text ?? DEFAULT_TEMPLATE;
-  const style = { model: outlineModel(source), isTemplate: template !== undefined, neighbors };
-  const kind = (['accepted', 'proposed', 'rejected', 'deprecated'] as const).find(
-    (word) => word === input.status.toLowerCase(),
+function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): string[] {
+  const { model, isTemplate } = style;
+  const sections = listReusableSections(style);
+  const top = listTopSections({ ...model, sections });
+  const facts = new Map(sections.map((section) => [section, renderFacts(section, record, style)]));
+  const parts = sortTexts(
+    record.isDocument ? { ...record, body: '', fields: {} } : record,
+    sections.filter((section) => facts.get(section) === undefined),
+    style,
   );
-  const record = { ...input, status: kind === undefined ? input.status : wordStatus(kind, neighbors) };
+  const showsGuidance = isTemplate && parts.size === 0;
+  const isNeeded = (section: Section): boolean => {
+    const isMain = top.includes(section) || section.heading.level <= 2;
+    if (facts.get(section)) return isMain || isExpected(section, style);
+    return !record.isDocument && (parts.has(section) || (isMain && (showsGuidance || isExpected(section, style))));
+  };
+  const needed = new Set(sections.filter(isNeeded).flatMap((section) => listPath(section, model)));
+  let number = 0;
+  const blocks = sections
+    .filter((section) => needed.has(section))
+    .flatMap((section) => {
+      const name = section.name
+        .replace(/^(status: +)\S.*/i, (_, label: string) => label + record.status)
+        .replace(/ [*_]?[([]optional[)\]][*_]?$/i, '')
+        // A section that is left out leaves no gap in the numbers.
+        .replace(/^[1-9]\d?(?=[.) ])/, (own) =>
+          top.includes(section) ? String(++number) : number ? String(number) : own,
+        );
+      const texts = parts.get(section) ?? [facts.get(section) ?? (showsGuidance ? renderGuidance(section) : '')];
+      return [formatHeading(name, section.heading), ...texts];
+    });
+  const form = sections[0]?.heading ?? { level: 2, isSetext: false };
+  return [
+    ...blocks,
+    ...[...parts].flatMap(([name, texts]) => (typeof name === 'string' ? [formatHeading(name, form), ...texts] : [])),
+  ];
+}
+
+function fillModel(record: NewRecord & RecordHeader, style: RecordStyle): string {
   const { frontMatter, header, title, fields, sections } = style.model;
   const hasTitle =
     title !== undefined || [...fields, ...sections].some(({ name }) => classifyFieldName(name) === 'title');
@@ -165,5 +205,41 @@ export function renderRecord(input: NewRecord, template: string | undefined, nei
     renderLines(header, record, style),
     ...renderSections(record, style),
   ];
-  return `${blocks.filter(Boolean).join('\n\n')}\n`.replaceAll('\n', detectLineEnding(neighbors[0]?.text ?? source));
+  return blocks.filter(Boolean).join('\n\n');
+}
+
+/** Sections alone get the team's title, date and status above them. */
+function renderDocument(record: NewRecord & RecordHeader, style: RecordStyle): string {
+  const { body, fields } = record;
+  const outline = outlineRecord(body);
+  const hasHead =
+    outline.header.some(({ text }) => /^[^#\s]/.test(text)) ||
+    outline.frontMatter !== undefined ||
+    readOwnTitle(outline) !== undefined ||
+    locateStatuses(outline).length > 0;
+  const head = hasHead ? '' : `${fillModel({ ...record, replaces: [], about: [] }, style)}\n\n`;
+  return completeDocument(head + body, record, fields, style);
+}
+
+/** @param records the folder's Markdown records, newest first */
+export function renderRecord(input: NewRecord, template: string | undefined, records: readonly Neighbor[]): string {
+  const neighbors = records.slice(0, RECENT_NEIGHBORS);
+  const source = template ?? findTypical(neighbors)?.text ?? DEFAULT_TEMPLATE;
+  const model = outlineRecord(toLf(source).replace(/^\uFEFF/, ''));
+  const status = input.fields['status']?.replaceAll(/\s+/g, ' ') ?? 'Accepted';
+  const kind = (['accepted', 'proposed', 'rejected', 'deprecated'] as const).find(
+    (word) => word === status.toLowerCase(),
+  );
+  const needsStatus =
+    input.fields['status'] !== undefined ||
+    input.replaces.length + input.about.length > 0 ||
+    isUsual(neighbors, (neighbor) => locateStatuses(neighbor).length > 0) !== false;
+  const style = {
+    model: needsStatus ? ensureStatus(model, 'x') : model,
+    isTemplate: template !== undefined,
+    neighbors,
+  };
+  const record = { ...input, status: kind === undefined ? status : wordStatus(kind, records) };
+  const text = input.isDocument ? renderDocument(record, style) : fillModel(record, style);
+  return `${text}\n`.replaceAll('\n', detectLineEnding(neighbors[0]?.text ?? source));
 }

@@ -124,6 +124,42 @@ describe('writing ADRs (needs Git)', () => {
     assert.match(await shop.print('accept', 'ADR-8'), /Retired: Run by hand/);
   });
 
+  const SECTIONS =
+    '## Status\n\nProposed\n\n## Why\n\n<!-- Ask Bob -->\n**Context**: Cron overlaps.\n\n## Decision\n\nQueue them.\n';
+  for (const [head, numbered] of [
+    ['# ADR-NNN: Use a queue\n\n', '# 8. Use a queue\n\n'],
+    ['---\nid: 3\ntags: [jobs]\n---\n# 3. Use a queue\n', '---\nid: 8\ntags: [jobs]\n---\n# 8. Use a queue\n'],
+    ['Use a queue\n\n', '# 8. Use a queue\n\n'],
+  ] as const)
+    it(`only names, numbers and links a document that starts with ${JSON.stringify(head)}`, async () => {
+      const shop = createShop();
+      write(shop, 'input.txt', head + SECTIONS);
+      const message = head.includes('#') ? head + SECTIONS : SECTIONS;
+      for (const args of [
+        ['--file', 'input.txt'],
+        ['Use a queue', `--message=${message}`],
+      ]) {
+        await shop.print('add', 'decision', ...args, '--replaces', 'ADR-7');
+        assert.equal(
+          read(shop, QUEUE),
+          numbered + SECTIONS.replace('Proposed', '$&\n\nSupersedes: [7. Use cron](0007-cron.md)'),
+        );
+        fs.rmSync(path.join(shop.cwd, QUEUE));
+      }
+    });
+
+  it('follows a linked template only inside the repository', async function () {
+    if (process.platform === 'win32') this.skip(); // Links to files need a privilege there.
+    const shop = createShop();
+    const link = path.join(shop.cwd, 'docs/adr/template.md');
+    for (const file of ['form.md', '../form.md']) write(shop, file, '# T\n\n## Decision\n\n## Risks\n');
+    fs.symlinkSync('../../../form.md', link);
+    assert.match((await shop.run(...ADD)).stderr, /symbolic link/);
+    fs.rmSync(link);
+    fs.symlinkSync('../../form.md', link);
+    assert.match(succeeded(await shop.run(...ADD)).stderr, /empty sections: Risks/);
+  });
+
   it('asks once where decisions go (needs script)', async function () {
     if (!hasTerminal) this.skip();
     const shop = createShop();

@@ -72,6 +72,10 @@ describe('naming a record', () => {
     ['7 - a b.md', '8 - use a queue.md'],
     ['20240105-a.md', '20260301-use-a-queue.md'],
     ['2024-01-05_a-b/README.md', '2026-03-01_use-a-queue/README.md'],
+    ['20240311091500_a_b.md', '20260301140509_use_a_queue.md'],
+    ['2024-03-11-0915-a.md', '2026-03-01-1405-use-a-queue.md'],
+    ['20240311T091500-a.md', '20260301T140509-use-a-queue.md'],
+    ['2024-03-11-12-factors.md', '2026-03-01-use-a-queue.md'],
     ['003-a.rst', '004-use-a-queue.md'],
     ['kep-7-a.md', 'kep-8-use-a-queue.md'],
     ['Decision-7-a.md', 'Decision-8-use-a-queue.md'],
@@ -90,10 +94,13 @@ describe('naming a record', () => {
   ] as const;
   for (const [neighbor, name] of NAMES)
     it(`follows ${neighbor}`, () =>
-      assert.equal(nameRecord('Use a queue', '2026-03-01', [neighbor], [neighbor, '9999-template.md']).name, name));
+      assert.equal(
+        nameRecord('Use a queue', '2026-03-01-140509', [neighbor], [neighbor, '9999-template.md']).name,
+        name,
+      ));
 
-  it("doesn't take the year of a note or a subfolder for the highest number", () => {
-    const taken = ['0007-a.md', '2024-roadmap.md', '2024-03-notes.md', '2025/notes.md'];
+  it("doesn't take the year of a note or a subfolder, or a parked draft, for the highest number", () => {
+    const taken = ['0007-a.md', '2024-roadmap.md', '2024-03-notes.md', '2025/notes.md', '0099-draft.md'];
     assert.equal(nameRecord('B', '2026-03-01', ['0007-a.md'], taken).name, '0008-b.md');
   });
 });
@@ -102,7 +109,6 @@ describe('writing a record', () => {
   const RECORD: NewRecord = {
     title: 'Use a queue',
     digits: '0008',
-    status: 'Accepted',
     day: '2026-03-01',
     author: 'ada',
     about: [],
@@ -117,7 +123,7 @@ describe('writing a record', () => {
 
   it("takes a neighbor's form and line ends, and none of its facts", () => {
     const expected =
-      '---\ntitle: Use a queue\nnav_order: 8\nparent: ADRs\n---\n\n# ADR-008: Use a queue\n\n- Status: approved\n- Deciders: ada\n\n## Context\n\n## Decision\n\nUse a queue.\n\nCron overlaps.\n';
+      '---\ntitle: Use a queue\nnav_order: 8\nparent: ADRs\n---\n\n# ADR-008: Use a queue\n\n- Status: approved\n- Deciders: ada\n\n## Context\n\nCron overlaps.\n\n## Decision\n\nUse a queue.\n';
     assert.equal(follow(NEIGHBOR), expected);
     assert.equal(follow(NEIGHBOR.replaceAll('\n', '\r\n')), expected.replaceAll('\n', '\r\n'));
   });
@@ -131,6 +137,55 @@ describe('writing a record', () => {
     );
     assert.match(renderRecord({ ...RECORD, body: '' }, template, []), /## Security\n\n<!-- List risks. -->/);
   });
+
+  const toNeighbors = (...texts: string[]) => texts.map((text) => ({ ...outlineRecord(text), digits: '0007' }));
+  const HEADINGS = [
+    ['## Context', '## Decisions'],
+    ['### 1. Background', '### 2. Proposed solution'],
+    ['# I. Context', '# II. Decision (required)'],
+    ['## Record\n\n### Issue', '### Decision'],
+    ['## Bakgrund', '## Beslut'],
+    ['## Cefndir', '## Penderfyniad'],
+  ] as const;
+  for (const [context, decision] of HEADINGS)
+    it(`writes under ${JSON.stringify(context)} and "${decision}"`, () => {
+      const model = `# T\n\nStatus: Accepted\n\n${context}\n\nWhy.\n\n${decision}\n\nWhat.\n`;
+      const expected = model.replace('T', 'Use a queue').replace('Why', 'Cron overlaps').replace('What', 'Use a queue');
+      assert.equal(renderRecord(RECORD, model, []), expected);
+      assert.equal(renderRecord(RECORD, undefined, toNeighbors(model, model, model)), expected);
+    });
+
+  it('leaves out what most neighbors leave out', () => {
+    const usual = '# T\n\n## Context\n\n## Decision\n\n## Risks\n';
+    const full = `${usual}\n## Consequences\n`;
+    for (const template of [full, undefined])
+      assert.equal(
+        renderRecord(RECORD, template, toNeighbors(full, usual, usual)),
+        '# Use a queue\n\n## Context\n\nCron overlaps.\n\n## Decision\n\nUse a queue.\n\n## Risks\n',
+      );
+  });
+
+  it('keeps the lists in front matter', () => {
+    const template = '---\nstatus: x\nareas:\n  - a\ntags: [b]\nauthors:\n- c\nsupersedes: []\n---\n# T\n## Decision';
+    const text = renderRecord({ ...RECORD, replaces: [{ markdown: LINK, plain: 'ADR-7' }] }, template, []);
+    assert.deepEqual(parse(text.split('---')[1] ?? ''), {
+      status: 'Accepted',
+      areas: [],
+      tags: [],
+      authors: ['ada'],
+      supersedes: ['ADR-7'],
+    });
+  });
+
+  const DAYS = [
+    ['12 June 2024', '1 March 2026'],
+    ['Jan 5th, 2024', 'Mar 1st, 2026'],
+    ['25/01/2024', '01/03/2026'],
+    ['05/01/2024', '2026-03-01'],
+  ] as const;
+  for (const [example, day] of DAYS)
+    it(`writes ${day} after ${example}`, () =>
+      assert.ok(follow(`# T\n\nDate: ${example}\n\n## Decision`).includes(`Date: ${day}\n`)));
 
   const mix = (...parts: string[]) =>
     fc.array(fc.constantFrom(...parts), { minLength: 1, maxLength: 30 }).map((texts) => texts.join(''));

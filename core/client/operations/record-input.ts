@@ -1,0 +1,55 @@
+/** Checks the text for a new decision record, and tells a whole document from texts for the template. No I/O. */
+import { scanBlocks } from '../../base/blocks';
+import { HubError } from '../../base/errors';
+import { checkCompleteness, cleanDraft, readDraftParts } from '../../markdown/draft';
+import type { Draft } from '../../markdown/model';
+import { outlineRecord } from '../../records/writing/outline';
+import { findSection } from '../../records/writing/section-roles';
+import { type NewRecord, takeStatus } from '../../records/writing/template';
+import { readOwnTitle } from '../../records/writing/whole-document';
+import type { Change, NewEntry } from './change';
+
+/** @returns undefined if the text needs the template, as a reason or an extra section does */
+function readDocument(input: Draft, source: NewEntry['source']): Draft | undefined {
+  const outline = outlineRecord(cleanDraft({ ...input, body: source?.text ?? input.body }).body ?? '');
+  const title = readOwnTitle(outline);
+  const hasFrontMatter = outline.fields.some(({ form }) => form === 'front matter');
+  const isTitleFromText = source?.hasTitle === true;
+  // Every file starts with a title, so that alone doesn't make it a document.
+  const isTitled =
+    title !== undefined && (outline.sections.length > 0 || (!isTitleFromText && outline.title?.heading.start === 0));
+  if (hasFrontMatter || isTitled) {
+    const context = [input.fields['context'], source?.message].filter(Boolean).join('\n\n');
+    return {
+      ...input,
+      title: isTitleFromText ? (title ?? '') : input.title,
+      body: outline.text,
+      fields: { ...input.fields, context },
+    };
+  }
+  const { sections } = outlineRecord(`# Title\n\n${input.body ?? ''}`);
+  const standsAlone = Object.keys(input.fields).every((name) => name === 'status') && /^\s*#/.test(input.body ?? '');
+  return findSection(sections, 'decision') !== undefined || (standsAlone && sections.length > 1) ? input : undefined;
+}
+
+/** @throws HubError `invalid` */
+export function readRecordInput({
+  entry,
+  formatLabel = String,
+  isUnfinished = false,
+}: Change<'add record'>): Pick<NewRecord, 'title' | 'fields' | 'body' | 'isDocument'> {
+  const input = { ...entry, type: 'decision', id: '', date: '', fields: entry.fields ?? {} } as const;
+  const document = readDocument(input, entry.source);
+  // A text with headings keeps its labels where they are.
+  const draft = cleanDraft(document ?? (/^##? /m.test(input.body ?? '') ? input : readDraftParts(input)));
+  const { title, fields, body: text = '' } = draft;
+  checkCompleteness({ ...draft, isWholeText: false, ...(isUnfinished && { body: title }) }, formatLabel);
+  if ([text, ...Object.values(fields)].flatMap(scanBlocks).some((block) => 'isClosed' in block && !block.isClosed))
+    throw new HubError(
+      'invalid',
+      'The text has an unclosed code block or comment, which would hide the sections after it. Close it.',
+    );
+  if (document !== undefined) return { title, fields, body: text, isDocument: true };
+  const { body, status } = takeStatus(text);
+  return { title, body, fields: { ...(status && { status }), ...fields } };
+}

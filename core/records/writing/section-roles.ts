@@ -1,0 +1,52 @@
+/** Finds the section in which a team writes a decision's context, the decision itself, and so on. No I/O. */
+import { classifyFieldName, isSummaryHeading, normalizeFieldName } from '../formats/field-names';
+import type { Section } from './outline';
+import { getNameKey } from './style';
+
+/** Too vague for reading a record, but the best place for a text that has to go somewhere. Best first. */
+const LOOSE_NAMES: Readonly<Record<string, readonly RegExp[]>> = {
+  context: [
+    /\b(?:[ck]onte(?:x|ks)t|background|motivation|problem|ba[kg]grun|tausta|baglam|latar belakang|boi canh)/,
+    /^(?:why|the issue|current (?:state|situation)|purpose|goals?|objectives?|question|description)\b/,
+  ],
+  decision: [
+    /^(?:\w+ )?(?:decisions?|decided|decisiones|decisoes|entscheidungen)(?: made| taken| outcomes?| summary| statement)?$(?<!(?:related|previous|open|other) \w+)/,
+    /^(?:beslut|paatos|karar|rozhodnut|рішення|keputusan|quyet|dontes|decizi)/,
+    /^(?:(?:proposed|chosen|selected|recommended|the) (?:solution|design|approach|changes?|option|architecture)|recommendation|conclusion|what)$/,
+  ],
+  consequence: [
+    /^(?!posit|negat)(?:\w+ )?(?:consequence|implication|konsekvens|seuraukset|sonuclar|dusledky|наслідки)/,
+  ],
+};
+
+/** Drops a letter or Roman number before a name, and a remark or anchor after it. */
+const toBareName = (name: string): string =>
+  name.replace(/^(?:[IVX]+|[A-Z])[.)] /, '').replace(/(?<=.)(?:[:({]| [-–—] ).*/, '');
+
+/** @returns the section with this name or meaning. A subsection counts only if no section above its level fits. */
+export function findSection(sections: readonly Section[], wanted: string): Section | undefined {
+  const key = getNameKey(wanted);
+  const tests: ((name: string) => boolean)[] = [
+    (name) => normalizeFieldName(name) === normalizeFieldName(wanted),
+    (name) => getNameKey(name) === key && normalizeFieldName(name).startsWith(key),
+    (name) => getNameKey(name) === key,
+    ...(Object.hasOwn(LOOSE_NAMES, key) ? (LOOSE_NAMES[key] ?? []) : []).map(
+      (pattern) => (name: string) => classifyFieldName(name) === undefined && pattern.test(normalizeFieldName(name)),
+    ),
+  ];
+  return tests
+    .flatMap((test) => sections.filter(({ name }) => test(name) || test(toBareName(name))))
+    .sort((a, b) => a.heading.level - b.heading.level)[0];
+}
+
+/** @param sections those for prose */
+export function findMainSections(sections: readonly Section[]): Record<'context' | 'decision', Section | undefined> {
+  const summary = sections.find(({ name }) => isSummaryHeading(name));
+  const context = findSection(sections, 'context');
+  const decision = findSection(sections, 'decision') ?? summary ?? findSection(sections, 'design');
+  if (context !== undefined || decision !== undefined)
+    return { context: context ?? findSection(sections, 'rationale') ?? summary, decision };
+  // In any language, a record starts with the problem, and ends with the decision and its consequences.
+  const top = sections.filter(({ heading }) => heading.level === sections[0]?.heading.level);
+  return { context: top[0], decision: top.at(top.length > 2 ? -2 : -1) };
+}
