@@ -44,7 +44,8 @@ export function findMainSections(sections: readonly Section[]): Record<'context'
   const summary = sections.find(({ name }) => isSummaryHeading(name));
   const context = findSection(sections, 'context');
   const decision = findSection(sections, 'decision') ?? summary ?? findSection(sections, 'design');
-  if (context !== undefined || decision !== undefined)
+  const isKnownLanguage = sections.some(({ name }) => classifyFieldName(name) ?? /option|alternativ/i.test(name));
+  if (context !== undefined || decision !== undefined || isKnownLanguage)
     return { context: context ?? findSection(sections, 'rationale') ?? summary, decision };
   // In any language, a record starts with the problem, and ends with the decision and its consequences.
   const top = sections.filter(({ heading }) => heading.level === sections[0]?.heading.level);

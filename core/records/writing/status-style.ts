@@ -99,7 +99,7 @@ export function wordStatus(kind: StatusKind, neighbors: readonly Outline[], fiel
     words === getWords(wording[kind]) ||
     // "Implemented" and "Done" claim more than the user has said.
     (kind === 'accepted' &&
-      /^(?:approved|adopted|active|angenommen|\P{Script=Latin}+)$/u.test(words) &&
+      /^(?:approved|adopted|decided|agreed|active|angenommen|\P{Script=Latin}+)$/u.test(words) &&
       classifyStatusText(words) === 'holds');
   const phrase = findMostCommon(phrases.filter((candidate) => fits(getWords(candidate)))) ?? wording[kind];
   const ownPhrase = (field && readPhrase(field)) ?? '';

@@ -16,7 +16,7 @@ export interface RecordStyle {
 }
 
 /** Fewer records show no habit. */
-const MIN_NEIGHBORS = 3;
+export const MIN_NEIGHBORS = 3;
 /** Habits drift, so only the latest records count. */
 export const RECENT_NEIGHBORS = 10;
 

@@ -14,7 +14,7 @@ import {
 } from './outline';
 import { findMostCommon, isStatusName, locateStatuses } from './status-style';
 import { formatDay } from './format-day';
-import { getNameKey, isUsual, type RecordStyle } from './style';
+import { getNameKey, isUsual, MIN_NEIGHBORS, type RecordStyle } from './style';
 
 export interface RecordHeader {
   readonly title: string;
@@ -27,7 +27,8 @@ export interface RecordHeader {
   readonly replaces: readonly Mention[];
 }
 
-const AUTHOR_NAME = /^(?:(?:author|decider|decision maker|owner|auteur|decideur)(?: ?s)?|autor(?:en|es)?|entscheider)$/;
+const AUTHOR_NAME =
+  /^(?:(?:author|decider|decision maker|owner|contact|proposer|auteur|decideur)(?: ?s)?|autor(?:en|es)?|entscheider)$/;
 const NUMBER_NAME = /^(?:(?:adr|rfc)(?: id| number)?|id|number|nav order|sidebar position|weight|order)$/;
 /** These keys place a page in a website, and say nothing about the decision. */
 const SITE_KEY = /^(?:layout|(?:grand )?parent|(?:doc )?type|kind|toc|lang)$/;
@@ -72,18 +73,18 @@ const listExamples = (name: string, { neighbors, model }: RecordStyle): string[]
       [],
   );
 
-/** Writes a key as a list, if it is one in the newest outline that gives it a value. */
+/** Writes a key as a list, if it is one in most of the outlines that give it a value. */
 function formatList(name: string, values: readonly string[], outlines: readonly Outline[]): string | undefined {
   const items = values.map((value) => encodeValue({ form: 'front matter', value: '' }, value));
-  for (const { text, fields } of outlines) {
+  const forms = outlines.flatMap(({ text, fields }) => {
     const field = fields.find((candidate) => candidate.form === 'front matter' && candidate.name === name);
-    if (field === undefined) continue;
+    if (field === undefined) return [];
     const [, marker] = /^(?:\r?\n *#.*)*\r?(\n *-)\s/.exec(text.slice(field.line.end)) ?? [];
     if (marker !== undefined && items.length > 0) return `${name}:${items.map((item) => `${marker} ${item}`).join('')}`;
     if (marker !== undefined || field.value.startsWith('[')) return `${name}: [${items.join(', ')}]`;
-    if (field.value !== '') break;
-  }
-  return undefined;
+    return field.value === '' ? [] : [undefined];
+  });
+  return findMostCommon(forms, (form) => form === undefined);
 }
 
 /** @returns undefined if ctx doesn't know the new record's value for a field or section */
@@ -162,9 +163,12 @@ function renderUnknownField(
       (source.endsWith('  ') ? '  ' : ''),
   ];
   const usual = findMostCommon(listExamples(name, style)) ?? '';
-  if (/^(?:null|~|false|none|n\/a|[–—])$/i.test(usual)) return withValue(usual);
+  if (/^(?:null|~|false|none|n\/a|[–—])$/i.test(usual) || (usual === '-' && form !== 'front matter'))
+    return withValue(usual);
   if (form === 'front matter' && /^(?:description|summary)$/.test(key)) return withValue(JSON.stringify(header.title));
-  return isRequired && neighbors.every(hasField) ? withValue(form === 'row' ? ' '.repeat(end - start) : '') : [];
+  return isRequired && neighbors.slice(0, MIN_NEIGHBORS).every(hasField)
+    ? withValue(form === 'row' ? ' '.repeat(end - start) : '')
+    : [];
 }
 
 function renderFieldLine(line: Line, fields: readonly Field[], header: RecordHeader, style: RecordStyle): string[] {
@@ -214,7 +218,9 @@ export function renderLines(lines: readonly Line[], header: RecordHeader, style:
     const lineFields = fields.filter((field) => field.line.start === line.start);
     if (lineFields.length > 0) return renderFieldLine(line, lineFields, header, style);
     const isLayout =
-      /^\s*$|^-{3,}\s*$/.test(line.text) || isTableRule(line.text) || isTableRule(lines[index + 1]?.text);
+      /^\s*$|^(?:-{3,}|\[\[_TOC_\]\]|\[TOC\])\s*$/.test(line.text) ||
+      isTableRule(line.text) ||
+      isTableRule(lines[index + 1]?.text);
     return isLayout ? line.text.trimEnd() : [];
   });
   return rendered

@@ -27,7 +27,10 @@ const DEFAULT_TEMPLATE =
 const COMMON_SECTION =
   /^(?:status:|(?:considered options|decision drivers|alternatives(?: considered)?|metadata|summary|context and problem statement)$)/i;
 /** These only make sense with something in them. */
-const APPENDIX = /^(?:related\b|(?:link|lien|reference|note|see also|more information|further reading|open question)$)/;
+const APPENDIX =
+  /^(?:related\b|(?:history|revision log|link|lien|reference|note|see also|more information|further reading|open question)$)/;
+/** The place above the first section, for teams that state the decision without a heading. */
+const OPENING = '';
 const LEGAL_SECTION = /^(?:notice|licen[cs]e|copyright(?: waiver)?)$/i;
 
 function listTopSections({ sections }: Outline): readonly Section[] {
@@ -50,7 +53,7 @@ function isExpected({ name, heading }: Section, { model: { text }, isTemplate, n
     sections.some((other) => getNameKey(other.name) === key && other.heading.level <= Math.max(2, heading.level)),
   );
   if (APPENDIX.test(key)) return false;
-  if (!isTemplate) return isHabit ?? (isStandard(name) && key !== 'history');
+  if (!isTemplate) return isHabit ?? isStandard(name);
   const commentAbove =
     /^<!--.*-->\n+$/.exec(text.slice(text.lastIndexOf('\n', heading.start - 3) + 1, heading.start))?.[0] ?? '';
   return isHabit !== false && !/optional/i.test(commentAbove + text.slice(heading.start, heading.end));
@@ -105,7 +108,7 @@ function sortTexts(
     if (text.trim() !== '') parts.set(place, [...(parts.get(place) ?? []), text.replace(/^\n+/, '').trimEnd()]);
   };
   const main = findMainSections(sections);
-  const decisionPlace = main.decision ?? 'Decision';
+  const decisionPlace = main.decision ?? (main.context === undefined ? OPENING : 'Decision');
   const outline = outlineRecord(`# Title\n\n${body}`);
   const ownSections = listTopSections(outline).filter(({ heading }) => heading.level <= 2);
   const lead = outline.text.slice(outline.title?.heading.end, ownSections[0]?.heading.start);
@@ -142,7 +145,10 @@ function renderFacts(section: Section, record: RecordHeader, style: RecordStyle)
   const extras = listExtraFields(record, 'markdown').flatMap(([label, values]) =>
     label === 'Supersedes' ? values.map((value) => `${label} ${value}`) : `${label}: ${values.join(', ')}`,
   );
-  return [...(/: ./.test(name) ? [] : [record.status]), ...extras].join('\n\n');
+  const isBold = isUsual(style.neighbors, (neighbor) =>
+    locateStatuses(neighbor).some(({ value }) => value.startsWith('**')),
+  );
+  return [...(/: ./.test(name) ? [] : [isBold ? `**${record.status}**` : record.status]), ...extras].join('\n\n');
 }
 
 /** For a user who has yet to write, a template's guidance becomes a comment, which is never published. */
@@ -172,6 +178,14 @@ function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): s
     return !record.isDocument && (parts.has(section) || (isMain && (showsGuidance || isExpected(section, style))));
   };
   const needed = new Set(sections.filter(isNeeded).flatMap((section) => listPath(section, model)));
+  const form = sections[0]?.heading ?? { level: 2, isSetext: false };
+  const renderNew = (name: string): string[] =>
+    parts.has(name) ? [formatHeading(name, form), ...(parts.get(name) ?? [])] : [];
+  // If the model has no section for the decision, it still precedes its consequences.
+  const outcome = findSection(
+    top.filter((section) => needed.has(section)),
+    'consequences',
+  );
   let number = 0;
   const blocks = sections
     .filter((section) => needed.has(section))
@@ -184,12 +198,13 @@ function renderSections(record: NewRecord & RecordHeader, style: RecordStyle): s
           top.includes(section) ? String(++number) : number ? String(number) : own,
         );
       const texts = parts.get(section) ?? [facts.get(section) ?? (showsGuidance ? renderGuidance(section) : '')];
-      return [formatHeading(name, section.heading), ...texts];
+      return [...(section === outcome ? renderNew('Decision') : []), formatHeading(name, section.heading), ...texts];
     });
-  const form = sections[0]?.heading ?? { level: 2, isSetext: false };
+  const newNames = [...parts.keys()].filter((place) => typeof place === 'string');
   return [
+    ...(parts.get(OPENING) ?? []),
     ...blocks,
-    ...[...parts].flatMap(([name, texts]) => (typeof name === 'string' ? [formatHeading(name, form), ...texts] : [])),
+    ...newNames.filter((name) => name !== OPENING && (name !== 'Decision' || outcome === undefined)).flatMap(renderNew),
   ];
 }
 
@@ -212,11 +227,7 @@ function fillModel(record: NewRecord & RecordHeader, style: RecordStyle): string
 function renderDocument(record: NewRecord & RecordHeader, style: RecordStyle): string {
   const { body, fields } = record;
   const outline = outlineRecord(body);
-  const hasHead =
-    outline.header.some(({ text }) => /^[^#\s]/.test(text)) ||
-    outline.frontMatter !== undefined ||
-    readOwnTitle(outline) !== undefined ||
-    locateStatuses(outline).length > 0;
+  const hasHead = !body.startsWith('#') || readOwnTitle(outline) !== undefined || locateStatuses(outline).length > 0;
   const head = hasHead ? '' : `${fillModel({ ...record, replaces: [], about: [] }, style)}\n\n`;
   return completeDocument(head + body, record, fields, style);
 }

@@ -61,7 +61,7 @@ function setNumber(outline: Outline, header: RecordHeader, style: RecordStyle): 
 /** Adds what the document replaces and applies to, after its status. */
 function addLinks(outline: Outline, header: RecordHeader): string {
   const { text, fields } = outline;
-  const claims = text.match(/^\W*(?:super[sc]edes|replaces)\b.*/gim) ?? [];
+  const claims = text.match(/^[^\w\n]{0,8}(?:super[sc]edes|replaces)\b.*/gim) ?? [];
   const isStated = ({ markdown, plain }: Mention): boolean =>
     claims.some((claim) => claim.includes(markdown.replace(/^.*\]\(/, '(')) || claim.split(/[^\w-]+/).includes(plain));
   const status = locateStatuses(outline).at(-1);

@@ -165,6 +165,24 @@ describe('writing a record', () => {
       );
   });
 
+  it('states the decision before its consequences, even without a section for it', () => {
+    assert.match(follow('# T\n\nWe do.\n\n## Consequences'), /Use a queue\.\n\nCron overlaps\.\n\n## Consequences\n$/);
+    assert.match(follow('# T\n\n## Context\n\n## Consequences'), /## Decision\n\nUse a queue\.\n\n## Consequences\n$/);
+  });
+
+  it("uses the team's status and its mark for no value", () => {
+    const text = '# Use a queue\n\n- Supersedes: -\n\n## Status\n\n**Decided**\n';
+    assert.equal(renderRecord({ ...RECORD, body: '' }, undefined, toNeighbors(text, text, text)), text);
+  });
+
+  it("puts the team's head above a document that has only sections", () => {
+    const body = '## Why now\n\nIt is slow.\n\n## Plan\n\nQueue them.';
+    assert.equal(
+      renderRecord({ ...RECORD, body, isDocument: true }, undefined, []),
+      `# 8. Use a queue\n\nDate: 2026-03-01\n\n## Status\n\nAccepted\n\n${body}\n`,
+    );
+  });
+
   it('keeps the lists in front matter', () => {
     const template = '---\nstatus: x\nareas:\n  - a\ntags: [b]\nauthors:\n- c\nsupersedes: []\n---\n# T\n## Decision';
     const text = renderRecord({ ...RECORD, replaces: [{ markdown: LINK, plain: 'ADR-7' }] }, template, []);
