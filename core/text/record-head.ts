@@ -4,27 +4,28 @@ import { classifyStatusText } from './status';
 
 const MAX_PART_LENGTH = 3_000;
 const STATUS_HEADING =
-  /^#{1,6} [^a-z\n]{0,9}(?:(?:current|decision) )?(?:status|state|statut|estado|stato)\W{0,4}(?::.*)?$/im;
+  /^#{1,6} [^a-z\n]{0,9}(?:(?:current|decision) )?(?:status|state|statut|estado|stato)[^\w\n]{0,4}(?::.*)?$/im;
 const NOTICE_HEADING =
   /^#{1,6} \W{0,9}(?:(?:notes?|notice|warning|update|important|metadata|date|authors?|deciders|rejected|deprecated|obsolete)(?:[^a-z]*$|[:,]| [(–—-]| (?:by|in|on|as|because|due|since|\w+ \d{4})\b)|super[sc]e|withdrawn|deprecation not|this \w+ (?:is|was|has)\b)/i;
 
-const getHeading = (section: string): string => section.slice(0, 300).split('\n', 1).join();
+/** Returns the start of a text, up to the first heading that is neither a status nor a notice. */
+function takeLeadingSections(text: string): string {
+  const start = text.slice(0, MAX_PART_LENGTH);
+  for (const { 0: line, 1: underlined, index } of start.matchAll(/^#{1,6} .*|^(\w[^:\n]{0,80})\n[-=]{3,}$/gm)) {
+    const heading = underlined === undefined ? line : `# ${underlined}`;
+    if (!STATUS_HEADING.test(heading) && !NOTICE_HEADING.test(heading)) return blankFencedCode(start.slice(0, index));
+  }
+  return blankFencedCode(start);
+}
 
 /** Returns the text above the first ordinary section, and the status section wherever it is. */
 export function getRecordHead(document: string): string {
-  const sections = blankFencedCode(document)
-    .replaceAll(/(?<=^|\n\n)(\w.{0,80})\n[-=]{3,}(?=\n)/g, '## $1')
-    .split(/^(?=#{1,6} )/m);
-  const isStatus = (section: string): boolean => STATUS_HEADING.test(getHeading(section));
-  const end = sections.findIndex(
-    (section) => section.startsWith('#') && !isStatus(section) && !NOTICE_HEADING.test(getHeading(section)),
-  );
-  const head = end === -1 ? sections : sections.slice(0, end);
-  const parts = head.some(isStatus) ? head : [...head, sections.find(isStatus) ?? ''];
-  return parts
-    .map((part) => part.slice(0, MAX_PART_LENGTH))
-    .join('\n')
-    .slice(0, 2 * MAX_PART_LENGTH);
+  const head = takeLeadingSections(document);
+  // This runs for every row of a list, so the rest is parsed only if it may have the status.
+  if (STATUS_HEADING.test(head) || !STATUS_HEADING.test(document)) return head;
+  const prose = blankFencedCode(document);
+  const statusStart = prose.search(STATUS_HEADING);
+  return statusStart === -1 ? head : `${head}\n\n${takeLeadingSections(prose.slice(statusStart))}`;
 }
 
 /** Whether a line lists the statuses that a template offers, with none of them chosen. */

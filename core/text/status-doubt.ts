@@ -41,7 +41,7 @@ const ABOUT_OTHERS =
 const listSentences = (markdown: string): readonly string[] =>
   markdown
     .replaceAll(/^(?:> ?)+(?:\[!\w+\])?/gm, '')
-    .replaceAll(/^#.*/gm, '\n$&\n')
+    .replaceAll(/^#.*|^[-=]{3,}$/gm, '\n$&\n')
     .split(/\n(?=\n| {0,8}(?:[-*+] |\||---|\**[\w -]{1,30}\**:))/)
     .filter((block) => getPatterns().word.test(block) && !isStatusMenu(block.trim()))
     .flatMap((block) => splitSentences(toPlainText(block)));
@@ -49,8 +49,9 @@ const listSentences = (markdown: string): readonly string[] =>
 /** Finds the sentence in which a record's head or status says that it is superseded, rejected or deprecated. */
 export function findRetiringSentence({ document }: RecordContent): string | undefined {
   const { word, aboutItself } = getPatterns();
-  if (!word.test(document)) return undefined;
-  return listSentences(getRecordHead(document)).find(
+  const head = getRecordHead(document);
+  if (!word.test(head)) return undefined;
+  return listSentences(head).find(
     (sentence) => aboutItself.test(sentence) && !UNUSED_LABEL.test(sentence) && !ABOUT_OTHERS.test(sentence),
   );
 }
