@@ -31,7 +31,7 @@ export function findBaseline(context: PassContext, { project, baseline, paused }
 
 function* splitIntoBatches(versions: readonly PublishedEntry[]): Generator<readonly PublishedEntry[]> {
   let batch: PublishedEntry[] = [];
-  let length: number = 0;
+  let length = 0;
   for (const version of versions) {
     if (batch.length === MAX_BATCH_ENTRIES || length >= MAX_CONTENT_BYTES) {
       yield batch;

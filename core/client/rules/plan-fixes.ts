@@ -102,9 +102,9 @@ const LEGACY_DECLARATION =
 function findEditorConfigCharset(file: string, folder: string): string | undefined {
   const configFile = path.join(folder, '.editorconfig');
   const config = fs.existsSync(configFile) ? readSmallFile(resolveExistingPart(configFile)) : '';
-  let glob: string = '';
-  let charset: string | undefined = undefined;
-  let isRoot: boolean = false;
+  let glob = '';
+  let charset: string | undefined;
+  let isRoot = false;
   for (const line of config.split('\n').map((text) => text.trim())) {
     glob = /^\[(.+)\]$/.exec(line)?.[1] ?? glob;
     isRoot ||= glob === '' && /^root\s*=\s*true$/i.test(line);

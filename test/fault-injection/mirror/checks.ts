@@ -95,7 +95,7 @@ export async function checkAfterAMonth(world: World): Promise<void> {
   const shown = entries.filter(({ stage }) => stage !== 'obsolete');
   assertSameEntries(
     world,
-    shown.map(({ counted: _, ...entry }) => entry),
+    shown.map((entry) => ({ ...entry, counted: entry })),
     'the list after 31 days',
   );
   for (const { content, held } of shown) {

@@ -1229,4 +1229,16 @@ export const mutants = [
     tests: ['test/integration/cluster/partitioned-clients.test.ts'],
     edits: [['openFirstReachable', '!session.isLeaderless', 'true']],
   },
+  {
+    name: 'erasure: a mirror publishes an erased line',
+    tests: ['test/integration/hub/erased-lines.test.ts'],
+    grep: 'any markup',
+    edits: [['createHoldFinder', 'lines.length > 0', 'false']],
+  },
+  {
+    name: "erasure: the hub doesn't remember what it erases",
+    tests: ['test/integration/hub/erased-lines.test.ts'],
+    grep: 'share job',
+    edits: [['rememberLines', 'texts.size > 0', 'false']],
+  },
 ];
