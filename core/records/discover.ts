@@ -137,10 +137,11 @@ export function createFileJudge(files: readonly ReadCandidate[]): (file: ReadCan
   return (file) => {
     if (file.facts.isTemplate) return 'It is a template.';
     if (file.facts.records.length === 0) return 'It is empty.';
-    if (file.isListed === true) return isRecord(file) ? undefined : 'It is an index.';
-    if (isNote(file) && !isDecision(file) && numbers.has(toKey(file))) return 'It is a note about a record.';
+    if (file.isListed !== true && isNote(file) && !isDecision(file) && numbers.has(toKey(file)))
+      return 'It is a note about a record.';
     const original = file.path.replace(/[._](?:[a-z]{2}(?:[-_][a-z]{2,4})?)(?=\.\w+$)/i, '');
     if (original !== file.path && paths.has(original)) return `It is a translation of ${original}.`;
+    if (file.isListed === true) return isRecord(file) ? undefined : 'It is an index.';
     return isRecord(file) ? undefined : 'It has neither the number nor the sections of a decision record.';
   };
 }

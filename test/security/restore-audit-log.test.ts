@@ -110,7 +110,9 @@ describe('a restore with an audit log', () => {
     ]);
     fs.writeFileSync(`${file}.1`, lost.lines.slice(0, -3).join('\r\n'));
     const restored = await restoreBackup(lost.backup, [file]);
-    assert.equal(readTable(restored), readTable(complete));
+    // Each restore hashes erased lines with a new random key.
+    const maskHashes = (table: string): string => table.replaceAll(/"(key|hashes)": ".+"/g, '$1');
+    assert.equal(maskHashes(readTable(restored)), maskHashes(readTable(complete)));
     assert.deepEqual(restored.redo, complete.redo);
   });
 

@@ -102,7 +102,11 @@ describe('ctx agent --install', () => {
     home = project.env['HOME'] ?? '';
   });
 
-  const all = (): object => ({ project: snapshot(project.dir), home: snapshot(home) });
+  /** Leaves out the disposable index, which any command that looks for ADRs may write. */
+  const all = (): object => ({
+    project: snapshot(project.dir),
+    home: Object.fromEntries(Object.entries(snapshot(home)).filter(([name]) => !name.startsWith('.ctx/index/'))),
+  });
   const read = (name: string): string => fs.readFileSync(path.join(project.dir, name), 'utf8').replace(/^\uFEFF/, '');
   const json = (name: string): unknown => parseJson(read(name));
   const install = (...more: string[]): ReturnType<CliProject['ctx']> => project.ctx(['agent', '--install', ...more]);

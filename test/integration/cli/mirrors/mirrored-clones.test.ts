@@ -235,7 +235,7 @@ describe('the clones of a mirrored project', () => {
     const { stdout } = succeeded(await hubCommand(hub.dataDir, 'mirror', '--remove', 'ended', '--yes'));
     await ada.print('sync');
     assert.match(await ada.print('show', 'ended/road'), /The edit is not shared yet/);
-    assert.match(stdout, /hide its drafts after 30 days[^]*ctx accept/);
+    assert.match(stdout, /drafts stay drafts[^]*ctx accept/);
     await ada.print('accept', 'air');
     assert.ok((await readDecisions(reader, 'ended')).includes('current: Use planes.'));
   });

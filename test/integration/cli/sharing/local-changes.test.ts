@@ -120,8 +120,8 @@ describe('local changes to shared entries (needs Git)', () => {
     commit(shop);
     git(shop, 'checkout', '-q', 'other');
     const older = await status(shop);
-    assert.match(older, /1 entry has a newer version on another branch/);
-    assert.doesNotMatch(older, /up to date/);
+    assert.match(older, /Your drafts[^]*Retry twice, on the branch new/);
+    assert.doesNotMatch(older, /^Changed since/m);
     assert.match(await publishChanged(shop), /^No changes to share/);
     git(shop, 'checkout', '-q', 'new');
     edit(shop, 'TASKS.md', 'twice', 'three times');

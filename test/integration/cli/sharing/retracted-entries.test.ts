@@ -94,6 +94,8 @@ describe('a retracted entry (needs Git)', () => {
     edit(bob, 'CONVENTIONS.md', 'under the mat', 'in the safe');
     succeeded(await bob.ctx(['publish', '--id', idOf(number), '--replace']));
     assert.deepEqual(await read('The key'), ['The key is in the safe']);
+    // Otherwise the hub would hold back the retracted line in later jobs.
+    edit(shop, 'CONVENTIONS.md', 'under the mat', 'in the safe');
   });
 
   it('does not block a job while an operator hides it, and is shared again once unhidden', async () => {
