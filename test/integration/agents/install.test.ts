@@ -103,10 +103,9 @@ describe('ctx agent --install', () => {
   });
 
   /** Leaves out the disposable index, which any command that looks for ADRs may write. */
-  const all = (): object => ({
-    project: snapshot(project.dir),
-    home: Object.fromEntries(Object.entries(snapshot(home)).filter(([name]) => !name.startsWith('.ctx/index/'))),
-  });
+  const snapshotHome = () =>
+    Object.fromEntries(Object.entries(snapshot(home)).filter(([name]) => !name.startsWith('.ctx/index/')));
+  const all = (): object => ({ project: snapshot(project.dir), home: snapshotHome() });
   const read = (name: string): string => fs.readFileSync(path.join(project.dir, name), 'utf8').replace(/^\uFEFF/, '');
   const json = (name: string): unknown => parseJson(read(name));
   const install = (...more: string[]): ReturnType<CliProject['ctx']> => project.ctx(['agent', '--install', ...more]);
@@ -664,7 +663,7 @@ describe('ctx agent --install', () => {
     succeeded(await uninstall());
     assert.ok(fs.existsSync(policy));
     succeeded(await second.ctx(['agent', 'uninstall']));
-    assert.deepEqual(snapshot(home), {});
+    assert.deepEqual(snapshotHome(), {});
     succeeded(await install('--client', 'gemini'));
     fs.appendFileSync(policy, '# Mine\n');
     succeeded(await uninstall());
