@@ -16,7 +16,11 @@ describe('a team that has only ADRs', () => {
     const shop = createRepository(CRON);
     assert.match(await shop.print('status'), /1 decision record in docs\/adr.*\n.*hub/);
     assert.equal((await shop.json<{ records: number }>('status')).records, 1);
-    for (const [command, lack] of [['feed', /hub/], ['sync', /hub/], ['check', /no rules/]] as const) {
+    for (const [command, lack] of [
+      ['feed', /hub/],
+      ['sync', /hub/],
+      ['check', /no rules/],
+    ] as const) {
       const { code, stderr } = await shop.run(command);
       assert.equal(code, 78);
       assert.match(stderr, lack);
@@ -31,14 +35,23 @@ describe('a team that has only ADRs', () => {
     assert.match(fs.readFileSync(path.join(shop.cwd, 'AGENTS.md'), 'utf8'), /ADRs in `docs\/adr`/);
   });
 
-  it("offers a record with a one-word title, and its decision, if the prompt has more of its words", async () => {
+  it('offers a record with a one-word title, and its decision, if the prompt has more of its words', async () => {
     const decision = 'Every multi-step wizard keeps its answers in the session.';
     const shop = createRepository({
       ...CRON,
-      'docs/adr/0002-wizards.md': formatAdr('Wizards', 'Accepted', decision + '\n\nHalf-saved rows confuse us.'.repeat(20)),
+      'docs/adr/0002-wizards.md': formatAdr(
+        'Wizards',
+        'Accepted',
+        decision + '\n\nHalf-saved rows confuse us.'.repeat(20),
+      ),
     });
     const ask = async (prompt: string): Promise<string> =>
-      (await runCommand(['agent', '--hook', '--prompt', '--format', 'text'], { ...shop, stdin: JSON.stringify({ prompt }) })).stdout;
+      (
+        await runCommand(['agent', '--hook', '--prompt', '--format', 'text'], {
+          ...shop,
+          stdin: JSON.stringify({ prompt }),
+        })
+      ).stdout;
     assert.match(await ask('Add a multi-step wizard for refunds'), new RegExp(`ADR-2 +Wizards: ${decision}`));
     assert.equal(await ask('Paint the wizard on the landing page purple'), '');
   });
@@ -58,7 +71,8 @@ describe('a team that has only ADRs', () => {
     });
     git(shop, 'remote', 'add', 'origin', 'git@code.example.org:acme/shop.git');
     const linked: string[] = [];
-    for (const file of Object.keys(links)) if ((await shop.print('why', file)).includes('Round prices')) linked.push(file);
+    for (const file of Object.keys(links))
+      if ((await shop.print('why', file)).includes('Round prices')) linked.push(file);
     assert.deepEqual(linked, ['a.ts', 'src/b.ts', 'src/c.ts']);
   });
 
