@@ -19,7 +19,7 @@ function createTempFolder() {
 
 process.chdir(root);
 checkNode();
-await testOnPlatform('imitated macOS', ['unit', 'stories'], {
+await testOnPlatform('imitated macOS', ['unit', 'modules', 'stories'], {
   NODE_OPTIONS: `--require ${JSON.stringify(path.join(root, 'test/support/faults/imitate-macos.cjs'))}`,
   TMPDIR: createTempFolder(),
 });

@@ -72,7 +72,7 @@ function prepareWindows() {
 process.chdir(root);
 checkNode();
 prepareWindows();
-await testOnPlatform('Windows', ['unit', 'stories', 'hub', 'cli', 'agents'], env, {
+await testOnPlatform('Windows', ['unit', 'modules', 'stories', 'hub', 'cli', 'agents'], env, {
   node: NODE_UNDER_WINE,
   // A crash of Wine's server repeats the whole job.
   filesPerJob: 1,

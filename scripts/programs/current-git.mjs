@@ -7,7 +7,7 @@ import { ensureCondaEnvironment } from './conda.mjs';
 import { filesOf } from '../tests/plan.mjs';
 import { mocha } from '../runner/suites.mjs';
 
-const FOLDERS = ['unit', 'integration/cli', 'integration/agents', 'integration/hub', 'security'];
+const FOLDERS = ['unit', 'integration/modules', 'integration/cli', 'integration/agents', 'integration/hub', 'security'];
 const USES_GIT = /\bhasGit\b|'git'|support\/(?:git|followed-rules|rule-project|two-clones|code-host\/[\w-]+)'/;
 /** A system file, because each test has its own home folder. */
 const GIT_3_DEFAULTS = `[init]

@@ -89,7 +89,7 @@ function filesInMemory() {
 }
 
 /** Tests in these folders are deterministic, so a rerun would only hide a race condition. */
-const NEVER_RERUN = /^(?:unit|fault-injection\/(?:mutants|simulation)|integration\/conformance)\//;
+const NEVER_RERUN = /^(?:unit|fault-injection\/(?:mutants|simulation)|integration\/(?:conformance|modules))\//;
 
 /** Runs one Mocha process. @returns the result of each file, and an unnamed failure if the process itself failed */
 async function runMocha(name, patterns, env, node) {

@@ -24,7 +24,7 @@ const STAGES = [
     name: 'parts that use one core each',
     minJobs: 2,
     jobs: [
-      tests('promises', 'unit', 'integration/cli', 'integration/agents', 'compat'),
+      tests('promises', 'unit', 'integration/modules', 'integration/cli', 'integration/agents', 'compat'),
       tests('team', 'fault-injection/team'),
       tests('mirror', 'fault-injection/mirror'),
       { name: 'current-git', run: () => testWithCurrentGit('current-git') },

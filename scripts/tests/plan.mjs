@@ -99,8 +99,8 @@ const isSynchronous = (file) =>
 /** These tables need Git or a hub for every row, so `npm test` leaves them to `.ci/run`. */
 const SLOW_TABLES = [
   'integration/conformance/permissions/one-node.test.js',
-  'unit/core/client/operations/plans.test.js',
-  'unit/core/client/share-states/histories.test.js',
+  'integration/modules/client/operations/plans.test.js',
+  'integration/modules/client/share-states/histories.test.js',
   'unit/hub/mirror/pass.test.js',
 ];
 export const isQuick = (file) => !SLOW_TABLES.includes(file);
@@ -111,6 +111,7 @@ const synchronousUnitTests = inBatches('unit', unitFiles.filter(isSynchronous), 
 const quickSuites = [
   ...inBatches('conformance', filesOf('integration/conformance').filter(isQuick), 4),
   ...inBatches('stories', STORIES, 4),
+  ...inBatches('modules', filesOf('integration/modules').filter(isQuick), 4),
   ...inBatches(
     'unit',
     unitFiles.filter((file) => !isSynchronous(file)),

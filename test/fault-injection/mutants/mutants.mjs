@@ -191,7 +191,7 @@ export const mutants = [
   },
   {
     name: 'FM-23 votes although applied entries are missing from its log',
-    tests: ['test/unit/hub/cluster/lost-log.test.ts'],
+    tests: ['test/integration/modules/hub/cluster/lost-log.test.ts'],
     edits: [['openNodeData', 'await requireLines(disk, folder, raftLog, watermark.index);', '']],
   },
   {
@@ -395,7 +395,7 @@ export const mutants = [
   },
   {
     name: 'reports all entries again when one is unhidden',
-    tests: ['test/unit/core/client/cache/sync-client.test.ts'],
+    tests: ['test/integration/modules/client/cache/sync-client.test.ts'],
     grep: 'reports no entry twice',
     edits: [['CacheWriter.apply', 'sequence > this.reportedSequence', 'sequence > 0']],
   },
@@ -411,7 +411,7 @@ export const mutants = [
   },
   {
     name: 'mistakes a lagging node for a diverged history',
-    tests: ['test/unit/core/client/cache/sync-client.test.ts'],
+    tests: ['test/integration/modules/client/cache/sync-client.test.ts'],
     grep: 'that lags behind a local entry',
     edits: [['assertNoLostEntries', 'sequence > head.sequence && cluster.length === 0', 'sequence > head.sequence']],
   },

@@ -27,7 +27,8 @@ const MAX_RUN_MS = 1_800_000;
 const SOURCE_TIMEOUT_MS = 60_000;
 const OUT = 'dist-test/mutants';
 /** Tests in these folders run the source directly. All other tests run the built `ctx`. */
-const RUNS_SOURCE = /^test\/(?:unit|fault-injection\/simulation|integration\/conformance\/(?:engine|raft))\b/;
+const RUNS_SOURCE =
+  /^test\/(?:unit|fault-injection\/simulation|integration\/(?:modules|conformance\/(?:engine|raft)))\b/;
 
 function testFiles(names) {
   return names.flatMap((name) =>

@@ -27,9 +27,9 @@ const MUTANTS = [
   },
 ];
 
-const PLANS = 'test/unit/core/client/operations/plans.test.ts';
-const LATE_SENDING = 'test/unit/core/client/operations/late-sending.test.ts';
-const HISTORIES = 'test/unit/core/client/share-states/histories.test.ts';
+const PLANS = 'test/integration/modules/client/operations/plans.test.ts';
+const LATE_SENDING = 'test/integration/modules/client/operations/late-sending.test.ts';
+const HISTORIES = 'test/integration/modules/client/share-states/histories.test.ts';
 const VIEWS = 'test/unit/core/view/entry-view.test.ts';
 
 /** The table tests must catch these. */

@@ -3,7 +3,7 @@
  * edit. The editor's rows make the calls that its commands make, and decline every question.
  *
  * Only the campaign tries every combination. Otherwise, most rows just show that their surface asks for the right
- * change, and the tables in `test/unit/core/client/operations` cover the other states.
+ * change, and the tables in `test/integration/modules/client/operations` cover the other states.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -5,12 +5,12 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../../../../core/base/errors';
-import type { Disk, DiskFile } from '../../../../hub/data-dir/disk';
-import { freePorts } from '../../../support/cluster-processes';
-import { entry, publish, record } from '../../../support/entries';
-import { LabNode } from '../../../support/lab-node';
-import { removeTempDirs, tempDir, until } from '../../../support/processes';
+import { HubError } from '../../../../../core/base/errors';
+import type { Disk, DiskFile } from '../../../../../hub/data-dir/disk';
+import { freePorts } from '../../../../support/cluster-processes';
+import { entry, publish, record } from '../../../../support/entries';
+import { LabNode } from '../../../../support/lab-node';
+import { removeTempDirs, tempDir, until } from '../../../../support/processes';
 
 const BATCHES = 8;
 

@@ -6,9 +6,9 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
-import { isProcessAlive } from '../../../../core/machine/files/platform';
-import { readConnection } from '../../../../core/client/state/connection-file';
-import { registerWithAdminToken } from '../../../../core/client/setup/registration';
+import { isProcessAlive } from '../../../../../core/machine/files/platform';
+import { readConnection } from '../../../../../core/client/state/connection-file';
+import { registerWithAdminToken } from '../../../../../core/client/setup/registration';
 import {
   ensureLocalHub,
   findRunningHub,
@@ -16,12 +16,12 @@ import {
   stopLocalHub,
   type LocalHubOptions,
   openLocalHub,
-} from '../../../../extension/hub/local-hub';
-import { removeTempDirs, tempDir, until, userEnv } from '../../../support/processes';
-import { makeProject } from '../../../support/test-project';
-import { planOpening } from '../../../../core/machine/local-hub/private-hub';
-import { freePort } from '../../../support/ports';
-import { runCommand } from '../../../support/run-command';
+} from '../../../../../extension/hub/local-hub';
+import { removeTempDirs, tempDir, until, userEnv } from '../../../../support/processes';
+import { makeProject } from '../../../../support/test-project';
+import { planOpening } from '../../../../../core/machine/local-hub/private-hub';
+import { freePort } from '../../../../support/ports';
+import { runCommand } from '../../../../support/run-command';
 
 async function occupy(port = 0): Promise<{ readonly port: number; readonly free: () => Promise<void> }> {
   const server = net.createServer();

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import pino from 'pino';
-import { DEFAULT_SERVER_LIMITS, type ServerLimits } from '../../../../hub/config/limits';
-import type { SessionIdentity } from '../../../../hub/server/authenticator';
-import { HubServer } from '../../../../hub/server/hub-server';
-import { SessionTable } from '../../../../hub/server/session-table';
-import { TEST_KEY } from '../../../support/certificates';
-import { upgradeStatus } from '../../../support/raw-session';
+import { DEFAULT_SERVER_LIMITS, type ServerLimits } from '../../../../../hub/config/limits';
+import type { SessionIdentity } from '../../../../../hub/server/authenticator';
+import { HubServer } from '../../../../../hub/server/hub-server';
+import { SessionTable } from '../../../../../hub/server/session-table';
+import { TEST_KEY } from '../../../../support/certificates';
+import { upgradeStatus } from '../../../../support/raw-session';
 
 const IDENTITY: SessionIdentity = {
   ...{ kind: 'client', id: 'a'.repeat(16), project: 'alpha', client: 'ada@laptop', person: 'ada', role: 'writer' },
