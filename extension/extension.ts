@@ -16,6 +16,7 @@ import { completeWalkthroughStep } from './commands/walkthrough';
 import { provideEntryPages } from './feed/entry-page-editor';
 import { provideGuidePages } from './feed/guide-page-editor';
 import { OpenPages, reopenPreviewTabs } from './feed/open-pages';
+import { selectOpenEntry } from './feed/open-selection';
 import { provideVersionDocuments } from './feed/version-documents';
 import { provideEntryWarnings } from './feed/entry-warning-lenses';
 import { FeedController } from './feed/feed-controller';
@@ -175,6 +176,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     ],
     ...[recordsView, provideRecordLenses(projects), provideEntryWarnings(projects)],
     registerCommands(createCommandTable(app), log),
+    selectOpenEntry(projects, pages, [recordsView, projectsView], log),
     watchImports(app),
     watchDecisionLogs(app.projects, app.log),
     watchProxySettings(),

@@ -9,7 +9,7 @@ import { MAX_MARKDOWN_DEPTH } from '../entry/untrusted-markdown';
 import { decodeText } from '../entry/text-symbols';
 import { capitalize } from '../text/labels';
 import { Footnotes } from './footnotes';
-import { listFrontMatterRows } from './front-matter-rows';
+import { type FrontMatterRow, listFrontMatterRows, listSiteSettings } from './front-matter-rows';
 import { type ElementToken, nestElements, toKeptAttributes } from './html-tokens';
 import {
   buildCodeSpan,
@@ -91,10 +91,15 @@ function getShownText(tokens: readonly AnyToken[]): string {
 const isSectionDefinition = ({ tag, href, title }: Tokens.Def): boolean =>
   !title && /^#[\w-]{1,60}$/.test(href) && href.toLowerCase().includes(slug(tag));
 
-const buildCollapsed = (summary: string, lines: readonly string[], open = false): PageNode =>
+const buildCollapsed = (summary: string, lines: readonly PageNode[], open = false): PageNode =>
   lines.length === 0
     ? []
-    : element('details', { class: 'comment', open }, element('summary', {}, summary), lines.join('\n'));
+    : element(
+        'details',
+        { class: 'comment', open },
+        element('summary', {}, summary),
+        lines.map((line, index) => (index === 0 ? line : ['\n', line])),
+      );
 
 const markPassage = (block: PageBlock, node: PageNode, { passage }: Scope): PageNode =>
   block === passage ? element('div', { class: 'passage' }, node) : node;
@@ -253,11 +258,10 @@ function buildTokens(tokens: readonly Token[], outerScope: Scope): PageNode {
 const buildInline = (text: string, scope: Scope): PageNode =>
   text.length > MAX_LEXED_VALUE_LENGTH ? text : buildTokens(new BoundedLexer().inlineTokens(text), scope);
 
-function buildFrontMatter(scope: Scope): PageNode {
-  const { frontMatter = '', fields = [], buildReferences } = scope.source;
+function buildFrontMatter(properties: readonly FrontMatterRow[], scope: Scope): PageNode {
+  const { fields = [], buildReferences } = scope.source;
   const buildRow = (name: string, value: PageNode): PageNode =>
     element('tr', {}, element('th', { scope: 'row' }, name), element('td', {}, value));
-  const properties = listFrontMatterRows(frontMatter);
   const rows = [
     ...properties.filter(([name]) => name !== '').map(([name, value]) => buildRow(name, buildInline(value, scope))),
     ...fields.map(([name, value]) => buildRow(name, buildReferences?.(name, value) ?? buildInline(value, scope))),
@@ -277,7 +281,10 @@ function buildDefinitions({ unusedDefinitions, source: { form, context = '' } }:
 }
 
 export function buildPage(source: PageSource, links: TextLinks): Page {
-  const { form, text, context = '', passageLine } = source;
+  const { form, text, context = '', frontMatter = '', passageLine } = source;
+  const rows = listFrontMatterRows(frontMatter);
+  const settings = new Set(listSiteSettings(rows));
+  const properties = rows.filter((row) => !settings.has(row));
   const tokens = lexPage(text, { context, hasFootnotes: form !== 'value' });
   const scope: Scope = {
     ...links,
@@ -294,7 +301,11 @@ export function buildPage(source: PageSource, links: TextLinks): Page {
     buildTokens(tokens, scope),
     scope.footnotes.buildList((footnote) => buildTokens(footnote, { ...scope, depth: 1 })),
     buildDefinitions(scope),
+    buildCollapsed(
+      'Site settings',
+      Array.from(settings, ([name, value]) => [`${name}: `, buildInline(value, scope)]),
+    ),
   ];
   const outline = text.length < MIN_OUTLINED_LENGTH ? [] : scope.outline.buildItems();
-  return { frontMatter: buildFrontMatter(scope), outline, body, codeBlocks: scope.codeBlocks };
+  return { frontMatter: buildFrontMatter(properties, scope), outline, body, codeBlocks: scope.codeBlocks };
 }

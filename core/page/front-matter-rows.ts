@@ -34,3 +34,14 @@ export function listFrontMatterRows(frontMatter: string): FrontMatterRow[] {
   }
   return properties.map(({ name, first, lines }) => [name, escapeEmphasis(formatValue(first, lines))]);
 }
+
+/** Matches the settings of Docusaurus, Jekyll, Hugo, MkDocs and the like. The page's heading already has the title. */
+const SITE_SETTING =
+  /^(?:(?:sidebar|nav|toc|hide|pagination|menu)(?:[_-]\w+)?|(?:link|nav)?_?title|layout|permalink|slug|weight|order|has_(?:children|toc)|grand_parent|redirect_from|custom_edit_url|displayed_sidebar)$/i;
+
+/** Finds the rows that only tell a site generator where and how to show the page. */
+export function listSiteSettings(rows: readonly FrontMatterRow[]): FrontMatterRow[] {
+  // Outside a site's navigation, a parent is another record.
+  const hasNavigation = rows.some(([name]) => name === 'nav_order');
+  return rows.filter(([name]) => SITE_SETTING.test(name) || (hasNavigation && name === 'parent'));
+}

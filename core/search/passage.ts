@@ -31,7 +31,8 @@ const SECTION_FACTORS: readonly (readonly [RegExp, number])[] = [
 ];
 
 /** The lines of a record's header describe the record, and answer nothing. */
-const HEADER_FIELD = /^(?:status|date|deciders|authors?|supersedes|superseded by):/i;
+const HEADER_FIELD =
+  /^(?:status|date|deciders|authors?|supersedes|superseded by|feature name|start date|rfc pr|issue tracking|tracking issue):/i;
 
 interface Passage {
   readonly sentences: readonly Sentence[];
@@ -134,3 +135,14 @@ function listExcerpts({ entry, match }: Hit<SearchableEntry>, position: number):
  */
 export const describeHit = (hit: Hit<SearchableEntry>, position: number): string[] =>
   listExcerpts(hit, position).map((text) => (hit.match.isDraft === true ? `(draft) ${text}` : text));
+
+/** Chooses one line for a result: the decision, unless the passage adds more of the query than the title has. */
+export function summarizeHit(hit: Hit<SearchableEntry>, position: number): string {
+  const { findTerms, weights, content } = hit.match;
+  const [decision = '', passage = ''] = describeHit(hit, position);
+  const weigh = (terms: readonly string[]): number =>
+    [...new Set(terms)].reduce((sum, term) => sum + (weights.get(term) ?? 0), 0);
+  const titleTerms = findTerms(getTitle(content));
+  const shownTerms = new Set([...titleTerms, ...findTerms(decision)]);
+  return weigh(findTerms(passage).filter((term) => !shownTerms.has(term))) > weigh(titleTerms) ? passage : decision;
+}

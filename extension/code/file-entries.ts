@@ -15,6 +15,7 @@ import { entryUri, showEntry } from '../feed/entry-uri';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { CitationDecorations } from './citation-decorations';
+import { registerCitationCompletion } from './citation-completion';
 import { type OpenedEntry, registerCitationProviders } from './citation-providers';
 import { DocumentLinks, isShownInCode } from './document-links';
 import { groupLensEntries } from './lens-entries';
@@ -45,6 +46,7 @@ export class FileEntries implements vscode.Disposable {
       this.links,
       vscode.languages.registerCodeLensProvider({ scheme: 'file' }, provider),
       new CitationDecorations(this.links),
+      registerCitationCompletion(projects),
       registerCitationProviders(this.links, getOpenCommand),
     ];
   }

@@ -8,7 +8,7 @@ import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { GuideView } from '../../core/guides/guide';
 import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
 import { findGuidePassage } from '../../core/search/guide-passage';
-import { describeHit } from '../../core/search/passage';
+import { summarizeHit } from '../../core/search/passage';
 import type { Hit } from '../../core/search/search';
 import { findMissingWords } from '../../core/search/weak-match';
 import { type EntryView, getShortName } from '../../core/view/entry-view';
@@ -37,9 +37,9 @@ export function describeResults(items: readonly HitItem[]): string | undefined {
   return describeCorrections(hits) || undefined;
 }
 
-/** A row has room for one excerpt: the passage that matches, or else the decision. */
+/** A row has room for one short excerpt. */
 const getExcerpt = (hit: Hit<EntryView>, position: number): string =>
-  (describeHit(hit, position).at(-1) ?? '').replace(/^Decision(?: Outcome)? › |^Chosen option: /i, '');
+  summarizeHit(hit, position).replace(/^Decision(?: Outcome)? › |^Chosen option: /i, '');
 
 function toEntryItem(project: Project, hit: Hit<EntryView>, position: number): HitItem {
   const { entry, via } = hit;

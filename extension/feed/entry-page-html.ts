@@ -40,8 +40,16 @@ function buildReferences(name: string, value: string, { resolve, getHref }: Entr
   });
 }
 
+function renderByline({ lead, byline, sections }: PageParts): string {
+  const status = lead === undefined ? '' : `<span class="status ${lead.tone}">${escapeHtml(lead.status)}</span> `;
+  const shortcuts = sections.flatMap(({ shortcut }, index) =>
+    shortcut === undefined ? [] : `<a href="#related-${index}">${shortcut}</a>`,
+  );
+  return `<p class="byline muted">${status}${[marked.parseInline(byline, { async: false }), ...shortcuts].join(' · ')}</p>`;
+}
+
 export async function renderPageHtml(parts: PageParts, links: PageLinks, highlight: Highlighter): Promise<string> {
-  const { title, byline, banner, actions, body, sections } = parts;
+  const { title, lead, banner, actions, body, sections } = parts;
   const form = body.isRecord ? 'document' : 'fields';
   const page = buildPage({ ...body, form, buildReferences: (...field) => buildReferences(...field, links) }, links);
   const blocks = page.codeBlocks.slice(0, MAX_HIGHLIGHTED_BLOCKS);
@@ -58,8 +66,9 @@ export async function renderPageHtml(parts: PageParts, links: PageLinks, highlig
   return [
     '<main class="entry">',
     `<h1>${marked.parseInline(title, { async: false })}</h1>`,
-    renderPart('byline muted', byline),
+    renderByline(parts),
     renderPart('note', banner),
+    lead?.sentence ? `<p class="lead ${lead.tone}">${escapeHtml(lead.sentence)}</p>` : '',
     renderPart('entry-actions', actions),
     printHtml(page.frontMatter, printCode),
     // A narrow page shows this outline instead of the one in the margin.

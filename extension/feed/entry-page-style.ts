@@ -3,7 +3,14 @@ export const ENTRY_PAGE_STYLE = `
 body:has(.entry) { max-width: none; display: flex; gap: 32px; align-items: flex-start; --rule: color-mix(in srgb, var(--vscode-foreground) 20%, transparent); }
 .entry { flex: 0 1 900px; min-width: 0; }
 .entry h1 { font-size: 1.9em; line-height: 1.25; }
-.byline p { margin: 0 0 16px; }
+.byline { margin: 8px 0 16px; }
+.byline a { white-space: nowrap; }
+.entry .current { --tone: var(--vscode-charts-green); }
+.entry .uncertain { --tone: var(--vscode-editorWarning-foreground); }
+.entry .obsolete { --tone: var(--vscode-descriptionForeground); }
+.status { margin-right: 6px; padding: 2px 9px; border: 1px solid var(--tone); border-radius: 12px; font-weight: 600; color: var(--vscode-foreground); background: color-mix(in srgb, var(--tone) 14%, transparent); }
+.lead { margin: 14px 0; font-size: 1.22em; }
+.lead.obsolete { color: var(--tone); }
 .entry-actions p { display: flex; gap: 16px; margin: 12px 0; }
 .front-matter { margin: 12px 0; border-collapse: collapse; color: var(--vscode-descriptionForeground); }
 .front-matter :is(th, td) { padding: 1px 16px 1px 0; text-align: left; vertical-align: top; }

@@ -38,6 +38,9 @@ export async function reopenPreviewTabs(): Promise<void> {
 export class OpenPages implements vscode.Disposable {
   /** A new search starts before the one that it closes has ended. */
   private previewCount = 0;
+  private readonly choiceEmitter = new vscode.EventEmitter<void>();
+  /** Fires when another tab may be active, but not for a search's previews. */
+  readonly onDidChooseTab = this.choiceEmitter.event;
   private readonly listeners: vscode.Disposable;
 
   constructor(
@@ -46,11 +49,14 @@ export class OpenPages implements vscode.Disposable {
     private readonly log: vscode.LogOutputChannel,
   ) {
     this.listeners = vscode.Disposable.from(
+      this.choiceEmitter,
+      vscode.window.tabGroups.onDidChangeTabGroups(() => this.reportChoice()),
       projects.onDidChange(() => this.updateTitleActions()),
       vscode.window.tabGroups.onDidChangeTabs(({ opened, changed }) => {
         this.updateTitleActions();
         const shownTabs = this.previewCount > 0 ? [] : [...opened, ...changed].filter(({ isActive }) => isActive);
         for (const uri of listPageUris(shownTabs)) void this.markRead(uri);
+        this.reportChoice();
       }),
     );
   }
@@ -62,6 +68,7 @@ export class OpenPages implements vscode.Disposable {
       return await work();
     } finally {
       this.previewCount--;
+      this.reportChoice();
     }
   }
 
@@ -81,6 +88,10 @@ export class OpenPages implements vscode.Disposable {
 
   dispose(): void {
     this.listeners.dispose();
+  }
+
+  private reportChoice(): void {
+    if (this.previewCount === 0) this.choiceEmitter.fire();
   }
 
   /** Decides which buttons the title bar of each open page has. */

@@ -7,11 +7,12 @@ import { getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { type EntryReports, type EntryWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { getShareNote, type ShareFields } from '../../core/entry/share-notes';
-import { getStage, type RelatedEntry } from '../../core/entry/stage';
+import { getStage, getStageLabel, type RelatedEntry } from '../../core/entry/stage';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
 import { findSuccessorReference } from '../../core/lifecycle/references';
 import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
+import { extractSentences } from '../../core/search/excerpts';
 import { getField, parseEntryText } from '../../core/text/parse';
 import { listPageFields, parseRecordContent, splitDocument } from '../../core/text/record-content';
 import { repositoryClientName } from '../../core/protocol/roles';
@@ -41,8 +42,17 @@ interface EntryBody {
   readonly passageLine?: number;
 }
 
+/** What a reader wants to know first about a record, as plain text. */
+interface RecordLead {
+  readonly status: string;
+  readonly tone: 'current' | 'uncertain' | 'obsolete';
+  readonly sentence: string;
+}
+
 /** The strings are sanitized Markdown. A part that has nothing to say is empty. */
 export interface PageParts extends Readonly<Record<'title' | 'byline' | 'banner' | 'actions', string>> {
+  /** Only a record has one. Other entries are short enough to read whole. */
+  readonly lead?: RecordLead | undefined;
   readonly body: EntryBody;
   readonly sections: readonly PageSection[];
 }
@@ -167,6 +177,17 @@ function renderByline(entry: ShownEntry, namesEditor: boolean): string {
   return escapeMarkdown(details.join(' · '));
 }
 
+function describeLead(entry: ShownEntry): RecordLead {
+  const { content, doubt, held } = entry;
+  const sentence = extractSentences(content);
+  const label = getStageLabel(entry) ?? (doubt === undefined ? undefined : 'check status');
+  if (label !== undefined)
+    return { status: capitalize(label), tone: getStage(entry) === 'obsolete' ? 'obsolete' : 'uncertain', sentence };
+  // A record without a status is current too, but has never been accepted.
+  const status = /^accepted\b/i.test(getField(content, 'status') ?? '') ? 'Accepted' : 'Current';
+  return { status, tone: held === undefined ? 'current' : 'uncertain', sentence };
+}
+
 /** The byline says it all for a single version. */
 function renderHistory({ history }: PageExtras): string {
   if (history === undefined || history.versions.length < 2) return '';
@@ -216,6 +237,7 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
     byline: renderByline(entry, history === ''),
     banner: renderBanner(entry, links, { reason: hasMovedReason ? reason : undefined, notice: extras.notice }),
     actions: (extras.actions ?? []).map(([label, href]) => toLink(label, href, label)).join(' '),
+    lead: body.isRecord ? describeLead(entry) : undefined,
     body,
     sections: [...listRelatedSections(extras.relations, links), { title: 'History', list: history }].filter(
       ({ list }) => list !== '',

@@ -11,6 +11,8 @@ export interface PageSection {
   readonly title: string;
   /** Sanitized Markdown. Empty if there is nothing to list. */
   readonly list: string;
+  /** The text of a link to the section, for the top of the page. */
+  readonly shortcut?: string | undefined;
 }
 
 export interface PageRelations extends Omit<RelatedEntries, 'mentioned'> {
@@ -77,9 +79,14 @@ export function listRelatedSections(relations: PageRelations | undefined, links:
   const [first] = chain;
   const isInBanner =
     chain.length === 2 && first?.isSelf === true && first.stage === 'obsolete' && first.label === undefined;
+  const fileCount = citing?.files.length ?? 0;
   return [
     { title: 'Replacements', list: isInBanner ? '' : renderChain(chain, links) },
     { title: 'Mentioned in', list: mentions },
-    { title: 'Cited in code', list: citing === undefined ? '' : renderCitingFiles(citing) },
+    {
+      title: 'Cited in code',
+      list: citing === undefined ? '' : renderCitingFiles(citing),
+      shortcut: fileCount === 0 ? undefined : `Cited in ${pluralize(fileCount, 'file')}`,
+    },
   ];
 }

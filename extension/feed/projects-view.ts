@@ -19,6 +19,7 @@ import { createEntryItem, createLoadMoreItem, createOpenCommand, toRowLabel } fr
 import type { FeedController } from './feed-controller';
 import type { EntryRow, FeedModel } from './feed-model';
 import type { FeedView } from './feed-view';
+import type { OpenEntry } from './open-selection';
 import { TreeChanges } from './tree-changes';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import type { Category } from '../../core/client/catalog/project-contents';
@@ -28,6 +29,8 @@ import type { SourceId } from './entry-actions';
 const RELOAD_THROTTLE_MS = 1_000;
 /** Finding the entries that need review scans Git's history, which is slow. */
 const REVIEW_THROTTLE_MS = 30_000;
+/** Selecting a row loads all rows above it. */
+const MAX_PAGES_TO_SELECT = 10;
 const STAGE_NAMES = { proposed: 'Proposals', draft: 'Drafts', obsolete: 'Obsolete' };
 
 interface ProjectNode {
@@ -109,14 +112,15 @@ export class ProjectsView implements vscode.Disposable {
     getChildren: (node) => this.listChildren(node),
     getTreeItem: (node) => this.getTreeItem(node),
   });
-  private readonly tree = vscode.window.createTreeView<ProjectsNode>('ctxHub.projects', {
+  /** The parents of the nodes on the way to a row that is being selected. */
+  private readonly parents = new WeakMap<ProjectsNode, ParentNode>();
+  readonly tree = vscode.window.createTreeView<ProjectsNode>('ctxHub.projects', {
     showCollapseAll: true,
     treeDataProvider: {
       onDidChangeTreeData: this.changeEmitter.event,
       getChildren: (node) => this.getChildren(node),
       getTreeItem: (node) => this.getTreeItem(node),
-      // Only projects are revealed.
-      getParent: () => undefined,
+      getParent: (node) => this.parents.get(node),
       resolveTreeItem: (item, node) => (node.kind === 'entry' ? addHover(this.projects, item, node) : item),
     },
   });
@@ -148,8 +152,7 @@ export class ProjectsView implements vscode.Disposable {
   }
 
   async getChildren(node?: ProjectsNode): Promise<ProjectsNode[]> {
-    if (node !== undefined && isParent(node) && !this.loadedChildren.has(node.id))
-      this.loadedChildren.set(node.id, await this.loadChildren(node));
+    if (node !== undefined && isParent(node)) await this.loadOnce(node);
     return this.treeChanges.getChildren(node);
   }
 
@@ -187,6 +190,28 @@ export class ProjectsView implements vscode.Disposable {
     const id = this.getProjectId(source, origin);
     const node = this.listProjects().find((project) => project.id === id);
     if (node !== undefined) await this.tree.reveal(node, { expand: true, focus: true });
+  }
+
+  async select({ source, entry: { origin = '', sequence = 0, first_id: firstId } }: OpenEntry): Promise<boolean> {
+    const project = this.listProjects().find(({ id }) => id === this.getProjectId(source, origin));
+    if (project === undefined) return false;
+    const category = (await this.loadOnce(project))
+      .filter((node) => node.kind === 'category')
+      .find(({ sequences }) => sequences.includes(sequence));
+    if (category === undefined) return false;
+    const pageCount = Math.ceil((category.sequences.indexOf(sequence) + 1) / getSetting('ctxHub.feed.pageSize'));
+    if (pageCount > (this.pageCounts.get(category.id) ?? 1)) {
+      if (pageCount > MAX_PAGES_TO_SELECT) return false;
+      this.pageCounts.set(category.id, pageCount);
+      await this.reload();
+    }
+    const row = (await this.loadOnce(category)).find(
+      (node) => node.kind === 'entry' && node.entry.first_id === firstId,
+    );
+    if (row === undefined || !this.tree.visible) return false;
+    this.parents.set(row, category).set(category, project);
+    await this.tree.reveal(row);
+    return true;
   }
 
   /** @returns false if the group isn't one of this view's */
@@ -232,6 +257,12 @@ export class ProjectsView implements vscode.Disposable {
   private listChildren(node?: ProjectsNode): ProjectsNode[] {
     if (node === undefined) return this.listProjects();
     return isParent(node) ? [...(this.loadedChildren.get(node.id) ?? [])] : [];
+  }
+
+  private async loadOnce(node: ParentNode): Promise<readonly ProjectsNode[]> {
+    const children = this.loadedChildren.get(node.id) ?? (await this.loadChildren(node));
+    this.loadedChildren.set(node.id, children);
+    return children;
   }
 
   /** @throws HubError if the connection or the cache is unusable. VS Code shows the message. */

@@ -9,6 +9,7 @@ import type { SelectedEntry } from '../feed/entry-actions';
 import { addHover } from '../feed/entry-hover';
 import { createOpenCommand, OBSOLETE_COLOR, STAGE_ICONS, toRowLabel } from '../feed/entry-item';
 import type { FeedView } from '../feed/feed-view';
+import type { OpenEntry } from '../feed/open-selection';
 import { TreeChanges } from '../feed/tree-changes';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
@@ -33,14 +34,16 @@ export const toRecordRow = ({ id, origin }: Project, { entry, actions }: Project
   actions,
 });
 
+const getRowId = ({ source, entry }: OpenEntry): string => `${source} ${entry.first_id ?? entry.id}`;
+
 /** Most titles fill the side bar, so the icon and the color show the stage too. */
 function createRecordItem(row: RecordRow): vscode.TreeItem {
-  const { source, entry, actions } = row;
-  const { stage, flag, held, first_id: id = entry.id } = entry;
+  const { entry, actions } = row;
+  const { stage, flag, held } = entry;
   const title = formatLabeledTitle(entry);
   const notes = [getStageLabel(entry) ?? [], held === undefined ? [] : HELD_LABELS[held], flag?.kind ?? []].flat();
   return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
-    id: `${source} ${id}`,
+    id: getRowId(row),
     description: notes.join(' · '),
     resourceUri: stage === 'obsolete' ? getBadgeUri('', OBSOLETE_COLOR) : undefined,
     iconPath: new vscode.ThemeIcon((flag ?? held) === undefined ? (STAGE_ICONS[stage] ?? 'law') : 'warning'),
@@ -62,23 +65,25 @@ export class RecordsView implements vscode.Disposable {
   private readonly changeEmitter = new vscode.EventEmitter<RecordsNode[] | undefined>();
   private readonly treeChanges = new TreeChanges<RecordsNode>(this);
   private readonly subscriptions: vscode.Disposable;
+  readonly tree: vscode.TreeView<RecordsNode>;
   readonly getTreeItem = createItem;
 
   constructor(
     private readonly projects: WorkspaceProjects,
     feedView: FeedView,
   ) {
-    const tree = vscode.window.createTreeView<RecordsNode>('ctxHub.records', {
+    this.tree = vscode.window.createTreeView<RecordsNode>('ctxHub.records', {
       treeDataProvider: {
         onDidChangeTreeData: this.changeEmitter.event,
         getChildren: (node) => this.treeChanges.getChildren(node),
         getTreeItem: createItem,
+        getParent: (node) => ('entry' in node ? this.findRow(node)?.folder : undefined),
         resolveTreeItem: (item, node) => ('entry' in node ? addHover(projects, item, node) : item),
       },
     });
     this.subscriptions = vscode.Disposable.from(
-      ...[tree, this.changeEmitter],
-      tree.onDidChangeSelection(({ selection }) => feedView.select(selection)),
+      ...[this.tree, this.changeEmitter],
+      this.tree.onDidChangeSelection(({ selection }) => feedView.select(selection)),
       projects.onFeedEvent(([, { kind }]) => {
         const changedNodes = kind === 'loaded' || kind === 'gone' ? this.treeChanges.findChanged() : [];
         if (changedNodes?.length !== 0) this.changeEmitter.fire(changedNodes);
@@ -103,7 +108,22 @@ export class RecordsView implements vscode.Disposable {
     return [...(folders.length > 1 ? folders : folders.flatMap(({ rows }) => rows)), ...warnings];
   }
 
+  async select(open: OpenEntry): Promise<boolean> {
+    const found = this.findRow(open);
+    if (found !== undefined) await this.tree.reveal(found.row);
+    return found !== undefined;
+  }
+
   dispose(): void {
     this.subscriptions.dispose();
+  }
+
+  private findRow(open: OpenEntry): { readonly row: RecordsNode; readonly folder: FolderNode | undefined } | undefined {
+    for (const node of this.getChildren()) {
+      const folder = 'rows' in node ? node : undefined;
+      const row = (folder?.rows ?? [node]).find((child) => 'entry' in child && getRowId(child) === getRowId(open));
+      if (row !== undefined) return { row, folder };
+    }
+    return undefined;
   }
 }

@@ -72,6 +72,8 @@ describe("a record's page", function () {
       'docs/adr/0002-queue.md': formatAdr('Use a queue', QUEUE),
       'docs/adr/0003-retry.md': formatAdr('Retry jobs', toDiagram('flowchart LR\nJob --> Retry') + '\n\nSee ADR-2.'),
       'docs/adr/0004-hostile.md': formatAdr('Trust nothing', toHostileText(canaryUrl)),
+      'docs/adr/0005-releases.md': `---\nsidebar_position: 5\n---\n${formatAdr('Release process', 'We ship every Tuesday.')}\n## Notes\n\nA release took a week.\n`,
+      'ship.go': '// ADR-5\npackage jobs\n',
       'docs/adr/flow.svg': toSvg(),
       'docs/adr/secret.svg': { link: '../../../secret.svg' },
       'docs/adr/hostile.svg': toSvg(`<script>fetch('${canaryUrl}/svg')</script><image href="${canaryUrl}/svg"/>`),
@@ -113,6 +115,44 @@ describe("a record's page", function () {
     await heading('Run jobs with cron').waitFor();
     await section('Cited in code').getByRole('link', { name: 'jobs.go' }).click();
     await window.page.locator('.tab.active', { hasText: 'jobs.go' }).waitFor();
+  });
+
+  it('starts with the answer, and its row is selected however it was opened', async () => {
+    const { page, webview } = window;
+    const selectedRow = (title: string): Locator =>
+      window.viewRow('Decision Records', title).and(page.locator('.selected'));
+    await window.palette('Close All Editors', 'View');
+    await window.openFile('0003-retry.md');
+    await selectedRow('Retry jobs').waitFor();
+    await window.palette('Search Entries and Guides');
+    await window.input.fill('releases');
+    await page.locator('.quick-input-list .monaco-list-row', { hasText: /Release process.*We ship every/ }).waitFor();
+    await page.keyboard.press('Enter');
+    await selectedRow('Release process').waitFor();
+    await webview.getByRole('link', { name: 'Cited in 1 file' }).waitFor();
+    const text = await webview.locator('main').innerText();
+    assert.match(text, /^Release process\s+Accepted ADR-5 .*Cited in 1 file\s+We ship every Tuesday\./);
+    assert.doesNotMatch(text, /sidebar_position/);
+  });
+
+  it('is cited by its title in a comment, but not in code', async () => {
+    const { page } = window;
+    const suggestions = page.locator('.suggest-widget.visible');
+    await window.palette('Close All Editors', 'View');
+    await window.openFile('ship.go');
+    await page.keyboard.press('Control+End');
+    await page.keyboard.type('// See ADR-');
+    await suggestions.getByText('Run jobs with cron').waitFor();
+    await page.keyboard.type('retry');
+    await suggestions.locator('.focused', { hasText: 'Retry jobs' }).waitFor();
+    await page.keyboard.press('Enter');
+    await page.locator('.view-line', { hasText: /See\sADR-3$/ }).waitFor();
+    await page.keyboard.type('\nvar total = ADR-');
+    await page.keyboard.press('Control+Space');
+    await suggestions.waitFor();
+    await suggestions.getByText('Loading').waitFor({ state: 'hidden' });
+    assert.doesNotMatch(await suggestions.innerText(), /cron/);
+    await window.palette('Revert File', 'File');
   });
 
   it('is first in the lens of a file that cites it most, and one click from an obsolete citation', async () => {

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import type { DecisionRecord } from '../../../../core/records/record';
 import { extractSummary } from '../../../../core/search/excerpts';
 import { orderResults } from '../../../../core/search/order-results';
-import { describeHit } from '../../../../core/search/passage';
+import { describeHit, summarizeHit } from '../../../../core/search/passage';
 import { EMPTY_CORPUS_STATS } from '../../../../core/search/rank';
 import { parseQuery, type SearchableEntry } from '../../../../core/search/search';
 import { describeWeakMatch, findMissingWords } from '../../../../core/search/weak-match';
@@ -67,7 +67,20 @@ describe('the text of a search result', () => {
   const describeDocument = (document: string, position = 0) =>
     search('sessions in Redis', [record('a', { summary, document })]).flatMap((hit) => describeHit(hit, position));
 
+  for (const [query, line] of [
+    ['how do we do releases', summary],
+    ['release process for hotfixes', summary],
+    ['table', summary],
+    ['hotfix', 'Notes: A hotfix release skips the table.'],
+  ] as const)
+    it(`has the one line "${line}" for "${query}"`, () => {
+      const document = '- Feature Name: release-process\n\n## Notes\n\nA hotfix release skips the table.';
+      const hits = search(query, [record('a', { title: 'Release process', summary, document })]);
+      assert.deepEqual(hits.map(summarizeHit), [line]);
+    });
+
   for (const [document, passage] of [
+    ['- Feature Name: redis-sessions\n\n## Context\n\nRedis is slow.', 'Context: Redis is slow.'],
     ['## Considered Options\n\n* Use Redis\n* Files', 'Considered Options: Use Redis; Files'],
     ['## Options\n\n### A cache\n\nIt is fast. We run\n[Redis](x) now.', 'Options › A cache: We run Redis now.'],
     ['## Options\n\n* Redis\n\n### Redis\n\nIt costs too much.', 'Options › Redis: It costs too much.'],

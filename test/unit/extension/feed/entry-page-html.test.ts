@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { hasDiagram, renderPageHtml, type PageLinks } from '../../../../extension/feed/entry-page-html';
 import { layOutEntry } from '../../../../extension/feed/page-markdown';
+import { recordContent } from '../../../support/record-content';
 
 const LINKS: PageLinks = { resolve: () => undefined, getHref: ({ id }) => id };
 
@@ -23,7 +24,30 @@ const listMatches = (html: string, pattern: RegExp): string[] =>
 const listLinks = (html: string): string[] => listMatches(html, /<a href="([^"]*)"[^>]*>(.*?)<\/a>/g);
 
 describe("a record's page", () => {
+  for (const [status, remarks, expected] of [
+    ['Accepted on Monday', {}, 'current Accepted'],
+    ['Implemented', {}, 'current Current'],
+    ['Proposed', {}, 'uncertain Proposed'],
+    ['Accepted', { doubt: 'This ADR is superseded.' }, 'uncertain Check status'],
+    ['Accepted', { held: 'changed' }, 'uncertain Accepted'],
+    ['Rejected', { rejection: 'rejected' }, 'obsolete Rejected'],
+  ] as const)
+    it(`starts with the status "${expected}" and the decision`, async () => {
+      const content = recordContent({ status, summary: 'Wait if 1 < 2.' });
+      const parts = layOutEntry({ id: 'a', type: 'decision', origin: 'shop', content, ...remarks });
+      const html = await renderPageHtml(parts, LINKS, () => Promise.resolve(undefined));
+      assert.deepEqual(listMatches(html, /class="status (\w+)">([^<]+)[^]*class="lead \w+">([^<]+)/g), [
+        `${expected} Wait if 1 &#60; 2.`,
+      ]);
+    });
+
   for (const [feature, document, expected] of [
+    [
+      "a site's settings collapsed",
+      '---\nparent: ADRs\nnav_order: 2\n---\nText',
+      '</summary>parent: ADRs\nnav_order: 2</details>',
+    ],
+    ['a parent record', '---\nparent: Jobs\n---\nText', '<td>Jobs</td>'],
     ['a bold label', '**Good**: It retries.', '<p><strong>Good</strong>: It retries.</p>'],
     ['a task', '- [x] Ship', '<li class="task"><input type="checkbox" disabled checked aria-label="Done">Ship</li>'],
     ['a tight list', '3. One\n4. Two', '<ol start="3"><li>One</li><li>Two</li></ol>'],
