@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { joinWithInvitation, joinWithToken } from '../../core/client/setup/join';
 import type { JoinedHub } from '../../core/client/state/joined-hubs';
 import { HubError, onHubError } from '../../core/base/errors';
-import { parseAccessString, parseInvitation } from '../../core/protocol/invitation';
+import { parseAccessString, parseInvitation, rejectBrowserLink } from '../../core/protocol/invitation';
 import { promptSecret } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
 import { addCommand, createNoticePrinter, printResult, sanitizeLine } from '../common/output';
@@ -74,6 +74,7 @@ const followJoinedHub = (target: MoveTarget, flags: JoinFlags, io: ProgramIo): P
 
 export async function runJoin(words: readonly string[], flags: JoinFlags, io: ProgramIo): Promise<void> {
   const text = (await readInvitationText(words, flags, io)).trim();
+  rejectBrowserLink(text);
   // An invitation has a slash between the addresses and the code.
   if (!/\/./s.test(text.replace(/^[a-z]+:\/\//i, ''))) return followAddress(extractJoinText(text), flags, io);
   const accessString = parseAccessString(text);

@@ -52,6 +52,20 @@ export function describeProviderError(error: unknown): string {
   return escapeLine(text.slice(0, MAX_MESSAGE_LENGTH)).replace(/\.$/, '');
 }
 
+/** Builds the `scope` parameter. @param optionalScopes requested only if the provider lists them */
+export function selectScopes(
+  provider: Configuration,
+  optionalScopes: readonly string[],
+  extraScopes: readonly string[],
+): string {
+  const { scopes_supported: supportedScopes } = provider.serverMetadata();
+  // Some providers, such as Google, reject scopes that they don't know. Others have a scope for each claim.
+  const knownScopes = optionalScopes.filter(
+    (scope) => Array.isArray(supportedScopes) && supportedScopes.includes(scope),
+  );
+  return [...new Set(['openid', 'profile', 'email', ...knownScopes, ...extraScopes])].join(' ');
+}
+
 /**
  * Reads a provider's configuration.
  * @throws HubError `config` if the issuer is wrong, or `unreachable`

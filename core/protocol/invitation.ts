@@ -3,6 +3,7 @@
  * invitation contains the hub's addresses, a way to verify its identity, and a single-use code. No I/O.
  */
 import { HubError } from '../base/errors';
+import { LINK_SECRET } from './browser-sign-in';
 import { parseHubAddress } from './hub-address';
 import { extractJoinText, INVITATION_PATTERN, MAX_INVITATION_LENGTH } from './invitation-link';
 import { crc32Hex, parseToken, splitTrust, type Token, type Trust, withTrust } from './token';
@@ -39,8 +40,16 @@ export function parseAccessString(text: string): AccessString | undefined {
   return { addresses: addressList.split(',').map((address) => requireAddress(address)), token, trust };
 }
 
+/** @throws HubError `usage` if the text has a sign-in link's secret */
+export function rejectBrowserLink(text: string): void {
+  if (!LINK_SECRET.test(text)) return;
+  const advice = 'Open it in a browser. To use ctx, ask for an invitation without --browser. Nothing was sent.';
+  throw new HubError('usage', 'This link only signs in to the web UI.', { advice });
+}
+
 /** Parses an invitation. @throws HubError `usage` if it is invalid; the message never echoes the input */
 export function parseInvitation(text: string): Invitation {
+  rejectBrowserLink(text);
   const invitation = text.length > MAX_INVITATION_LENGTH ? '' : extractJoinText(text);
   const [, addressList = '', code = '', trust = '', checksum] = INVITATION_PATTERN.exec(invitation) ?? [];
   if (checksum !== undefined && checksum === crc32Hex(invitation.slice(0, invitation.lastIndexOf('.')))) {

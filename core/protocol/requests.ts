@@ -170,6 +170,8 @@ const requestSchemas = [
      * an agent that doesn't run ctx.
      */
     machine: joiningMachineSchema.optional(),
+    /** Asks for a link that signs a browser in to the web UI. */
+    browser: z.literal(true).optional(),
   }),
   z.object(envelopeFields('person_list')),
   z.object({ ...envelopeFields('person_role'), name: z.string(), role: z.enum(ROLES) }),

@@ -346,6 +346,8 @@ const responseSchemas = {
       client: z.string().optional(),
       /** An address at which agents that don't run ctx can verify the hub's certificate. */
       agent_address: z.string().optional(),
+      /** Set if `line` is a sign-in link. `warning` says why browsers won't trust the hub's certificate. */
+      browser: z.object({ warning: z.string().optional() }).optional(),
     }),
   people: () =>
     z.object({

@@ -6,6 +6,7 @@ import type { PublishedEntry } from '../entry/entry';
 import { HubError } from '../base/errors';
 import { removeAllInvisible } from '../entry/untrusted-text';
 import { blankImageData, isKeyName, isPlaceholder, isTypedId } from './example-values';
+import { LINK_SECRET } from './browser-sign-in';
 import { INVITATION_CODE } from './invitation';
 import { parseToken, TOKEN_LENGTH } from './token';
 import { isTechnicalName } from './technical-name';
@@ -298,8 +299,8 @@ function findCtxToken(text: string): Finding | undefined {
     if (parseToken(text.slice(offset, offset + TOKEN_LENGTH)) !== undefined) return { kind: CTX_TOKEN_KIND, offset };
   }
   // Ignore the address and checksum, because the invitation code alone is enough to join the hub.
-  const offset = text.search(INVITATION_CODE);
-  return offset === -1 ? undefined : { kind: INVITATION_KIND, offset };
+  const offset = (INVITATION_CODE.exec(text) ?? LINK_SECRET.exec(text))?.index;
+  return offset === undefined ? undefined : { kind: INVITATION_KIND, offset };
 }
 
 /** Matches a private key. Key data must follow the header, because documentation often mentions the header alone. */

@@ -46,11 +46,11 @@ function formatJoinPageLink(inviteCode: string): string {
   return trust === CERTIFICATE_AUTHORITY ? `\nhttps://${addresses[0] ?? ''}/join#${inviteCode}\n` : '';
 }
 
-type InviteFlags = HubFlags<'role' | 'expires' | 'from' | 'address' | 'repository', 'agent' | 'input'>;
+type InviteFlags = HubFlags<'role' | 'expires' | 'from' | 'address' | 'repository', 'agent' | 'browser' | 'input'>;
 type InviteResponse = Extract<HubResponse, { kind: 'invited' }>;
 type Machine = Extract<Request, { kind: 'join' }>['machine'];
 
-function requestInvitation(
+async function requestInvitation(
   run: CommandRun<InviteFlags>,
   name: string,
   role = run.flags.role,
@@ -68,18 +68,32 @@ function requestInvitation(
   const valid_ms = expires === undefined ? undefined : parseDuration(expires, '--expires');
   const addresses = address?.split(',').map((item) => item.trim());
   const options = { name, machine, role: role === undefined ? undefined : parseRole(role), valid_ms, addresses };
-  return requestHub(run, { kind: 'person_invite', ...options }, 'invited');
+  const browser = run.flags.browser === true ? true : undefined;
+  const invitation = await requestHub(run, { kind: 'person_invite', ...options, browser }, 'invited');
+  // An older hub ignores the field, and returns an invitation that would grant more than was asked for.
+  if (browser && invitation.browser === undefined)
+    throw new HubError(
+      'unsupported_version',
+      `This hub's version doesn't support sign-in links, so it lists ${name} as invited but created no link. Upgrade the hub first.`,
+    );
+  return invitation;
+}
+
+function warnAboutCertificate({ io }: CommandRun<InviteFlags>, invitation: InviteResponse | undefined): void {
+  const warning = invitation?.browser?.warning;
+  if (warning !== undefined) io.stderr(`ctx: warning: ${escapeLine(warning)}\n`);
 }
 
 const formatInvitationJson = (
   name: string,
-  { role, line: inviteCode, expires_at, only_here, adopted: adoptedClients }: InviteResponse,
+  { role, line: inviteCode, expires_at, only_here, adopted: adoptedClients, browser }: InviteResponse,
 ): string =>
   formatJsonOutput('hub_invitation', {
     name,
     role,
     line: inviteCode,
-    link: buildInvitationLink(inviteCode),
+    link: browser ? inviteCode : buildInvitationLink(inviteCode),
+    browser,
     expires_at,
     only_here,
     adopted: adoptedClients,
@@ -90,7 +104,12 @@ async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<v
   const invitation = await requestInvitation(run, name);
   const { line: inviteCode, expires_at, only_here, adopted: adoptedClients } = invitation;
   if (flags.json === true) io.stdout(formatInvitationJson(name, invitation));
-  else {
+  else if (flags.browser === true) {
+    io.stdout(`${inviteCode}\n`);
+    io.stderr(
+      `\nSend ${name} this link privately. It signs one browser in to the web UI, with read-only access. It works once, until ${formatUtcTime(expires_at)}.\n`,
+    );
+  } else {
     io.stdout(
       `ctx join ${shellQuote(inviteCode)}\n\n${buildInvitationLink(inviteCode)}\n${formatJoinPageLink(inviteCode)}`,
     );
@@ -104,7 +123,9 @@ async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<v
       `ctx: these clients were registered under that name and now belong to ${name}: ${adoptedClients.join(', ')}\n`,
     );
   }
-  await (only_here ? warnAboutPrivateHub(run) : offerOneFilePerEntry(run));
+  warnAboutCertificate(run, invitation);
+  if (only_here) await warnAboutPrivateHub(run);
+  else if (flags.browser !== true) await offerOneFilePerEntry(run);
 }
 
 /**
@@ -172,7 +193,7 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
   const { io, flags, exit } = run;
   const invitees = parseInviteFile(readSmallFileBytes(path.resolve(io.cwd, file)), file);
   if (invitees.length === 0) io.stderr(`ctx: ${file} contains no names, so nobody was invited.\n`);
-  let isOnlyHere = false;
+  let lastInvitation: InviteResponse | undefined;
   for (const { line: lineNumber, name, role } of invitees) {
     if (name === '') {
       io.stderr(`ctx: ${file}: skipped line ${lineNumber}, which has no name.\n`);
@@ -180,19 +201,17 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
     }
     try {
       const invitation = await requestInvitation(run, name, role);
-      isOnlyHere = invitation.only_here;
-      io.stdout(
-        flags.json === true
-          ? formatInvitationJson(name, invitation)
-          : `${name}\tctx join ${shellQuote(invitation.line)}\n`,
-      );
+      lastInvitation = invitation;
+      const text = flags.browser === true ? invitation.line : `ctx join ${shellQuote(invitation.line)}`;
+      io.stdout(flags.json === true ? formatInvitationJson(name, invitation) : `${name}\t${text}\n`);
     } catch (error) {
       if (!(error instanceof HubError) || error.codeInfo.retry) throw error;
       io.stderr(`ctx: ${name} was not invited: ${error.message}\n`);
       exit.code = error.codeInfo.exit;
     }
   }
-  if (isOnlyHere) await warnAboutPrivateHub(run);
+  warnAboutCertificate(run, lastInvitation);
+  if (lastInvitation?.only_here === true) await warnAboutPrivateHub(run);
 }
 
 /** The maximum number of names to show. The hub returns one extra to indicate that there are more. */
@@ -305,7 +324,7 @@ Examples:
 ${examples}`;
 const HELP = {
   invite: buildHelp(
-    '  $ ctx hub invite ada\n  $ ctx hub invite --from team.csv\n  $ ctx hub invite --repository shop\n',
+    '  $ ctx hub invite ada\n  $ ctx hub invite lena --browser\n  $ ctx hub invite --from team.csv\n  $ ctx hub invite --repository shop\n',
   ),
   people: buildHelp('  $ ctx hub people\n  $ ctx hub people --unused 90d\n'),
   role: buildHelp('  $ ctx hub role ada reader\n'),
@@ -315,7 +334,9 @@ const HELP = {
 
 export function addPeopleCommands(hub: Command, context: HubCommandContext): void {
   const runInvite = async (run: CommandRun<InviteFlags>, name: string | undefined): Promise<void> => {
-    const { from, repository, role, expires, agent } = run.flags;
+    const { from, repository, role, expires, agent, browser } = run.flags;
+    if (browser === true && (repository ?? agent) !== undefined)
+      throw new HubError('usage', '--browser cannot be combined with --agent or --repository.');
     if (repository !== undefined) {
       if ((name ?? from ?? role ?? expires ?? agent) === undefined) return inviteRepository(run, repository);
       throw new HubError('usage', '--repository cannot be combined with a name, --from, --role, --expires or --agent.');
@@ -338,6 +359,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
     .option('--from <file>', 'Invite the users listed in a file. Each line has a name and an optional role')
     .option('--role <role>', `One of ${ROLES.join(', ')} (default: writer)`)
     .option('--repository <project>', 'Create a CI token that can only share entries for this project')
+    .option('--browser', 'Create a one-time link that opens the web UI without ctx, read-only')
     .option('--agent', 'Create a read-only token for an AI agent or CI job')
     .option('--no-input', 'Never prompt')
     .option('--expires <time>', 'How long the invitation is valid, such as 12h (default: 7d)')

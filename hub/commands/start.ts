@@ -77,9 +77,13 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
     .option('--sso-require-any <claim=value>', 'Claims of which a user needs at least one (repeatable)', collectValues)
     .option('--sso-allow-everyone', 'Admit every account at the provider')
     .option('--sso-max-age <time>', 'How long access lasts without a new ID token (default: 7d)')
-    .option('--sso-required', 'Disable invitations and remote use of the admin token to register')
+    .option('--sso-required', 'Disable invitations, sign-in links and remote use of the admin token to register')
     .option('--sso-scope <scope>', 'Additional scope to request (repeatable)', collectValues)
     .option('--sso-redirect-uri <url>', 'Registered redirect address (default: http://127.0.0.1/callback)')
+    .option(
+      '--sso-web-redirect-uri <url>',
+      'Turn on single sign-on in the web UI, with this registered address: https://<hub>/sign-in/callback',
+    )
     .option('--sso-desktop-secret <text>', "A desktop client's secret, which the hub gives to anyone")
     .optionsGroup('Semantic search:')
     .option('--semantic-search', 'Also search by meaning, in English (23 MB download, 400 MB of memory)')

@@ -2,11 +2,16 @@
 import { HubError } from '../../core/base/errors';
 import { requireIssuerUrl } from '../../core/machine/openid-provider';
 import { DEFAULT_REDIRECT_URI, isLoopbackRedirect, type OpenIdClient } from '../../core/protocol/sign-in';
+import { SSO_CALLBACK_PATH } from '../../core/protocol/browser-sign-in';
+import { WEB_UI_HOST } from '../../core/protocol/web-api';
 import { parseDuration } from './cluster-config';
 
 export type SsoFlags = Readonly<
   Partial<
-    Record<'ssoIssuer' | 'ssoClientId' | 'ssoDesktopSecret' | 'ssoRedirectUri' | 'ssoMaxAge', string> &
+    Record<
+      'ssoIssuer' | 'ssoClientId' | 'ssoDesktopSecret' | 'ssoRedirectUri' | 'ssoWebRedirectUri' | 'ssoMaxAge',
+      string
+    > &
       Record<'ssoRequire' | 'ssoRequireAny' | 'ssoScope', readonly string[]> &
       Record<'ssoAllowEveryone' | 'ssoRequired', boolean>
   >
@@ -20,6 +25,8 @@ export interface RequiredClaim {
 export interface SsoConfig {
   readonly client: OpenIdClient;
   readonly redirectUri: string;
+  /** Where the provider sends users of the web UI. Undefined if they can't use single sign-on. */
+  readonly webRedirectUri?: string | undefined;
   readonly scopes: readonly string[];
   /** An ID token must have one claim from each list. Empty only with `--sso-allow-everyone`. */
   readonly requiredClaims: readonly (readonly RequiredClaim[])[];
@@ -35,6 +42,19 @@ function parseRequiredClaim(text: string, flag: string): RequiredClaim {
   const value = text.slice(separatorIndex + 1).trim();
   if (separatorIndex > 0 && claim !== '' && value !== '') return { claim, value };
   throw new HubError('usage', `${flag} must be a claim and a value, such as groups=engineering, not "${text}".`);
+}
+
+function parseWebRedirectUri(text = ''): string | undefined {
+  if (text === '') return undefined;
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const isSecure = url?.protocol === 'https:' || (url?.protocol === 'http:' && url.hostname === WEB_UI_HOST);
+  // Providers compare the address as text, so accept only the form that the hub sends.
+  const expected = (isSecure ? url.origin : 'https://hub.example.org') + SSO_CALLBACK_PATH;
+  if (text === expected) return text;
+  throw new HubError(
+    'usage',
+    `--sso-web-redirect-uri must be the hub's https:// address followed by ${SSO_CALLBACK_PATH}, such as ${expected}.`,
+  );
 }
 
 /** @returns undefined if sign-in is off */
@@ -70,6 +90,7 @@ export function parseSsoConfig(flags: SsoFlags): SsoConfig | undefined {
       client_secret: flags.ssoDesktopSecret?.trim(),
     },
     redirectUri: ssoRedirectUri,
+    webRedirectUri: parseWebRedirectUri(flags.ssoWebRedirectUri?.trim()),
     scopes: (flags.ssoScope ?? []).flatMap((scopes) => scopes.split(/[\s,]+/)).filter((scope) => scope !== ''),
     requiredClaims,
     maxAgeMs: parseDuration(flags.ssoMaxAge ?? '7d', '--sso-max-age'),

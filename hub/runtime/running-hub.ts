@@ -60,6 +60,8 @@ import { removeVectors } from '../semantic/vector-file';
 import { hashHostName } from '../../core/machine/host-name-hash';
 import { Metrics } from './metrics';
 import { ProviderKeys } from '../sign-in/provider-keys';
+import type { SignInContext } from '../sign-in/sign-in-context';
+import { WebSignInRoutes } from '../server/web-sign-in-routes';
 import { handleSignIn } from '../server/sign-in-routes';
 import { proveIdentity } from '../server/identity-route';
 import type { PublicAddress } from '../../core/protocol/public-address';
@@ -112,7 +114,6 @@ function toPublicIdentity(identity: SessionIdentity): Hello['identity'] {
 export class RunningHub {
   private readonly metrics = new Metrics();
   private webAddress: Readonly<Record<'cert' | 'origin', string | undefined>> | undefined;
-  private readonly providerKeys = new ProviderKeys(() => performance.now());
   private readonly startedAt = getTimestamp();
   private readonly instanceId: string;
   private readonly auth: Authenticator;
@@ -191,6 +192,7 @@ export class RunningHub {
     this.organizations = new OrganizationService(organizations, this.mirrors, log);
     const webUi = new WebUiRoutes(
       context,
+      new WebSignInRoutes(context, () => this.getSigningKey()),
       searchIndex,
       semantic,
       (identity) => this.getGuides(identity),
@@ -230,7 +232,7 @@ export class RunningHub {
   }
 
   /** Creates the context shared by sessions, the web UI and local control. */
-  private createContext(stats: HubStats): SessionContext {
+  private createContext(stats: HubStats): SessionContext & SignInContext {
     const { audit, log, config, crash, key, openedEngine } = this.deps;
     const { engine, hiddenEntries } = openedEngine;
     const { auth, feed, metrics } = this;
@@ -255,6 +257,7 @@ export class RunningHub {
       getConnectionInfo: () => ({ ...this.getPublicAddress(), certificate: this.certificate?.cert }),
     });
     const signIn = new WebUiSignIn(auth, engine.hubId, () => this.getSigningKey());
+    const signInLimiter = new RateLimiter(SIGN_IN_BURST, 1 / 60);
     const { publishBurst, publishPerSecond, publishBytesPerDay } = config.limits;
     return {
       ...context,
@@ -265,7 +268,10 @@ export class RunningHub {
       mirrorAdmin: new MirrorAdmin(context, (project) => this.guides.isPublished(project)),
       entryMarker: new EntryMarker(context, new MirrorGuideMarker(() => this.mirrors)),
       auditReader: new AuditReader(context, key.trust, () => this.getSigningKey()),
-      keys: this.providerKeys,
+      keys: new ProviderKeys(() => performance.now(), config.sso?.client),
+      hubKey: key.key,
+      consumeSignIn: (subject) => signInLimiter.tryConsume(subject, 1, performance.now()),
+      now: () => new Date(),
       getAddress: () => this.getPublicAddress(),
       getWebAddress: () => this.getWebAddress(),
       signIn,
@@ -330,7 +336,7 @@ export class RunningHub {
     };
   }
 
-  private createRoutes(context: SessionContext, webUi: WebUiRoutes): Routes {
+  private createRoutes(context: SessionContext & SignInContext, webUi: WebUiRoutes): Routes {
     const { gate, signIn, lastSeen } = context;
     const { config, alerts, openedEngine, crash, stop } = this.deps;
     // The sign-in code grants no additional access, because an operator on the hub's machine can already read the admin
@@ -339,13 +345,6 @@ export class RunningHub {
       code: signIn.createCode({ kind: 'admin', id: this.adminToken.id }),
       port: parseHubAddress(this.address).port,
     });
-    const signInLimiter = new RateLimiter(SIGN_IN_BURST, 1 / 60);
-    const signInContext = {
-      hubKey: this.deps.key.key,
-      consumeSignIn: (subject: string) => signInLimiter.tryConsume(subject, 1, performance.now()),
-      ...context,
-      now: () => new Date(),
-    };
     return {
       gate,
       webUi,
@@ -353,7 +352,7 @@ export class RunningHub {
         const claim = { hub: openedEngine.engine.hubId, addresses: config.publicAddresses ?? [] };
         return proveIdentity(claim, this.deps.key.key, request, response);
       },
-      openIdSignIn: (request, response) => handleSignIn(signInContext, request, response),
+      openIdSignIn: (request, response) => handleSignIn(context, request, response),
       crash,
       control: createControlActions({
         ...context,

@@ -47,6 +47,8 @@ export interface ClientIdentity extends Owner {
 export interface MachineIdentity extends Owner {
   readonly kind: 'machine';
   readonly credential: 'machine' | 'agent' | 'page';
+  /** Set for a browser that signed in without ctx. It only reads, whatever its user's role. */
+  readonly isBrowser?: true;
   readonly person: string;
   /** The client name for this machine's projects, such as `ada@laptop`. */
   readonly client: string;
@@ -220,6 +222,18 @@ export class Authenticator {
         const { name: person, role } = machine.person;
         const client = `${person}@${machine.name}`;
         const { token_digest: digest, expires_at: expiresAt } = machine;
+        if (machine.is_browser === true)
+          return {
+            kind: 'machine',
+            credential: 'page',
+            isBrowser: true,
+            id,
+            digest,
+            person,
+            role: 'reader',
+            client,
+            expiresAt,
+          };
         const credential = machine.is_agent === true ? 'agent' : 'machine';
         return { kind: 'machine', credential, id, digest, person, role, client, expiresAt };
       }
@@ -260,7 +274,7 @@ export function hasBearerSecret(authorization: string | undefined, secret: strin
   return secret !== undefined && isSameDigest(sha256Hex(authorization ?? ''), sha256Hex(`Bearer ${secret}`));
 }
 
-export const createSignInExpiredError = (expiresAt: string): HubError =>
-  new HubError('sign_in_expired', `Your sign-in expired on ${formatUtcTime(expiresAt)}.`, {
-    advice: `Run "ctx join" with the hub's public address.`,
-  });
+export const createSignInExpiredError = (
+  expiresAt: string,
+  advice = `Run "ctx join" with the hub's public address.`,
+): HubError => new HubError('sign_in_expired', `Your sign-in expired on ${formatUtcTime(expiresAt)}.`, { advice });

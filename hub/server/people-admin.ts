@@ -16,11 +16,13 @@ import type { Request } from '../../core/protocol/requests';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
 import type { HubResponse, PersonInfo } from '../../core/protocol/responses';
 import { findCertifiedAddress, isLoopbackOnly } from '../network/advertised-addresses';
+import { findLinkOrigin } from '../network/link-origin';
+import { createLinkSecret, deriveLinkRecord, LINKS_DISABLED } from '../sign-in/browser-link';
 import { executeCommand } from '../engine/log-engine';
 import { isClientOf } from '../engine/mark-entries';
-import { RESTRICTED_TOKEN_VERSION } from '../state/commands';
+import { BROWSER_VERSION, RESTRICTED_TOKEN_VERSION } from '../state/commands';
 import { findInvitees, type RemovalTarget } from '../state/people';
-import type { ClientRecord, MachineRecord, PersonRecord } from '../state/records';
+import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from '../state/records';
 import { groupBy } from '../../core/base/group-by';
 import { type Identity, getAuditName } from './authenticator';
 import type { ClientAdmin } from './client-admin';
@@ -69,6 +71,11 @@ const formatTarget = ({ name, machine }: RemovalTarget): string =>
   machine === undefined ? name : `${name}@${machine}`;
 
 const isActive = ({ revoked_at }: ClientRecord): boolean => revoked_at === undefined;
+
+function deriveInvitationRecord(code: string): Pick<InvitationRecord, 'id' | 'token_digest'> {
+  const { id, secret } = deriveInvitationToken(code, sha256Hex);
+  return { id, token_digest: sha256Hex(secret) };
+}
 
 export class PeopleAdmin {
   constructor(private readonly deps: PeopleAdminDeps) {}
@@ -122,6 +129,8 @@ export class PeopleAdmin {
     checkUserName(name);
     if (valid_ms > MAX_INVITATION_TTL_MS)
       throw new HubError('invalid', 'An invitation can be valid for at most 90 days.');
+    const isLink = request.browser === true;
+    if (isLink) this.checkLinkRequest(request);
     const existingPerson = engine.clients.person(name);
     if (this.deps.sso?.isRequired === true && request.machine === undefined) throw this.createSignInRequiredError();
     // An invited machine has no expiry, so it would let this user keep their role after leaving the company.
@@ -135,36 +144,44 @@ export class PeopleAdmin {
       requireHubHost(caller, 'invite users with the admin token, because this hub requires approval for registrations');
     }
     const limits = this.getInheritedLimits(name, caller);
-    const code = randomBytes(16).toString('base64url');
-    const { id, secret } = deriveInvitationToken(code, sha256Hex);
+    const code = isLink ? createLinkSecret() : randomBytes(16).toString('base64url');
     const nowMs = Date.now();
     const expires_at = new Date(nowMs + valid_ms).toISOString();
     const adoptedClients = engine.clients
       .list()
       .filter((record) => isActive(record) && record.person === undefined && getPersonName(record.client) === name);
     const invitation = {
-      id,
-      token_digest: sha256Hex(secret),
+      ...(isLink ? deriveLinkRecord(code) : deriveInvitationRecord(code)),
       created_at: new Date(nowMs).toISOString(),
       expires_at,
       ...(caller.person !== undefined && 'client' in caller ? { by: caller.client } : {}),
     };
-    // If any node is too old to let an agent join, fail now, before creating a user or an invitation.
-    const minVersion = request.machine && RESTRICTED_TOKEN_VERSION;
+    // If any node is too old to let an agent or a browser join, fail now, before creating a user or an invitation.
+    const minVersion = isLink ? BROWSER_VERSION : request.machine && RESTRICTED_TOKEN_VERSION;
     const { person } = await executeCommand(engine, { kind: 'invite', name, role, invitation, minVersion }, 'person');
     if (limits !== undefined && existingPerson === undefined) {
       // The invitation hasn't been returned yet, so it can't be used before the limits apply.
       await executeCommand(engine, { kind: 'grant', clientId: name, access: { limits } }, 'granted');
     }
-    audit.note('invite', { by: getAuditName(caller), person: name, role: person.role, expires_at });
-    const joinResult = request.machine && (await this.join({ ...request.machine, is_agent: true }, id, remoteAddress));
+    audit.note('invite', {
+      by: getAuditName(caller),
+      person: name,
+      role: person.role,
+      expires_at,
+      ...(isLink && { for: 'browser' }),
+    });
+    const joinResult =
+      request.machine && (await this.join({ ...request.machine, is_agent: true }, invitation.id, remoteAddress));
     const { addresses, trust, certificate } = getConnectionInfo();
     const inviteAddresses = requestedAddresses.length === 0 ? addresses : requestedAddresses;
+    const link = isLink ? findLinkOrigin({ addresses: inviteAddresses, trust }, certificate) : undefined;
     return {
       kind: 'invited',
       name,
       role: person.role,
-      line: formatInvitation({ addresses: inviteAddresses, code, trust }),
+      // Browsers don't send the fragment, so a link's secret stays out of every proxy's log.
+      line: link ? `${link.origin}/join#${code}` : formatInvitation({ addresses: inviteAddresses, code, trust }),
+      ...(link && { browser: { warning: link.warning } }),
       expires_at,
       only_here: requestedAddresses.length === 0 && this.worksOnlyHere(addresses),
       adopted: adoptedClients.map(({ client, project }) => `${client} (${project})`),
@@ -174,6 +191,18 @@ export class PeopleAdmin {
           ? inviteAddresses[0]
           : certificate && findCertifiedAddress(inviteAddresses, certificate),
     };
+  }
+
+  private checkLinkRequest({ machine }: RequestOfKind<'person_invite'>): void {
+    if (machine !== undefined)
+      throw new HubError('invalid', 'An invitation cannot be for both a browser and an agent.');
+    const { isRequired = false, webRedirectUri } = this.deps.sso ?? {};
+    if (!isRequired) return;
+    const advice =
+      webRedirectUri === undefined
+        ? 'To let users sign in with only a browser, start the hub with --sso-web-redirect-uri.'
+        : `Users can sign in at ${new URL(webRedirectUri).origin}`;
+    throw new HubError('forbidden', `${LINKS_DISABLED} ${advice}`);
   }
 
   /**
@@ -187,7 +216,7 @@ export class PeopleAdmin {
   ): Promise<AdminResponse> {
     checkRepositoryTokenIssuer(caller, project, caller.person === undefined ? {} : this.getReadLimits(caller.person));
     // Such a request was meant for a user or an agent. Its sender would discard the token that replaces the CI job's.
-    if ((request.role ?? request.valid_ms ?? request.machine) !== undefined) {
+    if ((request.role ?? request.valid_ms ?? request.machine ?? request.browser) !== undefined) {
       throw new HubError(
         'invalid',
         `${request.name} is not a user name. For a CI token, run: ctx hub invite --repository ${project}`,

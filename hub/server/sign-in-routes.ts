@@ -36,6 +36,15 @@ async function signIn(context: SignInRouteContext, request: IncomingMessage, rem
   return signInPerson(context, sso, signInRequest, { remoteAddress, findMachineId });
 }
 
+/** @param action what was attempted, such as `job sign-in` */
+export function recordRejection(gate: RequestGate, remoteAddress: string, action: string, error: HubError): void {
+  const reason = error instanceof SignInError ? error.reason : error.code;
+  gate.rejections.record(remoteAddress, `${action}: ${reason}`, {
+    message: error.problem,
+    ...(error instanceof SignInError && error.auditFields),
+  });
+}
+
 export async function handleSignIn(
   context: SignInRouteContext,
   request: IncomingMessage,
@@ -49,13 +58,7 @@ export async function handleSignIn(
   try {
     return await signIn(context, request, remoteAddress);
   } catch (error) {
-    if (error instanceof HubError) {
-      const reason = error instanceof SignInError ? error.reason : error.code;
-      gate.rejections.record(remoteAddress, `${isJob ? 'job sign-in' : 'sign-in'}: ${reason}`, {
-        message: error.problem,
-        ...(error instanceof SignInError && error.auditFields),
-      });
-    }
+    if (error instanceof HubError) recordRejection(gate, remoteAddress, isJob ? 'job sign-in' : 'sign-in', error);
     throw error;
   }
 }

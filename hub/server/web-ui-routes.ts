@@ -2,8 +2,7 @@
  * Serves the web UI: public static files, and the entries that a signed-in user can read
  * (docs/reference/protocol/wire.md#web-ui).
  */
-import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
-import { gzipSync } from 'node:zlib';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isEntryType, isProjectName } from '../../core/entry/entry';
 import { isEntryKind } from '../../core/entry/entry-kind';
 import {
@@ -13,7 +12,6 @@ import {
   PROJECT_WEEKS,
   type ProjectHome,
   type ProjectRow,
-  type SignedIn,
 } from '../../core/protocol/web-api';
 import { getPersonName, isRepositoryClient } from '../../core/protocol/roles';
 import { parseRequest } from '../../core/protocol/requests';
@@ -21,7 +19,7 @@ import { isSharedHostName, getRemoteAddress, needsTabSession } from '../network/
 import { AdoptionIndex } from '../web-data/adoption-index';
 import type { IndexService, WebReader } from '../web-data/index-service';
 import type { AgentQuery } from '../mcp/mcp-route';
-import { createSignInExpiredError, type SessionIdentity } from './authenticator';
+import type { SessionIdentity } from './authenticator';
 import {
   allowOnly,
   readJsonBody,
@@ -30,10 +28,7 @@ import {
   type RejectionStatus,
   type Reply,
   sendReply,
-  sendText,
 } from './http-responses';
-import { loadDiagramScript } from './diagram-script';
-import { isFromBrowser } from './guard-page';
 import { RateLimiter } from './rate-limiter';
 import type { SemanticService } from '../semantic/semantic-service';
 import { SIMILAR_PATH, type SimilarFinder, similarRequestSchema } from '../../core/protocol/semantic-search';
@@ -50,31 +45,13 @@ import { findGuideDetail, listProjectGuides } from '../web-data/query-guides';
 import { answerGuideRead, answerGuideSearch, MAX_GUIDE_REQUEST_BYTES } from './guide-requests';
 import { describeMirror } from '../state/mirrors';
 import { normalizeProjectName, parseProjectFilter } from '../../core/machine/lookup/typed-names';
+import { SIGN_IN_OPTIONS_PATH, SSO_CALLBACK_PATH, SSO_START_PATH } from '../../core/protocol/browser-sign-in';
+import type { WebSignInRoutes } from './web-sign-in-routes';
+import { sendRedirect, serveDiagramScript, serveFile, SHELL_PATH } from './web-ui-files';
 
-/** The page that a browser gets for an unknown URL. It has no script, so it works without signing in. */
-const NOT_FOUND_CONTENT = `<main class="center">
-<h1>Page not found</h1>
-<p>This hub has no page at this address. Check the link for typos.</p>
-<p><a href="/">Go to the entries</a></p>
-</main>`;
-
-/** @param shell the web UI's HTML, whose styles and icon are reused */
-const renderNotFoundPage = (shell: string): string =>
-  shell
-    .replace(/<script[^>]*><\/script>/, '')
-    .replace('<title>', '<title>Page not found · ')
-    .replace(/<body>[^]*<\/body>/, `<body>${NOT_FOUND_CONTENT}</body>`);
-
-/**
- * The static files, keyed by path. esbuild.mjs builds them from `hub/web-ui`. File names include a hash, and the app
- * shell is served at `/`.
- */
-declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonly text: string }>>;
 /** The path of the diagram worker's script, which includes a hash. */
 declare const CTX_DIAGRAMS_URL: string;
 
-/** The paths that return the app shell. Routing within the app happens in the browser. */
-const SHELL_PATH = /^\/(?:e\/\d{1,16}|g\/[\w.-]+\/.+|overview|projects(?:\/[\w.-]+)?|rules|hub|join)?$/;
 const DATA_PATH =
   /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16}(?:\/mentions)?)?|overview|projects(?:\/[\w.-]+)?|guide|rules|hub)$/;
 const WEB_SIGN_IN_PATH = '/v1/page/sign-in';
@@ -88,74 +65,6 @@ const QUERY_BURST = 120;
 const QUERIES_PER_SECOND = 10;
 
 const SIMILAR_REQUEST = similarRequestSchema();
-
-const SECURITY_HEADERS = {
-  'content-security-policy':
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; " +
-    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; " +
-    'trusted-types diagram-worker',
-  'x-content-type-options': 'nosniff',
-  'referrer-policy': 'no-referrer',
-  'cross-origin-opener-policy': 'same-origin',
-  'cross-origin-resource-policy': 'same-origin',
-};
-
-const gzipCache = new Map<string, Buffer>();
-
-const acceptsGzip = ({ headers }: IncomingMessage): boolean => /\bgzip\b/.test(String(headers['accept-encoding']));
-
-function sendFile(
-  request: IncomingMessage,
-  response: ServerResponse,
-  body: Buffer,
-  headers: OutgoingHttpHeaders,
-): void {
-  response.writeHead(200, {
-    ...SECURITY_HEADERS,
-    ...(acceptsGzip(request) ? { 'content-encoding': 'gzip' } : {}),
-    'content-length': String(body.length),
-    // Files other than the app shell can be cached indefinitely, because their names include a hash.
-    'cache-control': 'public, max-age=31536000, immutable',
-    vary: 'accept-encoding',
-    ...headers,
-  });
-  response.end(request.method === 'HEAD' ? undefined : body);
-}
-
-function serveFile(path: string, request: IncomingMessage, response: ServerResponse): void {
-  if (request.method !== 'GET' && request.method !== 'HEAD')
-    return rejectRequest(response, allowOnly(response, 'GET, HEAD'));
-  const file = CTX_PAGE[path];
-  if (file === undefined) return rejectUnknownUrl(request, response);
-  let body = acceptsGzip(request) ? gzipCache.get(path) : Buffer.from(file.text);
-  if (body === undefined) gzipCache.set(path, (body = gzipSync(file.text, { level: 9 })));
-  sendFile(request, response, body, {
-    'content-type': file.type,
-    ...(path === '/' && { 'cache-control': 'no-cache' }),
-  });
-}
-
-async function serveDiagramScript(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
-  if (request.method !== 'GET' && request.method !== 'HEAD') return allowOnly(response, 'GET, HEAD');
-  const script = await loadDiagramScript().catch(() => undefined);
-  if (script === undefined) {
-    rejectRequest(response, 404, 'The hub can’t read diagrams.js next to hub.js. Reinstall ctx.');
-    return undefined;
-  }
-  sendFile(request, response, acceptsGzip(request) ? script.gzipped : script.plain, {
-    'content-type': 'text/javascript; charset=utf-8',
-    // A worker has its own policy. This one can't send a request, not even to the hub.
-    'content-security-policy': "default-src 'none'",
-  });
-  return undefined;
-}
-
-/** Rejects an unknown URL with a page for a browser, and with JSON for any other client. */
-export function rejectUnknownUrl(request: IncomingMessage, response: ServerResponse): void {
-  if (!isFromBrowser(request)) return rejectRequest(response, 404);
-  for (const [name, value] of Object.entries(SECURITY_HEADERS)) response.setHeader(name, value);
-  sendText(response, 404, 'text/html; charset=utf-8', renderNotFoundPage(CTX_PAGE['/']?.text ?? ''));
-}
 
 /** Parses a query string. @returns undefined for a query that the web UI would never send */
 function parseQuery(params: URLSearchParams): WebQuery | undefined {
@@ -191,6 +100,7 @@ export class WebUiRoutes {
 
   constructor(
     private readonly context: SessionContext,
+    private readonly signInRoutes: WebSignInRoutes,
     private readonly searchIndex: IndexService,
     private readonly semantic: SemanticService | undefined,
     private readonly getGuides: (identity: SessionIdentity) => ReadableGuides,
@@ -201,13 +111,17 @@ export class WebUiRoutes {
 
   /** Handles a request. @returns whether the path belongs to the web UI */
   handle(request: IncomingMessage, response: ServerResponse): boolean {
-    const [path = '', queryString = ''] = (request.url ?? '').split('?', 2);
+    const [path = '', ...queryParts] = (request.url ?? '').split('?');
+    const query = new URLSearchParams(queryParts.join('?'));
     const send = (replyPromise: Promise<Reply>): void => sendReply(replyPromise, request, response, this.context.crash);
     if (path === '/mcp') send(this.handleMcp(request, response));
     else if (path === SIMILAR_PATH) send(this.handleSimilar(request, response));
     else if (path === GUIDE_SEARCH_PATH) send(this.handleGuides(answerGuideSearch, request, response));
     else if (path === GUIDE_READ_PATH) send(this.handleGuides(answerGuideRead, request, response));
-    else if (DATA_PATH.test(path)) send(this.handleData(path, new URLSearchParams(queryString), request, response));
+    else if (path === SIGN_IN_OPTIONS_PATH) send(Promise.resolve(this.signInRoutes.describeOptions(request, response)));
+    else if (path === SSO_START_PATH) send(this.signInRoutes.startSso(query, request, response));
+    else if (path === SSO_CALLBACK_PATH) send(this.signInRoutes.finishSso(query, request, response));
+    else if (DATA_PATH.test(path)) send(this.handleData(path, query, request, response));
     else if (SHELL_PATH.test(path)) this.serveShell(request, response);
     else if (path === CTX_DIAGRAMS_URL) send(serveDiagramScript(request, response));
     else if (path.startsWith('/page/')) serveFile(path, request, response);
@@ -220,7 +134,7 @@ export class WebUiRoutes {
     // Redirect to the dedicated host name, because a cookie on a shared name would be sent to every local server.
     if (!isSharedHostName(host) || needsTabSession(request.headers)) return serveFile('/', request, response);
     const location = `http://${WEB_UI_HOST}${/:\d+$/.exec(host)?.[0] ?? ''}${request.url ?? '/'}`;
-    response.writeHead(302, { ...SECURITY_HEADERS, location, 'cache-control': 'no-store' }).end();
+    sendRedirect(response, location);
   }
 
   /** Handles a data request. Every route except sign-in and sign-out requires a signed-in user. */
@@ -231,19 +145,18 @@ export class WebUiRoutes {
     response: ServerResponse,
   ): Promise<Reply> {
     const { gate, engine, signIn, auth } = this.context;
-    if (path === WEB_SIGN_IN_PATH && request.method !== 'GET') return this.signInOrOut(request, response);
+    if (path === WEB_SIGN_IN_PATH && request.method !== 'GET') return this.signInRoutes.signInOrOut(request, response);
     const isAdminPost = path === '/v1/hub' && request.method === 'POST';
     if (request.method !== 'GET' && !isAdminPost) return allowOnly(response, path === '/v1/hub' ? 'GET, POST' : 'GET');
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
-    const expiredAt = identity === undefined ? signIn.findExpiry(request.headers) : undefined;
-    if (expiredAt !== undefined) throw createSignInExpiredError(expiredAt);
+    if (identity === undefined) signIn.rejectIfExpired(request.headers);
     // Require the cookie, because a token such as the admin token may have fewer permissions than a browser session.
     if (identity?.credential !== 'page') return 401;
     if (identity.kind !== 'admin' && engine.getTokenTrustError() !== undefined) return 503;
     const renewedCookie = signIn.renewCookie(request.headers);
     if (renewedCookie !== undefined) response.setHeader('set-cookie', renewedCookie);
-    if (path === WEB_SIGN_IN_PATH) return this.toSignedIn(identity);
+    if (path === WEB_SIGN_IN_PATH) return this.signInRoutes.describeUser(identity);
     const isOperator = hasPermission(identity, 'page_hub');
     if (path === '/v1/hub')
       return !isOperator ? 404 : isAdminPost ? this.administer(identity, request) : this.getOverview();
@@ -411,33 +324,5 @@ export class WebUiRoutes {
   private findMirror(project: string): ProjectRow['mirror'] {
     const record = this.context.engine.clients.findMirror(project);
     return record && describeMirror(record, Date.now());
-  }
-
-  private toSignedIn(identity: SessionIdentity): SignedIn {
-    const hub = { hub: this.context.engine.hubId, web_address: this.context.getWebAddress() };
-    if (identity.kind === 'machine') return { ...hub, name: identity.client, operator: identity.role === 'operator' };
-    return identity.kind === 'client'
-      ? { ...hub, name: identity.client, project: identity.project, operator: identity.role === 'operator' }
-      : { ...hub, name: 'operator', operator: true };
-  }
-
-  private async signInOrOut(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
-    const { signIn, gate, audit } = this.context;
-    if (!signIn.isFromWebUi(request.headers)) return 403;
-    if (request.method === 'DELETE') {
-      response.setHeader('set-cookie', signIn.expiredCookie);
-      return {};
-    }
-    if (request.method !== 'POST') return allowOnly(response, 'GET, POST, DELETE');
-    const parameters = await readJsonBody(request, MAX_BODY_BYTES);
-    if (parameters === undefined) return 413;
-    const { code } = parameters;
-    const redemption = signIn.redeem(typeof code === 'string' ? code : '');
-    if (redemption === undefined) return gate.rejectUnauthenticated(request);
-    const { identity, cookie, session } = redemption;
-    audit.note('page_sign_in', { client_id: identity.id, by: identity.kind });
-    if (needsTabSession(request.headers)) return { ...this.toSignedIn(identity), session };
-    response.setHeader('set-cookie', cookie);
-    return this.toSignedIn(identity);
   }
 }

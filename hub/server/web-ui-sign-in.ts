@@ -9,7 +9,15 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { isSameOrigin } from '../network/origin-guard';
-import { type Authenticator, hasExpired, type Identity, isJob, type WebIdentity } from './authenticator';
+import {
+  type Authenticator,
+  createSignInExpiredError,
+  hasExpired,
+  type Identity,
+  isJob,
+  type WebIdentity,
+} from './authenticator';
+import { SIGN_IN_WINDOW_MS } from '../state/identities';
 import { DAY_MS } from '../../core/base/units';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
 
@@ -30,7 +38,8 @@ function normalizeCode(text: string): string {
   return text.slice(0, 64).toUpperCase().replaceAll(/[\s-]/g, '').replaceAll('O', '0').replaceAll(/[IL]/g, '1');
 }
 
-const COOKIE_PATTERN = /^((client|machine|admin)\.([0-9a-f]{16})\.([0-9a-z]{1,11})\.([0-9a-z]{1,11}))\.([\w-]{43})$/;
+const COOKIE_PATTERN =
+  /^((client|machine|browser|admin)\.([0-9a-f]{16})\.([0-9a-z]{1,11})\.([0-9a-z]{1,11}))\.([\w-]{43})$/;
 
 /** Returns the tab session that a request carries, if any. */
 export function readTabSession(headers: IncomingHttpHeaders): string | undefined {
@@ -40,13 +49,15 @@ export function readTabSession(headers: IncomingHttpHeaders): string | undefined
   return protocols?.find((protocol) => protocol.startsWith(TAB_SESSION_PROTOCOL))?.slice(TAB_SESSION_PROTOCOL.length);
 }
 
+const isBrowser = (identity: WebIdentity): boolean => 'isBrowser' in identity;
+
 function toWebIdentity(identity: Identity | undefined): WebIdentity | undefined {
   // A job or an agent never uses the web UI.
   if (identity === undefined || isJob(identity) || identity.credential === 'agent') return undefined;
   return identity.kind === 'control' || identity.kind === 'invitation' ? undefined : identity;
 }
 
-interface Redemption {
+export interface Redemption {
   readonly identity: WebIdentity;
   /** The `Set-Cookie` header. */
   readonly cookie: string;
@@ -86,11 +97,15 @@ export class WebUiSignIn {
     const code = normalizeCode(text);
     const pendingCode = this.codes.get(code);
     this.codes.delete(code);
-    const now = Date.now();
-    if (pendingCode === undefined || pendingCode.expiresAt < now) return undefined;
-    const identity = toWebIdentity(this.auth.findOwner(pendingCode.owner));
+    if (pendingCode === undefined || pendingCode.expiresAt < Date.now()) return undefined;
+    return this.startSession(pendingCode.owner);
+  }
+
+  /** The caller must have authenticated the owner. @returns undefined if the owner no longer has access */
+  startSession(owner: Owner): Redemption | undefined {
+    const identity = toWebIdentity(this.auth.findOwner(owner));
     if (identity === undefined) return undefined;
-    const session = this.createSession(identity, now);
+    const session = this.createSession(identity, Date.now());
     return { identity, session, cookie: this.formatCookie(session) };
   }
 
@@ -118,10 +133,25 @@ export class WebUiSignIn {
     };
   }
 
-  /** Returns when the company sign-in behind a genuine session expired, if it has. */
-  findExpiry(headers: IncomingHttpHeaders): string | undefined {
-    const expiresAt = this.verify(this.readSession(headers))?.identity.expiresAt;
-    return hasExpired(expiresAt) ? expiresAt : undefined;
+  /** @throws HubError `sign_in_expired` if the company sign-in behind a genuine session has expired */
+  rejectIfExpired(headers: IncomingHttpHeaders): void {
+    const identity = this.verify(this.readSession(headers))?.identity;
+    if (identity?.expiresAt !== undefined && hasExpired(identity.expiresAt))
+      throw createSignInExpiredError(identity.expiresAt, isBrowser(identity) ? 'Sign in again.' : undefined);
+  }
+
+  hasEndedSession(headers: IncomingHttpHeaders): boolean {
+    return this.readSession(headers) !== '' && this.identify(headers) === undefined;
+  }
+
+  /** Stores a single sign-on attempt, or clears it with ''. A `Strict` cookie wouldn't come back from the provider. */
+  formatAttemptCookie(attempt: string): string {
+    const maxAgeSeconds = attempt === '' ? 0 : SIGN_IN_WINDOW_MS / 1_000;
+    return `${this.cookieName}-sso=${attempt}; Path=/; Max-Age=${maxAgeSeconds}; HttpOnly; Secure; SameSite=Lax`;
+  }
+
+  readAttempt(headers: IncomingHttpHeaders): string {
+    return this.readCookie(headers, `${this.cookieName}-sso`);
   }
 
   /** Renews a cookie that is at least a day old, so that it doesn't expire while in use. */
@@ -144,7 +174,9 @@ export class WebUiSignIn {
 
   /** Builds the value of a cookie or tab session. */
   private createSession(identity: WebIdentity, signedInAt: number): string {
-    const text = [identity.kind, identity.id, signedInAt.toString(36), Date.now().toString(36)].join('.');
+    // Older nodes reject this kind. They would give a `machine` session its user's full role.
+    const kind = isBrowser(identity) ? 'browser' : identity.kind;
+    const text = [kind, identity.id, signedInAt.toString(36), Date.now().toString(36)].join('.');
     return `${text}.${this.sign(text, identity)}`;
   }
 
@@ -158,8 +190,8 @@ export class WebUiSignIn {
       .digest('base64url');
   }
 
-  private readCookie(headers: IncomingHttpHeaders): string {
-    const prefix = `${this.cookieName}=`;
+  private readCookie(headers: IncomingHttpHeaders, name = this.cookieName): string {
+    const prefix = `${name}=`;
     const cookies = headers.cookie?.split(';').map((cookie) => cookie.trim()) ?? [];
     return cookies.find((cookie) => cookie.startsWith(prefix))?.slice(prefix.length) ?? '';
   }
@@ -169,7 +201,8 @@ export class WebUiSignIn {
     const [, text, kind, id = '', signedInText = '', renewedText = '', signature = ''] =
       COOKIE_PATTERN.exec(value) ?? [];
     if (text === undefined) return undefined;
-    const identity = toWebIdentity(this.auth.findOwnerEvenIfExpired({ kind: kind as Owner['kind'], id }));
+    const ownerKind = kind === 'browser' ? 'machine' : (kind as Owner['kind']);
+    const identity = toWebIdentity(this.auth.findOwnerEvenIfExpired({ kind: ownerKind, id }));
     const signedInAt = parseInt(signedInText, 36);
     const renewedAt = parseInt(renewedText, 36);
     if (identity === undefined || Date.now() - renewedAt > IDLE_TIMEOUT_MS) return undefined;

@@ -10,6 +10,7 @@ import { isOwnAddress, type VerifiedClaims, verifyIdToken } from './id-token';
 import { admitAccount, suggestUserName } from './person-claims';
 import { SignInError } from './sign-in-error';
 import { proposeIfEffective, type SignInContext } from './sign-in-context';
+import { createBrowserMachine } from './browser-link';
 import { createChallenge, isRecentChallenge } from './challenge';
 import { shellQuote } from '../../core/base/shell-quote';
 
@@ -18,6 +19,10 @@ export const SSO_OFF_ERROR = new HubError(
   'This hub has no company sign-in. Ask an operator for an invitation, or to start the hub with --sso-issuer.',
 );
 
+export const listClaimNames = ({ requiredClaims }: SsoConfig): readonly string[] => [
+  ...new Set(requiredClaims.flat().map(({ claim }) => claim)),
+];
+
 /** Returns what a client needs to start signing in. Anyone may ask. */
 export async function getSignInSettings(context: SignInContext, sso: SsoConfig | undefined): Promise<SignInSettings> {
   if (sso === undefined) return { time: context.now().toISOString() };
@@ -25,13 +30,12 @@ export async function getSignInSettings(context: SignInContext, sso: SsoConfig |
     () => undefined,
     onHubError(({ problem }) => problem),
   );
-  const claimNames = [...new Set(sso.requiredClaims.flat().map(({ claim }) => claim))];
   const challenge = createChallenge(context.hubKey, context.now());
   const provider = {
     ...sso.client,
     redirect_uri: sso.redirectUri,
     scopes: sso.scopes,
-    claims: claimNames,
+    claims: listClaimNames(sso),
     challenge,
     problem,
   };
@@ -71,6 +75,46 @@ function computeExpiry(claims: VerifiedClaims, { maxAgeMs }: SsoConfig, now: Dat
   throw new SignInError('time', problem, "Ask an operator to check the hub's clock, or to increase --sso-max-age.");
 }
 
+/** Applies the hub's rules for who may sign in, for how long and how often. @throws HubError */
+async function admitToken(context: SignInContext, sso: SsoConfig, id_token: string) {
+  const { keys } = context;
+  const { issuer } = sso.client;
+  const claims = await verifyIdToken(id_token, issuer, keys.createKeyFinder(issuer), context.now());
+  const account = admitAccount(claims, sso);
+  const expires_at = computeExpiry(claims, sso, context.now());
+  const enforceRateLimit = (): void => {
+    const retryAfterMs = context.consumeSignIn(account.subject);
+    if (retryAfterMs > 0)
+      throw new HubError('rate_limited', 'This account has signed in too often. Try again in a minute.', {
+        retryAfterMs,
+      });
+  };
+  return { claims, account, expires_at, enforceRateLimit };
+}
+
+/** The caller must have checked the token's nonce. @returns the new machine's ID @throws HubError */
+export async function enrollBrowser(
+  context: SignInContext,
+  sso: SsoConfig,
+  { idToken, nonce }: { readonly idToken: string; readonly nonce: string },
+  remoteAddress: string,
+): Promise<string> {
+  const { claims, account, expires_at, enforceRateLimit } = await admitToken(context, sso, idToken);
+  await context.engine.catchUp();
+  const machine = { ...createBrowserMachine(context.now()), expires_at };
+  const command = { kind: 'enroll', account, preferredName: suggestUserName(claims), nonce, machine } as const;
+  await proposeIfEffective(context, command, withEnrolled, enforceRateLimit);
+  const { name, person } = requireMachine(context, machine.id);
+  context.audit.note('sign_in', { by: person.name, machine: name, ...account, expires_at, from: remoteAddress });
+  return machine.id;
+}
+
+function requireMachine({ engine }: SignInContext, id: string) {
+  const machine = engine.clients.machine(id);
+  if (machine === undefined) throw new SignInError('machine', 'This machine was just removed.', 'Sign in again.');
+  return machine;
+}
+
 interface Caller {
   readonly remoteAddress: string;
   /** Returns the machine whose secret the request contains, even if its sign-in has expired. */
@@ -84,21 +128,11 @@ export async function signInPerson(
   { id_token, enroll: enrollment }: SignInRequest,
   { remoteAddress, findMachineId }: Caller,
 ): Promise<SignedInMachine> {
-  const { engine, keys, audit } = context;
-  const { issuer } = sso.client;
-  const claims = await verifyIdToken(id_token, issuer, keys.createKeyFinder(issuer), context.now());
-  const account = admitAccount(claims, sso);
-  const expires_at = computeExpiry(claims, sso, context.now());
+  const { engine, audit } = context;
+  const { claims, account, expires_at, enforceRateLimit } = await admitToken(context, sso, id_token);
 
   await engine.catchUp();
   const knownMachineId = findMachineId();
-  const enforceRateLimit = (): void => {
-    const retryAfterMs = context.consumeSignIn(account.subject);
-    if (retryAfterMs > 0)
-      throw new HubError('rate_limited', 'This account has signed in too often. Try again in a minute.', {
-        retryAfterMs,
-      });
-  };
   let isChanged: boolean;
   if (knownMachineId !== undefined) {
     const command = { kind: 'renew', account, machineId: knownMachineId, expires_at } as const;
@@ -113,8 +147,7 @@ export async function signInPerson(
     isChanged = await proposeIfEffective(context, command, withEnrolled, enforceRateLimit);
   }
 
-  const machine = engine.clients.machine(knownMachineId ?? enrollment?.machine.id ?? '');
-  if (machine === undefined) throw new SignInError('machine', 'This machine was just removed.', 'Sign in again.');
+  const machine = requireMachine(context, knownMachineId ?? enrollment?.machine.id ?? '');
   const { name: userName, role } = machine.person;
   const event = knownMachineId === undefined ? 'sign_in' : 'renew';
   if (isChanged)

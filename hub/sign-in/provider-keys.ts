@@ -3,6 +3,8 @@
  * depends only on the time, never on the number of requests.
  */
 import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
+import type { Configuration } from 'openid-client';
+import type { OpenIdClient } from '../../core/protocol/sign-in';
 import { HubError, onHubError } from '../../core/base/errors';
 import { describeProviderError, discoverProvider, fetchFromProvider } from '../../core/machine/openid-provider';
 
@@ -11,13 +13,14 @@ const COOLDOWN_MS = 10_000;
 /** Older keys aren't used even during an outage, because the provider may have withdrawn one. */
 const MAX_KEY_AGE_MS = 10 * 60_000;
 
-async function fetchKeys(issuer: string): Promise<JWTVerifyGetKey> {
-  const { jwks_uri = '' } = (await discoverProvider({ issuer, client_id: 'ctx' })).serverMetadata();
+async function fetchKeys(client: OpenIdClient): Promise<Omit<FetchedKeys, 'fetchedAt'>> {
+  const provider = await discoverProvider(client);
+  const { issuer, jwks_uri = '' } = provider.serverMetadata();
   try {
     if (new URL(issuer).protocol === 'https:' && !jwks_uri.startsWith('https:')) throw new Error('they need HTTPS');
     const response = await fetchFromProvider(jwks_uri);
     if (!response.ok) throw new Error(`HTTP ${response.status}`);
-    return (await import('jose')).createLocalJWKSet((await response.json()) as JSONWebKeySet);
+    return { provider, findKey: (await import('jose')).createLocalJWKSet((await response.json()) as JSONWebKeySet) };
   } catch (error) {
     const problem = `Cannot get the keys of ${issuer}: ${describeProviderError(error)}.`;
     throw new HubError('unreachable', problem, { advice: 'Try again later.', cause: error });
@@ -26,6 +29,7 @@ async function fetchKeys(issuer: string): Promise<JWTVerifyGetKey> {
 
 interface FetchedKeys {
   readonly fetchedAt: number;
+  readonly provider: Configuration;
   readonly findKey: JWTVerifyGetKey;
 }
 
@@ -34,7 +38,7 @@ class IssuerKeys {
   private lastFetch: { readonly startedAt: number; readonly result: Promise<FetchedKeys> } | undefined;
 
   constructor(
-    private readonly issuer: string,
+    private readonly client: OpenIdClient,
     private readonly now: () => number,
   ) {}
 
@@ -46,8 +50,8 @@ class IssuerKeys {
   refresh(): Promise<FetchedKeys> {
     const startedAt = this.now();
     if (this.lastFetch === undefined || startedAt - this.lastFetch.startedAt >= COOLDOWN_MS) {
-      const result = fetchKeys(this.issuer).then(
-        (findKey) => (this.keys = { fetchedAt: startedAt, findKey }),
+      const result = fetchKeys(this.client).then(
+        (keys) => (this.keys = { fetchedAt: startedAt, ...keys }),
         onHubError(({ code, problem, advice = '' }) => {
           throw new HubError(code, `The hub can't verify ID tokens. ${problem}`, { advice, retryAfterMs: COOLDOWN_MS });
         }),
@@ -62,8 +66,21 @@ class IssuerKeys {
 export class ProviderKeys {
   private readonly issuers = new Map<string, IssuerKeys>();
 
-  /** @param now returns the monotonic time in milliseconds */
-  constructor(private readonly now: () => number) {}
+  /**
+   * @param now returns the monotonic time in milliseconds
+   * @param ssoClient the hub's client at the company's provider
+   */
+  constructor(
+    private readonly now: () => number,
+    ssoClient?: OpenIdClient,
+  ) {
+    if (ssoClient !== undefined) this.issuers.set(ssoClient.issuer, new IssuerKeys(ssoClient, now));
+  }
+
+  /** Returns the configuration that was fetched with the keys. @throws HubError */
+  async getProvider(issuer: string): Promise<Configuration> {
+    return (await this.getIssuerKeys(issuer).load()).provider;
+  }
 
   /** @throws HubError if the issuer's keys aren't available */
   async checkAvailable(issuer: string): Promise<void> {
@@ -84,7 +101,7 @@ export class ProviderKeys {
   }
 
   private getIssuerKeys(issuer: string): IssuerKeys {
-    const keys = this.issuers.get(issuer) ?? new IssuerKeys(issuer, this.now);
+    const keys = this.issuers.get(issuer) ?? new IssuerKeys({ issuer, client_id: 'ctx' }, this.now);
     this.issuers.set(issuer, keys);
     return keys;
   }

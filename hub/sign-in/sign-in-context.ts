@@ -39,7 +39,7 @@ export async function proposeIfEffective<C extends Command>(
   if (newTable instanceof HubError) throw newTable;
   if (newTable === table) return false;
   beforeProposing?.();
-  await executeCommand(engine, command, 'applied');
+  await executeCommand(engine, command, command.kind === 'join' ? 'person' : 'applied');
   // A follower can get the result before it has applied the command.
   await engine.catchUp();
   return true;

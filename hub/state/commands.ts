@@ -153,7 +153,7 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
  * The newest command version that this build supports. Version 2 adds the `unflagged` mark; agent, repository and guest
  * tokens; and grants that leave a user's other clients pending. Version 3 adds `maxNewProjects`, version 4 adds
  * sign-in, version 5 adds drafts, version 6 adds mirrors, version 7 archives them, and version 8 remembers erased
- * lines.
+ * lines and adds browser sign-in.
  */
 export const COMMAND_VERSION = 8;
 
@@ -171,6 +171,8 @@ const MIRROR_VERSION = 6;
 const ARCHIVE_VERSION = 7;
 /** Earlier versions can't decode the command, but may still serve a table that has its result. */
 const ERASED_LINES_VERSION = 8;
+/** Earlier versions reject sign-in links and browser sessions, so they may still serve a table that has them. */
+export const BROWSER_VERSION = 8;
 
 /** Names the features that make a cluster require this version. */
 export function describeRestrictions(version: number): string {
@@ -206,9 +208,10 @@ export function getCommandVersion(command: Command): number {
     case 'grant':
     case 'invite':
       return command.minVersion ?? 1;
+    case 'enroll':
+      return command.machine.is_browser === true ? BROWSER_VERSION : SIGN_IN_VERSION;
     case 'link':
     case 'job':
-    case 'enroll':
     case 'renew':
     case 'identity':
       return SIGN_IN_VERSION;

@@ -19,6 +19,7 @@ const NONCE_RETENTION_MS = 2 * SIGN_IN_WINDOW_MS;
 /** Each rebuilt dev container is a new machine, so a user's long-expired machines are removed at their next sign-in. */
 const EXPIRED_MACHINE_RETENTION_MS = 30 * DAY_MS;
 const MAX_MACHINES = 100;
+const MAX_BROWSERS = 10;
 
 const hasAccount = ({ identity }: PersonRecord, { issuer, subject }: Account): boolean =>
   identity?.issuer === issuer && identity.subject === subject;
@@ -78,6 +79,17 @@ function withoutStaleMachines(table: ClientTable, { name, machines }: PersonReco
   }, table);
 }
 
+/** Each sign-in of a browser adds a machine. Dropping the expired and the oldest ones keeps the user under the limit. */
+function makeRoomForBrowser(machines: readonly MachineRecord[], timestamp: string): readonly MachineRecord[] {
+  const isSsoBrowser = ({ is_browser, expires_at }: MachineRecord): boolean =>
+    is_browser === true && expires_at !== undefined;
+  const keptBrowsers = machines
+    .filter(isSsoBrowser)
+    .filter(({ expires_at = '' }) => expires_at > timestamp)
+    .slice(1 - MAX_BROWSERS);
+  return machines.filter((machine) => !isSsoBrowser(machine) || keptBrowsers.includes(machine));
+}
+
 /** Adds a machine, and creates its user if needed. Enrolling is idempotent, so a machine can retry. */
 export function withEnrolled(table: ClientTable, command: CommandFields<'enroll'>): ClientTable | HubError {
   const { account, preferredName, nonce, machine } = command;
@@ -101,7 +113,8 @@ export function withEnrolled(table: ClientTable, command: CommandFields<'enroll'
     return new HubError('forbidden', 'Another machine already has this ID. Sign in again.');
 
   const prunedTable = withoutStaleMachines(table, owner, timestamp);
-  const { machines, identity, ...person } = findAccountOwner(prunedTable, account) ?? owner;
+  const { identity, ...person } = findAccountOwner(prunedTable, account) ?? owner;
+  const machines = machine.is_browser === true ? makeRoomForBrowser(person.machines, timestamp) : person.machines;
   if (machines.length >= MAX_MACHINES) {
     const removeCommand = `ctx hub remove ${person.name}@<machine>`;
     return new HubError(

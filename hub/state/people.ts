@@ -125,18 +125,19 @@ export function withJoined(
     return createForbiddenError('This invitation is no longer valid. Ask the person who invited you for a new one.');
   }
   const { used: previousRedemption, expires_at } = invitation;
+  const noun = invitation.is_browser === true ? 'link' : 'invitation';
   if (previousRedemption !== undefined) {
     const joinedMachine = person.machines.find(({ id }) => id === previousRedemption.machine);
     if (joinedMachine?.id === machine.id && joinedMachine.token_digest === machine.token_digest) return table;
     const removalHint = joinedMachine === undefined ? '' : ` (ctx hub remove ${person.name}@${joinedMachine.name})`;
     return createForbiddenError(
-      `This invitation was used on ${formatUtcTime(previousRedemption.at)} from ${previousRedemption.from}. If that was not you, someone else has your invitation. Ask ` +
+      `This ${noun} was used on ${formatUtcTime(previousRedemption.at)} from ${previousRedemption.from}. If that was not you, someone else has your ${noun}. Ask ` +
         `the hub operator to remove that machine immediately${removalHint} and invite you again.`,
     );
   }
   if (Date.parse(expires_at) <= Date.parse(machine.joined_at)) {
     return createForbiddenError(
-      `This invitation expired on ${formatUtcTime(expires_at)}. Ask the person who invited you for a new one.`,
+      `This ${noun} expired on ${formatUtcTime(expires_at)}. Ask the person who invited you for a new one.`,
     );
   }
   // Each machine chooses its own ID, so make sure that the ID doesn't already belong to another machine.

@@ -113,6 +113,8 @@ export const machineSchema = z.looseObject({
   invited_by: clientNameSchema.exactOptional(),
   /** Set for a read-only token that an operator created for an agent or CI job. */
   is_agent: z.literal(true).exactOptional(),
+  /** Set for a browser that signed in without ctx. No token matches its digest. */
+  is_browser: z.literal(true).exactOptional(),
   /** When the machine and its clients lose access, unless the user signs in again. */
   expires_at: z.string().exactOptional(),
 });
@@ -128,6 +130,8 @@ export const invitationSchema = z.looseObject({
   expires_at: z.string(),
   /** The operator who issued the invitation. Absent if it was issued with the admin token or on the hub's machine. */
   by: clientNameSchema.exactOptional(),
+  /** Set for a sign-in link. No token matches its digest. */
+  is_browser: z.literal(true).exactOptional(),
   used: z.object({ at: z.string(), from: z.string(), machine: tokenIdSchema }).exactOptional(),
 });
 

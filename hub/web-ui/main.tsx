@@ -2,6 +2,7 @@
 import { signal } from '@preact/signals';
 import { type JSX, render } from 'preact';
 import { useEffect } from 'preact/hooks';
+import { LINK_SECRET_PREFIX } from '../../core/protocol/browser-sign-in';
 import { isInvitationTo } from '../../core/protocol/invitation-link';
 import { WEB_UI_HOST } from '../../core/protocol/web-api';
 import { getPersonName } from '../../core/protocol/roles';
@@ -14,7 +15,7 @@ import { Icon, Link, formatTime } from './components';
 import { ProjectHomeScreen } from './project-home';
 import { ProjectsScreen } from './projects';
 import { RulesScreen } from './rules';
-import { InvitationScreen, SignIn, AwaitingApproval } from './sign-in';
+import { InvitationScreen, LinkScreen, SignIn, AwaitingApproval } from './sign-in';
 import * as state from './state';
 
 /* Layout. */
@@ -220,6 +221,17 @@ const hubNames = LOCAL_NAMES.includes(location.hostname) ? LOCAL_NAMES : [locati
 /** Anyone can craft a link that contains an invitation to another hub, so accept only invitations to this hub. */
 const invitation = isInvitationTo(hubNames, linkCode.peek()) ? linkCode.peek() : undefined;
 
+const hasSignInLink = (): boolean => linkCode.value.startsWith(LINK_SECRET_PREFIX);
+// Opening a link in a tab that is already at its path doesn't load the page again.
+addEventListener('hashchange', () => {
+  if (location.hash.startsWith(`#${LINK_SECRET_PREFIX}`)) location.reload();
+});
+
+function leaveLinkScreen(): void {
+  linkCode.value = '';
+  void state.startApp();
+}
+
 function Page(): JSX.Element {
   const currentScreen = SCREENS.find(({ screen }) => screen === state.screen.value);
   const project = state.openProject.value;
@@ -229,6 +241,7 @@ function Page(): JSX.Element {
     document.title = `${title ?? currentScreen?.name ?? 'Sign in'} · ctx Hub`;
   });
   if (invitation !== undefined) return <InvitationScreen line={invitation} />;
+  if (hasSignInLink()) return <LinkScreen secret={linkCode.value} onSignedIn={leaveLinkScreen} />;
   if (state.currentUser.value === null || (currentScreen === undefined && linkCode.value === '')) return <SignIn />;
   if (state.isForbidden.value) return <AwaitingApproval />;
   const { View } = currentScreen ?? SCREENS[0];
@@ -242,7 +255,7 @@ function Page(): JSX.Element {
 }
 
 async function start(): Promise<void> {
-  if (invitation !== undefined) {
+  if (invitation !== undefined || hasSignInLink()) {
     state.clearState();
     return;
   }

@@ -1,14 +1,77 @@
 /** Screens for visitors without access: sign-in, pending approval and invitation instructions. */
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { useRef } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
+import type { SignInOptions } from '../../core/protocol/browser-sign-in';
 import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import * as state from './state';
 import { shellQuote } from '../../core/base/shell-quote';
 
 declare const CTX_VERSION: string;
 
+/** The ways to sign in that don't need ctx. */
+function BrowserSignIn({ sso_url, links }: SignInOptions): JSX.Element | null {
+  if (sso_url !== undefined) {
+    const href = `${sso_url}?next=${encodeURIComponent(location.pathname + location.search)}`;
+    return (
+      <button type="button" class="main" onClick={() => location.assign(href)}>
+        Continue with single sign-on
+      </button>
+    );
+  }
+  return links ? (
+    <>
+      <p>Ask the hub’s operator for a sign-in link. You don’t need to install anything. They create it with:</p>
+      <p>
+        <code>ctx hub invite &lt;your name&gt; --browser</code>
+      </p>
+    </>
+  ) : null;
+}
+
+/** Waits for a click, because chat previews and mail scanners open links, and some run their scripts. */
+export function LinkScreen({
+  secret,
+  onSignedIn,
+}: {
+  readonly secret: string;
+  readonly onSignedIn: () => void;
+}): JSX.Element {
+  const errorMessage = useSignal('');
+  const isSending = useSignal(false);
+  const send = (): void => {
+    if (isSending.value) return;
+    isSending.value = true;
+    state.signInWithLink(secret).then(onSignedIn, (error: unknown) => (errorMessage.value = (error as Error).message));
+  };
+  if (errorMessage.value !== '') {
+    return (
+      <main class="center">
+        <h1>This link didn’t work</h1>
+        <p role="alert">{errorMessage.value}</p>
+        <p>
+          Already signed in with this browser? <a href="/">Go to the hub</a>
+        </p>
+      </main>
+    );
+  }
+  return (
+    <main class="center">
+      <h1>You’re invited to {location.hostname}</h1>
+      <p>
+        Read and search your team’s decisions. This link works once, so open it in the browser that you normally use.
+      </p>
+      <button type="button" class="main" onClick={send}>
+        {isSending.value ? 'Signing in…' : 'Sign in'}
+      </button>
+    </main>
+  );
+}
+
 export function SignIn(): JSX.Element {
+  const options = useSignal<SignInOptions | undefined>(undefined);
+  useEffect(() => void state.fetchSignInOptions().then((value) => (options.value = value)), [options]);
+  const reason = state.signOutReason.value || (options.value?.session_ended === true ? state.SESSION_ENDED : '');
   const errorMessage = useSignal('');
   const codeInput = useRef<HTMLInputElement>(null);
   const send = async (code: string): Promise<void> => {
@@ -23,7 +86,9 @@ export function SignIn(): JSX.Element {
   return (
     <main class="center">
       <h1>Sign in to {location.hostname}</h1>
-      {state.signOutReason.value !== '' && <p role="status">{state.signOutReason.value}</p>}
+      {reason !== '' && <p role="status">{reason}</p>}
+      {options.value && <BrowserSignIn {...options.value} />}
+      <h2>If you use ctx</h2>
       <p>In a project connected to this hub, run:</p>
       <pre tabIndex={0}>ctx open{state.selectedSequence.value > 0 ? ` ${state.selectedSequence.value}` : ''}</pre>
       <form

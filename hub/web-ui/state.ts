@@ -6,6 +6,7 @@ import type { Stage } from '../../core/entry/stage';
 import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoption-api';
 import type * as page from '../../core/protocol/web-api';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
+import { SIGN_IN_OPTIONS_PATH, type SignInOptions } from '../../core/protocol/browser-sign-in';
 import { ID_PARAM, LATEST_PARAM } from '../../core/protocol/entry-link';
 import type { Request } from '../../core/protocol/requests';
 import type { HubResponse } from '../../core/protocol/responses';
@@ -195,6 +196,7 @@ export function clearState(): void {
 
 /** Why the hub ended the session, for the sign-in screen. */
 export const signOutReason = signal('');
+export const SESSION_ENDED = 'Your session has expired, or your access was revoked.';
 
 async function handleUnauthenticated(response: Response): Promise<void> {
   const { error } = (await response
@@ -202,7 +204,7 @@ async function handleUnauthenticated(response: Response): Promise<void> {
     .json()
     .catch(() => ({}))) as { error?: { code: string; message: string } };
   if (error?.code === 'sign_in_expired') signOutReason.value = error.message;
-  else if (currentUser.peek()) signOutReason.value = 'Your session has expired, or your access was revoked.';
+  else if (currentUser.peek()) signOutReason.value = SESSION_ENDED;
   clearState();
 }
 
@@ -366,7 +368,10 @@ export async function startApp(): Promise<void> {
   });
   if (currentUser.peek() !== undefined) return;
   const signedInUser = await getJson<page.SignedIn>(SIGN_IN_PATH);
-  if (!signedInUser) return;
+  if (!signedInUser) {
+    if (screen.peek() !== 'join') localStorage.setItem(REQUESTED_PAGE_KEY, location.pathname + location.search);
+    return;
+  }
   if (screen.peek() === 'join') navigate('/', true);
   onSignedIn(signedInUser);
 }
@@ -405,12 +410,35 @@ export async function sendAdminRequest<K extends AdminRequest['kind']>(
 /** @returns whether the code worked */
 export async function signIn(code: string): Promise<boolean> {
   const response = await post(SIGN_IN_PATH, { code });
-  if (!response.ok) return false;
+  if (response.ok) await startSession(response);
+  return response.ok;
+}
+
+/** @throws Error with a message for the user */
+export async function signInWithLink(secret: string): Promise<void> {
+  const response = await post(SIGN_IN_PATH, { link: secret }).catch(() => undefined);
+  if (response?.ok === true) return startSession(response, localStorage.getItem(REQUESTED_PAGE_KEY) ?? '/');
+  if (response?.status === UNAUTHENTICATED)
+    throw new Error(
+      'This link is incomplete, or your access was revoked. Ask the person who invited you for a new one.',
+    );
+  const body = (await response?.json().catch(() => undefined)) as { error?: { message: string } } | undefined;
+  throw new Error(body?.error?.message ?? 'The hub isn’t responding. Open the link again in a moment.');
+}
+
+/** Storage key for the page that a visitor couldn't open. A sign-in link arrives later, and opens in another tab. */
+const REQUESTED_PAGE_KEY = 'ctx-requested-page';
+
+/** @param landingPage where to go, unless the URL already names a page */
+async function startSession(response: Response, landingPage = '/'): Promise<void> {
   const { session, ...user } = (await response.json()) as page.SignedIn & { readonly session?: string };
   if (session !== undefined) sessionStorage.setItem(TAB_SESSION_KEY, session);
-  navigate(screen.peek() === 'join' ? '/' : currentUrl.peek().href, true);
+  navigate(screen.peek() === 'join' ? landingPage : currentUrl.peek().href, true);
   onSignedIn(user);
-  return true;
+}
+
+export async function fetchSignInOptions(): Promise<SignInOptions | undefined> {
+  return (await getJson<SignInOptions>(SIGN_IN_OPTIONS_PATH)) ?? undefined;
 }
 
 export async function signOut(): Promise<void> {
@@ -423,6 +451,7 @@ export async function signOut(): Promise<void> {
 function onSignedIn(user: page.SignedIn): void {
   storeResponse(SIGN_IN_PATH, user);
   signOutReason.value = '';
+  localStorage.removeItem(REQUESTED_PAGE_KEY);
   if (user.operator) void loadResource('/v1/hub');
   connect();
 }

@@ -35,3 +35,25 @@ export async function visitPage(address: string, token: string, trust?: Trust): 
       (await fetch(`${home}/v1/hub`, { method: 'POST', headers, body: JSON.stringify(order) })).status,
   };
 }
+
+/** Sends one request as the web UI of a local hub would, without following a redirect. With a body, it is a POST. */
+export async function requestPage(
+  address: string,
+  url: string,
+  { cookie = '', body }: { readonly cookie?: string; readonly body?: object } = {},
+) {
+  const response = await fetch(`http://${address}${url}`, {
+    headers: { 'sec-fetch-site': 'same-origin', connection: 'close', cookie },
+    redirect: 'manual',
+    ...(body && { method: 'POST', body: JSON.stringify(body) }),
+  });
+  return {
+    status: response.status,
+    text: await response.text(),
+    location: response.headers.get('location') ?? '',
+    cookie: response.headers.get('set-cookie')?.split(';')[0] ?? '',
+  };
+}
+
+export const redeemLink = (address: string, link: string) =>
+  requestPage(address, '/v1/page/sign-in', { body: { link: new URL(link).hash.slice(1) } });

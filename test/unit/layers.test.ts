@@ -45,7 +45,7 @@ const RULES: readonly Rule[] = [
   { folder: 'hub/cluster/raft', packages: /^$/, forbidden: IMPURE, alone: true },
   { folder: 'hub/state', packages: /^zod$/, forbidden: IMPURE },
   { folder: 'hub/engine/postgres', packages: /^(node:|pg$)/ },
-  { folder: 'hub/sign-in', packages: /^(node:|jose$)/ },
+  { folder: 'hub/sign-in', packages: /^(node:|jose$|openid-client$)/ },
   { folder: 'hub/semantic', packages: /^(node:|pino$|onnxruntime-web\/wasm$|@huggingface\/tokenizers$)/ },
   { folder: 'hub/mcp', packages: /^(node:|@modelcontextprotocol\/server$)/ },
   { folder: 'hub/mirror/organization', packages: /^(node:|zod$|pino$|picomatch$)/ },

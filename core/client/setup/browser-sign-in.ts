@@ -12,7 +12,7 @@ import { raceAbort, withTimeout } from '../../machine/deadline';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
 import { mintToken } from '../../machine/mint-token';
-import { describeProviderError, discoverProvider, isSecureUrl } from '../../machine/openid-provider';
+import { describeProviderError, discoverProvider, isSecureUrl, selectScopes } from '../../machine/openid-provider';
 import { deriveNonce, formatPublicAddress, type PublicAddress } from '../../protocol/public-address';
 import { type ProviderSettings, SIGN_IN_PATH, signedInSchema, type SignInSettings } from '../../protocol/sign-in';
 import { CERTIFICATE_AUTHORITY, parseToken } from '../../protocol/token';
@@ -110,10 +110,7 @@ type ScopeParameters = Readonly<Record<string, string> & { scope: string }>;
 
 /** Returns the parameters that ask for a refresh token, and for the claims that the hub needs. */
 export function getScopeParameters(provider: openid.Configuration, settings: ProviderSettings): ScopeParameters {
-  const { scopes_supported: supportedScopes = [] } = provider.serverMetadata();
-  // Some providers, such as Google, reject scopes that they don't know. Others have a scope for each claim.
-  const optionalScopes = ['offline_access', ...settings.claims].filter((scope) => supportedScopes.includes(scope));
-  const scope = [...new Set(['openid', 'profile', 'email', ...optionalScopes, ...settings.scopes])].join(' ');
+  const scope = selectScopes(provider, ['offline_access', ...settings.claims], settings.scopes);
   // OpenID Connect Core, section 11, requires consent for `offline_access`. Entra asks for it only when it is needed,
   // and blocks users who may not consent.
   const isEntra = new URL(settings.issuer).hostname.startsWith('login.microsoftonline.');

@@ -55,12 +55,12 @@ function listPersonRedoItems(
   { name, machines, invitations, identity }: PersonRecord,
   now: string,
 ): readonly RedoItem[] {
-  const redoItems = machines.filter(isPlaceholderDigest).map(({ name: machine, is_agent }): RedoItem => {
+  const redoItems = machines.filter(isPlaceholderDigest).map(({ name: machine, is_agent, is_browser }): RedoItem => {
     const subject = `${name}@${machine}`;
     const advice =
       identity === undefined
-        ? `Invite ${subject} again: ctx hub invite ${name}`
-        : `Ask ${name} to sign in again on ${machine}: ctx join`;
+        ? `Invite ${subject} again: ctx hub invite ${name}${is_browser === true ? ' --browser' : ''}`
+        : `Ask ${name} to sign in again ${is_browser === true ? 'in the web UI.' : `on ${machine}: ctx join`}`;
     return is_agent === true
       ? { code: 'agent_token', subject, message: `Create a new agent token: ctx hub invite ${name} --agent` }
       : { code: 'machine_token', subject, message: advice };

@@ -41,7 +41,7 @@ export class CompanyProvider {
   beforeRenewalResponse: (() => Promise<unknown>) | undefined;
   private readonly server = http.createServer();
 
-  static async start(host = '127.0.0.1'): Promise<CompanyProvider> {
+  static async start(host = '127.0.0.1', webRedirectUri?: string): Promise<CompanyProvider> {
     const company = new CompanyProvider();
     await once(company.server.listen(0, host), 'listening');
     company.url = `http://${host}:${(company.server.address() as AddressInfo).port}`;
@@ -50,7 +50,7 @@ export class CompanyProvider {
     const library = (await import(pathToFileURL(file).href)) as {
       default: new (issuer: string, configuration: object) => Provider;
     };
-    company.serve(new library.default(company.url, company.getConfiguration()));
+    company.serve(new library.default(company.url, company.getConfiguration(webRedirectUri)));
     return company;
   }
 
@@ -64,13 +64,14 @@ export class CompanyProvider {
     this.server.closeAllConnections();
   }
 
-  private getConfiguration(): object {
+  private getConfiguration(webRedirectUri: string | undefined): object {
     const key = generateKeyPairSync('rsa', { modulusLength: 2_048 }).privateKey.export({ format: 'jwk' });
     const client = {
       client_id: CLIENT_ID,
-      application_type: 'native',
+      // A native app may have an https:// address, but not a local hub's.
+      application_type: webRedirectUri?.startsWith('http:') === true ? 'web' : 'native',
       token_endpoint_auth_method: 'none',
-      redirect_uris: [DEFAULT_REDIRECT_URI],
+      redirect_uris: [DEFAULT_REDIRECT_URI, webRedirectUri ?? []].flat(),
       grant_types: ['authorization_code', 'refresh_token'],
     };
     const getClaims = (sub: string): object => {

@@ -1,0 +1,19 @@
+/** Signing in to the web UI without ctx (docs/reference/protocol/wire.md#browser-sign-in). The web UI uses this file. */
+
+export const SSO_START_PATH = '/sign-in';
+export const SSO_CALLBACK_PATH = '/sign-in/callback';
+export const SIGN_IN_OPTIONS_PATH = '/v1/page/sign-in-options';
+
+export const LINK_SECRET_PREFIX = 'ctx_web_';
+/** Matches the secret in a sign-in link. */
+export const LINK_SECRET = /ctx_web_[0-9a-f]{32}/;
+
+/** What the sign-in page shows. Anyone may ask. */
+export interface SignInOptions {
+  /** Where single sign-on starts. Absent if it is off for the web UI. */
+  readonly sso_url?: string | undefined;
+  /** Whether sign-in links work. */
+  readonly links: boolean;
+  /** Whether the request had a session that no longer works. */
+  readonly session_ended: boolean;
+}

@@ -1,0 +1,169 @@
+/** The routes that start and end a web UI session: with a code from ctx, a sign-in link or single sign-on. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { HubError, onHubError } from '../../core/base/errors';
+import { type SignInOptions, SSO_START_PATH } from '../../core/protocol/browser-sign-in';
+import type { SignedIn } from '../../core/protocol/web-api';
+import { getRemoteAddress, needsTabSession } from '../network/origin-guard';
+import { LINKS_DISABLED, redeemLink } from '../sign-in/browser-link';
+import { BrowserSso, createAttempt, parseAttempt } from '../sign-in/browser-sso';
+import type { SignInContext } from '../sign-in/sign-in-context';
+import { SignInError } from '../sign-in/sign-in-error';
+import type { SessionIdentity } from './authenticator';
+import { allowOnly, readJsonBody, type Reply } from './http-responses';
+import { RateLimiter } from './rate-limiter';
+import type { SessionContext } from './session';
+import { recordRejection } from './sign-in-routes';
+import { sendMessagePage, sendRedirect, SHELL_PATH } from './web-ui-files';
+import type { Redemption } from './web-ui-sign-in';
+
+const MAX_BODY_BYTES = 16 * 1024;
+/** The page's address has to fit in a cookie. */
+const MAX_PAGE_LENGTH = 2_000;
+/** Per address. Anyone can send a callback, and each one can cause a request to the provider. */
+const CALLBACK_BURST = 120;
+const CALLBACKS_PER_SECOND = 2;
+
+/** Returns the path and query of a page of the web UI, or undefined for any other address. */
+function parsePage(text: string): string | undefined {
+  const origin = 'https://hub.invalid';
+  if (!text.startsWith('/') || !URL.canParse(text, origin)) return undefined;
+  const url = new URL(text, origin);
+  if (url.origin !== origin || !SHELL_PATH.test(url.pathname)) return undefined;
+  return [url.pathname + url.search, url.pathname].find((page) => page.length <= MAX_PAGE_LENGTH);
+}
+
+export class WebSignInRoutes {
+  private readonly sso: BrowserSso | undefined;
+  private readonly callbackLimiter = new RateLimiter(CALLBACK_BURST, CALLBACKS_PER_SECOND);
+
+  constructor(
+    private readonly context: SessionContext & SignInContext,
+    getSigningKey: () => string,
+  ) {
+    const { sso } = context;
+    this.sso =
+      sso?.webRedirectUri === undefined ? undefined : new BrowserSso(context, sso, sso.webRedirectUri, getSigningKey);
+  }
+
+  describeOptions({ method, headers }: IncomingMessage, response: ServerResponse): SignInOptions | 405 {
+    if (method !== 'GET') return allowOnly(response, 'GET');
+    return {
+      // The attempt's cookie has to be set on the host that the provider redirects to.
+      sso_url: this.sso && new URL(SSO_START_PATH, this.sso.redirectUri).href,
+      links: this.context.sso?.isRequired !== true,
+      session_ended: this.context.signIn.hasEndedSession(headers),
+    };
+  }
+
+  describeUser(identity: SessionIdentity): SignedIn {
+    const hub = { hub: this.context.engine.hubId, web_address: this.context.getWebAddress() };
+    if (identity.kind === 'machine') return { ...hub, name: identity.client, operator: identity.role === 'operator' };
+    return identity.kind === 'client'
+      ? { ...hub, name: identity.client, project: identity.project, operator: identity.role === 'operator' }
+      : { ...hub, name: 'operator', operator: true };
+  }
+
+  async signInOrOut(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
+    const { signIn, gate } = this.context;
+    if (!signIn.isFromWebUi(request.headers)) return 403;
+    if (request.method === 'DELETE') {
+      response.setHeader('set-cookie', signIn.expiredCookie);
+      return {};
+    }
+    if (request.method !== 'POST') return allowOnly(response, 'GET, POST, DELETE');
+    const parameters = await readJsonBody(request, MAX_BODY_BYTES);
+    if (parameters === undefined) return 413;
+    const { code, link } = parameters;
+    const redemption =
+      typeof link === 'string'
+        ? await this.redeemLink(link, getRemoteAddress(gate.guard, request))
+        : this.redeemCode(typeof code === 'string' ? code : '');
+    if (redemption === undefined) return gate.rejectUnauthenticated(request);
+    const { identity, cookie, session } = redemption;
+    if (needsTabSession(request.headers)) return { ...this.describeUser(identity), session };
+    response.setHeader('set-cookie', cookie);
+    return this.describeUser(identity);
+  }
+
+  startSso(query: URLSearchParams, request: IncomingMessage, response: ServerResponse): Promise<Reply> {
+    const page = parsePage(query.get('next') ?? '/');
+    return this.runSsoStep(request, response, page ?? '/', async (sso) => {
+      if (page === undefined)
+        throw new SignInError(
+          'redirect',
+          "This link leads to an address that isn't a page of this hub.",
+          'Sign in from the hub instead.',
+        );
+      const attempt = createAttempt(page, this.context.now());
+      const location = await sso.start(attempt);
+      response.setHeader('set-cookie', this.context.signIn.formatAttemptCookie(attempt));
+      return location;
+    });
+  }
+
+  finishSso(query: URLSearchParams, request: IncomingMessage, response: ServerResponse): Promise<Reply> {
+    const { signIn } = this.context;
+    const attempt = signIn.readAttempt(request.headers);
+    const page = parsePage(parseAttempt(attempt).page) ?? '/';
+    return this.runSsoStep(request, response, page, async (sso, remoteAddress) => {
+      if (this.callbackLimiter.tryConsume(remoteAddress, 1, performance.now()) > 0)
+        throw new HubError('rate_limited', 'There were too many sign-ins from your address. Try again in a minute.');
+      const { cookie } = this.startBrowserSession(await sso.finish(attempt, query, remoteAddress));
+      response.setHeader('set-cookie', [cookie, signIn.formatAttemptCookie('')]);
+      return page;
+    });
+  }
+
+  /** Redirects to the address that the step returns, or explains its failure with a link back to `page`. */
+  private async runSsoStep(
+    request: IncomingMessage,
+    response: ServerResponse,
+    page: string,
+    step: (sso: BrowserSso, remoteAddress: string) => Promise<string>,
+  ): Promise<Reply> {
+    if (request.method !== 'GET') return allowOnly(response, 'GET');
+    const { gate } = this.context;
+    const remoteAddress = getRemoteAddress(gate.guard, request);
+    const redirect = async (): Promise<void> => {
+      if (this.sso === undefined)
+        throw new HubError(
+          'forbidden',
+          "Single sign-on is off for this hub's web UI. An operator can turn it on with --sso-web-redirect-uri.",
+        );
+      sendRedirect(response, await step(this.sso, remoteAddress));
+    };
+    await redirect().catch(
+      onHubError((error) => {
+        recordRejection(gate, remoteAddress, 'browser sign-in', error);
+        const link = { href: page, label: 'Back to the hub' };
+        sendMessagePage(response, error.codeInfo.http, { title: 'You weren’t signed in', text: error.message, link });
+      }),
+    );
+    return undefined;
+  }
+
+  private redeemCode(code: string): Redemption | undefined {
+    const redemption = this.context.signIn.redeem(code);
+    if (redemption !== undefined)
+      this.context.audit.note('page_sign_in', { client_id: redemption.identity.id, by: redemption.identity.kind });
+    return redemption;
+  }
+
+  private async redeemLink(secret: string, remoteAddress: string): Promise<Redemption | undefined> {
+    const { context } = this;
+    try {
+      if (context.sso?.isRequired === true) throw new HubError('forbidden', LINKS_DISABLED);
+      const machineId = await redeemLink(context, secret, remoteAddress);
+      return machineId === undefined ? undefined : this.startBrowserSession(machineId);
+    } catch (error) {
+      if (error instanceof HubError) recordRejection(context.gate, remoteAddress, 'sign-in link', error);
+      throw error;
+    }
+  }
+
+  private startBrowserSession(machineId: string): Redemption {
+    const redemption = this.context.signIn.startSession({ kind: 'machine', id: machineId });
+    if (redemption !== undefined) return redemption;
+    throw new SignInError('machine', 'Your access has just expired or been revoked.', 'Sign in again.');
+  }
+}
