@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { openSession } from '../../../core/client/transport/hub-session';
+import { requestLocalHub } from '../../../core/machine/local-hub/control-client';
 import { listAccessibilityViolations } from '../../support/accessibility';
 import { CHROME, launchChrome } from '../../support/chrome';
 import { onEachLayout } from '../../support/deployments';
@@ -99,6 +100,8 @@ describe('signing in with only a browser', () => {
     });
 
     it('explains a used, expired or revoked link, and logs no secret', async () => {
+      const request = { name: 'eli', browser: true, valid_ms: 1, addresses: [last.address] };
+      const expired = (await requestLocalHub(first.dataDir, 'person_invite', request)) as { line: string };
       const used = await invite('uma');
       await useLink(getOrigin(first) + '/join' + new URL(used).hash);
       await page.getByRole('button', { name: 'Sign out' }).waitFor();
@@ -107,7 +110,7 @@ describe('signing in with only a browser', () => {
       await operate(first, 'remove', 'rex');
       for (const [link, reason] of [
         [used, /This link was used on/],
-        [await invite('eli', '--expires', '1ms'), /This link expired on/],
+        [expired.line, /This link expired on/],
         [revoked, /your access was revoked/],
       ] as const) {
         await useLink(link);
