@@ -53,12 +53,14 @@ export async function addInEditor<T>(
   prompter: Prompter | undefined,
 ): Promise<T> {
   const { type, fields, source } = entry;
+  const { isWholeDocument } = await import('../../core/client/operations/record-input');
   // A whole ADR is edited as it is, and the options apply afterward.
-  const document = source !== undefined && /^(?:# |---)[^]*\n## /.test(source.text) ? source : undefined;
+  const document = isWholeDocument(source) ? source : undefined;
   const parse = (text: string): EntryText => ({
     type,
     ...parseMarkdownInput(type, text),
     ...(document && { fields, source: { ...document, text } }),
+    ...(document?.hasTitle === false && { title: entry.title }),
   });
   const isComplete = !isPlaceholder(entry.title) && hasExplanation(readDraftParts(entry));
   const result = await editText(

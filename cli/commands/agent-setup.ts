@@ -22,7 +22,7 @@ import { createConfigEdit, detectAgents, findConfigTargets } from '../../core/cl
 import { formatJsonOutput, type JsonFlag, sanitizeLine } from '../common/output';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { requireCurrentProject, type CommandContext } from './command-context';
-import { loadRecords } from '../../core/client/records/load-records';
+import { checkRecords } from '../../core/client/records/load-records';
 import { projectPaths } from '../../core/client/project/project-directory';
 
 export interface SetupOptions extends JsonFlag {
@@ -158,7 +158,8 @@ function formatConfigSnippet(config: AgentConfigFile): string {
 }
 
 async function listRecordFolders(root: string, env: Env): Promise<readonly string[]> {
-  return (await loadRecords(projectPaths(root), env)).folders;
+  const { count, read } = await checkRecords(projectPaths(root), env);
+  return count === 0 ? [] : (await read()).collection.folders;
 }
 
 /** Prints an agent's config files and instructions, for manual setup. */

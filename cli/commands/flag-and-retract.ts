@@ -26,10 +26,10 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
   const id = (await findOwnId(checkout, idArgument, 'retract')) ?? parseIdentifier(idArgument).id;
   const ruleId = getRuleEntryId(id);
   // A broken file must not keep anyone from retracting a secret.
-  const { versions = [], location } = (await checkout.findItem(id).catch(onHubError(() => undefined))) ?? {};
+  const { versions = [], location, record } = (await checkout.findItem(id).catch(onHubError(() => undefined))) ?? {};
   const localEntries = [
     ...(await checkout.listEntries()),
-    ...(ruleId !== undefined && location ? [{ id, location }] : []),
+    ...((ruleId ?? record) !== undefined && location ? [{ id, location }] : []),
   ];
   const listLocations = (ids: readonly string[]): string[] =>
     localEntries

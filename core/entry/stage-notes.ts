@@ -87,7 +87,7 @@ export function getStageNotes(entry: LifecycleFields): readonly StageNote[] {
     successor && { label: 'obsolete', text: `Replaced by ${formatNumber(successor)}`, replacement: successor },
     claimant && {
       label: 'obsolete',
-      text: `Retired by the text of ${formatNumber(claimant)}, and not by its own status.`,
+      text: `${formatNumber(claimant)} says that it replaces this record, although this record's status doesn't say so.`,
     },
     doubt === undefined ? undefined : { label: 'check status', text: `The record says: "${doubt}"` },
     entry.forgotten && { label: 'proposed', text: describeForgotten(entry.forgotten) },

@@ -17,7 +17,8 @@ const HEADING_WITH_REASON = new RegExp(
 );
 /** Any words after the successor might limit the claim, so such a sentence only raises a doubt. */
 const SENTENCE_WITH_SUCCESSOR =
-  /^[>*_ ]{0,9}this (?:adr|rfc|decision|record|choice|design|proposal) (?:is|was|has been) (?:now )?(?:super[sc]eded|replaced) by(?: (?:the )?(?:decision|record))?:? (\[[^[\]\n]{1,200}\]\([^()\s]{1,300}\)|(?:adr|rfc)[- ]?\d+)[.*_ ]{0,4}$/im;
+  /^[>*_ ]{0,9}this (?:adr|rfc|decision|record|choice|design|proposal) (?:is|was|has been) (?:now )?(?:super[sc]eded|replaced) by(?: (?:the )?(?:decision|record))?:? (\[[^[\]\n]{1,200}\]\([^()\s]{1,300}\)|(?:adr|rfc)[- ]?\d+)(?:[*_]{0,2}\.[*_ ]{0,4}$|[*_ ]{0,4}$(?!\n[> ]*[a-z(]))/im;
+const REINSTATEMENT = /\b(?:reinstated|restored|revived|re-?accepted|(?:accepted|in force) again)\b/i;
 
 export const clarifyStatus = (statusText: string): string =>
   statusText
@@ -32,6 +33,7 @@ export const clarifyStatus = (statusText: string): string =>
 /** Returns a notice at the top of a record, in the words of a status. */
 export function findHeadNotice(document: string): string | undefined {
   const head = getRecordHead(document);
+  if (REINSTATEMENT.test(head)) return undefined;
   const [, successor] = SENTENCE_WITH_SUCCESSOR.exec(head) ?? [];
   const [, word] = HEADING_WITH_REASON.exec(head) ?? [];
   return successor === undefined ? word : `Superseded by ${successor}`;

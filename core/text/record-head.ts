@@ -5,7 +5,7 @@ import { classifyStatusText } from './status';
 const MAX_PART_LENGTH = 3_000;
 const STATUS_HEADING =
   /^#{1,6} [^a-z\n]{0,9}(?:(?:current|decision) )?(?:status|state|statut|estado|stato)[^\w\n]{0,4}(?::.*)?$/im;
-const NOTICE_HEADING =
+const PREFACE_HEADING =
   /^#{1,6} \W{0,9}(?:(?:notes?|notice|warning|update|important|metadata|date|authors?|deciders|rejected|deprecated|obsolete)(?:[^a-z]*$|[:,]| [(–—-]| (?:by|in|on|as|because|due|since|\w+ \d{4})\b)|super[sc]e|withdrawn|deprecation not|this \w+ (?:is|was|has)\b)/i;
 
 /** Returns the start of a text, up to the first heading that is neither a status nor a notice. */
@@ -13,10 +13,12 @@ function takeLeadingSections(text: string): string {
   const start = text.slice(0, MAX_PART_LENGTH);
   for (const { 0: line, 1: underlined, index } of start.matchAll(/^#{1,6} .*|^(\w[^:\n]{0,80})\n[-=]{3,}$/gm)) {
     const heading = underlined === undefined ? line : `# ${underlined}`;
-    if (!STATUS_HEADING.test(heading) && !NOTICE_HEADING.test(heading)) return blankFencedCode(start.slice(0, index));
+    if (!STATUS_HEADING.test(heading) && !PREFACE_HEADING.test(heading)) return blankFencedCode(start.slice(0, index));
   }
   return blankFencedCode(start);
 }
+
+const getFirstLevel = (text: string): number => /^#{1,6}(?= )/m.exec(text)?.[0].length ?? 0;
 
 /** Returns the text above the first ordinary section, and the status section wherever it is. */
 export function getRecordHead(document: string): string {
@@ -25,7 +27,10 @@ export function getRecordHead(document: string): string {
   if (STATUS_HEADING.test(head) || !STATUS_HEADING.test(document)) return head;
   const prose = blankFencedCode(document);
   const statusStart = prose.search(STATUS_HEADING);
-  return statusStart === -1 ? head : `${head}\n\n${takeLeadingSections(prose.slice(statusStart))}`;
+  if (statusStart === -1) return head;
+  const status = takeLeadingSections(prose.slice(statusStart));
+  // A subsection's status is that of an option.
+  return getFirstLevel(status) > Math.max(2, getFirstLevel(prose)) ? head : `${head}\n\n${status}`;
 }
 
 /** Whether a line lists the statuses that a template offers, with none of them chosen. */

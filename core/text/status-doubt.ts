@@ -32,9 +32,9 @@ const getPatterns = lazy(() => ({
   ),
 }));
 
-const UNUSED_LABEL =
+const EMPTY_CLAIM =
   /(?:ed|wn)(?:[-_ ]?(?:by|on|at|date|reason))?(?: ?[:·]|(?<=by)$)\W*(?:$|(?:none|no|not|nothing|n\/a|null|false|tbd)\b|(?:adr-)?(?:xx|nn))/i;
-const ABOUT_OTHERS =
+const OTHER_SUBJECT =
   /^\W*(?:super[sc]edes|replaces|amends|extends|relate[sd]|see also|title|tags|if|when|once)\b|\bby this\b/i;
 
 /** Lists the sentences of each paragraph, heading, list item, table row and label. */
@@ -52,7 +52,7 @@ export function findRetiringSentence({ document }: RecordContent): string | unde
   const head = getRecordHead(document);
   if (!word.test(head)) return undefined;
   return listSentences(head).find(
-    (sentence) => aboutItself.test(sentence) && !UNUSED_LABEL.test(sentence) && !ABOUT_OTHERS.test(sentence),
+    (sentence) => aboutItself.test(sentence) && !EMPTY_CLAIM.test(sentence) && !OTHER_SUBJECT.test(sentence),
   );
 }
 

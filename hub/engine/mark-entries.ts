@@ -9,12 +9,14 @@ import { getPersonName } from '../../core/protocol/roles';
 import type { MarkRequest } from '../../core/protocol/requests';
 import { RULE_ID_PREFIX, toRuleEntryId } from '../../core/entry/rule-id';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { formatLabel, parseLabel } from '../../core/records/number';
+import { parseRecordContent } from '../../core/text/record-content';
 import { isRuleName } from '../../core/rules/formats/model';
 import { getQuoteKeys } from '../../core/lifecycle/references';
 import type { MarkedEntry, MarkReport } from '../../core/protocol/responses';
 import { createUnknownEntryError } from '../state/hub-state';
 import type { Withdrawals } from '../store/import';
-import { type LogLine, readPages, StoredLine, parseLineTail } from '../store/log-reader';
+import { type LogLine, readPages, StoredLine, parseLineTail, parseStoredEntry } from '../store/log-reader';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary } from './log-summary';
 import { rememberLines } from './remember-lines';
@@ -75,11 +77,14 @@ const MIN_ID_PREFIX_LENGTH = 6;
 async function scanEntries(
   engine: LogEngine,
   selection: Selection,
-  isSelected: (entry: SelectedEntry) => boolean = () => true,
+  isSelected: (entry: SelectedEntry, line: LogLine) => boolean = () => true,
 ) {
   const entries: SelectedEntry[] = [];
   for await (const lines of readPages(engine)) {
-    entries.push(...lines.flatMap((line) => parseSelectedEntry(line, selection) ?? []).filter(isSelected));
+    for (const line of lines) {
+      const entry = parseSelectedEntry(line, selection);
+      if (entry !== undefined && isSelected(entry, line)) entries.push(entry);
+    }
   }
   return entries;
 }
@@ -138,7 +143,10 @@ async function findEntryBySequence({ engine, author }: MarkContext, origin: stri
   return undefined;
 }
 
-/** Finds an entry by ID, ID prefix, number or rule name. @throws HubError `invalid` if the prefix is ambiguous */
+const readLabel = (line: LogLine): string | undefined =>
+  parseRecordContent(parseStoredEntry(line).content)?.fields.get('Record');
+
+/** Finds an entry by ID, ID prefix, number, label or rule name. @throws HubError `invalid` if several match */
 async function findEntryById(context: MarkContext, origin: string | undefined, reference: string) {
   const { engine, summary, author } = context;
   const id =
@@ -152,7 +160,10 @@ async function findEntryById(context: MarkContext, origin: string | undefined, r
   const rule = origin === undefined ? undefined : await engine.find({ origin, id: ruleId });
   if (rule !== undefined) return rule;
   const idPrefix = id.toLowerCase();
-  const matchesId = (entry: SelectedEntry): boolean =>
+  // Every project has the same labels.
+  const number = origin === undefined ? undefined : parseLabel(id);
+  const matchesId = (entry: SelectedEntry, line: LogLine): boolean =>
+    (number !== undefined && readLabel(line) === formatLabel(number)) ||
     [id, ruleId].includes(entry.id) ||
     (id.length >= MIN_ID_PREFIX_LENGTH && entry.id.toLowerCase().startsWith(idPrefix));
   const matchingEntries = (await scanEntries(engine, { origin }, matchesId)).filter((entry) =>
@@ -315,7 +326,7 @@ export async function reapplyWithdrawals(engine: LogEngine, withdrawals: Withdra
   for (const mark of ['redacted', 'hidden'] as const) {
     const unmarkedEntries = entries.filter((entry) => withdrawals.get(entryKey(entry)) === mark);
     const request = { mark, reason: 'Reapplied after a restore', of: {} };
-    // Who erased them is no longer known, so these lines don't hold back rules.
+    // A writer may have erased them, so these lines don't hold back rules.
     if (mark === 'redacted') await rememberLines(engine, unmarkedEntries, 'writer');
     for (const target of groupIntoMarks(unmarkedEntries)) await proposeMark(engine, request, OPERATOR, target);
     count += unmarkedEntries.length;

@@ -76,10 +76,7 @@ function parseQuery(params: URLSearchParams): WebQuery | undefined {
   if (type !== undefined && !isEntryType(type)) return undefined;
   if (kind !== undefined && !isEntryKind(kind)) return undefined;
   if ((project !== undefined && !isProjectName(project)) || !Number.isSafeInteger(after) || after < 0) return undefined;
-  if (
-    ![from, to].every((day) => day === undefined || (/^\d{4}-\d{2}-\d{2}$/.test(day) && !Number.isNaN(Date.parse(day))))
-  )
-    return undefined;
+  if (![from, to].every((day) => day === undefined || /^\d{4}-\d{2}-\d{2}$/.test(day))) return undefined;
   return { from, to, q: (params.get('q') ?? '').slice(0, MAX_QUERY_LENGTH), type, kind, project, guides, after };
 }
 

@@ -4,7 +4,7 @@ import { findReadableProject, getFoundRecords } from '../../../core/client/recor
 import { NO_HUB_MESSAGE, resolveReaderProject } from '../../../core/client/setup/reader-project';
 import { formatJsonOutput, pluralize, sanitizeLine } from '../../common/output';
 
-/** @returns whether that was the whole status, because there is no hub to report on */
+/** @returns whether the status is complete, which it is for a user without a hub */
 export async function showRecordStatus(isJson: boolean, io: ProgramIo): Promise<boolean> {
   const paths = await findReadableProject(io.cwd, io.env);
   const found = paths && getFoundRecords(paths);
@@ -12,7 +12,7 @@ export async function showRecordStatus(isJson: boolean, io: ProgramIo): Promise<
   const { count: records, warnings } = found;
   const folders = (await found.read()).collection.folders.map((folder) => folder || '.');
   const hasHub = (await resolveReaderProject(paths, io.env)) !== paths;
-  const summary = `${pluralize(records, 'decision record')} in ${folders.join(', ')}. To check the log, run "ctx review".`;
+  const summary = `${pluralize(records, 'decision record')} in ${folders.map((folder) => `${folder}/`).join(', ')}. To check the log, run "ctx review".`;
   if (!isJson)
     io.stdout(`${[summary, ...warnings, ...(hasHub ? [] : [NO_HUB_MESSAGE])].map(sanitizeLine).join('\n')}\n`);
   else if (!hasHub) io.stdout(formatJsonOutput('record_status', { records, folders }));

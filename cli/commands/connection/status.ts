@@ -12,7 +12,7 @@ import { explainWorktreeName } from '../../../core/client/project/worktree-name'
 import { viewOutbox } from '../../../core/client/outbox/outbox-view';
 import { type ProjectStates, usesRules } from '../../../core/client/share-states/project-states';
 import { readUnsettledStates } from '../../../core/client/share-states/unsettled-states';
-import { readCursor } from '../../../core/client/cache/project-cache';
+import { readCursor, readSyncProgress } from '../../../core/client/cache/project-cache';
 import { requireHubProject } from '../../../core/client/setup/reader-project';
 import { getTitle } from '../../../core/entry/entry';
 import { HubError, onHubError } from '../../../core/base/errors';
@@ -98,7 +98,9 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   if (isCurrent) await promoteDrafts(paths, toCheckoutOptions(io, 'ctx'));
   const isMirrored = hub instanceof HubError ? connection.mirrored === true : hub.hello.mirrored === true;
   const { mirrors = [] } = hub instanceof HubError || hub.status instanceof HubError ? {} : hub.status;
+  const { held = {} } = (isMirrored ? await readSyncProgress(paths, env) : undefined) ?? {};
   return {
+    heldCount: Object.keys(held).filter((key) => key.startsWith(`${connection.project}/`)).length,
     drafts: await (await openCommandCheckout(paths, io)).listOwnDrafts(),
     connection,
     cursor,
@@ -224,15 +226,21 @@ function formatDetails(status: ProjectStatus): string[] {
   ];
 }
 
-const formatMirrorLines = (mirror: MirrorInfo): string[] => [
+const formatMirrorLines = (mirror: MirrorInfo, heldCount: number): string[] => [
   `This project is ${describeMirrorState(mirror)}.`,
   ...(mirror.stale ? ['Readers may lack what was merged. An operator can see why: ctx hub mirror'] : []),
+  ...(heldCount > 0
+    ? [
+        `The hub hasn't published what was merged for ${pluralize(heldCount, 'entry', 'entries')}. An operator can see why: ctx hub mirror`,
+      ]
+    : []),
 ];
 
 /**
  * Formats a summary in the style of `git status`: the client, the connection state and the entries that need attention.
  */
 function formatSummary({
+  heldCount,
   mirror,
   drafts,
   connection,
@@ -260,7 +268,9 @@ function formatSummary({
       news.flags,
       news.dropped,
       news.outdatedSources,
-    ].some((items) => items.length > 0) || mirror?.stale === true;
+    ].some((items) => items.length > 0) ||
+    mirror?.stale === true ||
+    heldCount > 0;
   const isLeaderless = !isOffline && hub.hello.leaderless === true;
   const syncLabel =
     isSyncIncomplete || isLeaderless ? 'connected, but not synced' : needsAttention ? 'connected' : 'up to date';
@@ -274,7 +284,7 @@ function formatSummary({
   return [
     `${project || 'Outside a project, reading the hub'} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${connectionLabel}`,
     ...explanationLines,
-    ...(mirror === undefined ? [] : formatMirrorLines(mirror)),
+    ...(mirror === undefined ? [] : formatMirrorLines(mirror, heldCount)),
     ...(isLeaderless ? [LEADERLESS_WARNING] : []),
     ...formatStaleImports(staleImports),
     ...formatChangeLines(states, !isOffline && !isSyncIncomplete),

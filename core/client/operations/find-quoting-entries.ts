@@ -84,6 +84,7 @@ export function describeQuotingEntries(copies: readonly QuotingEntry[]): string 
 export const REMAINING_COPIES_NOTICE = `If the text contained a secret, rotate it first: it may already have been read.
 Copies may remain in:
   - .context files, Git history, journals and AI agent notes
+  - Other entries, such as an ADR that was merged under another name
   - Machines that haven't synced yet
   - Hub backups. An operator can run: ctx hub redact <project>/<id> --in <backup>
   - The hub's "before-…" folders, after a restore or recovery

@@ -2,6 +2,7 @@
 import { onHubError } from '../../base/errors';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
+import { listRecordContents } from '../../records/content';
 import type { CachedFile, FactsCache } from '../../records/file-reader';
 import { isDecisionsName } from '../../records/formats/source-locations';
 import { readRecords } from '../../records/read-records';
@@ -13,7 +14,7 @@ import { findHubFolder } from '../state/hub-folder';
 import { IndexPart } from '../state/index-folder';
 import { createPathTest, type DocumentList } from './list-documents';
 import { findOrigins, readHistoryHead } from './record-history';
-import { getRecordContent, getRecordId } from './record-text';
+import { getRecordId } from './record-text';
 import { digestProjectFile, readStamp, type WatchedPath } from './watched-paths';
 import { readOnDemand, readRecordBytes } from './record-bytes';
 import { getName, isUnreadableDocument } from '../../records/paths';
@@ -130,7 +131,7 @@ async function listRetractedPaths(paths: ProjectPaths, env: Env, { records }: Re
   const retracted = records.filter((record) => {
     const chain = versions?.get(getRecordId(record)) ?? [];
     if (!chain.some(({ redacted }) => redacted === true)) return false;
-    const contents = [record, { ...record, ...record.formerReading }].map(getRecordContent);
+    const contents = listRecordContents(record, getRecordId);
     return chain.at(-1)?.redacted === true || contents.some((content) => wasRetracted(chain, sha256Hex(content)));
   });
   return new Set(retracted.map(({ path }) => path));

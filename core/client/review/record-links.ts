@@ -54,13 +54,16 @@ async function listCitedPaths({ paths: { root }, warn }: Catalog): Promise<Omit<
 export async function listRecordLinks(catalog: Catalog, records: readonly LocalRecord[]): Promise<RecordLink[]> {
   const folders = [...new Set(records.map((record) => getParent(record.path)))];
   const folderNames = new Set(folders.map(getName));
+  const fileNames = new Set(records.map((record) => getName(record.path)));
+  const isInLog = (target: string): boolean =>
+    folderNames.has(getName(getParent(target))) || fileNames.has(getName(target));
   const complete = (target: string): string[] =>
     folders
       .filter((folder) => endsWithPath(folder, getParent(target)))
       .map((folder) => path.posix.join(folder, getName(target)));
   const inRecords = records.flatMap(({ path: file, content }) =>
     (parseRecordContent(content)?.fields.get('Links')?.slice(1, -1).split('`, `') ?? [])
-      .filter((target) => isRecordName(target) && folderNames.has(getName(getParent(target))))
+      .filter((target) => isRecordName(target) && isInLog(target))
       .map((target) => ({ file, target, candidates: [target, ...complete(target)] })),
   );
   const inCode = (await listCitedPaths(catalog))

@@ -227,9 +227,15 @@ function fillModel(record: NewRecord & RecordHeader, style: RecordStyle): string
 function renderDocument(record: NewRecord & RecordHeader, style: RecordStyle): string {
   const { body, fields } = record;
   const outline = outlineRecord(body);
-  const hasHead = !body.startsWith('#') || readOwnTitle(outline) !== undefined || locateStatuses(outline).length > 0;
-  const head = hasHead ? '' : `${fillModel({ ...record, replaces: [], about: [] }, style)}\n\n`;
-  return completeDocument(head + body, record, fields, style);
+  const startsWithFields = !body.startsWith('#') && outline.fields.length > 0;
+  if (readOwnTitle(outline) !== undefined || startsWithFields || locateStatuses(outline).length > 0)
+    return completeDocument(body, record, fields, style);
+  const head = fillModel({ ...record, replaces: [], about: [] }, style);
+  // An opening paragraph stays above all sections, where it can't be taken for the status.
+  const headEnd = outlineRecord(head).sections[0]?.heading.start ?? head.length;
+  const openingEnd = (outline.title ?? outline.sections[0])?.heading.start ?? 0;
+  const parts = [head.slice(0, headEnd), body.slice(0, openingEnd), head.slice(headEnd), body.slice(openingEnd)];
+  return completeDocument(parts.flatMap((part) => part.trimEnd() || []).join('\n\n'), record, fields, style);
 }
 
 /** @param records the folder's Markdown records, newest first */

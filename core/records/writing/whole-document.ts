@@ -4,15 +4,20 @@ import { classifyFieldName } from '../formats/field-names';
 import type { Mention } from './edit-status';
 import { decodeValue, escapeInline, type Outline, outlineRecord, replaceSpans, setField } from './outline';
 import { findSection } from './section-roles';
-import { locateStatuses } from './status-style';
+import { locateStatuses, splitRemarks } from './status-style';
 import type { Neighbor, RecordStyle } from './style';
 import { fillValue, formatExtraFields, formatTitlePrefix, type RecordHeader } from './template-header';
 
 const NUMBER = String.raw`[{<[]?(?:\d{1,6}|N{1,5}|X{1,5}|n{3,5}|x{3,5}|\?{1,5}|NUMBER|TBD)[}>\]]?`;
 const SEPARATOR = String.raw`(?: ?[.:)]| [-–—]) +`;
+/** As in `404: Show a search box` or `2027 - The roadmap`. */
+const LARGE_NUMBER = /^[1-9]\d{2,}[: ]/;
+const OPENING_SECTION = /^(?:problem|context|summary|status|background|motivation)(?: and problem)?(?: statement)?$/i;
 
 /** Removes the number that an author guessed or left open, but not the one in `3 replicas` or `UTF-8: why`. */
 export function removeNumber(title: string, neighbors: readonly Neighbor[]): string {
+  if (LARGE_NUMBER.test(title) && !neighbors.some((neighbor) => LARGE_NUMBER.test(neighbor.title?.name ?? '')))
+    return title;
   const labels = neighbors.flatMap(
     (neighbor) => /^\p{L}[\p{L}-]*(?=[- ]0|-\d+:)/u.exec(neighbor.title?.name ?? '') ?? [],
   );
@@ -25,7 +30,12 @@ export function removeNumber(title: string, neighbors: readonly Neighbor[]): str
 export function readOwnTitle({ title, fields, sections }: Outline): string | undefined {
   const isAboveSections =
     sections.length > 0 && sections.every(({ heading }) => heading.level > (title?.heading.level ?? 0));
-  if (title !== undefined && (title.heading.level === 1 || (isAboveSections && findSection(sections, 'decision'))))
+  const isFirstSection = sections.some(({ heading }) => heading.level === 1) && OPENING_SECTION.test(title?.name ?? '');
+  if (
+    title !== undefined &&
+    !isFirstSection &&
+    (title.heading.level === 1 || (isAboveSections && findSection(sections, 'decision')))
+  )
     return title.name;
   const field = fields.find(({ name, form }) => form === 'front matter' && classifyFieldName(name) === 'title');
   return field && decodeValue(field);
@@ -115,7 +125,7 @@ export function completeDocument(
   );
   const stated = replaceSpans(
     outline.text,
-    outdated.map((field) => setField(field, header.status)),
+    outdated.map((field) => setField(field, header.status + splitRemarks(decodeValue(field))[1])),
   );
   return Object.entries(texts).reduce(
     (text, [name, addition]) => addText(text, name, addition),

@@ -76,6 +76,15 @@ describe('erased lines', function () {
     });
   }
 
+  it("redacts a record by its project's label, unless two records have that", async () => {
+    const merge = await mirrorShop();
+    await merge({ 'docs/adr/0001-soap.md': formatAdr('Use SOAP') });
+    assert.match((await hubCommand(hub.dataDir, 'redact', 'shop/ADR-1')).stderr, /Several entries match/);
+    await operate(hub, 'redact', 'shop/adr-0002');
+    assert.equal(findVersion(SECRET), undefined);
+    assert.ok(findVersion('Use REST'));
+  });
+
   it('releases only the lines of the text that is allowed, also after a restore', async () => {
     const merge = await mirrorShop(`${SECRET}\n\n${OTHER_SECRET}`);
     const backup = backupTarget();

@@ -99,10 +99,9 @@ describe('a reader that disconnects or sends invalid requests', () => {
     ];
     for (const [body, status] of bodies)
       assert.equal(statusOf(await answerTo(requestOf('POST /mcp', body))), status, body);
-    for (const query of ['?after=9007199254740991&q=number', '?q=%00%ff%22*']) {
+    for (const query of ['?after=9007199254740991&q=number', '?q=%00%ff%22*', '?from=9999-99-99&q=number']) {
       assert.equal((await page.get(`/v1/entries${query}`)).status, 200, query);
     }
-    assert.equal((await page.get('/v1/entries?from=9999-99-99&q=number')).status, 400);
     assert.doesNotMatch(hub.process.stderr(), /^[^{]/m);
   });
 

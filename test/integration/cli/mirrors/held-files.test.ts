@@ -85,6 +85,7 @@ story("a file that a mirror can't publish", () => {
     assert.ok((await listHeld(clone)).includes('Use a queue: current, unpublished'));
     assert.doesNotMatch(await clone.print('list'), /draft|once it is merged/);
     assert.match(await clone.print('why', 'jobs.ts'), CHANGED);
+    assert.match(await clone.print('status'), /hasn't published what was merged for 4 entries/);
   });
 
   it('is noted for agents and in the web UI', async () => {

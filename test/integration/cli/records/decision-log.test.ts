@@ -79,6 +79,15 @@ describe('a decision log', () => {
     assert.match(await shop.print('review'), /Did you mean docs\/adr\/0002-b\.md\?/);
   });
 
+  it('reports a link to a record whose folder was renamed', async () => {
+    const shop = createRepository({
+      'docs/adr/0001-a.md': formatAdr('A', 'Accepted', 'See [B](old/0002-b.md) and [the notes](../notes/0003-c.md).'),
+      'docs/adr/rejected/0002-b.md': formatAdr('B'),
+    });
+    assert.deepEqual(await review(shop), ['broken_link docs/adr/0001-a.md:15']);
+    assert.match(await shop.print('review'), /Did you mean docs\/adr\/rejected\/0002-b\.md\?/);
+  });
+
   it("lists only what a change adds, also against the base's newest commit", async () => {
     const shop = createRepository({
       ...toRecords('0001-a.md', '0001-old-duplicate.md', '0002-b.md', '0003-c.md'),

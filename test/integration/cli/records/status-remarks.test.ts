@@ -36,8 +36,8 @@ describe("remarks on a record's status", () => {
       assert.match(await folder.print('show', 'ADR-1'), DOUBT);
       assert.match(await folder.print('search', 'soap'), /\[rejected\] Use SOAP/);
       assert.match(await folder.print('show', 'ADR-2', '--json'), /"stage":"obsolete"/);
-      assert.match(await folder.print('show', 'ADR-3'), /Retired by the text of ADR-4/);
-      assert.doesNotMatch(await folder.print('show', 'ADR-4'), /Retired by the text/);
+      assert.match(await folder.print('show', 'ADR-3'), /ADR-4 says that it replaces this record/);
+      assert.doesNotMatch(await folder.print('show', 'ADR-4'), /says that it replaces/);
     }
   });
 });

@@ -148,6 +148,53 @@ describe('writing ADRs (needs Git)', () => {
       }
     });
 
+  const DOCUMENTS: readonly (readonly [name: string, text: string, expected: RegExp, ...args: string[]])[] = [
+    [
+      'its title above top-level sections',
+      '# Problem\n\nSlow.\n\n# Decision\n\nQueue.',
+      /^# 8\. Queue\n[^]*\n# Problem/,
+      'Queue',
+    ],
+    ['a number that is part of its title', `# 404: Show a search box\n\n${SECTIONS}`, /^# 8\. 404: Show/],
+    [
+      'the remarks after its status',
+      `# Queue\n\n${SECTIONS.replace('Proposed', 'Proposed. Supersedes ADR-7')}`,
+      /Accepted\. Supersedes ADR-7/,
+      '--status=accepted',
+    ],
+    [
+      'a status after an opening sentence',
+      'Jobs are slow.\n\n## Decision\n\nQueue.',
+      /Jobs are slow\.\n\n## Status\n\nAccepted\n\n## Decision/,
+      'Queue',
+    ],
+    [
+      'the reason from -m after an edit',
+      '# Queue\n\n## Decision\n\nQueue.',
+      /Nights are short/,
+      '--edit',
+      '-m',
+      'Nights are short.',
+    ],
+    [
+      'the sections and -m after an edit',
+      '# Queue\n\n### Decision\n\nQueue.',
+      /^# 8\. Queue\n\n### Decision[^]*Nights/,
+      '--edit',
+      '-m',
+      'Nights.',
+    ],
+  ];
+  for (const [name, text, expected, ...args] of DOCUMENTS)
+    it(`gives a document ${name}`, async () => {
+      const shop = createShop();
+      write(shop, 'input.txt', text);
+      write(shop, 'editor.js', "require('fs').appendFileSync(process.argv[2], '\\n');");
+      const author = openFolder(shop.cwd, { ...shop.env, VISUAL: `"${process.execPath}" editor.js` });
+      const added = await author.json<{ path: string }>('add', 'decision', '--file', 'input.txt', ...args);
+      assert.match(read(shop, added.path), expected);
+    });
+
   it('follows a linked template only inside the repository', async function () {
     if (process.platform === 'win32') this.skip(); // Links to files need a privilege there.
     const shop = createShop();
@@ -344,7 +391,7 @@ describe('writing ADRs (needs Git)', () => {
     it('never sends retracted text again, although a commit has given it an author', async () => {
       const ada = await (await createRepository('retracted')).connect(users[0]);
       await ada.print(...ADD, '--adr', '--share');
-      await ada.print('retract', 'ADR-8');
+      assert.match(await ada.print('retract', 'ADR-8'), /Still in your file: .*0008-use-a-queue\.md/);
       commit(ada);
       assert.match((await ada.run('share', 'ADR-8')).stderr, /was retracted/);
       await ada.print('share', '--merged');

@@ -38,6 +38,17 @@ describe('a record that is easy to misread', () => {
     [withHead('## Rejected options\n\nRejected: a queue.'), 'current'],
     [withHead('This choice has been superseded by decision: [Queue](0002-queue.md)'), 'obsolete'],
     [withHead('Sadly this approach was largely abandoned.'), 'current', 'Sadly this approach was largely abandoned.'],
+    [
+      withHead('This choice has been superseded by ADR-2\nfor uploads only.'),
+      'current',
+      'This choice has been superseded by ADR-2 for uploads only.',
+    ],
+    [
+      withHead('This choice was superseded by ADR-2.\n\n## Status\n\nReinstated on 2024-05-01'),
+      'current',
+      'This choice was superseded by ADR-2.',
+    ],
+    [`${withHead('Date: 2024-01-05')}\n\n## Option B\n\n### Status\n\nThis design was replaced by ADR-2.`, 'current'],
     [withHead('Rejected requests are logged.'), 'current'],
     [`---\nstatus: accepted\nsuperseded_by: []\nwithdrawn_at: null\n---\n${withHead('')}`, 'current'],
   ];
@@ -68,7 +79,13 @@ describe('a record that is easy to misread', () => {
       'design/process.md',
       'docs/architecture/ADR-014-d.md',
     ];
-    const others = ['design/README.md', 'design/template.md', 'design/0003-cache', 'docs/setup/01-install.md'];
+    const others = [
+      'design/0001-a.de.md',
+      'design/README.md',
+      'design/template.md',
+      'design/0003-cache',
+      'docs/setup/01-install.md',
+    ];
     const { records, skipped } = await readFiles({
       ...Object.fromEntries([...found, ...others].map((path) => [path, '# Refunds\n\nMoney goes back.'])),
       '.context/project.yml': 'records: [design]',
