@@ -269,7 +269,8 @@ export async function markEntries(
   summary = new LogSummary(engine),
 ): Promise<MarkReport> {
   checkAuthorPermission(author, request);
-  const { mark, of: selection } = request;
+  const { mark } = request;
+  let selection = request.of;
   if (changesFlag(mark)) return flagEntry({ engine, summary, author }, request);
   const markedSequences = new Set<number>();
   const isMarked = ({ sequence, isRedacted }: SelectedEntry): boolean =>
@@ -281,7 +282,10 @@ export async function markEntries(
   // versions can't delay the response forever.
   for (let round = 1; ; round++) {
     const entries = await findEntries({ engine, summary, author }, selection);
-    if (entries.length === 0) throw createNoEntriesError(selection);
+    const [first] = entries;
+    if (first === undefined) throw createNoEntriesError(selection);
+    // A redaction erases the label that may have selected the entry.
+    if (selection.id !== undefined) selection = { ...selection, origin: first.origin, id: first.id };
     const permittedEntries = selectPermitted(entries, author);
     const permitted = new Set(permittedEntries);
     if (permittedEntries.length === 0) {
