@@ -1,5 +1,5 @@
 // Bundles the products (dist/) and, with --tests, the test files (dist-test/). All bundles are CommonJS, because
-// several dependencies fail in ESM bundles with a "Dynamic require" error.
+// several dependencies fail in ESM bundles with a "Dynamic require" error. See ADR-3.
 import * as esbuild from 'esbuild';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';

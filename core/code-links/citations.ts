@@ -118,8 +118,8 @@ function isInProject(url: string, filesUrl: string): boolean {
 }
 
 /**
- * Whether a record's number, alone or in a file name, may be another project's, as in `billing/ADR-3`,
- * `[ADR 3](https://…)` or a URL. Many repositories have records with the same file name.
+ * Whether a record's number, alone or in a file name, may be another project's, as in `billing/ADR-93`,
+ * `[ADR 93](https://…)` or a URL. Many repositories have records with the same file name.
  * @param filesUrl see `FileVia`. Without it, no URL is known to be the project's.
  */
 export function isExternalNumber(

@@ -43,7 +43,7 @@ const toTextKeys = (text = ''): string[] => (text === '' ? [] : [toPlainTitle(te
 const inFile = (path: string | undefined, keys: readonly string[]): string[] =>
   path === undefined ? [] : keys.map((key) => `${path}\n${key}`);
 
-/** Returns `use-postgres` for `docs/adr/0026-use-postgres.md`. */
+/** Returns `use-postgres` for `doc/adr/0026-use-postgres.md`. */
 const getSlug = (path = ''): string | undefined => /\d[-_ ](\p{L}[^/]*)\.\w+$/u.exec(path.slice(-300))?.[1];
 
 /** Strongest first. */

@@ -33,7 +33,7 @@ function getCollection(file: string): string {
   return getFolder(file).replace(/\/(?:archived?|deprecated|superseded|obsolete|old|accepted|proposed|rejected)$/, '');
 }
 
-/** Where to look, nearest first, because each service in a repository may have an ADR 2 of its own. */
+/** Where to look, nearest first, because each service in a repository may have an ADR 92 of its own. */
 const listScopes = (source: string): readonly string[] => [
   `file ${toStem(source)}`,
   `folder ${getFolder(source)}`,

@@ -57,11 +57,11 @@ const CLAUSE_START = new RegExp(
   String.raw`(?:^[^\p{L}]*|(?:[.,;:(|→>~–—]| -|\d[-./]\d\d?[-./]\d{1,4}| and| but)[^\p{L}\p{N}]{0,9})(${SUBJECT} )?${HELPING_WORDS}(${PARTLY})?$`,
   'iu',
 );
-/** Matches words after a reference that limit it, as in "ADR 4 §2", "ADR 4's retry rule" and "ADR 4 for uploads". */
+/** Matches words after a reference that limit it, as in "ADR 94 §2", "ADR 94's retry rule" and "ADR 94 for uploads". */
 const LIMITING_WORDS =
   /^[*_]*(?:['’]s\b|[ ,(]{1,3}(?:§|(?:sections?|parts?|points?|clauses?|only|except|regarding|concerning|where|insofar|as far as|with (?:respect|regard)|in (?:respect|so far)|for(?! (?:the (?:following )?)?reasons?| good)|on (?:the|how|what))\b))/i;
 const PART_OF = /^(?:§|(?:section|some|most)\b|[a-z ]{0,80}\b(?:parts?|sections?|portions?) of )/i;
-/** In "the ADR 4 retry limits", the record only says whose part is meant. */
+/** In "the ADR 94 retry limits", the record only says whose part is meant. */
 const PART_NAMED_AFTER =
   /^the \p{L}+[- ]\d+ (?!(?:decision|record|and|as|because|by|entirely|from|in|on|since|that|which|with)\b)\p{Ll}/u;
 const ONLY_A_PART = /^[*_]* [–—-] [^,;()]{1,80} only[*_]*(?: \(|[.;]|$)/;
@@ -109,7 +109,7 @@ function readClaims(
   const isWrapped = /[\p{L},]\n[ \t>]*$/u.test(before) && /^\p{Ll}/u.test(verb);
   if (place !== 'status' && isWrapped) return [];
 
-  // In `[Superseded by ADR 2](0002-queue.md)`, the whole claim is the link.
+  // In `[Superseded by ADR 92](0092-queue.md)`, the whole claim is the link.
   const isInLink = before.endsWith('[') && /^[^[\]\n]*\]\(/.test(text.slice(index, index + MAX_LOOKAHEAD));
   const after = text.slice(index + verb.length, index + MAX_LOOKAHEAD);
   const [gap = '', inPart, word, arrow] = GAP.exec(after) ?? [];
@@ -150,7 +150,7 @@ function readClaims(
   }));
 }
 
-/** Finds an item such as "The login parts of ADR 4" in a list of replaced records. */
+/** Finds an item such as "The login parts of ADR 94" in a list of replaced records. */
 function findReplacedParts({ place, field, text }: Passage, links: LinkResolver): readonly ReplacementClaim[] {
   return [...(place === 'prose' ? [] : text.matchAll(/\b(?:parts?|sections?|portions?) of /gi))].map(
     ({ 0: words, index }) => {

@@ -4,7 +4,7 @@
  */
 import { getRecordHead, isStatusMenu } from '../text/record-head';
 
-/** In "Extended by ADR 2, which adds notes. Superseded by ADR 3", the paragraph has turned to the extension. */
+/** In "Extended by ADR 92, which adds notes. Superseded by ADR 93", the paragraph has turned to the extension. */
 const REPLACED_EXTENSION =
   /^(\W{0,4}(?:extended|amended|refined|clarified) by [^]{1,300}?,\s(?:which|that)\s[^]{1,400}?\.)\s(?:super[sc]eded|replaced)\sby\s[^]*/i;
 const RETIRED = 'super[sc]eded|deprecated|obsolete|withdrawn|rejected';

@@ -38,7 +38,7 @@ function removeSubsections(text: string): string {
   return [own.trim() === '' ? (subsections[0] ?? '') : own, ...notices].join('\n').trim();
 }
 
-/** Whether a later line is another step, such as "2024-03-04: Deprecated" or "This was superseded by ADR 7". */
+/** Whether a later line is another step, such as "2024-03-04: Deprecated" or "This was superseded by ADR 97". */
 const isStep = (line: string): boolean =>
   splitSentences(toPlainText(line)).some((sentence) => {
     const start = sentence

@@ -145,7 +145,7 @@ class Search<E extends Searchable> {
       return NAME_SCORES.title;
     if (type !== 'decision' || !hasRecordNumber(content, numbers)) return 0;
     const own = getRecordNumber(content);
-    // `ADR-8` also fits `WEB-8`, but the record that has exactly that label comes first.
+    // `ADR-98` also fits `WEB-98`, but the record that has exactly that label comes first.
     const factor = numbers.some(({ series, area }) => series === own?.series && area === own.area)
       ? 1
       : INEXACT_LABEL_FACTOR;

@@ -14,7 +14,7 @@ export interface RecordReference {
 type NamedRecord = Pick<EntryView, 'label' | 'path'>;
 
 /**
- * Parses `ADR-41`, `shop/adr 0041` and `docs/adr/0041-queue.md`. A bare number is the hub's, and not a record's.
+ * Parses `ADR-41`, `shop/adr 0041` and `doc/adr/0041-queue.md`. A bare number is the hub's, and not a record's.
  * @returns each way to read the text, because the first part of a path may be a folder or a project
  */
 export function parseRecordReferences(text: string): RecordReference[] {

@@ -1,4 +1,7 @@
-/** Stores keyed hashes of the lines that are about to be erased, so that they aren't published again unattended. */
+/**
+ * Stores keyed hashes of the lines that are about to be erased, so that they aren't published again unattended. See
+ * ADR-8.
+ */
 import { randomBytes } from 'node:crypto';
 import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';

@@ -1,6 +1,7 @@
 /**
  * The guides that this node's mirrors publish: one disposable file for each project, outside the log, backups and
  * snapshots. The store keeps no decisions. The mirrors remember the opt-in and what an operator has hidden or redacted.
+ * See ADR-9.
  */
 import fs from 'node:fs/promises';
 import path from 'node:path';

@@ -39,6 +39,7 @@ const MAX_CHECKOUTS = 20;
 /**
  * Adds a client, replacing any record with the same ID. A client registered with the admin token also replaces an
  * active client with the same project and name. Read limits carry over, because only an operator can remove them.
+ * See ADR-4.
  */
 export function withRegistered(table: ClientTable, record: ClientRecord): ClientTable {
   const isSameClient = (oldRecord: ClientRecord): boolean =>

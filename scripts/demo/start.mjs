@@ -173,7 +173,7 @@ async function showMerge(reader) {
 
   printStep('Its team merges an ADR, which reaches "billing". The hub checks once a minute, and --now skips the wait.');
   git('switch', '--create', 'retries');
-  commit('docs/adr/0001-retry-payments.md', ADR);
+  commit('docs/decisions/0001-retry-payments.md', ADR);
   git('switch', 'main');
   printIndented('$ git merge retries');
   git('merge', '--no-edit', 'retries');

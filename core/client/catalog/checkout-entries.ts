@@ -1,4 +1,4 @@
-/** Presents a project's files to `EntryReader`. In its own checkout, a file's text and status apply. */
+/** Presents a project's files to `EntryReader`. In its own checkout, a file's text and status apply. See ADR-2. */
 import { lazy } from '../../base/lazy';
 import { ENTRY_TYPES } from '../../entry/entry-types';
 import type { Version, Versions } from '../../lifecycle/lifecycle';

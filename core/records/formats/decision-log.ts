@@ -21,7 +21,7 @@ import { type Section, buildSectionTree } from './section-tree';
 import { isLogTable, readLogTable, findTables } from './tables';
 import { isOnlyNumber, extractLeadingPhrase, removeTitleNumber } from './titles';
 
-/** Matches a numbering prefix such as `D-001 — `, `ADR 7: ` or `[DEC-12] `. */
+/** Matches a numbering prefix such as `D-001 — `, `ADR 97: ` or `[DEC-12] `. */
 const NUMBER_PREFIX = /^\[?([A-Z][A-Za-z]{0,11})[-_ #]?(\d{1,5})\]?(?:[ \t]*[.:)–—-]+[ \t]*|[ \t]+)(?=\S)/;
 
 /** Matches a numbered or dated title such as `26. Redis` or `2024-03-04 Redis`. */

@@ -38,7 +38,7 @@ function createCodeTest(text: string): (offset: number) => boolean {
 }
 
 /**
- * Rewrites `[Use Go](0003-go.md)` as `Use Go (docs/adr/0003-go.md)`.
+ * Rewrites `[Use Go](0003-go.md)` as `Use Go (doc/adr/0003-go.md)`.
  * @param fileText the full file, which may contain link definitions
  * @param exists whether the repository has a file or folder
  */

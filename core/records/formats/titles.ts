@@ -20,7 +20,7 @@ export function findTitleNumber(title: string): string | undefined {
   return series && `${series.toUpperCase()}-${digits ?? ''}`;
 }
 
-/** Whether a heading is only a number, such as `ADR-001`. */
+/** Whether a heading is only a number, such as `ADR-091`. */
 export const isOnlyNumber = (title: string): boolean =>
   /^[^\p{L}\p{N}]*[a-z]{0,8}[-_ #]?\d+[^\p{L}\p{N}]*$/iu.test(title);
 

@@ -17,7 +17,7 @@ import { isStatusName, locateStatuses, splitRemarks, type StatusKind, wordStatus
 export interface Mention {
   /** Usually a link. */
   readonly markdown: string;
-  /** For front matter, such as `ADR-0008`. */
+  /** For front matter, such as `ADR-0098`. */
   readonly plain: string;
 }
 

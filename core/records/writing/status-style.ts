@@ -32,7 +32,7 @@ const MAX_STATEMENT_LENGTH = 1_000;
 const RELATION = /^\W*(?:super[sc]edes|replaces|amends|(?:amended|extended|clarified|refined) by)\b/i;
 const LINK = /\[(?:\\.|[^[\]\\])*\](?:\([^()]*\))?/g;
 
-/** Splits `Accepted. Amends ADR-3` into the status itself and the remarks after it. */
+/** Splits `Accepted. Amends ADR-93` into the status itself and the remarks after it. */
 export function splitRemarks(value: string): readonly [status: string, remarks: string] {
   const masked = value.slice(0, MAX_STATEMENT_LENGTH).replaceAll(LINK, (link) => 'x'.repeat(link.length));
   const index = masked.search(

@@ -38,7 +38,7 @@ const NUMBERED_TITLE = /^(\[?(?:\p{L}+[-_ #]{1,2}){0,3}\p{Lu}{0,4})(\d{1,6})(\]?
 const padLike = (digits: string, model: string): string =>
   String(Number(digits)).padStart(model.startsWith('0') ? model.length : 0, '0');
 
-/** Returns what the folder's titles start with, such as `8. ` or `ADR-008: `. */
+/** Returns what the folder's titles start with, such as `98. ` or `ADR-098: `. */
 export function formatTitlePrefix(
   getTitle: (outline: Outline) => string | undefined,
   digits: string | undefined,

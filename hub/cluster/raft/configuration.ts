@@ -8,7 +8,7 @@ export interface Configuration {
   readonly voters: readonly NodeId[];
   /** Nodes that receive the log but don't vote (thesis §4.2.1). */
   readonly learners: readonly NodeId[];
-  // We don't use joint consensus (thesis §4.3), but ctx 0.1.0 requires these fields in `meta.json` and snapshots.
+  // We don't use joint consensus (ADR-7), but ctx 0.1.0 requires these fields in `meta.json` and snapshots.
   readonly outgoing: readonly [];
   readonly learnersNext: readonly [];
   readonly autoLeave: false;

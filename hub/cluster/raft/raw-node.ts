@@ -1,10 +1,8 @@
 /**
- * The consensus core's public interface. It takes messages, ticks and proposals, and produces `Output` values. The
- * core has no clock, randomness or I/O of its own.
- *
- * The driver must process outputs in order, and make `output.persist` durable before it calls `markPersisted` or acts
- * on `output.afterPersist`. It reports applied entries with `markApplied`, and passes committed configuration entries
- * to `applyChange`.
+ * The consensus core's public interface. It takes messages, ticks and proposals, and produces `Output` values. The core
+ * has no clock, randomness or I/O of its own. The driver must process outputs in order, and make `output.persist`
+ * durable before it calls `markPersisted` or acts on `output.afterPersist`. It reports applied entries with
+ * `markApplied`, and passes committed configuration entries to `applyChange`. See ADR-6.
  */
 import { applyConfigurationChange, type Configuration, type ConfigurationChange, type NodeId } from './configuration';
 import { checkQuorum, propose, startTransfer, switchConfiguration } from './leader';
