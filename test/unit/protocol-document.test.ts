@@ -13,6 +13,7 @@ import { CACHE_SCHEMA } from '../../core/machine/cache-db/schema';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readProtocolReference } from '../support/doc-pages';
 import { CONSENT_COMMANDS } from '../../core/client/state/query-consent';
+import { COMMAND_VERSION } from '../../hub/state/commands';
 
 const protocol = readProtocolReference();
 
@@ -42,6 +43,10 @@ function sourcesOf(...folders: string[]): string[] {
 }
 
 describe('docs/internals/testing.md', () => {
+  it('gives the current command version', () => {
+    assert.match(section('## Versions'), new RegExp(String.raw`Hub commands.*\| ${COMMAND_VERSION} +\|`));
+  });
+
   it('maps every requirement to a test that has its ID', () => {
     const rows = [...fs.readFileSync('docs/internals/testing.md', 'utf8').matchAll(/^\| (T\d\d) .*`(test\/\S+)`/gm)];
     const listed = rows.map(([, number]) => number);
