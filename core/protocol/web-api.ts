@@ -42,6 +42,8 @@ export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly origin: string;
   /** When the entry arrived, unless it came with an import or a backlog. The timeline is ordered by this time. */
   readonly news_at?: string | undefined;
+  /** Set if the newest version is a draft edit or retirement. The row has the times of this version, which counts. */
+  readonly news_sequence?: number;
   /** The status derived from the entry's text. */
   readonly standing: EntryStatus;
   readonly title: HighlightedText;
@@ -49,6 +51,8 @@ export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly summary?: HighlightedText | undefined;
   /** The start of the entry, or the passage that best matches the query. */
   readonly passage: HighlightedText;
+  /** The line of a record's document on which the matching passage starts, not counting front matter. */
+  readonly line?: number | undefined;
   /** The completed or respelled words of the query that the entry matches. */
   readonly corrections?: readonly Correction[];
   /** Set if the entry has none of the query's words, but a similar meaning. */
@@ -137,6 +141,10 @@ export interface ChainRow extends Pick<EntryLink, 'sequence' | 'title' | 'label'
   /** The label or number of what has replaced it, such as `ADR-7` or `#12`. */
   readonly successor?: string | undefined;
   readonly held?: HeldState | undefined;
+  /** The sentence in which the record contradicts its stage. */
+  readonly doubt?: string | undefined;
+  /** What was decided. Only a project's index has it. */
+  readonly summary?: string | undefined;
 }
 
 export interface IndexRow extends ChainRow {

@@ -1,11 +1,10 @@
 /** Finds the passage of a guide that matches a search best, and its line in the file. No I/O. */
-import { getLineNumberAt, type MarkdownBlock, scanBlocks } from '../base/blocks';
+import { type MarkdownBlock, scanBlocks } from '../base/blocks';
 import type { GuideView } from '../guides/guide';
-import { toFileLine, toLetters } from '../guides/line-map';
+import { toFileLine } from '../guides/line-map';
 import { findBestPassage, formatPassage, getPassageLength, PHRASE_WEIGHT, takeSentences, weighTerms } from './passage';
-import { toPlainLine } from '../text/plain';
 import type { Hit, Match } from './rank';
-import { readSentences, type Sentence } from './sentences';
+import { findLine, readSentences, type Sentence } from './sentences';
 
 export interface GuidePassage {
   /** One escaped line, which starts with the section's headings. */
@@ -64,14 +63,6 @@ function selectBlocks(document: string, match: Match): MarkdownBlock[] {
   });
   const best = sections.sort((a, b) => b.weight - a.weight).slice(0, MAX_SECTIONS);
   return [...new Set(best.flatMap(({ blocks }) => blocks))].sort((a, b) => a.start - b.start);
-}
-
-/** Returns the line of the document on which a sentence starts. */
-function findLine(document: string, { text, block }: Sentence): number {
-  const lines = document.slice(block.start, block.end).split('\n').map(toPlainLine).map(toLetters);
-  let offset = lines.join('').indexOf(toLetters(text));
-  const index = lines.findIndex(({ length }) => (offset -= length) < 0);
-  return getLineNumberAt(document, block.start) + Math.max(0, index);
 }
 
 /** In a guide, the answer is often the command that follows the matching words. */

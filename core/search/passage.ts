@@ -7,7 +7,7 @@ import { removeQuestions } from '../text/edit';
 import { toSingleLine } from '../entry/untrusted-text';
 import { extractSentences } from './excerpts';
 import type { Hit, Match, SearchableEntry } from './rank';
-import { type Sentence, readSentences } from './sentences';
+import { findLine, type Sentence, readSentences } from './sentences';
 import { parseEntryText } from '../text/parse';
 
 /** The first results get a passage of up to this many characters. The others get one line. */
@@ -105,7 +105,14 @@ export function formatPassage(sentences: readonly Sentence[], maxLength: number)
   return (heading === '' ? '' : `${heading}: `) + toSingleLine(texts.join(' '), maxLength + sentences.length);
 }
 
-function listExcerpts({ entry, match }: Hit<SearchableEntry>, position: number): string[] {
+interface Excerpts {
+  readonly texts: string[];
+  /** Where a record's matching passage starts. Line 1 is the first of its document, after any front matter. */
+  readonly line?: number | undefined;
+}
+
+export function findExcerpts({ entry, match }: Hit<SearchableEntry>, position: number): Excerpts {
+  const label = (text: string): string => (match.isDraft === true ? `(draft) ${text}` : text);
   const content = getPreviewText(getEntryKind(entry), match.content);
   const title = getTitle(content);
   const record = parseRecordContent(content);
@@ -115,26 +122,27 @@ function listExcerpts({ entry, match }: Hit<SearchableEntry>, position: number):
       ({ key, value }) => key === 'lesson' || (key === 'decision' && !value.startsWith(title)),
     );
   const summary = hasConclusion ? extractSentences(content) : '';
-  if (summary !== '' && position >= DETAILED_RESULTS) return [summary];
-  const body = toProse(removeQuestions(content)).slice(title.length);
+  if (summary !== '' && position >= DETAILED_RESULTS) return { texts: [label(summary)] };
+  const body = toProse(removeQuestions(content)).slice(title.length).replace(/^\n\n/, '');
   const shownText = toComparable(title + summary);
   const sentences = readSentences(body.slice(0, MAX_SCANNED_LENGTH)).filter(
     ({ text, isCode }) => (isCode || !HEADER_FIELD.test(text)) && !shownText.includes(toComparable(text)),
   );
   const maxLength = getPassageLength(position);
   const opening = sentences.findIndex(({ headings }) => !isBookkeepingField(headings.at(-1)?.toLowerCase() ?? ''));
-  const passage =
-    findBestPassage(sentences, match, maxLength)?.sentences ??
-    (summary === '' && opening !== -1 ? takeSentences(sentences, opening, maxLength) : []);
-  return [summary, formatPassage(passage, maxLength)].filter((text) => text !== '');
+  const best = findBestPassage(sentences, match, maxLength)?.sentences;
+  const passage = best ?? (summary === '' && opening !== -1 ? takeSentences(sentences, opening, maxLength) : []);
+  return {
+    texts: [summary, formatPassage(passage, maxLength)].filter((text) => text !== '').map(label),
+    line: record && best?.[0] && findLine(body, best[0]),
+  };
 }
 
 /**
  * Returns up to two escaped lines to show below a result's title.
  * @param position the result's place in its list, from 0
  */
-export const describeHit = (hit: Hit<SearchableEntry>, position: number): string[] =>
-  listExcerpts(hit, position).map((text) => (hit.match.isDraft === true ? `(draft) ${text}` : text));
+export const describeHit = (hit: Hit<SearchableEntry>, position: number): string[] => findExcerpts(hit, position).texts;
 
 /** Chooses one line for a result: the decision, unless the passage adds more of the query than the title has. */
 export function summarizeHit(hit: Hit<SearchableEntry>, position: number): string {

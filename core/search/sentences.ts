@@ -1,6 +1,7 @@
 /** Splits Markdown into plain sentences, each with the headings that it stands under. No I/O. */
-import { type MarkdownBlock, scanBlocks } from '../base/blocks';
+import { getLineNumberAt, type MarkdownBlock, scanBlocks } from '../base/blocks';
 import { removeFenceLines } from '../base/code-fence';
+import { toLetters } from '../guides/line-map';
 import { splitSentences, toPlainLine } from '../text/plain';
 import { buildLabelPattern } from '../text/labels';
 
@@ -87,6 +88,14 @@ class SentenceReader {
     for (const sentence of added) this.sentences.push(sentence);
     return added;
   }
+}
+
+/** Returns the line of the document on which a sentence starts. */
+export function findLine(document: string, { text, block }: Sentence): number {
+  const lines = document.slice(block.start, block.end).split('\n').map(toPlainLine).map(toLetters);
+  let offset = lines.join('').indexOf(toLetters(text));
+  const index = lines.findIndex(({ length }) => (offset -= length) < 0);
+  return getLineNumberAt(document, block.start) + Math.max(0, index);
 }
 
 export function readSentences(

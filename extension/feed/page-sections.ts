@@ -73,7 +73,7 @@ export function listRelatedSections(relations: PageRelations | undefined, links:
   const { origin, chain, mentioning, citing } = relations;
   const mentions = toList(mentioning, (entry) => [
     renderTitleLink({ ...entry, origin, title: formatLabeledTitle(entry) }, links),
-    ...(entry.stage === 'current' ? [] : [entry.stage]),
+    ...(entry.stage === 'current' ? [] : [entry.rejection ?? entry.stage]),
   ]);
   // The banner already links to an obsolete entry's only successor. A record's list adds the numbers and dates.
   const [first] = chain;

@@ -63,7 +63,7 @@ import {
   addReferenceTitles,
   selectNamedVersions,
 } from './index-queries';
-import { selectNewsTime } from './news-time';
+import { type DraftPlaces, selectNews } from './news-time';
 import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
 import { buildTextDetails } from './text-details';
@@ -77,7 +77,7 @@ import { getUtcTimestamp } from '../../core/entry/entry-time';
 import { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { pickLifecycleFields, toReleasedText } from '../../core/view/entry-json';
 import type { ReceivedView, EntryView } from '../../core/view/entry-view';
-import { describeHit } from '../../core/search/passage';
+import { findExcerpts } from '../../core/search/passage';
 import { describeWeakMatch } from '../../core/search/weak-match';
 import { toNamedHit, type Searchable } from '../../core/search/rank';
 import { selectReferencedRecords } from '../../core/machine/cache-db/record-queries';
@@ -91,7 +91,7 @@ import { type FoundEntry, getRequestedVersion, lookUpEntries } from '../../core/
 import { isGuideView } from '../../core/guides/guide';
 import { parseLabel } from '../../core/records/number';
 import { countExpiredDrafts, describeExpiredDrafts } from '../../core/search/expired-drafts';
-import { EndedDrafts } from './ended-drafts';
+import { ListedDrafts } from './listed-drafts';
 import type { HeldFiles } from '../../core/entry/held-files';
 
 const MAX_OTHER_ENTRIES = 3;
@@ -204,6 +204,7 @@ function createRowBuilder(
   view: ReaderView,
   searchQuery: Query | undefined,
   hits: readonly Hit<StoredEntry>[],
+  drafts: DraftPlaces,
 ): (entry: StoredEntry) => EntryRow {
   const alternatives = new Set(hits.flatMap(({ corrections = [] }) => corrections));
   const terms = new Set([
@@ -218,19 +219,22 @@ function createRowBuilder(
     const content = getPreviewText(link.kind, entry.content);
     const hit = hits.find((candidate) => candidate.entry === version);
     const isRelated = hit?.via === 'meaning';
-    const [first = '', second] = hit ? describeHit(hit, hits.indexOf(hit)) : [extractSummary(content)];
+    const excerpts = hit && findExcerpts(hit, hits.indexOf(hit));
+    const [first = '', second] = excerpts?.texts ?? [extractSummary(content)];
     const status = toReleasedText(entry).standing;
     const warnings = toWarningRows(view.sql, entry, view.reader);
     const corrections = listCorrections(hit === undefined ? [] : [hit]);
     return {
       ...link,
       origin,
-      news_at: selectNewsTime(view.sql, version),
+      ...selectNews(view.sql, version, drafts),
       standing: status,
       stage: getStage(entry),
       warnings,
       title: highlight(link.title),
       passage: highlight(second ?? first),
+      // The page doesn't show a newer version that has matched.
+      line: hit?.match.content === entry.content ? excerpts?.line : undefined,
       ...(second !== undefined && { summary: highlight(first) }),
       ...(corrections.length === 0 ? {} : { corrections }),
       ...(isRelated ? { via: 'meaning' } : {}),
@@ -241,7 +245,7 @@ function createRowBuilder(
 export class EntryIndex {
   private readonly cache: EntryCache;
   private readonly projectIndex = new ProjectIndex();
-  private readonly endedDrafts = new EndedDrafts();
+  private readonly drafts = new ListedDrafts();
   /** Cached counts per reader. Recounting after every new entry would take longer than any search. */
   private readonly countsByReader = new Map<
     string,
@@ -321,9 +325,10 @@ export class EntryIndex {
       const hits = mixedHits && listEntryHits<StoredEntry>(mixedHits);
       const matchingEntries = hits?.map(({ entry }) => entry);
       const counts = matchingEntries?.map(toEntryCount) ?? getCounts(filters);
+      const drafts = this.drafts.find(sql);
       const rows =
         matchingEntries?.slice(after, after + OVERVIEW_ROWS) ??
-        selectRecentEntries(sql, filters, reader, after, this.endedDrafts.list(sql));
+        selectRecentEntries(sql, filters, reader, drafts, after);
       const anyKindCounts = (filters.types ?? query.guides) === undefined ? counts : getCounts(withAnyKind(filters));
       const firstEntry = after === 0 ? rows[0] : undefined;
       return {
@@ -332,7 +337,7 @@ export class EntryIndex {
         types: sumByType(anyKindCounts),
         kinds: sumByKind(anyKindCounts),
         projects: sumByKey(query.project === undefined ? counts : getCounts(withAnyProject(filters)), getOrigin),
-        rows: rows.map(createRowBuilder(view, isSearch ? searchQuery : undefined, hits ?? [])),
+        rows: rows.map(createRowBuilder(view, isSearch ? searchQuery : undefined, hits ?? [], drafts)),
         ...(guides !== undefined &&
           guides.entries > 0 && {
             guides: isGuidesOnly || after === 0 ? toGuideRows(mixedHits ?? [], after, OVERVIEW_ROWS) : [],
@@ -365,7 +370,7 @@ export class EntryIndex {
   overview(nowMs: number, reader: IndexReader): Promise<Overview> {
     return this.read((sql) => {
       const { entries } = createReaderView(sql, reader);
-      return buildOverview(sql, this.getEntryCounts(sql, reader), nowMs, reader, entries);
+      return buildOverview(sql, this.getEntryCounts(sql, reader), nowMs, reader, entries, this.drafts.find(sql));
     });
   }
 
@@ -474,7 +479,7 @@ export class EntryIndex {
   private getEntryCounts(sql: Sqlite, reader: ReadFilter): readonly EntryCount[] {
     const key = toLimitParams(reader).join(' ');
     const cachedCounts = this.countsByReader.get(key);
-    const omitted = this.endedDrafts.list(sql);
+    const omitted = this.drafts.find(sql).ended;
     const getStateKey = (sequence: number): string => computeStateKey(sql, sequence) + omitted.join();
     const validCounts =
       cachedCounts?.stateKey === getStateKey(cachedCounts?.lastSequence ?? 0) ? cachedCounts : undefined;

@@ -28,7 +28,7 @@ import { parseStoredEntry } from '../../core/machine/cache-db/stored-line';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { NOT_A_RECORD_STATUS } from '../../core/lifecycle/verdicts';
-import { LISTED_TIME, selectNewsTime } from './news-time';
+import { type DraftPlaces, LISTED_TIME, NO_DRAFTS, selectNews } from './news-time';
 import type { EntryQuery } from '../../core/view/entry-query';
 import { isRuleEntryId } from '../../core/entry/rule-id';
 
@@ -164,24 +164,29 @@ export function selectRecentEntries(
   sql: Sqlite,
   query: EntryQuery,
   reader: ReadFilter,
+  { ended, counted }: DraftPlaces,
   offset = 0,
-  omittedSequences: readonly number[] = [],
 ): StoredEntry[] {
   const { types = ENTRY_TYPES, kind, project = null, since, until } = query;
-  const order = `order by ${LISTED_TIME} desc, sequence desc`;
-  const subquery = `select sequence from entries indexed by by_news where ${CURRENT_CONDITION} and written between ? and ?
-    and type in (select value from json_each(?)) and type = coalesce(?, type) and ${buildKindCondition(kind)}
-    and origin = coalesce(?, origin) and ${NOT_OMITTED_CONDITION} ${order} limit ${OVERVIEW_ROWS} offset ?`;
+  const condition = `${CURRENT_CONDITION} and written between ? and ? and type in (select value from json_each(?))
+    and type = coalesce(?, type) and ${buildKindCondition(kind)} and origin = coalesce(?, origin)`;
   const times = [since?.toISOString() ?? '', until?.toISOString() ?? '~'];
-  const values = [
-    ...times,
-    JSON.stringify(types),
-    kind === undefined ? null : toEntryType(kind),
-    project,
-    JSON.stringify(omittedSequences),
-    offset,
-  ];
-  return selectEntriesWhere(sql, reader, `sequence in (${subquery}) ${order}`, ...values);
+  const values = [...times, JSON.stringify(types), kind === undefined ? null : toEntryType(kind), project];
+  const order = 'order by time desc, position desc';
+  const ordinary = `select sequence, ${LISTED_TIME} time, sequence position from entries indexed by by_news
+    where ${condition} and ${NOT_OMITTED_CONDITION} ${order} limit ?`;
+  const withDrafts = `select sequence, (select ${LISTED_TIME} from entries where sequence = position) time, position
+    from (select value ->> 0 draft, value ->> 1 position from json_each(?)) cross join entries on sequence = draft
+    where ${condition}`;
+  const page = `select * from (${ordinary}) union all ${withDrafts} ${order} limit ${OVERVIEW_ROWS} offset ?`;
+  return sql
+    .all(
+      `${READER_CTE} select line from (${page}) cross join entries using (sequence) ${order}`,
+      ...toLimitParams(reader),
+      ...[...values, JSON.stringify([...ended, ...counted.keys()]), offset + OVERVIEW_ROWS],
+      ...[JSON.stringify([...counted]), ...values, offset],
+    )
+    .map(({ line }) => parseStoredEntry(line));
 }
 
 /**
@@ -252,10 +257,10 @@ export function buildProjectRows(
   return rows.sort((a, b) => (a.last_at < b.last_at ? 1 : -1));
 }
 
-const toOverviewRow = (sql: Sqlite, entry: ReceivedView): OverviewRow => ({
+const toOverviewRow = (sql: Sqlite, entry: ReceivedView, drafts = NO_DRAFTS): OverviewRow => ({
   ...toEntryLink(entry),
   origin: entry.origin,
-  news_at: selectNewsTime(sql, entry),
+  ...selectNews(sql, entry, drafts),
 });
 
 function findOpenProposals(
@@ -281,6 +286,7 @@ export function buildOverview(
   nowMs: number,
   reader: ReadFilter,
   entries: EntryReader,
+  drafts: DraftPlaces,
 ): Overview {
   const firstWeek = toWeekNumber(nowMs) - OVERVIEW_WEEKS + 1;
   const weeks = Array.from({ length: OVERVIEW_WEEKS }, (_, index) => ({
@@ -298,12 +304,12 @@ export function buildOverview(
     week.kinds[kindIndex] = (week.kinds[kindIndex] ?? 0) + count;
   }
   const reviewRows = findEntriesToReview(sql, nowMs, reader, entries);
-  const recentDecisions = selectRecentEntries(sql, { kind: 'decision' }, reader)
+  const recentDecisions = selectRecentEntries(sql, { kind: 'decision' }, reader, drafts)
     .map((entry) => entries.describeVersion(entry))
     .filter(({ stage, archived }) => stage === 'current' && archived !== true)
     .filter((entry) => !reviewRows.some(({ sequence }) => sequence === entry.sequence))
     .slice(0, MAX_RECENT_DECISIONS)
-    .map((entry) => ({ ...toOverviewRow(sql, entry), note: describeReplacedEntry(sql, entry, reader) }));
+    .map((entry) => ({ ...toOverviewRow(sql, entry, drafts), note: describeReplacedEntry(sql, entry, reader) }));
   return {
     projects: new Set(counts.map(getOrigin)).size,
     weeks,

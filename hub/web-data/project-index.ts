@@ -12,6 +12,7 @@ import type { ReadFilter } from '../../core/protocol/read-access';
 import type { ChainRow, IndexRow, IndexRows } from '../../core/protocol/web-api';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { CURRENT_CONDITION, READER_CTE, toLimitParams } from './index-queries';
+import { extractSentences } from '../../core/search/excerpts';
 import { countOvertaking, toForgotten } from '../../core/review/log-findings';
 
 /** The index answers one query at a time, so a huge project must not hold up other readers. */
@@ -57,9 +58,9 @@ const getFolder = (path = ''): string =>
     .join('/');
 
 function toIndexRow(entry: ReceivedView): IndexRow {
-  const { sequence, number, kind, stage, label, path, title, date = '', successor, held, rejection } = entry;
+  const { sequence, number, kind, stage, label, path, title, date = '', successor, held, doubt, rejection } = entry;
   return {
-    ...{ sequence, number, kind, stage, label, date, held, rejection, title: toPlainTitle(title) },
+    ...{ sequence, number, kind, stage, label, date, held, doubt, rejection, title: toPlainTitle(title) },
     folder: label === undefined ? undefined : toSingleLine(getFolder(path)),
     successor: successor?.project === entry.origin ? getShortName(successor) : undefined,
   };
@@ -100,7 +101,11 @@ export class ProjectIndex {
   list(view: ProjectReader, project: string): IndexRows {
     const { entries, omitted } = this.load(view, project);
     const held = listHeldFiles(view, project).length;
-    return { rows: entries.map(toIndexRow), omitted, ...(held > 0 && { held }) };
+    const rows = entries.map((entry) => ({
+      ...toIndexRow(entry),
+      summary: entry.kind === 'decision' ? extractSentences(entry.content) : undefined,
+    }));
+    return { rows, omitted, ...(held > 0 && { held }) };
   }
 
   /** Sets `forgotten` on a proposal that later records have long overtaken. */

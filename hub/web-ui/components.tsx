@@ -45,6 +45,16 @@ export const Highlighted = ({ text }: { readonly text: HighlightedText }): JSX.E
   <bdi>{text.map((part, index) => (index % 2 === 0 ? part : <mark key={index}>{part}</mark>))}</bdi>
 );
 
+/** Shortens a long text before the first match. Its start stays, because that names the section, such as "Rejected". */
+const shortenLead = (lead: string): string => lead.replace(/^(.{20,44}) .{12,}? (.{0,30})$/u, '$1 … $2');
+
+/** A search result's passage, with its first match in the two lines that are shown. */
+export const Passage = ({ text: [lead = '', ...rest] }: { readonly text: HighlightedText }): JSX.Element => (
+  <span class="passage quoted">
+    <Highlighted text={[rest.length === 0 ? lead : shortenLead(lead), ...rest]} />
+  </span>
+);
+
 interface LinkProps {
   readonly href: string;
   readonly class?: string;

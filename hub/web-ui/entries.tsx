@@ -4,7 +4,7 @@ import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { describeCorrections } from '../../core/entry/search-corrections';
-import { MAX_SEARCH_RESULTS, type EntryLink, type EntryRow, type EntryDetail } from '../../core/protocol/web-api';
+import { MAX_SEARCH_RESULTS, type EntryLink, type EntryDetail } from '../../core/protocol/web-api';
 import {
   buildEntryLink,
   describeRenumberedLink,
@@ -16,6 +16,7 @@ import { shellCommand } from '../../core/base/shell-quote';
 import { escapeLine, formatAuthor } from '../../core/entry/untrusted-text';
 import { OperatorActions } from './dialogs';
 import { EntryBody } from './entry-body';
+import { Row } from './entry-row';
 import { FacetMenu } from './facets';
 import { GuideArticle, GuideResult } from './guides';
 import { History } from './history';
@@ -28,12 +29,12 @@ import {
   Icon,
   Link,
   formatLongDate,
-  Highlighted,
   formatShortDate,
-  KindIcon,
   formatFullDay,
   TitleLink,
 } from './components';
+import { IndexBesidePage } from './project-home';
+import { StartSections } from './start';
 import { MentionedBy, ReplacementChain } from './related-entries';
 import * as state from './state';
 import { SOURCE_MARKER } from '../../core/text/markers';
@@ -61,48 +62,6 @@ function SearchField(): JSX.Element {
       />
       <kbd aria-hidden="true">/</kbd>
     </div>
-  );
-}
-
-function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
-  const { sequence, kind, origin, received_at, updated, stage = 'current', title, passage, warnings } = row;
-  const emphasis = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
-  // One word is enough for what every row of a project has in common.
-  const rowWarnings = warnings.filter(({ label }) => label !== 'archived');
-  const newsTime = isSearch ? undefined : row.news_at;
-  const time = newsTime ?? getWrittenTime(row);
-  return (
-    <li>
-      <Link
-        href={state.entryHref(sequence)}
-        class={`row ${emphasis} ${stage === 'obsolete' ? 'past' : stage}`}
-        current={sequence === state.selectedEntry.value?.sequence}
-      >
-        <KindIcon kind={kind} />
-        <span class="title">
-          <Highlighted text={title} />
-        </span>
-        <time dateTime={time}>{formatShortDate(time)}</time>
-        <span class="passage">
-          <b>{row.label === undefined ? origin : `${origin}/${row.label}`}</b>{' '}
-          {stage === 'current' ? null : <i>{row.rejection ?? stage}</i>} {row.archived ? <i>archived</i> : null}{' '}
-          {row.via === 'meaning' ? <i>related</i> : null}{' '}
-          {updated ? <i>updated{newsTime === undefined ? ` ${formatShortDate(received_at)}` : ''}</i> : null}{' '}
-          <Highlighted text={row.summary ?? passage} />
-        </span>
-        {row.summary === undefined ? null : (
-          <span class="passage quoted">
-            <Highlighted text={passage} />
-          </span>
-        )}
-        {rowWarnings.map(({ text }) => (
-          <span key={text} class="warning">
-            <Icon name="warning" />
-            <bdi>{text}</bdi>
-          </span>
-        ))}
-      </Link>
-    </li>
   );
 }
 
@@ -166,17 +125,27 @@ function Results(): JSX.Element {
       {hasMore && newCount === rows.length ? '+' : ''} new since your last visit
     </span>
   );
+  const isStart = state.isStart.value;
+  const featured = new Set(isStart ? state.recentDecisions.value.map(({ sequence }) => sequence) : []);
+  const shownRows = state.results.value.filter((row) => !('sequence' in row && featured.has(row.sequence)));
+  if (isStart && shownRows.length === 0) return <></>;
+  const heading = isStart ? <h2>{featured.size === 0 ? 'Recent activity' : 'Other activity'}</h2> : null;
   return (
     <>
       <section class="rows" aria-label={isSearch ? 'Results' : 'Newest entries'}>
-        {listSummary === null ? null : <div class="above">{listSummary}</div>}
+        {(heading ?? listSummary) === null ? null : (
+          <div class="above">
+            {heading}
+            {listSummary}
+          </div>
+        )}
         {correctionNote === '' ? null : (
           <p class="corrections" role="status">
             {correctionNote}
           </p>
         )}
         <ul aria-busy={isLoading}>
-          {state.results.value.map((row) =>
+          {shownRows.map((row) =>
             'sequence' in row ? (
               <Row key={row.sequence} row={row} isSearch={isSearch} />
             ) : (
@@ -223,17 +192,23 @@ function DateRange(): JSX.Element {
 const LOAD_MORE_THRESHOLD_PX = 600;
 
 function List(): JSX.Element {
+  const project = state.indexedProject.value;
   const onScroll = ({ currentTarget: list }: { readonly currentTarget: HTMLElement }): void => {
     if (list.scrollTop + list.clientHeight >= list.scrollHeight - LOAD_MORE_THRESHOLD_PX) void state.loadMore();
   };
   return (
-    <section class="list" aria-label="Entries" onScroll={onScroll}>
+    <section
+      class={state.isStart.value ? 'list start' : 'list'}
+      aria-label="Entries"
+      onScroll={project === undefined ? onScroll : undefined}
+    >
       <h1 class="unseen">Entries</h1>
       <SearchField />
       <FacetMenu />
       <ProjectFilter />
       <DateRange />
-      <Results />
+      {state.isStart.value ? <StartSections /> : null}
+      {project === undefined ? <Results /> : <IndexBesidePage />}
     </section>
   );
 }
@@ -413,18 +388,24 @@ const CopyLinkButton = (): JSX.Element => (
 );
 
 const BackLink = (): JSX.Element => (
-  <Link href={state.listHref()} class="back">
+  <Link href={state.backHref()} class="back">
     <Icon name="back" />
     <span class="unseen">Back to the list</span>
   </Link>
 );
 
 function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
+  // A record that opens at a passage has its notices out of view.
+  const caveat =
+    state.passageLine.value > 0
+      ? (entry.rejection ?? (entry.stage === 'current' ? entry.warnings[0]?.label : entry.stage))
+      : undefined;
   return (
     <>
       <span class="kind">
         <Icon name={entry.kind} />
         {entry.label ?? `${getKindInfo(entry.kind).name} #${entry.number ?? entry.sequence}`}
+        {caveat === undefined ? null : <em>{caveat}</em>}
       </span>
       <CopyLinkButton />
       <button type="button" onClick={() => void copy('markdown', toMarkdown(entry))}>
@@ -443,6 +424,7 @@ function EntryPane(): JSX.Element {
   const entry = state.selectedEntry.value;
   const pane = useRef<HTMLElement>(null);
   useEffect(() => pane.current?.scrollTo(0, 0), [entry?.sequence]);
+  if (state.isStart.value) return <></>;
   if (entry === undefined) return <section class="entry" aria-label="Entry" />;
   return (
     <section class="entry" aria-label="Entry" ref={pane}>

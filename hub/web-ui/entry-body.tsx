@@ -7,7 +7,7 @@ import type { EntryDetail, EntryField } from '../../core/protocol/web-api';
 import { TitleLink } from './components';
 import type * as EntryText from './entry-text';
 import { RuleFields } from './rule-page';
-import { entryPage } from './state';
+import { entryPage, passageLine } from './state';
 import type { PageText } from './text-links';
 
 const textModule = signal<typeof EntryText | undefined>(undefined);
@@ -69,6 +69,8 @@ function listFields({ fields, warnings }: EntryDetail): readonly EntryField[] {
 export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { rule } = entry;
   const source = { ...entry, page: entryPage(entry.sequence) };
+  // An empty line follows the front matter.
+  const line = passageLine.value > 0 ? passageLine.value + Number(entry.front_matter !== undefined) : undefined;
   const fields = listFields(entry);
   // Only a record has authors. Its first field is its document.
   const isRecord = entry.authors !== undefined;
@@ -79,7 +81,13 @@ export function EntryBody({ entry }: { readonly entry: EntryDetail }): JSX.Eleme
       )}
       {rule !== undefined || fields.length === 0 ? null : (
         <div class="fields">
-          {isRecord ? <MarkdownText text={omitImageData(fields[0]?.text ?? '')} source={source} isRecord /> : null}
+          {isRecord ? (
+            <MarkdownText
+              text={omitImageData(fields[0]?.text ?? '')}
+              source={{ ...source, passageLine: line }}
+              isRecord
+            />
+          ) : null}
           {fields.slice(isRecord ? 1 : 0).map((field, index) => (
             <section key={index} class={field.name === '' ? 'unnamed' : undefined}>
               {field.name === '' ? <h2 class="unseen">Text</h2> : <h2>{field.name}</h2>}

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import type { Stage } from '../../core/entry/stage';
 import type { ChainRow } from '../../core/protocol/web-api';
 import { formatFullDay, Link } from './components';
+import { entryHref } from './state';
 import { capitalize } from '../../core/text/labels';
 import { HELD_LABELS } from '../../core/entry/held-files';
 
@@ -19,24 +20,35 @@ export const getStageName = (stage: Stage, isArchived = false): string =>
 interface EntryIndexProps {
   readonly title: string;
   readonly rows: readonly ChainRow[];
-  readonly getHref: (sequence: number) => string;
   /** The number of the entry that is open. */
   readonly openNumber?: number | undefined;
   readonly isArchived?: boolean;
   readonly class?: string;
 }
 
-export function EntryIndex({ title, rows, getHref, openNumber, isArchived, ...props }: EntryIndexProps): JSX.Element {
+export function EntryIndex({ title, rows, openNumber, isArchived, ...props }: EntryIndexProps): JSX.Element {
   if (rows.length === 0) return <></>;
   return (
     <section class={`index ${props.class ?? ''}`} aria-label={title}>
       <h2>{title}</h2>
       <ul>
         {rows.map(
-          ({ sequence, number, label = `#${number}`, title: name, stage, date, successor, held, rejection }) => (
+          ({
+            sequence,
+            number,
+            label = `#${number}`,
+            title: name,
+            stage,
+            date,
+            successor,
+            held,
+            doubt,
+            rejection,
+            summary,
+          }) => (
             <li key={sequence}>
               <Link
-                href={getHref(sequence)}
+                href={entryHref(sequence)}
                 class={stage === 'current' && isArchived === true ? '' : stage}
                 current={number === openNumber}
               >
@@ -44,6 +56,12 @@ export function EntryIndex({ title, rows, getHref, openNumber, isArchived, ...pr
                 <bdi>
                   {name}
                   {held && <em class="stale"> ({HELD_LABELS[held]})</em>}
+                  {doubt && (
+                    <em class="stale" title={`The record says: "${doubt}"`}>
+                      {' '}
+                      (check status)
+                    </em>
+                  )}
                 </bdi>
                 <small>
                   {successor === undefined
@@ -51,6 +69,7 @@ export function EntryIndex({ title, rows, getHref, openNumber, isArchived, ...pr
                     : `Replaced by ${successor}`}
                 </small>
                 <time dateTime={date}>{formatFullDay(date)}</time>
+                {summary && <p dir="auto">{summary}</p>}
               </Link>
             </li>
           ),

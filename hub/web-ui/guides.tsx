@@ -5,7 +5,7 @@ import { describeMirrorState } from '../../core/entry/mirror-notes';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { toDocumentLine } from '../../core/guides/line-map';
 import type { GuideDetail, GuideLink, GuideRow } from '../../core/protocol/web-api';
-import { Highlighted, Icon, Link } from './components';
+import { Highlighted, Icon, Link, Passage } from './components';
 import { MarkdownText } from './entry-body';
 import * as state from './state';
 import type { PageText } from './text-links';
@@ -22,9 +22,7 @@ export const GuideResult = ({ row }: { readonly row: GuideRow }): JSX.Element =>
       <span class="passage">
         <b>{row.project}</b> <i>guide</i> <bdi>{`${escapeLine(row.path)}:${row.line}`}</bdi>
       </span>
-      <span class="passage quoted">
-        <Highlighted text={row.passage} />
-      </span>
+      <Passage text={row.passage} />
     </Link>
   </li>
 );
@@ -49,7 +47,7 @@ function createGuideFinder({ path, guides }: GuideDetail): (href: string) => str
 
 export function GuideArticle({ guide }: { readonly guide: GuideDetail }): JSX.Element {
   const { project, path, title, document, line_map: lineMap, mirror } = guide;
-  const line = state.guideLine.value;
+  const line = state.passageLine.value;
   const source: PageText = {
     page: state.guidePage(guide),
     origin: project,
@@ -88,7 +86,10 @@ export function GuideFolders({ guides }: { readonly guides: readonly GuideLink[]
             <ul>
               {links.map((guide) => (
                 <li key={guide.path}>
-                  <Link href={`${state.guidePage(guide)}?project=${guide.project}`}>
+                  <Link
+                    href={state.pageHref(state.guidePage(guide))}
+                    current={state.guidePage(guide) === state.openGuidePage.value}
+                  >
                     <bdi>{guide.title}</bdi>
                     <small>{escapeLine(guide.path.slice(folder.length))}</small>
                   </Link>

@@ -131,8 +131,15 @@ function moveFocus(offset: number): void {
 }
 
 function moveSelection(offset: number): void {
-  if (state.screen.peek() === 'entries') state.whenListed(() => selectRow(offset));
-  else moveFocus(offset);
+  if (state.screen.peek() !== 'entries') moveFocus(offset);
+  else if (state.indexedProject.peek() === undefined) state.whenListed(() => selectRow(offset));
+  else selectIndexRow(offset);
+}
+
+function selectIndexRow(offset: number): void {
+  const links = [...document.querySelectorAll<HTMLAnchorElement>('.list .index a')];
+  const next = links[links.findIndex(({ pathname }) => pathname === location.pathname) + offset];
+  if (next !== undefined) state.navigate(next.href, true);
 }
 
 function selectRow(offset: number): void {
@@ -146,13 +153,13 @@ function selectRow(offset: number): void {
 }
 
 const focusOn = (selector: string): void =>
-  document.querySelector<HTMLElement>(selector)?.focus({ preventScroll: state.guideLine.peek() > 0 });
+  document.querySelector<HTMLElement>(selector)?.focus({ preventScroll: state.passageLine.peek() > 0 });
 
 function openSelectedEntry(): void {
   const entry = state.selectedEntry.peek();
   const row = state.results.peek().find(state.isSelected);
-  if (entry) state.navigate(state.entryHref(entry.sequence));
-  else if (row) state.navigate(state.resultHref(row));
+  if (row) state.navigate(state.resultHref(row));
+  else if (entry) state.navigate(state.entryHref(entry.sequence));
   requestAnimationFrame(() => focusOn('#title'));
 }
 
@@ -194,7 +201,7 @@ addEventListener('keydown', (event) => {
     else requestAnimationFrame(() => focusOn('#title'));
   } else if (key === 'Escape') {
     if (!inField) {
-      if (state.isPageOpen.peek()) state.navigate(state.listHref());
+      if (state.isPageOpen.peek()) state.navigate(state.backHref());
       requestAnimationFrame(() => focusOn('#search'));
     } else if (target.value === '' || state.screen.peek() !== 'entries') target.blur();
     else state.navigate(state.listHref({ q: '' }), true);

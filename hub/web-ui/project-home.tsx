@@ -81,40 +81,58 @@ function ProjectSearch({ project }: { readonly project: string }): JSX.Element {
   );
 }
 
-/** The link that was followed last, so that a reader who comes back continues from there. */
-let lastOpenedHref: string | undefined;
-
-function Sections({ project, home }: HomeProps): JSX.Element {
+function Sections({
+  home,
+  openNumber,
+}: {
+  readonly home: ProjectHome;
+  readonly openNumber?: number | undefined;
+}): JSX.Element {
   const stage = getStageFilter();
   const isArchived = home.mirror?.archived === true;
   const rows = home.rows.filter((row) => row.stage === (stage ?? row.stage));
   // An archived project decides nothing anymore.
   const isOpen = (row: IndexRow): boolean => !isArchived && isProposal(row);
-  const getHref = (sequence: number): string => `/e/${sequence}?project=${project}`;
   const isByFolder = hasNumbersPerFolder(home.rows.filter(({ label }) => label !== undefined));
-  useLayoutEffect(() => {
-    document.querySelector<HTMLElement>(`.index a[href="${lastOpenedHref ?? ''}"]`)?.focus();
-    lastOpenedHref = undefined;
-  }, []);
-  const remember = ({ target }: Event): void =>
-    void (lastOpenedHref = (target as Element).closest('a')?.getAttribute('href') ?? undefined);
   return (
-    <div onClickCapture={remember}>
+    <div class="project-index">
       {rows.length === 0 && stage !== undefined ? <p class="summary">No entries match the filter.</p> : null}
-      <EntryIndex title="Open proposals" class="proposals" rows={rows.filter(isOpen)} getHref={getHref} />
+      <EntryIndex title="Open proposals" class="proposals" rows={rows.filter(isOpen)} openNumber={openNumber} />
       {listSections(
         rows.filter((row) => !isOpen(row)),
         isByFolder,
       ).map(([title, sectionRows]) => (
-        <EntryIndex key={title} title={title} rows={sectionRows} getHref={getHref} isArchived={isArchived} />
+        <EntryIndex key={title} title={title} rows={sectionRows} openNumber={openNumber} isArchived={isArchived} />
       ))}
       {stage === undefined ? <GuideFolders guides={home.guides ?? []} /> : null}
     </div>
   );
 }
 
+/** The page that was open last, so that a reader who comes back continues from there. */
+let lastOpenedPath: string | undefined;
+
+const findLastOpenedLink = (): HTMLElement | undefined =>
+  [...document.querySelectorAll<HTMLAnchorElement>('.project-index a')].find(
+    ({ pathname }) => pathname === lastOpenedPath,
+  );
+
+/** The same index, beside a page that was opened from it. */
+export function IndexBesidePage(): JSX.Element {
+  const home = state.projectHome.value;
+  useLayoutEffect(() => {
+    lastOpenedPath = location.pathname;
+    findLastOpenedLink()?.scrollIntoView({ block: 'nearest' });
+  }, [Boolean(home), state.selectedSequence.value, state.openGuidePage.value]);
+  return home ? <Sections home={home} openNumber={state.selectedEntry.value?.number} /> : <></>;
+}
+
 export function ProjectHomeScreen({ project }: { readonly project: string }): JSX.Element {
   const home = state.projectHome.value;
+  useLayoutEffect(() => {
+    findLastOpenedLink()?.focus();
+    lastOpenedPath = undefined;
+  }, []);
   if (home === undefined) return <main class="wide-screen" />;
   if (home === null || (home.rows.length === 0 && (home.guides ?? home.guide_notice ?? home.held) === undefined))
     return (
@@ -151,7 +169,7 @@ export function ProjectHomeScreen({ project }: { readonly project: string }): JS
         {rows.length === 0 ? null : <StageFilter project={project} home={home} />}
         <ProjectSearch project={project} />
       </div>
-      <Sections project={project} home={home} />
+      <Sections home={home} />
     </main>
   );
 }

@@ -14,7 +14,6 @@ export const ReplacementChain = ({ entry: { chain, number, archived } }: Related
     title="Replacements, oldest first"
     class="chain"
     rows={chain}
-    getHref={state.entryHref}
     openNumber={number}
     isArchived={archived === true}
   />
@@ -29,7 +28,7 @@ export function MentionedBy({ entry }: RelatedProps): JSX.Element {
   const { rows = [], omitted = 0, incomplete = false } = state.mentions.value ?? {};
   return (
     <>
-      <EntryIndex title="Mentioned by" rows={rows} getHref={state.entryHref} isArchived={entry.archived === true} />
+      <EntryIndex title="Mentioned by" rows={rows} isArchived={entry.archived === true} />
       {incomplete || omitted > 0 ? <p class="summary">Some older entries weren’t checked for mentions.</p> : null}
     </>
   );

@@ -2,7 +2,6 @@
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
-import type { Stage } from '../../core/entry/stage';
 import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoption-api';
 import type * as page from '../../core/protocol/web-api';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
@@ -32,8 +31,8 @@ export const selectedSequence = computed(() => Number(/^\/e\/(\d+)$/.exec(curren
 
 /** The project whose home page is open. */
 export const openProject = computed(() => /^\/projects\/([^/]+)$/.exec(currentUrl.value.pathname)?.[1]);
-export const stageFilter = computed(() => currentUrl.value.searchParams.get('stage'));
-export const projectHref = (project: string, stage?: Stage): string =>
+export const stageFilter = computed(() => currentUrl.value.searchParams.get('stage') ?? undefined);
+export const projectHref = (project: string, stage?: string): string =>
   `/projects/${project}${toQueryString({ stage })}`;
 
 /** To a user, a rule is a type like any other, so `type` in the page's URL is the API's `kind`. */
@@ -60,13 +59,27 @@ const toApiQuery = ({ type: kind, ...otherFilters }: Filters): string =>
 export const listHref = (changes: Partial<Filters> = {}): string =>
   `/${toQueryString({ ...filters.value, ...changes })}`;
 export const pageHref = (path: string, line?: number): string =>
-  path + toQueryString({ ...filters.value, line: line?.toString() });
+  path + toQueryString({ ...filters.value, ...indexParams.value, line: line?.toString() });
 export const entryPage = (sequence: number): string => `/e/${sequence}`;
 export const entryHref = (sequence: number): string => pageHref(entryPage(sequence));
 export const guidePage = ({ project, path }: Pick<page.GuideLink, 'project' | 'path'>): string =>
   `/g/${project}/${path.split('/').map(encodeURIComponent).join('/')}`;
 /** Whether the URL names an entry or a guide. */
 export const isPageOpen = computed(() => selectedSequence.value > 0 || currentUrl.value.pathname.startsWith('/g/'));
+
+/** Whether this is the first screen, which has no search, no filter and nothing open. */
+export const isStart = computed(() => !isPageOpen.value && toQueryString(filters.value) === '');
+
+/** The project whose index is on screen: on its home page, or beside a page that was opened from there. */
+export const indexedProject = computed(() =>
+  isPageOpen.value && currentUrl.value.searchParams.get('list') === 'index' ? filters.value.project : openProject.value,
+);
+const indexParams = computed(() =>
+  indexedProject.value === undefined ? {} : { project: indexedProject.value, list: 'index', stage: stageFilter.value },
+);
+/** Leads from an open page back to the list that it was opened from. */
+export const backHref = (): string =>
+  indexedProject.value === undefined ? listHref() : projectHref(indexedProject.value, stageFilter.value);
 
 /** The Rules screen's location: a source, a list or drill-down, and the list's filters. */
 type RulesView = Readonly<
@@ -98,10 +111,18 @@ const getEntryPath = (sequence: number | ''): string => `${ENTRIES_PATH}/${seque
 /** The signed-in user, or null if no user is signed in. */
 export const currentUser = responseFor<page.SignedIn>(SIGN_IN_PATH);
 export const entryList = responseFor<page.EntryList>(ENTRIES_PATH);
+const DECISIONS_PATH = `${ENTRIES_PATH}?kind=decision`;
+const decisionList = responseFor<page.EntryList>(DECISIONS_PATH);
+const MAX_RECENT_DECISIONS = 8;
+export const recentDecisions = computed(() =>
+  (decisionList.value?.rows ?? [])
+    .filter(({ stage, warnings }) => stage === 'current' && warnings.length === 0)
+    .slice(0, MAX_RECENT_DECISIONS),
+);
 export const projects = responseFor<readonly page.ProjectRow[]>('/v1/projects');
 const getProjectPath = (project = ''): string => `/v1/projects/${project}`;
 export const projectHome = computed(
-  () => responses.value.get(getProjectPath(openProject.value)) as page.ProjectHome | null | undefined,
+  () => responses.value.get(getProjectPath(indexedProject.value)) as page.ProjectHome | null | undefined,
 );
 export const overview = responseFor<page.Overview>('/v1/overview');
 export const hubOverview = responseFor<page.HubOverview>('/v1/hub');
@@ -121,7 +142,7 @@ export const results = computed(() => {
   return rows;
 });
 export const resultHref = (row: Result): string =>
-  'sequence' in row ? entryHref(row.sequence) : pageHref(guidePage(row), row.line);
+  pageHref('sequence' in row ? entryPage(row.sequence) : guidePage(row), row.line);
 export const isSelected = (row: Result): boolean =>
   'sequence' in row ? row.sequence === selectedEntry.value?.sequence : guidePage(row) === openGuidePage.value;
 
@@ -133,8 +154,8 @@ const topGuide = computed(() => {
 export const openGuidePage = computed(() =>
   topGuide.value ? guidePage(topGuide.value) : /^\/g\/.+/.exec(currentUrl.value.pathname)?.[0],
 );
-/** The line of its file to show, or 0. */
-export const guideLine = computed(() => topGuide.value?.line ?? Number(currentUrl.value.searchParams.get('line')));
+/** The line to show of the open guide's file or record's document, or 0. */
+export const passageLine = computed(() => topGuide.value?.line ?? Number(currentUrl.value.searchParams.get('line')));
 const GUIDE_PATH = '/v1/guide';
 /** Only the latest guide is kept, because no message tells a tab that one has changed or was withdrawn. */
 const latestGuide = responseFor<{ readonly page: string; readonly guide: page.GuideDetail | null | undefined }>(
@@ -147,7 +168,7 @@ export const guideResponse = computed(() =>
 
 /** The open entry: the one in the URL, or the top search result. */
 const requestedEntry = computed(() => {
-  if (openGuidePage.value !== undefined) return undefined;
+  if (isStart.value || openGuidePage.value !== undefined) return undefined;
   const sequence = selectedSequence.value || (entryList.value?.first?.sequence ?? 0);
   return responses.value.get(getEntryPath(sequence)) as page.EntryDetail | null | undefined;
 });
@@ -174,7 +195,7 @@ export const dialog = signal<JSX.Element | undefined>(undefined);
 /** Storage key for the sequence number of the newest entry that the user saw on their previous visit. */
 const LAST_SEEN_KEY = 'ctx-seen';
 const lastSeenSequence = Number(localStorage.getItem(LAST_SEEN_KEY) ?? Infinity);
-export const isNew = ({ sequence }: page.EntryRow): boolean => sequence > lastSeenSequence;
+export const isNew = (row: page.EntryRow): boolean => (row.news_sequence ?? row.sequence) > lastSeenSequence;
 
 /** Storage key for the tab session, which the hub gives to a browser that can't keep the cookie. */
 const TAB_SESSION_KEY = 'ctx-session';
@@ -233,15 +254,19 @@ export async function loadResource(path: string): Promise<void> {
 }
 
 const RETRY_MS = 400;
-let indexRetryTimer: ReturnType<typeof setTimeout> | undefined;
+/** By path, because a project's index and an entry's mentions can be on screen together. */
+const indexRetryTimers = new Map<string, ReturnType<typeof setTimeout>>();
 
 /** Loads a list, and repeats that while the hub is indexing and the list is still on screen. */
 async function loadIndexList(getPath: () => string): Promise<void> {
   const path = getPath();
   await loadResource(path);
   if ((responses.peek().get(path) as page.IndexList | null | undefined)?.incomplete !== true) return;
-  clearTimeout(indexRetryTimer);
-  indexRetryTimer = setTimeout(() => path === getPath() && void loadIndexList(getPath), RETRY_MS);
+  clearTimeout(indexRetryTimers.get(path));
+  indexRetryTimers.set(
+    path,
+    setTimeout(() => path === getPath() && void loadIndexList(getPath), RETRY_MS),
+  );
 }
 
 export const loadMentions = (): Promise<void> => loadIndexList(() => mentionsPath.peek());
@@ -269,8 +294,12 @@ async function loadList(): Promise<void> {
   listRequest.abort();
   const { signal } = (listRequest = new AbortController());
   const query = toApiQuery(filters.peek());
-  const list = await getJson<page.EntryList>(ENTRIES_PATH + query, signal);
-  if (!list || signal.aborted) return;
+  const [list, decisions] = await Promise.all([
+    getJson<page.EntryList>(ENTRIES_PATH + query, signal),
+    query === '' ? getJson<page.EntryList>(DECISIONS_PATH, signal) : undefined,
+  ]);
+  if (!list || signal.aborted || currentUser.peek() === null) return;
+  storeResponse(DECISIONS_PATH, decisions);
   const { first, incomplete } = list;
   if (first !== undefined) storeResponse(getEntryPath(first.sequence), first);
   if (first !== undefined && query === '') localStorage.setItem(LAST_SEEN_KEY, String(first.last));
@@ -346,16 +375,16 @@ export async function fetchRuleAdoption(
 }
 
 export function refresh(): void {
+  if (indexedProject.peek() !== undefined) void loadIndexList(() => getProjectPath(indexedProject.peek()));
   if (screen.peek() === 'rules') void loadAdoption();
-  else if (openProject.peek() !== undefined) void loadIndexList(() => getProjectPath(openProject.peek()));
-  else if (screen.peek() !== 'join')
+  else if (screen.peek() !== 'join' && openProject.peek() === undefined)
     void (screen.peek() === 'entries' ? loadList() : loadResource(`/v1/${screen.peek()}`));
 }
 
 export async function startApp(): Promise<void> {
   computed(() =>
     screen.value === 'entries'
-      ? toQueryString(filters.value)
+      ? toQueryString({ ...filters.value, ...indexParams.value })
       : `${screen.value}/${openProject.value ?? adoptionQuery.value}`,
   ).subscribe(refresh);
   selectedSequence.subscribe((sequence) => {
@@ -481,7 +510,7 @@ function receive({ kind, head, entries = [] }: ServerMessage): void {
   if (kind === 'hello' || entries.some(({ mark }) => mark !== undefined)) {
     const openEntryPath = kind === 'hello' ? getEntryPath(selectedEntry.peek()?.sequence ?? 0) : undefined;
     // The open project stays until it is reloaded, so that the reader keeps their place.
-    const isOpen = (path: string): boolean => path === openEntryPath || path === getProjectPath(openProject.peek());
+    const isOpen = (path: string): boolean => path === openEntryPath || path === getProjectPath(indexedProject.peek());
     const mayBeStale = (path: string): boolean =>
       path.startsWith(getEntryPath('')) || path.startsWith(getProjectPath());
     responses.value = new Map([...responses.value].filter(([path]) => isOpen(path) || !mayBeStale(path)));

@@ -238,8 +238,7 @@ async function captureWebUi(window: Driver, hub: HubProcess, shots: string): Pro
   const page = await window.page.context().newPage();
   await page.setViewportSize({ width: 1280, height: 745 });
   await page.goto(`http://ctx-hub.localhost:${hub.port}/join#${code}`);
-  await page.locator('.row', { hasText: FEATURED }).click();
-  await page.locator('article pre').waitFor();
+  await page.locator('.row', { hasText: FEATURED }).waitFor();
   await new Driver(page, shots).saveScreenshot('page');
   await page.close();
 }

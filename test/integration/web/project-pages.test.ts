@@ -17,13 +17,17 @@ const NOON = '2024-06-18T12:00:00.000Z';
 
 function record(number: number, title: string, facts: Partial<DecisionRecord> = {}): PublishedEntry {
   const location = { label: `ADR-${number}`, path: `docs/adr/00${number}-record.md` };
-  return shared(`adr-${number}`, { content: recordContent({ title, ...location, ...facts }), timestamp: NOON });
+  return shared(`adr-${number}`, {
+    content: recordContent({ title, summary: '', ...location, ...facts }),
+    timestamp: NOON,
+  });
 }
 const replacing = (number: number) => ({ replaces: [{ path: '', key: `adr-${number}` }] });
 
 describe("a project's pages", () => {
   let hub: HubProcess;
   let browser: Browser;
+  let visitorCount = 0;
 
   const connect = async (project: string) =>
     openSession({ address: hub.address, token: (await registerClient(hub, project, `${project}@desk`)).token });
@@ -37,7 +41,7 @@ describe("a project's pages", () => {
 
   /** @param limits options of `ctx hub grant` */
   async function visit(url: string, ...limits: string[]): Promise<Page> {
-    const { token, clientId } = await registerClient(hub, 'visitor', `reader${limits.length}@laptop`);
+    const { token, clientId } = await registerClient(hub, 'visitor', `reader${visitorCount++}@laptop`);
     if (limits.length > 0) await changeAccess(hub, 'grant', clientId, ...limits);
     const session = await openSession({ address: hub.address, token });
     const code = await session.requestSignInCode();
@@ -103,6 +107,70 @@ describe("a project's pages", () => {
     await expectRows(page, 'Open proposals', ['Use streams shop/ADR-11 · Jun 2024']);
   });
 
+  it("shows each decision's sentence and any doubt, and keeps its order and filter while a record is open", async () => {
+    await share(
+      'depot',
+      record(2, 'Use vans', { document: 'This ADR is superseded by the fleet plan.' }),
+      record(1, 'Use bikes', { summary: 'Couriers ride.' }),
+      record(3, 'Use mules', { status: 'Rejected' }),
+    );
+    const page = await visit('/projects/depot?stage=current');
+    const rows = [
+      'ADR-1 Use bikes Current Jun 18, 2024 Couriers ride.',
+      'ADR-2 Use vans (check status) Current Jun 18, 2024',
+    ];
+    await expectRows(page, 'Decision records', rows);
+    await page.getByRole('link', { name: 'Use bikes' }).click();
+    await page.reload();
+    await page.locator('.list [aria-current]', { hasText: 'Use bikes' }).waitFor();
+    await expectRows(page, 'Decision records', rows);
+    await page.keyboard.press('j');
+    await page.locator('article .notice', { hasText: 'the fleet plan' }).waitFor();
+    await page.keyboard.press('Escape');
+    await page.waitForURL('**/projects/depot?stage=current');
+  });
+
+  it('starts with search, projects and recent decisions, where a draft retirement is not news', async () => {
+    await share('yard', record(1, 'Use cranes'), record(2, 'Use ramps'));
+    const page = await visit('/', '--origins', 'yard');
+    await page.getByRole('region', { name: 'Projects' }).getByRole('link', { name: 'yard 2 entries' }).waitFor();
+    assert.equal(await page.locator('article').count(), 0);
+    const draft = { id: 'end', supersedes: 'adr-1', meta: { draft: 'no-cranes' }, timestamp: new Date().toISOString() };
+    await page.reload();
+    await page.locator('.row').first().waitFor();
+    await share('yard', { ...record(1, 'Use cranes', { status: 'Deprecated' }), ...draft });
+    await expectRows(page, 'Recent decisions', ['Use ramps Jun 2024 yard/ADR-2']);
+    await page.getByText('Draft retirement').click();
+    await page.locator('article').waitFor();
+    assert.deepEqual(await page.locator('.row:not(.new) .title').allInnerTexts(), ['Use ramps', 'Use cranes']);
+    assert.deepEqual(await page.locator('.row time').allInnerTexts(), ['Jun 2024', 'Jun 2024']);
+  });
+
+  it('shows a passage in two lines with its match, and opens the record there', async () => {
+    const items = `- First\n- ${'On and on, '.repeat(25)}a zeppelin ${'flies on '.repeat(20)}\n- Last`;
+    const text = `${'Filler.\n\n'.repeat(80)}## Options\n\n${items}`;
+    const documents = [text, `---\nlayout: adr\ntags: air\n---\n${text}`];
+    await share(
+      'air',
+      ...documents.map((document, index) => record(index + 1, `Fly ${index}`, { summary: 'Go.', document })),
+    );
+    const page = await visit('/?q=zeppelin');
+    for (const title of ['Fly 0', 'Fly 1']) {
+      const passage = page.locator('.row', { hasText: title }).locator('.quoted');
+      const box = await passage.boundingBox();
+      const match = await passage.locator('mark').boundingBox();
+      assert.ok(box && match && box.height <= 36 && match.y < box.y + box.height);
+      assert.match(await passage.innerText(), /^Options: /);
+      await passage.click();
+      const target = page.locator('article', { has: page.locator('h1', { hasText: title }) }).locator('.passage');
+      assert.match(await target.innerText(), /zeppelin/);
+      await until('the match is in view', () =>
+        target.evaluate((part) => part.getBoundingClientRect().bottom < innerHeight),
+      );
+      assert.ok(await target.evaluate((part) => part.scrollWidth <= part.clientWidth), 'the text wraps');
+    }
+  });
+
   it('shows no trace of a restricted, hidden or retracted entry in the chain, the mentions or the index', async () => {
     const secret = { type: 'learning', timestamp: NOON } as const;
     const [target] = await share(
@@ -159,7 +227,7 @@ describe("a project's pages", () => {
 
   it("opens the search's first result if Enter is pressed before the results arrive", async () => {
     const page = await visit('/');
-    await page.locator('article h1').waitFor();
+    await page.locator('.row').first().waitFor();
     let release = (): void => undefined;
     const released = new Promise<void>((resolve) => (release = resolve));
     await page.route('**/v1/entries?q=*', (route) => released.then(() => route.continue()));

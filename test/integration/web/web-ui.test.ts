@@ -226,7 +226,7 @@ describe('the web UI', () => {
 
   it('searches, filters and opens entries, with shareable URLs and live updates', async () => {
     const { page } = await signedIn('shop');
-    assert.equal(await page.locator('article h1').innerText(), 'Store timestamps in UTC');
+    assert.equal(await page.locator('.row .title').first().innerText(), 'Store timestamps in UTC');
     await page.fill('#search', 'how do we store timestamps');
     await page.locator('.hit mark').first().waitFor();
     assert.match(await page.locator('.hit').first().innerText(), /billing/);
@@ -369,18 +369,18 @@ describe('the web UI', () => {
     await until('the entry has the focus', () => page.evaluate(() => document.activeElement?.id === 'title'));
     await press('Escape');
     await until('the search has the focus', () => page.evaluate(() => document.activeElement?.id === 'search'));
-    await press('Escape', 'Escape');
+    await press('Escape', 'Escape', 'j');
     await shown('Ship on Fridays');
     await press('j');
     await shown('Store timestamps in UTC');
     await press('k');
     await shown('Ship on Fridays');
     await press('g', 'p');
-    await page.getByRole('heading', { name: 'Projects' }).waitFor();
+    await page.getByRole('heading', { level: 1, name: 'Projects' }).waitFor();
     await press('?');
     await page.getByRole('dialog').waitFor();
     await closeDialog(page);
-    await press('g', 'e');
+    await press('g', 'e', 'j');
     await page.getByText('Details').press('Enter');
     await page.locator('.digest').waitFor();
   });
@@ -514,6 +514,8 @@ describe('the web UI', () => {
 
   it('shows the digest only on request', async () => {
     const { page } = await signedIn('shop');
+    await page.locator('.row').first().click();
+    await page.locator('article').waitFor();
     const digest = page.locator('.digest');
     assert.equal(await digest.isVisible(), false);
     await page.getByText('Details').click();

@@ -1,0 +1,43 @@
+/** An entry in the timeline or in search results. */
+import type { JSX } from 'preact';
+import type { EntryRow } from '../../core/protocol/web-api';
+import { formatShortDate, getWrittenTime, Highlighted, Icon, KindIcon, Link, Passage } from './components';
+import * as state from './state';
+
+export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
+  const { sequence, kind, origin, received_at, updated, stage = 'current', title, passage, warnings } = row;
+  const emphasis = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
+  // One word is enough for what every row of a project has in common.
+  const rowWarnings = warnings.filter(({ label }) => label !== 'archived');
+  const newsTime = isSearch ? undefined : row.news_at;
+  const time = newsTime ?? getWrittenTime(row);
+  return (
+    <li>
+      <Link
+        href={state.resultHref(row)}
+        class={`row ${emphasis} ${stage === 'obsolete' ? 'past' : stage}`}
+        current={sequence === state.selectedEntry.value?.sequence}
+      >
+        <KindIcon kind={kind} />
+        <span class="title">
+          <Highlighted text={title} />
+        </span>
+        <time dateTime={time}>{formatShortDate(time)}</time>
+        <span class="passage">
+          <b>{row.label === undefined ? origin : `${origin}/${row.label}`}</b>{' '}
+          {stage === 'current' ? null : <i>{row.rejection ?? stage}</i>} {row.archived ? <i>archived</i> : null}{' '}
+          {row.via === 'meaning' ? <i>related</i> : null}{' '}
+          {updated ? <i>updated{newsTime === undefined ? ` ${formatShortDate(received_at)}` : ''}</i> : null}{' '}
+          <Highlighted text={row.summary ?? passage} />
+        </span>
+        {row.summary === undefined ? null : <Passage text={passage} />}
+        {rowWarnings.map(({ text }) => (
+          <span key={text} class="warning">
+            <Icon name="warning" />
+            <bdi>{text}</bdi>
+          </span>
+        ))}
+      </Link>
+    </li>
+  );
+}

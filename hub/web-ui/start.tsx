@@ -1,0 +1,45 @@
+/** What the first screen has besides the search and the timeline: the projects and the recent decisions. */
+import type { JSX } from 'preact';
+import { formatEntryCount, Link } from './components';
+import { Row } from './entry-row';
+import * as state from './state';
+
+const MAX_PROJECTS = 12;
+
+export function StartSections(): JSX.Element {
+  const projects = state.entryList.value?.projects ?? [];
+  const decisions = state.recentDecisions.value;
+  if (projects.length === 0 || state.isListLoading.value) return <></>;
+  return (
+    <>
+      <section class="project-cards" aria-label="Projects">
+        <div class="above">
+          <h2>Projects</h2>
+          {projects.length > MAX_PROJECTS ? <Link href="/projects">Show all {projects.length}</Link> : null}
+        </div>
+        <ul>
+          {projects.slice(0, MAX_PROJECTS).map(([project, count]) => (
+            <li key={project}>
+              <Link href={state.projectHref(project)} title={project}>
+                <b>{project}</b> <small>{formatEntryCount(count)}</small>
+              </Link>
+            </li>
+          ))}
+        </ul>
+      </section>
+      {decisions.length === 0 ? null : (
+        <section class="decided" aria-label="Recent decisions">
+          <div class="above">
+            <h2>Recent decisions</h2>
+            <Link href={state.listHref({ type: 'decision' })}>All decisions</Link>
+          </div>
+          <ul>
+            {decisions.map((row) => (
+              <Row key={row.sequence} row={row} isSearch={false} />
+            ))}
+          </ul>
+        </section>
+      )}
+    </>
+  );
+}
