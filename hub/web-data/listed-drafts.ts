@@ -25,7 +25,7 @@ export class ListedDrafts {
       const { fields, shown } = source.lifecycles.describe(versions);
       const newest = versions.at(-1)?.sequence ?? 0;
       if (fields.dormant) ended.push(newest);
-      else if (shown.sequence !== undefined && shown.sequence !== newest) counted.set(newest, shown.sequence);
+      else if (shown.sequence !== newest) counted.set(newest, shown.sequence);
     }
     this.places = { ended, counted };
     this.key = key;

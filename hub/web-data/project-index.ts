@@ -1,4 +1,5 @@
 /** Lists a project's entries for its home page, and finds those that mention one of them. */
+import { lazy } from '../../core/base/lazy';
 import { Mentions } from '../../core/code-links/mentions';
 import type { StoredEntry } from '../../core/entry/entry';
 import { parseFileVia } from '../../core/entry/file-via';
@@ -28,6 +29,7 @@ interface IndexedProject {
   readonly stateKey: string;
   /** In the order of {@link sortForIndex}. */
   readonly entries: readonly ReceivedView[];
+  readonly getRows: () => readonly IndexRow[];
   readonly omitted: number;
   readonly length: number;
 }
@@ -66,6 +68,11 @@ function toIndexRow(entry: ReceivedView): IndexRow {
   };
 }
 
+const toSummarizedRow = (entry: ReceivedView): IndexRow => ({
+  ...toIndexRow(entry),
+  summary: entry.kind === 'decision' ? extractSentences(entry.content) : undefined,
+});
+
 function loadProject({ sql, reader, entries }: ProjectReader, project: string, stateKey: string): IndexedProject {
   const query = `${READER_CTE} select sequence from entries indexed by by_kind
     where origin = ? and ${CURRENT_CONDITION} order by type = 'decision' desc, sequence desc`;
@@ -82,7 +89,8 @@ function loadProject({ sql, reader, entries }: ProjectReader, project: string, s
     }
   }
   const listed = sortForIndex(views.filter(({ dormant }) => dormant !== true));
-  return { stateKey, entries: listed, omitted: sequences.length - views.length, length };
+  const getRows = lazy(() => listed.map(toSummarizedRow));
+  return { stateKey, entries: listed, getRows, omitted: sequences.length - views.length, length };
 }
 
 const listHeldFiles = ({ entries }: ProjectReader, project: string): readonly unknown[] =>
@@ -99,13 +107,9 @@ export class ProjectIndex {
   }
 
   list(view: ProjectReader, project: string): IndexRows {
-    const { entries, omitted } = this.load(view, project);
+    const { getRows, omitted } = this.load(view, project);
     const held = listHeldFiles(view, project).length;
-    const rows = entries.map((entry) => ({
-      ...toIndexRow(entry),
-      summary: entry.kind === 'decision' ? extractSentences(entry.content) : undefined,
-    }));
-    return { rows, omitted, ...(held > 0 && { held }) };
+    return { rows: getRows(), omitted, ...(held > 0 && { held }) };
   }
 
   /** Sets `forgotten` on a proposal that later records have long overtaken. */

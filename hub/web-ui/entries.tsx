@@ -91,7 +91,9 @@ function Results(): JSX.Element {
   const { total, rows, guides = [], incomplete, all } = list;
   if (total + guides.length === 0 && !incomplete) return <EmptyState all={all} />;
   const isSearch = state.filters.value.q !== '';
-  const newCount = rows.filter(state.isNew).length;
+  const isStart = state.isStart.value;
+  const featured = new Set(isStart ? state.recentDecisions.value.map(({ sequence }) => sequence) : []);
+  const newCount = rows.filter((row) => state.isNew(row) && !featured.has(row.sequence)).length;
   const counts = state.countRows(list);
   const hasMore = counts.loaded < counts.total;
   const correctionNote = [
@@ -122,11 +124,9 @@ function Results(): JSX.Element {
   ) : newCount === 0 ? null : (
     <span class="accent">
       {newCount}
-      {hasMore && newCount === rows.length ? '+' : ''} new since your last visit
+      {hasMore && rows.every(state.isNew) ? '+' : ''} new since your last visit
     </span>
   );
-  const isStart = state.isStart.value;
-  const featured = new Set(isStart ? state.recentDecisions.value.map(({ sequence }) => sequence) : []);
   const shownRows = state.results.value.filter((row) => !('sequence' in row && featured.has(row.sequence)));
   if (isStart && shownRows.length === 0) return <></>;
   const heading = isStart ? <h2>{featured.size === 0 ? 'Recent activity' : 'Other activity'}</h2> : null;
@@ -333,7 +333,8 @@ function describeOther(entry: EntryLink): string {
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { sequence, title, origin, written_at, replaces, others, stage } = entry;
   const hasStageNotice = entry.replaced_by === undefined && (stage === 'draft' || stage === 'obsolete');
-  const status = hasStageNotice ? undefined : getShortStatus(entry);
+  const isInDoubt = stage === 'current' && entry.doubt !== undefined;
+  const status = hasStageNotice || isInDoubt ? undefined : getShortStatus(entry);
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
   return (
     <article key={sequence}>

@@ -201,8 +201,10 @@ addEventListener('keydown', (event) => {
     else requestAnimationFrame(() => focusOn('#title'));
   } else if (key === 'Escape') {
     if (!inField) {
+      const isBesideIndex = state.isPageOpen.peek() && state.indexedProject.peek() !== undefined;
       if (state.isPageOpen.peek()) state.navigate(state.backHref());
-      requestAnimationFrame(() => focusOn('#search'));
+      // A project's index focuses the row that was open.
+      if (!isBesideIndex) requestAnimationFrame(() => focusOn('#search'));
     } else if (target.value === '' || state.screen.peek() !== 'entries') target.blur();
     else state.navigate(state.listHref({ q: '' }), true);
   } else isHandled = !inField && !areShortcutsOff.peek() && runShortcut(key);

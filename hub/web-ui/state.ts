@@ -114,6 +114,7 @@ export const entryList = responseFor<page.EntryList>(ENTRIES_PATH);
 const DECISIONS_PATH = `${ENTRIES_PATH}?kind=decision`;
 const decisionList = responseFor<page.EntryList>(DECISIONS_PATH);
 const MAX_RECENT_DECISIONS = 8;
+/** A decision with a warning, such as a draft retirement, is left to the timeline. */
 export const recentDecisions = computed(() =>
   (decisionList.value?.rows ?? [])
     .filter(({ stage, warnings }) => stage === 'current' && warnings.length === 0)
@@ -314,7 +315,7 @@ async function loadList(): Promise<void> {
   shownQuery.value = query;
   if (pendingAction?.query === query && screen.peek() === 'entries') pendingAction.run();
   pendingAction = undefined;
-  if (incomplete) setTimeout(() => signal.aborted || void loadList(), RETRY_MS);
+  if (incomplete || decisions?.incomplete === true) setTimeout(() => signal.aborted || void loadList(), RETRY_MS);
 }
 
 async function loadGuide(): Promise<void> {

@@ -13,11 +13,18 @@ export function sectionHref(page: string, section: string): string {
   return url.pathname + url.search;
 }
 
+function expandAround(target: Element): void {
+  for (let details = target.closest('details'); details; details = details.parentElement?.closest('details') ?? null)
+    details.open = true;
+}
+
 /** Leaves the focus where it is, because the user may still be typing the search. */
 function scrollToPassage(): void {
   const passage = document.querySelector('.record .passage');
-  const top = passage?.getBoundingClientRect().top;
-  if (top !== undefined && (top < 0 || top > innerHeight * 0.6)) passage?.scrollIntoView();
+  if (passage === null) return;
+  expandAround(passage);
+  const { top } = passage.getBoundingClientRect();
+  if (top < 0 || top > innerHeight * 0.6) passage.scrollIntoView();
 }
 
 function scrollToSection(): void {
@@ -26,8 +33,7 @@ function scrollToSection(): void {
   // The hub doesn't send the title as a heading, so a link to it has no anchor.
   const target = document.getElementById(toAnchorId(section)) ?? document.getElementById('title');
   if (target === null) return;
-  for (let details = target.closest('details'); details; details = details.parentElement?.closest('details') ?? null)
-    details.open = true;
+  expandAround(target);
   if (!target.matches('a[href]')) target.tabIndex = -1;
   target.focus({ preventScroll: true });
   target.scrollIntoView();

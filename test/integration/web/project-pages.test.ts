@@ -18,7 +18,7 @@ const NOON = '2024-06-18T12:00:00.000Z';
 function record(number: number, title: string, facts: Partial<DecisionRecord> = {}): PublishedEntry {
   const location = { label: `ADR-${number}`, path: `docs/adr/00${number}-record.md` };
   return shared(`adr-${number}`, {
-    content: recordContent({ title, summary: '', ...location, ...facts }),
+    content: recordContent({ title, ...location, ...facts }),
     timestamp: NOON,
   });
 }
@@ -110,7 +110,7 @@ describe("a project's pages", () => {
   it("shows each decision's sentence and any doubt, and keeps its order and filter while a record is open", async () => {
     await share(
       'depot',
-      record(2, 'Use vans', { document: 'This ADR is superseded by the fleet plan.' }),
+      record(2, 'Use vans', { status: 'Accepted', document: 'This ADR is superseded by the fleet plan.' }),
       record(1, 'Use bikes', { summary: 'Couriers ride.' }),
       record(3, 'Use mules', { status: 'Rejected' }),
     );
@@ -126,8 +126,10 @@ describe("a project's pages", () => {
     await expectRows(page, 'Decision records', rows);
     await page.keyboard.press('j');
     await page.locator('article .notice', { hasText: 'the fleet plan' }).waitFor();
+    assert.doesNotMatch(await page.locator('.facts').innerText(), /Accepted/);
     await page.keyboard.press('Escape');
     await page.waitForURL('**/projects/depot?stage=current');
+    await page.locator('a:focus', { hasText: 'Use vans' }).waitFor();
   });
 
   it('starts with search, projects and recent decisions, where a draft retirement is not news', async () => {
@@ -149,7 +151,7 @@ describe("a project's pages", () => {
   it('shows a passage in two lines with its match, and opens the record there', async () => {
     const items = `- First\n- ${'On and on, '.repeat(25)}a zeppelin ${'flies on '.repeat(20)}\n- Last`;
     const text = `${'Filler.\n\n'.repeat(80)}## Options\n\n${items}`;
-    const documents = [text, `---\nlayout: adr\ntags: air\n---\n${text}`];
+    const documents = [text, `---\nlayout: adr\ntags: air\n---\n<details>\n\n${text}\n\n</details>`];
     await share(
       'air',
       ...documents.map((document, index) => record(index + 1, `Fly ${index}`, { summary: 'Go.', document })),
@@ -163,6 +165,7 @@ describe("a project's pages", () => {
       assert.match(await passage.innerText(), /^Options: /);
       await passage.click();
       const target = page.locator('article', { has: page.locator('h1', { hasText: title }) }).locator('.passage');
+      await target.waitFor();
       assert.match(await target.innerText(), /zeppelin/);
       await until('the match is in view', () =>
         target.evaluate((part) => part.getBoundingClientRect().bottom < innerHeight),

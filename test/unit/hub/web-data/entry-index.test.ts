@@ -193,6 +193,19 @@ describe('web UI entry index', () => {
     );
   });
 
+  it('keeps an entry with a draft edit in its place, on any page', async () => {
+    const draft = { supersedes: 'e-2', meta: { draft: 'try' }, received_at: new Date().toISOString() };
+    const index = await indexOf(...Array.from({ length: 27 }, (_, offset) => line(offset + 1)), line(28, draft));
+    const { rows } = await index.list({ q: '', after: 24 }, {});
+    assert.deepEqual(
+      rows.map(({ sequence }) => sequence),
+      [3, 28, 1],
+    );
+    assert.equal((await index.list({ q: '', after: 0, project: 'other' }, {})).rows.length, 0);
+    assert.equal((await index.list({ q: '', after: 0 }, { origins: new Set(['other']) })).rows.length, 0);
+    assert.equal((await index.overview(Date.now(), {})).decided[0]?.sequence, 27);
+  });
+
   it('lists only decisions as recent decisions', async () => {
     const index = await indexOf(line(1), line(2, { type: 'convention' }), line(3, { type: 'learning' }));
     assert.deepEqual(
