@@ -5,7 +5,7 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { requestLocalHub } from '../../../core/machine/local-hub/control-client';
 import { listAccessibilityViolations } from '../../support/accessibility';
 import { CHROME, launchChrome } from '../../support/chrome';
-import { onEachLayout } from '../../support/deployments';
+import { type Layout, onLayout, OVER_POSTGRES } from '../../support/deployments';
 import { filesWith } from '../../support/files-with';
 import { hubCommand, published } from '../../support/hub-log';
 import { type HubProcess, registerClient } from '../../support/hub-process';
@@ -31,7 +31,7 @@ describe('signing in with only a browser', () => {
   });
   after(() => (browser as Browser | undefined)?.close());
 
-  onEachLayout('deployment', (getLayout) => {
+  function defineCases(getLayout: () => Layout): void {
     let provider: CompanyProvider | undefined;
     /** Every sign-in starts on the first node, and ends on the last. */
     let first: HubProcess;
@@ -85,7 +85,7 @@ describe('signing in with only a browser', () => {
       await page.goto(link);
       await expectPage(page, 'You’re invited', /works once/);
       assert.equal(page.url(), `${getOrigin(last)}/join`);
-      if (first === last) assert.deepEqual(await listAccessibilityViolations(page), []);
+      assert.deepEqual(await listAccessibilityViolations(page), []);
 
       await useLink(link);
       await page.getByRole('heading', { name: 'Prices are in cents' }).waitFor();
@@ -152,5 +152,8 @@ describe('signing in with only a browser', () => {
       await submitSignInForm(page, 'sam');
       await expectPage(page, 'You weren’t signed in', /doesn't have groups=engineering/);
     });
-  });
+  }
+
+  onLayout('in a cluster', 'three nodes', defineCases);
+  onLayout('in a cluster', OVER_POSTGRES, defineCases);
 });
