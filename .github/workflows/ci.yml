@@ -10,8 +10,13 @@ permissions:
   contents: read
 jobs:
   full:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8]
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    # A shard should end within 15 minutes. The rest is for slow downloads and a rerun of a flaky file.
+    timeout-minutes: 25
     # `.ci/run` needs root on Debian, and namespaces to isolate the AI agents.
     container:
       image: node:24-bookworm
@@ -24,7 +29,7 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
-      - run: .ci/run
+      - run: .ci/run --shard ${{ matrix.shard }}/${{ strategy.job-total }}
         env:
           CTX_TEST_STRICT: '1'
   test:
@@ -41,7 +46,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
-      - run: node scripts/tests/test.mjs --only tables
+      - run: node scripts/tests/test.mjs --only slow,modules,stories
       - run: npm start
   desktop:
     strategy:

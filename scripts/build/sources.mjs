@@ -33,6 +33,9 @@ export const listTests = (location) =>
 /** Returns the path of a test file's bundle. */
 export const bundleOf = (file) => file.replace(/^test\//, 'dist-test/').replace(/\.ts$/, '.js');
 
+/** Returns the test file for a bundle's path within dist-test/. */
+export const sourceOf = (bundle) => `test/${bundle.replace(/\.js$/, '.ts')}`;
+
 /** Returns the time of the latest change to these files and folders. Deleting a file changes its folder. */
 export const lastModified = (locations) => Math.max(...locations.flatMap(walk).map(({ stats }) => stats.mtimeMs));
 

@@ -225,7 +225,7 @@ function printNextSteps(running) {
   console.log(`
 Next steps
   npm start -- --keep         Run this tour, and keep the hub and its projects running
-  npm test                    Run the tests (a few minutes)
+  npm test                    Run the quick tests (two minutes)
   npm run package             Build the VS Code extension, ctx-hub.vsix
   npm run package:cli         Build the CLI package, and print its name for npm install -g
   README.md                   Read the overview`);

@@ -2,9 +2,11 @@
 //   --only unit,stories         run only these suites
 //   --file unit/x.test.js       run a file from dist-test/, without building first (repeatable)
 import { parseArgs } from 'node:util';
-import { filesOf, inBatches, isQuick, STORIES } from '../tests/plan.mjs';
+import { filesOf, SLOW, STORIES } from '../tests/plan.mjs';
 import { build, ensureTestPackages } from '../prepare.mjs';
+import { withJobs } from '../runner/parts.mjs';
 import { CORES, runStage } from '../runner/scheduler.mjs';
+import { mochaSuite } from '../runner/suites.mjs';
 import { close } from '../runner/summary.mjs';
 
 function listFiles(suite) {
@@ -20,14 +22,15 @@ export async function testOnPlatform(platform, suites, env, { node, filesPerJob 
   const { values } = parseArgs({
     options: { only: { type: 'string' }, file: { type: 'string', multiple: true } },
   });
-  const toJobs = (suite, files) => {
+  const toSuites = (suite, files) => {
     const name = `${suite} on ${platform}`;
-    const quickFiles = suite === 'unit' ? files.filter(isQuick) : [];
+    const quickFiles = suite === 'unit' ? files.filter((file) => !SLOW.includes(file)) : [];
     const slowFiles = files.filter((file) => !quickFiles.includes(file));
-    return [...inBatches(name, slowFiles, filesPerJob, env, node), ...inBatches(name, quickFiles, 30, env, node)];
+    return [mochaSuite(name, slowFiles, filesPerJob, env, node), mochaSuite(name, quickFiles, 30, env, node)];
   };
-  const runJobs = async (jobs) => close(await runStage({ name: platform, jobs, maxJobs: 2 * CORES }));
-  if (values.file !== undefined) return runJobs(toJobs('selected files', values.file));
+  const runSuites = async (chosen) =>
+    close(await runStage(withJobs({ name: platform, suites: chosen, maxJobs: 2 * CORES })));
+  if (values.file !== undefined) return runSuites(toSuites('selected files', values.file));
   const names = values.only?.split(',') ?? suites;
   if (!names.every((name) => suites.includes(name))) {
     console.error(`Unknown suite in ${values.only}. Choose from: ${suites.join(', ')}.`);
@@ -36,5 +39,5 @@ export async function testOnPlatform(platform, suites, env, { node, filesPerJob 
   await ensureTestPackages();
   // The campaign has already built everything, and its other parts are using the files.
   if (process.env.CTX_RELIABILITY === undefined) build('--tests');
-  await runJobs(names.flatMap((name) => toJobs(name, listFiles(name))));
+  await runSuites(names.flatMap((name) => toSuites(name, listFiles(name))));
 }

@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { ensureCondaEnvironment } from './conda.mjs';
+import { sourceOf } from '../build/sources.mjs';
 import { filesOf } from '../tests/plan.mjs';
 import { mocha } from '../runner/suites.mjs';
 
@@ -36,6 +37,6 @@ function installGit() {
 }
 
 export function testWithCurrentGit(name) {
-  const usesGit = (file) => USES_GIT.test(fs.readFileSync(`test/${file.replace(/js$/, 'ts')}`, 'utf8'));
+  const usesGit = (file) => USES_GIT.test(fs.readFileSync(sourceOf(file), 'utf8'));
   return mocha(name, FOLDERS.flatMap((folder) => filesOf(folder)).filter(usesGit), installGit());
 }

@@ -12,7 +12,6 @@ const GROUPS = {
     if (problem !== undefined) throw new Error(problem);
     ensureChrome();
   },
-  browser: () => serverObstacle() === undefined && ensureChrome(),
   vscode: () => serverObstacle() === undefined && ensureServer(CURRENT_VERSION),
   agents: () => canIsolate() && installAgentPrograms(),
 };

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { sourceOf } from '../build/sources.mjs';
 import { root } from '../prepare.mjs';
 import { addCpuTime, failure, print } from './scheduler.mjs';
 import { fileResults, formatCounts, NOTHING, total } from './summary.mjs';
@@ -137,7 +138,7 @@ export async function mocha(name, patterns, env = {}, node = [process.execPath])
   print(`\n=== ${name}\n`);
   const results = [];
   for (const first of await runEveryFile(name, patterns, env, node)) {
-    const source = `test/${first.file.replace(/\.js$/, '.ts')}`;
+    const source = sourceOf(first.file);
     let result = first;
     // At full size, the tests search for rare faults, so every failure counts.
     if (first.failed > 0 && first.file !== '' && !NEVER_RERUN.test(first.file) && env.CTX_TEST_SCALE !== 'full') {
@@ -177,6 +178,17 @@ export async function check(name, command, args, env = {}) {
 
 /** Runs a script that the tests depend on. Its success doesn't count as a passing test. */
 export const prepare = async (name, args) => ({ ...(await check(name, process.execPath, args)), passed: 0 });
+
+/** Creates a suite of bundled test files, which parts.mjs divides into jobs. */
+export const mochaSuite = (name, files, filesPerJob, env, node) => ({
+  name,
+  parts: files,
+  partsPerJob: filesPerJob,
+  run: (batch) => mocha(name, batch, env, node),
+});
+
+/** Creates a suite that can't be divided. */
+export const wholeSuite = (name, runSuite) => ({ name, parts: [name], run: runSuite });
 
 /** Creates a job that installs a group of programs from install-programs.mjs. */
 export const install = (group) => ({

@@ -62,11 +62,16 @@ function printList(heading, lines) {
   if (lines.length > 0) console.log(`\n${heading}:\n${lines.map((line) => `| ${line}`).join('\n')}`);
 }
 
-/** Prints the summary, ending with the total counts, and sets the exit code from those counts. */
-export function close(results) {
+/**
+ * Prints the summary, ending with the total counts, and sets the exit code from those counts.
+ * @param note text to print just before the counts
+ * @param skippableSuites the suites that may skip all of their tests, even in strict mode
+ */
+export function close(results, { note, skippableSuites = [] } = {}) {
   const suites = results.filter(({ seconds }) => seconds !== undefined);
   const files = fileResults.toSorted((a, b) => b.cpuSeconds - a.cpuSeconds);
-  const notRun = isStrict ? suites.filter(({ passed, failed, skipped }) => skipped > 0 && passed + failed === 0) : [];
+  const required = isStrict ? suites.filter(({ name }) => !skippableSuites.includes(name)) : [];
+  const notRun = required.filter(({ passed, failed, skipped }) => skipped > 0 && passed + failed === 0);
   findings.push(...notRun.map(({ name }) => `FAILED  ${name}: none of its tests could run`));
   printList('Failures and skips', findings);
   printTimes(`Most expensive files (all are in ${TIMES_FILE})`, files.slice(0, MAX_SLOW_FILES), ({ file }) => file);
@@ -84,6 +89,7 @@ export function close(results) {
     `${JSON.stringify({ stages: stageResults, suites, files }, null, 2)}\n`,
   );
   const sum = total([...results, { ...NOTHING, failed: notRun.length }]);
+  if (note !== undefined) console.log(`\n${note}`);
   console.log(`\n${formatCounts(sum)}`);
   process.exitCode = sum.failed > 0 || sum.passed === 0 ? 1 : 0;
 }

@@ -1,42 +1,84 @@
 // Called by `.ci/run`: checks the code, and then runs the suites at small scale. Requires root on Linux.
+//   --shard <i>/<n>   run only one of n shards, which together run everything once
+//   --list            print the checks and tests instead of running them
+import { parseArgs } from 'node:util';
 import { installFromCondaForge } from '../programs/conda.mjs';
-import { CHECKS, CI, listUnscheduledTests } from './plan.mjs';
+import { CI, listUnscheduledTests } from './plan.mjs';
 import { checkNode, ensureTools, isStrict } from '../prepare.mjs';
+import { listParts, listSuites, printParts, selectShard, withJobs } from '../runner/parts.mjs';
 import { failure, print, runStage, runStages, startInBackground } from '../runner/scheduler.mjs';
-import { check, install, prepare } from '../runner/suites.mjs';
-import { close, NOTHING, total } from '../runner/summary.mjs';
+import { check, install, prepare, wholeSuite } from '../runner/suites.mjs';
+import { close, fileResults, NOTHING, total } from '../runner/summary.mjs';
+import { saveTimes, sortLongestFirst } from '../runner/times.mjs';
 
-/** The tour (`npm start`) also builds dist/. */
-const build = {
-  name: 'tour and build',
-  run: async () =>
-    total([
-      await check('tour', 'npm', ['start', '--silent']),
-      await prepare('build', ['esbuild.mjs', '--if-changed', '--tests']),
-    ]),
-};
+/** Why the linters for workflows couldn't be installed. */
+let linterProblem;
 
-/** Also puts the linters on the PATH, for the tests of the workflows that ctx generates. */
 function lintWorkflows() {
-  const problem = installFromCondaForge(['actionlint', 'shellcheck']);
-  if (problem === undefined) return check('actionlint', 'actionlint', []);
-  if (isStrict) return failure(problem);
-  print(`skipped: ${problem}\n`);
+  if (linterProblem === undefined) return check('actionlint', 'actionlint', []);
+  print(`skipped: ${linterProblem}\n`);
   return { ...NOTHING, skipped: 1 };
 }
 
-checkNode();
-const debianPackages = startInBackground(install('debian'));
-await ensureTools();
-const results = await runStage({ name: 'checks', jobs: [...CHECKS, build], bail: true });
-for (const file of listUnscheduledTests())
-  results.push(failure(`No suite runs ${file}. Add it to scripts/tests/plan.mjs.`));
-if (total(results).failed === 0) results.push(await lintWorkflows());
-results.push(await debianPackages);
-if (total(results).failed > 0) console.log("\nThe tests didn't run, because a check failed.");
-else {
-  const [processes, applications] = CI;
-  const downloads = [install('vscode'), install('agents')];
-  results.push(...(await runStages([{ ...processes, jobs: [...downloads, ...processes.jobs] }, applications])));
+const build = () => prepare('build', ['esbuild.mjs', '--if-changed', '--tests']);
+const npmScript = (name, script) => wholeSuite(name, () => check(name, 'npm', ['run', '--silent', script]));
+
+/** The tour (`npm start`) also builds dist/, so the build can't run beside it. */
+const TOUR = 'tour and build';
+
+const CHECKS = [
+  npmScript('lint', 'lint'),
+  npmScript('types', 'types'),
+  npmScript('format', 'format:check'),
+  wholeSuite('actionlint', lintWorkflows),
+  wholeSuite(TOUR, async () => total([await check('tour', 'npm', ['start', '--silent']), await build()])),
+];
+
+const WHOLE_RUN = [{ name: 'checks', suites: CHECKS, bail: true }, ...CI];
+
+function readOptions() {
+  try {
+    const { shard = '1/1', list } = parseArgs({
+      options: { shard: { type: 'string' }, list: { type: 'boolean' } },
+    }).values;
+    const [index, count] = shard.split('/').map(Number);
+    if (!/^[1-9]\d*\/\d+$/.test(shard) || index > count)
+      throw new Error(`Invalid shard "${shard}". Use one such as 3/8.`);
+    if (count > listParts(WHOLE_RUN).length) throw new Error(`There aren't enough tests for ${count} shards.`);
+    return { plan: count === 1 ? WHOLE_RUN : selectShard(WHOLE_RUN, index, count), list };
+  } catch (error) {
+    console.error(`${error.message}\nUsage: .ci/run [--shard <i>/<n>] [--list]`);
+    return process.exit(64);
+  }
 }
-close(results);
+
+async function runPlan(plan) {
+  const parts = listParts(plan);
+  const [checks, processes, applications] = plan.map(withJobs);
+  if (!parts.includes(TOUR)) checks.jobs.unshift({ name: 'build', run: build });
+  const downloads = new Set(listSuites(plan).flatMap(({ download }) => download ?? []));
+  processes.jobs.unshift(...[...downloads].map(install));
+
+  // Tests in many suites are skipped without Debian's programs or the linters, so every shard installs them.
+  const debianPackages = startInBackground(install('debian'));
+  await ensureTools();
+  linterProblem = installFromCondaForge(['actionlint', 'shellcheck']);
+  const results = [...(await runStage(checks)), await debianPackages];
+  if (isStrict && linterProblem !== undefined) results.push(failure(linterProblem));
+  for (const file of listUnscheduledTests())
+    results.push(failure(`No suite runs ${file}. Add it to scripts/tests/plan.mjs.`));
+
+  if (total(results).failed > 0) console.log("\nThe tests didn't run, because a check failed.");
+  else {
+    results.push(...(await runStages([processes, applications])));
+    if (plan === WHOLE_RUN) saveTimes(parts, [...results, ...fileResults]);
+  }
+  // A shard may get only files that are always skipped. The shard with a suite's longest file proves that it can run.
+  const provenElsewhere = listSuites(WHOLE_RUN).filter((suite) => !parts.includes(sortLongestFirst(suite.parts)[0]));
+  close(results, { skippableSuites: provenElsewhere.map(({ name }) => name) });
+}
+
+checkNode();
+const { plan, list } = readOptions();
+if (list) printParts(plan);
+else await runPlan(plan);

@@ -1,25 +1,30 @@
 // Defines what `npm test` and `.ci/run` run. campaign.mjs defines the third tier.
-import fs from 'node:fs';
 import path from 'node:path';
 import { root } from '../prepare.mjs';
 import { testRealAgents } from '../programs/real-agents.mjs';
 import { CORES } from '../runner/scheduler.mjs';
 import { listTests } from '../build/sources.mjs';
-import { check, counted, mocha } from '../runner/suites.mjs';
+import { listParts } from '../runner/parts.mjs';
+import { counted, mocha, mochaSuite, wholeSuite } from '../runner/suites.mjs';
 import { ensureChrome } from '../programs/vscode-server.mjs';
 
 process.chdir(root);
 
+/** The main job from end to end, through the built CLI and a real hub. */
+export const MAIN_STORY = 'integration/cli/sharing/share-and-receive.test.js';
+
 /** The two main end-to-end scenarios, plus a quick test for each of the most common failures. */
 export const STORIES = [
-  'integration/cli/sharing/share-and-receive',
-  'integration/cluster/three-nodes',
-  'fault-injection/failure-modes/no-leader',
-  'fault-injection/failure-modes/hub-unreachable-on-share',
-  'fault-injection/failure-modes/torn-tail',
-  'fault-injection/failure-modes/entries-missing-after-restore',
-  'fault-injection/failure-modes/no-duplicates',
-].map((name) => `${name}.test.js`);
+  MAIN_STORY,
+  ...[
+    'integration/cluster/three-nodes',
+    'fault-injection/failure-modes/no-leader',
+    'fault-injection/failure-modes/hub-unreachable-on-share',
+    'fault-injection/failure-modes/torn-tail',
+    'fault-injection/failure-modes/entries-missing-after-restore',
+    'fault-injection/failure-modes/no-duplicates',
+  ].map((name) => `${name}.test.js`),
+];
 
 /** Test files and folders that only the campaign runs, because a change rarely breaks them and they are expensive. */
 const CAMPAIGN_ONLY = [
@@ -58,124 +63,102 @@ export const filesOf = (folder) =>
     .map((file) => file.replace(/^test\//, '').replace(/\.ts$/, '.js'))
     .filter((file) => !STORIES.includes(file) && !isCampaignOnly(file));
 
-/**
- * Splits a suite into jobs of a few files. Smaller jobs keep all cores busy until the end, but each one has to start a
- * process and warm up its compiled code.
- */
-export function inBatches(name, files, filesPerJob, env, node) {
-  const count = Math.ceil(files.length / filesPerJob);
-  return Array.from({ length: count }, (_, batch) => files.filter((_, index) => index % count === batch)).map(
-    (batch) => ({ name, files: batch, run: () => mocha(name, batch, env, node) }),
-  );
-}
+/** Unit and conformance files that take over three seconds of CPU time each, which `npm test` has no room for. */
+export const SLOW = [
+  'integration/conformance/engine/raft-cluster',
+  'integration/conformance/permissions/one-node',
+  'unit/core/client/agent-files/config-edit',
+  'unit/core/client/local-index',
+  'unit/core/git/default-branch',
+  'unit/core/import/replacements',
+  'unit/core/machine/cache-db/queries',
+  'unit/core/machine/database/database',
+  'unit/core/markdown/add-drafts',
+  'unit/core/rules/generated-files',
+  'unit/core/rules/resource-limits',
+  'unit/hub/mirror/guides',
+  'unit/hub/mirror/pass',
+  'unit/hub/mirror/upgrade',
+  'unit/test-runner',
+  'unit/test-selection',
+].map((name) => `${name}.test.js`);
+
+/** Whether `npm test` runs a part of `CI`. */
+export const isQuick = (part, suite) => part === MAIN_STORY || ['unit', 'conformance'].includes(suite.name);
 
 /** Creates a suite from a folder's tests, named after the last path segment, such as `cli` for `integration/cli`. */
-const folder = (dir, filesPerJob = 10) => inBatches(path.basename(dir), filesOf(dir), filesPerJob);
-
-const extension = (name, args, env) => ({
-  name,
-  run: () => counted(name, process.execPath, ['test/integration/extension/run.mjs', ...args], env),
-});
-
-/** Tests the web UI in a real browser, installing the browser first if necessary and possible. */
-const web = {
-  name: 'web',
-  files: filesOf('integration/web'),
-  run: () => mocha('web', web.files, { CTX_CHROME: ensureChrome() }),
-};
-
-const realAgents = {
-  name: 'real-agents',
-  files: filesOf('real-agents'),
-  run: () => testRealAgents('real-agents'),
-};
-
-const npmScript = (name, script) => ({ name, run: () => check(name, 'npm', ['run', '--silent', script]) });
-
-/** A test that awaits nothing has no deadline to miss on a busy machine. */
-const isSynchronous = (file) =>
-  !/\b(?:await|async)\b/.test(fs.readFileSync(`test/${file.replace(/js$/, 'ts')}`, 'utf8'));
-
-/** These tables need Git or a hub for every row, so `npm test` leaves them to `.ci/run`. */
-const SLOW_TABLES = [
-  'integration/conformance/permissions/one-node.test.js',
-  'integration/modules/client/operations/plans.test.js',
-  'integration/modules/client/share-states/histories.test.js',
-  'unit/hub/mirror/pass.test.js',
-];
-export const isQuick = (file) => !SLOW_TABLES.includes(file);
-
-const unitFiles = filesOf('unit').filter(isQuick);
-const synchronousUnitTests = inBatches('unit', unitFiles.filter(isSynchronous), 30);
-
-const quickSuites = [
-  ...inBatches('conformance', filesOf('integration/conformance').filter(isQuick), 4),
-  ...inBatches('stories', STORIES, 4),
-  ...inBatches('modules', filesOf('integration/modules').filter(isQuick), 4),
-  ...inBatches(
-    'unit',
-    unitFiles.filter((file) => !isSynchronous(file)),
-    15,
-  ),
-];
+function folder(dir, filesPerJob = 10) {
+  const files = filesOf(dir).filter((file) => !SLOW.includes(file));
+  return mochaSuite(path.basename(dir), files, filesPerJob);
+}
 
 /**
- * Returns the two stages of a run. VS Code, browsers and AI agents take every core for seconds at a time, so tests that
- * have deadlines never run beside them. Each list starts with its longest jobs, so that the stage ends evenly.
+ * Marks a suite that downloads what it needs, so that `--changed` leaves it out.
+ * @param download the group in install-programs.mjs that `.ci/run` fetches ahead of time
  */
-const stages = (processJobs, applicationJobs) => [
-  { name: 'processes', jobs: processJobs, minJobs: CORES + 1, maxJobs: 3 * CORES },
-  { name: 'editors, browsers and agents', jobs: applicationJobs, minJobs: CORES, maxJobs: CORES + 1 },
+const installing = (suite, download) => ({ ...suite, installsPrograms: true, download });
+
+function extension(name, ...args) {
+  const run = () => counted(name, process.execPath, ['test/integration/extension/run.mjs', ...args]);
+  return installing(wholeSuite(name, run), 'vscode');
+}
+
+const realAgents = wholeSuite('real-agents', () => testRealAgents('real-agents'));
+
+/** Tests the web UI in a real browser, installing the browser first if necessary and possible. */
+const web = { ...folder('integration/web'), run: (files) => mocha('web', files, { CTX_CHROME: ensureChrome() }) };
+
+/**
+ * The two stages of a run. VS Code, browsers and AI agents take every core for seconds at a time, so tests that have
+ * deadlines never run beside them.
+ */
+export const CI = [
+  {
+    name: 'processes',
+    minJobs: CORES + 1,
+    maxJobs: 3 * CORES,
+    suites: [
+      folder('unit', 40),
+      folder('integration/conformance'),
+      mochaSuite('slow', SLOW, 6),
+      mochaSuite('stories', STORIES, 4),
+      folder('integration/modules', 4),
+      folder('integration/cli'),
+      folder('integration/agents'),
+      folder('integration/hub'),
+      folder('integration/cluster', 5),
+      folder('integration/postgres', 4),
+      installing(folder('integration/semantic')),
+      folder('fault-injection/team'),
+      folder('fault-injection/mirror'),
+      folder('fault-injection/failure-modes'),
+      folder('compat', 5),
+      folder('security'),
+      installing(folder('packaging/install', 4)),
+      installing(folder('packaging/release'), 'vscode'),
+    ],
+  },
+  {
+    name: 'editors, browsers and agents',
+    minJobs: CORES,
+    maxJobs: CORES + 1,
+    suites: [
+      installing(realAgents, 'agents'),
+      // A VS Code window costs about a minute of CPU time, so only the campaign runs the other workbench scenarios.
+      extension('workbench', '--only', 'ui', '--files', 'two-windows,unread,rule-diagnostics'),
+      extension('extension', '--only', 'host'),
+      installing(web),
+      folder('fault-injection/simulation', 2),
+      mochaSuite('mutant-anchors', filesOf('fault-injection/mutants'), 1),
+    ],
+  },
 ];
 
-/** The extension host's suites for the main job: sharing entries and checking rules. */
-const MAIN_JOB_IN_EDITOR = '^(?:activation|local hub|sharing|rule diagnostics) ';
+/** The runners for the extension and for real agents find their own files. */
+const HAS_OWN_RUNNER = /^(?:integration\/extension|real-agents)\//;
 
-export const TEST = stages(quickSuites, [
-  extension('extension', ['--only', 'host'], { CTX_TEST_GREP: MAIN_JOB_IN_EDITOR }),
-  ...synchronousUnitTests,
-]);
-
-export const CHECKS = [npmScript('lint', 'lint'), npmScript('types', 'types'), npmScript('format', 'format:check')];
-
-/** It takes minutes, so it starts first and has a job of its own. */
-const CHANGE_MATRIX = 'integration/cli/writing/change-matrix.test.js';
-const otherCliFiles = filesOf('integration/cli').filter((file) => file !== CHANGE_MATRIX);
-
-export const CI = stages(
-  [
-    ...inBatches('cli', [CHANGE_MATRIX], 1),
-    ...folder('packaging/install', 4),
-    ...folder('integration/semantic'),
-    ...folder('integration/cluster', 5),
-    ...folder('integration/postgres', 4),
-    ...folder('fault-injection/team'),
-    ...folder('fault-injection/mirror'),
-    ...folder('compat', 5),
-    ...folder('fault-injection/failure-modes'),
-    ...folder('security'),
-    ...inBatches('cli', otherCliFiles, 10),
-    ...folder('integration/agents'),
-    ...folder('integration/hub'),
-    // The release test needs the VS Code server, which has been installed by now.
-    ...folder('packaging/release'),
-    ...inBatches('tables', SLOW_TABLES, 1),
-    ...quickSuites,
-  ],
-  [
-    realAgents,
-    // A VS Code window costs about a minute of CPU time, so only the campaign runs the other workbench scenarios.
-    extension('workbench', ['--only', 'ui', '--files', 'two-windows,unread,rule-diagnostics']),
-    extension('extension', ['--only', 'host']),
-    web,
-    ...folder('fault-injection/simulation', 2),
-    ...inBatches('mutant-anchors', filesOf('fault-injection/mutants'), 1),
-    ...synchronousUnitTests,
-  ],
-);
-
-/** Lists the test files that no tier runs, such as those in a new folder. The extension's runner finds its own. */
+/** Lists the test files that no tier runs, such as those in a new folder. */
 export function listUnscheduledTests() {
-  const scheduled = new Set(CI.flatMap(({ jobs }) => jobs.flatMap(({ files = [] }) => files)));
-  return filesOf('.').filter((file) => !scheduled.has(file) && !file.startsWith('integration/extension/'));
+  const scheduled = new Set(listParts(CI));
+  return filesOf('.').filter((file) => !scheduled.has(file) && !HAS_OWN_RUNNER.test(file));
 }

@@ -5,14 +5,7 @@ import path from 'node:path';
 import { ensureTestPackages, loadBundler, root } from '../prepare.mjs';
 import { bundleOf, listTests, PRODUCT_SOURCES, watch } from '../build/sources.mjs';
 import { WITHOUT_CERTIFICATES } from '../runner/suites.mjs';
-
-const USAGE = `Usage: npm test [-- --only <suite>[,<suite>]]
-       npm test -- <file or folder>… [--watch] [Mocha options]`;
-
-function exitWithUsage(problem) {
-  console.error(`${problem}\n${USAGE}`);
-  process.exit(64);
-}
+import { exitWithUsage } from './usage.mjs';
 
 /** Finds the test files at a path, which is relative to the folder where the user ran npm. */
 function findTests(location) {

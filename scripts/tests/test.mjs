@@ -1,39 +1,59 @@
-// `npm test`: runs the main suites in a few minutes. This script works in a fresh clone and doesn't require root. To
-// run specific suites from plan.mjs, use `npm test -- --only unit,cli`. To run specific files, see test-files.mjs.
-import { CI, TEST } from './plan.mjs';
-import { build, checkNode, ensureTestPackages } from '../prepare.mjs';
-import { runStage, runStages, startInBackground } from '../runner/scheduler.mjs';
-import { install } from '../runner/suites.mjs';
+// `npm test`: runs the quick tests in two minutes. It works in a fresh clone, doesn't require root, and installs nothing
+// outside the checkout. usage.mjs lists the ways to choose other tests.
+import { chooseChangedTests } from './changed.mjs';
+import { CI, isQuick } from './plan.mjs';
+import { sourceOf } from '../build/sources.mjs';
+import { checkNode, ensureTestPackages, loadBundler } from '../prepare.mjs';
+import { listParts, listSuites, printParts, selectParts, withJobs } from '../runner/parts.mjs';
+import { runStages } from '../runner/scheduler.mjs';
 import { close } from '../runner/summary.mjs';
 import { testFiles } from './test-files.mjs';
+import { exitWithUsage } from './usage.mjs';
 
-async function buildAll() {
+const OTHER_COMMANDS = `These are the quick tests. To run the rest:
+  npm test -- --changed                     The tests that your changes are likely to affect
+  npm test -- --only slow,modules,stories   Slow unit and conformance tests, and more scenarios
+  npm run test:extension                    The extension, in a real VS Code
+  .ci/run                                   Everything that must pass before a merge (needs root)`;
+
+function chooseSuites(list = '') {
+  const names = list.split(',');
+  const known = listSuites(CI).map(({ name }) => name);
+  const unknown = names.filter((name) => !known.includes(name));
+  if (unknown.length > 0) exitWithUsage(`Unknown suite: ${unknown.join(', ')}. Choose from: ${known.join(', ')}.`);
+  return { plan: selectParts(CI, (_, { name }) => names.includes(name)) };
+}
+
+/** @returns the plan, and a note on what it leaves out */
+function chooseTests([option, value, ...extraArgs]) {
+  if (extraArgs.length > 0) exitWithUsage(`Unexpected argument: ${extraArgs[0]}.`);
+  if (option === '--only') return chooseSuites(value);
+  if (option === '--changed') return chooseChangedTests(value);
+  return { plan: selectParts(CI, isQuick), note: OTHER_COMMANDS };
+}
+
+async function buildFor(parts) {
   await ensureTestPackages();
-  build('--tests');
+  const { buildTests, bundleTests, updateProducts } = await loadBundler();
+  // A suite that isn't split into files finds its own bundles.
+  const areFiles = parts.every((part) => part.endsWith('.js'));
+  await Promise.all([updateProducts(), areFiles ? bundleTests(parts.map(sourceOf), 'dist-test') : buildTests()]);
 }
 
-async function testSuites(names) {
-  const known = new Set(CI.flatMap(({ jobs }) => jobs.map(({ name }) => name)));
-  const unknown = names.filter((name) => !known.has(name));
-  if (unknown.length > 0) {
-    console.error(`Unknown suite: ${unknown.join(', ')}. Choose from: ${[...known].join(', ')}.`);
-    process.exit(64);
+async function testPlan({ plan, note }, isListing) {
+  const parts = listParts(plan);
+  if (isListing || parts.length === 0) {
+    printParts(plan);
+    if (note !== undefined) console.error(note);
+    return;
   }
-  await buildAll();
-  close(
-    await runStages(CI.map((stage) => ({ ...stage, jobs: stage.jobs.filter(({ name }) => names.includes(name)) }))),
-  );
-}
-
-async function testMainSuites() {
-  const downloads = [install('browser'), install('vscode')].map(startInBackground);
-  await buildAll();
-  const [processes, applications] = TEST;
-  close([...(await runStage(processes)), ...(await Promise.all(downloads)), ...(await runStage(applications))]);
+  await buildFor(parts);
+  close(await runStages(plan.map(withJobs)), { note });
 }
 
 checkNode();
 const args = process.argv.slice(2);
-if (args.length === 0) await testMainSuites();
-else if (args[0] === '--only') await testSuites((args[1] ?? '').split(','));
+const choice = args.filter((arg) => arg !== '--list');
+if ([undefined, '--only', '--changed'].includes(choice[0]))
+  await testPlan(chooseTests(choice), args.includes('--list'));
 else await testFiles(args);

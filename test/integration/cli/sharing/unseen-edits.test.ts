@@ -1,5 +1,6 @@
 /**
- * A teammate's edit is neither overwritten nor overlooked. `test/integration/modules/client/share-states/histories.test.ts` has
+ * A teammate's edit is neither overwritten nor overlooked.
+ * `test/integration/modules/client/share-states/histories.test.ts` has
  * more histories.
  */
 import assert from 'node:assert/strict';

@@ -9,15 +9,14 @@ import { mock } from 'node:test';
 import { encodeBatch } from '../../../../hub/cluster/command-batch';
 import { pendingPath, RejectedEntries, rejectedPath, SETTLE_MS } from '../../../../hub/cluster/discarded-entries';
 import type { RaftEntry } from '../../../../hub/cluster/raft/message';
-import { publish } from '../../../support/entries';
-import { published } from '../../../support/hub-log';
+import { entry as stampedEntry, publish } from '../../../support/entries';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 
 const AT = new Date('2026-01-02T03:04:05.000Z');
 const HALF = '{"id":"torn","type":"learn';
 
 const entry = (...ids: string[]): RaftEntry => {
-  const entries = ids.map((id) => ({ ...published(id), origin: 'alpha', client: 'ada@laptop' }));
+  const entries = ids.map((id) => stampedEntry(id, { content: `Title of ${id}` }));
   const data = encodeBatch({ receivedAt: AT.toISOString(), commands: [publish(...entries)] });
   return { kind: 'data', term: 2, index: 7, data };
 };

@@ -16,7 +16,7 @@ import { addTls } from '../../../../../hub/network/tls-certificate';
 import { PeerServer } from '../../../../../hub/cluster/peers/peer-server';
 import { PeerLink } from '../../../../../hub/cluster/peers/peer-link';
 import { TEST_KEY } from '../../../../support/certificates';
-import { freePorts } from '../../../../support/cluster-processes';
+import { freePort } from '../../../../support/ports';
 import { until } from '../../../../support/processes';
 
 const SECRET = '5ec2e7'.repeat(10);
@@ -55,7 +55,7 @@ describe('a peer link', function () {
   this.timeout(2 * DEADLINE_MS);
 
   it('reports the latest error while it is down, and none while it is up', async () => {
-    const [port = 0] = await freePorts(1);
+    const port = await freePort();
     const link = new PeerLink({
       ...{ address: `127.0.0.1:${port}`, channel: 'bulk', secret: SECRET, findRejectionReason: () => undefined },
       identity: { cluster: 'c', node: 1, uid: 'u-1', address: '' },
@@ -81,7 +81,7 @@ describe('a peer link', function () {
   });
 
   it('with the wrong secret is reported once by the node it dials, however often it retries', async () => {
-    const [port = 0] = await freePorts(1);
+    const port = await freePort();
     const said: string[] = [];
     let dials = 0;
     const stop = await peerAt(
