@@ -242,13 +242,14 @@ export function bundleTests(files, outdir, plugins = []) {
   });
 }
 
-/** Builds every *.test.ts in test/. */
-export async function buildTests() {
-  // The extension host and the extension test runner load these files.
-  const suites = ['test/integration/extension/suite/index.ts', 'test/integration/extension/legs.ts'];
+/** The extension host and the extension test runner load these files. */
+const EXTENSION_RUNNERS = ['test/integration/extension/suite/index.ts', 'test/integration/extension/legs.ts'];
+
+/** Builds the given test files, or every *.test.ts in test/. */
+export async function buildTests(files = [...listTests('test'), ...EXTENSION_RUNNERS]) {
   // Delete the old output, or tests that were moved or deleted would still run.
   fs.rmSync('dist-test', { recursive: true, force: true });
-  await bundleTests([...listTests('test'), ...suites], 'dist-test');
+  await bundleTests(files, 'dist-test');
 }
 
 /** Builds the benchmarks and the processes they start into dist-test/bench/. */

@@ -7,7 +7,7 @@ import { listParts, listSuites, selectParts } from '../runner/parts.mjs';
 import { exitWithUsage } from './usage.mjs';
 
 /** Any change to a product can break these. */
-const PRODUCT_TESTS = [MAIN_STORY, 'unit/layers.test.js'].map(sourceOf);
+const PRODUCT_TESTS = [MAIN_STORY, 'unit/layers.test.js', 'fault-injection/mutants/anchors.test.js'].map(sourceOf);
 
 /** The commands for affected tests that this run leaves out, by folder. Only the campaign runs the remaining ones. */
 const OTHER_COMMANDS = [

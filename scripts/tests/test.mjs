@@ -34,10 +34,10 @@ function chooseTests([option, value, ...extraArgs]) {
 
 async function buildFor(parts) {
   await ensureTestPackages();
-  const { buildTests, bundleTests, updateProducts } = await loadBundler();
+  const { buildTests, updateProducts } = await loadBundler();
   // A suite that isn't split into files finds its own bundles.
   const areFiles = parts.every((part) => part.endsWith('.js'));
-  await Promise.all([updateProducts(), areFiles ? bundleTests(parts.map(sourceOf), 'dist-test') : buildTests()]);
+  await Promise.all([updateProducts(), buildTests(areFiles ? parts.map(sourceOf) : undefined)]);
 }
 
 async function testPlan({ plan, note }, isListing) {
