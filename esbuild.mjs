@@ -246,10 +246,10 @@ export function bundleTests(files, outdir, plugins = []) {
 const EXTENSION_RUNNERS = ['test/integration/extension/suite/index.ts', 'test/integration/extension/legs.ts'];
 
 /** Builds the given test files, or every *.test.ts in test/. */
-export async function buildTests(files = [...listTests('test'), ...EXTENSION_RUNNERS]) {
+export async function buildTests(files = []) {
   // Delete the old output, or tests that were moved or deleted would still run.
   fs.rmSync('dist-test', { recursive: true, force: true });
-  await bundleTests(files, 'dist-test');
+  await bundleTests(files.length > 0 ? files : [...listTests('test'), ...EXTENSION_RUNNERS], 'dist-test');
 }
 
 /** Builds the benchmarks and the processes they start into dist-test/bench/. */
@@ -272,6 +272,6 @@ export async function buildBench() {
 
 if (process.argv[1] && path.resolve(process.argv[1]) === import.meta.filename) {
   await (process.argv.includes('--if-changed') ? updateProducts() : buildProducts());
-  if (process.argv.includes('--tests')) await buildTests();
+  if (process.argv.includes('--tests')) await buildTests(process.argv.filter((arg) => arg.endsWith('.test.ts')));
   if (process.argv.includes('--bench')) await buildBench();
 }

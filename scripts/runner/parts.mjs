@@ -10,6 +10,8 @@ const MAX_JOB_SHARE = 1 / (2 * CONCURRENT_JOBS);
 /** Less work than this isn't worth starting another process for. */
 const MIN_JOB_SECONDS = 10;
 
+const isFile = (part) => part.endsWith('.test.js');
+
 export const listSuites = (plan) => plan.flatMap(({ suites }) => suites);
 
 export const listParts = (plan) => listSuites(plan).flatMap(({ parts }) => parts);
@@ -61,8 +63,14 @@ export function withJobs(stage) {
   return { ...stage, jobs: jobs.sort((a, b) => sumSeconds(b.parts) - sumSeconds(a.parts)) };
 }
 
+/** Returns the arguments for esbuild.mjs that build what a plan needs. A suite without a list of files may need any test. */
+export function listBuildArgs(plan) {
+  const parts = listParts(plan);
+  return ['--if-changed', '--tests', ...(parts.every(isFile) ? parts.map(sourceOf) : [])];
+}
+
 /** Prints what the plan's jobs would run, one part per line. */
 export function printParts(plan) {
   const parts = plan.flatMap((stage) => withJobs(stage).jobs).flatMap((job) => job.parts);
-  for (const part of parts.sort()) console.log(part.endsWith('.js') ? sourceOf(part) : part);
+  for (const part of parts.sort()) console.log(isFile(part) ? sourceOf(part) : part);
 }

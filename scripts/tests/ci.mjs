@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { installFromCondaForge } from '../programs/conda.mjs';
 import { CI, listUnscheduledTests } from './plan.mjs';
 import { checkNode, ensureTools, isStrict } from '../prepare.mjs';
-import { listParts, listSuites, printParts, selectShard, withJobs } from '../runner/parts.mjs';
+import { listBuildArgs, listParts, listSuites, printParts, selectShard, withJobs } from '../runner/parts.mjs';
 import { failure, print, runStage, runStages, startInBackground } from '../runner/scheduler.mjs';
 import { check, install, prepare, wholeSuite } from '../runner/suites.mjs';
 import { close, fileResults, NOTHING, total } from '../runner/summary.mjs';
@@ -20,18 +20,14 @@ function lintWorkflows() {
   return { ...NOTHING, skipped: 1 };
 }
 
-const build = () => prepare('build', ['esbuild.mjs', '--if-changed', '--tests']);
 const npmScript = (name, script) => wholeSuite(name, () => check(name, 'npm', ['run', '--silent', script]));
-
-/** The tour (`npm start`) also builds dist/, so the build can't run beside it. */
-const TOUR = 'tour and build';
 
 const CHECKS = [
   npmScript('lint', 'lint'),
   npmScript('types', 'types'),
   npmScript('format', 'format:check'),
   wholeSuite('actionlint', lintWorkflows),
-  wholeSuite(TOUR, async () => total([await check('tour', 'npm', ['start', '--silent']), await build()])),
+  npmScript('tour', 'start'),
 ];
 
 const WHOLE_RUN = [{ name: 'checks', suites: CHECKS, bail: true }, ...CI];
@@ -52,10 +48,18 @@ function readOptions() {
   }
 }
 
+/** Adds the build to the checks' jobs. The tour also builds dist/, so the build must wait for it. */
+function addBuild(jobs, testPlan) {
+  const build = () => prepare('build', ['esbuild.mjs', ...listBuildArgs(testPlan)]);
+  const tour = jobs.find(({ name }) => name === 'tour');
+  if (tour === undefined) jobs.unshift({ name: 'build', run: build });
+  else jobs[jobs.indexOf(tour)] = { ...tour, run: async () => total([await tour.run(), await build()]) };
+}
+
 async function runPlan(plan) {
   const parts = listParts(plan);
   const [checks, processes, applications] = plan.map(withJobs);
-  if (!parts.includes(TOUR)) checks.jobs.unshift({ name: 'build', run: build });
+  addBuild(checks.jobs, plan.slice(1));
   const downloads = new Set(listSuites(plan).flatMap(({ download }) => download ?? []));
   processes.jobs.unshift(...[...downloads].map(install));
 

@@ -2,9 +2,8 @@
 // outside the checkout. usage.mjs lists the ways to choose other tests.
 import { chooseChangedTests } from './changed.mjs';
 import { CI, isQuick } from './plan.mjs';
-import { sourceOf } from '../build/sources.mjs';
-import { checkNode, ensureTestPackages, loadBundler } from '../prepare.mjs';
-import { listParts, listSuites, printParts, selectParts, withJobs } from '../runner/parts.mjs';
+import { build, checkNode, ensureTestPackages } from '../prepare.mjs';
+import { listBuildArgs, listParts, listSuites, printParts, selectParts, withJobs } from '../runner/parts.mjs';
 import { runStages } from '../runner/scheduler.mjs';
 import { close } from '../runner/summary.mjs';
 import { testFiles } from './test-files.mjs';
@@ -32,22 +31,14 @@ function chooseTests([option, value, ...extraArgs]) {
   return { plan: selectParts(CI, isQuick), note: OTHER_COMMANDS };
 }
 
-async function buildFor(parts) {
-  await ensureTestPackages();
-  const { buildTests, updateProducts } = await loadBundler();
-  // A suite that isn't split into files finds its own bundles.
-  const areFiles = parts.every((part) => part.endsWith('.js'));
-  await Promise.all([updateProducts(), buildTests(areFiles ? parts.map(sourceOf) : undefined)]);
-}
-
 async function testPlan({ plan, note }, isListing) {
-  const parts = listParts(plan);
-  if (isListing || parts.length === 0) {
+  if (isListing || listParts(plan).length === 0) {
     printParts(plan);
     if (note !== undefined) console.error(note);
     return;
   }
-  await buildFor(parts);
+  await ensureTestPackages();
+  build(...listBuildArgs(plan));
   close(await runStages(plan.map(withJobs)), { note });
 }
 
