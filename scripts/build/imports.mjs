@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 
-const TYPE_IMPORT = /^(?:import|export) type \{[^}]*\} from '.*/gm;
+const TYPE_IMPORT = /^(?:import|export) type \{[^}]*\} from .*/gm;
 const RELATIVE_IMPORT = /\b(?:from |import |import\(|require\()'(\.[^']+)'/g;
 
 const importsByFile = new Map();

@@ -63,7 +63,7 @@ export const filesOf = (folder) =>
     .map((file) => file.replace(/^test\//, '').replace(/\.ts$/, '.js'))
     .filter((file) => !STORIES.includes(file) && !isCampaignOnly(file));
 
-/** Unit and conformance files that take over three seconds of CPU time each, which `npm test` has no room for. */
+/** The unit and conformance files that take the most CPU time, which `npm test` has no room for. */
 export const SLOW = [
   'integration/conformance/engine/raft-cluster',
   'integration/conformance/permissions/one-node',
@@ -76,6 +76,7 @@ export const SLOW = [
   'unit/core/markdown/add-drafts',
   'unit/core/rules/generated-files',
   'unit/core/rules/resource-limits',
+  'unit/core/search/search',
   'unit/hub/mirror/guides',
   'unit/hub/mirror/pass',
   'unit/hub/mirror/upgrade',
