@@ -109,7 +109,9 @@ async function markMirrored<P extends Plan>(loaded: LoadedProject, plan: P): Pro
 }
 
 export async function markDrafts<P extends Plan>(loaded: LoadedProject, plan: P): Promise<P> {
-  if (plan.isResend === true || plan.steps.some(({ version }) => isWithdrawal(version))) return plan;
+  // Sharing an unchanged text repeats its newest version, which may be this folder's own withdrawal.
+  const withdraws = ({ version, base }: Step): boolean => isWithdrawal(version) && version?.id !== base?.id;
+  if (plan.isResend === true || plan.steps.some(withdraws)) return plan;
   const steps: Step[] = [];
   for (const step of plan.steps) steps.push(await renewEndedDraft(loaded, step));
   return ((await loaded.isMirrored()) ? markMirrored : markUnmerged)(loaded, { ...plan, steps });

@@ -138,6 +138,10 @@ describe('abandoned drafts (needs Git)', () => {
         await ada.print('sync');
         await ada.print('share', '--id', 'rail');
         assert.deepEqual(await read(), ['current: Use trucks.', 'draft: Use trains.']);
+        await ada.print('withdraw', 'rail');
+        assert.deepEqual(await read(), ['current: Use trucks.']);
+        await ada.print('share', '--id', 'rail');
+        assert.deepEqual(await read(), ['current: Use trucks.', 'draft: Use trains.']);
         git(ada, 'reset', '-q', '--soft', 'main');
         await bob.print('delete', 'rail', '--share');
         await merge(ada);
