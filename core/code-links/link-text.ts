@@ -1,6 +1,7 @@
 /** The wording of a link between a file and an entry, for the CLI, agents, pull requests and editors. No I/O. */
 import { pluralize } from '../base/units';
 import { toPlainTitle, toSingleLine } from '../entry/untrusted-text';
+import { getEditorLabel } from '../entry/stage';
 import type { EntryView } from '../view/entry-view';
 import type { FileLink, ChangeLink } from './file-links';
 import type { LineRange } from './follow-lines';
@@ -45,9 +46,10 @@ export const formatLabeledTitle = ({ label, title }: Pick<EntryView, 'label' | '
   label === undefined || title.startsWith(label) ? title : `${label}: ${title}`;
 
 /** Labels a citation with its entry's title. An obsolete entry gives way to its successor. */
-export function formatCitedTitle({ stage, title, successor, archived }: EntryView, maxLength?: number): string {
+export function formatCitedTitle(entry: EntryView, maxLength?: number): string {
+  const { stage, title, successor } = entry;
   if (stage === 'obsolete' && successor !== undefined) return `obsolete → ${toPlainTitle(successor.title, maxLength)}`;
-  const label = stage === 'current' ? archived && 'archived' : stage;
+  const label = stage === 'obsolete' ? stage : getEditorLabel(entry);
   return (label === undefined ? '' : `${label}: `) + toPlainTitle(title, maxLength);
 }
 

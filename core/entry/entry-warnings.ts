@@ -63,8 +63,12 @@ export function getWarnings(
 }
 
 /** Lists the labels for a row: the entry's stage, unless it is current, and then its warnings. */
-export function listLabels(entry: StagedEntry, warnings: readonly EntryWarning[]): string[] {
-  const labels = [getStageLabel(entry), ...warnings.map(({ label }) => label)];
+export function listLabels(
+  entry: StagedEntry,
+  warnings: readonly EntryWarning[],
+  stageLabel = getStageLabel(entry),
+): string[] {
+  const labels = [stageLabel, ...warnings.map(({ label }) => label)];
   return [...new Set(labels)].filter((label) => label !== undefined);
 }
 

@@ -110,6 +110,10 @@ export function getStageLabel(entry: StagedEntry): string | undefined {
   return entry.archived === true ? 'archived' : undefined;
 }
 
+/** Like {@link getStageLabel}, for the editor, where a record is called a draft only once it is shared. */
+export const getEditorLabel = (entry: StagedEntry & { readonly source: string }): string | undefined =>
+  entry.source === 'record' && entry.stage === 'draft' ? 'not shared' : getStageLabel(entry);
+
 /** Whether a draft edit or retirement is waiting to be merged. */
 export const hasDraftChange = ({ draft, proposed }: LifecycleFields): boolean =>
   proposed !== undefined && draft?.branch !== undefined;

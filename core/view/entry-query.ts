@@ -46,6 +46,8 @@ type Filters = { readonly [Name in FilterName]?: FilterValues[Name] | undefined 
 
 export interface EntryQuery extends Filters {
   readonly includesEarlierVersions?: boolean | undefined;
+  /** Includes expired and withdrawn drafts. By default, only a query for drafts, an author or earlier versions does. */
+  readonly includesDormant?: boolean | undefined;
   /** Makes a list include the received entries that are too old for the export. A search always does. */
   readonly includesOlder?: boolean | undefined;
   /** Lets a list skip entries whose text fails this test, before the slow work of describing them. It may keep some. */
@@ -75,7 +77,10 @@ const bindFilter =
 export function createEntryTest(query: EntryQuery, project = ''): (entry: Filterable) => boolean {
   const tests = listActiveFilters(query).map((name) => bindFilter(name, query[name]));
   const includesDormant =
-    query.stage === 'draft' || query.author !== undefined || query.includesEarlierVersions === true;
+    query.includesDormant === true ||
+    query.stage === 'draft' ||
+    query.author !== undefined ||
+    query.includesEarlierVersions === true;
   return (entry) =>
     (includesDormant || entry.dormant !== true) &&
     (query.includesEarlierVersions === true || entry.superseded_by === undefined) &&

@@ -29,7 +29,7 @@ import { runImport } from './import-entries';
 import { mirrorRepository } from './mirror';
 import { newRule, turnIntoRule, turnRowIntoRule } from './new-rule';
 import { openRule, updateRuleIndexCommand } from './rule-files';
-import { acceptEntry, deleteEntry, editEntry, retireRecord, withdrawDraft } from './own-entries';
+import { acceptEntry, deleteEntry, editEntry, retireEntry, withdrawDraft } from './own-entries';
 import { resolveEntry } from './resolve-entry';
 import { updateImports } from './stale-imports';
 import { showSearch } from './search';
@@ -79,6 +79,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
       withProject(chooseTrustedProject, (_, project) =>
         share.shareDecision(app, project, { isSetupExplained: caller === 'welcome' }),
       )(),
+    'ctxHub.newEntry': () => share.newEntryOfAnyType(app),
     'ctxHub.newDecision': createEntryHandler('decision'),
     'ctxHub.newLearning': createEntryHandler('learning'),
     'ctxHub.shareConvention': createEntryHandler('convention'),
@@ -135,7 +136,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.withdrawDraft': withEntry(withdrawDraft),
     'ctxHub.feed.restoreEntry': withEntry(acceptEntry),
     'ctxHub.feed.replaceEntry': withEntry(share.replaceEntry),
-    'ctxHub.feed.retireRecord': withEntry(retireRecord),
+    'ctxHub.feed.retireRecord': withEntry(retireEntry),
     'ctxHub.feed.shareRecord': withEntry(share.shareRecord),
     'ctxHub.feed.deleteEntry': withEntry(deleteEntry),
     'ctxHub.feed.takeBack': withEntry(feed.retractFromFeed),

@@ -28,6 +28,8 @@ interface DraftOptions {
   readonly predecessor?: EntryView;
   /** Otherwise, the title is the template's first tab stop. An ADR always needs it first, for its file name. */
   readonly asksForTitle?: boolean;
+  /** Work on the project that runs while the user enters the title. The draft is written even if it fails. */
+  readonly setup?: Promise<unknown>;
 }
 
 /** Inserts an entry template with tab stops for the missing values. */
@@ -76,6 +78,7 @@ export async function startDraft(project: Project, type: EntryType, options: Dra
     }
     const title = (values['title'] ?? '') || (await typing.askTitle(heading));
     if (title === undefined) return;
+    await options.setup?.catch(() => undefined);
     const titled = { ...options, values: { ...values, title } };
     await (mayBeRecord ? draftDecision(project, titled, typing) : insertDraft(project, type, titled, typing));
   } finally {

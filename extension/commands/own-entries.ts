@@ -7,7 +7,7 @@ import type { SelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { openEditorCheckout } from '../project/open-checkout';
 import { saveEntryFiles } from '../share/local-entry';
-import { showRestoreOffer } from '../share/follow-up-offers';
+import { showFollowUpOffers, showRestoreOffer } from '../share/follow-up-offers';
 import { foldOtherEntries } from '../share/writing-view';
 import { type App, requireTrust } from './app';
 import { ACCEPTANCE_LABELS, formatDraftNote, formatDraftName, WITHDRAWAL_NOTE } from '../../core/entry/stage-notes';
@@ -72,14 +72,14 @@ export async function withdrawDraft({ projects }: App, { source, entry }: Select
   showSuccess('Draft withdrawn');
 }
 
-/** Marks a decision record as obsolete. It changes only the status, and tells readers if they have the record. */
-export async function retireRecord({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
+/** Marks an entry or a record as obsolete. It changes only the status, and tells readers if they have the entry. */
+export async function retireEntry({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
   const name = `"${toPlainTitle(entry.title, 60)}"`;
   const reason = await vscode.window.showInputBox({
     title: `Retire ${name}`,
-    prompt: 'Why does it no longer apply? This goes into its status. (optional)',
+    prompt: 'Why does it no longer apply? The reason goes into its status. (optional)',
     ignoreFocusOut: true,
   });
   if (reason === undefined) return;
@@ -91,6 +91,7 @@ export async function retireRecord({ projects }: App, { source, entry }: Selecte
     { ask: (question, step) => confirmStep(project, question, step) },
   );
   await reportChange(project, result, `Retired: ${name}`);
+  await showFollowUpOffers(project, result);
 }
 
 async function reportChange(project: Project, result: ChangeResult, summary: string): Promise<void> {

@@ -4,6 +4,7 @@ import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { formatWarning, getWarnings, listLabels } from '../../core/entry/entry-warnings';
 import { describeCorrections } from '../../core/entry/search-corrections';
+import { getEditorLabel } from '../../core/entry/stage';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { GuideView } from '../../core/guides/guide';
 import { isGuideHit, type MixedHit } from '../../core/search/guide-hits';
@@ -44,7 +45,7 @@ const getExcerpt = (hit: Hit<EntryView>, position: number): string =>
 function toEntryItem(project: Project, hit: Hit<EntryView>, position: number): HitItem {
   const { entry, via } = hit;
   const { kind, origin = project.origin, date } = entry;
-  const labels = listLabels(entry, getWarnings(entry));
+  const labels = listLabels(entry, getWarnings(entry), getEditorLabel(entry));
   // The label says enough about an archived project, so its entries keep their excerpts.
   const warnings = getWarnings({ ...entry, archived: undefined });
   if (via === 'meaning') labels.unshift('related');

@@ -59,6 +59,11 @@ export async function newEntry(app: App, type: EntryType, values: FieldValues): 
   return shareLocalEntry(app.sharing, project, id, !isComplete);
 }
 
+export async function newEntryOfAnyType(app: App): Promise<unknown> {
+  const type = await pickEntryType('New Entry');
+  return type && newEntry(app, type, {});
+}
+
 /** @returns the new entry's ID, or undefined if the user canceled */
 async function saveNewEntry(project: Project, type: EntryType, values: FieldValues): Promise<string | undefined> {
   if (type === 'decision') {
@@ -105,7 +110,10 @@ export async function shareDecision(app: App, project: Project, options: Connect
   if (projectsInSetup.has(project)) return;
   projectsInSetup.add(project);
   try {
-    if (await ensureConnected(app, project, options)) await startDraft(project, 'decision');
+    const setup = ensureConnected(app, project, options);
+    // With nothing to confirm, the user starts typing while the hub starts.
+    if (options.isSetupExplained === true || (await setup))
+      await Promise.all([setup, startDraft(project, 'decision', { asksForTitle: true, setup })]);
   } finally {
     projectsInSetup.delete(project);
   }
@@ -165,15 +173,20 @@ function readSelectedCode(project: Project): CodeSelection | undefined {
   return parts.length === 0 ? undefined : { language: editor.document.languageId, file, parts };
 }
 
-async function pickEntryType(): Promise<EntryType | undefined> {
+const TYPE_DESCRIPTIONS: Readonly<Record<EntryType, string>> = {
+  decision: 'What you chose and why, as an ADR if the project has them',
+  learning: 'Something that you found out',
+  convention: 'How your team does something, in one line',
+  task: 'Something to do, in one line',
+};
+
+async function pickEntryType(title: string): Promise<EntryType | undefined> {
   const items = ENTRY_TYPES.map((type) => {
     const { name, icon } = getTypeInfo(type);
-    return { label: name, iconPath: new vscode.ThemeIcon(icon), type };
+    return { label: name, description: TYPE_DESCRIPTIONS[type], iconPath: new vscode.ThemeIcon(icon), type };
   });
-  const options = {
-    title: 'Share Selection',
-    placeHolder: 'Select an entry type. You can edit the draft before sharing.',
-  };
+  // A page that is still loading takes the focus.
+  const options = { title, placeHolder: 'Select a type', ignoreFocusOut: true };
   return (await vscode.window.showQuickPick(items, options))?.type;
 }
 
@@ -186,7 +199,8 @@ export async function shareSelection(app: App, argument: unknown): Promise<void>
   const parts = editor === undefined ? [] : readSelectedParts(editor);
   if (editor === undefined || parts.length === 0) return showInfo('Select the text to share first.');
   const project = await chooseTrustedProject(app);
-  const type = project && (ENTRY_TYPES.find((entryType) => entryType === argument) ?? (await pickEntryType()));
+  const type =
+    project && (ENTRY_TYPES.find((entryType) => entryType === argument) ?? (await pickEntryType('Share Selection')));
   if (project === undefined || type === undefined) return;
   const { languageId, uri } = editor.document;
   await startDraft(project, type, { code: { language: languageId, file: toProjectPath(project, uri), parts } });

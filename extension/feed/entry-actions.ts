@@ -67,6 +67,9 @@ export function canClearFlag(
   return projects.findOwner(source, origin) !== undefined || getPersonName(flag.client) === getPersonName(client);
 }
 
+export const canWithdraw = ({ draft }: Pick<EntryView, 'draft'>): boolean =>
+  draft?.branch !== undefined && draft.withdrawn === undefined;
+
 /** Whether only a mirror has written the entry. Users can retract only what they have shared themselves. */
 export const isPublishedByMirror = ({
   record,
@@ -92,14 +95,16 @@ export function listStageActions(
   { kind, stage, ...fields }: Pick<EntryView, 'kind' | 'stage' | 'draft' | 'proposed' | 'mirrored' | 'record'>,
   isInFile: boolean,
   share: SavedShare | undefined,
-): readonly ('accept' | 'restore' | 'replace')[] {
-  if (kind === 'rule' || kind === 'task' || fields.record !== undefined) return [];
+): readonly ('accept' | 'restore' | 'replace' | 'retire')[] {
+  if (kind === 'rule' || fields.record !== undefined) return [];
   const canAcceptDraft = fields.mirrored !== true && (stage === 'draft' || hasDraftChange(fields));
   const canChangeFile = isInFile && (share?.newerVersion === undefined || share.newerVersion.draft !== undefined);
   const actions = {
     accept: canAcceptDraft || (stage === 'proposed' && canChangeFile),
     restore: stage === 'obsolete' && canChangeFile,
     replace: stage === 'current' && canChangeFile && kind !== 'convention',
+    retire: stage !== 'obsolete' && canChangeFile && fields.proposed?.standing !== 'past',
   };
-  return (['accept', 'restore', 'replace'] as const).filter((action) => actions[action]);
+  const names = kind === 'task' ? (['retire'] as const) : (['accept', 'restore', 'replace', 'retire'] as const);
+  return names.filter((action) => actions[action]);
 }

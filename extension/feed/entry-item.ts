@@ -10,6 +10,7 @@ import type { SavedShare } from '../language/share-states';
 import type { WorkspaceProjects } from '../project/projects';
 import {
   canClearFlag,
+  canWithdraw,
   findLocalAddress,
   hasOtherText,
   isPublishedByMirror,
@@ -19,9 +20,10 @@ import {
   toSelectedEntry,
   type LocalAddress,
 } from './entry-actions';
+import { describeEvent } from './feed-event';
 import type { EntryRow } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
-import { hasDraftChange } from '../../core/entry/stage';
+import { getStageLabel, hasDraftChange } from '../../core/entry/stage';
 import { getStageNotes } from '../../core/entry/stage-notes';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
@@ -60,8 +62,7 @@ export const createLoadMoreItem = (group: string): vscode.TreeItem =>
 
 /** Without "written", an age of three years would contradict the heading "Today". */
 function describeTime(entry: ReceivedView): readonly [prefix: string, timestamp: string] {
-  if (isBacklog(entry)) return ['written ', entry.createdAt];
-  return [entry.merged === true ? 'merged ' : entry.supersedes === undefined ? '' : 'updated ', entry.received_at];
+  return isBacklog(entry) ? ['written ', entry.createdAt] : ['', entry.received_at];
 }
 
 /** Lists the words that the manifest's menus test. */
@@ -85,7 +86,7 @@ function listCapabilities(
     // A project can't follow itself.
     followable: entry.kind === 'rule' && (owner === undefined || projects.listPeers(source, entry.origin).length > 0),
     rule: entry.kind === 'rule',
-    withdrawable: owner !== undefined && entry.draft?.branch !== undefined && entry.draft.withdrawn === undefined,
+    withdrawable: owner !== undefined && canWithdraw(entry),
   };
   return [
     ...Object.entries(capabilities).flatMap(([name, isTrue]) => (isTrue ? name : [])),
@@ -94,7 +95,7 @@ function listCapabilities(
 }
 
 /**
- * Builds an entry's row. Most titles fill the sidebar, so the icon shows the state, and the badge shows the project.
+ * Builds an entry's row. Most titles fill the sidebar, so what happened comes first, and the badge shows the project.
  * @param initials the badge. Without it, the row is listed under its project, and doesn't name that again.
  */
 export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, initials?: string): vscode.TreeItem {
@@ -111,6 +112,12 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, init
     // The other share states have a row under "Needs you".
     ...(share?.state === 'behind' && !hasDraftChange(entry) ? ['not in your files yet'] : []),
   ];
+  const event = initials === undefined ? undefined : describeEvent(entry);
+  const notes = labels.filter(
+    (label) => event === undefined || label !== getStageLabel({ ...entry, archived: undefined }),
+  );
+  // The event takes the place of a record's number, or too little of the title would fit.
+  const number = event === undefined || entry.label === undefined ? [] : [escapeLine(entry.label)];
   const [prefix, timestamp] =
     initials === undefined
       ? ['', entry.supersedes === undefined ? entry.createdAt : entry.received_at]
@@ -121,16 +128,24 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, init
   const icon = (warnings.length > 0 || entry.held !== undefined ? 'warning' : stateIcon) ?? getKindInfo(kind).icon;
   const color = unread ? UNREAD_COLOR : stage === 'obsolete' ? OBSOLETE_COLOR : undefined;
   const iconColor = needsAnswer ? ATTENTION_COLOR : color && new vscode.ThemeColor(color);
-  const spokenDetails = [prefix + formatRelativeTime(...timeArguments), ...(unread ? ['unread'] : []), ...labels];
-  return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
-    id: row.key,
-    resourceUri: initials === undefined || needsAnswer ? undefined : getBadgeUri(initials, color),
-    description: [...labels, ...details].join(' · '),
-    iconPath: new vscode.ThemeIcon(icon, iconColor),
-    contextValue: ['entry', ...listCapabilities(row, projects, local, share)].join('.'),
-    accessibilityInformation: {
-      label: `${kind} from ${escapeLine(origin)}, ${spokenDetails.join(', ')}: ${toPlainTitle(title)}`,
+  const spokenDetails = [
+    event?.toLowerCase() ?? [],
+    prefix + formatRelativeTime(...timeArguments),
+    unread ? 'unread' : [],
+    notes,
+  ].flat();
+  return Object.assign(
+    new vscode.TreeItem(event === undefined ? toRowLabel(title) : `${event} · ${toRowLabel(entry.title)}`),
+    {
+      id: row.key,
+      resourceUri: initials === undefined || needsAnswer ? undefined : getBadgeUri(initials, color),
+      description: [...number, ...notes, ...details].join(' · '),
+      iconPath: new vscode.ThemeIcon(icon, iconColor),
+      contextValue: ['entry', ...listCapabilities(row, projects, local, share)].join('.'),
+      accessibilityInformation: {
+        label: `${kind} from ${escapeLine(origin)}, ${spokenDetails.join(', ')}: ${toPlainTitle(title)}`,
+      },
+      command: createOpenCommand(row),
     },
-    command: createOpenCommand(row),
-  });
+  );
 }

@@ -2,6 +2,7 @@
 import { loadPathTargets } from '../../core/client/catalog/local-paths';
 import { loadReferencedEntries } from '../../core/client/catalog/reference-titles';
 import { CitedRecords } from '../../core/code-links/cited-records';
+import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { isExternalNumber } from '../../core/code-links/mentions';
 import { onHubError } from '../../core/base/errors';
 import type { EntryView } from '../../core/view/entry-view';
@@ -9,7 +10,7 @@ import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { getStage } from '../../core/entry/stage';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { findReferences } from '../../core/lifecycle/references';
+import { findReferences, findSuccessorReference } from '../../core/lifecycle/references';
 import { toMessageText } from '../common/safe-text';
 import { describeShare } from '../language/share-states';
 import { listStageActions } from './entry-actions';
@@ -93,16 +94,28 @@ function listActions(entry: ReadEntry): (keyof typeof ACTION_TITLES)[] {
     ...(findOpenChange(entry) === undefined ? [] : (['compare'] as const)),
     ...(local === undefined ? [] : (['edit'] as const)),
     // A draft is meant to be merged, so only its row's menu offers to accept it without that.
-    ...(record?.actions.filter((action) => action !== 'share') ??
-      stageActions.filter((action) => action !== 'accept' || facts.stage === 'proposed')),
+    ...(record?.actions.filter(
+      (action) => action !== 'share' && (action !== 'restore' || facts.stage === 'obsolete'),
+    ) ?? stageActions.filter((action) => action !== 'accept' || facts.stage === 'proposed')),
   ];
+}
+
+/** Finds the entry that will replace this one once it is merged. */
+async function findPendingSuccessor({ reader, shared, record }: ReadEntry): Promise<PageExtras['pendingSuccessor']> {
+  if (shared === undefined || shared.entry.stage === 'obsolete') return undefined;
+  const { origin, draft, proposed } = shared.entry;
+  const reference = draft && proposed && findSuccessorReference(proposed.content);
+  const successor =
+    record?.unmergedSuccessor ??
+    (reference && (await loadReferencedEntries(reader.openCatalog(), [reference], origin))(reference));
+  return successor && { ...successor, origin: successor.origin ?? origin, title: formatLabeledTitle(successor) };
 }
 
 /** Says why an entry isn't on the hub, which of two texts the page shows, or how a teammate's text will reach the files. */
 function explainText(entry: ReadEntry): string | undefined {
   const { shared, local, owner, share } = entry;
   if (shared === undefined && entry.record?.entry.stage === 'draft')
-    return 'This record is a draft until it is merged.';
+    return 'Not shared yet. Other projects get this record when you share or merge it.';
   if (shared === undefined)
     return share?.state === 'pending' || share?.state === 'rejected'
       ? toMessageText(describeShare(share), 400)
@@ -194,6 +207,7 @@ export async function describePage(
   };
   const extras: PageExtras = {
     notice: explainText(entry),
+    pendingSuccessor: await findPendingSuccessor(entry),
     actions: listActions(entry).map((action) => [ACTION_TITLES[action], buildActionHref(action, selected)]),
     history: shared && { ...shared.changes, getHref: (versionId) => buildActionHref('history', selected, versionId) },
     relations: related && {

@@ -36,6 +36,8 @@ export interface EntryRow extends RowIdentity {
   readonly needsAnswer?: boolean;
   /** Whether this is a followed rule that an update would change. */
   readonly needsUpdate?: boolean;
+  /** Whether it is listed under the day that it was written. */
+  readonly isBackfill?: boolean;
 }
 
 export interface ImportRow extends RowIdentity, FeedImport {
@@ -67,7 +69,10 @@ interface Hold {
 
 const NEW_SOURCE: FeedSource = { page: EMPTY_PAGE, mark: EVERYTHING_READ, reader: ANONYMOUS_READER };
 
-const toArrival = (row: FeedRow): Arrival => (row.kind === 'import' ? row : row.entry);
+function toArrival(row: FeedRow): Arrival {
+  if (row.kind === 'import') return row;
+  return row.isBackfill === true ? { ...row.entry, received_at: row.entry.createdAt } : row.entry;
+}
 
 const countReasons = (row: FeedRow): number =>
   row.kind === 'import' ? 0 : Number(row.unread) + Number(row.needsUpdate === true);
@@ -112,12 +117,17 @@ export class FeedModel {
   }
 
   /** Newest first, without the deferred entries and those that need the user. */
-  get rows(): readonly FeedRow[] {
-    return this.listShownRows().slice(0, this.limit);
+  get rows(): readonly EntryRow[] {
+    return this.listEntryRows().slice(0, this.limit);
+  }
+
+  /** Newest first. They share one row, so they don't count toward the limit. */
+  get importRows(): readonly ImportRow[] {
+    return this.listShownRows().filter((row) => row.kind === 'import');
   }
 
   get hasMore(): boolean {
-    return [...this.sources.values()].some(({ page }) => page.hasMore) || this.listShownRows().length > this.limit;
+    return [...this.sources.values()].some(({ page }) => page.hasMore) || this.listEntryRows().length > this.limit;
   }
 
   get hasDeferred(): boolean {
@@ -264,7 +274,16 @@ export class FeedModel {
   }
 
   private listLoadedRows(): FeedRow[] {
-    return [...this.sources].flatMap(([id, { page }]) => this.toRows(id, page.items));
+    // Of two equal rows, the first is kept.
+    return [...this.sources].flatMap(([id, { page }]) => [
+      ...this.toRows(id, page.backfill).map((row) => ({ ...row, isBackfill: true })),
+      ...this.toRows(id, page.items),
+      ...this.toRows(id, page.replaced).map((row) => ({ ...row, unread: false })),
+    ]);
+  }
+
+  private listEntryRows(): EntryRow[] {
+    return this.listShownRows().filter((row) => row.kind === 'entry');
   }
 
   private isDeferred(row: FeedRow): boolean {

@@ -1,8 +1,15 @@
 /** Loads the part of one project's feed that is on the screen, and what is unread. Does not import `vscode`. */
+import { groupBy } from '../../core/base/group-by';
 import type { Catalog, Backlog } from '../../core/client/catalog/catalog';
 import { type Feed, getImportKey } from '../../core/client/catalog/feed';
 import { entryKey } from '../../core/entry/entry';
-import { type ArrivedEntry, type ReadMark, type FeedReader, createUnreadTest } from '../../core/entry/read-mark';
+import {
+  type ArrivedEntry,
+  type ReadMark,
+  type FeedReader,
+  createUnreadTest,
+  isBacklog,
+} from '../../core/entry/read-mark';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
 import type { FeedFilter } from './feed-filter';
@@ -30,6 +37,10 @@ export interface FeedPageQuery {
 export interface FeedPage {
   readonly hubId: string;
   readonly items: readonly (ReceivedView | FeedImport)[];
+  /** The entries that the items have replaced. A replacement is one piece of news, so they are never unread. */
+  readonly replaced: readonly ReceivedView[];
+  /** The entries to list under the day that they were written, because their arrival isn't news. Some are items too. */
+  readonly backfill: readonly ReceivedView[];
   readonly hasMore: boolean;
   /** Not limited to the page, and filtered only by the hidden projects. */
   readonly unread: readonly ArrivedEntry[];
@@ -46,6 +57,8 @@ export interface FeedPage {
 export const EMPTY_PAGE: FeedPage = {
   hubId: '',
   items: [],
+  replaced: [],
+  backfill: [],
   hasMore: false,
   unread: [],
   flagged: [],
@@ -56,6 +69,8 @@ export const EMPTY_PAGE: FeedPage = {
 };
 
 const STEP_SIZE = 500;
+/** How many of the imported entries get a row of their own. */
+const MAX_BACKFILL_ROWS = 10;
 
 async function loadRows(
   catalog: Catalog,
@@ -70,6 +85,25 @@ async function loadRows(
   return [...entries, ...(await Promise.all(imports.map(loadImport)))].sort((a, b) => b.sequence - a.sequence);
 }
 
+async function loadReplaced(catalog: Catalog, entries: readonly ReceivedView[]): Promise<ReceivedView[]> {
+  const sequences = entries.flatMap(({ predecessors }) => predecessors.map(({ sequence }) => sequence));
+  // An entry that another project has replaced for itself still applies, and has no successor.
+  return (await catalog.getShared(sequences)).filter((entry) => entry.successor !== undefined && !isBacklog(entry));
+}
+
+async function loadBackfill(catalog: Catalog, { entries, imports }: Feed): Promise<ReceivedView[]> {
+  const oldRecords = entries.filter(
+    (entry) => entry.mirrored === true && entry.draft === undefined && isBacklog(entry),
+  );
+  const imported = imports.flatMap(({ sequences }) => sequences);
+  return [
+    ...entries.filter(({ isMarkedBacklog }) => isMarkedBacklog),
+    // One old record was probably merged after a slow review. Several are a small repository's first pass.
+    ...[...groupBy(oldRecords, getImportKey).values()].filter(({ length }) => length > 1).flat(),
+    ...(await catalog.getLastWritten(imported, MAX_BACKFILL_ROWS)).filter(({ dormant }) => dormant !== true),
+  ];
+}
+
 /** @throws HubError if the connection or the cache is unusable */
 export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Promise<FeedPage> {
   const summary = await catalog.readSummary();
@@ -78,28 +112,32 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
   const { filter, limit, mark, reader, openedKeys } = query;
   const { kinds, projects, hidden, unreadOnly } = filter;
   const otherProjects = projects.length === 0 ? [] : [...counts.keys()].filter((name) => !projects.includes(name));
+  const excludedProjects = [...hidden, ...otherProjects];
   const isUnread = createUnreadTest(mark, reader);
   const loadBetween = (after: number, upToSequence: number): Promise<Feed> =>
     catalog.feed({
       ...{ afterSequence: Math.max(after, unreadOnly ? mark.upTo : 0), upToSequence, limit, stepSize: STEP_SIZE },
       kinds: kinds.length === 0 ? undefined : kinds,
-      excludedProjects: [...hidden, ...otherProjects],
+      excludedProjects,
       isSelected: (entry) => !unreadOnly || isUnread(entry) || openedKeys.has(entryKey(entry)),
       backlog: unreadOnly ? 'skip' : 'fold',
     });
   const heldAfter = Math.min(query.heldAfter ?? lastSequence, lastSequence);
   const later = await loadBetween(heldAfter, lastSequence);
   const shown = await loadBetween(0, heldAfter);
-  const laterRows = await loadRows(catalog, later, query);
-  const shownRows = await loadRows(catalog, shown, query);
+  const replaced = unreadOnly ? [] : await loadReplaced(catalog, [...later.entries, ...shown.entries]);
   const unread = await catalog.scanFeed({
     ...{ afterSequence: mark.upTo, upToSequence: lastSequence, limit: MAX_UNREAD_COUNT, stepSize: STEP_SIZE },
     ...({ excludedProjects: hidden, isSelected: isUnread, backlog: 'skip' } as const),
   });
   return {
     hubId: connection.hub_id,
-    items: [...laterRows.slice(0, limit), ...shownRows.slice(0, limit)],
-    hasMore: shown.hasMore || shownRows.length > limit,
+    items: [...(await loadRows(catalog, later, query)), ...(await loadRows(catalog, shown, query))],
+    replaced: replaced.filter(
+      ({ kind, origin }) => !excludedProjects.includes(origin) && (kinds.length === 0 || kinds.includes(kind)),
+    ),
+    backfill: await loadBackfill(catalog, shown),
+    hasMore: shown.hasMore,
     unread: unread.entries,
     flagged: await catalog.listOpenFlags(),
     proposals: await catalog.listOpenProposals(),

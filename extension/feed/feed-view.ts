@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
-import { pluralize } from '../../core/base/units';
 import { getImportKey } from '../../core/client/catalog/feed';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { throttle } from '../common/throttle';
@@ -13,8 +12,9 @@ import type { SelectedEntry } from './entry-actions';
 import { addHover } from './entry-hover';
 import { createEntryItem, createLoadMoreItem } from './entry-item';
 import { describeFilter } from './feed-filter';
-import { FeedModel, type FeedRow, type ImportRow } from './feed-model';
+import { type EntryRow, FeedModel, type FeedRow } from './feed-model';
 import { type Group, GroupStates } from './group-states';
+import { type AllImportsRow, createAllImportsItem, createImportItem } from './import-items';
 import {
   createSummaryItem,
   createUnsharedItem,
@@ -22,7 +22,7 @@ import {
   type SummaryRow,
   type UnsharedRow,
 } from './needs-you-items';
-import { formatShortAge, getPeriod } from './relative-time';
+import { getPeriod } from './relative-time';
 import { TreeChanges } from './tree-changes';
 
 /** The minimum interval between redraws. VS Code itself redraws a tree at most every 200 ms. */
@@ -40,23 +40,11 @@ interface GroupNode extends Group {
 type FeedNode =
   | GroupNode
   | FeedRow
+  | AllImportsRow
   | UnsharedRow
   | SummaryRow
   | { readonly kind: 'more'; readonly group: string }
   | { readonly kind: 'noMatches' };
-
-/** Its arrow takes the place of an icon. With both, VS Code would indent all of its siblings. */
-function createImportItem(row: ImportRow): vscode.TreeItem {
-  const label = `${pluralize(row.count, 'entry', 'entries')} imported`;
-  const project = escapeLine(row.origin);
-  return Object.assign(new vscode.TreeItem(label, vscode.TreeItemCollapsibleState.Collapsed), {
-    id: row.key,
-    description: `${project} · ${formatShortAge(row.received_at, Date.now(), vscode.env.language)}`,
-    tooltip: `${label} into ${project}`,
-    accessibilityInformation: { label: `${label} into ${project}` },
-    contextValue: 'import',
-  });
-}
 
 const createNoMatchesItem = (): vscode.TreeItem =>
   Object.assign(new vscode.TreeItem('No matches. Show all entries'), {
@@ -157,6 +145,8 @@ export class FeedView implements vscode.Disposable {
         return this.createGroupItem(node);
       case 'entry':
         return createEntryItem(node, this.projects, this.model.getInitials(node.entry.origin));
+      case 'allImports':
+        return createAllImportsItem(node);
       case 'import':
         return createImportItem(node);
       case 'unshared':
@@ -171,8 +161,8 @@ export class FeedView implements vscode.Disposable {
   }
 
   getChildren(node?: FeedNode): FeedNode[] {
-    if (node === undefined) return [...this.buildNeedsYou(), ...this.buildPeriods()];
-    if (node.kind !== 'import') return node.kind === 'group' ? [...node.nodes] : [];
+    if (node === undefined) return [...this.buildNeedsYou(), ...this.buildPeriods(), ...this.buildImports()];
+    if (node.kind !== 'import') return 'nodes' in node ? [...node.nodes] : [];
     const rows = this.model.listImportedRows(node);
     return rows.length > 0 && rows.length < node.count
       ? [...rows, { kind: 'more', group: getImportKey(node) }]
@@ -207,24 +197,35 @@ export class FeedView implements vscode.Disposable {
     if (this.state !== 'empty' && this.state !== 'filling') return [];
     const rows = [...flaggedRows, ...proposalRows, ...summarizeRows(this.unsharedRows)];
     const nodes = rows.length > limit ? [...rows.slice(0, limit), { kind: 'more', group: NEEDS_YOU } as const] : rows;
-    return nodes.length === 0 ? [] : [{ kind: 'group', name: NEEDS_YOU, nodes, isOpen: true }];
+    return nodes.length === 0 ? [] : [{ kind: 'group', name: NEEDS_YOU, nodes }];
   }
 
   private buildPeriods(): FeedNode[] {
     const { model } = this;
     const now = new Date();
-    const periods = [...groupBy(model.rows, (row) => getPeriod(model.getArrival(row).received_at, now))];
+    const hasSeveralProjects = model.projectNames.length > 1;
+    const getHeading = (row: EntryRow): string => {
+      const period = getPeriod(model.getArrival(row).received_at, now);
+      // A row only has room for its project's initials.
+      return period === 'Today' && hasSeveralProjects ? `Today in ${escapeLine(row.entry.origin)}` : period;
+    };
+    const periods = [...groupBy(model.rows, getHeading)];
     if (periods.length === 0)
       return model.isEmpty || describeFilter(model.filter) === '' ? [] : [{ kind: 'noMatches' }];
     return periods.flatMap(([name, rows], index): FeedNode[] => {
-      const newestUnread = rows.find((row) => row.kind === 'entry' && row.unread);
+      const newestUnread = rows.find(({ unread }) => unread);
       const unreadTime = newestUnread && model.getArrival(newestUnread).received_at;
       const more = index === periods.length - 1 && model.hasMore ? [{ kind: 'more', group: name } as const] : [];
       const nodes = [...rows, ...more];
       // A single row shows its age, so a heading would only repeat it.
-      if (nodes.length === 1) return nodes;
-      return [{ kind: 'group', name, nodes, isOpen: name !== 'Earlier' || index === 0, unreadTime }];
+      if (nodes.length === 1 && !hasSeveralProjects) return nodes;
+      return [{ kind: 'group', name, nodes, unreadTime }];
     });
+  }
+
+  private buildImports(): AllImportsRow[] {
+    const nodes = this.model.importRows;
+    return nodes.length === 0 ? [] : [{ kind: 'allImports', nodes }];
   }
 
   /** Defers new entries while the user is browsing the list, so rows don't move under the cursor. */

@@ -4,8 +4,6 @@
  */
 export interface Group {
   readonly name: string;
-  /** Whether it starts out expanded even without unread entries. */
-  readonly isOpen: boolean;
   /** When its newest unread entry arrived. */
   readonly unreadTime?: string | undefined;
 }
@@ -21,8 +19,8 @@ export class GroupStates {
   private readonly states = new Map<string, GroupState>();
 
   /** Changes the ID only if it must, because redrawing a whole group loses a click on any of its rows. */
-  update({ name, isOpen, unreadTime = '' }: Group): GroupState {
-    const known = this.states.get(name) ?? { id: name, isOpen, seenTime: '' };
+  update({ name, unreadTime = '' }: Group): GroupState {
+    const known = this.states.get(name) ?? { id: name, isOpen: true, seenTime: '' };
     const mustOpen = !known.isOpen && unreadTime > known.seenTime;
     const state = mustOpen ? { ...known, id: `${name} ${unreadTime}`, isOpen: true } : known;
     this.states.set(name, state);

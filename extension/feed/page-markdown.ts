@@ -8,7 +8,7 @@ import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { type EntryReports, type EntryWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { getShareNote, type ShareFields } from '../../core/entry/share-notes';
 import { getStage, getStageLabel, type RelatedEntry } from '../../core/entry/stage';
-import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
+import { formatDraftName, getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
 import { findSuccessorReference } from '../../core/lifecycle/references';
 import { describeVersionChange, type VersionChange, type VersionHistory } from '../../core/lifecycle/version-history';
@@ -60,6 +60,8 @@ export interface PageParts extends Readonly<Record<'title' | 'byline' | 'banner'
 /** The parts that a hover leaves out. */
 export interface PageExtras {
   readonly notice?: string | undefined;
+  /** The entry that will replace this one once it is merged. */
+  readonly pendingSuccessor?: LinkedEntry | undefined;
   readonly relations?: PageRelations | undefined;
   readonly actions?: readonly (readonly [title: string, href: string])[];
   /** `getHref` leads to what a version has changed, or without an ID, to the list of all versions. */
@@ -131,10 +133,18 @@ function describeStage(entry: ShownEntry, links: EntryLinks): string | undefined
   return `**Obsolete.** ${successor === undefined ? 'It no longer applies.' : `Use ${renderTitleLink(successor, links)} instead.`}`;
 }
 
-function describeDraft({ stage, draft, proposed }: ShownEntry): string | undefined {
+function describeDraft({ stage, draft, proposed }: ShownEntry, successorLink: string | undefined): string | undefined {
   const [note] = getStageNotes({ stage, draft, proposed });
   const url = draft?.url;
   const link = url === undefined ? '' : ` ${toLink('Open the branch', url, url)} on ${toCodeSpan(new URL(url).host)}`;
+  // A retirement in favor of a proposal has no branch, and waits for acceptance instead.
+  if (successorLink !== undefined && (draft === undefined || draft.branch !== undefined)) {
+    const source =
+      draft?.branch === undefined
+        ? ''
+        : ` It is ${escapeMarkdown(formatDraftName({ ...draft, branch: draft.branch }))}.`;
+    return `**${successorLink}** will replace this once it is merged.${source}${link}`;
+  }
   return note && escapeMarkdown(note.text).replace(/^Draft(?: edit| retirement)?/, '**$&**') + link;
 }
 
@@ -142,14 +152,16 @@ function describeDraft({ stage, draft, proposed }: ShownEntry): string | undefin
 function renderBanner(
   entry: ShownEntry,
   links: EntryLinks,
-  notes: { reason?: string | undefined; notice?: string | undefined },
+  notes: PageExtras & { readonly reason: string | undefined },
 ): string {
   const { flag, replaced_for, archived, held, forgotten, doubt, retired_by, conflicts_with: rival } = entry;
   const shareText = [getShareNote(entry)?.text ?? [], notes.notice ?? []].flat().join(' ');
   const paragraphs = [
     describeStage(entry, links),
     notes.reason && escapeMarkdown(`Reason: ${escapeLine(notes.reason)}`),
-    held === 'unpublished' ? undefined : describeDraft(entry),
+    held === 'unpublished'
+      ? undefined
+      : describeDraft(entry, notes.pendingSuccessor && renderTitleLink(notes.pendingSuccessor, links)),
     rival && `Restored, but its replacement is still current too: ${renderTitleLink(toLinked(rival), links)}`,
     escapeMarkdown(shareText),
     ...getWarnings({ archived, held, forgotten, doubt, retired_by, flag, replaced_for }).map((warning) =>
@@ -235,7 +247,7 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
   return {
     title: sanitizeInlineMarkdown(escapeLine(getTitle(entry.content))),
     byline: renderByline(entry, history === ''),
-    banner: renderBanner(entry, links, { reason: hasMovedReason ? reason : undefined, notice: extras.notice }),
+    banner: renderBanner(entry, links, { ...extras, reason: hasMovedReason ? reason : undefined }),
     actions: (extras.actions ?? []).map(([label, href]) => toLink(label, href, label)).join(' '),
     lead: body.isRecord ? describeLead(entry) : undefined,
     body,

@@ -23,7 +23,8 @@ import type { OpenEntry } from './open-selection';
 import { TreeChanges } from './tree-changes';
 import type { Catalog } from '../../core/client/catalog/catalog';
 import type { Category } from '../../core/client/catalog/project-contents';
-import type { EntryView } from '../../core/view/entry-view';
+import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
+import type { ProjectRecords } from '../project/read-records';
 import type { SourceId } from './entry-actions';
 
 const RELOAD_THROTTLE_MS = 1_000;
@@ -58,11 +59,22 @@ interface ReviewNode extends Pick<ReviewFinding<EntryView>, 'why'> {
   readonly entry: EntryName & { readonly title: string };
 }
 
+/** Leads to the Decision Records view, so that the side bar doesn't list a checkout's records twice. */
+interface RecordsLink {
+  readonly kind: 'records';
+  readonly count: number;
+}
+
 type ParentNode =
   | ProjectNode
   | CategoryNode
   | { readonly kind: 'reviewGroup'; readonly id: string; readonly nodes: readonly ReviewNode[] };
-type ProjectsNode = ParentNode | EntryRow | ReviewNode | { readonly kind: 'more'; readonly group: string };
+type ProjectsNode =
+  | ParentNode
+  | EntryRow
+  | ReviewNode
+  | RecordsLink
+  | { readonly kind: 'more'; readonly group: string };
 
 const isParent = (node: ProjectsNode): node is ParentNode => 'id' in node;
 
@@ -79,11 +91,26 @@ function createParentItem(id: string, name: string, count: number, isOpen = fals
 const createReviewItem = ({ source, entry, why }: ReviewNode): vscode.TreeItem =>
   Object.assign(new vscode.TreeItem(toRowLabel(entry.title)), {
     description: toSingleLine(why[0] ?? ''),
-    contextValue: 'review.editable',
+    contextValue: 'review.editable.retire',
     tooltip: why.map((reason) => toSingleLine(reason)).join('\n'),
     iconPath: new vscode.ThemeIcon(getKindInfo(entry.type).icon),
     command: createOpenCommand({ source, entry }),
   });
+
+const createRecordsItem = ({ count }: RecordsLink): vscode.TreeItem => ({
+  label: 'Show Decision Records',
+  description: String(count),
+  iconPath: new vscode.ThemeIcon('arrow-up'),
+  command: { command: 'ctxHub.records.focus', title: 'Show Decision Records' },
+});
+
+function omitRecords(categories: readonly CategoryNode[], { all }: ProjectRecords): (CategoryNode | RecordsLink)[] {
+  const listed = new Set(all.map(({ entry }) => getNewestSequence(entry)));
+  const others = categories
+    .map((node) => ({ ...node, sequences: node.sequences.filter((sequence) => !listed.has(sequence)) }))
+    .filter(({ sequences }) => sequences.length > 0);
+  return all.length === 0 ? others : [{ kind: 'records', count: all.length }, ...others];
+}
 
 /** Requires workspace trust, because a repository's Git config can run arbitrary commands. */
 async function listStaleEntries(project: Project): Promise<ReviewNode[]> {
@@ -181,6 +208,8 @@ export class ProjectsView implements vscode.Disposable {
         return createParentItem(node.id, 'Needs review', node.nodes.length);
       case 'review':
         return createReviewItem(node);
+      case 'records':
+        return createRecordsItem(node);
       case 'more':
         return createLoadMoreItem(node.group);
     }
@@ -286,11 +315,12 @@ export class ProjectsView implements vscode.Disposable {
       return addMore(rows, node.sequences.length);
     }
     if (node.isOwn) this.reviewThrottle.changed();
-    const ownerId = this.projects.findOwner(source, node.origin)?.id;
-    const stale = this.staleNodes.filter((candidate) => candidate.source === ownerId);
+    const owner = this.projects.findOwner(source, node.origin);
+    const stale = this.staleNodes.filter((candidate) => candidate.source === owner?.id);
     const reviewGroups =
       stale.length === 0 ? [] : [{ kind: 'reviewGroup', id: `${node.id} review`, nodes: stale } as const];
-    return [...(await this.loadCategories(catalog, node)), ...reviewGroups];
+    const categories = await this.loadCategories(catalog, node);
+    return [...(owner === undefined ? categories : omitRecords(categories, owner.records)), ...reviewGroups];
   }
 
   private async loadCategories(catalog: Catalog, { id, source, origin }: ProjectNode): Promise<CategoryNode[]> {

@@ -15,6 +15,8 @@ export interface ProjectRecord {
   /** The folder or log that it is listed under. */
   readonly folder: string;
   readonly actions: readonly RecordAction[];
+  /** The record that replaces it in this checkout, but not yet for the team. */
+  readonly unmergedSuccessor?: EntryView | undefined;
 }
 
 export interface ProjectRecords {
@@ -38,15 +40,21 @@ function listStatusActions({ path, key, status = '', replacedBy }: DecisionRecor
   return ACTIONS_BY_STATUS[replacedBy.length > 0 ? 'past' : (classifyStatusText(status) ?? 'holds')];
 }
 
-function listActions(
-  { isRecord, source, archived, share_state: state }: EntryView,
-  file: DecisionRecord,
-): RecordAction[] {
-  if (isRecord !== true) return [];
-  const isUnshared = source === 'record' || ['edited', 'rejected', 'diverged', 'retracted'].includes(state ?? '');
-  // An archived project merges nothing, so a shared record would stay a draft.
-  return [...(isUnshared && archived !== true ? (['share'] as const) : []), ...listStatusActions(file)];
+function listActions(entry: EntryView, file: DecisionRecord, unmergedSuccessor: EntryView | undefined): RecordAction[] {
+  const { isRecord, source, archived, dormant, share_state: state = '' } = entry;
+  // Sharing the successor shares this record's new status too.
+  if (isRecord !== true || unmergedSuccessor?.source === 'record') return [];
+  const isUnshared =
+    source === 'record' || dormant === true || ['edited', 'rejected', 'diverged', 'retracted'].includes(state);
+  return [
+    // An archived project merges nothing, so a shared record would stay a draft.
+    ...(isUnshared && archived !== true ? (['share'] as const) : []),
+    ...(unmergedSuccessor === undefined ? listStatusActions(file) : []),
+  ];
 }
+
+const isUnmerged = ({ stage, draft, proposed }: EntryView): boolean =>
+  stage === 'draft' || (draft !== undefined && proposed === undefined);
 
 export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecords> {
   const found = await checkRecords(catalog.paths, catalog.options.env);
@@ -55,13 +63,20 @@ export async function readProjectRecords(catalog: Catalog): Promise<ProjectRecor
   if (found.count === 0) return NO_RECORDS;
   const { records, folders } = (await found.read()).collection;
   const files = new Map(records.map((record) => [record.path, record]));
-  const all = (await catalog.listRecords()).flatMap((entry) => {
+  const entries = await catalog.listRecords();
+  const unmerged = entries.filter(isUnmerged);
+  const all = entries.flatMap((entry) => {
     const { path = '' } = entry;
     const file = files.get(path);
     // A record that was renamed on this branch still has the hub's path.
     if (file === undefined && entry.isRecord !== true) return [];
     const folder = folders.findLast((name) => name !== '' && isInFolder(path, name)) ?? getParent(path);
-    return { entry, path, folder, actions: file === undefined ? [] : listActions(entry, file) };
+    const unmergedSuccessor =
+      entry.source === 'record'
+        ? undefined
+        : unmerged.find((other) => file?.replacedBy.some((by) => by.path === other.path));
+    const actions = file === undefined ? [] : listActions(entry, file, unmergedSuccessor);
+    return { entry, path, folder, actions, unmergedSuccessor };
   });
   const { compare } = new Intl.Collator('en', { numeric: true });
   // A record keeps its place after it has moved to a subfolder such as `archived`.

@@ -49,12 +49,12 @@ export async function choosePlace(
     ...(isNewChoice ? [{ label: '.context', description: 'as an entry' }] : []),
   ];
   if (items.length === 1) return items[0];
-  const item = await vscode.window.showQuickPick(items, {
+  const options = {
     title: isNewChoice ? 'Where do new decisions go?' : 'Which folder gets the ADR?',
     placeHolder: isNewChoice ? `Your answer is saved in ${PROJECT_FILE}` : 'Select a folder',
     ignoreFocusOut: true,
-  });
-  if (item !== undefined) typing?.resume();
+  };
+  const item = await (typing?.pick(items, options) ?? vscode.window.showQuickPick(items, options));
   return item && { folder: item.folder, isNewChoice };
 }
 

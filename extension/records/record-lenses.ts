@@ -1,11 +1,14 @@
-/** Offers a record's actions above its first line. */
+/** Shows a record's state and actions above its first line. */
 import * as vscode from 'vscode';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { toStableCommand } from '../common/stable-command';
 import { setContext } from '../common/vscode-helpers';
-import { toSelectedEntry } from '../feed/entry-actions';
+import { withoutIcons } from '../common/safe-text';
+import { type SelectedEntry, toSelectedEntry } from '../feed/entry-actions';
+import { readEntry } from '../feed/entry-reader';
 import { ACTION_COMMANDS, ACTION_TITLES } from '../feed/page-links';
 import type { WorkspaceProjects } from '../project/projects';
+import { describeRecordState, type RecordState } from './record-state';
 import { toRecordRow } from './records-view';
 
 /** @returns undefined unless the file is exactly one record, which is read in place */
@@ -17,14 +20,31 @@ export function findFileRecord(projects: WorkspaceProjects, uri: vscode.Uri) {
   return record?.entry.isRecord === true && other === undefined ? toRecordRow(project, record) : undefined;
 }
 
+function createStateCommand({ text, action }: RecordState, selected: SelectedEntry): vscode.Command {
+  const state = withoutIcons(text);
+  if (action === 'share') return toStableCommand(`${state} · Share`, ACTION_COMMANDS.share, selected);
+  if (action === 'copyLink') return toStableCommand(`${state} · Copy Link`, 'ctxHub.feed.copyLink', selected);
+  return { ...toStableCommand(state, ACTION_COMMANDS.open, selected), tooltip: "Open this record's page" };
+}
+
+async function listCommands(projects: WorkspaceProjects, uri: vscode.Uri): Promise<vscode.Command[]> {
+  const row = findFileRecord(projects, uri);
+  if (row === undefined) return [];
+  const selected = toSelectedEntry(row);
+  const { record, shared } = (await readEntry(projects, { ...selected.entry, source: row.source })) ?? {};
+  if (record === undefined) return [];
+  const state = describeRecordState(record, shared?.entry);
+  if (!vscode.workspace.isTrusted) return [createStateCommand({ text: state.text }, selected)];
+  const statusCommands = record.actions
+    .filter((action) => action !== 'share')
+    .map((action) => toStableCommand(ACTION_TITLES[action], ACTION_COMMANDS[action], selected));
+  return [createStateCommand(state, selected), ...statusCommands];
+}
+
 export function provideRecordLenses(projects: WorkspaceProjects): vscode.Disposable {
   const changeEmitter = new vscode.EventEmitter<void>();
-  const provideCodeLenses = ({ uri }: vscode.TextDocument): vscode.CodeLens[] | undefined => {
-    const row = vscode.workspace.isTrusted ? findFileRecord(projects, uri) : undefined;
-    return row?.actions
-      .map((action) => toStableCommand(ACTION_TITLES[action], ACTION_COMMANDS[action], toSelectedEntry(row)))
-      .map((command) => new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), command));
-  };
+  const provideCodeLenses = async ({ uri }: vscode.TextDocument): Promise<vscode.CodeLens[]> =>
+    (await listCommands(projects, uri)).map((command) => new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), command));
   const updateContextKey = (): void => {
     const uri = vscode.window.activeTextEditor?.document.uri;
     setContext('ctxHub.inRecord', uri !== undefined && findFileRecord(projects, uri) !== undefined);

@@ -2,10 +2,10 @@
 import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
-import { getStageLabel } from '../../core/entry/stage';
+import { getEditorLabel } from '../../core/entry/stage';
 import { escapeLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import { getBadgeUri } from '../common/row-badges';
-import type { SelectedEntry } from '../feed/entry-actions';
+import { canWithdraw, type SelectedEntry } from '../feed/entry-actions';
 import { addHover } from '../feed/entry-hover';
 import { createOpenCommand, OBSOLETE_COLOR, STAGE_ICONS, toRowLabel } from '../feed/entry-item';
 import type { FeedView } from '../feed/feed-view';
@@ -41,13 +41,14 @@ function createRecordItem(row: RecordRow): vscode.TreeItem {
   const { entry, actions } = row;
   const { stage, flag, held } = entry;
   const title = formatLabeledTitle(entry);
-  const notes = [getStageLabel(entry) ?? [], held === undefined ? [] : HELD_LABELS[held], flag?.kind ?? []].flat();
+  const notes = [getEditorLabel(entry) ?? [], held === undefined ? [] : HELD_LABELS[held], flag?.kind ?? []].flat();
+  const icon = entry.source === 'record' && stage === 'draft' ? 'cloud-upload' : (STAGE_ICONS[stage] ?? 'law');
   return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
     id: getRowId(row),
     description: notes.join(' · '),
     resourceUri: stage === 'obsolete' ? getBadgeUri('', OBSOLETE_COLOR) : undefined,
-    iconPath: new vscode.ThemeIcon((flag ?? held) === undefined ? (STAGE_ICONS[stage] ?? 'law') : 'warning'),
-    contextValue: ['file.editable.record', ...actions].join('.'),
+    iconPath: new vscode.ThemeIcon((flag ?? held) === undefined ? icon : 'warning'),
+    contextValue: ['file.editable.record', ...actions, ...(canWithdraw(entry) ? ['withdrawable'] : [])].join('.'),
     accessibilityInformation: { label: [toPlainTitle(title), ...notes].join(', ') },
     command: createOpenCommand(row),
   });

@@ -4,6 +4,7 @@
  */
 import * as vscode from 'vscode';
 import { isPlaceholder } from '../../core/markdown/fields';
+import { setContext } from '../common/vscode-helpers';
 
 export class EarlyTyping {
   private readonly inputBox = vscode.window.createInputBox();
@@ -13,16 +14,40 @@ export class EarlyTyping {
 
   constructor(placeholder: string) {
     Object.assign(this.inputBox, { placeholder, busy: true });
-    this.resume();
+    this.inputBox.onDidHide(() => setContext('ctxHub.isTypingTitle', false));
+    this.show();
   }
 
-  /** Call this after another prompt has taken the place of the box. */
-  resume(): void {
+  private show(): void {
     const { inputBox } = this;
     // The window reports the last keys before it reports that the box is closed.
     this.closed = new Promise((resolve) => inputBox.onDidHide(resolve));
     inputBox.valueSelection = [inputBox.value.length, inputBox.value.length];
+    // This binds Tab to accept the title. By default, Tab would move the focus, and the next words would be lost.
+    setContext('ctxHub.isTypingTitle', true);
     inputBox.show();
+  }
+
+  /** Asks a question in place of the box. It may appear in the middle of a sentence, so it keeps what is typed into it. */
+  async pick<Item extends vscode.QuickPickItem>(
+    items: readonly Item[],
+    { title, placeHolder }: vscode.QuickPickOptions,
+  ): Promise<Item | undefined> {
+    const quickPick = vscode.window.createQuickPick<Item>();
+    Object.assign(quickPick, { title, placeholder: placeHolder, ignoreFocusOut: true });
+    quickPick.items = items.map((item) => ({ ...item, alwaysShow: true }));
+    const picked = await new Promise<Item | undefined>((resolve) => {
+      quickPick.onDidAccept(() => resolve(quickPick.selectedItems[0]));
+      quickPick.onDidHide(() => resolve(undefined));
+      quickPick.show();
+    });
+    if (picked !== undefined) {
+      const isFilter = this.inputBox.value === this.title && picked.label.includes(quickPick.value);
+      if (!isFilter) this.inputBox.value += quickPick.value;
+      this.show();
+    }
+    quickPick.dispose();
+    return picked;
   }
 
   /** The box stays open afterward, since the user may type on. @returns undefined if the user canceled */

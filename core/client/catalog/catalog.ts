@@ -13,7 +13,7 @@ import { isWrittenBy, type ArrivedEntry } from '../../entry/read-mark';
 import type { VersionName } from '../../lifecycle/lifecycle';
 import { selectSyncProgress, type SyncProgress } from '../../machine/cache-db/entry-cache';
 import { EntryReader, type EntryHistory } from '../../machine/cache-db/entry-reader';
-import { selectEntryUpTo, type Backlog } from '../../machine/cache-db/feed-queries';
+import { selectEntryUpTo, selectLastWritten, type Backlog } from '../../machine/cache-db/feed-queries';
 import type { FlagAnswer } from '../../machine/cache-db/flag-queries';
 import { type ProjectTotals, selectProjectTotals, selectEntryCounts } from '../../machine/cache-db/project-totals';
 import { selectEntriesSince, type CachedEntry } from '../../machine/cache-db/queries';
@@ -211,9 +211,17 @@ export class Catalog {
 
   /** Lists the project's decision records by folder and number, each as the one entry that stands for it. */
   async listRecords(): Promise<EntryView[]> {
-    const { entries } = await this.list({ project: this.project, types: ['decision'], includesOlder: true });
+    const { entries } = await this.list({
+      project: this.project,
+      types: ['decision'],
+      includesOlder: true,
+      includesDormant: true,
+    });
     const { compare } = new Intl.Collator('en', { numeric: true });
-    return entries.filter(({ path }) => path !== undefined).sort((a, b) => compare(a.path ?? '', b.path ?? ''));
+    // Withdrawing a draft leaves its file in the checkout.
+    return entries
+      .filter(({ path, dormant, isRecord }) => path !== undefined && (dormant !== true || isRecord === true))
+      .sort((a, b) => compare(a.path ?? '', b.path ?? ''));
   }
 
   /** Finds an entry's chain of replacements, what it mentions, and what mentions it. */
@@ -258,6 +266,11 @@ export class Catalog {
   /** Loads entries by the sequence number of their newest version, in the given order. */
   getShared(sequences: readonly number[]): Promise<ReceivedView[]> {
     return loadSharedEntries(this.source, sequences);
+  }
+
+  /** Like {@link getShared}, but loads only the entries that were written last, newest first. */
+  async getLastWritten(sequences: readonly number[], limit: number): Promise<ReceivedView[]> {
+    return this.getShared((await this.source.readShared((sql) => selectLastWritten(sql, sequences, limit))) ?? []);
   }
 
   /** Finds the version with a sequence number, as it was sent. */

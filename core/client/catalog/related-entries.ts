@@ -23,8 +23,9 @@ export async function loadRelatedEntries(source: CatalogSource, entry: EntryView
   const isCandidate = (text: string): boolean => tests.some((test) => test(text));
   const { entries } = await listEntries(source, { project: origin, includesOlder: true, isCandidate });
   const { chain, via } = await source.read({ project: origin }, ({ reader }) => {
-    // The checkout has the records that were never shared.
-    const chains = [reader.inCheckout, reader.shared].map(({ lifecycles }) => {
+    // The checkout has the records that were never shared, but its statuses don't count while they wait for a merge.
+    const needsMerge = entry.mirrored === true || entry.stage === 'draft' || entry.draft !== undefined;
+    const chains = (needsMerge ? [reader.shared] : [reader.inCheckout, reader.shared]).map(({ lifecycles }) => {
       const lifecycle = lifecycles.find({ origin, id }) ?? lifecycles.find({ origin, id: firstId });
       return lifecycle === undefined ? [] : listReplacementChain(lifecycles, lifecycle);
     });

@@ -2,6 +2,7 @@
 import { DAY_MS } from '../../base/units';
 import type { EntryType, StoredEntry } from '../../entry/entry';
 import { BACKLOG_AGE_MS } from '../../entry/read-mark';
+import { WITHDRAW_TOOL } from '../../entry/stage';
 import type { Sqlite } from '../database/sqlite';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';
 import { parseStoredEntry } from './stored-line';
@@ -55,6 +56,11 @@ const HAS_BACKLOG_MARK = `(instr(line, '${BACKLOG_TOOL_SUFFIX}"')
 /** See `wasNeverRecord`. */
 export const WAS_NEVER_RECORD = `(standing = 'past' and instr(line, '\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}'))`;
 
+/** A withdrawal has the mark of a backlog, but readers don't see an entry that has never been more than a draft. */
+const IS_WITHDRAWN_ENTRY = `(instr(line, '"${WITHDRAW_TOOL}${BACKLOG_TOOL_SUFFIX}"') and not exists (
+  select 1 from entries as earlier where earlier.origin = entries.origin and earlier.newest = entries.id
+    and json_extract(earlier.line, '$.meta.draft') is null))`;
+
 /** The old or imported entries that one project shared on one day. The client and time are those of the last entry. */
 export interface Backlog {
   readonly origin: string;
@@ -82,7 +88,8 @@ export function selectBacklogs(
         ${HAS_BACKLOG_MARK} as marked from entries
       where sequence > ? and sequence <= ? and newest is null
         and ((+written < ? and supersedes is null) or ${HAS_BACKLOG_MARK})
-        and +type in (select value from json_each(?)) and +origin = coalesce(?, origin) and not ${WAS_NEVER_RECORD})
+        and +type in (select value from json_each(?)) and +origin = coalesce(?, origin) and not ${WAS_NEVER_RECORD}
+        and not ${IS_WITHDRAWN_ENTRY})
     select origin, max(sequence) as last, json_group_array(sequence) as sequences from old
     where received >= ? and (marked or (julianday(received) - julianday(written)) * ${DAY_MS} > ${BACKLOG_AGE_MS})
     group by origin, substr(received, 1, 10) order by last desc`;
@@ -97,6 +104,13 @@ export function selectBacklogs(
         sequences: JSON.parse(String(row['sequences'])) as number[],
       };
     });
+}
+
+/** Selects those of the given entries that were written last, newest first. */
+export function selectLastWritten(sql: Sqlite, sequences: readonly number[], limit: number): number[] {
+  const query = `select sequence from entries where sequence in (select value from json_each(?))
+    order by written desc, sequence desc limit ?`;
+  return sql.all(query, JSON.stringify(sequences), limit).map((row) => Number(row['sequence']));
 }
 
 /** Selects the newest versions of a project that have the status Proposed, newest first. */

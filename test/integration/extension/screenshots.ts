@@ -37,14 +37,28 @@ const price = money(1999, 'USD');
 
 **Consequence**: Only \`format()\` divides by 100.`;
 
-type Sample = readonly [project: string, type: EntryType, hoursAgo: number, title: string, body: string];
+type Sample = readonly [
+  project: string,
+  type: EntryType,
+  hoursAgo: number,
+  title: string,
+  body: string,
+  branch?: string,
+];
 
 const SAMPLES: readonly Sample[] = [
   ['mobile-app', 'decision', 100, 'Make crash reports opt-in', 'Ask once, after onboarding.'],
   ['mobile-app', 'learning', 75, 'Device clocks are often wrong', 'Check token expiry on the server.'],
-  ['mobile-app', 'task', 50, 'Evaluate the new push API', 'The legacy API shuts down in June.'],
+  [
+    'mobile-app',
+    'decision',
+    50,
+    'Poll for order updates',
+    '**Status**: Retired\n\n**Context**: It drains the battery.',
+  ],
   ['billing', 'convention', 24.2, 'Always include the currency', 'Never assume US dollars.'],
   ['billing', 'learning', 24, 'Webhooks can arrive twice', 'Deduplicate by event ID.'],
+  ['billing', 'decision', 1, 'Send invoices from a queue', 'The nightly job times out.', 'invoice-queue'],
   ['billing', 'decision', 0.2, FEATURED, FEATURED_FIELDS],
 ];
 
@@ -84,9 +98,9 @@ export async function saveOrder(order) {
 `;
 
 const RECORDS = [
-  ['0004-floats', 'Store money as floats', 'Superseded by ADR 9'],
-  ['0009-cents', 'Store money in minor units', 'Accepted'],
-  ['0012-primary', 'Write orders to the primary database', 'Accepted'],
+  ['0004-floats', 'Store money as floats', 'Superseded by ADR 9', 'Amounts are doubles, rounded for display.'],
+  ['0009-cents', 'Store money in minor units', 'Accepted', 'We store every amount as a whole number of cents.'],
+  ['0012-primary', 'Write orders to the primary database', 'Accepted', 'Only reports may read from a replica.'],
 ];
 
 const SETTINGS = {
@@ -112,12 +126,13 @@ async function setHubClock(hoursAgo: number): Promise<void> {
 }
 
 async function shareSamples(hub: HubProcess, samples: readonly Sample[]): Promise<void> {
-  for (const [project, type, hoursAgo, title, body] of samples) {
+  for (const [project, type, hoursAgo, title, body, branch] of samples) {
     await setHubClock(hoursAgo);
     const { token } = await registerClient(hub, project, 'ida@laptop');
     const session = await openSession({ address: hub.address, token });
     const timestamp = new Date(Date.now() - hoursAgo * HOUR_MS).toISOString();
-    await session.publish([{ id: uuid(), type, timestamp, content: `${title}\n\n${body}` }]);
+    const draft = branch !== undefined && { meta: { draft: branch } };
+    await session.publish([{ ...draft, id: uuid(), type, timestamp, content: `${title}\n\n${body}` }]);
     await session.close();
   }
   await setHubClock(0);
@@ -128,9 +143,10 @@ const FRAMES = {
   shortWindow: { width: 980, part: '.monaco-workbench', height: 450 },
   shareWindow: { width: 1040, part: '.monaco-workbench', height: 450 },
   window: { width: 1040, part: '.monaco-workbench', height: WINDOW_HEIGHT },
-  sidebar: { width: 940, part: '.part.sidebar', height: 308 },
+  sidebar: { width: 940, part: '.part.sidebar', height: 352 },
   draft: { width: 920, part: '.part.editor', height: 336 },
   code: { width: 820, part: '.part.editor', height: 330 },
+  search: { width: 940, part: '.quick-input-widget', height: undefined },
   editor: { width: 920, part: '.part.editor', height: 320 },
 } as const;
 
@@ -172,7 +188,8 @@ class Camera extends Driver {
       await page.emulateMedia({ colorScheme: theme });
       await page.locator(`.monaco-workbench.${theme === 'dark' ? 'vs-dark' : 'vs'}`).waitFor();
       await isReady?.(theme);
-      const clip = { ...(await getBox(page.locator(part))), height };
+      const box = await getBox(page.locator(part));
+      const clip = { ...box, height: height ?? box.height };
       await page.screenshot({ path: path.join(this.folder, `${name}-${theme}.png`), animations: 'disabled', clip });
     }
   }
@@ -253,7 +270,7 @@ async function captureRuleViolation(window: Camera, hub: HubProcess, folder: str
   succeeded(await shop.ctx(['rules', 'follow', 'platform']));
   await window.palette('Close All Editors', 'View');
   await window.openFile('0007_orders.sql');
-  await window.openRules();
+  await window.openView('Rules');
   await window.viewRow('Rules', 'Use TIMESTAMPTZ').waitFor();
   await window.title(FEED_TITLE).click();
   const box = await getBox(page.locator('.squiggly-error'));
@@ -268,8 +285,8 @@ async function captureRuleViolation(window: Camera, hub: HubProcess, folder: str
 }
 
 async function captureCode(window: Camera, shop: CliProject): Promise<void> {
-  for (const [name, title, status] of RECORDS) {
-    const text = `# ${title}\n\n## Status\n\n${status}\n\n## Decision\n\nThe team agreed on this.\n`;
+  for (const [name, title, status, decision] of RECORDS) {
+    const text = `# ${title}\n\n## Status\n\n${status}\n\n## Decision\n\n${decision}\n`;
     writeProjectFile(shop, `docs/adr/${name}.md`, text);
   }
   for (const [type, title, about] of [
@@ -283,6 +300,13 @@ async function captureCode(window: Camera, shop: CliProject): Promise<void> {
   await window.page.keyboard.press('Control+B');
   await window.lens('Keep the pool').waitFor();
   await window.capture({ name: 'code', frame: 'code' });
+}
+
+async function captureSearch(window: Camera): Promise<void> {
+  await window.palette('Search ADRs, Entries and Guides');
+  await window.page.locator('.quick-input-widget input[placeholder^="Search"]').fill('how do we store money');
+  await window.page.locator('.quick-input-list .monaco-list-row', { hasText: 'minor units' }).waitFor();
+  await window.capture({ name: 'search', frame: 'search' });
 }
 
 export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<void> {
@@ -307,6 +331,7 @@ export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<voi
       await captureAgentSetup(window);
       await captureRuleViolation(window, hub, folder, bench.home);
       await captureCode(window, projectAt(folder, bench.home));
+      await captureSearch(window);
     } catch (error) {
       await new Driver(window.page, 'test-output/screenshots').saveScreenshot('failed-pictures');
       throw error;

@@ -116,7 +116,7 @@ describe('manifest and code', () => {
     // The `when` clauses show at most one command of each group.
     const alternatives = [
       ['ctxHub.startLocalHub', 'ctxHub.stopLocalHub'],
-      ['ctxHub.shareEntry', 'ctxHub.shareRule', 'ctxHub.shareSelection'],
+      ['ctxHub.shareEntry', 'ctxHub.shareRule'],
     ];
     for (const name of alternatives.flat()) assert.ok(conditions.has(name), name);
     const count = listed.length - alternatives.flat().length + alternatives.length;
@@ -125,6 +125,9 @@ describe('manifest and code', () => {
 
   it('commands that the palette hides are in a menu, unless another command does their job', () => {
     const merged = [
+      'ctxHub.newLearning',
+      'ctxHub.shareConvention',
+      'ctxHub.shareTask',
       'ctxHub.publishPending',
       'ctxHub.publishChanged',
       'ctxHub.groupByDay',
@@ -183,6 +186,18 @@ describe('manifest and code', () => {
   it('the Command Palette offers to filter the feed and to mark it as read', () => {
     const hidden = contributes.menus['commandPalette']?.flatMap((item) => (item.when === 'false' ? item.command : []));
     for (const name of ['ctxHub.filterFeed', 'ctxHub.markAllRead']) assert.equal(hidden?.includes(name), false, name);
+  });
+
+  it('typing "ADR" in the Command Palette finds the commands that write, share and search them', () => {
+    const hidden = contributes.menus['commandPalette']?.flatMap((item) => (item.when === 'false' ? item.command : []));
+    const found = contributes.commands.filter(
+      ({ command, title }) => title.includes('ADR') && !hidden?.includes(command),
+    );
+    for (const name of ['newDecision', 'shareEntry', 'mirrorRepository', 'searchEntries'])
+      assert.ok(
+        found.some(({ command }) => command === `ctxHub.${name}`),
+        name,
+      );
   });
 
   it('declare and read the same settings', () => {

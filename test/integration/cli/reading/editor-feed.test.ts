@@ -15,7 +15,8 @@ import { story } from '../../../support/story';
 import { json, output } from '../../../support/two-clones';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { NOT_A_RECORD_STATUS } from '../../../../core/lifecycle/verdicts';
-import { BACKLOG_TOOL_SUFFIX } from '../../../../core/entry/backlog';
+import { WITHDRAW_TOOL } from '../../../../core/entry/stage';
+import { addBacklogMark, BACKLOG_TOOL_SUFFIX } from '../../../../core/entry/backlog';
 
 const create = (id: string, more: Partial<PublishedEntry> = {}, text = ''): PublishedEntry => ({
   ...{ id, type: 'decision', content: `${id}\n\nSome reason.${text}`, timestamp: new Date().toISOString() },
@@ -75,7 +76,7 @@ story("the editor's feed and Projects view", () => {
     const shop = ['new', 'early', 'spike', 'idea', 'old', 'rule', 'habit', 'lesson', 'plain'];
     assert.deepEqual(listTitles(await load()), ['late-1', 'late-0', '600 from records', ...shop]);
     const firstPage = await load({}, { limit: 3 });
-    assert.deepEqual([listTitles(firstPage).at(-1), firstPage.hasMore], ['600 from records', true]);
+    assert.deepEqual([listTitles(firstPage).slice(2), firstPage.hasMore], [['600 from records', 'new'], true]);
     assert.deepEqual(
       [...firstPage.counts],
       [
@@ -117,6 +118,27 @@ story("the editor's feed and Projects view", () => {
     const { items, unread, hasMore } = await load();
     assert.deepEqual([items.length, unread.length, hasMore], [20, MAX_UNREAD_COUNT, true]);
     assert.deepEqual(listTitles(await load({}, { heldAfter: before.lastSequence })).slice(20), listTitles(before));
+  });
+
+  it('also loads the imported entries that were written last, in whatever order they arrived', async () => {
+    await publishProjects(hub, [
+      ['first', [...createMany('newest', 1, 50), ...createMany('oldest', 12, 900)]],
+      ['second', createMany('middle', 6, 100)],
+    ]);
+    await output(web, 'sync');
+    const { backfill } = await load({ projects: ['first', 'second'] });
+    assert.deepEqual([backfill.length, backfill[0]?.title, backfill[1]?.title], [10, 'newest-0', 'middle-5']);
+  });
+
+  it("doesn't count a withdrawn draft as imported, but keeps an entry whose edit was withdrawn", async () => {
+    const meta = { draft: 'try' };
+    const drafts = [create('tried', { meta }), create('edit', { supersedes: 'kept-0', meta })];
+    const withdrawals = drafts.map((draft) =>
+      addBacklogMark({ ...draft, id: `no-${draft.id}`, supersedes: draft.id, meta: { ...meta, tool: WITHDRAW_TOOL } }),
+    );
+    await publishProjects(hub, [['undone', [...createMany('kept', 7, 100), ...drafts, ...withdrawals]]]);
+    await output(web, 'sync');
+    assert.deepEqual(listTitles(await load({ projects: ['undone'] })), ['7 from undone']);
   });
 
   it('leaves out what an earlier mirror mistook for records', async () => {

@@ -130,6 +130,13 @@ export class Driver {
     await this.page.keyboard.press('Enter');
   }
 
+  /** Runs New Entry, and picks the type. */
+  async newEntry(type: string): Promise<void> {
+    await this.palette('New Entry');
+    await this.page.locator('.quick-input-widget input[placeholder="Select a type"]').waitFor();
+    await this.choose(type);
+  }
+
   /** Runs a command from the feed's menu. While the feed is the only view, that is the side bar's menu. */
   async feedMenu(title: string): Promise<void> {
     const header = this.viewHeader('Feed');
@@ -274,10 +281,10 @@ export class Driver {
     await this.title(FEED_TITLE).waitFor();
   }
 
-  /** Expands the Rules view, which starts out collapsed. */
-  async openRules(): Promise<void> {
+  /** Expands a view that starts out collapsed. */
+  async openView(view: 'Projects' | 'Rules'): Promise<void> {
     await this.openFeed();
-    const header = this.viewHeader('Rules');
+    const header = this.viewHeader(view);
     if ((await header.getAttribute('aria-expanded')) === 'false') await header.locator('.title').click();
   }
 

@@ -41,9 +41,9 @@ story('the life of a decision', function () {
 
   async function openPage(window: Driver, title: string, isReplaced = false): Promise<void> {
     await window.palette('Close All Editors', 'View');
-    // A replaced entry has no row in the feed.
+    // The feed may be holding a replaced entry's row back.
     if (isReplaced) {
-      await window.palette('Search Entries and Guides');
+      await window.palette('Search ADRs, Entries and Guides');
       await window.page.locator('.quick-input-widget input[placeholder^="Search entries"]').fill('#1');
       await window.page.keyboard.press('Enter');
     } else await window.clickRow(entryRow(window, title));

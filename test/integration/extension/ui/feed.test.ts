@@ -107,7 +107,7 @@ story('a feed with many projects', function () {
     await shop.ready();
     await shop.connected();
     await shop.openFeed();
-    await shop.row('Today').waitFor();
+    await shop.row('Today in notification-service').waitFor();
   });
 
   afterEach(async function () {
@@ -158,7 +158,10 @@ story('a feed with many projects', function () {
     await shop.page.setViewportSize({ width: 1280, height: 1_400 });
     await shop.page.locator('.sidebar .monaco-list').first().focus();
     await shop.page.keyboard.press('End');
-    const importRow = shop.row(`${TOPICS.length} entries imported`);
+    await shop.viewRow('Feed', 'Record 26').waitFor();
+    await shop.clickRow(`${TOPICS.length} entries imported`);
+    await shop.page.keyboard.press('End');
+    const importRow = shop.row(`${TOPICS.length} entries · `);
     await importRow.click();
     await until('its first entry is the last row', async () => {
       await shop.page.keyboard.press('End');
@@ -180,7 +183,10 @@ story('a feed with many projects', function () {
   });
 
   it('lists a new entry once, and expands its group', async () => {
-    await shop.clickRow('Today');
+    await shareAs(hub, 'kiosk', [{ type: 'learning', content: bodyOf('Screens burn in') }]);
+    await shop.openFile('TASKS.md');
+    await shop.clickRow('Screens burn in');
+    await shop.clickRow('Today in kiosk');
     await shop.page.locator('.sidebar .monaco-list-row[aria-expanded="false"]', { hasText: 'Today' }).waitFor();
     await shareAs(hub, 'kiosk', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
     // The feed holds new entries back while the user is browsing it.
@@ -190,7 +196,7 @@ story('a feed with many projects', function () {
   });
 
   it("lists the user's own project first, with the entries that need review", async () => {
-    await shop.palette('New Task');
+    await shop.newEntry('Task');
     await shop.answer([['What needs to be done?', 'Answer the auditors']]);
     await shop.clickDialog('Share');
     await shop.row('Answer the auditors').filter({ hasText: 'shop' }).waitFor();
@@ -224,7 +230,7 @@ story('a feed with many projects', function () {
     await shop.screenshot('48-outdated');
     await shop.contextMenu(shop.row('Crash reports need consent'), 'Clear Flag');
     await shop.row('Crash reports need consent').filter({ hasNotText: 'outdated' }).waitFor();
-    await shop.palette('New Task');
+    await shop.newEntry('Task');
     await shop.answer([['What needs to be done?', 'Shared by mistake']]);
     await shop.row('Shared by mistake').filter({ hasText: 'shop' }).waitFor();
     await shop.contextMenu(shop.row('Shared by mistake'), 'Retract');
@@ -248,12 +254,12 @@ story('a feed with many projects', function () {
     const prompt = 'What is the convention?';
     fs.renameSync(file, `${file}.aside`);
     fs.mkdirSync(file);
-    await shop.palette('New Convention');
+    await shop.newEntry('Convention');
     await shop.answer([[prompt, 'Type it only once']]);
     await shop.toasts('it is a folder').waitFor();
     fs.rmdirSync(file);
     fs.renameSync(`${file}.aside`, file);
-    await shop.palette('New Convention');
+    await shop.newEntry('Convention');
     await shop.page.locator('.quick-input-widget:visible', { hasText: prompt }).waitFor();
     await shop.page.keyboard.press('Enter');
     await shop.row('Type it only once').filter({ hasText: 'shop' }).waitFor();
@@ -281,11 +287,11 @@ story('a feed with many projects', function () {
 
   it('opens an entry by its number, and remembers the last query', async () => {
     const search = shop.page.locator('.quick-input-widget input[placeholder^="Search entries"]');
-    await shop.palette('Search Entries and Guides');
+    await shop.palette('Search ADRs, Entries and Guides');
     await search.fill(`#${TOPICS.length + 3}`);
     await shop.page.keyboard.press('Enter');
     await shop.webview.locator('h1', { hasText: '(billing 2)' }).waitFor();
-    await shop.palette('Search Entries and Guides');
+    await shop.palette('Search ADRs, Entries and Guides');
     await until('the query is there', async () => (await search.inputValue()) === `#${TOPICS.length + 3}`);
     await shop.page.keyboard.press('Escape');
     await shop.palette('Close All Editors', 'View');
@@ -295,7 +301,7 @@ story('a feed with many projects', function () {
     const { page } = shop;
     const hits = page.locator('.quick-input-list .monaco-list-row');
     const tab = (title: string): ReturnType<typeof page.locator> => page.locator('.tab.active', { hasText: title });
-    await shop.clickViewAction('Feed', 'Search Entries and Guides');
+    await shop.clickViewAction('Feed', 'Search ADRs, Entries and Guides');
     // The command palette has its own input, which may still be open.
     const search = page.locator('.quick-input-widget input[placeholder^="Search entries"]');
     await search.waitFor();
@@ -321,7 +327,7 @@ story('a feed with many projects', function () {
     assert.ok(second.startsWith('Retry webhooks'), second);
     await page.keyboard.press('Escape');
     await tab('Retry webhooks').waitFor({ state: 'detached' });
-    await shop.palette('Search Entries and Guides');
+    await shop.palette('Search ADRs, Entries and Guides');
     await search.waitFor();
     await page.keyboard.insertText('UTC everywhere');
     await hits.filter({ hasText: 'Use UTC everywhere' }).first().waitFor();
@@ -329,7 +335,7 @@ story('a feed with many projects', function () {
     await shop.webview.getByRole('link', { name: 'Edit' }).waitFor();
     await shop.screenshot('42-search-own');
     // Even if the user presses Enter before the results update, the top result for the full query opens.
-    await shop.palette('Search Entries and Guides');
+    await shop.palette('Search ADRs, Entries and Guides');
     await search.waitFor();
     await page.keyboard.insertText('UTC everywhere');
     await hits.filter({ hasText: 'Use UTC everywhere' }).first().waitFor();

@@ -9,11 +9,12 @@ import { until, userEnv } from '../../../support/processes';
 import { projectAt, succeeded } from '../../../support/projects';
 import { writeFiles } from '../../../support/rule-project';
 import { story } from '../../../support/story';
+import { formatAdr } from '../../../support/upstream';
 import { Driver, isIn } from '../support/driver';
 import { freePort, readHub } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
-import { draftDecision } from '../support/new-decision';
+import { draftDecision, typeDecision } from '../support/new-decision';
 
 const TITLE = 'Pin httpx below 1.0 until the transport rewrite lands';
 const SHOP = { 'AGENTS.md': '# Shop\n\n## Conventions\n\n- Always store timestamps in UTC.\n' };
@@ -54,7 +55,12 @@ story('the first share', function () {
   }
 
   before(async () => {
-    bench = await openWorkbench({ ...setup, machineSettings: { 'ctxHub.localHub.port': await freePort() } });
+    const keybindings = [{ key: 'f7', command: 'ctxHub.shareDecision' }];
+    bench = await openWorkbench({
+      ...setup,
+      keybindings,
+      machineSettings: { 'ctxHub.localHub.port': await freePort() },
+    });
     writeFiles({ dir: path.join(bench.dir, 'shop') }, SHOP);
     [shop, billing] = await Promise.all([open('shop'), open('billing')]);
   });
@@ -65,8 +71,9 @@ story('the first share', function () {
   });
   after(() => bench.close());
 
-  it('asks before it sets anything up from the Command Palette, which explains nothing', async () => {
-    await billing.palette('Share a Decision');
+  it('asks before it sets anything up from a keybinding, which explains nothing', async () => {
+    await billing.page.locator('a[aria-label^="ctx Hub"]').first().waitFor();
+    await billing.page.keyboard.press('F7');
     await billing.dialog('Nothing leaves your machine').waitFor();
     await billing.screenshotThemes('first-share-confirm');
     await billing.clickDialog('Cancel');
@@ -83,9 +90,7 @@ story('the first share', function () {
     assert.equal(readHub(bench.home), undefined);
     await shop.screenshotThemes('first-share-welcome');
     await shop.clickWelcome('Share a Decision');
-    // Type as soon as the editor has the focus, which must not be before it has the template.
-    await shop.page.locator('.editor-instance .monaco-editor.focused').waitFor();
-    await shop.fillIn(TITLE, 'It removes the client that our tests use.');
+    await typeDecision(shop, TITLE, 'It removes the client that our tests use.');
     await shop.lens('Share').waitFor();
     await shop.screenshotThemes('first-share-draft');
 
@@ -174,15 +179,22 @@ story('the first share', function () {
     await billing.input.press('Escape');
   });
 
-  it('edits and deletes an entry from its row, and retires it for readers', async () => {
+  it('edits, retires and then deletes an entry from its row', async () => {
     await shop.palette('Close All Editors', 'View');
     await shop.contextMenu(shop.row('Weeks start on Monday'), 'Edit');
     await shop.page.locator('.tab.active', { hasText: 'DECISIONS.md' }).waitFor();
+    await shop.contextMenu(shop.row('Weeks start on Monday'), 'Retire…');
+    await shop.answer([['Retire "Weeks start on Monday"', 'Finance uses Sunday']]);
+    await shop.contextMenu(shop.row('Retired · Weeks start on Monday'), 'Show History');
+    await shop.page
+      .locator('.quick-input-list .monaco-list-row', { hasText: /retired.*Finance uses Sunday/ })
+      .waitFor();
+    await shop.page.keyboard.press('Escape');
     await shop.contextMenu(shop.row('Weeks start on Monday'), 'Delete');
-    await shop.dialog('Readers will see it as retired').waitFor();
+    await shop.dialog('This removes the entry').waitFor();
     await shop.screenshot('first-share-delete');
     await shop.clickDialog('Delete');
-    await shop.status(/Entry deleted and retired/);
+    await shop.status(/Entry deleted/);
     assert.doesNotMatch(readDecisions(), /Weeks start/);
     assert.ok(readDecisions().includes(TITLE));
     await shop.row('Weeks start on Monday').locator('.codicon-archive').waitFor();
@@ -194,7 +206,7 @@ story('the first share', function () {
   });
 
   it('shows new entries as soon as the reader has left for another window', async () => {
-    await shop.palette('New Task');
+    await shop.newEntry('Task');
     await billing.clickRow('Weeks start on Monday');
     await billing.webview.locator('h1', { hasText: 'Weeks start on Monday' }).waitFor();
     await shop.answer([['What needs to be done?', 'Upgrade httpx']]);
@@ -205,5 +217,16 @@ story('the first share', function () {
     );
     // After a minute, the entry would appear anyway.
     await billing.row('Upgrade httpx').waitFor({ timeout: 30_000 });
+  });
+
+  it('keeps a sentence that is interrupted by the question of where decisions go', async () => {
+    const { page } = shop;
+    writeFiles({ dir: path.join(bench.dir, 'shop') }, { 'docs/adr/0001-cron.md': formatAdr('Run jobs with cron') });
+    await shop.viewRow('Decision Records', 'ADR-1').waitFor();
+    await shop.palette('New Decision');
+    await page.locator('.quick-input-widget:visible', { hasText: 'Enter a title' }).waitFor();
+    await shop.fillIn('Use timers', 'Cron skips');
+    await shop.answer([['Where do new decisions go?', ' some runs.']]);
+    await page.locator('.view-line', { hasText: /^Cron\sskips\ssome\sruns\.$/ }).waitFor();
   });
 });

@@ -65,7 +65,7 @@ story('guides in the editor', function () {
   const findInput = (): Locator => shop.page.locator('.quick-input-widget input[placeholder^="Search entries"]');
 
   async function search(text: string): Promise<void> {
-    if (!(await findInput().isVisible())) await shop.palette('Search Entries and Guides');
+    if (!(await findInput().isVisible())) await shop.palette('Search ADRs, Entries and Guides');
     await findInput().fill(text);
   }
 

@@ -13,6 +13,7 @@ import { Driver } from '../support/driver';
 import { freePort, killHub, readHub } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
+import { typeDecision } from '../support/new-decision';
 import { draftDecision } from '../support/new-decision';
 
 const START_DEADLINE_MS = 60_000;
@@ -45,8 +46,7 @@ story('inviting a teammate (skipped without a network address)', function () {
   }
 
   async function writeAndShare(window: Driver, title: string): Promise<void> {
-    await window.page.locator('.editor-instance .monaco-editor.focused').waitFor();
-    await window.fillIn(title, 'We tried the alternative.');
+    await typeDecision(window, title, 'We tried the alternative.');
     await window.lens('Share').click();
   }
 
@@ -118,13 +118,13 @@ story('inviting a teammate (skipped without a network address)', function () {
     git(adaBench.dir, 'clone', shopOf(ownerBench), 'shop');
     ada = await open(adaBench);
     await ada.welcome('ask a teammate for an invitation').waitFor();
-    await ada.palette('Share a Decision');
+    await ada.palette('New Decision');
+    await writeAndShare(ada, 'Retry payments twice');
     await ada.dialog("Join your team's hub?").waitFor();
     await ada.screenshot('invite-new-hire');
     await ada.clickDialog('Paste Invitation…');
     await ada.answer([['Paste your invitation', message]]);
     await ada.clickDialog('Join');
-    await writeAndShare(ada, 'Retry payments twice');
     await owner.row('Retry payments twice').waitFor();
     assert.equal(readHub(adaBench.home), undefined);
   });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import type { Locator } from 'playwright-core';
 import { git } from '../../../support/git';
 import { until } from '../../../support/processes';
 import { type CliProject, logOf, projectAt, succeeded } from '../../../support/projects';
@@ -11,6 +12,7 @@ import { Driver } from '../support/driver';
 import { freePort, hubDataDir, readHub } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
+import { typeDecision } from '../support/new-decision';
 
 const CRON = 'Run jobs with cron';
 const READ_DECORATIONS = `[...document.querySelectorAll('.view-line span')].map((span) => getComputedStyle(span, '::after').content).join()`;
@@ -62,7 +64,7 @@ story('a repository with ADRs', function () {
     assert.equal(countPublished(), 0);
     await window.screenshot('mirror-preview');
     await window.clickDialog('Mirror');
-    await window.viewRow('Feed', `ADR-1: ${CRON}`).waitFor();
+    await window.viewRow('Feed', CRON).waitFor();
     assert.equal(await window.viewRow('Feed', 'Today').count(), 0, 'a single row needs no heading');
     assert.equal(await window.page.evaluate('clicks'), 3);
     assert.equal(git(clone, 'status', '--short').trim(), '');
@@ -74,7 +76,7 @@ story('a repository with ADRs', function () {
     await window.clickDialog('Cancel');
     upstream.merge({ 'docs/adr/0002-queue.md': formatAdr('Use a queue') });
     succeeded(await clone.ctx(['hub', 'mirror', '--now']));
-    await window.viewRow('Feed', 'ADR-2: Use a queue').waitFor();
+    await window.viewRow('Feed', 'Merged · Use a queue').waitFor();
     git(clone, 'pull', '-q');
     await window.viewRow('Decision Records', 'ADR-2: Use a queue').waitFor();
   });
@@ -83,11 +85,13 @@ story('a repository with ADRs', function () {
     const { keyboard } = window.page;
     await window.openFile('jobs.txt');
     await keyboard.press('Control+A');
-    await window.palette('New Decision');
-    await window.answer([['Enter a title', 'Use Postgres']]);
-    await keyboard.type('We need transactions for orders and refunds.', { delay: 30 });
-    await window.page.locator('.view-line', { hasText: /We\sneed/ }).waitFor();
-    await window.lens('Share').click();
+    git(clone, 'switch', '-qc', 'postgres');
+    await window.clickViewAction('Feed', 'New Entry');
+    await window.choose('Decision');
+    await typeDecision(window, 'Use Postgres', 'We need transactions for orders and refunds.');
+    await window.viewRow('Decision Records', 'Use Postgres').filter({ hasText: 'not shared' }).waitFor();
+    await window.lens('Not shared · Share').click();
+    await window.lens('Draft on postgres · Copy Link').waitFor();
     await window.status(/Shared as #3.*draft/);
     assert.match(
       read('docs/adr/0003-use-postgres.md'),
@@ -96,12 +100,44 @@ story('a repository with ADRs', function () {
     await window.page.locator('.tab.dirty').waitFor({ state: 'detached' });
   });
 
+  it('withdraws the draft from its row, and shares it again', async () => {
+    const row = window.viewRow('Feed', 'Draft · Use Postgres');
+    await window.contextMenu(row, 'Withdraw Draft');
+    await window.clickDialog('Withdraw');
+    await row.waitFor({ state: 'detached' });
+    await window.lens('Draft withdrawn · Share').click();
+    await row.waitFor();
+  });
+
   it('replaces a record from its page', async () => {
     await window.clickRow(window.viewRow('Decision Records', CRON));
     await window.webview.getByText('Replace…').click();
     await window.answer([['Replace ADR-1', 'Use timers']]);
     await window.page.locator('.tab.active', { hasText: '0004-use-timers.md' }).waitFor();
     assert.match(read('docs/adr/0001-cron.md'), /Superseded by .*0004-use-timers\.md/);
+  });
+
+  it('names the draft replacement of a record that still applies', async () => {
+    await window.page.locator('.editor-instance .monaco-editor.focused').waitFor();
+    await window.fillIn('Cron skips runs.');
+    await window.lens('Not shared · Share').click();
+    await window.lens('Draft on postgres').waitFor();
+    await window.openFile('0001-cron.md');
+    await window.lens('Merged · Draft replacement: ADR-4').click();
+    await window.webview.locator('.note').getByRole('link', { name: 'ADR-4: Use timers' }).waitFor();
+    assert.doesNotMatch(await window.webview.locator('body').innerText(), /obsolete|Restore/i);
+  });
+
+  it('gives the feed most of the side bar, and says there what a merge has changed', async () => {
+    const getHeight = async (part: Locator): Promise<number> => (await part.boundingBox())?.height ?? NaN;
+    const sideBar = window.page.locator('.part.sidebar');
+    assert.ok((await getHeight(window.viewHeader('Feed').locator('..'))) > (await getHeight(sideBar)) / 2);
+    const files = ['docs/adr/0001-cron.md', 'docs/adr/0004-use-timers.md'];
+    upstream.merge(Object.fromEntries(files.map((file) => [file, read(file)])));
+    succeeded(await clone.ctx(['hub', 'mirror', '--now']));
+    await window.openFile('0004-use-timers.md');
+    await window.lens('Merged').waitFor();
+    for (const label of ['Merged · Use timers', `Replaced · ${CRON}`]) await window.viewRow('Feed', label).waitFor();
   });
 
   it('asks about guides once there is more than a README', async () => {
@@ -117,9 +153,10 @@ story('a repository with ADRs', function () {
     succeeded(await clone.ctx(['hub', 'mirror', '--archive', 'shop']));
     for (const view of ['Feed', 'Decision Records'])
       await window.viewRow(view, 'ADR-2').filter({ hasText: 'archived' }).waitFor();
+    await window.openView('Projects');
     await window.viewRow('Projects', 'shop').filter({ hasText: 'archived' }).waitFor();
     await window.hover('ADR-2', 'Its project is archived');
-    await window.palette('Search Entries and Guides');
+    await window.palette('Search ADRs, Entries and Guides');
     await window.input.fill('queue');
     await window.page.locator('.quick-input-list .monaco-list-row', { hasText: /Use a queue.*archived/ }).waitFor();
     await window.page.keyboard.press('Enter');

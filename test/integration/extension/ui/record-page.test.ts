@@ -124,7 +124,7 @@ describe("a record's page", function () {
     await window.palette('Close All Editors', 'View');
     await window.openFile('0003-retry.md');
     await selectedRow('Retry jobs').waitFor();
-    await window.palette('Search Entries and Guides');
+    await window.palette('Search ADRs, Entries and Guides');
     await window.input.fill('releases');
     await page.locator('.quick-input-list .monaco-list-row', { hasText: /Release process.*We ship every/ }).waitFor();
     await page.keyboard.press('Enter');

@@ -109,7 +109,7 @@ story('rules in each kind of window', function () {
     await window.webview.getByRole('button', { name: 'Follow 3 Rules' }).click();
     await window.status(/Following standards/);
     assert.match(readPinned('blog'), /two hours/);
-    await window.openRules();
+    await window.openView('Rules');
     await window.viewRow('Rules', '2 violations in posts.sql').waitFor();
     await window.screenshotThemes('rule-windows-followed');
   });
@@ -120,7 +120,7 @@ story('rules in each kind of window', function () {
     window = new Driver(await bench.openWindow({ open: undefined, payload }), shots);
     await window.ready();
     await window.openFeed();
-    await window.openRules();
+    await window.openView('Rules');
     await window.viewRow('Rules', '2 violations in posts.sql').waitFor();
     await window.clickRow(window.viewRow('Rules', 'Use TIMESTAMPTZ'));
     await window.webview.getByText('To list the matches').waitFor();

@@ -10,6 +10,7 @@ import { Driver, isIn } from '../support/driver';
 import { freePort } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
+import { typeDecision } from '../support/new-decision';
 
 const UTC = 'Store timestamps in UTC';
 
@@ -25,7 +26,7 @@ story('semantic search in the editor (not run if the model cannot be downloaded)
 
   async function search(text: string): Promise<void> {
     const input = shop.page.locator('.quick-input-widget input[placeholder^="Search entries"]');
-    if (!(await input.isVisible())) await shop.palette('Search Entries and Guides');
+    if (!(await input.isVisible())) await shop.palette('Search ADRs, Entries and Guides');
     await input.clear();
     await findRow(UTC).waitFor({ state: 'detached' });
     await input.fill(text);
@@ -41,8 +42,7 @@ story('semantic search in the editor (not run if the model cannot be downloaded)
     await shop.ready();
     await shop.openFeed();
     await shop.clickWelcome('Share a Decision');
-    await shop.page.locator('.editor-instance .monaco-editor.focused').waitFor();
-    await shop.fillIn(UTC, 'Two services disagreed by an hour.');
+    await typeDecision(shop, UTC, 'Two services disagreed by an hour.');
     await shop.lens('Share').click();
     await shop.status(/only on this machine/);
     // Closing the search would focus the editor, which could then receive the next command's name.

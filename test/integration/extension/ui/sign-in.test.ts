@@ -146,7 +146,7 @@ story('company sign-in', function () {
     await expire();
     await editor.page.locator('.sidebar', { hasText: 'Your sign-in has expired. Showing cached entries.' }).waitFor();
     await editor.toasts('has expired').waitFor();
-    await editor.palette('New Task');
+    await editor.newEntry('Task');
     await editor.answer([['What needs to be done?', 'Written while signed out']]);
     await editor.toasts('queued until you sign in').waitFor();
     await editor.status(/1 pending/);

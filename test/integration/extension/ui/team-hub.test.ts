@@ -190,7 +190,7 @@ story('a team hub', function () {
     await alpha.feedMenu('Choose Subscriptions');
     await alpha.toggle('Decisions', 'Learnings', 'Conventions', 'Tasks');
     await alpha.page.locator('.sidebar', { hasText: 'No subscriptions' }).waitFor();
-    await alpha.palette('New Task');
+    await alpha.newEntry('Task');
     await alpha.answer([['What needs to be done?', 'Subscribe to something']]);
     await until('it is shared', () => shared('Subscribe to something') === 1, 30_000);
     await alpha.screenshot('23-nothing-subscribed');
@@ -229,7 +229,7 @@ story('a team hub', function () {
     beta = await open(inBench('beta'));
     await beta.connected();
     const share = async (title: string): Promise<void> => {
-      await beta.palette('New Task');
+      await beta.newEntry('Task');
       await beta.answer([['What needs to be done?', title]]);
     };
     await share('Kept to ourselves');
@@ -248,7 +248,7 @@ story('a team hub', function () {
 
   it('Share Entries reports an outage, then sends each entry once', async () => {
     await team.stop();
-    await beta.palette('New Convention');
+    await beta.newEntry('Convention');
     await beta.answer([['What is the convention?', 'Pending entries are sent once']]);
     await beta.toasts('queued until the hub is back').waitFor();
     await beta.status(/1 pending/);
@@ -291,7 +291,7 @@ story('a team hub', function () {
     await both.choose('epsilon');
     await both.status(/epsilon is connected to 127/);
     for (const folder of ['delta', 'epsilon']) {
-      await both.palette('New Task');
+      await both.newEntry('Task');
       await both.choose(folder);
       await both.answer([['What needs to be done?', `Only for the hub of ${folder}`]]);
     }
@@ -310,7 +310,7 @@ story('a team hub', function () {
     await both.answer([[ADDRESS_STEP, team.typed]]);
     await both.toasts(`epsilon now shares with ${team.typed}. Entries already shared with 127.0.0.1`).waitFor();
     // Search doesn't prompt for a project.
-    await both.palette('Search Entries and Guides');
+    await both.palette('Search ADRs, Entries and Guides');
     await both.page.locator('.quick-input-widget input[placeholder^="Search entries"]').waitFor();
     await both.page.keyboard.insertText('only for the hub');
     for (const folder of ['delta', 'epsilon'])

@@ -129,13 +129,13 @@ story('two windows', function () {
 
   it('restarts a crashed hub automatically and sends the pending entry', async () => {
     const killed = killHub(bench.home);
-    await alpha.palette('New Task');
+    await alpha.newEntry('Task');
     await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What needs to be done?' }).waitFor();
     await alpha.page.keyboard.insertText('Look at the hub #priority:high');
     await alpha.page.keyboard.press('Escape');
     await alpha.page.locator('.quick-input-widget:visible').waitFor({ state: 'detached' });
     // The typed text is still there.
-    await alpha.palette('New Task');
+    await alpha.newEntry('Task');
     await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What needs to be done?' }).waitFor();
     assert.equal(await alpha.input.inputValue(), 'Look at the hub #priority:high');
     // Each new selection defers entries for a minute, so keep browsing for as long as the hub takes to restart.
@@ -202,7 +202,7 @@ story('two windows', function () {
 
   it('shares a suspected secret only after confirmation (T15)', async () => {
     const [sample] = secretSamples(7);
-    await alpha.palette('New Task');
+    await alpha.newEntry('Task');
     await alpha.answer([['What needs to be done?', `Retire ${sample?.text ?? ''}`]]);
     await alpha.dialog('This entry appears to contain a secret').waitFor();
     await alpha.clickDialog('Share Anyway');
@@ -309,7 +309,7 @@ story('two windows', function () {
     await gamma.openFeed();
     await gamma.row('Look at the hub').waitFor();
     await gamma.openFile('orders.sql');
-    await gamma.openRules();
+    await gamma.openView('Rules');
     await gamma.viewRow('Rules', 'Use TIMESTAMPTZ').waitFor();
     await gamma.palette('Start Sharing on This Machine');
     await gamma.trustPage.waitFor();
@@ -346,12 +346,12 @@ story('two windows', function () {
     assert.match(listed, /Filter Feed/);
     assert.match(listed, /Mark All as Read/);
     assert.match(listed, /Stop Local Hub/);
-    assert.match(listed, /Show Entries About This File/);
+    assert.match(listed, /Show ADRs and Entries About This File/);
     assert.doesNotMatch(listed, /More Commands|Start Local Hub|Start Sharing|Share Rule/);
   });
 
   it('deletes a shared rule, and offers its removal to the follower', async () => {
-    await alpha.openRules();
+    await alpha.openView('Rules');
     await alpha.contextMenu(alpha.viewRow('Rules', 'Use TIMESTAMPTZ'), 'Delete');
     await alpha.dialog('Projects that follow the rule').waitFor();
     await alpha.screenshot('15-delete-shared-rule');
@@ -370,7 +370,7 @@ story('two windows', function () {
 
   it('unfollows a source', async () => {
     // The source is the last row of Rules, which needs the room.
-    for (const view of ['Projects', 'Feed']) await beta.viewHeader(view).locator('.title').click();
+    await beta.viewHeader('Feed').locator('.title').click();
     await beta.contextMenu(beta.page.locator('.sidebar .monaco-list-row:has(.codicon-broadcast)'), 'Unfollow Rules');
     await beta.clickDialog('Unfollow');
     await beta.status(/Stopped following alpha/);

@@ -69,7 +69,7 @@ story("a reader's window", function () {
     await share('Zeppelins carry the mail');
     await share('Walruses guard the door');
     await showsUnread(2);
-    await bob.palette('Search Entries and Guides');
+    await bob.palette('Search ADRs, Entries and Guides');
     const search = bob.page.locator('.quick-input-widget input[placeholder^="Search entries"]');
     await search.fill('zeppelins');
     await bob.webview.locator('h1', { hasText: 'Zeppelins' }).waitFor();
@@ -98,7 +98,7 @@ story("a reader's window", function () {
     await bob.webview.getByRole('link', { name: 'Zeppelins carry the mail' }).click();
   });
 
-  it("says everything once on a replaced entry's page, which has no row", async () => {
+  it("says everything once on a replaced entry's page, whose row isn't unread", async () => {
     await output(team.ada, 'accept', '5');
     pull();
     await bob.webview.locator('.note', { hasText: 'Obsolete' }).waitFor();
@@ -109,7 +109,8 @@ story("a reader's window", function () {
     assert.equal(await bob.page.locator('.tab.active .label-name').innerText(), 'Zeppelins carry the mail');
     await bob.screenshotThemes('90-page', (theme) => bob.webviewHasTheme(theme));
     await bob.palette('Close All Editors', 'View');
-    await bob.row('Zeppelins').waitFor({ state: 'detached' });
+    await bob.row('Replaced · Zeppelins').waitFor();
+    assert.equal(await bob.unreadRow('Zeppelins').count(), 0);
     await showsUnread(1);
   });
 
@@ -156,8 +157,8 @@ story("a reader's window", function () {
     await bob.row('Kites').waitFor({ timeout: 30_000 });
   });
 
-  it('keeps most of the room for Projects when Rules appears', async () => {
-    const getHeight = async () => (await bob.viewHeader('Projects').locator('..').boundingBox())?.height ?? 0;
+  it('keeps most of the room for the feed when Rules appears', async () => {
+    const getHeight = async () => (await bob.viewHeader('Feed').locator('..').boundingBox())?.height ?? 0;
     const height = await getHeight();
     writeRule(team.bob, 'no-todo', "---\nforbid: 'TODO'\n---\n# No TODO\n");
     await bob.viewHeader('Rules').waitFor();

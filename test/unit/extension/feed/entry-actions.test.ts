@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { hasOtherText, isPublishedByMirror } from '../../../../extension/feed/entry-actions';
+import { ENTRY_TYPES } from '../../../../core/entry/entry';
+import { STAGES } from '../../../../core/entry/stage';
+import { hasOtherText, isPublishedByMirror, listStageActions } from '../../../../extension/feed/entry-actions';
 
 describe("a row's actions", () => {
   it('leave out Retract if only a mirror has written the entry', () => {
@@ -10,6 +12,12 @@ describe("a row's actions", () => {
       { record: 'adr/1.md' },
     ];
     assert.deepEqual(entries.map(isPublishedByMirror), [true, false, true]);
+  });
+
+  it('include Retire for every entry in the files that is not obsolete', () => {
+    for (const kind of ENTRY_TYPES)
+      for (const stage of STAGES)
+        assert.equal(listStageActions({ kind, stage }, true, undefined).includes('retire'), stage !== 'obsolete');
   });
 
   it('leave out Compare for a proposal that replaces nothing', () => {

@@ -1,6 +1,7 @@
 /** The feed model: merging projects, unread state and deferred entries. `editor-feed.test.ts` tests the loading. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { describeEvent } from '../../../../extension/feed/feed-event';
 import { describeFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
 import { type EntryRow, FeedModel } from '../../../../extension/feed/feed-model';
 import { EMPTY_PAGE, type FeedPage } from '../../../../extension/feed/feed-page';
@@ -39,7 +40,7 @@ function createModel(...entries: ReceivedView[]): FeedModel {
   return model;
 }
 
-const listRows = (model: FeedModel): EntryRow[] => model.rows.filter((row) => row.kind === 'entry');
+const listRows = (model: FeedModel): readonly EntryRow[] => model.rows;
 const listShown = (model: FeedModel): number[] => listRows(model).map((row) => row.entry.sequence);
 const listUnread = (model: FeedModel): boolean[] => listRows(model).map((row) => row.unread);
 
@@ -87,6 +88,34 @@ describe('feed model', () => {
     assert.deepEqual(listShown(model), [3, 1], "a teammate's edit doesn't take the row away");
   });
 
+  it('lists backfill by the day that it was written, and a replaced entry as read', () => {
+    const model = createModel();
+    const old = entry(4, { createdAt: '2020-01-01T00:00:00Z' });
+    const older = entry(5, { createdAt: '2019-01-01T00:00:00Z' });
+    model.setPage('a', page([old, entry(2)], { backfill: [old, older], replaced: [entry(1)] }));
+    assert.deepEqual(listShown(model), [2, 1, 4, 5]);
+    assert.deepEqual(listUnread(model), [true, false, false, false]);
+  });
+
+  it('says what has happened to an entry', () => {
+    const draft = { client: 'bea@laptop', branch: 'try' };
+    const edited = { client: 'bea@laptop', at: '' };
+    const cases: readonly (readonly [string | undefined, Partial<ReceivedView>])[] = [
+      [undefined, {}],
+      ['Draft', { stage: 'draft', draft, mirrored: true }],
+      ['Draft', { draft, mirrored: true, proposed: { title: '', content: '', standing: 'past' } }],
+      ['Proposed', { stage: 'proposed', mirrored: true }],
+      ['Merged', { mirrored: true }],
+      ['Merged', { merged: true, edited }],
+      ['Updated', { mirrored: true, edited }],
+      ['Replaced', { stage: 'obsolete', successor: { project: 'beta', id: 'id-2', type: 'decision', title: '' } }],
+      ['Retired', { stage: 'obsolete', merged: true }],
+      ['Rejected', { stage: 'obsolete', rejection: 'rejected' }],
+      ['Closed', { stage: 'obsolete', kind: 'task' }],
+    ];
+    for (const [event, fields] of cases) assert.equal(describeEvent(entry(1, fields)), event);
+  });
+
   it('lists a flagged entry of the project apart from the others', () => {
     const model = createModel();
     model.setPage('a', page([entry(2), entry(1)], { flagged: [entry(1)] }));
@@ -122,9 +151,10 @@ describe('feed model', () => {
 
   it('expands a collapsed group when an unread entry arrives, but not for one that the user has seen', () => {
     const states = new GroupStates();
-    const group = { name: 'Earlier', isOpen: false };
+    const group = { name: 'Earlier' };
     const first = { ...group, unreadTime: '1' };
     const second = { ...group, unreadTime: '2' };
+    states.collapse(group);
     assert.equal(states.update(group).isOpen, false);
     const { id, isOpen } = states.update(first);
     assert.deepEqual([isOpen, states.update(group).id], [true, id]);

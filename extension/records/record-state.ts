@@ -1,0 +1,50 @@
+/** Says how far a record has come on its way to other projects. This module has no side effects. */
+import { HELD_LABELS } from '../../core/entry/held-files';
+import type { ShareState } from '../../core/entry/share-state';
+import type { LifecycleFields } from '../../core/entry/stage';
+import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
+import { capitalize } from '../../core/text/labels';
+import type { ProjectRecord } from '../project/read-records';
+
+export interface RecordState {
+  readonly text: string;
+  /** The next step, if there is one. */
+  readonly action?: 'share' | 'copyLink' | undefined;
+}
+
+const MAX_NAME_LENGTH = 40;
+
+const UNSENT_TEXTS: Readonly<Partial<Record<ShareState, string>>> = {
+  pending: 'Pending',
+  edited: 'Edit not shared',
+  rejected: 'Rejected by the hub',
+  diverged: 'Conflicts with a newer version',
+  retracted: 'Retracted',
+};
+
+/** @param shared the record as other projects get it */
+export function describeRecordState(record: ProjectRecord, shared: LifecycleFields = record.entry): RecordState {
+  const { entry, actions, unmergedSuccessor: successor } = record;
+  const { draft, proposed, mirrored, merged } = shared;
+  const action = actions.find((name) => name === 'share');
+  const published = (mirrored ?? merged) ? 'Merged' : 'Shared';
+  if (entry.held !== undefined) return { text: `Merged · ${capitalize(HELD_LABELS[entry.held])}` };
+  if (entry.source === 'record') return { text: 'Not shared', action };
+  if (successor !== undefined && shared.stage !== 'draft') {
+    const name = successor.label ?? toPlainTitle(successor.title, MAX_NAME_LENGTH);
+    return {
+      text: `${published} · ${successor.source === 'record' || successor.dormant === true ? 'Unshared' : 'Draft'} replacement: ${name}`,
+      action,
+    };
+  }
+  const unsent = entry.share_state && UNSENT_TEXTS[entry.share_state];
+  if (unsent !== undefined) return { text: unsent, action };
+  if (draft?.branch === undefined) return { text: published };
+  if (draft.withdrawn ?? draft.expired) return { text: `Draft ${draft.withdrawn ? 'withdrawn' : 'expired'}`, action };
+  const place = draft.branch === '' ? '' : ` on ${toSingleLine(draft.branch, MAX_NAME_LENGTH)}`;
+  if (proposed === undefined) return { text: `Draft${place}`, action: 'copyLink' };
+  return {
+    text: `${published} · Draft ${proposed.standing === 'past' ? 'retirement' : 'edit'}${place}`,
+    action: 'copyLink',
+  };
+}
