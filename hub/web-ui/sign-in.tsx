@@ -21,7 +21,7 @@ function BrowserSignIn({ sso_url, links }: SignInOptions): JSX.Element | null {
   }
   return links ? (
     <>
-      <p>Ask the hub’s operator for a sign-in link. You don’t need to install anything. They create it with:</p>
+      <p>You don’t need to install anything. Ask the hub’s operator to create a sign-in link with:</p>
       <p>
         <code>ctx hub invite &lt;your name&gt; --browser</code>
       </p>

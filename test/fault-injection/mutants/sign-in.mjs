@@ -98,8 +98,16 @@ const EDITS = [
   ['uses old keys forever', 'IssuerKeys.load', '< MAX_KEY_AGE_MS', '< Infinity'],
 ];
 
-export const signInMutants = EDITS.map(([name, ...edit]) => ({
-  name: `sign-in: ${name}`,
-  tests: TESTS,
-  edits: [edit],
-}));
+const BROWSER_EDITS = [
+  ["gives a browser its user's role", 'Authenticator.findIdentity', 'machine.is_browser === true', 'false'],
+  ['accepts a link despite --sso-required', 'WebSignInRoutes.redeemLink', 'context.sso?.isRequired === true', 'false'],
+  ['redirects to another site', 'parsePage', '!SHELL_PATH.test(url.pathname)', 'false'],
+  ['accepts an old attempt', 'BrowserSso.checkAttempt', '> SIGN_IN_WINDOW_MS', '> Infinity'],
+];
+
+const toMutants = (rows, tests) => rows.map(([name, ...edit]) => ({ name: `sign-in: ${name}`, tests, edits: [edit] }));
+
+export const signInMutants = [
+  ...toMutants(EDITS, TESTS),
+  ...toMutants(BROWSER_EDITS, ['test/security/browser-sign-in.test.ts']),
+];

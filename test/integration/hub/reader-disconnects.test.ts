@@ -63,6 +63,8 @@ describe('a reader that disconnects or sends invalid requests', () => {
       requestOf('GET /v1/entries?q=number'),
       requestOf('GET /v1/entries/1'),
       requestOf('GET /v1/overview'),
+      requestOf('GET /v1/page/sign-in-options'),
+      requestOf('GET /sign-in/callback'),
       requestOf('POST /v1/page/sign-in', '{"code":"00000-00000"}'),
       requestOf('POST /v1/hub', '{"kind":"mark"}'),
       requestOf('POST /mcp', call('search_team_knowledge', { query: 'number' })),
