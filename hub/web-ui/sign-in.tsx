@@ -21,7 +21,7 @@ function BrowserSignIn({ sso_url, links }: SignInOptions): JSX.Element | null {
   }
   return links ? (
     <>
-      <p>You don’t need to install anything. Ask the hub’s operator to create a sign-in link with:</p>
+      <p>Ask a hub operator to create a sign-in link for you:</p>
       <p>
         <code>ctx hub invite &lt;your name&gt; --browser</code>
       </p>
@@ -50,7 +50,7 @@ export function LinkScreen({
         <h1>This link didn’t work</h1>
         <p role="alert">{errorMessage.value}</p>
         <p>
-          Already signed in with this browser? <a href="/">Go to the hub</a>
+          Already signed in? <a href="/">Go to the hub</a>
         </p>
       </main>
     );
@@ -58,9 +58,7 @@ export function LinkScreen({
   return (
     <main class="center">
       <h1>You’re invited to {location.hostname}</h1>
-      <p>
-        Read and search your team’s decisions. This link works once, so open it in the browser that you normally use.
-      </p>
+      <p>Read and search your team’s decisions. This link works once, in one browser.</p>
       <button type="button" class="main" onClick={send}>
         {isSending.value ? 'Signing in…' : 'Sign in'}
       </button>

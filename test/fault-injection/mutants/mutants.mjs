@@ -783,7 +783,7 @@ export const mutants = [
       'a failed invitation rotates a token',
       'failed invitation',
       'PeopleAdmin.inviteRepository',
-      '(request.role ?? request.valid_ms ?? request.machine) !== undefined',
+      '(request.role ?? request.valid_ms ?? request.machine ?? request.browser) !== undefined',
       'false',
     ],
     [

@@ -86,7 +86,7 @@ describe('a reader that disconnects or sends invalid requests', () => {
       }
     }
     assert.deepEqual(await Promise.all(requests.map(async (request) => statusOf(await answerTo(request)))), [
-      ...[200, 200, 200, 401, 404, 200, 200],
+      ...[200, 200, 200, 200, 403, 401, 404, 200, 200],
     ]);
   });
 
