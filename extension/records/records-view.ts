@@ -39,15 +39,20 @@ const getRowId = ({ source, entry }: OpenEntry): string => `${source} ${entry.fi
 /** Most titles fill the side bar, so the icon and the color show the stage too. */
 function createRecordItem(row: RecordRow): vscode.TreeItem {
   const { entry, actions } = row;
-  const { stage, flag, held } = entry;
+  const { stage, flag, held, doubt } = entry;
   const title = formatLabeledTitle(entry);
-  const notes = [getEditorLabel(entry) ?? [], held === undefined ? [] : HELD_LABELS[held], flag?.kind ?? []].flat();
+  const notes = [
+    getEditorLabel(entry) ?? [],
+    held === undefined ? [] : HELD_LABELS[held],
+    doubt === undefined ? [] : 'check status',
+    flag?.kind ?? [],
+  ].flat();
   const icon = entry.source === 'record' && stage === 'draft' ? 'cloud-upload' : (STAGE_ICONS[stage] ?? 'law');
   return Object.assign(new vscode.TreeItem(toRowLabel(title)), {
     id: getRowId(row),
     description: notes.join(' · '),
     resourceUri: stage === 'obsolete' ? getBadgeUri('', OBSOLETE_COLOR) : undefined,
-    iconPath: new vscode.ThemeIcon((flag ?? held) === undefined ? icon : 'warning'),
+    iconPath: new vscode.ThemeIcon((flag ?? held ?? doubt) === undefined ? icon : 'warning'),
     contextValue: ['file.editable.record', ...actions, ...(canWithdraw(entry) ? ['withdrawable'] : [])].join('.'),
     accessibilityInformation: { label: [toPlainTitle(title), ...notes].join(', ') },
     command: createOpenCommand(row),
