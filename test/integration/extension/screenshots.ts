@@ -304,8 +304,8 @@ async function captureCode(window: Camera, shop: CliProject): Promise<void> {
 
 async function captureSearch(window: Camera): Promise<void> {
   await window.palette('Search ADRs, Entries and Guides');
-  await window.page.locator('.quick-input-widget input[placeholder^="Search"]').fill('how do we store money');
-  await window.page.locator('.quick-input-list .monaco-list-row', { hasText: 'minor units' }).waitFor();
+  await window.page.locator('.quick-input-widget input[placeholder^="Search"]').fill('money');
+  await window.page.locator('.quick-input-list .monaco-list-row', { hasText: 'minor units' }).first().waitFor();
   await window.capture({ name: 'search', frame: 'search' });
 }
 

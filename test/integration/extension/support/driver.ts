@@ -335,6 +335,16 @@ export class Driver {
     await this.page.mouse.up();
   }
 
+  /** Drags a view's upper edge. A view that starts out collapsed opens with room for only five rows. */
+  async enlargeView(view: string, pixels: number): Promise<void> {
+    const pane = await this.viewHeader(view).locator('..').boundingBox();
+    if (pane === null) throw new Error(`${view} is not visible`);
+    await this.page.mouse.move(pane.x + 100, pane.y);
+    await this.page.mouse.down();
+    await this.page.mouse.move(pane.x + 100, pane.y - pixels, { steps: 5 });
+    await this.page.mouse.up();
+  }
+
   /** A row in one of the side bar's views. */
   viewRow(view: string, title: string): Locator {
     const header = this.page.locator('.pane-header .title', { hasText: view });

@@ -169,6 +169,7 @@ story('a feed with many projects', function () {
     });
     await shop.contextMenu(importRow, 'Open Project');
     await shop.viewRow('Projects', 'Record 26').waitFor();
+    await shop.enlargeView('Projects', 400);
     await shop.screenshotThemes('44-projects');
     await shop.clickViewAction('Projects', 'Collapse All');
     await shop.clickRow(shop.viewRow('Projects', 'billing'));

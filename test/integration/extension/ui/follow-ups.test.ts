@@ -62,11 +62,11 @@ story('follow-ups in a worktree', function () {
     await until('the flag is cleared', () => logOf(hub).at(-1)?.mark?.kind === 'unflagged');
   });
 
-  it('offers to restore what a deleted entry replaced', async () => {
+  it('offers to restore what a retired entry replaced', async () => {
     // VS Code's menu loses its row if the feed is redrawn meanwhile.
     await window.row('Needs you').waitFor({ state: 'detached' });
-    await window.contextMenu(window.row('Use mongo'), 'Delete');
-    await window.clickDialog('Delete');
+    await window.contextMenu(window.row('Use mongo'), 'Retire…');
+    await window.answer([['Why does it no longer apply?', 'It lost data']]);
     await window.clickToast('"Use postgres"', 'Restore');
     await until('readers get it back', () => /^Use postgres[^]*Accepted/.test(logOf(hub).at(-1)?.content ?? ''));
     assert.doesNotMatch(tree.read('DECISIONS.md'), /Superseded/);
