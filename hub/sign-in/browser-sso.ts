@@ -61,7 +61,11 @@ export class BrowserSso {
       throw new SignInError('state', problem, 'Make sure that cookies are allowed, and sign in again.');
     }
     if (this.context.now().getTime() - parseAttempt(attempt).startedAtMs > SIGN_IN_WINDOW_MS)
-      throw new SignInError('time', 'This sign-in took more than 15 minutes.', 'Sign in again.');
+      throw new SignInError(
+        'time',
+        `This sign-in took more than ${SIGN_IN_WINDOW_MS / 60_000} minutes.`,
+        'Sign in again.',
+      );
   }
 
   /** @param query the provider's response @returns the new machine's ID @throws HubError */
