@@ -193,7 +193,8 @@ story('a feed with many projects', function () {
     // The feed holds new entries back while the user is browsing it.
     await shop.clickViewAction('Feed', 'Show New Entries');
     await shop.unreadRow('Crash reports need consent').waitFor();
-    assert.equal(await shop.page.locator('.sidebar .monaco-list-row', { hasText: 'Crash reports' }).count(), 1);
+    const feed = shop.viewHeader('Feed').locator('..');
+    assert.equal(await feed.locator('.monaco-list-row', { hasText: 'Crash reports' }).count(), 1);
   });
 
   it("lists the user's own project first, with the entries that need review", async () => {
@@ -202,10 +203,13 @@ story('a feed with many projects', function () {
     await shop.clickDialog('Share');
     await shop.row('Answer the auditors').filter({ hasText: 'shop' }).waitFor();
     await shop.clickViewAction('Projects', 'Collapse All');
+    await shop.viewHeader('Projects').locator('..').locator('.monaco-list').press('Home');
     await shop.clickRow(shop.viewRow('Projects', 'shop').filter({ hasText: 'this project' }));
     await shop.clickRow(shop.viewRow('Projects', 'Needs review'));
     await shop.viewRow('Projects', 'Write the manual').filter({ hasText: 'Open since' }).waitFor();
     await shop.screenshot('44-projects-own');
+    // Projects selects each entry that is opened, so it would have the rows that the next steps look for.
+    await shop.viewHeader('Projects').locator('.title').click();
   });
 
   it('shows a sanitized preview on hover, and opens the entry on a click', async () => {

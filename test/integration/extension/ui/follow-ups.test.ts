@@ -36,6 +36,7 @@ story('follow-ups in a worktree', function () {
     await add(shop, 'mongo', '--replaces', 'postgres');
     await add(shop, 'node');
     await add(billing, 'ruby');
+    await run(billing, 'sync');
     await run(billing, 'flag', 'shop/node', 'outdated', 'Production has moved on');
     commit(shop);
     tree = projectAt(path.join(bench.dir, 'task'), bench.home);
