@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { groupBy } from '../../core/base/group-by';
 import { MAX_CODE_BYTES } from '../../core/client/project/code-file';
 import { formatWarning } from '../../core/entry/entry-warnings';
-import { getStageLabel } from '../../core/entry/stage';
+import { getEditorLabel } from '../../core/entry/stage';
 import { findCommentsAndStrings } from '../../core/syntax/lexer';
 import { withoutIcons } from '../common/safe-text';
 import { describeCitedEntry } from '../language/citation-hints';
@@ -32,7 +32,7 @@ function listItems(records: readonly ProjectRecord[], project: string, range: vs
     const { title, warnings, summary } = describeCitedEntry(entry, project);
     const isAmbiguous = recordsByLabel.get(label)?.length !== 1;
     return {
-      label: { label: withoutIcons(`${label}: ${title}`), description: getStageLabel(entry) ?? '' },
+      label: { label: withoutIcons(`${label}: ${title}`), description: getEditorLabel(entry) ?? '' },
       kind: vscode.CompletionItemKind.Reference,
       tags: stage === 'obsolete' ? [vscode.CompletionItemTag.Deprecated] : [],
       documentation: [...warnings.map(formatWarning), summary].join('\n\n'),

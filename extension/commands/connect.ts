@@ -228,6 +228,8 @@ async function offerTeamHub(app: App, project: Project): Promise<void> {
 export interface ConnectOptions {
   /** Whether the user has just been told that a local hub will start, which then needs no confirmation. */
   readonly isSetupExplained?: boolean;
+  /** Called when the project starts to connect without a question, which may take a few seconds. */
+  readonly onUnattended?: () => void;
 }
 
 /**
@@ -238,7 +240,7 @@ export interface ConnectOptions {
 export async function ensureConnected(
   app: App,
   project: Project,
-  { isSetupExplained = false }: ConnectOptions = {},
+  { isSetupExplained = false, onUnattended }: ConnectOptions = {},
 ): Promise<boolean> {
   if (project.connection !== undefined) return true;
   const joinedHubs = await readJoinedHubs(env);
@@ -251,12 +253,14 @@ export async function ensureConnected(
     return project.status.kind === 'connected';
   }
   if (isSetupExplained && hasNoHub) {
+    onUnattended?.();
     await connectToLocalHub(app, project);
     return project.status.kind === 'connected';
   }
   const isShared = await isLocalHubShared(app);
   const isPrivate = joinedHubs.length === 0 && departedHub === undefined && !isShared;
   if (isPrivate && !isLocalHubNew) {
+    onUnattended?.();
     await registerWithLocalHub(app, project);
     return project.status.kind === 'connected';
   }

@@ -72,7 +72,7 @@ export async function withdrawDraft({ projects }: App, { source, entry }: Select
   showSuccess('Draft withdrawn');
 }
 
-/** Marks an entry or a record as obsolete. It changes only the status, and tells readers if they have the entry. */
+/** Marks an entry or a record as obsolete. Its readers get the new status, and any unshared edit if the user agrees. */
 export async function retireEntry({ projects }: App, { source, entry }: SelectedEntry): Promise<void> {
   const project = projects.findOwner(source, entry.origin);
   if (project === undefined || !(await requireTrust())) return;
@@ -91,7 +91,8 @@ export async function retireEntry({ projects }: App, { source, entry }: Selected
     { ask: (question, step) => confirmStep(project, question, step) },
   );
   await reportChange(project, result, `Retired: ${name}`);
-  await showFollowUpOffers(project, result);
+  if (result.steps.some(({ version }) => version !== undefined)) await showFollowUpOffers(project, result);
+  else await showRestoreOffer(project, [id], false);
 }
 
 async function reportChange(project: Project, result: ChangeResult, summary: string): Promise<void> {

@@ -110,9 +110,11 @@ export async function shareDecision(app: App, project: Project, options: Connect
   if (projectsInSetup.has(project)) return;
   projectsInSetup.add(project);
   try {
-    const setup = ensureConnected(app, project, options);
-    // With nothing to confirm, the user starts typing while the hub starts.
-    if (options.isSetupExplained === true || (await setup))
+    let onUnattended = (): void => undefined;
+    const unattended = new Promise<true>((resolve) => (onUnattended = () => resolve(true)));
+    const setup = ensureConnected(app, project, { ...options, onUnattended });
+    // The user may type while the hub starts, but a question would close the title box.
+    if (await Promise.race([unattended, setup]))
       await Promise.all([setup, startDraft(project, 'decision', { asksForTitle: true, setup })]);
   } finally {
     projectsInSetup.delete(project);

@@ -11,12 +11,14 @@ import type { UnsharedEntry } from '../share/unshared-entries';
 import { ATTENTION_COLOR, createOpenCommand, toRowLabel } from './entry-item';
 import type { SourceId } from './entry-actions';
 import { formatBranchSuffix, formatDraftState } from '../../core/entry/stage-notes';
+import { getEntryStatus } from '../../core/entry/status';
 
 export interface UnsharedRow extends Pick<UnsharedEntry, 'state' | 'isUnfinished'> {
   readonly kind: 'unshared';
   readonly source: SourceId;
   readonly entry: EntryName & { readonly title: string; readonly kind: EntryKind; readonly draft?: OwnDraft };
   readonly isRecord: boolean;
+  readonly canRetire: boolean;
   /** Absent if no file has it. */
   readonly location: { readonly file: string; readonly line: number } | undefined;
   /** Who shared the version that the file doesn't have. */
@@ -34,6 +36,11 @@ export interface SummaryRow {
 
 const MAX_SIMILAR_ROWS = 3;
 
+function canRetire({ records }: Project, { record, content = '' }: UnsharedEntry): boolean {
+  if (record === undefined) return getEntryStatus({ content }) !== 'past';
+  return records.all.some(({ path, actions }) => path === record.path && actions.includes('retire'));
+}
+
 export function toUnsharedRow(owner: Project, unshared: UnsharedEntry, namesProject: boolean): UnsharedRow {
   const { id, type, kind, title, state, isUnfinished, location, newerVersion } = unshared;
   return {
@@ -43,6 +50,7 @@ export function toUnsharedRow(owner: Project, unshared: UnsharedEntry, namesProj
     state,
     isUnfinished,
     isRecord: unshared.record !== undefined,
+    canRetire: canRetire(owner, unshared),
     location: location && { file: location.file, line: location.line },
     editor: newerVersion?.client && toSafeName(getPersonName(newerVersion.client)),
     project: namesProject ? owner.name : undefined,
@@ -58,6 +66,7 @@ export function toDraftRow(owner: Project, draft: OwnDraft, namesProject: boolea
     state: 'unmerged',
     isUnfinished: false,
     isRecord: false,
+    canRetire: false,
     location: undefined,
     editor: undefined,
     project: namesProject ? owner.name : undefined,
@@ -112,9 +121,12 @@ function getDisplay({ entry: { draft }, state, isUnfinished }: UnsharedRow): Row
 }
 
 /** The first word names the row's inline action. */
-function getContextValue({ entry: { kind, draft }, state, isUnfinished, isRecord, location }: UnsharedRow): string {
+function getContextValue(row: UnsharedRow): string {
+  const { state, isUnfinished, isRecord, location } = row;
+  const { kind, draft } = row.entry;
   if (draft !== undefined) return draft.withdrawn === undefined ? 'abandoned.withdrawable' : 'withdrawn';
-  const suffix = kind === 'rule' ? '.rule' : location === undefined ? '' : `.editable${isRecord ? '.record' : ''}`;
+  const inFile = `.editable${row.canRetire ? '.canRetire' : ''}${isRecord ? '.record' : ''}`;
+  const suffix = kind === 'rule' ? '.rule' : location === undefined ? '' : inFile;
   if (state === 'unmerged' || (state === 'deleted' && kind !== 'rule')) return `undecided${suffix}`;
   if (state === 'diverged') return `conflict${suffix}`;
   if (state === 'pending') return `pending${suffix}`;

@@ -1,9 +1,9 @@
 /** Keeps the open entry selected in the views that list it, as the Explorer does for a file. */
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import { toRelativePath } from '../../core/machine/files/relative-path';
 import type { EntryView } from '../../core/view/entry-view';
 import { coalesce } from '../common/coalesce';
+import { findRecordInFile } from '../project/record-in-file';
 import type { WorkspaceProjects } from '../project/projects';
 import type { SourceId } from './entry-actions';
 import { readEntry } from './entry-reader';
@@ -32,12 +32,8 @@ async function findOpenEntry(projects: WorkspaceProjects): Promise<OpenEntry | u
     const entry = page?.record?.entry ?? page?.shared?.entry;
     return page && entry && { source: (page.owner ?? page.reader).id, entry };
   }
-  const project = projects.findByUri(uri);
-  if (project === undefined) return undefined;
-  const file = toRelativePath(project.paths.root, uri.fsPath);
-  // A decision log holds several records.
-  const [record, other] = project.records.all.filter(({ path }) => path === file);
-  return record === undefined || other !== undefined ? undefined : { source: project.id, entry: record.entry };
+  const found = findRecordInFile(projects, uri);
+  return found && { source: found.project.id, entry: found.record.entry };
 }
 
 /** @param views in order of preference */

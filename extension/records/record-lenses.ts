@@ -1,23 +1,20 @@
 /** Shows a record's state and actions above its first line. */
 import * as vscode from 'vscode';
-import { toRelativePath } from '../../core/machine/files/relative-path';
 import { toStableCommand } from '../common/stable-command';
 import { setContext } from '../common/vscode-helpers';
 import { withoutIcons } from '../common/safe-text';
 import { type SelectedEntry, toSelectedEntry } from '../feed/entry-actions';
 import { readEntry } from '../feed/entry-reader';
 import { ACTION_COMMANDS, ACTION_TITLES } from '../feed/page-links';
+import { findRecordInFile } from '../project/record-in-file';
 import type { WorkspaceProjects } from '../project/projects';
 import { describeRecordState, type RecordState } from './record-state';
 import { toRecordRow } from './records-view';
 
 /** @returns undefined unless the file is exactly one record, which is read in place */
 export function findFileRecord(projects: WorkspaceProjects, uri: vscode.Uri) {
-  const project = projects.findByUri(uri);
-  if (project === undefined) return undefined;
-  const file = toRelativePath(project.paths.root, uri.fsPath);
-  const [record, other] = project.records.all.filter(({ path }) => path === file);
-  return record?.entry.isRecord === true && other === undefined ? toRecordRow(project, record) : undefined;
+  const found = findRecordInFile(projects, uri);
+  return found?.record.entry.isRecord === true ? toRecordRow(found.project, found.record) : undefined;
 }
 
 function createStateCommand({ text, action }: RecordState, selected: SelectedEntry): vscode.Command {

@@ -30,14 +30,16 @@ export function describeRecordState(record: ProjectRecord, shared: LifecycleFiel
   const published = (mirrored ?? merged) ? 'Merged' : 'Shared';
   if (entry.held !== undefined) return { text: `Merged · ${capitalize(HELD_LABELS[entry.held])}` };
   if (entry.source === 'record') return { text: 'Not shared', action };
-  if (successor !== undefined && shared.stage !== 'draft') {
+  const unsent = entry.share_state && UNSENT_TEXTS[entry.share_state];
+  // A replacement explains an edit of the status, but not a share that has failed.
+  const isExplained = unsent === undefined || entry.share_state === 'edited';
+  if (successor !== undefined && shared.stage !== 'draft' && isExplained) {
     const name = successor.label ?? toPlainTitle(successor.title, MAX_NAME_LENGTH);
     return {
       text: `${published} · ${successor.source === 'record' || successor.dormant === true ? 'Unshared' : 'Draft'} replacement: ${name}`,
       action,
     };
   }
-  const unsent = entry.share_state && UNSENT_TEXTS[entry.share_state];
   if (unsent !== undefined) return { text: unsent, action };
   if (draft?.branch === undefined) return { text: published };
   if (draft.withdrawn ?? draft.expired) return { text: `Draft ${draft.withdrawn ? 'withdrawn' : 'expired'}`, action };

@@ -73,6 +73,14 @@ story('follow-ups in a worktree', function () {
     assert.doesNotMatch(tree.read('DECISIONS.md'), /Superseded/);
   });
 
+  it('makes that offer for a replacement that was never shared, too', async () => {
+    await run(tree, 'add', 'decision', 'Use deno', '-m', 'It has types.', '--replaces', 'node');
+    await window.contextMenu(window.row('Use deno'), 'Retire…');
+    await window.answer([['Why does it no longer apply?', 'Too new']]);
+    await window.clickToast('no longer applies: "Use node"', 'Restore');
+    await until('the file has it back', () => !tree.read('DECISIONS.md').includes('Superseded'));
+  });
+
   it("shows the answer to the user's own flag", async () => {
     await run(tree, 'flag', 'billing/ruby', 'wrong', 'It is 19');
     await run(billing, 'flag', 'ruby', 'none');
