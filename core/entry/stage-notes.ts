@@ -87,7 +87,7 @@ export function getStageNotes(entry: LifecycleFields): readonly StageNote[] {
     successor && { label: 'obsolete', text: `Replaced by ${formatNumber(successor)}`, replacement: successor },
     claimant && {
       label: 'obsolete',
-      text: `${formatNumber(claimant)} says that it replaces this record, although this record's status doesn't say so.`,
+      text: `${formatNumber(claimant)} says that it replaces this record, whose own file isn't marked as superseded.`,
     },
     doubt === undefined ? undefined : { label: 'check status', text: `The record says: "${doubt}"` },
     entry.forgotten && { label: 'proposed', text: describeForgotten(entry.forgotten) },

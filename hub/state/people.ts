@@ -83,7 +83,7 @@ export function withInvited(
   if (existingPerson.removed_at !== undefined) {
     const removalDate = existingPerson.removed_at.slice(0, 10);
     return createForbiddenError(
-      `${name} was removed on ${removalDate}. The name cannot be reused because existing entries carry it. Choose another, such as ${name}2.`,
+      `${name} was removed on ${removalDate}. The name cannot be reused because entries and the audit log may refer to it. Choose another, such as ${name}2.`,
     );
   }
   // A command may be delivered twice after a leader change.

@@ -65,7 +65,9 @@ function formatStatus(
     ? remarks !== '.'
     : remarks.startsWith(':') && classifyStatusText(status) === 'past';
   const closing = isClosed || isOutdated ? opening : '';
-  return `${opening}${phrase}${name ? ` ${name}` : ''}${closing}${reason ? `: ${reason}` : ''}${isOutdated ? '' : remarks}`;
+  const keptRemarks = isOutdated ? '' : remarks;
+  const explanation = keptRemarks.startsWith('.') ? reason?.replace(/\.$/, '') : reason;
+  return `${opening}${phrase}${name ? ` ${name}` : ''}${closing}${explanation ? `: ${explanation}` : ''}${keptRemarks}`;
 }
 
 /** In MADR, the status is an optional key of the front matter. */

@@ -42,6 +42,14 @@ describe("changing a record's status", () => {
       assert.equal(omitStatus(before), omitStatus(after));
     });
 
+  it("doesn't repeat the period after a reason", () => {
+    for (const rest of ['.', '. Applies to jobs only.'])
+      assert.equal(
+        editStatus(`# T\n\nStatus: Accepted${rest}`, { kind: 'deprecated', reason: 'Too slow.' }, []),
+        `# T\n\nStatus: Deprecated: Too slow${rest}`,
+      );
+  });
+
   const UNCLEAR = [
     '# T',
     '# T\n\n## Status\n\nPartially superseded by [ADR\n9](0009-a.md)',
