@@ -9,15 +9,19 @@ import { takeReleasedPorts, unpackReleased } from '../support/released';
 /** The scripts use GNU options of `stat` and `sed`. */
 const canRunScript = process.platform === 'linux' && hasGit && spawnSync('jq', ['--version']).status === 0;
 
-/** Drafts expire, so the scripts run at a time when those in every archive were still shown. */
-const SCRIPT_TIME = '2027-01-01T00:00:00Z';
+/** Drafts expire, so a script that expects to see them runs at a time when they were still shown. */
+const SCRIPT_TIMES: Readonly<Record<string, string>> = { '9576f88': '2026-12-30T12:00:00Z' };
 
-function createDateEnv(clockFile: string): NodeJS.ProcessEnv {
-  fs.writeFileSync(clockFile, String(Date.parse(SCRIPT_TIME) - Date.now()));
-  const preload = path.resolve('test/support/faults/clock-jump.cjs');
+function createDateEnv(time: string | undefined, clockFile: string): NodeJS.ProcessEnv {
+  if (time === undefined) return {};
+  fs.writeFileSync(clockFile, String(Date.parse(time) - Date.now()));
+  // The scripts unset every CTX_ variable, so each process has to set this one itself.
+  fs.writeFileSync(`${clockFile}.cjs`, `process.env.CTX_TEST_CLOCK = ${JSON.stringify(clockFile)};`);
+  const preloads = [`${clockFile}.cjs`, path.resolve('test/support/faults/clock-jump.cjs')];
   return {
-    NODE_OPTIONS: `${CACHED_CODE['NODE_OPTIONS']} --require ${JSON.stringify(preload)}`,
-    CTX_TEST_CLOCK: clockFile,
+    NODE_OPTIONS: [CACHED_CODE['NODE_OPTIONS'], ...preloads.map((file) => `--require ${JSON.stringify(file)}`)].join(
+      ' ',
+    ),
   };
 }
 
@@ -57,7 +61,12 @@ for (const [release, checkCount] of [
       fs.writeFileSync(script, text.replace(`'0 ["--port"] 1 0'`, `'0 ["--approve-registrations","--port"] 1 0'`));
       const { code, stdout, stderr } = await run(['bash', 'check.sh'], {
         cwd,
-        env: { ...env, ...CACHED_CODE, ...createDateEnv(released.path('clock')), CTX: `${process.execPath} ${CTX}` },
+        env: {
+          ...env,
+          ...CACHED_CODE,
+          ...createDateEnv(SCRIPT_TIMES[release], released.path('clock')),
+          CTX: `${process.execPath} ${CTX}`,
+        },
       }).finished;
       assert.equal(code, 0, stdout + stderr);
       assert.equal(stdout.match(/^ok /gm)?.length, checkCount, stdout);

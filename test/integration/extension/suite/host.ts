@@ -19,7 +19,7 @@ export async function extensionApi() {
     feed: view.model,
     feedTree: view,
     projectsTree: projectsView,
-    listRows: () => view.model.rows.filter((row) => row.kind === 'entry'),
+    listRows: () => view.model.rows,
     /** The rows that a project other than the entry's own has received. */
     listReceived: () =>
       projects.all.flatMap(({ id: source, origin }) =>
