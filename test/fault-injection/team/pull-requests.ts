@@ -41,6 +41,9 @@ const PROJECT = 'shop';
 const ADR_FOLDER = 'docs/adr';
 const EXPIRY_MS = 31 * 24 * 60 * 60 * 1_000;
 
+/** A heading such as `Record18` in a file with that number would be its label, and not a title. */
+const nameRecord = (count: number): string => `Record${count}topic`;
+
 function findFile({ cwd }: Folder, topic: string): string {
   if (topic === 'decision' || topic === 'learning') return ENTRY_FILES[topic];
   return `${ADR_FOLDER}/${fs.readdirSync(path.join(cwd, ADR_FOLDER)).find((name) => name.endsWith(`-${topic.toLowerCase()}.md`))}`;
@@ -50,7 +53,7 @@ export class PullRequestTeam {
   private readonly mergedWords = new Map([
     ['decision', 'w1'],
     ['learning', 'w2'],
-    ['Record3', 'w3'],
+    [nameRecord(3), 'w3'],
   ]);
   private readonly erasedWords: string[] = [];
   private open: PullRequest[] = [];
@@ -69,7 +72,7 @@ export class PullRequestTeam {
     await ada.print('delete', 'road');
     await ada.print('add', 'decision', 'decision', '-m', 'Says w1.', '--id', 'decision', '--share');
     await ada.print('add', 'learning', 'learning', '-m', 'Says w2.', '--id', 'learning', '--share');
-    await ada.print('add', 'decision', 'Record3', '-m', 'Says w3.', '--adr', '--share');
+    await ada.print('add', 'decision', nameRecord(3), '-m', 'Says w3.', '--adr', '--share');
     repository.push(ada);
     if (isMirrored) succeeded(await repository.add(hub));
     const bob = await repository.connect(await joinTeam(hub, 'bob'));
@@ -82,7 +85,7 @@ export class PullRequestTeam {
     const author = this.users[this.count % 2 === 0 ? 0 : 1];
     const topic =
       change === 'new-record'
-        ? `Record${this.count}`
+        ? nameRecord(this.count)
         : ([...this.mergedWords.keys()].findLast((name) =>
             name.toLowerCase().startsWith(change.slice('edit-'.length)),
           ) ?? '');
