@@ -40,6 +40,8 @@ for (const [release, checkCount] of [
   ['ca7918b', 32],
   // Records as documents, archived projects, an organization, a mirror that awaits a reread, and a draft ADR.
   ['cfabd05', 40],
+  // Erased lines, withdrawn drafts, mirrors with guides and their holds, and a browser's session.
+  ['19596d6', 32],
 ] as const)
   describe(`data of release ${release}`, () => {
     let releasePorts: (() => void) | undefined;

@@ -30,6 +30,7 @@ const RELEASES = [
   '9576f88',
   'ca7918b',
   'cfabd05',
+  '19596d6',
 ] as const;
 /** The releases to run beside this version. The oldest needs a process for each command, so only the campaign runs it. */
 export const MIXED_RELEASES = RELEASES.slice(scaled(1, 0));
