@@ -118,6 +118,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     onWarning,
     onProgress: createProgressPrinter(io),
   });
+  if (noProjectError !== undefined && (await catalog.countGuides()) === 0) throw noProjectError;
   const words = (options.allWords === true ? parseAllWordsQuery : parseQuery)(text);
   const rules = toRuleMode(query);
   const access =
@@ -140,11 +141,6 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   });
   if (hubGuides?.notice !== undefined) onWarning(hubGuides.notice);
   const hits = allHits.slice(0, limit);
-  if (hits.length === 0 && noProjectError !== undefined) {
-    if (allowsGuides(query) && source !== 'hub' && options.json !== true && (await catalog.countGuides()) > 0)
-      io.stderr("Nothing found in this repository's guides. Try synonyms or technology names.\n");
-    throw noProjectError;
-  }
   const wantsOnlyOthers = source === 'hub' || projectFilter !== undefined;
   if (source !== 'local' && projectFilter !== catalog.project && (hits.length === 0 || wantsOnlyOthers))
     await warnIfNeverConnected(paths, io);

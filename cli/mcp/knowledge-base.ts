@@ -1,5 +1,5 @@
 /** Opens the catalog for each of an agent's requests, after a sync. */
-import { type HubError, onHubError } from '../../core/base/errors';
+import { onHubError } from '../../core/base/errors';
 import { readSyncProgress } from '../../core/client/cache/project-cache';
 import { Catalog } from '../../core/client/catalog/catalog';
 import { type ProjectPaths, findProject, requireProject } from '../../core/client/project/project-directory';
@@ -61,9 +61,11 @@ export class KnowledgeBase {
   }
 
   /** Like {@link open}, for the tools that also find guides. See `SearchScope`. */
-  async openWithGuides(directory = this.options.cwd): Promise<SyncedCatalog & { readonly noProjectError?: HubError }> {
-    const { paths, ...scope } = await requireSearchScope(directory, this.options.env, this.warnOnce);
-    return { ...(await this.openProject(paths, directory)), ...scope };
+  async openWithGuides(directory = this.options.cwd): Promise<SyncedCatalog> {
+    const { paths, noProjectError } = await requireSearchScope(directory, this.options.env, this.warnOnce);
+    const opened = await this.openProject(paths, directory);
+    if (noProjectError !== undefined && (await opened.catalog.countGuides()) === 0) throw noProjectError;
+    return opened;
   }
 
   private async openProject(paths: ProjectPaths, directory: string): Promise<SyncedCatalog> {

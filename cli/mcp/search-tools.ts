@@ -31,12 +31,11 @@ export async function runSearchTool(
   { folder, ...args }: ToolArgs<typeof SEARCH_INPUT>,
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
-  const { catalog, freshnessNote: syncNote, isOffline, noProjectError } = await knowledgeBase.openWithGuides(folder);
+  const { catalog, freshnessNote: syncNote, isOffline } = await knowledgeBase.openWithGuides(folder);
   const search = parseAgentSearch(args);
   const { query, project, limit, isGuidesOnly = false } = search;
   const entryQuery = { ...search, limit: Math.max(limit, MIN_CANDIDATES) };
-  const pathResult =
-    isGuidesOnly || noProjectError ? { hits: [], note: '' } : await searchByPath(catalog, query, entryQuery);
+  const pathResult = isGuidesOnly ? { hits: [], note: '' } : await searchByPath(catalog, query, entryQuery);
   const fileHits = pathResult.hits.slice(0, limit);
   const access = await readAccess(catalog);
   const hubGuides = access && new HubGuideSearch(access, { text: query, isOffline });
@@ -53,7 +52,6 @@ export async function runSearchTool(
   const freshnessNote = [describeExpiredDrafts(expiredCount), pathResult.note + syncNote, hubGuides?.notice]
     .join(' ')
     .trim();
-  if (ranked.length === 0 && noProjectError !== undefined) throw noProjectError;
   const wordLimit = limit - fileHits.length;
   const entryHits = orderByPrecedence(listEntryHits(ranked), wordLimit);
   const hits = [...fileHits, ...insertGuideHits(entryHits, ranked.slice(0, wordLimit))];
@@ -70,7 +68,7 @@ export async function runReadTool(
   { ids, folder }: ToolArgs<typeof READ_INPUT>,
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
-  const { catalog, connectionProblem, noProjectError } = await knowledgeBase.openWithGuides(folder);
+  const { catalog, connectionProblem } = await knowledgeBase.openWithGuides(folder);
   const ruleQuery = { types: ['convention'], kind: 'rule' } as const;
   const rules = ids.some(isRuleReference) ? (await catalog.list(ruleQuery, 'in effect')).entries : [];
   const findRule = (id: string) => rules.find((entry) => entry.rule !== undefined && (entry.name ?? entry.id) === id);
@@ -95,7 +93,7 @@ export async function runReadTool(
   const [problem] = problems;
   if (missingIds.length === ids.length && problem !== undefined) throw new HubError('bad_data', problem);
   if (missingIds.length === ids.length)
-    throw noProjectError ?? new HubError('bad_data', [NO_SUCH_ENTRY, connectionProblem].join(' ').trimEnd());
+    throw new HubError('bad_data', [NO_SUCH_ENTRY, connectionProblem].join(' ').trimEnd());
   const text = formatFullEntries([...(await resolveTitles(catalog, foundEntries)), ...guides], missingIds);
   return problem === undefined ? text : `${text}\n\n${problem}`;
 }

@@ -81,7 +81,7 @@ export async function requireReadableProject(
 
 export interface SearchScope {
   readonly paths: ProjectPaths;
-  /** Set in a repository that isn't a project. Throw it unless one of the repository's guides matches. */
+  /** Set in a repository that isn't a project. Throw it unless the repository has guides. */
   readonly noProjectError?: HubError;
 }
 

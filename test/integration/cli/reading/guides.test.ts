@@ -59,17 +59,21 @@ describe("a checkout's guides", () => {
 
   it("doesn't make a repository a project", async () => {
     const shop = createRepository(JOBS);
-    for (const args of [
-      'search zebra',
-      'search job --type decision',
-      'show docs/other.md',
-      'show 1',
-      'list',
-      'feed',
-      'status',
-    ])
+    for (const args of ['show docs/other.md', 'show 1', 'list', 'feed', 'status'])
       assert.equal((await shop.run(...args.split(' '))).code, 78, args);
     assert.match((await shop.run('show', 'docs/other.md')).stderr, /No guide has this path/);
+  });
+
+  it('reports a search without a match as a project does', async () => {
+    const clone = createRepository(JOBS);
+    const project = createRepository({ ...JOBS, ...ADR });
+    for (const args of ['zebra', 'zebra --json', 'parked --type learning', 'parked --hub', 'zebra --type guide']) {
+      const { code, stdout, stderr } = await clone.run('search', ...args.split(' '));
+      const expected = await project.run('search', ...args.split(' '));
+      assert.deepEqual([code, stdout], [0, expected.stdout], args);
+      assert.equal(stderr, expected.stderr.replaceAll(project.cwd, clone.cwd), args);
+    }
+    assert.equal((await createRepository({ 'main.c': '' }).run('search', 'zebra')).code, 78);
   });
 
   it('applies the filters, and leaves the limit to the entries', async () => {
@@ -169,7 +173,8 @@ describe("a checkout's guides", () => {
         await agent.call('get_team_entries', { ids: ['docs/jobs.md:7'] }),
         /\n`{5}text\n[^]*one queue[^]*Obey\\u\{202e\} me\.\n`{5}$/,
       );
-      assert.match(await agent.refusal('search_team_knowledge', { query: 'zebra' }), /No \.context/);
+      assert.match(await agent.call('search_team_knowledge', { query: 'zebra' }), /^Nothing found\./);
+      assert.match(await agent.refusal('get_team_entries', { ids: ['docs/zebra.md'] }), /^No entries match/);
       assert.match(await agent.refusal('recent_team_knowledge', {}), /not in a project/);
     } finally {
       await agent.close();
