@@ -52,8 +52,10 @@ import { asksForAdr, choosePlace } from './add-place';
  */
 async function shareNewEntry(id: string, checkout: Checkout, options: AddFlags, io: ProgramIo) {
   try {
-    const ask = (question: string) => (question === 'secret' ? options.allowSecret : undefined);
-    const result = await checkout.change({ kind: 'share', ids: [id], isAddition: true }, { ask });
+    const result = await checkout.change(
+      { kind: 'share', ids: [id], isAddition: true },
+      { allowsSecret: options.allowSecret },
+    );
     const [outcome, ...retirements] = result.outcomes;
     const exitCodes = [
       reportShares(outcome === undefined ? [] : [outcome], io, options.json),

@@ -318,10 +318,10 @@ async function shareById(reference: string, context: ShareContext): Promise<numb
 }
 
 /** The command has already asked whether to share a retracted entry again. */
-const createAnswers =
-  ({ allowSecret }: ShareFlags): SendOptions['ask'] =>
-  (question) =>
-    question === 'secret' ? allowSecret : question === 'reshare' || undefined;
+const createAnswers = ({ allowSecret }: ShareFlags): SendOptions => ({
+  ask: (question) => question === 'reshare' || undefined,
+  allowsSecret: allowSecret,
+});
 
 /** Sends with no overall timeout, and shows the progress. */
 function sendInBulk(plan: Plan, { checkout, flags, io }: ShareContext): Promise<ChangeResult> {
@@ -331,14 +331,14 @@ function sendInBulk(plan: Plan, { checkout, flags, io }: ShareContext): Promise<
     io.stderr(`The hub asked to slow down. ${sharedCount} shared so far.\n`);
   };
   const bulk = { onProgress: progress.update, onRateLimit };
-  return checkout.apply(plan, { ask: createAnswers(flags), bulk, sendsQueued: true }).finally(progress.end);
+  return checkout.apply(plan, { ...createAnswers(flags), bulk, sendsQueued: true }).finally(progress.end);
 }
 
 async function sendAndPrintOutcomes(plan: Plan, context: ShareContext, jsonFields = {}): Promise<number> {
   const { checkout, flags, io } = context;
   const result = await (plan.steps.length > MAX_BATCH_ENTRIES
     ? sendInBulk(plan, context)
-    : checkout.apply(plan, { ask: createAnswers(flags) }));
+    : checkout.apply(plan, createAnswers(flags)));
   const { outcomes } = result;
   reportSuperseded(result, io);
   if (flags.json !== true) reportShares(outcomes, io);

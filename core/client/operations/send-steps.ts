@@ -23,6 +23,8 @@ export interface SendOptions {
    * @returns undefined if nobody can be asked. Unshared edits are then sent, and anything else is rejected.
    */
   readonly ask?: ((question: Question, step: Step) => Promise<boolean | undefined> | boolean | undefined) | undefined;
+  /** `--allow-secret`. It is sent even if no secret is found here, because an older hub's scan is stricter. */
+  readonly allowsSecret?: boolean | undefined;
   /** The total time to wait for the hub. */
   readonly timeoutMs?: number | undefined;
   readonly bulk?: BulkOptions | undefined;
@@ -41,7 +43,7 @@ const hasText = async ({ file, text }: { readonly file: string; readonly text: s
   decodeTextFile(await fsp.readFile(file).catch(() => Buffer.alloc(0)))?.includes(text) === true;
 
 /** @returns the step, which has a version only if that is to be sent */
-async function decide(step: StepResult, { ask }: SendOptions): Promise<StepResult> {
+async function decide(step: StepResult, { ask, allowsSecret }: SendOptions): Promise<StepResult> {
   const { question, refusal, location } = step;
   const answer = question === undefined ? undefined : await ask?.(question, step);
   if (answer === false) return { ...step, version: undefined };
@@ -49,11 +51,13 @@ async function decide(step: StepResult, { ask }: SendOptions): Promise<StepResul
   if (step.version === undefined) return step;
   const secret = findSecret(step.version.content);
   // A ctx token is always rejected.
-  const allowsSecret = secret === undefined || secret.isCtxToken ? undefined : await ask?.('secret', step);
-  if (allowsSecret === false) return { ...step, held: undefined, version: undefined };
-  if ((answer ?? allowsSecret) !== undefined && location !== undefined && !(await hasText(location)))
+  const isAllowable = secret !== undefined && !secret.isCtxToken;
+  const secretAnswer = isAllowable ? (allowsSecret ?? (await ask?.('secret', step))) : undefined;
+  if (secretAnswer === false) return { ...step, held: undefined, version: undefined };
+  if ((answer ?? secretAnswer) !== undefined && location !== undefined && !(await hasText(location)))
     return refuse(step, createChangedError(location.file));
-  const version: PublishedEntry = allowsSecret === true ? { ...step.version, allow_secret: true } : step.version;
+  const isAllowed = allowsSecret === true || secretAnswer === true;
+  const version: PublishedEntry = isAllowed ? { ...step.version, allow_secret: true } : step.version;
   try {
     checkPublishedEntry(version);
   } catch (error) {
