@@ -25,8 +25,42 @@ function isSecretName(text: string): boolean {
 
 /** Whether people write this instead of a secret. */
 export function isPlaceholder(text: string): boolean {
-  const name = text.replace(/\.$/, '');
+  // Markdown's emphasis marks a part to fill in.
+  const name = text.replace(/\.$/, '').replace(/^([_*]{1,2})(.+)\1$/, '$2');
   return PLACEHOLDER.test(text) || DESCRIPTION.test(name) || isSecretName(name);
+}
+
+const isSampleWord = (word: string): boolean => word.length <= 4 || isWord(word);
+const LOOPBACK_HOST = /^(?:(?:[\w-]+\.)?localhost|127\.0\.0\.1|\[::1\])(?![\w@-]|\.\w)/i;
+
+/**
+ * Whether a URL's password is one for trying things out. A tunnel also puts a real database on localhost, so only a
+ * simple password counts there.
+ * @param host the text after the `@`
+ */
+export function isSamplePassword(password: string, host: string): boolean {
+  if (/^(?:test|dummy|fake|sample)$/.test(password)) return true;
+  const [, words] = /^([a-z]{2,12}(?:[_-][a-z]{2,10})?)\d{0,3}$/.exec(password) ?? [];
+  return words !== undefined && words.split(/[_-]/).every(isSampleWord) && LOOPBACK_HOST.test(host);
+}
+
+/** Whether a value names a secret in code, as `oldWrapBKey` does. */
+export function isSecretVariable(text: string): boolean {
+  const words = text.split(/(?=[A-Z])/);
+  const letters = words.filter((word) => word.length === 1);
+  return (
+    SECRET_NAME_END.test(words.join('_')) &&
+    letters.length <= 1 &&
+    words.every((word) => word.length === 1 || isWord(word))
+  );
+}
+
+const JQ_FORMAT = /^@(?:base(?:32|64)d?|json|text|html|uri|[ct]sv|sh)$/;
+
+/** Whether a value is part of a filter that reads a secret, such as `.data.key|@base64d`. */
+export function isJqFilter(text: string, precedingText: string): boolean {
+  if (JQ_FORMAT.test(text)) return true;
+  return /\b[jy]q |jsonpath=/.test(precedingText) && text.startsWith('.') && splitWords(text).every(isWord);
 }
 
 /** What a name may have besides words, such as a short hash. */

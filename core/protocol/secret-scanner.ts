@@ -5,7 +5,17 @@
 import type { PublishedEntry } from '../entry/entry';
 import { HubError } from '../base/errors';
 import { removeAllInvisible } from '../entry/untrusted-text';
-import { blankImageData, isKeyName, isPlaceholder, isTypedId } from './example-values';
+import {
+  blankImageData,
+  isJqFilter,
+  isKeyName,
+  isPlaceholder,
+  isSamplePassword,
+  isSecretVariable,
+  isTypedId,
+} from './example-values';
+import { isAnchor, isLabeledId, isNameTemplate, isPodName, isResourceName } from './generated-names';
+import { isHarmlessLinkPart, isInGoogleDocumentLink } from './link-values';
 import { LINK_SECRET } from './browser-sign-in';
 import { INVITATION_CODE } from './invitation';
 import { parseToken, TOKEN_LENGTH } from './token';
@@ -59,7 +69,7 @@ const SECRET_FORMATS = [
   },
 ];
 
-const ANY_FORMAT = new RegExp(SECRET_FORMATS.map(({ pattern }) => pattern).join('|'));
+const ANY_FORMAT = new RegExp(SECRET_FORMATS.map(({ pattern }) => pattern).join('|'), 'g');
 const FORMAT_MATCHERS = SECRET_FORMATS.map(({ kind, pattern }) => ({ kind, pattern: new RegExp(`^(?:${pattern})`) }));
 
 /** Matches placeholder values such as `ghp_xxxxxxxx…` and `AKIAIOSFODNN7EXAMPLE`. */
@@ -67,10 +77,8 @@ const FILLER_PATTERN = /(.)\1{7}|EXAMPLE$|[_/-](?:your|YOUR)(?:[_/-]|api|key|tok
 
 /** Returns the kind of secret if the text matches a known format. */
 function matchKnownFormat(text: string): string | undefined {
-  const match = ANY_FORMAT.exec(text);
-  return match === null || FILLER_PATTERN.test(match[0])
-    ? undefined
-    : FORMAT_MATCHERS.find(({ pattern }) => pattern.test(match[0]))?.kind;
+  const match = text.match(ANY_FORMAT)?.find((value) => !FILLER_PATTERN.test(value));
+  return match === undefined ? undefined : FORMAT_MATCHERS.find(({ pattern }) => pattern.test(match))?.kind;
 }
 
 /**
@@ -154,8 +162,10 @@ const LOOKUP_KEY_LABEL = new RegExp(
 );
 /** Matches the name of a field that identifies something: `"id"`, `request_id`, `secretName`. */
 const ID_LABEL = new RegExp(
-  `(?:(?:^[\\s>]*|[_"'\`?&-])(?:id|uuid|kid|etag|name|ID|NAME)|[a-z](?:Id|ID|Name)|-Id)${ASSIGNMENT}`,
+  `(?:(?:^[\\s>]*|[_"'\`?&-])(?:id|uuid|kid|etag|name|ID|NAME)|[a-z](?:Id|ID|Name)|-Id|\\bnonce)${ASSIGNMENT}`,
 );
+/** Matches the parameters that identify a transaction or a party in a trace of SIP messages. */
+const SIP_ID_LABEL = /(?:SIP\/2\.0\/|<sips?:).*;(?:branch|tag)=$/;
 const ID_MENTION = /\b(?:ids?|identifiers?|ulids?|ksuids?|nanoids?)\b(?!.*\bkey\b)/i;
 /** These IDs grant access. */
 const SECRET_ID = /(?:sess(?:ion)?|secret|token)[ _-]?id/i;
@@ -172,21 +182,7 @@ const RANDOM_TOKEN = /^(?=.*\d)(?=.*[a-z])(?=.*[A-Z])[\w-]{30,60}$/;
 const HEXADECIMAL = /^[0-9a-f-]+$|[_-][0-9a-f]{16,}$/i;
 /** Hashes and IDs in URLs look as random as tokens, so they are excluded. */
 const HASH_NAME = /^(?:sha-?\d|md5)/i;
-const HASH_OR_URL_CONTEXT = /sha-?\d|md5|hash|digest|checksum|integrity|fingerprint|:\/\//i;
-
-/** A UUID, a ULID or a commit's hash. */
-const STANDARD_ID =
-  /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<![a-z\d])(?:01[\da-hjkmnp-tv-z]{24}|[\da-f]{40})(?![a-z\d])/gi;
-const PLAIN_WORD =
-  /^(?:[A-Z]?[a-z]{2,}(?:[A-Z][a-z]{2,}){0,4}|[A-Z]{1,12}|[a-z]|[a-z]{3,12}\d{1,4}[a-z]{2,12})?\d{0,14}$/;
-/** Some services issue keys in the form `sdk-<uuid>`. */
-const KEY_WORD = /^(?:[prs]k|api|sdk|mob|pat|auth|sess(?:ion)?)$|key|token|secret|pass|pwd|cred/i;
-
-/** Whether a value is an ID with ordinary words around it, such as `order-<uuid>`. It counts as the ID alone does. */
-function isLabeledId(text: string): boolean {
-  const label = text.replaceAll(STANDARD_ID, '-');
-  return label !== text && label.split(/[-_./#*!?]/).every((word) => PLAIN_WORD.test(word) && !KEY_WORD.test(word));
-}
+const HASH_OR_URL_CONTEXT = /sha-?\d|md5|hash|digest|checksum|integrity|fingerprint|:\/\/\S*$/i;
 
 const MANY_DIGITS = /^(?:[A-Za-z+]*\d){3}[A-Za-z0-9+/]{12,}$/;
 
@@ -200,20 +196,6 @@ function getLinePrefix(fullText: string, offset: number): string {
   return precedingText.slice(precedingText.lastIndexOf('\n') + 1);
 }
 
-const GOOGLE_DOCUMENT = String.raw`(?:docs|drive|sites|colab\.research)\.google\.com/`;
-const DOCUMENT_ADDRESS = new RegExp(`^(?://)?${GOOGLE_DOCUMENT}`, 'i');
-/** Matches a link up to a parameter that only identifies the document or a place in it. */
-const DOCUMENT_PARAMETER = new RegExp(
-  String.raw`(?<![\w.-])${GOOGLE_DOCUMENT}[^\s"'<>]*[?&;#](?:resourcekey|id|heading|slide|disco)=$`,
-  'i',
-);
-const MAX_LINK_LENGTH = 400;
-
-const isInGoogleDocumentLink = ({ text, offset }: Candidate, fullText: string): boolean =>
-  fullText[offset - 1] === '='
-    ? DOCUMENT_PARAMETER.test(fullText.slice(Math.max(0, offset - MAX_LINK_LENGTH), offset))
-    : DOCUMENT_ADDRESS.test(text);
-
 /** Leaves out the parts of an address that follow a value: the host in `user:pass@host`, or the next parameter's name. */
 function trimAddress(text: string, precedingText: string, nextCharacter: string): string {
   const value = nextCharacter === '=' ? text.replace(/[?&][a-z_]+$/, '') : text;
@@ -222,8 +204,12 @@ function trimAddress(text: string, precedingText: string, nextCharacter: string)
     : value;
 }
 
-/** Whether a value was cut short. Outside quotes, an ellipsis may only end a sentence, unless it cuts off a JWT. */
+/**
+ * Whether a value was cut short, in the middle or at the end. Outside quotes, a final ellipsis may only end a sentence,
+ * unless it cuts off a JWT.
+ */
 function isShortened({ text, offset }: Candidate, fullText: string): boolean {
+  if (/^[\w-]{1,12}\.{3,4}[\w-]{1,12}$/.test(text)) return true;
   const end = offset + text.length;
   const ending = fullText.slice(end - 3, end + 2);
   return (text.startsWith('eyJ') ? /\.{3}|…/ : /(?:\.{3}|…)["'`]/).test(ending);
@@ -234,7 +220,20 @@ function isIdentifier(text: string, precedingText: string): boolean {
   if (IMAGE_START.test(precedingText)) return true;
   if (LOOKUP_KEY_LABEL.test(precedingText)) return !/secret|private/i.test(precedingText);
   if (PLAIN_KEY_LABEL.test(precedingText)) return !SECRET_MENTION.test(precedingText) && isKeyName(text);
-  return ID_LABEL.test(precedingText) && !SECRET_ID.test(precedingText);
+  if (SIP_ID_LABEL.test(precedingText)) return true;
+  // JSON inside a string has backslashes before its quotes.
+  return ID_LABEL.test(precedingText.replaceAll('\\"', '"')) && !SECRET_ID.test(precedingText);
+}
+
+/** Whether a value is harmless although its line mentions a secret. A label such as "token:" overrules this. */
+function isNameOrFilter({ text, offset }: Candidate, precedingText: string, fullText: string): boolean {
+  return (
+    isAnchor(text, precedingText) ||
+    isJqFilter(text, precedingText) ||
+    isSecretVariable(text) ||
+    isNameTemplate(text, fullText.charAt(offset + text.length)) ||
+    (isPodName(text) && !PASSWORD_MENTION.test(precedingText))
+  );
 }
 
 /**
@@ -246,26 +245,34 @@ function classifyCandidate(candidate: Candidate, fullText: string): string | und
   // Compute the number of character class transitions per character. The ratio is at least 0.4 for random text and at
   // most 0.2 for identifiers.
   const transitionRatio = transitionCount / (text.length - 1);
-  if (transitionRatio < 0.08 || isInGoogleDocumentLink(candidate, fullText)) return undefined;
+  if (transitionRatio < 0.08 || isInGoogleDocumentLink(text, offset, fullText)) return undefined;
   const leadingText = text.slice(0, MAX_EXAMINED_LENGTH);
   const precedingText = getLinePrefix(fullText, offset);
   const isExample = (): boolean =>
     isPlaceholder(trimAddress(leadingText, precedingText, fullText.charAt(offset + text.length)));
-  if (PASSWORD_LABEL.test(precedingText)) return isExample() || isMethodName(text) ? undefined : 'a password';
+  if (PASSWORD_LABEL.test(precedingText)) {
+    const isHost = text.startsWith('@') && /:<\w+>$/.test(precedingText);
+    return isHost || isExample() || isMethodName(text) ? undefined : 'a password';
+  }
   const isHarmless = (): boolean =>
-    isExample() || isShortened(candidate, fullText) || isIdentifier(leadingText, precedingText);
+    isExample() ||
+    isShortened(candidate, fullText) ||
+    isIdentifier(leadingText, precedingText) ||
+    isHarmlessLinkPart(text, offset, fullText, (decoded) => findFirst(decoded) !== undefined);
   if ((transitionRatio >= 0.2 ? text.length >= 12 : MANY_DIGITS.test(leadingText)) && SECRET_LABEL.test(precedingText))
     return isHarmless() || isMethodName(text) ? undefined : 'a secret value';
   if (transitionCount < 3) return undefined;
   if (transitionRatio < 0.25 || HEXADECIMAL.test(leadingText) || isLabeledId(leadingText)) return undefined;
   if (isTechnicalProse(text, PASSWORD_MENTION.test(precedingText))) return undefined;
-  if (SECRET_MENTION.test(precedingText)) return isHarmless() ? undefined : 'a secret value';
+  if (SECRET_MENTION.test(precedingText))
+    return isHarmless() || isNameOrFilter(candidate, precedingText, fullText) ? undefined : 'a secret value';
   const isToken = PREFIXED_TOKEN.test(leadingText) || (precedingText.trim() !== '' && RANDOM_TOKEN.test(text));
   if (!isToken || HASH_NAME.test(leadingText) || HASH_OR_URL_CONTEXT.test(precedingText)) return undefined;
   if (isHarmless() || isTypedId(text) || (ID_MENTION.test(precedingText) && !SECRET_ID.test(precedingText)))
     return undefined;
   // Nothing on the line suggests a secret. After a word such as "password", the same name could be a passphrase.
-  return isTechnicalName(text) ? undefined : 'an access token';
+  const isName = isTechnicalName(text) || isResourceName(text) || isNameOrFilter(candidate, precedingText, fullText);
+  return isName ? undefined : 'an access token';
 }
 
 // Scanning text before it is shared (docs/reference/protocol/entries.md#secrets). Clients scan before sending, and hubs
@@ -284,46 +291,49 @@ export interface FoundSecret {
 interface Finding {
   readonly kind: string;
   readonly offset: number;
+  /** Where the matched text ends, on the same line. */
+  readonly end: number;
 }
 
 const CTX_TOKEN_KIND = 'a ctx token';
-const CTX_TOKEN_PREFIX = 'ctx_';
+const CTX_TOKEN_PREFIX = /ctx_/g;
 const INVITATION_KIND = 'an invitation';
+/** The address and checksum are ignored, because the invitation code alone is enough to join the hub. */
+const INVITATION = new RegExp(`${INVITATION_CODE.source}|${LINK_SECRET.source}`, 'g');
 
-function findCtxToken(text: string): Finding | undefined {
-  for (
-    let offset = text.indexOf(CTX_TOKEN_PREFIX);
-    offset !== -1;
-    offset = text.indexOf(CTX_TOKEN_PREFIX, offset + 1)
-  ) {
-    if (parseToken(text.slice(offset, offset + TOKEN_LENGTH)) !== undefined) return { kind: CTX_TOKEN_KIND, offset };
+function* findCtxTokens(text: string): Generator<Finding> {
+  for (const { index: offset } of text.matchAll(CTX_TOKEN_PREFIX)) {
+    const end = offset + TOKEN_LENGTH;
+    if (parseToken(text.slice(offset, end)) !== undefined) yield { kind: CTX_TOKEN_KIND, offset, end };
   }
-  // Ignore the address and checksum, because the invitation code alone is enough to join the hub.
-  const offset = (INVITATION_CODE.exec(text) ?? LINK_SECRET.exec(text))?.index;
-  return offset === undefined ? undefined : { kind: INVITATION_KIND, offset };
+  for (const { index: offset, 0: code } of text.matchAll(INVITATION))
+    yield { kind: INVITATION_KIND, offset, end: offset + code.length };
 }
 
 /** Matches a private key. Key data must follow the header, because documentation often mentions the header alone. */
 const PRIVATE_KEY =
-  /Private-Lines: \d{1,3}[\s>]{1,12}[\w+/]{16}|---- ?BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)? ?-----?[\s"'\\+,>|]{0,40}(?:[A-Z][\w-]{1,40}: (?:[^\n]{0,100}\n[\s>]{0,24}|\S{1,100}\s{1,20})){0,4}[\w+/\\]{16}/;
+  /Private-Lines: \d{1,3}[\s>]{1,12}[\w+/]{16}|---- ?BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)? ?-----?[\s"'\\+,>|]{0,40}(?:[A-Z][\w-]{1,40}: (?:[^\n]{0,100}\n[\s>]{0,24}|\S{1,100}\s{1,20})){0,4}[\w+/\\]{16}/g;
 
-function findPrivateKey(text: string): Finding | undefined {
-  const match = PRIVATE_KEY.exec(text);
-  return match === null ? undefined : { kind: 'a private key', offset: match.index };
+function* findPrivateKeys(text: string): Generator<Finding> {
+  for (const { index: offset, 0: key } of text.matchAll(PRIVATE_KEY)) {
+    const [firstLine = ''] = key.split('\n', 1);
+    yield { kind: 'a private key', offset, end: offset + firstLine.length };
+  }
 }
 
 const URL_PASSWORD = /:\/\/([^\s/:@?#"'`<>]{0,200}):([^\s/@"'`<>]{1,200})@/g;
 
-function findUrlPassword(text: string): Finding | undefined {
-  if (!text.includes('://')) return undefined;
-  for (const { index, 1: user = '', 2: password = '' } of text.matchAll(URL_PASSWORD)) {
-    if (password !== user && !isPlaceholder(password)) return { kind: 'a URL with a password', offset: index };
+function* findUrlPasswords(text: string): Generator<Finding> {
+  for (const { index: offset, 0: login, 1: user = '', 2: password = '' } of text.matchAll(URL_PASSWORD)) {
+    const end = offset + login.length;
+    const host = text.slice(end, end + MAX_CONTEXT_LENGTH);
+    if (password === user || isPlaceholder(password) || isSamplePassword(password, host)) continue;
+    yield { kind: 'a URL with a password', offset, end };
   }
-  return undefined;
 }
 
 /** Checks each token delimited by whitespace, quotes, brackets or assignment operators, skipping short words. */
-function findSecretValue(text: string): Finding | undefined {
+function* findSecretValues(text: string): Generator<Finding> {
   const classes = classifyCharacters(text);
   let start = 0;
   for (let offset = 0; offset <= classes.length; offset++) {
@@ -332,22 +342,73 @@ function findSecretValue(text: string): Finding | undefined {
     if (transitionCount > 0 || offset - start >= 2 * MIN_CANDIDATE_LENGTH) {
       const candidate = { text: text.slice(start, offset), offset: start, transitionCount };
       const kind = matchKnownFormat(candidate.text) ?? classifyCandidate(candidate, text);
-      if (kind !== undefined) return { kind, offset: start };
+      if (kind !== undefined) yield { kind, offset: start, end: offset };
     }
     start = offset + 1;
   }
-  return undefined;
+}
+
+/** The most certain kinds come first. A later check may find the same secret again. */
+function* runChecks(text: string): Generator<Finding> {
+  yield* findCtxTokens(text);
+  yield* findPrivateKeys(text);
+  yield* findUrlPasswords(text);
+  yield* findSecretValues(blankImageData(text));
+}
+
+function findFirst(text: string): Finding | undefined {
+  const [first] = runChecks(text);
+  return first;
+}
+
+const toFoundSecret = (kind: string, line: number): FoundSecret => ({
+  kind,
+  line,
+  isCtxToken: kind === CTX_TOKEN_KIND || kind === INVITATION_KIND,
+});
+
+function scanForFirst(text: string): FoundSecret | undefined {
+  const finding = findFirst(text);
+  return finding && toFoundSecret(finding.kind, text.slice(0, finding.offset).split('\n').length);
+}
+
+function scanForAll(text: string): FoundSecret[] {
+  const isReported = new Uint8Array(text.length);
+  const findings: Finding[] = [];
+  for (const finding of runChecks(text)) {
+    if (isReported.subarray(finding.offset, finding.end).includes(1)) continue;
+    isReported.fill(1, finding.offset, finding.end);
+    findings.push(finding);
+  }
+  findings.sort((a, b) => a.offset - b.offset);
+  let line = 1;
+  let lineEnd = text.indexOf('\n');
+  return findings.map(({ kind, offset }) => {
+    while (lineEnd !== -1 && lineEnd < offset) {
+      line++;
+      lineEnd = text.indexOf('\n', lineEnd + 1);
+    }
+    return toFoundSecret(kind, line);
+  });
 }
 
 /** Returns one secret found in the text, preferring a secret that can't be shared even with `--allow-secret`. */
 export function findSecret(text: string): FoundSecret | undefined {
   const visibleText = removeAllInvisible(text);
   // A token that contains invisible characters is still a leak, because those characters are trivial to remove.
-  return (visibleText === text ? undefined : scanText(visibleText)) ?? scanText(text);
+  return (visibleText === text ? undefined : scanForFirst(visibleText)) ?? scanForFirst(text);
 }
 
-const findFirst = (text: string): Finding | undefined =>
-  findCtxToken(text) ?? findPrivateKey(text) ?? findUrlPassword(text) ?? findSecretValue(blankImageData(text));
+/** Returns every secret in the text, in the text's order. The list is empty exactly if `findSecret` finds none. */
+export function findSecrets(text: string): FoundSecret[] {
+  const visibleText = removeAllInvisible(text);
+  const secrets = scanForAll(visibleText);
+  if (visibleText === text) return secrets;
+  // An invisible character may also be all that separates a secret from the word before it.
+  const lines = new Set(secrets.map(({ line }) => line));
+  const others = scanForAll(text).filter(({ line }) => !lines.has(line));
+  return [...secrets, ...others].sort((a, b) => a.line - b.line);
+}
 
 /** Long enough to tell a secret from an ordinary URL or word. */
 const DISTINCT_PREFIX_LENGTH = 20;
@@ -368,17 +429,6 @@ export function findSecretLine(content: string, fileText: string): number | unde
   ];
   const start = parts.find((part = '') => part !== '' && source.includes(part));
   return start === undefined ? undefined : source.slice(0, source.indexOf(start)).split(/\r\n?|\n/).length;
-}
-
-function scanText(text: string): FoundSecret | undefined {
-  const finding = findFirst(text);
-  if (finding === undefined) return undefined;
-  const { kind, offset } = finding;
-  return {
-    kind,
-    line: text.slice(0, offset).split('\n').length,
-    isCtxToken: kind === CTX_TOKEN_KIND || kind === INVITATION_KIND,
-  };
 }
 
 /**

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
-import { checkForSecrets, findSecret } from '../../../../core/protocol/secret-scanner';
+import { checkForSecrets, findSecret, findSecrets } from '../../../../core/protocol/secret-scanner';
 import { formatToken, TOKEN_KINDS } from '../../../../core/protocol/token';
 import { CLEAN_TEXTS, secretSamples } from '../../../support/secret-samples';
 
@@ -89,6 +89,42 @@ describe('secrets', () => {
     assert.equal(checkForSecrets({ content, allow_secret: true })?.line, 5);
   });
 
+  it('are all listed, each once and with its line', () => {
+    const samples = secretSamples(1).map(({ text }) => text);
+    let line = 1;
+    const expected = samples.map((text) => {
+      const secret = { ...findSecret(text), line };
+      line += text.split('\n').length + 1;
+      return secret;
+    });
+    for (const lineEnd of ['\n', '\r\n'])
+      assert.deepEqual(findSecrets(samples.join('\n\n').replaceAll('\n', lineEnd)), expected);
+    assert.deepEqual(findSecrets(CLEAN_TEXTS.join('\n')), []);
+  });
+
+  it('are all listed when they share a line, or when invisible characters hide some', () => {
+    const [aws = ''] = secretSamples(1).map(({ text }) => text);
+    const token = formatToken({ kind: 'adm', id: 'a1'.repeat(8), secret: 'b2'.repeat(32) });
+    const lines = [
+      `${aws} postgres://app:winter@db ${token} ${token}`,
+      `${aws.slice(0, 9)}\u200b${aws.slice(9)}`,
+      `KEY\u200b${aws}`,
+      `ghp_${'x'.repeat(36)}/${aws}`,
+    ];
+    assert.deepEqual(
+      findSecrets(lines.join('\n')).map(({ line, kind }) => `${line} ${kind}`),
+      [
+        '1 an AWS access key',
+        '1 a URL with a password',
+        '1 a ctx token',
+        '1 a ctx token',
+        '2 an AWS access key',
+        '3 an AWS access key',
+        '4 an AWS access key',
+      ],
+    );
+  });
+
   it('are found with invisible characters inside', () => {
     for (const { text, values } of secretSamples(1)) {
       const [secret = ''] = values;
@@ -148,11 +184,16 @@ describe('secrets', () => {
       'Private-Lines: 1',
       `SG.${'a'.repeat(30)}.`,
       'aB1',
+      'key=aB1cD2eF3gH4\n',
+      '://a:b@',
+      'https://a.b/login?r=%2Fa1%2Fb2',
+      '%25a1',
+      `ghp_${'x'.repeat(30)}/`,
       `data:image/png;base64,${`${'aB1'.repeat(20)}\n`.repeat(5000)}`,
     );
     for (const piece of worst) {
       const began = process.cpuUsage();
-      findSecret(piece.repeat(Math.ceil(size / piece.length)));
+      findSecrets(piece.repeat(Math.ceil(size / piece.length)));
       const { user, system } = process.cpuUsage(began);
       // This scan takes about 0.1 s. With a quadratic pattern, it would take minutes.
       assert.ok(user + system < 3_000_000, `${piece}: ${user + system} µs`);
