@@ -13,7 +13,7 @@ import { type EntryView, getNewestSequence } from '../../core/view/entry-view';
 import { createOncePrinter, createProgressPrinter, openCatalog } from '../common/open-catalog';
 import { type GuideView, parseGuideReference } from '../../core/guides/guide';
 import { requestQueryAccess } from '../common/query-consent';
-import { isImportable } from '../../core/records/formats/source-locations';
+import { isPage } from '../../core/guides/page-names';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
@@ -71,8 +71,10 @@ export async function resolveEntryOrGuide(
   const [found] = noProjectError === undefined ? await catalog.get([reference]) : [];
   if (found !== undefined) return { ...found, catalog };
   const guide = await catalog.getGuide(reference, () => requestQueryAccess(catalog.reader, 'guide-search', flags, io));
-  if (guide === undefined && isImportable(parseGuideReference(reference).name))
-    onWarning('No guide has this path. To make a file a guide, list it under "guides" in its .context/project.yml.');
+  if (guide === undefined && isPage(parseGuideReference(reference).name))
+    onWarning(
+      'No guide has this path. ctx reads no page that Git ignores, and the hub has only those that a mirror publishes.',
+    );
   if (guide === undefined && noProjectError !== undefined) throw noProjectError;
   return guide ?? rejectUnknownId(catalog, reference, { io });
 }

@@ -1,16 +1,17 @@
-/** Counts a project's guides by folder, and lists those that were left out. */
+/** Counts a project's guides by folder, and says which pages are left out, and why. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { groupBy } from '../../core/base/group-by';
 import type { ProgramIo } from '../../core/base/program-io';
-import { describeLink, findCheckoutGuides } from '../../core/client/guides/read-guides';
+import { describeLink, listCheckoutPages } from '../../core/client/guides/read-guides';
 import { loadGuideIndex } from '../../core/client/guides/guide-index';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { checkRecords, type RecordSet } from '../../core/client/records/load-records';
+import { classifyPage } from '../../core/guides/classify-page';
+import { countByFolder, formatFolderCounts, formatOmissions, SETTINGS_ADVICE } from '../../core/guides/page-summary';
 import { isDirectory } from '../../core/machine/files/folders';
 import type { SkippedFile } from '../../core/records/record';
 import { createProgressPrinter } from '../common/open-catalog';
-import { pluralize, sanitizeLine } from '../common/output';
+import { sanitizeLine } from '../common/output';
 import { type CheckResults, okResult, warningResult } from './check-result';
 
 const MAX_FOLDERS = 8;
@@ -28,7 +29,8 @@ function listLinkedFolders(dir: string): string[] {
 /** Lists the folders whose pages would be guides, but can't be listed. */
 async function listSkippedFolders(paths: ProjectPaths, records: RecordSet): Promise<SkippedFile[]> {
   const { folders, unreadableFolders } = records.documents;
-  const { isGuide } = await findCheckoutGuides(paths, records);
+  const { tree, settings } = await listCheckoutPages(paths, records);
+  const isGuide = (page: string): boolean => 'priority' in classifyPage(page, tree, settings);
   const links = folders.flatMap(([folder]) =>
     listLinkedFolders(path.join(paths.root, folder)).flatMap((name) => describeLink(paths.root, folder + name) ?? []),
   );
@@ -40,26 +42,23 @@ async function listSkippedFolders(paths: ProjectPaths, records: RecordSet): Prom
   return [...links, ...unreadable].filter((folder) => isGuide(path.posix.join(folder.path, 'page.md')));
 }
 
-function countByFolder(files: readonly string[]): string {
-  const groups = [...groupBy(files, (file) => (file.includes('/') ? `in ${file.split('/')[0] ?? ''}` : 'at the top'))];
-  groups.sort(([, a], [, b]) => b.length - a.length);
-  const counts = groups.slice(0, MAX_FOLDERS).map(([place, { length }]) => `${length} ${place}`);
-  const otherCount = groups.slice(MAX_FOLDERS).flatMap(([, group]) => group).length;
-  if (otherCount > 0) counts.push(`${otherCount} elsewhere`);
-  return pluralize(files.length, 'guide') + (counts.length === 0 ? '' : `: ${counts.join(', ')}`);
-}
-
-/** @returns no result for a project without guides */
+/** @returns no result for a project without pages */
 export async function checkGuides(paths: ProjectPaths, io: ProgramIo): Promise<CheckResults> {
   const records = await checkRecords(paths, io.env);
-  const { guides, warnings, ...index } = await loadGuideIndex(paths, io.env, records, createProgressPrinter(io));
+  const { guides, warnings, omissions, ...index } = await loadGuideIndex(
+    paths,
+    io.env,
+    records,
+    createProgressPrinter(io),
+  );
   const skipped = [...index.skipped, ...(await listSkippedFolders(paths, records))];
-  if (guides.length + warnings.length + skipped.length === 0) return {};
+  if (guides.length + warnings.length + skipped.length + omissions.length === 0) return {};
   const errors = skipped.filter(({ isError }) => isError);
   const harmless = skipped.filter(({ isError }) => !isError);
   const moreCount = harmless.length - MAX_HARMLESS_FILES;
   const lines = [
-    countByFolder(guides.map((guide) => guide.path)),
+    formatFolderCounts(countByFolder(guides.map((guide) => guide.path)), MAX_FOLDERS),
+    ...(omissions.length > 0 ? [`Left out: ${formatOmissions(omissions)}`, SETTINGS_ADVICE] : []),
     ...warnings,
     ...[...errors, ...harmless.slice(0, MAX_HARMLESS_FILES)].map((file) => `Left out ${file.path}. ${file.message}`),
     ...(moreCount > 0 ? [`Left out ${moreCount} more with no text of their own.`] : []),

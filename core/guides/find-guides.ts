@@ -1,21 +1,41 @@
-/** Chooses which of a project's files are guides, for clones and mirrors. It reads only the settings. */
+/** Chooses a project's guides, for clones and mirrors. All I/O goes through the tree. */
 import { HubError } from '../base/errors';
+import { getAt } from '../base/get-at';
+import { pluralize } from '../base/units';
 import { toSingleLine } from '../entry/untrusted-text';
 import { compareStrings } from '../markdown/fields';
-import { isImportable } from '../records/formats/source-locations';
 import { SETTINGS_FILE } from '../records/paths';
-import type { FileTree, RecordFiles } from '../records/record';
-import { createTranslationTest, findGuidePlace, GUIDE_PLACES, listGuardedNames } from './paths';
+import type { FileTree } from '../records/record';
+import { fitToLimits, interleaveFolders } from './budget';
+import { classifyPage, type PageSettings } from './classify-page';
+import { MAX_GUIDE_BYTES, MAX_GUIDES } from './limits';
+import { readPageMarks } from './page-marks';
+import { isPage } from './page-names';
+import { countByFolder } from './page-summary';
+import { PageTree } from './page-tree';
+import type { Omission } from './reasons';
 import type { GuideGlob, GuideSettings, SettingProblem } from './settings';
+
+/** A project's pages, and what decides about them. */
+export interface Pages {
+  readonly paths: readonly string[];
+  readonly tree: PageTree;
+  readonly settings: PageSettings;
+  /** About settings that were ignored, so that a guide may be a file that the team wanted left out. */
+  readonly errors: readonly string[];
+}
+
+export interface PageReader {
+  readonly read: FileTree['read'];
+  /** Returns a function that gives each of these files' size in bytes. */
+  readonly readSizes: (files: readonly string[]) => Promise<(file: string) => number>;
+}
 
 export interface FoundGuides {
   /** The most important come first. */
   readonly paths: readonly string[];
-  /** Whether a file that the tree doesn't list would be taken. */
-  readonly isGuide: (path: string) => boolean;
-  /** About settings that were ignored, so that `paths` may have files that the team wanted left out. */
-  readonly errors: readonly string[];
-  /** About globs that have no effect. */
+  readonly leftOut: ReadonlyMap<string, Omission>;
+  /** About the limits, and globs that have no effect. */
   readonly notes: readonly string[];
 }
 
@@ -40,40 +60,74 @@ async function readSettings(tree: FileTree): Promise<GuideSettings> {
 const formatProblems = (problems: readonly SettingProblem[]): string[] =>
   problems.slice(0, MAX_MESSAGES).map(({ line, message }) => `${SETTINGS_FILE}:${line}: ${message}`);
 
-const isAddedBy = ({ text, matches }: GuideGlob, path: string): boolean =>
-  matches(path) && listGuardedNames(path).every((name) => text.toLowerCase().includes(name.toLowerCase()));
-
-/** @param recordFiles A record is never a guide. A file that may be one is a guide only if a setting names it. */
-export async function findGuides(tree: FileTree, recordFiles: RecordFiles): Promise<FoundGuides> {
-  const { isEnabled, added, excluded, problems } = await readSettings(tree);
-  const documents = tree.paths.filter((path) => isImportable(path) && !/(?:^|\/)\.context\//.test(path));
-  const records = new Set(recordFiles.taken);
-  const doubtful = new Set(recordFiles.doubtful);
-  const isTranslation = createTranslationTest(documents);
-  const findPriority = (path: string): number | undefined => {
-    if (!isEnabled || records.has(path) || excluded.some(({ matches }) => matches(path))) return undefined;
-    if (added.some((glob) => isAddedBy(glob, path))) return 0;
-    const place = doubtful.has(path) || isTranslation(path) ? undefined : findGuidePlace(path);
-    return place && GUIDE_PLACES.indexOf(place);
-  };
-  const guides = documents.flatMap((path) => {
-    const priority = findPriority(path);
-    return priority === undefined ? [] : { path, priority, depth: path.split('/').length };
-  });
-  guides.sort((a, b) => a.priority - b.priority || a.depth - b.depth || compareStrings(a.path, b.path));
-  const idleGlobs = [
-    ...added.filter((glob) => !documents.some((path) => isAddedBy(glob, path) && !records.has(path))),
-    ...excluded.filter(({ matches }) => !documents.some(matches)),
-  ];
+/** Reads only the settings. @param records the files of the decision records */
+export async function listPages(tree: FileTree, records: readonly string[]): Promise<Pages> {
+  const { problems, ...settings } = await readSettings(tree);
+  const paths = tree.paths.filter((path) => isPage(path) && !/(?:^|\/)\.context\//.test(path)).sort(compareStrings);
   return {
-    paths: guides.map(({ path }) => path),
-    isGuide: (path) => findPriority(path) !== undefined,
+    paths,
+    tree: new PageTree(paths),
+    settings: { ...settings, records: new Set(records) },
     errors: formatProblems(problems),
-    notes: formatProblems(
-      idleGlobs.map(({ text, line }) => ({
-        line,
-        message: `"${toSingleLine(text)}" matches no file that can be a guide.`,
-      })),
-    ),
+  };
+}
+
+/** Goes by the paths alone, and ignores the limits. */
+export function findCandidates({ paths, tree, settings }: Pages): FoundGuides {
+  const byPriority: readonly [string[], string[]] = [[], []];
+  const leftOut = new Map<string, Omission>();
+  for (const path of paths) {
+    const result = classifyPage(path, tree, settings);
+    if ('leftOut' in result) leftOut.set(path, result);
+    else byPriority[result.priority].push(path);
+  }
+  const isUsed = ({ matches }: GuideGlob): boolean => byPriority[0].some(matches);
+  const isMatched = ({ matches }: GuideGlob): boolean => paths.some(matches);
+  const idleGlobs = [
+    ...settings.added.filter((glob) => !isUsed(glob)),
+    ...settings.excluded.filter((glob) => !isMatched(glob)),
+  ];
+  const problems = idleGlobs.map(({ text, line }) => ({
+    line,
+    message: `"${toSingleLine(text)}" matches no file that can be a guide.`,
+  }));
+  return { paths: byPriority.flatMap((group) => interleaveFolders(group)), leftOut, notes: formatProblems(problems) };
+}
+
+function describeLimit(excess: readonly string[], limit: string): string {
+  const { folder, count } = getAt(countByFolder(excess), 0);
+  const place = folder === '' || 2 * count <= excess.length ? '' : `, mostly in ${toSingleLine(folder)}`;
+  const advice = 'To make room, list folders under "excludeGuides" in .context/project.yml.';
+  return `Left out ${pluralize(excess.length, 'guide')}${place}, because the limit is ${limit}. ${advice}`;
+}
+
+/** A file that can't be read stays a guide here, and fails when it is parsed. */
+function* listReadable(files: ReadonlyMap<string, () => Uint8Array>): Generator<readonly [string, Uint8Array]> {
+  for (const [path, read] of files) {
+    try {
+      yield [path, read()];
+    } catch (error) {
+      if (!(error instanceof HubError)) throw error;
+    }
+  }
+}
+
+/** Reads only the candidates within the limits. */
+export async function findGuides(pages: Pages, reader: PageReader): Promise<FoundGuides> {
+  const candidates = findCandidates(pages);
+  const getSize = await reader.readSizes(candidates.paths.slice(0, MAX_GUIDES));
+  const { paths: fitting, limit } = fitToLimits(candidates.paths, getSize);
+  const marks = readPageMarks(listReadable(await reader.read(fitting, MAX_GUIDE_BYTES)));
+  const leftOut = new Map(candidates.leftOut);
+  for (const path of fitting) {
+    const result = classifyPage(path, pages.tree, pages.settings, marks.get(path));
+    if ('leftOut' in result) leftOut.set(path, result);
+  }
+  const excess = candidates.paths.slice(fitting.length);
+  for (const path of excess) leftOut.set(path, { leftOut: 'limit', place: path.split('/', 1)[0] ?? '' });
+  return {
+    paths: fitting.filter((path) => !leftOut.has(path)),
+    leftOut,
+    notes: limit === undefined ? candidates.notes : [describeLimit(excess, limit), ...candidates.notes],
   };
 }

@@ -1,12 +1,13 @@
 /** A guide is a page that ctx finds and shows. It is never a decision, never news, and never in the hub's log. */
 import type { LineMap } from './line-map';
+import { removeExtension } from './page-names';
 
 export interface Guide {
   /** Relative to the project, with `/` separators. */
   readonly path: string;
   /** One line of plain text. */
   readonly title: string;
-  /** Markdown with LF line ends, without the title, front matter and comments. */
+  /** Markdown with LF line ends, without the title and comments. Of the front matter, it has the description and tags. */
   readonly document: string;
   /** Where the document's lines are in the file. */
   readonly lineMap: LineMap;
@@ -30,7 +31,7 @@ export interface GuideView extends Guide {
 
 export const toSearchableText = ({ path, title, document }: Guide): Pick<GuideView, 'content' | 'section'> => ({
   content: `${title}\n\n${document}`,
-  section: path.replace(/\.\w+$/, ''),
+  section: removeExtension(path),
 });
 
 export const toGuideView = (guide: Guide, project: string, file?: string): GuideView => ({

@@ -5,7 +5,6 @@ import { omitImageData } from '../entry/embedded-images';
 import { removeDocumentComments } from '../markdown/comments';
 import { findConflicts } from '../markdown/conflict-markers';
 import { toLf } from '../markdown/fields';
-import { splitFrontMatter } from '../markdown/front-matter';
 import { convertToMarkdown } from '../records/formats/markup-to-markdown';
 import { decodeSource, isOnlyPointer, normalizeText } from '../records/formats/source-text';
 import { convertFileNameToTitle } from '../records/formats/titles';
@@ -13,6 +12,9 @@ import { getName, getParent } from '../records/paths';
 import { toPlainText } from '../records/plain-text';
 import type { Guide } from './guide';
 import { buildLineMap } from './line-map';
+import { isTemplatedPage } from './page-names';
+import { type PageParts, splitPage } from './page-settings';
+import { removeErb, removeSiteComments } from './site-code';
 import { removeFrontMatterComments } from '../markdown/front-matter-comments';
 
 const MAX_TITLE_LENGTH = 200;
@@ -28,27 +30,18 @@ const toTitle = (markdown = ''): string =>
     .slice(0, MAX_TITLE_LENGTH)
     .toWellFormed();
 
-/** The rest of the front matter is for site generators, so it isn't parsed. */
-function splitSettings(markdown: string): { readonly title: string; readonly body: string } {
-  const { frontMatter = '', body = markdown } = splitFrontMatter(markdown) ?? {};
-  // A page may also start with a horizontal rule.
-  if (!/^["\w-]+ ?[:=]/m.test(frontMatter)) return { title: '', body: markdown };
-  const [, double, single, plain] =
-    /^title ?[:=] *(?:"(.*?)(?<!\\)"|'(.*?)'(?= |$)|([^\s>|#].*))/im.exec(frontMatter) ?? [];
-  return { title: toTitle(double ?? single?.replaceAll("''", "'") ?? plain?.split(' #')[0]), body };
-}
-
 function toFallbackTitle(path: string): string {
-  const isIndex = /^(?:readme|_?index)\./i.test(getName(path)) && path.includes('/');
-  return convertFileNameToTitle(getName(isIndex ? getParent(path) : path).replace('.html.', '.')).replaceAll(
+  const name = getName(path).replace(/\.erb$/i, '');
+  const isIndex = /^(?:readme|_?index)\./i.test(name) && path.includes('/');
+  return convertFileNameToTitle((isIndex ? getName(getParent(path)) : name).replace('.html.', '.')).replaceAll(
     /\s/g,
     ' ',
   );
 }
 
 /** A first heading such as "Installation" in the middle of a page names only its section. */
-function splitTitle(path: string, markdown: string): { readonly title: string; readonly body: string } {
-  const { title: statedTitle, body } = splitSettings(markdown);
+function splitTitle(path: string, { fields, body }: PageParts): { readonly title: string; readonly body: string } {
+  const statedTitle = toTitle(fields.get('title'));
   const opening = body.slice(0, MAX_TITLE_OFFSET);
   const [first, ...others] = scanBlocks(opening).filter((block) => block.kind === 'heading');
   const htmlTitle = toTitle(/<h1\b[^<>]*>([^]{1,1000}?)<\/h1>/i.exec(opening.slice(0, first?.start))?.[1]);
@@ -60,23 +53,40 @@ function splitTitle(path: string, markdown: string): { readonly title: string; r
   return { title, body: isRepeated ? body.slice(0, first.start) + body.slice(first.end) : body };
 }
 
+/** Front matter is plain text, even if it looks like markup. */
+const escapeMarkdown = (text: string): string => text.replaceAll(/[<[]|^[#>|`~=+*-]/g, '\\$&');
+
+/** A site shows the description as the page's first sentence. */
+function addFields(title: string, document: string, fields: PageParts['fields']): string {
+  const description = fields.get('description') ?? '';
+  const tags = fields.get('tags') ?? '';
+  const isRepeated = description === title || document.includes(description);
+  const parts = [isRepeated ? '' : escapeMarkdown(description), document, tags && `Tags: ${escapeMarkdown(tags)}`];
+  return parts.filter((part) => part !== '').join('\n\n');
+}
+
 /**
+ * @param isFormerReading whether to read it as 0.9.0 did, to recognize a text that an operator released then
  * @returns undefined if the file has no text of its own
  * @throws HubError if it isn't text, or exceeds a converter's limit
  */
-export function parseGuide(path: string, bytes: Uint8Array): Guide | undefined {
+export function parseGuide(path: string, bytes: Uint8Array, isFormerReading = false): Guide | undefined {
   const source = toLf(decodeSource(bytes));
   if (source.includes('\0')) throw new HubError('bad_data', "It isn't text. Save it as UTF-8.");
   if (findConflicts(source).length > 0) throw new HubError('bad_data', 'It has an unresolved merge conflict.');
   const isMdx = /\.mdx$/i.test(path);
   // Editors don't count these as line ends.
   const text = removeFrontMatterComments(normalizeText(source.replaceAll(/[\u2028\u2029]/g, ' ')));
-  const markdown = removeDocumentComments(isMdx ? text : convertToMarkdown(path, text).markdown, isMdx);
+  const markup = isTemplatedPage(path) ? removeErb(text) : text;
+  const converted = removeDocumentComments(isMdx ? markup : convertToMarkdown(path, markup).markdown, isMdx);
+  const markdown = isFormerReading ? converted : removeSiteComments(converted);
   if (markdown.trim() === '' || isOnlyPointer(source)) return undefined;
-  const { title, body } = splitTitle(path, omitImageData(markdown));
+  const parts = splitPage(omitImageData(markdown));
+  const { title, body } = splitTitle(path, parts);
   // Docusaurus reads every Markdown file as MDX.
   const page = body.replace(/^(?:\s*import .*['"];?$)+/my, '');
   if (/^<Redirect [^<>]*>;?$/.test(page.trim())) return undefined;
-  const document = page.slice(page.lastIndexOf('\n', page.search(/\S/)) + 1).trimEnd();
+  const trimmed = page.slice(page.lastIndexOf('\n', page.search(/\S/)) + 1).trimEnd();
+  const document = isFormerReading ? trimmed : addFields(title, trimmed, parts.fields);
   return { path, title, document, lineMap: buildLineMap(document, source) };
 }

@@ -50,6 +50,18 @@ const DOCUMENT_COMMENT =
 /** Removes every kind of comment outside code, also below a fence that is never closed. An unclosed comment is text. */
 export function removeDocumentComments(text: string, isMdx: boolean): string {
   const starts = [...text.matchAll(DOCUMENT_COMMENT)].filter(([start]) => isMdx || start !== '{/*');
+  return removeComments(text, starts, (start) => ({ '<!': '-->', '{/*': '*/}' })[start] ?? '');
+}
+
+/**
+ * Removes the comments that begin at these matches, unless they are in code.
+ * @param getEnd returns the marker that ends a comment, or an empty string if the match is the whole comment
+ */
+export function removeComments(
+  text: string,
+  starts: readonly RegExpExecArray[],
+  getEnd: (start: string) => string,
+): string {
   if (starts.length === 0) return text;
   const codeRanges = findCodeRanges(blankLooseFence(text));
   const nextEnds = new Map<string, number>();
@@ -57,7 +69,7 @@ export function removeDocumentComments(text: string, isMdx: boolean): string {
   let copiedOffset = 0;
   for (const [position, { 0: start, index }] of starts.entries()) {
     if (index < copiedOffset || isInside(index + start.length - 1, codeRanges)) continue;
-    const end = { '<!': '-->', '{/*': '*/}' }[start] ?? '';
+    const end = getEnd(start);
     let endIndex = nextEnds.get(end) ?? 0;
     if (endIndex !== -1 && endIndex < index + start.length) endIndex = text.indexOf(end, index + start.length);
     nextEnds.set(end, endIndex);

@@ -10,7 +10,15 @@ import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { OrganizationPreview } from '../mirror/organization/organization-service';
 import type { Progress } from '../mirror/organization/progress';
 import type { OrganizationRequest } from '../mirror/organization/settings';
-import { askAboutGuides, confirm, createOldHubError, type MirrorRun, printMirrors, request } from './mirror-run';
+import {
+  askAboutGuides,
+  confirm,
+  createOldHubError,
+  type MirrorRun,
+  printMirrors,
+  printPreview,
+  request,
+} from './mirror-run';
 import { formatOrganizationPreview, toOrganizationPreviewJson } from './organization-text';
 
 const POLL_MS = 1_000;
@@ -43,12 +51,12 @@ export async function addOrganization(run: MirrorRun, settings: OrganizationRequ
   if (io.stderrIsTty) io.stderr('Listing the repositories…\n');
   const preview = await requestWithProgress<OrganizationPreview>(run, 'Looking for records', 'org_preview', settings);
   const { planId, organization, additions, guideOnlyCount = 0 } = preview;
-  if (settings.guides === true && organization.guides !== true) throw createOldHubError();
+  if (settings.guides === true && organization.allGuides !== true) throw createOldHubError();
   if (flags.dryRun === true) {
     run.printResult('hub_organization_preview', toOrganizationPreviewJson(preview), formatOrganizationPreview(preview));
     return undefined;
   }
-  io.stderr(formatOrganizationPreview(preview));
+  printPreview(run, formatOrganizationPreview(preview));
   const hasGuides =
     guideOnlyCount > 0 || additions.some((addition) => addition.preview.guides?.isMoreThanReadme === true);
   const guides = organization.guides === undefined && hasGuides ? await askAboutGuides(run, 'guides') : undefined;

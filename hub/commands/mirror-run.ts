@@ -13,7 +13,10 @@ export type MirrorFlags = CommandFlags<
   'now' | 'resume' | 'reread' | 'yes' | 'dryRun' | 'findRecords' | 'private' | 'guides'
 > &
   Readonly<Partial<Record<'records' | 'include' | 'exclude', readonly string[]>>>;
-export type MirrorRun = CommandRun<MirrorFlags>;
+export type MirrorRun = CommandRun<MirrorFlags> & {
+  /** What previews have said, which the result doesn't repeat. */
+  readonly printedLines: Set<string>;
+};
 
 /** The hub limits each step of a pass, so this only ends the wait for a hub that is hung. */
 const TIMEOUT_MS = DAY_MS;
@@ -23,6 +26,11 @@ export const NO_MIRRORS = 'No repository is mirrored. To add one: ctx hub mirror
 export const request = async <T>({ dataDir, io }: MirrorRun, action: string, parameters: object = {}): Promise<T> =>
   (await requestLocalHub(dataDir, `mirror_${action}`, parameters, TIMEOUT_MS, io.signal)) as T;
 
+export function printPreview({ io, printedLines }: MirrorRun, text: string): void {
+  io.stderr(text);
+  for (const line of text.split('\n')) printedLines.add(line.trim());
+}
+
 /** @param isUpdate whether the command has run passes, and fails if one has */
 export function printMirrors(run: MirrorRun, { mirrors, organizations = [] }: MirrorList, isUpdate: boolean): void {
   const followedUrls = new Set(organizations.map(({ organization }) => organization.url));
@@ -31,9 +39,9 @@ export function printMirrors(run: MirrorRun, { mirrors, organizations = [] }: Mi
   const blocks = [
     ...organizations.map((status) => {
       const members = mirrors.filter(({ settings }) => settings?.member?.organization === status.organization.url);
-      return formatOrganization(status, members.filter(isFolded), isUpdate);
+      return formatOrganization(status, members.filter(isFolded), isUpdate, run.printedLines);
     }),
-    ...mirrors.filter((mirror) => !isFolded(mirror)).map((mirror) => formatMirror(mirror, isUpdate)),
+    ...mirrors.filter((mirror) => !isFolded(mirror)).map((mirror) => formatMirror(mirror, isUpdate, run.printedLines)),
   ];
   const json = {
     mirrors: mirrors.map(toMirrorJson),
@@ -63,8 +71,5 @@ export const createOldHubError = (): HubError =>
 /** `--yes` doesn't count as consent, because scripts pass it. @returns undefined if there is nobody to ask */
 export async function askAboutGuides({ io, flags }: MirrorRun, guides: string): Promise<boolean | undefined> {
   if (flags.yes === true || flags.resume === true || flags.reread === true || !io.stdinIsTty) return undefined;
-  return promptConfirm(
-    `Also publish ${guides}, such as READMEs and pages in docs/, to the same readers? [y/N] `,
-    io.signal,
-  );
+  return promptConfirm(`Also publish ${guides}, such as READMEs and runbooks, to the same readers? [y/N] `, io.signal);
 }

@@ -2,6 +2,11 @@
 import { formatUtcTime, pluralize, shortenCommit } from '../../core/base/units';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { shellCommand } from '../../core/base/shell-quote';
+import {
+  formatFolderCounts,
+  formatOmissions as formatPageOmissions,
+  SETTINGS_ADVICE,
+} from '../../core/guides/page-summary';
 import { hasLogin, hideLogins } from '../../core/git/remote-url';
 import type { CallFailure, FileProblem, GuideReport, PassReport } from '../mirror/messages';
 import type { MirrorStatus } from '../mirror/mirror-service';
@@ -9,6 +14,9 @@ import type { MirrorPreview } from '../mirror/preview';
 import type { MirrorSettings } from '../data-dir/mirror-list';
 
 const MAX_LISTED = 10;
+/** An operator must see every folder that is about to be published. */
+const MAX_PREVIEWED_FOLDERS = 40;
+const MAX_LISTED_FOLDERS = 5;
 
 const countEntries = (count: number): string => pluralize(count, 'entry', 'entries');
 
@@ -32,13 +40,14 @@ function formatAddCommand(settings: MirrorSettings, { recordFolders }: PassRepor
 }
 
 function formatOmissions(report: PassReport, settings: MirrorSettings): string[] {
-  const { found, leftOut = [], waiting = [] } = report;
+  const { found, leftOut = [], waiting = [], guides } = report;
+  const hasGuides = settings.guides === true && (guides?.count ?? 0) > 0;
   const describe = (folder: FileProblem): string =>
     `${formatProblem(folder)} To add it: ${formatAddCommand(settings, report, [folder.file])}`;
   const noRecords = `No decision records were found. If there are any: ${formatAddCommand(settings, report, [])} --records <folder>`;
   const reread = `ctx now reads ${pluralize(waiting.length, 'file')} differently, and readers keep what they had. To preview the change: ctx hub mirror --reread`;
   return [
-    ...(found.records + leftOut.length === 0 ? [noRecords] : []),
+    ...(found.records + leftOut.length === 0 && !hasGuides ? [noRecords] : []),
     ...formatList('Left out:', leftOut.map(describe)),
     ...(waiting.length > 0 ? [reread] : []),
   ];
@@ -59,10 +68,28 @@ export const formatGuideFindings = ({ held, skipped, errors, notes }: GuideRepor
   ...formatList('Notes about guides:', notes, limit),
 ];
 
-function formatGuides(guides: GuideReport | undefined, isPublished = true): string[] {
+export const describeGuides = ({ count, folders }: GuideReport, maxFolders = MAX_PREVIEWED_FOLDERS): string =>
+  folders === undefined ? pluralize(count, 'guide') : formatFolderCounts(folders, maxFolders);
+
+function formatGuideOmissions({ leftOut = [], awaitingCount = 0 }: GuideReport, project: string): string[] {
+  const command = shellCommand`ctx hub mirror --project ${project} --guides`;
+  const awaiting = `ctx now reads ${pluralize(awaitingCount, 'more page')} as guides. To preview and publish them: ${command}`;
+  const others = leftOut.filter(({ reason }) => reason !== 'new_kind');
+  return [
+    ...(others.length > 0 ? [`Pages left out: ${formatPageOmissions(others)}`, SETTINGS_ADVICE] : []),
+    ...(awaitingCount > 0 ? [awaiting] : []),
+  ];
+}
+
+function formatGuidePreview({ guides, settings }: MirrorPreview): string[] {
   if (guides === undefined) return [];
-  if (isPublished) return [`Publishes ${pluralize(guides.count, 'guide')}`, ...formatGuideFindings(guides)];
-  return guides.count === 0 ? [] : [`Not published without --guides: ${pluralize(guides.count, 'guide')}`];
+  if (settings.guides !== true)
+    return guides.count === 0 ? [] : [`Not published without --guides: ${describeGuides(guides)}`];
+  return [
+    `Publishes ${describeGuides(guides)}`,
+    ...formatGuideOmissions(guides, settings.project),
+    ...formatGuideFindings(guides),
+  ];
 }
 
 /** The last pass may be from before the guides were turned off. */
@@ -113,7 +140,7 @@ export function formatPreview(preview: MirrorPreview, isReread: boolean): string
     ...formatOmissions(preview, settings),
     ...formatChanges(preview),
     ...formatFindings(preview),
-    ...formatGuides(preview.guides, settings.guides === true),
+    ...formatGuidePreview(preview),
     ...formatList('Notes:', notes.map(formatProblem)),
     formatReaders(readers),
     ...(replaces === undefined || isReread ? [] : [REPLACED_PUBLISHERS[replaces]]),
@@ -149,8 +176,32 @@ export function isUneventful(status: MirrorStatus): boolean {
   return findingCount === 0 && status.failure === undefined && !status.stale;
 }
 
+/** Leaves out a part of a report if the command has printed all of it already, in a preview. */
+export const omitPrinted = (lines: readonly string[], printedLines: ReadonlySet<string>): readonly string[] =>
+  lines.every((line) => printedLines.has(escapeLine(line).trim())) ? [] : lines;
+
+function formatGuideCount(guides: GuideReport, printedLines: ReadonlySet<string>): string {
+  const [error = ''] = guides.errors;
+  if (printedLines.has(escapeLine(`Publishes ${describeGuides(guides)}`)))
+    return `Readers get ${pluralize(guides.count, 'guide')}. ${error}`.trim();
+  return `Publishes ${describeGuides(guides, MAX_LISTED_FOLDERS)}`;
+}
+
+function formatPass(status: MirrorStatus, printedLines: ReadonlySet<string>): readonly string[] {
+  const { project, settings, lastPass } = status;
+  const guides = findGuideReport(status);
+  const parts = [
+    lastPass && settings ? formatOmissions(lastPass, settings) : [],
+    lastPass ? formatFindings(lastPass) : [],
+    guides ? [formatGuideCount(guides, printedLines)] : [],
+    guides ? formatGuideOmissions(guides, project) : [],
+    guides ? formatGuideFindings(guides) : [],
+  ];
+  return parts.flatMap((lines) => omitPrinted(lines, printedLines));
+}
+
 /** @param isUpdate whether to say what the last pass has changed */
-export function formatMirror(status: MirrorStatus, isUpdate: boolean): string {
+export function formatMirror(status: MirrorStatus, isUpdate: boolean, printedLines: ReadonlySet<string>): string {
   const { project, branch, commit, checked_at, settings, failure, lastPass, state, stale } = status;
   const lastSuccess = checked_at === undefined ? 'no success yet' : `last success ${formatUtcTime(checked_at)}`;
   const takeOver = `If its node is gone for good, add it here: ctx hub mirror <url> --project ${project}`;
@@ -163,9 +214,7 @@ export function formatMirror(status: MirrorStatus, isUpdate: boolean): string {
       (line) => line ?? [],
     ),
     ...formatNotices(status),
-    ...(lastPass && settings ? formatOmissions(lastPass, settings) : []),
-    ...(lastPass === undefined ? [] : formatFindings(lastPass)),
-    ...formatGuides(findGuideReport(status)),
+    ...formatPass(status, printedLines),
   ]);
 }
 
@@ -205,6 +254,9 @@ const toGuidesJson = (enabled: boolean | undefined, report: GuideReport | undefi
   ...(report && {
     count: report.count,
     more_than_readme: report.isMoreThanReadme,
+    folders: report.folders,
+    left_out: report.leftOut?.map(({ reason, count, places }) => ({ reason, count, places })),
+    awaiting: report.awaitingCount,
     indexed: report.indexedCount,
     held: report.held.map(({ file, reason, message }) => ({ file, reason, message })),
     skipped: report.skipped,

@@ -10,7 +10,7 @@ import { parseBranchName, parseMirrorAddress, parseRepositoryPath } from '../mir
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { MirrorList } from '../mirror/organization/organization-actions';
 import type { MirrorPreview, PreviewRequest } from '../mirror/preview';
-import { addHubCommand, type HubCommandContext } from './command-helpers';
+import { addHubCommand, type CommandRun, type HubCommandContext } from './command-helpers';
 import { addOrganization, runOrganization, runRemoveOrganization } from './mirror-organization';
 import {
   askAboutGuides,
@@ -20,6 +20,7 @@ import {
   type MirrorRun,
   NO_MIRRORS,
   printMirrors,
+  printPreview,
   request,
 } from './mirror-run';
 import { formatPreview, toPreviewJson } from './mirror-text';
@@ -30,7 +31,7 @@ const requestMirrors = async (run: MirrorRun, action: string, parameters?: objec
 
 async function requestPreview(run: MirrorRun, source: PreviewRequest): Promise<MirrorPreview> {
   const preview = await request<MirrorPreview>(run, 'preview', source);
-  if (source.guides === true && preview.guides === undefined) throw createOldHubError();
+  if (source.guides === true && preview.settings.allGuides !== true) throw createOldHubError();
   if (source.reread !== true || preview.baseline !== undefined) return preview;
   throw createOldHubError();
 }
@@ -67,7 +68,7 @@ async function addMirror(run: MirrorRun, source: PreviewRequest): Promise<readon
   const missing = preview.problems.find(({ file }) => flags.records !== undefined && source.records?.includes(file));
   if (missing !== undefined)
     return giveUp(new HubError('bad_data', escapeLine(`${missing.file}: ${missing.message} Nothing was changed.`)));
-  io.stderr(formatPreview(preview, isReread));
+  printPreview(run, formatPreview(preview, isReread));
   const [question, verb] = isReread ? ['Publish this?', 'reread'] : ['Mirror it?', 'add'];
   if (!(await confirm(run, question, `${verb} the mirror`)))
     return giveUp(new HubError('usage', 'Nothing was changed.'));
@@ -338,7 +339,8 @@ function checkFlags(flags: MirrorFlags, address: string | undefined): void {
     );
 }
 
-async function runMirror(run: MirrorRun, address?: string): Promise<void> {
+async function runMirror(commandRun: CommandRun<MirrorFlags>, address?: string): Promise<void> {
+  const run = Object.assign(commandRun, { printedLines: new Set<string>() });
   const { org, now, resume, reread, allow, archive, remove, project, guides } = run.flags;
   checkFlags(run.flags, address);
   if (org !== undefined) return runOrganization(run, org);
@@ -375,7 +377,7 @@ export function addMirrorCommand(hub: Command, context: HubCommandContext): void
     .option('--folder <path>', "The project's folder in a monorepo")
     .option('--records <path>', 'ADR folder to read instead of the usual ones (repeatable)', collectValues)
     .option('--find-records', 'Read the usual ADR folders again, after --records')
-    .option('--guides', 'Also publish guides, such as READMEs and docs/')
+    .option('--guides', 'Also publish guides, such as READMEs and runbooks')
     .option('--no-guides', 'Stop publishing guides')
     .option('--org <url>', 'Mirror a GitHub or Gitea organization, or a GitLab group')
     .option('--token-file <file>', 'File with a read-only token for --org')

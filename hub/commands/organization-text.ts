@@ -1,6 +1,9 @@
 /** What `ctx hub mirror` prints about an organization. */
 import { formatUtcTime, pluralize } from '../../core/base/units';
 import { toSingleLine } from '../../core/entry/untrusted-text';
+import { shellCommand } from '../../core/base/shell-quote';
+import { formatOmissions } from '../../core/guides/page-summary';
+import { hasFormerGuides } from '../data-dir/mirror-list';
 import type { Organization } from '../data-dir/organization-list';
 import type { MirrorStatus } from '../mirror/mirror-service';
 import type { ChangeKind, MemberChange } from '../mirror/organization/compare';
@@ -8,11 +11,13 @@ import type { OrganizationPreview, OrganizationStatus } from '../mirror/organiza
 import type { Addition, OrganizationPlan } from '../mirror/organization/plan';
 import { PAUSE_REASONS } from '../mirror/pauses';
 import {
+  describeGuides,
   formatGuideFindings,
   formatLines,
   formatList,
   formatReaders,
   MERGE_NOTICE,
+  omitPrinted,
   summarizeMirror,
   toErrorJson,
   toPreviewJson,
@@ -86,8 +91,18 @@ function formatAddition({ repository: { name, isArchived, isPrivate }, preview }
 const listDetails = ({ preview: { held, problems, leftOut = [] } }: Addition): string[] =>
   [...held, ...problems, ...leftOut].slice(0, MAX_DETAILS).map(({ file, message }) => `  ${file}: ${message}`);
 
-const listGuideDetails = ({ preview: { settings, guides } }: Addition): string[] =>
-  (settings.guides === true && guides ? formatGuideFindings(guides, MAX_DETAILS) : []).map((line) => `  ${line}`);
+function listGuideDetails({ preview: { settings, guides } }: Addition): string[] {
+  if (settings.guides !== true || guides === undefined) return [];
+  const { isMoreThanReadme, leftOut = [] } = guides;
+  const lines = [
+    ...select(
+      [isMoreThanReadme, describeGuides(guides)],
+      [leftOut.length > 0, `Pages left out: ${formatOmissions(leftOut, MAX_DETAILS)}`],
+    ),
+    ...formatGuideFindings(guides, MAX_DETAILS),
+  ];
+  return lines.map((line) => `  ${line}`);
+}
 
 function formatGuideChanges(preview: OrganizationPreview): string[] {
   const { organization, additions, guideStarts = [], guideOptOuts = [], guideOnlyCount = 0 } = preview;
@@ -101,7 +116,7 @@ function formatGuideChanges(preview: OrganizationPreview): string[] {
     ...listGuideDetails(start),
   ]);
   return [
-    ...formatList('Already mirrored, and now with guides:', starts, Infinity),
+    ...formatList('Already mirrored, and now with these guides:', starts, Infinity),
     ...formatList(
       'Still without guides (to change that: ctx hub mirror --project <name> --guides):',
       guideOptOuts,
@@ -160,11 +175,30 @@ export function formatOrganizationPreview(preview: OrganizationPreview): string 
   ]);
 }
 
+/** @param members the mirrors that have no report of their own */
+function formatAwaitingGuides(
+  { organization, outcome }: OrganizationStatus,
+  members: readonly MirrorStatus[],
+): string[] {
+  const pageCount = members.reduce((sum, { lastPass }) => sum + (lastPass?.guides?.awaitingCount ?? 0), 0);
+  const repositoryCount = hasFormerGuides(organization) ? (outcome?.guideOnlyCount ?? 0) : 0;
+  const counts = select(
+    [pageCount > 0, `${pluralize(pageCount, 'more page')} of these mirrors`],
+    [repositoryCount > 0, `the pages of ${pluralize(repositoryCount, 'more repository', 'more repositories')}`],
+  );
+  const command = shellCommand`ctx hub mirror --org ${organization.url} --guides`;
+  return select([
+    counts.length > 0,
+    `ctx now reads ${counts.join(', and ')} as guides. To preview and publish them: ${command}`,
+  ]);
+}
+
 /** @param members the mirrors that need only a line each */
 export function formatOrganization(
   status: OrganizationStatus,
   members: readonly MirrorStatus[],
   isUpdate: boolean,
+  printedLines: ReadonlySet<string>,
 ): string {
   const { organization, state, failure, outcome } = status;
   const formatMember = (mirror: MirrorStatus): string => {
@@ -185,7 +219,8 @@ export function formatOrganization(
       : []),
     ...[failure?.problem, failure?.advice].flatMap((line) => line ?? []),
     ...(members.length > 0 ? ['Mirrors:', ...members.map(formatMember)] : []),
-    ...(outcome ? formatFindings(outcome) : []),
+    ...formatAwaitingGuides(status, members),
+    ...omitPrinted(outcome ? formatFindings(outcome) : [], printedLines),
   ]);
 }
 

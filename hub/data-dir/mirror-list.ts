@@ -30,6 +30,14 @@ const membershipSchema = z.object({
 });
 export type Membership = Readonly<z.infer<typeof membershipSchema>>;
 
+/** What the last pass has found out about `excludeGuides`. It is stored here because the guides' index is disposable. */
+const guideCheckSchema = z.object({
+  commit: commitSchema,
+  /** The only pages that may be published, while an item has stopped matching. */
+  pinnedPaths: z.array(z.string()).readonly().optional(),
+});
+export type GuideCheck = Readonly<z.infer<typeof guideCheckSchema>>;
+
 export const mirrorSettingsSchema = z.object({
   project: projectSchema,
   url: z.string(),
@@ -47,8 +55,15 @@ export const mirrorSettingsSchema = z.object({
   member: membershipSchema.optional(),
   /** Whether it publishes guides. Undefined means no, and that an operator hasn't been asked. */
   guides: z.boolean().optional(),
+  /** Whether the operator's yes covers every guide. Version 0.9.0 stores none, and drops it. */
+  allGuides: z.boolean().optional(),
+  guideCheck: guideCheckSchema.optional(),
 });
 export type MirrorSettings = Readonly<z.infer<typeof mirrorSettingsSchema>>;
+
+/** Whether a mirror or an organization publishes only the pages that 0.9.0 took as guides. */
+export const hasFormerGuides = ({ guides, allGuides }: Pick<MirrorSettings, 'guides' | 'allGuides'>): boolean =>
+  guides === true && allGuides !== true;
 
 const storedMirrorSchema = mirrorSettingsSchema.extend({
   /** The ID of the project's repository client. It changes when another node takes the mirror over. */

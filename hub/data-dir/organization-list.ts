@@ -15,6 +15,8 @@ const organizationSchema = z.object({
   includesPrivate: z.boolean(),
   /** Whether new mirrors publish guides. Undefined means no, and that an operator hasn't been asked. */
   guides: z.boolean().optional(),
+  /** Whether the operator's yes covers every guide. Version 0.9.0 stores none, and drops it. */
+  allGuides: z.boolean().optional(),
   /** The repositories that it has mirrored. If one has no mirror, an operator has removed that. */
   mirroredIds: z.array(z.number()).readonly(),
   paused: z.boolean(),

@@ -2,14 +2,14 @@
 import path from 'node:path';
 import { parseGuideReference } from '../../core/guides/guide';
 import type { MarkRequest } from '../../core/protocol/requests';
-import { isImportable } from '../../core/records/formats/source-locations';
+import { isPage } from '../../core/guides/page-names';
 import { type GuideMark, guideMarkSchema } from '../data-dir/guide-holds';
 import type { LogEngine } from './log-engine';
 
 /** Accepts a path as a search prints it, with a line number. @returns undefined if no guide can have this path */
 export function parseGuidePath(text: string): string | undefined {
   const { name } = parseGuideReference(text);
-  return isImportable(name) ? path.posix.normalize(name) : undefined;
+  return isPage(name) ? path.posix.normalize(name) : undefined;
 }
 
 /** An entry's ID wins over a guide's path. */

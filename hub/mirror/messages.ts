@@ -1,7 +1,8 @@
 /** The calls that the hub makes to the mirror process, and their results. */
 import type { ErrorCode } from '../../core/base/errors';
 import type { PublishedEntry } from '../../core/entry/entry';
-import type { Baseline, MirrorSettings } from '../data-dir/mirror-list';
+import type { FolderCount, OmissionCount } from '../../core/guides/page-summary';
+import type { Baseline, GuideCheck, MirrorSettings } from '../data-dir/mirror-list';
 import type { GuideHold } from '../data-dir/guide-holds';
 import type { GuideChanges } from '../guides/guide-index';
 import type { HashGroup } from '../state/erased-lines';
@@ -63,6 +64,11 @@ export interface GuideReport {
   /** How many guides readers get. For a mirror without `--guides`, how many files would be read. */
   readonly count: number;
   readonly isMoreThanReadme: boolean;
+  /** A hub of 0.9.0 leaves out this and the next two. */
+  readonly folders?: readonly FolderCount[];
+  readonly leftOut?: readonly OmissionCount[];
+  /** How many more pages a repeated `--guides` would add. */
+  readonly awaitingCount?: number;
   /** How many of them are new or changed. */
   readonly indexedCount: number;
   readonly held: readonly HeldGuide[];
@@ -80,9 +86,16 @@ export interface GuideRequest {
   readonly refusal: string | undefined;
 }
 
+export interface Chapter {
+  readonly path: string;
+  readonly recordIds: readonly string[];
+}
+
 export interface GuideUpdate extends GuideChanges {
   /** The guides that entries came from. */
   readonly sources: readonly GuideHold[];
+  /** The guides that go when their record does. */
+  readonly chapters: readonly Chapter[];
   /** Whether the index may not exist yet. */
   readonly isFirst: boolean;
 }
@@ -109,9 +122,12 @@ export interface PassReport {
   /** Files that aren't records, and guesses that a conversion had to make. */
   readonly notes: readonly FileProblem[];
   readonly guides?: GuideReport;
+  /** Missing if the pass couldn't check `excludeGuides`. */
+  readonly guideCheck?: GuideCheck | undefined;
 }
 
-export interface PassPlan extends Required<Omit<PassReport, 'guides'>>, Pick<PassReport, 'guides'> {
+export interface PassPlan
+  extends Required<Omit<PassReport, 'guides' | 'guideCheck'>>, Pick<PassReport, 'guides' | 'guideCheck'> {
   readonly guideUpdate?: GuideUpdate;
   readonly versions: readonly PublishedEntry[];
 }
@@ -139,6 +155,8 @@ export interface Survey {
   readonly isProject: boolean;
   /** Whether it has more guides than a README, if it has nothing else. */
   readonly hasGuides?: boolean;
+  /** The same, for the pages that 0.9.0 took. */
+  readonly hasFormerGuides?: boolean;
   /** Why an operator may still want to mirror it. */
   readonly hint?: string | undefined;
   /** The blobs that decide it. If there are any, the survey must be repeated with them. */

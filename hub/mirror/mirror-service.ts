@@ -6,6 +6,7 @@ import { hideLogins } from '../../core/git/remote-url';
 import type { MirrorInfo } from '../../core/protocol/mirror';
 import { nodeDisk } from '../data-dir/disk';
 import {
+  hasFormerGuides,
   type Membership,
   type MirrorSettings,
   readMirrorList,
@@ -164,7 +165,8 @@ export class MirrorService {
       this.passes.start(project);
       return [...others, { ...settings, publisher, position: context.hub.engine.head(), allowed, paused: false }];
     });
-    if ((settings.guides === true) !== (previous?.guides === true))
+    const isWidened = previous !== undefined && hasFormerGuides(previous) && !hasFormerGuides(settings);
+    if ((settings.guides === true) !== (previous?.guides === true) || isWidened)
       context.hub.audit.note('mirror_guides', {
         by: 'control',
         project,
@@ -210,13 +212,15 @@ export class MirrorService {
   }
 
   /** Changes whether these mirrors publish guides, without a pass. */
-  async setGuides(projects: readonly string[], guides: boolean | undefined): Promise<void> {
+  async setGuides(projects: readonly string[], guides: boolean | undefined, allGuides?: boolean): Promise<void> {
     await this.load();
     await this.context.mirrors.update((all) =>
-      all.map((mirror) => (projects.includes(mirror.project) ? { ...mirror, guides } : mirror)),
+      all.map((mirror) => (projects.includes(mirror.project) ? { ...mirror, guides, allGuides } : mirror)),
     );
-    for (const project of projects)
+    for (const project of projects) {
       this.context.hub.audit.note('mirror_guides', { by: 'control', project, guides: guides === true ? 'on' : 'off' });
+      this.passes.markOutdated(project);
+    }
   }
 
   /** @returns whether the project is mirrored */
@@ -263,9 +267,9 @@ export class MirrorService {
   }
 
   private describe(mirror: StoredMirror, knownInfo: MirrorInfo | undefined): MirrorStatus {
-    const { project, url, branch, followsDefault, folder, records, member, guides } = mirror;
+    const { project, url, branch, followsDefault, folder, records, member, guides, allGuides } = mirror;
     const info = knownInfo ?? { project, branch, stale: true };
-    const settings = { project, url, branch, followsDefault, folder, records, member, guides };
+    const settings = { project, url, branch, followsDefault, folder, records, member, guides, allGuides };
     if (info.archived) return { ...info, state: 'archived', settings };
     const { lastPass, failure, otherDefaultBranch, succeededAt = info.checked_at } = this.passes.find(project) ?? {};
     const pause = describePause(mirror);

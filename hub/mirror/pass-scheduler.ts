@@ -170,7 +170,10 @@ export class PassScheduler {
     await changeMirror(this.context, project, (stored) => ({
       ...stored,
       position: this.context.hub.engine.head(),
-      ...(stored.publisher === mirror.publisher && { baseline: pass.baseline }),
+      ...(stored.publisher === mirror.publisher && {
+        baseline: pass.baseline,
+        guideCheck: pass.guideCheck ?? stored.guideCheck,
+      }),
     }));
     const { commit, publishedIds, retired, held, problems } = pass;
     const counts = { published: publishedIds.length, retired: retired.length, held: held.length };

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { projectSchema } from '../../core/protocol/schemas';
-import type { Membership, MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
+import { hasFormerGuides, type Membership, type MirrorSettings, type StoredMirror } from '../data-dir/mirror-list';
 import type { ClientDirectory } from '../state/client-directory';
 import { createUnrelatedError, parseBranchName } from './address';
 import { chooseProject, type Newcomer } from './choose-project';
@@ -20,6 +20,8 @@ export const previewRequestSchema = z.object({
   branch: z.string().optional(),
   records: z.array(z.string()).readonly().optional(),
   guides: z.boolean().optional(),
+  /** False if `guides` only passes on what an operator told 0.9.0 about an organization. */
+  allGuides: z.boolean().optional(),
   reread: z.boolean().optional(),
   /** Whether the mirror only continues. An operator hasn't named the address, and so hasn't confirmed a new history. */
   continues: z.boolean().optional(),
@@ -125,7 +127,20 @@ export async function previewMirror(
   // The operator's yes was for the other repository.
   const guides = request.guides ?? (isUnrelated ? undefined : existing?.guides);
   const repository = repositories.at(-1);
-  const settings = { ...source, project, branch, followsDefault, records, repository, baseline, guides };
+  const keepsFormerGuides =
+    request.guides === undefined && existing !== undefined && !isUnrelated && hasFormerGuides(existing);
+  const settings = {
+    ...source,
+    project,
+    branch,
+    followsDefault,
+    records,
+    repository,
+    baseline,
+    guides,
+    allGuides: request.allGuides ?? !keepsFormerGuides,
+    guideCheck: isUnrelated ? undefined : existing?.guideCheck,
+  };
   if (isUnrelated && request.continues === true) throw createUnrelatedError(settings);
   const planRequest = {
     clone: context.clones.getPath(source),
@@ -147,7 +162,7 @@ export async function previewMirror(
   } = await retryWithNewClone(planRequest.clone, plan, fetchAndPlan);
   return {
     ...report,
-    settings: { ...settings, baseline: report.baseline },
+    settings: { ...settings, baseline: report.baseline, guideCheck: report.guideCheck ?? settings.guideCheck },
     commit,
     replaces: hub.mirrorAdmin.findPublisherKind(project),
     isUnrelated,

@@ -17,7 +17,7 @@ import type { MirrorSettings, StoredMirror } from '../data-dir/mirror-list';
 import type { GuideStore } from '../guides/guide-store';
 import type { HubContext } from '../server/hub-context';
 import { type LogLine, parseMark } from '../store/log-reader';
-import type { GuideRequest, GuideUpdate } from './messages';
+import type { Chapter, GuideRequest, GuideUpdate } from './messages';
 import { loadOnce, StoredList } from './stored-list';
 import { getErrorMessage } from '../../core/base/errors';
 
@@ -27,6 +27,8 @@ export class PublishedGuides {
   /** The projects whose guides the store may have. */
   private projects: ReadonlySet<string> = new Set();
   private readonly revisions = new Map<string, number>();
+  /** As of each project's last pass. */
+  private readonly chapters = new Map<string, readonly Chapter[]>();
   private readonly logEvents = new SerialQueue();
 
   /** @throws HubError if the holds can't be read, in which case nothing is published */
@@ -111,10 +113,11 @@ export class PublishedGuides {
 
   /** @returns false if the update was planned before the present revision, and so wasn't applied */
   async apply(project: string, update: GuideUpdate, revision: number, signal: AbortSignal): Promise<boolean> {
-    const { changed, removed, sources, isFirst } = update;
+    const { changed, removed, sources, chapters, isFirst } = update;
     await this.note(sources);
     signal.throwIfAborted();
     if (revision !== this.getRevision(project)) return false;
+    this.chapters.set(project, chapters);
     if (isFirst || changed.length + removed.length > 0) await this.store.apply(project, { changed, removed });
     return true;
   }
@@ -153,8 +156,12 @@ export class PublishedGuides {
     this.revisions.set(project, this.getRevision(project) + 1);
   }
 
-  private async enforce(project: string): Promise<void> {
-    const paths = new Set(this.listActiveHolds(project).map(({ path }) => path));
+  /** @param withheldIds the versions that readers have just lost. The next pass restores a chapter whose record still counts. */
+  private async enforce(project: string, withheldIds: readonly string[] = []): Promise<void> {
+    const chapters = (this.chapters.get(project) ?? []).filter(({ recordIds }) =>
+      recordIds.some((id) => withheldIds.includes(id)),
+    );
+    const paths = new Set([...this.listActiveHolds(project), ...chapters].map(({ path }) => path));
     await Promise.all([...paths].map((path) => this.store.withdraw(project, path)));
   }
 
@@ -179,7 +186,7 @@ export class PublishedGuides {
       this.logEvents.run(noteIfGuide).catch(this.onError);
     } else if (!isFlagKind(mark.kind) && mark.kind !== 'unflagged') {
       this.outdate(project);
-      this.logEvents.run(() => this.enforce(project)).catch(this.onError);
+      this.logEvents.run(() => this.enforce(project, mark.kind === 'shown' ? [] : mark.ids)).catch(this.onError);
     }
   }
 }

@@ -5,7 +5,7 @@ import { getTitle, type PublishedEntry, type StoredEntry } from '../../core/entr
 import { buildVersionChains } from '../../core/entry/version-chains';
 import { sha256 } from '../../core/machine/files/sha256';
 import { encodeJsonString, hashContent } from '../../core/protocol/log-line';
-import type { Baseline } from '../../hub/data-dir/mirror-list';
+import type { Baseline, GuideCheck } from '../../hub/data-dir/mirror-list';
 import type { PassPlan } from '../../hub/mirror/messages';
 import { planFromClone } from '../../hub/mirror/process/read-clone';
 import { QUIET_IO } from './quiet-io';
@@ -23,6 +23,7 @@ export class Mirror {
   /** The published guides' hashes, by path. */
   readonly guides = new Map<string, string>();
   baseline: Baseline | undefined;
+  private guideCheck: GuideCheck | undefined;
 
   constructor(
     files: Files,
@@ -36,6 +37,7 @@ export class Mirror {
     if (files !== undefined) this.upstream.merge(files);
     const plan = await this.plan(reread);
     this.baseline = plan.baseline;
+    this.guideCheck = plan.guideCheck ?? this.guideCheck;
     for (const path of plan.guideUpdate?.removed ?? []) this.guides.delete(path);
     for (const { path, hash } of plan.guideUpdate?.changed ?? []) this.guides.set(path, hash);
     for (const version of plan.versions) this.store(version, 'repository@@shop');
@@ -80,7 +82,7 @@ export class Mirror {
     const settings = { project: 'shop', url: dir, branch: 'main', folder: '', records: [], ...this.settings };
     return planFromClone({
       clone: dir,
-      settings: { ...settings, baseline: this.baseline },
+      settings: { ...settings, baseline: this.baseline, allGuides: true, guideCheck: this.guideCheck },
       reread,
       guides: settings.guides === true ? { hashes: this.guides, holds: [], refusal: undefined } : undefined,
       log: { lines, withheldIds: this.withheldIds, erasedLines: [] },

@@ -5,11 +5,13 @@ import { getAt } from '../../base/get-at';
 import { pluralize } from '../../base/units';
 import { escapeLine } from '../../entry/untrusted-text';
 import { type GuideView, toGuideView } from '../../guides/guide';
+import { describeManyOmissions } from '../../guides/page-summary';
+import { explainReason } from '../../guides/reasons';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { type GuideCandidates, type GuideCorpus, selectGuideCandidates } from '../../search/guide-candidates';
 import type { Query } from '../../search/query';
 import { findPostings } from '../../search/term-table';
-import { type GuideIndex, type IndexedGuide, toGuide } from '../guides/indexed-guide';
+import { type GuideIndex, type IndexedGuide, readReasons, toGuide } from '../guides/indexed-guide';
 
 const foldPath = (file: string): string => file.normalize().toLowerCase();
 
@@ -36,7 +38,7 @@ export class CheckoutGuides {
 
   /**
    * @param name a path from `cwd` or from the project's root, which may start with the project's name
-   * @throws HubError `bad_data` if that guide was left out
+   * @throws HubError `bad_data` if that page was left out
    */
   find(name: string, cwd = this.root): GuideView | undefined {
     const { guides, skipped } = this.index;
@@ -50,14 +52,22 @@ export class CheckoutGuides {
         guides.find((file) => foldPath(file.path) === foldPath(reading));
       if (guide !== undefined) return this.describe(guide);
     }
-    return undefined;
+    const reasons = [...readReasons(this.index)];
+    const folded = readings.map(foldPath);
+    const [page, reason] = reasons.find(([file]) => folded.includes(foldPath(file))) ?? [];
+    if (reason === undefined || reason === 'record') return undefined;
+    throw new HubError('bad_data', escapeLine(`${page} is left out. ${explainReason(reason)}`));
   }
 
-  /** Says that the answer may be in a guide that couldn't be read. */
+  /** Says that the answer may be in a page that couldn't be read, or that is left out. */
   describeUnread(): string | undefined {
     const [first, ...others] = this.index.skipped.filter(({ isError }) => isError);
     const more = others.length === 0 ? '' : ` "ctx doctor" lists ${pluralize(others.length, 'more guide')}.`;
-    return first && `Skipped the guide ${first.path}. ${first.message}${more}`;
+    const notices = [
+      first && `Skipped the guide ${first.path}. ${first.message}${more}`,
+      describeManyOmissions(this.index.guides.length, this.index.omissions),
+    ];
+    return notices.filter((notice) => notice !== undefined).join(' ') || undefined;
   }
 
   private describe(guide: IndexedGuide): GuideView {

@@ -15,7 +15,8 @@ interface SavedIndex extends GuideIndex {
   readonly key: string;
 }
 
-interface Header extends Omit<SavedIndex, 'guides' | 'readTerms'> {
+interface Header extends Omit<SavedIndex, 'guides' | 'readTerms' | 'readReasonsJson'> {
+  readonly reasonsLength: number;
   readonly guides: readonly (Omit<IndexedGuide, 'readJson'> & { readonly byteLength: number })[];
 }
 
@@ -23,15 +24,16 @@ interface Header extends Omit<SavedIndex, 'guides' | 'readTerms'> {
 const MIN_SLOW_LENGTH = 8 * 1024;
 
 function restore({ header, readTerms, takeText }: TextStore): SavedIndex | undefined {
-  const { guides, ...index } = header as Header;
+  const { guides, reasonsLength, ...index } = header as Header;
   const restored = guides.map((guide) => Object.assign(guide, { readJson: takeText(guide.byteLength) }));
-  return readTerms && { ...index, guides: restored, readTerms };
+  return readTerms && { ...index, guides: restored, readTerms, readReasonsJson: takeText(reasonsLength) };
 }
 
-const encode = ({ guides, readTerms, ...index }: SavedIndex): Buffer =>
+const encode = ({ guides, readTerms, readReasonsJson, ...index }: SavedIndex): Buffer =>
   encodeTextStore(readTerms(), (addText): Header => ({
     ...index,
     guides: guides.map(({ readJson, ...guide }) => ({ ...guide, byteLength: addText(readJson()) })),
+    reasonsLength: addText(readReasonsJson()),
   }));
 
 /** An editor searches at every keystroke. */

@@ -1,5 +1,7 @@
 /** What is known about a working tree's guides without reading their files. */
 import type { Guide } from '../../guides/guide';
+import type { OmissionCount } from '../../guides/page-summary';
+import type { Reason } from '../../guides/reasons';
 import type { SkippedFile } from '../../records/record';
 import type { TermTable } from '../../search/term-table';
 import type { WatchedPath } from '../records/watched-paths';
@@ -17,6 +19,9 @@ export interface GuideIndex {
   /** Has a row for each guide. */
   readonly readTerms: () => TermTable;
   readonly skipped: readonly SkippedFile[];
+  readonly omissions: readonly OmissionCount[];
+  /** Pairs of a page and why it is left out. Only `ctx show` needs them, so they are decoded on demand. */
+  readonly readReasonsJson: () => string;
   /** About the settings and the limits. */
   readonly warnings: readonly string[];
   /** The files that all of this was read from. */
@@ -25,5 +30,8 @@ export interface GuideIndex {
 
 /** Called while so many guides are read that the user has to wait. The last call has `done` equal to `total`. */
 export type ProgressListener = (done: number, total: number) => void;
+
+export const readReasons = ({ readReasonsJson }: GuideIndex): ReadonlyMap<string, Reason> =>
+  new Map(JSON.parse(readReasonsJson()) as [string, Reason][]);
 
 export const toGuide = ({ readJson }: IndexedGuide): Guide => JSON.parse(readJson()) as Guide;

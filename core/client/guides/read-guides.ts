@@ -4,10 +4,10 @@ import path from 'node:path';
 import { setImmediate as yieldToEvents } from 'node:timers/promises';
 import { HubError } from '../../base/errors';
 import { SETTINGS_FILE } from '../../records/paths';
-import { fitToLimits } from '../../guides/budget';
-import { findGuides, type FoundGuides } from '../../guides/find-guides';
+import { findGuides, listPages, type Pages } from '../../guides/find-guides';
 import { toSearchableText } from '../../guides/guide';
 import { MAX_GUIDE_BYTES } from '../../guides/limits';
+import { countOmissions } from '../../guides/page-summary';
 import { parseGuide } from '../../guides/parse-guide';
 import { toRelativePath } from '../../machine/files/relative-path';
 import type { FileTree, SkippedFile } from '../../records/record';
@@ -23,15 +23,15 @@ import type { GuideIndex, IndexedGuide, ProgressListener } from './indexed-guide
 const MIN_SLOW_COUNT = 200;
 const MIN_SLOW_BYTES = 1024 * 1024;
 
-export function findCheckoutGuides(
-  { root }: ProjectPaths,
-  { documents, recordFiles }: RecordSet,
-): Promise<FoundGuides> {
-  const tree: FileTree = {
-    paths: fs.existsSync(path.join(root, SETTINGS_FILE)) ? [SETTINGS_FILE, ...documents.files] : documents.files,
-    read: (files, maxBytes) => readOnDemand(files, (file) => readRecordBytes(root, file, maxBytes)),
-  };
-  return findGuides(tree, recordFiles);
+const createReader =
+  (root: string): FileTree['read'] =>
+  (files, maxBytes) =>
+    readOnDemand(files, (file) => readRecordBytes(root, file, maxBytes));
+
+export function listCheckoutPages({ root }: ProjectPaths, { documents, recordFiles }: RecordSet): Promise<Pages> {
+  const hasSettings = fs.existsSync(path.join(root, SETTINGS_FILE));
+  const paths = hasSettings ? [SETTINGS_FILE, ...documents.files] : documents.files;
+  return listPages({ paths, read: createReader(root) }, recordFiles.taken);
 }
 
 function readSize(file: string): number {
@@ -55,13 +55,10 @@ export function describeLink(root: string, file: string): SkippedFile | undefine
   }
 }
 
-/** Call this before reading the files, so that a change in between is noticed next time. */
-function watchFiles(root: string, names: readonly string[], known: ReadonlyMap<string, WatchedPath>): WatchedPath[] {
-  return names.map((name) => {
-    const stamp = readStamp(path.join(root, name));
-    const watched = known.get(name);
-    return stamp !== '' && stamp === watched?.[1] ? watched : [name, stamp, digestProjectFile(path.join(root, name))];
-  });
+/** Call this before reading the file, so that a change in between is noticed next time. */
+function watchFile(root: string, name: string, known: WatchedPath | undefined): WatchedPath {
+  const stamp = readStamp(path.join(root, name));
+  return stamp !== '' && stamp === known?.[1] ? known : [name, stamp, digestProjectFile(path.join(root, name))];
 }
 
 /** @param known supplies the guides whose files haven't changed */
@@ -73,11 +70,16 @@ export async function readGuides(
 ): Promise<GuideIndex> {
   const { root } = project;
   const getSize = (file: string): number => readSize(path.join(root, file));
-  const found = await findCheckoutGuides(project, records);
-  const { paths, warning = [] } = fitToLimits(found.paths, getSize);
   const knownFiles = new Map(known?.files.map((watched) => [watched[0], watched]));
-  // The first file that doesn't fit may shrink.
-  const files = watchFiles(root, found.paths.slice(0, paths.length + 1), knownFiles);
+  const files: WatchedPath[] = [];
+  // The choice depends on every file whose size was needed, including the first that doesn't fit.
+  const watchSize = (file: string): number => {
+    files.push(watchFile(root, file, knownFiles.get(file)));
+    return getSize(file);
+  };
+  const pages = await listCheckoutPages(project, records);
+  const reader = { read: createReader(root), readSizes: () => Promise.resolve(watchSize) };
+  const { paths, leftOut, notes } = await findGuides(pages, reader);
   const unchanged = new Set(files.flatMap(([name, , digest]) => (knownFiles.get(name)?.[2] === digest ? name : [])));
   const guides: IndexedGuide[] = [];
   const terms = new TermTableBuilder();
@@ -113,6 +115,13 @@ export async function readGuides(
   }
   report?.(readCount, unread.size);
   const table = terms.build();
-  const ignored = found.errors.map((error) => `Ignored a setting. ${error}`);
-  return { guides, readTerms: () => table, skipped, warnings: [ignored, found.notes, warning].flat(), files };
+  return {
+    guides,
+    readTerms: () => table,
+    skipped,
+    omissions: countOmissions(leftOut.values()),
+    readReasonsJson: () => JSON.stringify([...leftOut].map(([file, omission]) => [file, omission.leftOut])),
+    warnings: [...pages.errors.map((error) => `Ignored a setting. ${error}`), ...notes],
+    files,
+  };
 }

@@ -1,5 +1,5 @@
 /**
- * Lists the files of a working tree that may be decision records, or settings about them. A folder's time changes when
+ * Lists the files of a working tree that may be decision records or guides, or settings about them. A folder's time changes when
  * a file is added or removed, so the saved list is checked with one `lstat` for each folder, and without Git.
  */
 import fs from 'node:fs';
@@ -9,7 +9,7 @@ import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../git/repo
 import { walkUp, isDirectory } from '../../machine/files/folders';
 import { type Env, userHome } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import { isImportable } from '../../records/formats/source-locations';
+import { isPage } from '../../guides/page-names';
 import { CONTEXT_DIR, type ProjectPaths } from '../project/project-directory';
 import { IndexPart } from '../state/index-folder';
 import { digestFile, readStamp, refreshStamps, type WatchedPath } from './watched-paths';
@@ -46,7 +46,7 @@ const MAX_DEPTH_IN_HOME = 2;
 /** A smaller tree is quick to list, so it isn't worth creating the user's ctx folder to cache it. */
 const MIN_SLOW_FOLDERS = 50;
 
-const isListed = (name: string): boolean => isImportable(name) || isUnreadableDocument(name) || isRecordSetting(name);
+const isListed = (name: string): boolean => isPage(name) || isUnreadableDocument(name) || isRecordSetting(name);
 
 /** Lists the names that matter, with a slash after a folder's. @returns undefined if the folder can't be read */
 function readNames(dir: string): string[] | undefined {

@@ -72,8 +72,8 @@ export async function applyPlan(
   // An operator may have said no since the preview.
   const starting = guideStarts
     .map(({ preview }) => preview.settings.project)
-    .filter((project) => findMirror(mirrors.context, project)?.guides === undefined);
-  if (starting.length > 0) await mirrors.setGuides(starting, true);
+    .filter((project) => findMirror(mirrors.context, project)?.guides !== false);
+  if (starting.length > 0) await mirrors.setGuides(starting, true, organization.allGuides);
   await progress.map(starting, (project) => mirrors.passes.runNow(project));
   return problems.flat();
 }

@@ -22,7 +22,10 @@ import { loadOnce } from '../stored-list';
 /** The pause before a listing that comes early, because one has failed or a mirror has. */
 const RETRY_MS = 5 * CHECK_INTERVAL_MS;
 
-type Outcome = Pick<OrganizationPlan, 'repositoryCount' | 'hiddenCount' | 'leftOut' | 'problems' | 'unusedGlobs'> & {
+type Outcome = Pick<
+  OrganizationPlan,
+  'repositoryCount' | 'hiddenCount' | 'leftOut' | 'problems' | 'unusedGlobs' | 'guideOnlyCount'
+> & {
   readonly checkedAt: string;
 };
 
@@ -245,7 +248,15 @@ export class OrganizationService {
     for (const { name, message } of problems)
       if (!knownProblems.has(name)) this.log.warn({ repository: name }, `repository not mirrored: ${message}`);
     this.activities.set(url, {
-      outcome: { repositoryCount, hiddenCount, leftOut, problems, unusedGlobs, checkedAt: new Date().toISOString() },
+      outcome: {
+        repositoryCount,
+        hiddenCount,
+        leftOut,
+        problems,
+        unusedGlobs,
+        guideOnlyCount: plan.guideOnlyCount ?? 0,
+        checkedAt: new Date().toISOString(),
+      },
       dueAtMs: performance.now() + (problems.some(({ code }) => code === 'rate_limited') ? RETRY_MS : HOUR_MS),
       retryAtMs: performance.now() + RETRY_MS,
       failingProjects: new Set(this.listFailingProjects(url)),

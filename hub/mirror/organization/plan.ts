@@ -21,7 +21,7 @@ import type { Progress } from './progress';
 import { ProjectNames } from './project-names';
 import { surveyRepository, type SurveyResult } from './survey';
 import { readTokenFile } from './token-file';
-import type { StoredMirror } from '../../data-dir/mirror-list';
+import { hasFormerGuides, type StoredMirror } from '../../data-dir/mirror-list';
 
 /** A repository that isn't mirrored, although an operator may expect it to be. */
 export interface RepositoryProblem {
@@ -175,7 +175,7 @@ class Planner {
     };
   }
 
-  /** A mirror that was added without guides gets them only when an operator confirms it. */
+  /** A mirror that was added without guides, or with only those of 0.9.0, gets more only when an operator confirms it. */
   private async planGuides(
     members: readonly { readonly mirror: StoredMirror; readonly repository: Repository }[],
     names: ProjectNames,
@@ -183,9 +183,10 @@ class Planner {
   ): Promise<Pick<OrganizationPlan, 'guideStarts' | 'guideOptOuts'>> {
     const { mirrors, organization, options, token } = this;
     if (organization.guides !== true || !options.isRequested) return {};
-    const undecided = members.filter(
-      ({ mirror }) => mirror.guides === undefined && !isArchived(mirrors.context, mirror.project),
-    );
+    const allGuides = organization.allGuides === true;
+    const undecided = members
+      .filter(({ mirror }) => mirror.guides === undefined || (allGuides && hasFormerGuides(mirror)))
+      .filter(({ mirror }) => !isArchived(mirrors.context, mirror.project));
     const starts = await options.progress.map(undecided, async ({ mirror: { folder, project }, repository }) => {
       const request = {
         url: getCloneUrl(organization, repository.name),
@@ -193,6 +194,7 @@ class Planner {
         project,
         continues: true,
         guides: true,
+        allGuides,
       };
       const member = { organization: organization.url, id: repository.id };
       try {
@@ -201,7 +203,10 @@ class Planner {
         ];
       } catch (error) {
         const { message, ...problem } = describeFailure(organization, repository.name, error);
-        problems.push({ ...problem, message: `Its guides stay off until you run this command again. ${message}` });
+        problems.push({
+          ...problem,
+          message: `Its guides stay as they are until you run this command again. ${message}`,
+        });
         return [];
       }
     });
@@ -261,7 +266,8 @@ class Planner {
     findings.set(url, { survey });
     // An organization's no isn't the mirror's own, so that a later yes applies to it.
     const guides = organization.guides === true ? true : undefined;
-    if (!survey.isProject && !(guides && survey.hasGuides === true)) {
+    const allGuides = !hasFormerGuides(organization);
+    if (!survey.isProject && !(guides && (allGuides ? survey.hasGuides : survey.hasFormerGuides) === true)) {
       if (survey.hasGuides === true) this.guideOnlyCount++;
       return survey.hint === undefined ? undefined : { name, message: survey.hint };
     }
@@ -270,7 +276,13 @@ class Planner {
       const namesake = mirrors.context.mirrors.all.find((mirror) => isSameAddress(mirror.url, url));
       if (namesake !== undefined) throw createTakenError(namesake.project);
       const project = names.findOrphan(repository);
-      const request = { url, folder: '', guides, ...(project !== undefined && { project, continues: true }) };
+      const request = {
+        url,
+        folder: '',
+        guides,
+        allGuides,
+        ...(project !== undefined && { project, continues: true }),
+      };
       const member = { organization: organization.url, id };
       const preview = await mirrors.preview(request, { member, token, ...names.getChoices(repository) });
       names.planned.add(preview.settings.project);

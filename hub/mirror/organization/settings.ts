@@ -53,6 +53,7 @@ export async function resolveSettings(
     exclude: request.exclude?.map(toRelative) ?? existing?.exclude ?? [],
     includesPrivate,
     guides: request.guides ?? existing?.guides,
+    allGuides: request.guides ?? existing?.allGuides,
     mirroredIds: existing?.mirroredIds ?? [],
     paused: false,
   };

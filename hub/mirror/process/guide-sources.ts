@@ -6,8 +6,9 @@ import { sha256 } from '../../../core/machine/files/sha256';
 import { deriveRecordId } from '../../../core/records/identity';
 import { readRecords } from '../../../core/records/read-records';
 import type { GuideHold } from '../../data-dir/guide-holds';
-import type { GuideRequest, PlanRequest } from '../messages';
+import type { Chapter, GuideRequest, PlanRequest } from '../messages';
 import type { Tip } from './doubts';
+import type { RecordGuard } from './record-guard';
 import type { ProjectChains, TipItem } from './tip';
 import type { FileTree, RecordLocation } from '../../../core/records/record';
 import type { WithheldLines } from './withheld-lines';
@@ -21,6 +22,8 @@ export interface PassFacts {
   readonly chains: ProjectChains;
   readonly withheldLines: WithheldLines;
   readonly readHistory: HistoryReader;
+  /** The files whose entries or records the pass holds back, or can't publish. */
+  readonly unpublishedFiles?: ReadonlySet<string>;
 }
 
 interface Aliases {
@@ -73,6 +76,16 @@ async function readAsRecords(files: Tip['files'], guides: readonly Aliases[]): P
   };
   const paths = [...pathsByName.keys()];
   return (await readRecords({ paths, read }, { folders: paths })).records;
+}
+
+/** Lists the guides that are a record's chapters, each with the IDs that the record has had. */
+export function listChapters({ items, chains }: PassFacts, paths: readonly string[], guard: RecordGuard): Chapter[] {
+  const itemsByFile = groupBy(items, ({ file }) => file);
+  return paths.flatMap((path) => {
+    const records = guard.listOwners(path).flatMap((file) => itemsByFile.get(file) ?? []);
+    const versions = records.flatMap(({ id }) => chains.find(id)?.versions ?? []);
+    return records.length === 0 ? [] : { path, recordIds: [...records, ...versions].map(({ id }) => id) };
+  });
 }
 
 /**

@@ -1,28 +1,31 @@
 /** Decides which guides a pass publishes, removes and holds back. It parses only those that the index lacks. */
 import { onHubError } from '../../../core/base/errors';
+import { requireHead } from '../../../core/git/revisions';
 import { shellCommand } from '../../../core/base/shell-quote';
-import { readBlobSizes } from '../../../core/git/committed-tree';
-import { fitToLimits } from '../../../core/guides/budget';
-import { findGuides, type FoundGuides } from '../../../core/guides/find-guides';
+import { listPages, type Pages } from '../../../core/guides/find-guides';
 import type { Guide } from '../../../core/guides/guide';
 import { MAX_GUIDE_BYTES } from '../../../core/guides/limits';
+import { countByFolder, countOmissions } from '../../../core/guides/page-summary';
+import { explainReason } from '../../../core/guides/reasons';
 import { parseGuide } from '../../../core/guides/parse-guide';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { findSecret, findSecretLine } from '../../../core/protocol/secret-scanner';
 import { decodeSource } from '../../../core/records/formats/source-text';
-import { readRecords } from '../../../core/records/read-records';
 import type { GuideHold } from '../../data-dir/guide-holds';
+import type { GuideCheck } from '../../data-dir/mirror-list';
 import type { FileProblem, GuideReport, GuideRequest, GuideUpdate, HeldGuide } from '../messages';
-import { type PassFacts, traceGuides } from './guide-sources';
+import { chooseGuides, type ChosenGuides, createRecordGuard } from './choose-guides';
+import { listChapters, type PassFacts, traceGuides } from './guide-sources';
 import { tryRead } from './tip-files';
 import { describeWithheldLines } from './withheld-lines';
 
 /** Increase this when the parser or the secret scanner changes, so that mirrors read their guides again. */
-const READER_VERSION = 2;
+const READER_VERSION = 3;
 
 interface GuidePlan {
   readonly guides: GuideReport;
   readonly guideUpdate?: GuideUpdate;
+  readonly guideCheck?: GuideCheck | undefined;
 }
 
 const NO_GUIDES: GuideReport = {
@@ -41,28 +44,8 @@ export const isMoreThanReadme = (paths: readonly string[]): boolean =>
 
 const publishNone = ({ hashes }: GuideRequest, errors: readonly string[]): GuidePlan => ({
   guides: { ...NO_GUIDES, errors },
-  guideUpdate: { changed: [], removed: [...hashes.keys()], sources: [], isFirst: hashes.size === 0 },
+  guideUpdate: { changed: [], removed: [...hashes.keys()], sources: [], chapters: [], isFirst: hashes.size === 0 },
 });
-
-/** `--records` may be there to keep other records from readers, and a glob in the repository can't overrule that. */
-async function findCandidates({
-  tip: { files, records },
-  request,
-}: PassFacts): Promise<FoundGuides & Pick<GuideReport, 'skipped'>> {
-  const tree = files.toTree();
-  const usual = request.settings.records.length === 0 ? records.files : (await readRecords(tree)).files;
-  const recordFiles = new Set([...usual.taken, ...usual.doubtful, ...records.files.doubtful]);
-  const found = await findGuides(tree, records.files);
-  const findObjection = (file: string): string | undefined => {
-    if (recordFiles.has(file)) return 'It may be a decision record, which is never published as a guide.';
-    return /[\p{Cc}\\]/u.test(file) ? 'Its path has a control character or a backslash. Rename it.' : undefined;
-  };
-  const skipped = found.paths.flatMap((file) => {
-    const message = findObjection(file);
-    return message === undefined ? [] : { file, message };
-  });
-  return { ...found, paths: found.paths.filter((file) => findObjection(file) === undefined), skipped };
-}
 
 function describeHold({ project, path, cause }: GuideHold): string {
   if (cause === 'source') return 'It is the source of an entry that was retracted or hidden.';
@@ -70,9 +53,14 @@ function describeHold({ project, path, cause }: GuideHold): string {
   return `It is hidden. To undo that: ${shellCommand`ctx hub unhide ${`${project}/${path}`}`}`;
 }
 
-/** @param text what a release applies to @returns undefined if an operator has released it */
+const toReleaseKey = (file: string, text: string): string => sha256Hex(`guide ${file}\n${text}`).slice(0, 32);
+
+/**
+ * @param text what a release applies to
+ * @returns undefined if an operator has released it
+ */
 function offerRelease(hold: HeldGuide, text: string, { request }: PassFacts): HeldGuide | undefined {
-  const key = sha256Hex(`guide ${hold.file}\n${text}`).slice(0, 32);
+  const key = toReleaseKey(hold.file, text);
   if (request.allowed.includes(key)) return undefined;
   const command = shellCommand`ctx hub mirror --allow ${`${request.settings.project}/${hold.file}`}`;
   return { ...hold, message: `${hold.message} To publish it anyway: ${command}`, key };
@@ -92,6 +80,12 @@ function findSecretHold({ path, title, document }: Guide, bytes: Buffer, facts: 
   const line = findSecretLine(text, decodeSource(bytes));
   const problem = `It may contain a secret (${secret.kind})${line === undefined ? '' : ` on line ${line}`}.`;
   if (secret.isCtxToken) return { file: path, reason: 'secret', message: `${problem} Remove it.` };
+  // Version 0.9.0 read no description, so its release doesn't cover a secret there.
+  const former = parseGuide(path, bytes, true);
+  const formerText = `${former?.title ?? ''}\n\n${former?.document ?? ''}`;
+  const addedText = text.split('\n').filter((line) => !formerText.includes(line));
+  if (facts.request.allowed.includes(toReleaseKey(path, formerText)) && findSecret(addedText.join('\n')) === undefined)
+    return undefined;
   return offerRelease({ file: path, reason: 'secret', message: problem }, text, facts);
 }
 
@@ -112,21 +106,38 @@ async function readChanged(facts: PassFacts, paths: readonly string[]) {
   return { guides, held, skipped };
 }
 
+const BAD_PATH = /[\p{Cc}\\]/u;
+
+/** Lists the files that the team may expect to be published, because they are guides in a checkout or a setting names them. */
+function listRefusals({ paths, leftOut }: ChosenGuides, { settings }: Pages): readonly FileProblem[] {
+  const isNamed = (file: string): boolean => settings.added.some(({ matches }) => matches(file));
+  const records = [...leftOut].filter(([file, omission]) => omission.leftOut === 'possible_record' && isNamed(file));
+  const message = 'Its path has a control character or a backslash. Rename it.';
+  return [
+    ...records.map(([file]) => ({ file, message: explainReason('possible_record') })),
+    ...paths.filter((file) => BAD_PATH.test(file)).map((file) => ({ file, message })),
+  ];
+}
+
 async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
-  const {
-    request,
-    tip: { files },
-  } = facts;
-  const found = await findCandidates(facts);
-  if (found.errors.length > 0) return publishNone(known, found.errors);
-  const report = { ...NO_GUIDES, count: found.paths.length, isMoreThanReadme: isMoreThanReadme(found.paths) };
+  const { request, tip } = facts;
+  const pages = await listPages(tip.files.toTree(), tip.records.files.taken);
+  if (pages.errors.length > 0) return publishNone(known, pages.errors);
+  const guard = await createRecordGuard(facts);
+  const chosen = await chooseGuides(facts, pages, guard, known);
+  const paths = chosen.paths.filter((file) => !BAD_PATH.test(file));
+  const report = {
+    ...NO_GUIDES,
+    count: paths.length,
+    isMoreThanReadme: isMoreThanReadme(paths),
+    folders: countByFolder(paths),
+    leftOut: countOmissions(chosen.leftOut.values()),
+    awaitingCount: chosen.awaitingCount,
+  };
   if (request.settings.guides !== true) return { guides: report };
 
-  const getBlob = (file: string): string => files.getBlob(file) ?? '';
-  const getHash = (file: string): string => `${READER_VERSION} ${getBlob(file)}`;
+  const getHash = (file: string): string => `${READER_VERSION} ${tip.files.getBlob(file) ?? ''}`;
   const isIndexed = (file: string): boolean => known.hashes.get(file) === getHash(file);
-  const sizes = await readBlobSizes(request.clone, found.paths.map(getBlob));
-  const { paths, warning = [] } = fitToLimits(found.paths, (file) => sizes.get(getBlob(file)) ?? 0);
   const changedPaths = paths.filter((file) => !isIndexed(file));
   const { active, sources } = await traceGuides(facts, paths, new Set(changedPaths), known);
   const { guides, held, skipped } = await readChanged(
@@ -146,17 +157,20 @@ async function plan(facts: PassFacts, known: GuideRequest): Promise<GuidePlan> {
     guides: {
       ...report,
       count: published.size,
+      folders: countByFolder([...published]),
       indexedCount: guides.length,
       held: [...held, ...withdrawn],
-      skipped: [...skipped, ...found.skipped],
-      notes: [warning, found.notes].flat(),
+      skipped: [...skipped, ...listRefusals(chosen, pages)],
+      notes: chosen.notes,
     },
     guideUpdate: {
       changed: guides.map((guide) => ({ ...guide, hash: getHash(guide.path) })),
       removed: [...known.hashes.keys()].filter((file) => !published.has(file)),
       sources,
+      chapters: listChapters(facts, [...published], guard),
       isFirst: known.hashes.size === 0,
     },
+    guideCheck: { commit: await requireHead(request.clone), pinnedPaths: chosen.pinnedPaths },
   };
 }
 

@@ -7,7 +7,10 @@ import { readRecords } from '../../../core/records/read-records';
 import type { FileTree } from '../../../core/records/record';
 import type { CallRequest, Survey } from '../messages';
 import { TipFiles } from './tip-files';
-import { findGuides } from '../../../core/guides/find-guides';
+import { findCandidates, listPages } from '../../../core/guides/find-guides';
+import { withPublishing } from './choose-guides';
+import { listFormerGuides } from './former-guide-paths';
+import { RecordGuard } from './record-guard';
 import { isMoreThanReadme } from './plan-guides';
 
 /** A setting can name any folder. */
@@ -40,6 +43,14 @@ export async function surveyTip({ clone, hasBlobs }: CallRequest<'survey'>): Pro
     ...skipped.filter(({ isError }) => isError).map(({ path, message }) => `${path}: ${message}`),
     ...doubtful.map(({ path }) => `${path} may hold decision records. Mirror it with --records.`),
   ];
-  const guides = (await findGuides(tree, recordFiles)).paths.filter((file) => !files.isLink(file));
-  return { isProject: false, hasGuides: isMoreThanReadme(guides), hint };
+  const pages = await listPages(tree, recordFiles.taken);
+  const publishing = { findRecordReason: new RecordGuard([recordFiles], new Set()).findReason };
+  const hasEnough = (paths: readonly string[]): boolean =>
+    isMoreThanReadme(paths.filter((file) => !files.isLink(file)));
+  return {
+    isProject: false,
+    hasGuides: hasEnough(findCandidates(withPublishing(pages, publishing)).paths),
+    hasFormerGuides: hasEnough(listFormerGuides(pages, recordFiles.doubtful)),
+    hint,
+  };
 }

@@ -1,4 +1,4 @@
-/** Measures searching a checkout's guides, at a tenth of the limits and at the limits. The text is this project's manual. */
+/** Measures searching a checkout's guides, at a tenth of the limits, at the limits and at ten times the limits. The text is this project's manual. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { getAt } from '../../../core/base/get-at';
@@ -38,10 +38,12 @@ export const checkoutGuidesGroup: Group = (bench) => {
   const count = bench.quick ? MAX_GUIDES / 10 : MAX_GUIDES;
   const few = measure(bench, count / 10);
   const many = measure(bench, count);
+  const excess = measure(bench, count * 10);
   const against = `${count / 10} guides`;
   const rows = [
     ...compareCosts(`first search, ${count} guides`, many.first, against, few.first, 10),
     ...compareCosts(`search, ${count} guides`, many.later, against, few.later, 2),
+    ...compareCosts(`search, ${count * 10} pages`, excess.later, `${count} guides`, many.later, bench.quick ? 4 : 2),
   ];
   return Promise.resolve(rows.map((row) => ({ ...row, group: 'checkout-guides' })));
 };

@@ -45,6 +45,37 @@ describe("a mirror's folder", () => {
   });
 });
 
+describe('a mirror of a handbook', () => {
+  after(removeTempDirs);
+
+  it("reports once, loses a hidden record's chapter at once, and remembers a renamed exclusion without its index", async () => {
+    let hub = await startHub();
+    try {
+      const { dataDir } = hub;
+      const shop = newUpstream('shop', {
+        '.context/project.yml': 'excludeGuides: ops\n',
+        'ops/a.md': formatGuide('Apples'),
+        'pay/b.md': formatGuide('Bananas'),
+        'pay/key.md': formatGuide('Keys', secretSamples(1)[0]?.text),
+      });
+      const { stdout, stderr } = succeeded(await hubCommand(dataDir, 'mirror', shop.dir, '--guides', '--yes'));
+      for (const line of [/2 guides: .*1 in pay/g, /left out: 1 in ops \(excluded\)/g, /pay\/key.md: It may/g])
+        assert.equal((stderr + stdout).match(line)?.length, 1, stderr + stdout);
+      assert.doesNotMatch(stderr + stdout, /No decision records/);
+
+      shop.merge({ 'ops/a.md': undefined, 'operations/a.md': formatGuide('Apples') });
+      succeeded(await hubCommand(dataDir, 'mirror', '--now'));
+      await hub.stop();
+      for (const folder of ['guides', 'mirrors']) fs.rmSync(path.join(dataDir, folder), { recursive: true });
+      hub = await startHub({ dataDir });
+      assert.match((await hubCommand(dataDir, 'mirror', '--now')).stdout, /No new pages are published.*"ops"/);
+      assert.equal(await listServedGuides(hub), 'shop/pay/b.md');
+    } finally {
+      await hub.kill9();
+    }
+  });
+});
+
 story('a mirror with guides', () => {
   let hub: HubProcess;
   let shop: Upstream;
@@ -83,7 +114,7 @@ story('a mirror with guides', () => {
       succeeded(await terminal.finished);
     }
     await expectServed('');
-    assert.match(await run('mirror', '--project', 'shop', '--guides', '--yes'), /Publishes 3 guides/);
+    assert.match(await run('mirror', '--project', 'shop', '--guides', '--yes'), /Readers get 3 guides/);
     await add();
     await expectServed('a b');
   });

@@ -31,6 +31,17 @@ export const mirrorPassMutants = [
     edits: [['traceGuides', 'if (isWithheld)', 'if (false)']],
   },
   {
+    name: 'mirrored guides: an excluded folder is published once it is renamed',
+    tests: ['test/unit/hub/mirror/guides.test.ts'],
+    grep: 'excluded folder',
+    edits: [['findPinnedPaths', 'broken.length === 0', 'true']],
+  },
+  {
+    name: 'mirrored guides: an upgrade publishes new kinds of page',
+    tests: ['test/compat/guides-with-0.9.0.test.ts'],
+    edits: [['chooseGuides', '!hasFormerGuides(request.settings)', 'true']],
+  },
+  {
     name: 'mirrored guides: a pass that is under way brings a hidden guide back',
     tests: ['test/fault-injection/failure-modes/mirror-guide-holds.test.ts'],
     grep: 'under way',

@@ -120,6 +120,27 @@ describe("a checkout's guides", () => {
     assert.doesNotMatch(fs.readFileSync(path.join(dir, name), 'utf8'), /park/);
   });
 
+  it('says which pages are left out, and why', async () => {
+    const shop = createRepository({
+      'alerts/QueueStalled.md': '# QueueStalled\n\nDrain the queue.\n',
+      'hr/pay.md': 'Zebra.',
+      'hr/leave.md': 'Zebra.',
+      'CHANGELOG.md': 'Zebra.',
+    });
+    assert.match(
+      (await shop.run('doctor')).stdout,
+      /guides +1 guide: 1 in alerts\n +Left out: 2 in hr \(private\), 1 in CHANGELOG.md \(changelog\)\n.*"guides"/,
+    );
+    const { code, stderr } = await shop.run('show', 'HR\\pay.md');
+    assert.equal(code, 65);
+    assert.match(stderr, /hr\/pay.md is left out.*private.*"guides"/);
+    assert.match((await shop.run('search', 'zebra')).stderr, /left out 2 of 3 pages: 2 in hr \(private\)/);
+    assert.doesNotMatch((await shop.run('search', 'drain the queue')).stderr, /left out/);
+    writeFiles(shop, { '.context/project.yml': 'guides: hr' });
+    assert.deepEqual(await findGuides(shop, 'zebra'), ['hr/leave.md', 'hr/pay.md']);
+    assert.doesNotMatch((await shop.run('search', 'okapi')).stderr, /left out/);
+  });
+
   it('leaves out a bad file or setting, and says so', async () => {
     const shop = createRepository({
       ...JOBS,

@@ -1,36 +1,81 @@
 /** Which files are guides, by default and with settings. */
 import assert from 'node:assert/strict';
-import { fitToLimits } from '../../../../core/guides/budget';
-import { findGuides } from '../../../../core/guides/find-guides';
-import type { RecordFiles } from '../../../../core/records/record';
+import { findGuides, listPages } from '../../../../core/guides/find-guides';
+import {
+  countByFolder,
+  countOmissions,
+  formatFolderCounts,
+  formatOmissions,
+} from '../../../../core/guides/page-summary';
 
 const SETTINGS = '.context/project.yml';
-const NO_RECORDS: RecordFiles = { taken: [], doubtful: [] };
 const split = (text: string): string[] => text.split(/\s+/).filter(Boolean);
+const repeat = (count: number, name: (index: number) => string): string[] =>
+  Array.from({ length: count }, (_, index) => name(index));
 
-function find(paths: readonly string[], settings: string | Buffer = '', records = NO_RECORDS) {
-  const read = () => Promise.resolve(new Map([[SETTINGS, () => Buffer.from(settings)]]));
-  return findGuides({ paths: [SETTINGS, ...paths], read }, records);
+interface Options {
+  readonly records?: readonly string[];
+  readonly isMirror?: boolean;
+  readonly getText?: (path: string) => string | Buffer;
+  readonly getSize?: (path: string) => number;
 }
 
+async function find(paths: readonly string[], settings: string | Buffer = '', options: Options = {}) {
+  const { records = [], isMirror = false, getText = () => 'Text.', getSize = () => 1 } = options;
+  const read = (files: readonly string[]) =>
+    Promise.resolve(
+      new Map(files.map((file) => [file, () => Buffer.from(file === SETTINGS ? settings : getText(file))])),
+    );
+  const pages = await listPages({ paths: [SETTINGS, ...paths], read }, records);
+  const publishing = isMirror ? { findRecordReason: () => undefined } : undefined;
+  const found = await findGuides(
+    { ...pages, settings: { ...pages.settings, publishing } },
+    { read, readSizes: () => Promise.resolve(getSize) },
+  );
+  const reasons = Object.fromEntries([...found.leftOut].map(([path, { leftOut }]) => [path, leftOut]));
+  return { ...found, reasons, errors: pages.errors };
+}
+
+const byPath = (groups: Readonly<Record<string, string>>) =>
+  Object.fromEntries(Object.entries(groups).flatMap(([reason, paths]) => split(paths).map((path) => [path, reason])));
+
 const GUIDES = split(`README.md CONTRIBUTING.rst Architecture.adoc .github/CONTRIBUTING.md docs/jobs.md Doc/a/b/c.MD
-  documentation/x.markdown guides/x.mdx handbook/x.md runbooks/x.md tech_docs/source/index.html.md developer-guide/x.md
+  documentation/x.markdown guides/x.mdx tech_docs/source/index.html.md source/logs.html.md.erb src/notes.md
+  alerts/billing/QueueStalled.md onboarding/first-week.md content/teams/pay/index.md hiring/process.md
   docs/build/cache.md docs/tests/flaky.md docs/it/laptops.md docs/agents.md docs/releasing.md docs/1-setup/db.md
-  docs/email-template.md data/README-export.md
-  docs/private-link/setup.md packages/api/README.md services/pay/docs/refunds.md website/docs/intro.md test/README.md`);
-const OTHERS =
-  split(`CHANGELOG.md LICENSE.md CODE_OF_CONDUCT.md AGENTS.md CLAUDE.md CLAUDE.local.md docs/AGENTS.md TODO.md
-  README.zh-CN.md docs/ja/jobs.md docs/i18n/x.md docs/page-template.md docs/templates/x.md docs/2025-01-05-retro.md
-  docs/release-notes.html.md docs/.draft.md docs/.notes/x.md docs/private/x.md docs/_Private/x.md docs/hr/x.md
-  private-docs/x.md docs/v1.2/x.md docs/2024/x.md website/versioned_docs/a/README.md docs/archive/x.md docs/blog/x.md
-  docs/examples/x.md docs/plans/x.md docs/tasks/x.md docs/_build/x.md docs/adr/README.md docs/notes.txt docs/key.asc
-  .github/pull_request_template.md .context/DECISIONS.md src/notes.md vendor/x/README.md deps/zlib/README.md
-  PRIVATE.md docs/confidential.md docs/legal/terms.md docs/nav.adoc lib/charts-main/README.md data/README-zh.md
-  third_party/x/docs/a.md test/cases/one/README.md spec/fixtures/README.md app/views/buyer-guides/x.md`);
+  docs/email-template.md data/README-export.md docs/private-link/setup.md packages/api/README.md test/README.md
+  test/load/README.md app/views/cart/README.md docs/adr/README.md docs/incidents/2025-03-14-disk.md docs/2024/outage.md
+  docs/tasks/restore.md docs/releases/checklist.md docs/translations/adding-a-language.md docs/examples/retry.md
+  docs/meetings/standups.md docs/blog/how-to-write.md docs/planning/estimates.md docs/legacy/importer.md
+  docs/api/v2/auth.md docs/protocol/v1/frames.md docs/course/1.1.md docs/course/1.2.md company/history.md
+  policies/code-of-conduct.md engineering/reviews.md engineering/pairing.md engineering/tests/flaky.md
+  _posts/2025-01-05-outage-report.md`);
+const OTHERS = byPath({
+  changelog: `CHANGELOG.md History.markdown lib/NEWS.rst docs/release-notes.html.md docs/releases/1.2.md changelog.d/a.md
+    docs/notes/v1.0.md docs/notes/v1.1.md`,
+  notice: 'LICENSE.md CODE_OF_CONDUCT.md docs/license.md',
+  agents: 'AGENTS.md CLAUDE.md docs/AGENTS.md skills/pdf/forms.md',
+  private: 'CLAUDE.local.md docs/private/x.md docs/_Private/x.md docs/hr/x.md private-docs/x.md PRIVATE.md',
+  plan: 'TODO.md docs/plans/x.md tasks/checkout.md guides/tasks/task-1.md guides/tasks/task-2.md',
+  translation: 'README.zh-CN.md docs/ja/jobs.md website/i18n/fr/intro.md',
+  template: 'docs/page-template.md docs/templates/x.md archetypes/default.md _includes/footer.md',
+  hidden: 'docs/.draft.md docs/.notes/x.md .github/pull_request_template.md',
+  old_version: 'docs/v1.2/jobs.md docs/api/v1/login.md website/versioned_docs/a/README.md',
+  archive: 'docs/archive/x.md docs/Old/x.md legacy/README.md',
+  draft: 'docs/drafts/x.md',
+  post: 'blog/launch.md guides/news/2025-01-05-launch.md _posts/2025-01-06-party.md',
+  meeting: 'guides/meetings/2025-01-05.md docs/meeting-notes/kickoff.md',
+  generated: 'docs/_build/x.md',
+  third_party: 'vendor/x/README.md deps/zlib/README.md lib/charts-main/README.md third_party/x/docs/a.md',
+  sample: 'test/cases/one/README.md test/input.md spec/fixtures/README.md examples/shop/README.md',
+  product: 'app/views/buyer-guides/x.md dist/x.md docs/key.asc',
+});
 
 describe('finding guides', () => {
-  it("takes the team's own pages, and nothing else", async () => {
-    assert.deepEqual((await find([...GUIDES, ...OTHERS])).paths.toSorted(), GUIDES.toSorted());
+  it('takes every page, unless it has a reason to leave it out', async () => {
+    const { paths, reasons } = await find([...GUIDES, ...Object.keys(OTHERS), 'docs/notes.txt', '.context/TASKS.md']);
+    assert.deepEqual(reasons, OTHERS);
+    assert.deepEqual(paths.toSorted(), GUIDES.toSorted());
   });
 
   it('keeps a manual that has only one language', async () => {
@@ -38,14 +83,88 @@ describe('finding guides', () => {
     assert.deepEqual((await find(['docs/de/a.md', 'docs/en/a.md'])).paths, ['docs/en/a.md']);
   });
 
-  it('never takes a record, and takes a doubtful one only if a setting names it', async () => {
-    const paths = ['docs/1.md', 'docs/2.md'];
-    const records = { taken: ['docs/1.md'], doubtful: ['docs/2.md'] };
-    assert.deepEqual((await find(paths, '', records)).paths, []);
-    assert.deepEqual((await find(paths, 'guides: docs', records)).paths, ['docs/2.md']);
+  it('never takes a record', async () => {
+    const { paths } = await find(['docs/1.md', 'docs/2.md'], 'guides: docs', { records: ['docs/1.md'] });
+    assert.deepEqual(paths, ['docs/2.md']);
   });
 
-  const FILES = ['docs/a.md', 'docs/x/y/b.md', 'notes/c.md', 'notes/private/d.md', 'notes/CHANGELOG.md'];
+  it("leaves out a folder of generated pages or a site's data, but not a few such pages", async () => {
+    const rows = {
+      generated: [
+        '<!-- Do not edit this file. -->\n# Cart',
+        `# Cart\n\n${'Text. '.repeat(200)}\nAuto generated by a tool`,
+      ],
+      data: [`---\n${repeat(8, (index) => `field${index}: a value`).join('\n')}\n---\nA shop.`],
+    };
+    const files = [...repeat(10, (index) => `docs/api/p${index}.md`), 'docs/api/README.md', 'docs/commands.md'];
+    for (const [reason, texts] of Object.entries(rows))
+      for (const text of texts) {
+        const { paths, reasons } = await find(files, '', { getText: () => text });
+        assert.deepEqual(paths.toSorted(), files.slice(-2), text);
+        assert.equal(reasons['docs/api/p0.md'], reason);
+        assert.equal((await find(files, 'guides: docs/api', { getText: () => text })).paths.length, 12);
+      }
+  });
+
+  it('publishes no sensitive page, unless a setting spells out its folder', async () => {
+    const sensitive = byPath({
+      legal: 'docs/legal/terms.md contracts/initech.md',
+      people: 'hiring/process.md research/interviews/lee.md team/performance-reviews/lee.md team/1-on-1s/lee.md',
+      meeting: 'docs/meetings/kickoff.md docs/team-meeting-notes.md',
+      plan: 'docs/planning/layoffs.md roadmap/next.md',
+      dated: 'notes/20250105.md journal/2025/january.md updates/2025-Q1.md updates/March_2025.md',
+    });
+    const reports: Record<string, string> = {
+      'incident_retros/2025-01-05.md': 'Text.',
+      'reports/2025-01-05-disk.md': '# Full disk\n\n## Timeline\n\n## Root cause\n',
+      'reports/2025-01-06-dns.md': '---\ntitle: Post-mortem of a DNS change\n---\nText.',
+      'contracts/README.md': 'Text.',
+    };
+    const files = [...Object.keys(sensitive), ...Object.keys(reports)];
+    const options = { isMirror: true, getText: (path: string) => reports[path] ?? 'Text.' };
+    assert.deepEqual((await find(files)).reasons, {});
+    for (const settings of ['', 'guides: "**"'])
+      assert.deepEqual((await find(files, settings, options)).reasons, sensitive);
+    const { paths } = await find(Object.keys(sensitive), 'guides: [hiring, docs/legal/terms.md, notes]', options);
+    assert.deepEqual(paths.toSorted(), ['docs/legal/terms.md', 'hiring/process.md', 'notes/20250105.md']);
+  });
+
+  it('publishes no page that is marked as a draft or as private, however that is written', async () => {
+    const marks = split('draft private hidden unlisted').map((name) => `---\n${name}: true\n---\nText.`);
+    const spellings = [
+      '---\ntitle: A: b\npublished: false\n---\nText.',
+      '\uFEFF---\r\nDraft: "True" # until May\r\n---\r\nText.',
+      '<!-- License -->\n\n---\n  draft : yes\n...\nText.',
+      '+++\ndraft = true\n+++\nText.',
+      '{\n  "draft": true\n}\nText.',
+      Buffer.from('\uFEFF---\ndraft: true\n---\nText.', 'utf16le'),
+    ];
+    const others = [
+      '---\ndraft: false\npublished: 2025-01-05\n---\nText.',
+      '---\nsidebar:\n  hidden: true\n---\nText.',
+      '+++\ntitle = "A"\n[menu]\nhidden = true\n+++\nText.',
+      '# Drafts\n\n```\n---\ndraft: true\n---\n```',
+    ];
+    const isTaken = async (text: string | Buffer, isMirror = true): Promise<boolean> =>
+      (await find(['a.md'], 'guides: a.md', { isMirror, getText: () => text })).paths.length > 0;
+    for (const text of [...marks, ...spellings])
+      assert.deepEqual([await isTaken(text), await isTaken(text, false)], [false, true], String(text));
+    for (const text of others) assert.ok(await isTaken(text), text);
+  });
+
+  it('sums up the largest groups', async () => {
+    const { paths, leftOut } = await find([
+      ...repeat(30, (index) => `content/${index < 20 ? 'teams' : 'pay'}/p${index}.md`),
+      ...split('README.md hr/a.md hr/b.md hr/c.md drafts/a.md tmp/b.md'),
+    ]);
+    assert.equal(
+      formatFolderCounts(countByFolder(paths), 2),
+      '31 guides: 20 in content/teams, 10 in content/pay, 1 elsewhere',
+    );
+    assert.equal(formatOmissions(countOmissions(leftOut.values())), '3 in hr (private), 2 in drafts and tmp (draft)');
+  });
+
+  const FILES = ['docs/a.md', 'docs/x/y/b.md', 'attic/c.md', 'attic/private/d.md', 'attic/CHANGELOG.md'];
   const SETTING_ROWS: readonly (readonly [string, readonly (string | Buffer)[]])[] = [
     [
       '',
@@ -61,15 +180,15 @@ describe('finding guides', () => {
     [
       'abc',
       [
-        'guides: notes',
-        'guides: [notes/**]',
-        'guides:\n  - ./Notes/',
-        'guides: notes\\*.md',
-        'guides: “notes”',
-        'guides: docs, notes',
+        'guides: attic',
+        'guides: [attic/**]',
+        'guides:\n  - ./Attic/',
+        'guides: attic\\*.md',
+        'guides: “attic”',
+        'guides: docs, attic',
       ],
     ],
-    ['abd', ['guides: notes/private']],
+    ['abd', ['guides: attic/private']],
     [
       'a',
       [
@@ -118,17 +237,15 @@ describe('finding guides', () => {
     assert.match((await find(FILES, '\nguides: ntoes')).notes.join(), /project\.yml:2: "ntoes" matches no file/);
   });
 
-  it('fills the limits with the most important guides, and says what is left out', async () => {
-    const { paths } = await find([
-      ...Array.from({ length: 2_001 }, (_, index) => `a${index}/README.md`),
-      'docs/z.md',
-      'z.md',
-    ]);
-    const byCount = fitToLimits(paths, () => 1);
-    assert.deepEqual([byCount.paths.length, ...byCount.paths.slice(0, 2)], [2_000, 'z.md', 'docs/z.md']);
-    assert.match(byCount.warning ?? '', /Left out 3 guides.*limit is 2000/);
-    const bySize = fitToLimits(paths, (path) => (path === 'z.md' ? 2 ** 30 : 512 * 1024));
+  it('fills the limits from every folder in turn, and says what is left out', async () => {
+    const written = [...repeat(300, (index) => `docs/ops/p${index}.md`), 'z/runbook.md', 'z.md'];
+    const files = [...repeat(3_000, (index) => `docs/api/c${index}/index.md`), ...written];
+    const byCount = await find(files);
+    assert.deepEqual([byCount.paths.length, byCount.paths[0]], [2_000, 'z.md']);
+    assert.ok(written.every((path) => byCount.paths.includes(path)));
+    assert.match(byCount.notes.join(), /Left out 1302 guides, mostly in docs.api, because the limit is 2000/);
+    const bySize = await find(files, '', { getSize: (path) => (path === 'z.md' ? 2 ** 30 : 512 * 1024) });
     assert.equal(bySize.paths.length, 33);
-    assert.match(bySize.warning ?? '', /16 MiB/);
+    assert.match(bySize.notes.join(), /16 MiB/);
   });
 });

@@ -81,8 +81,57 @@ describe('reading a guide', () => {
       ['## Shop\n\n### Install', 'Shop'],
       ['## Install\n\n## Run', 'Load tests'],
       ['```sh\n# comment\n```', 'Load tests'],
+      ['---\ntitle: null\n---\n# Shop', 'Shop'],
+      ['---\ntitle: ~\n---\n# Shop', 'Shop'],
+      ['---\ntitle: ""\n---\n# Shop', 'Shop'],
+      ['---\ntitle: >-\n  Shop\n  api\n---\nText.', 'Shop api'],
     ];
     for (const [text = '', title] of rows) assert.equal(parse('load_tests/README.md', text).title, title, text);
+  });
+
+  it('starts with the description, and ends with the tags', () => {
+    for (const frontMatter of [
+      '---\ndescription: If it is stolen\ntags: [laptop, "it"]\n---',
+      '---\nDescription: >-\n  If it is\n  stolen\nweight: 2\ntags:\n- laptop\n- it\n---',
+      "---\ndescription: 'If it\n  is stolen'\ntags: laptop, it\n---",
+      '+++\ndescription = "If it is stolen"\ntags = [\n  "laptop",\n  "it",\n]\n+++',
+      '{ "description": "If it is stolen", "tags": ["laptop", "it"] }',
+    ]) {
+      const { document } = parse('a.md', `${frontMatter}\n# Equipment\n\nCall us.`);
+      assert.equal(document, 'If it is stolen\n\nCall us.\n\nTags: laptop, it', frontMatter);
+    }
+    assert.equal(parse('a.md', '---\ndescription: Call us.\n---\nCall us. Soon.').document, 'Call us. Soon.');
+    assert.equal(parse('a.md', '---\ndescription: "# <b>"\n---\n').document, '\\# \\<b>');
+  });
+
+  it("has none of a site generator's comments, unless they are in code", () => {
+    for (const comment of [
+      '{% comment %}\nInitech\n{%- endcomment -%}',
+      '{% # Initech %}',
+      '{{/* Initech */}}',
+      '{{- /* Initech */ -}}',
+      '{{< comment >}}Initech{{< /comment >}}',
+      '{# Initech #}',
+      '{/* Initech */}',
+      '{::comment}\nInitech\n{:/comment}',
+      '%%\nInitech\n%%',
+      '% Initech',
+    ]) {
+      assert.match(parse('a.md', `Before.\n\n${comment}\n\nAfter.`).document, /^Before\.\s+After\.$/, comment);
+      const code = `\`\`\`\n${comment}\n\`\`\``;
+      assert.equal(parse('a.md', code).document, code);
+    }
+    for (const text of ['## Setup {#setup}\n\n## Run {#run}', 'Use {{</* note */>}}.', 'From 5%% to 9%%.'])
+      assert.equal(parse('a.md', text).document, text);
+  });
+
+  it('reads a Middleman page without its code', () => {
+    const { title, document } = parse(
+      'logs.html.md.erb',
+      "---\ntitle: Logs\n---\n\n# <%= current_page.data.title %>\n\n<%# Initech %>See <%= link_to 'keys', '/keys.html' %>.<% if x\n%> Use <%%= a %>.",
+    );
+    assert.deepEqual([title, document], ['Logs', 'See [keys](/keys.html). Use <%= a %>.']);
+    assert.equal(parse('keep-logs.html.md.erb', 'Text.').title, 'Keep logs');
   });
 
   it('rejects what is not text, and skips a page without text of its own', () => {
@@ -124,6 +173,15 @@ describe('reading a guide', () => {
       '<h1>',
       '</h1>',
       'title: ',
+      'description: ',
+      'tags: [',
+      '<%',
+      '%>',
+      '{% comment %}',
+      '{# ',
+      '#}',
+      '%%',
+      '{',
       '"',
       '| ',
       '- ',
@@ -137,7 +195,7 @@ describe('reading a guide', () => {
       '\u2028',
     ];
     const property = fc.property(
-      fc.constantFrom('md', 'mdx', 'rst', 'adoc'),
+      fc.constantFrom('md', 'mdx', 'rst', 'adoc', 'md.erb'),
       fc.array(fc.constantFrom(...pieces), { size: 'medium' }),
       (extension, parts) => {
         const text = `Start.\n${parts.join('')}`.slice(parts.length % 2 === 0 ? 0 : 7);

@@ -55,6 +55,37 @@ describe("a mirror's guides", () => {
     assert.deepEqual(listGuides(mirror), ['README.md']);
   });
 
+  const renames: Readonly<Record<string, readonly Files[]>> = {
+    'is renamed': [{}],
+    'is renamed, and the item is misspelled': [{ [SETTINGS]: 'excludeGuides: docs/operatons\n' }],
+    'is renamed while the settings are invalid': [
+      { [SETTINGS]: 'excludeGuides: [\n' },
+      { [SETTINGS]: 'excludeGuides: docs/ops\n' },
+    ],
+  };
+  for (const [name, [first, ...commits]] of Object.entries(renames))
+    it(`gain no page once an excluded folder ${name}, until the setting is corrected`, async () => {
+      const [secret, page] = [formatGuide('Initech'), formatGuide('Apples')];
+      const mirror = new Mirror({ [SETTINGS]: 'excludeGuides: docs/ops\n', 'docs/ops/a.md': secret }, { guides: true });
+      await mirror.pass();
+      await mirror.pass({ 'docs/ops/a.md': undefined, 'docs/operations/a.md': secret, ...first });
+      for (const files of commits) await mirror.pass(files);
+      mirror.guides.clear();
+      const plan = await mirror.pass({ 'docs/new.md': page });
+      assert.deepEqual(listGuides(mirror), ['README.md']);
+      assert.match(plan.guides?.notes[0] ?? '', /No new pages.*"docs\/op/);
+      await mirror.pass({ [SETTINGS]: 'excludeGuides: docs/operations\n' });
+      assert.deepEqual(listGuides(mirror), ['README.md', 'docs/new.md']);
+    });
+
+  it('keep arriving if an exclusion has never matched', async () => {
+    const mirror = new Mirror({}, { guides: true });
+    await mirror.pass();
+    await mirror.pass({ [SETTINGS]: 'excludeGuides: later\n', 'docs/a.md': formatGuide('A') });
+    await mirror.pass({ 'docs/b.md': formatGuide('B') });
+    assert.deepEqual(listGuides(mirror), ['README.md', 'docs/a.md', 'docs/b.md']);
+  });
+
   it('all go while a setting is unreadable', async () => {
     const mirror = new Mirror({ [ADR]: TEXT }, { guides: true });
     for (const setting of ['guides:\n  - !docs/internal\n', 'excludeGuides: [\n', { link: '../README.md' }]) {

@@ -1,6 +1,11 @@
-/** What a path alone says about guides. No I/O. */
-import { isAgentInstructions, isImportable, isProjectFolder } from '../records/formats/source-locations';
-import { findHome, getName, getParent } from '../records/paths';
+/**
+ * The pages that version 0.9.0 took as guides. A mirror whose operator agreed to those publishes no others until the
+ * operator repeats `--guides`, so never change what this file chooses. No I/O.
+ */
+import type { Pages } from '../../../core/guides/find-guides';
+import { compareStrings } from '../../../core/markdown/fields';
+import { isAgentInstructions, isImportable, isProjectFolder } from '../../../core/records/formats/source-locations';
+import { findHome, getName, getParent } from '../../../core/records/paths';
 
 const anyOf = (...alternatives: readonly string[]): RegExp => new RegExp(`^(?:${alternatives.join('|')})$`);
 
@@ -57,7 +62,7 @@ const toWords = (name: string): string =>
 const listFolders = (file: string): readonly string[] => file.split('/').slice(0, -1);
 
 /** Lists the parts of a path that keep it out even if a glob matches it, unless the glob spells them out. */
-export function listGuardedNames(file: string): readonly string[] {
+function listGuardedNames(file: string): readonly string[] {
   const name = getName(file);
   const isOtherKind = name.startsWith('.') || SKIPPED_NAME.test(toWords(name)) || isAgentInstructions(file);
   return [
@@ -71,11 +76,11 @@ export function listGuardedNames(file: string): readonly string[] {
 }
 
 /** Where guides are looked for. If a project has too many, those from the first places are read. */
-export const GUIDE_PLACES = ['root', 'manual', 'component'] as const;
-export type GuidePlace = (typeof GUIDE_PLACES)[number];
+const GUIDE_PLACES = ['root', 'manual', 'component'] as const;
+type GuidePlace = (typeof GUIDE_PLACES)[number];
 
 /** @returns undefined if a file isn't a guide by default */
-export function findGuidePlace(file: string): GuidePlace | undefined {
+function findGuidePlace(file: string): GuidePlace | undefined {
   // Code hosts show these as if they were at the root.
   if (/^\.github\/(?:readme|contributing|security)\.md$/i.test(file)) return 'root';
   const name = getName(file);
@@ -101,7 +106,7 @@ export function findGuidePlace(file: string): GuidePlace | undefined {
  * Creates a test for translated copies. A name such as `it` or `de` counts as a language only beside an original, so a
  * team that writes in one language keeps its guides.
  */
-export function createTranslationTest(files: readonly string[]): (file: string) => boolean {
+function createTranslationTest(files: readonly string[]): (file: string) => boolean {
   const withoutEnglish = (file: string): string => file.replace(/(?<=^|\/)en(?:[-_]\w\w)?\/|\.en(?=\.\w+$)/i, '');
   const originals = new Set(files.map(withoutEnglish));
   const findLanguageFolder = (file: string): string | undefined => {
@@ -120,4 +125,26 @@ export function createTranslationTest(files: readonly string[]): (file: string) 
   return (file) =>
     (balances.get(findLanguageFolder(file)) ?? 0) > 0 ||
     (LANGUAGE_SUFFIX.test(file) && originals.has(file.replace(LANGUAGE_SUFFIX, '')));
+}
+
+/** @returns them in the order in which they filled the limits */
+export function listFormerGuides({ paths, settings }: Pages, doubtfulFiles: readonly string[]): readonly string[] {
+  const { isEnabled, added, excluded, records } = settings;
+  const documents = paths.filter(isImportable);
+  const doubtful = new Set(doubtfulFiles);
+  const isTranslation = createTranslationTest(documents);
+  const findPriority = (path: string): number | undefined => {
+    if (!isEnabled || records.has(path) || excluded.some(({ matches }) => matches(path))) return undefined;
+    const isSpelledOut = (glob: string): boolean =>
+      listGuardedNames(path).every((name) => glob.toLowerCase().includes(name.toLowerCase()));
+    if (added.some(({ text, matches }) => matches(path) && isSpelledOut(text))) return 0;
+    const place = doubtful.has(path) || isTranslation(path) ? undefined : findGuidePlace(path);
+    return place && GUIDE_PLACES.indexOf(place);
+  };
+  const guides = documents.flatMap((path) => {
+    const priority = findPriority(path);
+    return priority === undefined ? [] : { path, priority, depth: path.split('/').length };
+  });
+  guides.sort((a, b) => a.priority - b.priority || a.depth - b.depth || compareStrings(a.path, b.path));
+  return guides.map(({ path }) => path);
 }

@@ -1,0 +1,83 @@
+/** Decides whether a page is a guide. It is, unless there is a reason to leave it out. No I/O. */
+import { getName, getParent } from '../records/paths';
+import type { PageMarks } from './page-marks';
+import type { PageTree } from './page-tree';
+import { findDatedPlace, hasIncidentPath, isTopPage, listPathOmissions, listSensitiveOmissions } from './path-rules';
+import type { Omission, Reason } from './reasons';
+import type { GuideSettings } from './settings';
+
+/** What a mirror knows beyond a checkout. */
+export interface Publishing {
+  /** Says why a page might give readers a record's text that they must not get. */
+  readonly findRecordReason: (page: string) => 'possible_record' | 'chapter' | undefined;
+  /** The pages that 0.9.0 chose, if the operator has agreed only to those. They replace the rules about paths. */
+  readonly formerPaths?: ReadonlySet<string> | undefined;
+  /** The only pages that may be published while an item of `excludeGuides` has stopped matching. */
+  readonly pinnedPaths?: ReadonlySet<string> | undefined;
+}
+
+export interface PageSettings extends Omit<GuideSettings, 'problems'> {
+  readonly records: ReadonlySet<string>;
+  readonly publishing?: Publishing | undefined;
+}
+
+/** If a project has too many guides, those with the lower priority are read first. */
+export type PageClass = { readonly priority: 0 | 1 } | Omission;
+
+/** A broad glob such as `**` doesn't override these. It has to spell out the name. */
+const GUARDED_REASONS: ReadonlySet<Reason> = new Set([
+  'hidden',
+  'private',
+  'agents',
+  'changelog',
+  'notice',
+  'template',
+]);
+
+function findDefaultOmission(
+  page: string,
+  tree: PageTree,
+  { added, publishing }: PageSettings,
+  marks: PageMarks | undefined,
+): Omission | undefined {
+  const globs = added.filter(({ matches }) => matches(page)).map(({ text }) => text.toLowerCase());
+  const isNamed = ({ place }: Omission): boolean => globs.some((glob) => glob.includes(getName(place).toLowerCase()));
+  const omissions = [...listPathOmissions(page, tree)];
+  if (marks?.folderReason !== undefined)
+    omissions.push({ leftOut: marks.folderReason, place: getParent(page) || page });
+  const omission = omissions.find((found) =>
+    GUARDED_REASONS.has(found.leftOut) ? !isNamed(found) : globs.length === 0,
+  );
+  if (omission !== undefined || publishing === undefined) return omission;
+
+  const sensitive = [...listSensitiveOmissions(page)];
+  // Until its text is known, a dated page may be an incident report.
+  const datedPlace = marks?.isIncidentReport === false && !hasIncidentPath(page) ? findDatedPlace(page) : undefined;
+  if (datedPlace !== undefined) sensitive.push({ leftOut: 'dated', place: datedPlace });
+  return sensitive.find((found) => !isNamed(found));
+}
+
+/** No glob in the repository overrides these. */
+function findPublishingReason(page: string, publishing: Publishing, marks: PageMarks | undefined): Reason | undefined {
+  if (publishing.formerPaths?.has(page) === false) return 'new_kind';
+  const recordReason = publishing.findRecordReason(page);
+  if (recordReason !== undefined) return recordReason;
+  if (marks?.isUnpublished === true) return 'unpublished';
+  return publishing.pinnedPaths?.has(page) === false ? 'new_page' : undefined;
+}
+
+/** @param marks what the page's text says. Without them, the result is only a candidate, whose file is worth reading. */
+export function classifyPage(page: string, tree: PageTree, settings: PageSettings, marks?: PageMarks): PageClass {
+  const { isEnabled, added, excluded, records, publishing } = settings;
+  const folder = getParent(page) || page;
+  if (records.has(page)) return { leftOut: 'record', place: folder };
+  if (!isEnabled) return { leftOut: 'off', place: '.' };
+  const exclusion = excluded.find(({ matches }) => matches(page));
+  if (exclusion !== undefined) return { leftOut: 'excluded', place: exclusion.text };
+  const wasChosen = publishing?.formerPaths?.has(page) === true;
+  const omission = wasChosen ? undefined : findDefaultOmission(page, tree, settings, marks);
+  if (omission !== undefined) return omission;
+  const reason = publishing && findPublishingReason(page, publishing, marks);
+  if (reason !== undefined) return { leftOut: reason, place: reason === 'unpublished' ? page : folder };
+  return { priority: isTopPage(page) || added.some(({ matches }) => matches(page)) ? 0 : 1 };
+}

@@ -1,0 +1,68 @@
+/** What a page's text says about whether it is a guide. It parses no Markdown, because it sees every page. No I/O. */
+import { groupBy } from '../base/group-by';
+import { toLf } from '../markdown/fields';
+import { getName, getParent } from '../records/paths';
+import { detectBomEncoding } from '../rules/base/decode';
+import { splitPage } from './page-settings';
+
+type FolderReason = 'generated' | 'data';
+
+export interface PageMarks {
+  /** Whether its front matter keeps it off its site. */
+  readonly isUnpublished: boolean;
+  readonly isIncidentReport: boolean;
+  /** Set if most pages in its folder are like it. A few such pages, such as a command reference, are useful. */
+  readonly folderReason: FolderReason | undefined;
+}
+
+const MIN_FOLDER_PAGES = 10;
+const MIN_DATA_FIELDS = 6;
+/** A generator signs a page at its top or its bottom. */
+const SIGNATURE_LENGTH = 300;
+const SIGNATURE = /\b(?:auto[- ]?generated|automatically generated|generated (?:by|from|with|using)|do not edit)\b/i;
+
+const YES = /^(?:true|yes|on|1)$/i;
+const NO = /^(?:false|no|off|0)$/i;
+const UNPUBLISHED_FIELDS: readonly (readonly [name: string, value: RegExp])[] = [
+  ['draft', YES],
+  ['private', YES],
+  ['hidden', YES],
+  ['unlisted', YES],
+  ['published', NO],
+  ['publish', NO],
+];
+
+const INCIDENT_TITLE = /\b(?:incident|post-? ?mortem|outage)\b/i;
+const INCIDENT_SECTIONS = [/timeline/i, /root cause|what went wrong|contributing factors|impact|detection/i];
+
+function isIncidentReport(title: string | undefined, body: string): boolean {
+  const headings = body.match(/^[#=]+ .*|^.+(?=\n[-=~^]{3,}$)/gm) ?? [];
+  if (INCIDENT_TITLE.test(title ?? headings[0] ?? '')) return true;
+  return INCIDENT_SECTIONS.every((section) => headings.some((heading) => section.test(heading)));
+}
+
+function readMarks(page: string, bytes: Uint8Array): PageMarks {
+  const text = toLf(new TextDecoder(detectBomEncoding(bytes)).decode(bytes));
+  const { fields, body } = splitPage(text);
+  const edges = [text.slice(0, SIGNATURE_LENGTH), body.slice(0, SIGNATURE_LENGTH), body.slice(-SIGNATURE_LENGTH)];
+  const isGenerated = edges.some((edge) => SIGNATURE.test(edge));
+  const isData = fields.size >= MIN_DATA_FIELDS && 2 * body.length < text.length;
+  const folderReason = isGenerated ? 'generated' : isData ? 'data' : undefined;
+  return {
+    isUnpublished: UNPUBLISHED_FIELDS.some(([name, value]) => value.test(fields.get(name) ?? '')),
+    isIncidentReport: isIncidentReport(fields.get('title'), body),
+    folderReason: /^readme\./i.test(getName(page)) ? undefined : folderReason,
+  };
+}
+
+/** @param files the pages that can be read, each with its bytes */
+export function readPageMarks(files: Iterable<readonly [string, Uint8Array]>): ReadonlyMap<string, PageMarks> {
+  const pages = Array.from(files, ([page, bytes]) => [page, readMarks(page, bytes)] as const);
+  const marksByPage = new Map(pages);
+  for (const siblings of groupBy(pages, ([page]) => getParent(page)).values()) {
+    const marked = siblings.filter(([, { folderReason }]) => folderReason !== undefined);
+    if (marked.length >= MIN_FOLDER_PAGES && 2 * marked.length > siblings.length) continue;
+    for (const [page, marks] of marked) marksByPage.set(page, { ...marks, folderReason: undefined });
+  }
+  return marksByPage;
+}

@@ -1,0 +1,59 @@
+/** Keeps a record's text from reaching readers as a guide, if they must not get the record. No I/O. */
+import { groupBy } from '../../../core/base/group-by';
+import { isIndexName } from '../../../core/guides/page-names';
+import { getNameNumber } from '../../../core/records/number';
+import { findHome, getName, getParent, isSerialName, listParents } from '../../../core/records/paths';
+import type { RecordFiles } from '../../../core/records/record';
+
+/** A record's chapters are in its folder, or have its number, as `0007-notes.md` and `0007-queue/limits.md` do. */
+function toKey(place: string): string {
+  const name = getName(place);
+  const number = /^(?:19|20)\d\d[-_.]?\d\d/.test(name) ? undefined : getNameNumber(name);
+  return number === undefined ? place : `${getParent(place)}/#${number.value}`;
+}
+
+function toRecordKey(file: string): string {
+  const folder = getParent(file);
+  const name = getName(file);
+  const hasOwnFolder = isSerialName(name)
+    ? getName(toKey(file)) === getName(toKey(folder))
+    : isSerialName(getName(folder)) || (isIndexName(name) && isAmongRecords(file));
+  return toKey(hasOwnFolder && folder !== '' ? folder : file);
+}
+
+/** Among records, only a page such as the folder's README is about none of them. */
+function isAmongRecords(page: string): boolean {
+  const home = findHome(getParent(page));
+  if (home === undefined || home.kind === 'designs' || home.kind === 'topic') return false;
+  return home.path !== getParent(page) || isSerialName(getName(page));
+}
+
+export class RecordGuard {
+  private readonly recordFiles: ReadonlySet<string>;
+  private readonly recordsByKey: ReadonlyMap<string, readonly string[]>;
+
+  /**
+   * @param readings what discovery has found, with and without `--records`
+   * @param publishedFiles the records that readers get as they are at the tip
+   */
+  constructor(
+    readings: readonly RecordFiles[],
+    private readonly publishedFiles: ReadonlySet<string>,
+  ) {
+    this.recordFiles = new Set(readings.flatMap(({ taken, doubtful }) => [...taken, ...doubtful]));
+    this.recordsByKey = groupBy([...this.recordFiles], toRecordKey);
+  }
+
+  /** Lists the records that a page is a chapter of. */
+  listOwners(page: string): readonly string[] {
+    return [page, ...listParents(page)].flatMap((place) => this.recordsByKey.get(toKey(place)) ?? []);
+  }
+
+  readonly findReason = (page: string): 'possible_record' | 'chapter' | undefined => {
+    if (this.recordFiles.has(page)) return 'possible_record';
+    const owners = this.listOwners(page);
+    // Its record may have been redacted, and then deleted.
+    if (owners.length === 0) return isAmongRecords(page) ? 'possible_record' : undefined;
+    return owners.every((file) => this.publishedFiles.has(file)) ? undefined : 'chapter';
+  };
+}
