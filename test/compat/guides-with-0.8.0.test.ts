@@ -28,10 +28,15 @@ const COMMANDS = [
   'agent',
   'check',
   'doctor',
+];
+const SEARCHES = [
   'search zebra',
   'search job --type learning',
+  'search job queue',
+  'search job queue --limit 3',
+  'search queue --all-words',
+  'search queue --hub',
 ];
-const SEARCHES = ['search job queue', 'search job queue --limit 3', 'search queue --all-words', 'search queue --hub'];
 const RANKING_FIELDS = ['score', 'corrections', 'weak', 'missing_words'];
 
 /** Keeps the fields that the released result has. */
