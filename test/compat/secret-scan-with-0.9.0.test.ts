@@ -23,8 +23,10 @@ describe('text that only a hub of 0.9.0 takes for a secret', () => {
     assert.notEqual(rejected.code, 0);
     const allowed = await add('Book holidays', '--allow-secret');
     assert.equal(allowed.code, 0, allowed.stderr);
-    const listed: { id: string; title: string }[] = JSON.parse(await project.print('list', '--json')).entries;
-    const id = listed.find(({ title }) => title === 'Book leave')?.id ?? '';
+    const { entries } = JSON.parse(await project.print('list', '--json')) as {
+      entries: { id: string; title: string }[];
+    };
+    const id = entries.find(({ title }) => title === 'Book leave')?.id ?? '';
     await project.print('share', '--id', id, '--allow-secret');
     const reader = await startProject(await joinTeam(hub, 'bob'), 'web');
     assert.equal((await reader.print('list')).match(/Book (?:leave|holidays)/g)?.length, 2);
