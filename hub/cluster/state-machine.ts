@@ -18,6 +18,7 @@ import { type Member, memberSchema } from './member-status';
 import { configurationSchema } from './peers/frame';
 import { allMembers, type Configuration, type ConfigurationChange } from './raft/configuration';
 import type { RaftEntry, Snapshot } from './raft/message';
+import { endedSessionSchema } from '../state/ended-sessions';
 import { hashGroupSchema } from '../state/erased-lines';
 
 const countSchema = z.int().min(0);
@@ -66,6 +67,7 @@ const snapshotSchema = z.object({
     records: z.array(recordSchema),
     people: z.array(personSchema).default([]),
     erasedLines: z.array(hashGroupSchema).exactOptional(),
+    endedSessions: z.array(endedSessionSchema).exactOptional(),
     appliedIndex: countSchema.exactOptional(),
   }),
 });

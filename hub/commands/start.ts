@@ -84,6 +84,8 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
       '--sso-web-redirect-uri <url>',
       'Turn on single sign-on in the web UI, with this registered address: https://<hub>/sign-in/callback',
     )
+    .option('--sso-web-client-id <id>', 'Client ID for the web UI (default: --sso-client-id)')
+    .option('--sso-web-secret-file <file>', "File with the web UI's client secret, which only the provider gets")
     .option('--sso-desktop-secret <text>', "A desktop client's secret, which the hub gives to anyone")
     .optionsGroup('Semantic search:')
     .option('--semantic-search', 'Also search by meaning, in English (23 MB download, 400 MB of memory)')

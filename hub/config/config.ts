@@ -186,7 +186,7 @@ export function parseHubConfig(flags: StartFlags, io: ProcessContext) {
     /** The addresses to give to clients, if they differ from the advertised ones, as behind a load balancer. */
     publicAddresses: flags.publicAddress?.split(',').map((address) => parseHubAddress(address).text),
     model: parseModelSource(flags, dataDir, io),
-    sso: parseSsoConfig(flags),
+    sso: parseSsoConfig(flags, io.cwd),
     cluster: database === undefined ? parseClusterConfig(flags, io.cwd) : undefined,
     database,
   };

@@ -1,17 +1,18 @@
 /** Validates the `--sso-…` flags, which let people sign in with the company's OpenID provider. */
+import path from 'node:path';
 import { HubError } from '../../core/base/errors';
+import { readSmallFileBytes } from '../../core/machine/files/regular-file';
 import { requireIssuerUrl } from '../../core/machine/openid-provider';
 import { DEFAULT_REDIRECT_URI, isLoopbackRedirect, type OpenIdClient } from '../../core/protocol/sign-in';
 import { SSO_CALLBACK_PATH } from '../../core/protocol/browser-sign-in';
 import { WEB_UI_HOST } from '../../core/protocol/web-api';
+import { decodeTextFile } from '../../core/rules/base/decode';
 import { parseDuration } from './cluster-config';
 
 export type SsoFlags = Readonly<
   Partial<
-    Record<
-      'ssoIssuer' | 'ssoClientId' | 'ssoDesktopSecret' | 'ssoRedirectUri' | 'ssoWebRedirectUri' | 'ssoMaxAge',
-      string
-    > &
+    Record<'ssoIssuer' | 'ssoClientId' | 'ssoDesktopSecret' | 'ssoRedirectUri' | 'ssoMaxAge', string> &
+      Record<'ssoWebRedirectUri' | 'ssoWebClientId' | 'ssoWebSecretFile', string> &
       Record<'ssoRequire' | 'ssoRequireAny' | 'ssoScope', readonly string[]> &
       Record<'ssoAllowEveryone' | 'ssoRequired', boolean>
   >
@@ -22,11 +23,20 @@ export interface RequiredClaim {
   readonly value: string;
 }
 
+/** The client with which the hub signs in users of the web UI. */
+export interface WebClient {
+  readonly clientId: string;
+  /** Only the provider may get this. */
+  readonly secret: string | undefined;
+  readonly redirectUri: string;
+}
+
 export interface SsoConfig {
+  /** The client that ctx uses. The hub gives all of it to anyone. */
   readonly client: OpenIdClient;
   readonly redirectUri: string;
-  /** Where the provider sends users of the web UI. Undefined if they can't use single sign-on. */
-  readonly webRedirectUri?: string | undefined;
+  /** Undefined if users of the web UI can't use single sign-on. */
+  readonly web?: WebClient | undefined;
   readonly scopes: readonly string[];
   /** An ID token must have one claim from each list. Empty only with `--sso-allow-everyone`. */
   readonly requiredClaims: readonly (readonly RequiredClaim[])[];
@@ -44,8 +54,7 @@ function parseRequiredClaim(text: string, flag: string): RequiredClaim {
   throw new HubError('usage', `${flag} must be a claim and a value, such as groups=engineering, not "${text}".`);
 }
 
-function parseWebRedirectUri(text = ''): string | undefined {
-  if (text === '') return undefined;
+function parseWebRedirectUri(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const isSecure = url?.protocol === 'https:' || (url?.protocol === 'http:' && url.hostname === WEB_UI_HOST);
   // Providers compare the address as text, so accept only the form that the hub sends.
@@ -57,8 +66,39 @@ function parseWebRedirectUri(text = ''): string | undefined {
   );
 }
 
+function readWebSecret(file: string, { client_secret }: OpenIdClient): string {
+  const secret = decodeTextFile(readSmallFileBytes(file))?.trim() ?? '';
+  // Google offers the secret as a JSON file.
+  if (!/^[ -~]+$/.test(secret) || secret.startsWith('{"'))
+    throw new HubError('config', `${file} must contain only the web client's secret, on one line.`);
+  if (secret !== client_secret) return secret;
+  throw new HubError(
+    'config',
+    `The secret in ${file} is also the --sso-desktop-secret, which the hub gives to anyone.`,
+    {
+      advice: "Remove --sso-desktop-secret, or set it to a desktop client's secret.",
+    },
+  );
+}
+
+function parseWebClient(flags: SsoFlags, client: OpenIdClient, cwd: string): WebClient | undefined {
+  const givenValues = [flags.ssoWebRedirectUri, flags.ssoWebClientId, flags.ssoWebSecretFile];
+  const [redirectUri = '', givenId = '', secretFile = ''] = givenValues.map((value) => value?.trim());
+  if (redirectUri === '') {
+    if (givenId === '' && secretFile === '') return undefined;
+    throw new HubError('usage', '--sso-web-client-id and --sso-web-secret-file need --sso-web-redirect-uri.');
+  }
+  const clientId = givenId === '' ? client.client_id : givenId;
+  const desktopSecret = clientId === client.client_id ? client.client_secret : undefined;
+  return {
+    clientId,
+    redirectUri: parseWebRedirectUri(redirectUri),
+    secret: secretFile === '' ? desktopSecret : readWebSecret(path.resolve(cwd, secretFile), client),
+  };
+}
+
 /** @returns undefined if sign-in is off */
-export function parseSsoConfig(flags: SsoFlags): SsoConfig | undefined {
+export function parseSsoConfig(flags: SsoFlags, cwd = '.'): SsoConfig | undefined {
   const {
     ssoIssuer = '',
     ssoClientId = '',
@@ -83,14 +123,15 @@ export function parseSsoConfig(flags: SsoFlags): SsoConfig | undefined {
   }
   if (!isLoopbackRedirect(ssoRedirectUri))
     throw new HubError('usage', '--sso-redirect-uri must be an address such as http://127.0.0.1:8765/callback.');
+  const client = {
+    issuer: requireIssuerUrl(ssoIssuer.trim()),
+    client_id: ssoClientId.trim(),
+    client_secret: flags.ssoDesktopSecret?.trim(),
+  };
   return {
-    client: {
-      issuer: requireIssuerUrl(ssoIssuer.trim()),
-      client_id: ssoClientId.trim(),
-      client_secret: flags.ssoDesktopSecret?.trim(),
-    },
+    client,
     redirectUri: ssoRedirectUri,
-    webRedirectUri: parseWebRedirectUri(flags.ssoWebRedirectUri?.trim()),
+    web: parseWebClient(flags, client, cwd),
     scopes: (flags.ssoScope ?? []).flatMap((scopes) => scopes.split(/[\s,]+/)).filter((scope) => scope !== ''),
     requiredClaims,
     maxAgeMs: parseDuration(flags.ssoMaxAge ?? '7d', '--sso-max-age'),

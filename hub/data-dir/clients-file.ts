@@ -7,12 +7,13 @@ import { accessKey } from '../../core/protocol/read-access';
 import { HubError, onHubError } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { describeSchemaError } from '../../core/protocol/schemas';
-import { type ClientTable, NO_CLIENTS, withErasedLines } from '../state/client-table';
+import { type ClientTable, NO_CLIENTS, withEndedSessions, withErasedLines } from '../state/client-table';
 import { type ClientRecord, type PersonRecord, personSchema, recordSchema } from '../state/records';
 import type { DataFiles } from './data-directory';
 import type { Disk } from './disk';
 import { DATA_FORMAT, encodeJsonFile, parseJsonFile, requireFormat } from './meta-file';
 import { readWholeFile, ReplaceError, replaceWholeFile } from './durable-file';
+import { endedSessionSchema } from '../state/ended-sessions';
 import { hashGroupSchema } from '../state/erased-lines';
 
 const MAX_VERSION = 2 ** 52;
@@ -25,6 +26,8 @@ const fileSchema = z.looseObject({
   people: z.array(personSchema).default([]),
   /** Not covered by the checksum, so that earlier versions accept the file. */
   erased_lines: z.array(hashGroupSchema).optional(),
+  /** Likewise. */
+  ended_sessions: z.array(endedSessionSchema).optional(),
   checksum: z.string().optional(),
   applied_index: z.int().min(0).optional(),
 });
@@ -33,7 +36,8 @@ const fileSchema = z.looseObject({
 const computeChecksum = (version: number, records: readonly unknown[], people: readonly unknown[]): string =>
   sha256Hex(JSON.stringify(people.length === 0 ? [version, records] : [version, records, people]));
 
-export function encodeClients({ version, records, people, erasedLines, appliedIndex }: ClientTable): Uint8Array {
+export function encodeClients(table: ClientTable): Uint8Array {
+  const { version, records, people, erasedLines, endedSessions, appliedIndex } = table;
   return encodeJsonFile({
     format: DATA_FORMAT,
     version,
@@ -41,6 +45,7 @@ export function encodeClients({ version, records, people, erasedLines, appliedIn
     people: people.length === 0 ? undefined : people,
     clients: records,
     erased_lines: erasedLines,
+    ended_sessions: endedSessions,
     checksum: computeChecksum(version, records, people),
     applied_index: appliedIndex,
   });
@@ -72,7 +77,11 @@ export function decodeClients(file: string, bytes: Uint8Array) {
     if (duplicateName !== undefined) throw createCorruptionError(`${kind} ${duplicateName} occurs twice`);
   }
   const rawFile = value as { readonly clients: readonly unknown[]; readonly people?: readonly unknown[] };
-  const table = withErasedLines({ version, records, people, appliedIndex }, parseResult.data.erased_lines);
+  const { erased_lines, ended_sessions } = parseResult.data;
+  const table = withEndedSessions(
+    withErasedLines({ version, records, people, appliedIndex }, erased_lines),
+    ended_sessions,
+  );
   return { table, isEdited: checksum !== computeChecksum(version, rawFile.clients, rawFile.people ?? []) };
 }
 
@@ -229,7 +238,11 @@ export async function openClients(
   warn(`${files.clients} ${problem}; ${isEdited ? 'applying the edit' : 'using it anyway'}${details}.`);
   const { records, people } = table;
   const version = Math.max(table.version, referenceTable?.version ?? 0) + 1;
-  const newTable = withErasedLines({ version, records, people }, table.erasedLines, referenceTable?.erasedLines);
+  const newTable = withEndedSessions(
+    withErasedLines({ version, records, people }, table.erasedLines, referenceTable?.erasedLines),
+    // An edit may start from an older copy, which lacks the latest sign-outs.
+    referenceTable?.endedSessions ?? table.endedSessions,
+  );
   await writeClients(disk, files, newTable);
   return newTable;
 }

@@ -4,7 +4,7 @@
  * individual requests. As a result, it captures every kind of change, including changes made through other nodes.
  */
 import { onHubError } from '../../core/base/errors';
-import { ACCESS_EVENTS, ACCESS_STATE, type AuditLog, MARK_STATE } from '../monitoring/audit-log';
+import { ACCESS_EVENTS, ACCESS_STATE, type AuditLog, MARK_STATE, SESSION_STATE } from '../monitoring/audit-log';
 import { encodeRows, hashAccess } from '../state/access-rows';
 import type { Command, CommandResult } from '../state/commands';
 import type { LogLine } from '../store/log-reader';
@@ -21,6 +21,21 @@ function writeMarks({ hubId: hub }: LogEngine, audit: AuditLog, lines: readonly 
 /** Starts recording redactions and hidden entries. */
 export function recordMarks(engine: LogEngine, audit: AuditLog): void {
   engine.onCommit((lines) => writeMarks(engine, audit, lines));
+}
+
+/** Records the sessions that have ended, and then each further one. */
+function recordEndedSessions(engine: LogEngine, audit: AuditLog): void {
+  let recorded = new Set<string>();
+  const recordChanges = (): void => {
+    const sessions = (engine.clients.table.endedSessions ?? []).map((session) => JSON.stringify(session));
+    const lines = sessions
+      .filter((session) => !recorded.has(session))
+      .map((session) => ({ hub: engine.hubId, session }));
+    if (lines.length > 0) audit.record(SESSION_STATE, lines);
+    recorded = new Set(sessions);
+  };
+  recordChanges();
+  engine.onClients(recordChanges);
 }
 
 /** Records the whole client table, then each change. @returns a getter for the last recorded version */
@@ -63,6 +78,7 @@ export async function recordAccess(
   keyPin: string,
 ): Promise<{ readonly engine: LogEngine; readonly audit: AuditLog }> {
   const getRecordedVersion = recordClients(engine, audit, keyPin);
+  recordEndedSessions(engine, audit);
   recordMarks(engine, audit);
   // Other nodes may have marked entries while this node was stopped.
   writeMarks(engine, audit, await engine.marks());

@@ -26,6 +26,8 @@ export type AuditLog = Readonly<ReturnType<typeof openAuditLog>>;
  */
 export const ACCESS_STATE = 'access_state';
 export const MARK_STATE = 'mark_state';
+export const SESSION_STATE = 'session_state';
+export const RECOVERY_RECORDS: ReadonlySet<string> = new Set([ACCESS_STATE, MARK_STATE, SESSION_STATE]);
 /** The event for a guide that is hidden, unhidden or redacted, which a restore also replays. */
 export const GUIDE_MARK = 'guide_mark';
 /** The events whose effects are also captured in recovery records. */
@@ -90,7 +92,7 @@ function parseAuditLog(text: string): readonly AuditLine[] {
 /** Removes the data that is needed only for restores. */
 function toEvents(lines: readonly AuditLine[]): readonly AuditLine[] {
   return lines
-    .filter(({ event }) => event !== ACCESS_STATE && event !== MARK_STATE)
+    .filter(({ event }) => !RECOVERY_RECORDS.has(event))
     .map((line) => Object.fromEntries(Object.entries(line).filter(([field]) => field !== 'recorded')) as AuditLine);
 }
 

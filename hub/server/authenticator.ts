@@ -7,6 +7,7 @@ import { sha256Hex } from '../../core/machine/files/sha256';
 import { repositoryClientName, type Role } from '../../core/protocol/roles';
 import { parseToken, splitTrust, type Token, type TokenKind } from '../../core/protocol/token';
 import type { ClientDirectory } from '../state/client-directory';
+import { formatSessionOwner } from '../state/ended-sessions';
 import { JOB_TOKEN_KINDS } from '../../core/protocol/sign-in';
 
 /** A stored token, consisting of its public ID and the hex-encoded SHA-256 of its secret. */
@@ -29,6 +30,8 @@ interface Owner extends StoredToken {
   readonly role: Role;
   /** Set for a CI job that signed in with an ID token. */
   readonly isJob?: true;
+  /** When a web UI session started, in milliseconds. This tells the token's sessions apart. */
+  readonly webSessionStartMs?: number;
   /** When a web UI session ends, in milliseconds. */
   readonly webSessionEndMs?: number;
   /** When the token stops working, in RFC 3339 format. Signing in again can extend a user's tokens. */
@@ -83,6 +86,8 @@ interface InvitationIdentity extends Owner {
 export type SessionIdentity = ClientIdentity | MachineIdentity | InvitationIdentity | AdminIdentity;
 export type WebIdentity = ClientIdentity | MachineIdentity | AdminIdentity;
 export type Identity = SessionIdentity | ControlIdentity;
+
+type OwnerReference = Pick<SessionIdentity, 'kind' | 'id' | 'webSessionStartMs'>;
 
 export const LOCAL_OPERATOR: ControlIdentity = {
   kind: 'control',
@@ -144,14 +149,17 @@ export class Authenticator {
 
   /**
    * Returns a token's current owner without checking its secret. The caller must have already authenticated the request
-   * some other way.
+   * some other way. A web UI session that was signed out has no owner.
    */
-  findOwner(owner: Pick<SessionIdentity, 'kind' | 'id'>): Identity | undefined {
+  findOwner(owner: OwnerReference): Identity | undefined {
     return unlessExpired(this.findOwnerEvenIfExpired(owner));
   }
 
   /** Like {@link findOwner}, but only for telling the owner that the token has expired. */
-  findOwnerEvenIfExpired({ kind, id }: Pick<SessionIdentity, 'kind' | 'id'>): Identity | undefined {
+  findOwnerEvenIfExpired(owner: OwnerReference): Identity | undefined {
+    const { kind, id, webSessionStartMs } = owner;
+    if (webSessionStartMs !== undefined && this.clients.isSignedOut(formatSessionOwner(owner), webSessionStartMs))
+      return undefined;
     return this.findIdentity(TOKEN_KINDS[kind], id);
   }
 

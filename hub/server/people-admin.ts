@@ -196,12 +196,12 @@ export class PeopleAdmin {
   private checkLinkRequest({ machine }: RequestOfKind<'person_invite'>): void {
     if (machine !== undefined)
       throw new HubError('invalid', 'An invitation cannot be for both a browser and an agent.');
-    const { isRequired = false, webRedirectUri } = this.deps.sso ?? {};
+    const { isRequired = false, web } = this.deps.sso ?? {};
     if (!isRequired) return;
     const advice =
-      webRedirectUri === undefined
+      web === undefined
         ? 'To let users sign in with only a browser, start the hub with --sso-web-redirect-uri.'
-        : `Users can sign in at ${new URL(webRedirectUri).origin}`;
+        : `Users can sign in at ${new URL(web.redirectUri).origin}`;
     throw new HubError('forbidden', `${LINKS_DISABLED} ${advice}`);
   }
 

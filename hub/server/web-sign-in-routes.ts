@@ -1,14 +1,16 @@
 /** The routes that start and end a web UI session: with a code from ctx, a sign-in link or single sign-on. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { HubError, onHubError } from '../../core/base/errors';
-import { type SignInOptions, SSO_START_PATH } from '../../core/protocol/browser-sign-in';
+import { type SignedOut, type SignInOptions, SSO_START_PATH } from '../../core/protocol/browser-sign-in';
 import type { SignedIn } from '../../core/protocol/web-api';
+import { executeCommand } from '../engine/log-engine';
 import { getRemoteAddress, needsTabSession } from '../network/origin-guard';
 import { LINKS_DISABLED, redeemLink } from '../sign-in/browser-link';
 import { BrowserSso, createAttempt, parseAttempt } from '../sign-in/browser-sso';
 import type { SignInContext } from '../sign-in/sign-in-context';
 import { SignInError } from '../sign-in/sign-in-error';
-import type { SessionIdentity } from './authenticator';
+import { AttemptCookies } from './attempt-cookies';
+import { getAuditName, type SessionIdentity } from './authenticator';
 import { allowOnly, readJsonBody, type Reply } from './http-responses';
 import { RateLimiter } from './rate-limiter';
 import type { SessionContext } from './session';
@@ -32,24 +34,31 @@ function parsePage(text: string): string | undefined {
   return [url.pathname + url.search, url.pathname].find((page) => page.length <= MAX_PAGE_LENGTH);
 }
 
+/** The full error lists the nodes' addresses, which only an operator needs. */
+const describeFailedSignOut = ({ code, problem }: HubError): SignedOut => ({
+  ended: false,
+  reason: code === 'unsupported_version' ? 'A node of this hub runs an older ctx, or is offline.' : problem,
+});
+
 export class WebSignInRoutes {
   private readonly sso: BrowserSso | undefined;
+  private readonly attemptCookies: AttemptCookies;
   private readonly callbackLimiter = new RateLimiter(CALLBACK_BURST, CALLBACKS_PER_SECOND);
 
   constructor(
     private readonly context: SessionContext & SignInContext,
     getSigningKey: () => string,
   ) {
-    const { sso } = context;
-    this.sso =
-      sso?.webRedirectUri === undefined ? undefined : new BrowserSso(context, sso, sso.webRedirectUri, getSigningKey);
+    const { sso, signIn } = context;
+    this.attemptCookies = new AttemptCookies(signIn.cookieName);
+    this.sso = sso?.web === undefined ? undefined : new BrowserSso(context, sso, sso.web, getSigningKey);
   }
 
   describeOptions({ method, headers }: IncomingMessage, response: ServerResponse): SignInOptions | 405 {
     if (method !== 'GET') return allowOnly(response, 'GET');
     return {
       // The attempt's cookie has to be set on the host that the provider redirects to.
-      sso_url: this.sso && new URL(SSO_START_PATH, this.sso.redirectUri).href,
+      sso_url: this.sso && new URL(SSO_START_PATH, this.sso.web.redirectUri).href,
       links: this.context.sso?.isRequired !== true,
       session_ended: this.context.signIn.hasEndedSession(headers),
     };
@@ -68,7 +77,7 @@ export class WebSignInRoutes {
     if (!signIn.isFromWebUi(request.headers)) return 403;
     if (request.method === 'DELETE') {
       response.setHeader('set-cookie', signIn.expiredCookie);
-      return {};
+      return this.signOut(request).then((): SignedOut => ({ ended: true }), onHubError(describeFailedSignOut));
     }
     if (request.method !== 'POST') return allowOnly(response, 'GET, POST, DELETE');
     const parameters = await readJsonBody(request, MAX_BODY_BYTES);
@@ -96,20 +105,22 @@ export class WebSignInRoutes {
         );
       const attempt = createAttempt(page, this.context.now());
       const location = await sso.start(attempt);
-      response.setHeader('set-cookie', this.context.signIn.formatAttemptCookie(attempt));
+      response.setHeader('set-cookie', this.attemptCookies.add(request.headers, attempt));
       return location;
     });
   }
 
   finishSso(query: URLSearchParams, request: IncomingMessage, response: ServerResponse): Promise<Reply> {
-    const { signIn } = this.context;
-    const attempt = signIn.readAttempt(request.headers);
+    const attempts = this.attemptCookies.list(request.headers);
+    // Without a match, the sign-in fails, and links back to the newest attempt's page.
+    const attempt =
+      attempts.find((candidate) => this.sso?.isResponseTo(candidate, query) === true) ?? attempts[0] ?? '';
     const page = parsePage(parseAttempt(attempt).page) ?? '/';
     return this.runSsoStep(request, response, page, async (sso, remoteAddress) => {
       if (this.callbackLimiter.tryConsume(remoteAddress, 1, performance.now()) > 0)
         throw new HubError('rate_limited', 'There were too many sign-ins from your address. Try again in a minute.');
       const { cookie } = this.startBrowserSession(await sso.finish(attempt, query, remoteAddress));
-      response.setHeader('set-cookie', [cookie, signIn.formatAttemptCookie('')]);
+      response.setHeader('set-cookie', [cookie, ...this.attemptCookies.remove(request.headers, attempt)]);
       return page;
     });
   }
@@ -140,6 +151,18 @@ export class WebSignInRoutes {
       }),
     );
     return undefined;
+  }
+
+  /** @throws HubError if the session may still work */
+  private async signOut({ headers }: IncomingMessage): Promise<void> {
+    const { signIn, engine, audit } = this.context;
+    // Another node may just have started the session.
+    if (signIn.hasSession(headers) && signIn.prepareSignOut(headers) === undefined) await engine.catchUp();
+    const signOut = signIn.prepareSignOut(headers);
+    if (signOut === undefined) return;
+    const { identity, session } = signOut;
+    await executeCommand(engine, { kind: 'sign_out', session, at: this.context.now().toISOString() }, 'applied');
+    audit.note('sign_out', { by: getAuditName(identity), client_id: identity.id });
   }
 
   private redeemCode(code: string): Redemption | undefined {

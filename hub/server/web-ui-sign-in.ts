@@ -1,7 +1,8 @@
 /**
  * Web UI sign-in. The browser exchanges a one-time code for a cookie. The hub stores neither the code nor the cookie on
  * disk. The cookie identifies a client or joined machine and is signed with an HMAC. It grants its owner's current
- * read access, and becomes invalid on every node when the owner's token is revoked or replaced.
+ * read access, and becomes invalid on every node when the owner's token is revoked or replaced, or when
+ * the user signs out.
  *
  * A browser that can't keep the cookie gets the same value as a tab session. The web UI stores the value in the tab and
  * sends it explicitly, so it never reaches a server on another port.
@@ -17,7 +18,7 @@ import {
   isJob,
   type WebIdentity,
 } from './authenticator';
-import { SIGN_IN_WINDOW_MS } from '../state/identities';
+import { type EndedSession, formatSessionOwner } from '../state/ended-sessions';
 import { DAY_MS } from '../../core/base/units';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
 
@@ -28,6 +29,10 @@ const CODE_ALPHABET = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const CODE_LENGTH = 10;
 /** A cookie expires after this long without use. */
 const IDLE_TIMEOUT_MS = 30 * DAY_MS;
+/** A sign-out is remembered for longer than a cookie lasts, because a node may learn of it late or have another time. */
+const SIGN_OUT_RETENTION_MS = IDLE_TIMEOUT_MS + DAY_MS;
+/** A session's time may be this far ahead. A larger difference means that the clock was set back. */
+const MAX_SIGN_IN_LEAD_MS = 1_000;
 /** Operator permissions expire this long after sign-in. */
 const OPERATOR_LIFETIME_MS = DAY_MS / 2;
 
@@ -49,6 +54,15 @@ export function readTabSession(headers: IncomingHttpHeaders): string | undefined
   return protocols?.find((protocol) => protocol.startsWith(TAB_SESSION_PROTOCOL))?.slice(TAB_SESSION_PROTOCOL.length);
 }
 
+export function parseCookies({
+  cookie = '',
+}: IncomingHttpHeaders): { readonly name: string; readonly value: string }[] {
+  return cookie.split(';').map((text) => {
+    const [name = '', ...rest] = text.trim().split('=');
+    return { name, value: rest.join('=') };
+  });
+}
+
 const isBrowser = (identity: WebIdentity): boolean => 'isBrowser' in identity;
 
 function toWebIdentity(identity: Identity | undefined): WebIdentity | undefined {
@@ -67,7 +81,8 @@ export interface Redemption {
 
 export class WebUiSignIn {
   private readonly codes = new Map<string, { readonly owner: Owner; readonly expiresAt: number }>();
-  private readonly cookieName: string;
+  readonly cookieName: string;
+  private lastSignInMs = 0;
 
   /** @param getSigningKey returns a key that all nodes share, and that can't be derived from a backup */
   constructor(
@@ -105,7 +120,11 @@ export class WebUiSignIn {
   startSession(owner: Owner): Redemption | undefined {
     const identity = toWebIdentity(this.auth.findOwner(owner));
     if (identity === undefined) return undefined;
-    const session = this.createSession(identity, Date.now());
+    // The time identifies the session, so two sign-ins must not share it.
+    const now = Date.now();
+    const isTaken = now <= this.lastSignInMs && now > this.lastSignInMs - MAX_SIGN_IN_LEAD_MS;
+    this.lastSignInMs = isTaken ? this.lastSignInMs + 1 : now;
+    const session = this.createSession(identity, this.lastSignInMs);
     return { identity, session, cookie: this.formatCookie(session) };
   }
 
@@ -120,7 +139,8 @@ export class WebUiSignIn {
   identify(headers: IncomingHttpHeaders): WebIdentity | undefined {
     const session = this.verify(this.readSession(headers));
     if (session === undefined || hasExpired(session.identity.expiresAt)) return undefined;
-    const { identity, signedInAt } = session;
+    const { signedInAt } = session;
+    const identity = { ...session.identity, webSessionStartMs: signedInAt };
     const isOperatorExpired = Date.now() > signedInAt + OPERATOR_LIFETIME_MS;
     if (identity.kind === 'admin')
       return isOperatorExpired
@@ -144,14 +164,19 @@ export class WebUiSignIn {
     return this.readSession(headers) !== '' && this.identify(headers) === undefined;
   }
 
-  /** Stores a single sign-on attempt, or clears it with ''. A `Strict` cookie wouldn't come back from the provider. */
-  formatAttemptCookie(attempt: string): string {
-    const maxAgeSeconds = attempt === '' ? 0 : SIGN_IN_WINDOW_MS / 1_000;
-    return `${this.cookieName}-sso=${attempt}; Path=/; Max-Age=${maxAgeSeconds}; HttpOnly; Secure; SameSite=Lax`;
+  hasSession(headers: IncomingHttpHeaders): boolean {
+    return COOKIE_PATTERN.test(this.readSession(headers));
   }
 
-  readAttempt(headers: IncomingHttpHeaders): string {
-    return this.readCookie(headers, `${this.cookieName}-sso`);
+  /** Describes the end of a genuine session. Its company sign-in may have expired, because ctx can renew that. */
+  prepareSignOut(
+    headers: IncomingHttpHeaders,
+  ): { readonly identity: WebIdentity; readonly session: EndedSession } | undefined {
+    const session = this.verify(this.readSession(headers));
+    if (session === undefined) return undefined;
+    const { identity, signedInAt } = session;
+    const expires_at = new Date(Date.now() + SIGN_OUT_RETENTION_MS).toISOString();
+    return { identity, session: { owner: formatSessionOwner(identity), signed_in: signedInAt, expires_at } };
   }
 
   /** Renews a cookie that is at least a day old, so that it doesn't expire while in use. */
@@ -190,10 +215,8 @@ export class WebUiSignIn {
       .digest('base64url');
   }
 
-  private readCookie(headers: IncomingHttpHeaders, name = this.cookieName): string {
-    const prefix = `${name}=`;
-    const cookies = headers.cookie?.split(';').map((cookie) => cookie.trim()) ?? [];
-    return cookies.find((cookie) => cookie.startsWith(prefix))?.slice(prefix.length) ?? '';
+  private readCookie(headers: IncomingHttpHeaders): string {
+    return parseCookies(headers).find(({ name }) => name === this.cookieName)?.value ?? '';
   }
 
   /** Parses and verifies a session. Its owner's sign-in may have expired. */
@@ -202,8 +225,10 @@ export class WebUiSignIn {
       COOKIE_PATTERN.exec(value) ?? [];
     if (text === undefined) return undefined;
     const ownerKind = kind === 'browser' ? 'machine' : (kind as Owner['kind']);
-    const identity = toWebIdentity(this.auth.findOwnerEvenIfExpired({ kind: ownerKind, id }));
     const signedInAt = parseInt(signedInText, 36);
+    const identity = toWebIdentity(
+      this.auth.findOwnerEvenIfExpired({ kind: ownerKind, id, webSessionStartMs: signedInAt }),
+    );
     const renewedAt = parseInt(renewedText, 36);
     if (identity === undefined || Date.now() - renewedAt > IDLE_TIMEOUT_MS) return undefined;
     const isSignatureValid = timingSafeEqual(Buffer.from(this.sign(text, identity)), Buffer.from(signature));

@@ -4,9 +4,10 @@
  * starting one stores nothing on the hub.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import type { Configuration } from 'openid-client';
 import { HubError } from '../../core/base/errors';
-import { describeProviderError, isSecureUrl, selectScopes } from '../../core/machine/openid-provider';
-import type { SsoConfig } from '../config/sso-config';
+import { configureClient, describeProviderError, isSecureUrl, selectScopes } from '../../core/machine/openid-provider';
+import type { SsoConfig, WebClient } from '../config/sso-config';
 import { SIGN_IN_WINDOW_MS } from '../state/identities';
 import { enrollBrowser, listClaimNames } from './person-sign-in';
 import type { SignInContext } from './sign-in-context';
@@ -25,18 +26,18 @@ export class BrowserSso {
   constructor(
     private readonly context: SignInContext,
     private readonly config: SsoConfig,
-    readonly redirectUri: string,
+    readonly web: WebClient,
     private readonly getSigningKey: () => string,
   ) {}
 
   /** Returns the address of the provider's sign-in page. @throws HubError */
   async start(attempt: string): Promise<string> {
-    const { context, config } = this;
+    const { config } = this;
     const { issuer } = config.client;
     const openid = await import('openid-client');
-    const provider = await context.keys.getProvider(issuer);
+    const provider = await this.getProvider();
     const parameters = {
-      redirect_uri: this.redirectUri,
+      redirect_uri: this.web.redirectUri,
       scope: selectScopes(provider, listClaimNames(config), config.scopes),
       state: this.derive('state', attempt),
       nonce: this.derive('nonce', attempt),
@@ -52,11 +53,15 @@ export class BrowserSso {
     }
   }
 
-  /** Checks that the provider's response belongs to this browser's attempt. @throws SignInError */
-  private checkAttempt(attempt: string, query: URLSearchParams): void {
+  isResponseTo(attempt: string, query: URLSearchParams): boolean {
     const actual = Buffer.from(query.get('state') ?? '');
     const expected = Buffer.from(this.derive('state', attempt));
-    if (actual.length !== expected.length || !timingSafeEqual(actual, expected)) {
+    return actual.length === expected.length && timingSafeEqual(actual, expected);
+  }
+
+  /** Checks that the provider's response belongs to this browser's attempt. @throws SignInError */
+  private checkAttempt(attempt: string, query: URLSearchParams): void {
+    if (!this.isResponseTo(attempt, query)) {
       const problem = "This sign-in is out of date, or wasn't started in this browser.";
       throw new SignInError('state', problem, 'Make sure that cookies are allowed, and sign in again.');
     }
@@ -72,22 +77,48 @@ export class BrowserSso {
   async finish(attempt: string, query: URLSearchParams, remoteAddress: string): Promise<string> {
     this.checkAttempt(attempt, query);
     const { context, config } = this;
-    const { issuer } = config.client;
     const openid = await import('openid-client');
-    const provider = await context.keys.getProvider(issuer);
+    const provider = await this.getProvider();
     const nonce = this.derive('nonce', attempt);
     const { id_token = '' } = await openid
-      .authorizationCodeGrant(provider, new URL(`?${query.toString()}`, this.redirectUri), {
+      .authorizationCodeGrant(provider, new URL(`?${query.toString()}`, this.web.redirectUri), {
         pkceCodeVerifier: this.derive('verifier', attempt),
         expectedState: this.derive('state', attempt),
         expectedNonce: nonce,
       })
       .catch((error: unknown) => {
-        // The provider's text may quote the code, so it goes in the part that isn't logged.
-        const advice = `Reason: ${describeProviderError(error)}. Try again, or ask the hub's operator for help.`;
-        throw new SignInError('provider', `The sign-in at ${issuer} failed.`, advice);
+        throw this.describeFailure(error);
       });
-    return enrollBrowser(context, config, { idToken: id_token, nonce }, remoteAddress);
+    return enrollBrowser(context, config, { idToken: id_token, nonce, clientId: this.web.clientId }, remoteAddress);
+  }
+
+  private describeFailure(error: unknown): SignInError {
+    const { issuer } = this.config.client;
+    const { error: code, status } = Object(error) as Record<string, unknown>;
+    // An error in the callback's query has no status. The provider's text isn't shown, because it may quote the secret.
+    if (status === 401 || (status !== undefined && code === 'invalid_client')) {
+      const problem = `The provider at ${issuer} rejects the client ${this.web.clientId} (invalid_client).`;
+      const advice =
+        "Ask the hub's operator to check --sso-web-client-id, and the secret in --sso-web-secret-file, which may have expired.";
+      return new SignInError('provider', problem, advice);
+    }
+    // The provider's text may quote the code, so it goes in the part that isn't logged.
+    const advice = `Reason: ${describeProviderError(error)}. Try again, or ask the hub's operator for help.`;
+    return new SignInError('provider', `The sign-in at ${issuer} failed.`, advice);
+  }
+
+  /** @throws HubError */
+  private async getProvider(): Promise<Configuration> {
+    const { issuer, client_id } = this.config.client;
+    const { clientId, secret } = this.web;
+    const server = (await this.context.keys.getProvider(issuer)).serverMetadata();
+    // Each user would have two accounts, and removing one would leave the other.
+    if (clientId !== client_id && String(server.subject_types_supported) === 'pairwise') {
+      throw new HubError('config', `The provider at ${issuer} gives a user a different ID in each client.`, {
+        advice: `Ask the hub's operator to remove --sso-web-client-id, and to add the web UI's redirect address and secret to the client ${client_id}.`,
+      });
+    }
+    return configureClient(server, clientId, secret);
   }
 
   private derive(purpose: 'state' | 'nonce' | 'verifier', attempt: string): string {

@@ -52,8 +52,8 @@ function checkRequiredClaim(claims: VerifiedClaims, alternatives: readonly Requi
 }
 
 /** @returns the account, if it may use the hub @throws SignInError */
-export function admitAccount(claims: VerifiedClaims, { client, requiredClaims }: SsoConfig): Account {
-  checkClientId(claims, client.client_id);
+export function admitAccount(claims: VerifiedClaims, { requiredClaims }: SsoConfig, clientId: string): Account {
+  checkClientId(claims, clientId);
   for (const alternatives of requiredClaims) checkRequiredClaim(claims, alternatives);
   const account = accountSchema.safeParse({ issuer: claims.iss, subject: claims.sub }).data;
   if (account !== undefined) return account;

@@ -76,11 +76,11 @@ function computeExpiry(claims: VerifiedClaims, { maxAgeMs }: SsoConfig, now: Dat
 }
 
 /** Applies the hub's rules for who may sign in, for how long and how often. @throws HubError */
-async function admitToken(context: SignInContext, sso: SsoConfig, id_token: string) {
+async function admitToken(context: SignInContext, sso: SsoConfig, id_token: string, clientId: string) {
   const { keys } = context;
   const { issuer } = sso.client;
   const claims = await verifyIdToken(id_token, issuer, keys.createKeyFinder(issuer), context.now());
-  const account = admitAccount(claims, sso);
+  const account = admitAccount(claims, sso, clientId);
   const expires_at = computeExpiry(claims, sso, context.now());
   const enforceRateLimit = (): void => {
     const retryAfterMs = context.consumeSignIn(account.subject);
@@ -96,10 +96,10 @@ async function admitToken(context: SignInContext, sso: SsoConfig, id_token: stri
 export async function enrollBrowser(
   context: SignInContext,
   sso: SsoConfig,
-  { idToken, nonce }: { readonly idToken: string; readonly nonce: string },
+  { idToken, nonce, clientId }: Readonly<Record<'idToken' | 'nonce' | 'clientId', string>>,
   remoteAddress: string,
 ): Promise<string> {
-  const { claims, account, expires_at, enforceRateLimit } = await admitToken(context, sso, idToken);
+  const { claims, account, expires_at, enforceRateLimit } = await admitToken(context, sso, idToken, clientId);
   await context.engine.catchUp();
   const machine = { ...createBrowserMachine(context.now()), expires_at };
   const command = { kind: 'enroll', account, preferredName: suggestUserName(claims), nonce, machine } as const;
@@ -129,7 +129,12 @@ export async function signInPerson(
   { remoteAddress, findMachineId }: Caller,
 ): Promise<SignedInMachine> {
   const { engine, audit } = context;
-  const { claims, account, expires_at, enforceRateLimit } = await admitToken(context, sso, id_token);
+  const { claims, account, expires_at, enforceRateLimit } = await admitToken(
+    context,
+    sso,
+    id_token,
+    sso.client.client_id,
+  );
 
   await engine.catchUp();
   const knownMachineId = findMachineId();

@@ -1,4 +1,6 @@
 /** Looks up clients, users, machines and invitations in the latest committed client table. */
+import { groupBy } from '../../core/base/group-by';
+import { coversSession, type EndedSession } from './ended-sessions';
 import type { ClientTable } from './client-table';
 import type { ClientRecord, InvitationRecord, JobRecord, MachineRecord, PersonRecord } from './records';
 import { isActiveLink, LINK_DIGEST } from './links';
@@ -17,6 +19,7 @@ export class ClientDirectory {
   private invitations: ReadonlyMap<string, Owned<InvitationRecord>> = new Map();
   private jobs: ReadonlyMap<string, LinkedJob> = new Map();
   private mirrors: ReadonlyMap<string, MirrorRecord> = new Map();
+  private endedSessions: ReadonlyMap<string, readonly EndedSession[]> = new Map();
   private readerNotes: readonly ProjectNote[] = [];
   private archivedProjects: readonly string[] = [];
   /** The users who can share entries on behalf of each project, by project name. */
@@ -36,6 +39,7 @@ export class ClientDirectory {
       new Map(table.people.flatMap((person) => getRecords(person).map((record) => [record.id, { ...record, person }])));
     this.machines = indexOwnedRecords(({ machines }) => machines);
     this.invitations = indexOwnedRecords(({ invitations }) => invitations);
+    this.endedSessions = groupBy(table.endedSessions ?? [], ({ owner }) => owner);
     const workingLinks = table.records.filter((record) => isActiveLink(record) && record.token_digest === LINK_DIGEST);
     this.jobs = new Map(
       workingLinks.flatMap((linkRecord) => (linkRecord.jobs ?? []).map((job) => [job.id, { ...job, linkRecord }])),
@@ -93,6 +97,9 @@ export class ClientDirectory {
   readonly machine = (id: string): Owned<MachineRecord> | undefined => this.machines.get(id);
 
   readonly invitation = (id: string): Owned<InvitationRecord> | undefined => this.invitations.get(id);
+
+  readonly isSignedOut = (owner: string, signedInMs: number): boolean =>
+    this.endedSessions.get(owner)?.some((session) => coversSession(session, signedInMs)) === true;
 
   /** Returns a CI job, unless its repository was unlinked. The job may have expired. */
   readonly job = (id: string): LinkedJob | undefined => this.jobs.get(id);

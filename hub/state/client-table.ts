@@ -1,8 +1,9 @@
 /** The immutable table of registered clients and users. Every change returns a new version. */
 import { normalizeAccess, type ClientAccess } from '../../core/protocol/read-access';
 import { HubError } from '../../core/base/errors';
-import type { AccessChange } from './commands';
-import type { ClientRecord, PersonRecord } from './records';
+import type { AccessChange, CommandFields } from './commands';
+import type { ClientRecord, MachineRecord, PersonRecord } from './records';
+import { type EndedSession, formatSessionOwner, mergeEndedSessions } from './ended-sessions';
 import { type HashGroup, mergeHashGroups } from './erased-lines';
 
 export interface ClientTable {
@@ -10,6 +11,7 @@ export interface ClientTable {
   readonly records: readonly ClientRecord[];
   readonly people: readonly PersonRecord[];
   readonly erasedLines?: readonly HashGroup[] | undefined;
+  readonly endedSessions?: readonly EndedSession[] | undefined;
   /**
    * In a cluster, the index of the Raft entry that produced this version. Storing the index makes log replay
    * idempotent.
@@ -23,6 +25,30 @@ export const NO_CLIENTS: ClientTable = { version: 0, records: [], people: [] };
 export function withErasedLines(table: ClientTable, ...lists: readonly ClientTable['erasedLines'][]): ClientTable {
   const erasedLines = mergeHashGroups(lists.flatMap((list) => list ?? []));
   return erasedLines.length === 0 ? table : { ...table, erasedLines };
+}
+
+/** Gives a table these ended sessions. Omits the field if there are none. */
+export const withEndedSessions = (table: ClientTable, endedSessions: ClientTable['endedSessions'] = []): ClientTable =>
+  endedSessions.length === 0 ? table : { ...table, endedSessions };
+
+/**
+ * Ends a web UI session. A browser that signed in without ctx has only that session, so its machine is removed.
+ * This always makes a new version, even for a session that has already ended, because a node that was rolled back may
+ * have lost some records.
+ */
+export function withSignedOut(table: ClientTable, { session, at }: CommandFields<'sign_out'>): ClientTable {
+  const version = table.version + 1;
+  const isBrowser = ({ id, is_browser }: MachineRecord): boolean =>
+    is_browser === true && formatSessionOwner({ kind: 'machine', id }) === session.owner;
+  const owner = table.people.find(({ machines }) => machines.some(isBrowser));
+  if (owner === undefined)
+    return { ...table, version, endedSessions: mergeEndedSessions([...(table.endedSessions ?? []), session], at) };
+  const machines = owner.machines.filter((machine) => !isBrowser(machine));
+  return {
+    ...table,
+    version,
+    people: table.people.map((person) => (person === owner ? { ...owner, machines } : person)),
+  };
 }
 
 function withAccess<T extends { readonly access?: ClientAccess }>(record: T, access: ClientAccess | undefined): T {

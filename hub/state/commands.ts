@@ -19,6 +19,7 @@ import {
   recordSchema,
   withCurrentName,
 } from './records';
+import { endedSessionSchema } from './ended-sessions';
 import { hashGroupSchema } from './erased-lines';
 
 const idSchema = z.string().refine(isEntryId, 'is not a valid ID');
@@ -123,6 +124,7 @@ export const commandSchema = z.discriminatedUnion('kind', [
   }),
   z.object({ kind: z.literal('unmirror'), clientId: z.string(), at: timestampSchema }),
   z.object({ kind: z.literal('erased_lines'), group: hashGroupSchema }),
+  z.object({ kind: z.literal('sign_out'), session: endedSessionSchema, at: timestampSchema }),
   z.object({ kind: z.literal('archive'), clientId: z.string(), at: timestampSchema }),
   z.object({
     kind: z.literal('mirror_pass'),
@@ -152,10 +154,10 @@ export type CommandFields<Kind extends Command['kind']> = Omit<Extract<Command, 
 /**
  * The newest command version that this build supports. Version 2 adds the `unflagged` mark; agent, repository and guest
  * tokens; and grants that leave a user's other clients pending. Version 3 adds `maxNewProjects`, version 4 adds
- * sign-in, version 5 adds drafts, version 6 adds mirrors, version 7 archives them, and version 8 remembers erased
- * lines and adds browser sign-in.
+ * sign-in, version 5 adds drafts, version 6 adds mirrors, version 7 archives them, version 8 remembers erased
+ * lines and adds browser sign-in, and version 9 ends web UI sessions.
  */
-export const COMMAND_VERSION = 8;
+export const COMMAND_VERSION = 9;
 
 /** Version 1 accepts agent, repository and guest tokens, but ignores their restrictions. */
 export const RESTRICTED_TOKEN_VERSION = 2;
@@ -173,6 +175,8 @@ const ARCHIVE_VERSION = 7;
 const ERASED_LINES_VERSION = 8;
 /** Earlier versions reject sign-in links and browser sessions, so they may still serve a table that has them. */
 export const BROWSER_VERSION = 8;
+/** Earlier versions can't decode the command. They ignore its result, and so may still serve the table. */
+const SIGN_OUT_VERSION = 9;
 
 /** Names the features that make a cluster require this version. */
 export function describeRestrictions(version: number): string {
@@ -223,6 +227,8 @@ export function getCommandVersion(command: Command): number {
       return ARCHIVE_VERSION;
     case 'erased_lines':
       return ERASED_LINES_VERSION;
+    case 'sign_out':
+      return SIGN_OUT_VERSION;
     case 'publish':
       return command.entries.some(({ meta }) => meta?.draft !== undefined) ? DRAFT_VERSION : 1;
     case 'revoke':

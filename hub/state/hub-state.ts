@@ -8,7 +8,15 @@ import { entryKey, type LineType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { isRepositoryClient } from '../../core/protocol/roles';
 import { ClientDirectory } from './client-directory';
-import { withErasedLines, withGranted, withRegistered, withRevoked, type ClientTable } from './client-table';
+import {
+  withEndedSessions,
+  withErasedLines,
+  withGranted,
+  withRegistered,
+  withRevoked,
+  withSignedOut,
+  type ClientTable,
+} from './client-table';
 import type { AcceptedEntry, Command, CommandResult, EntryResult, StampedMark } from './commands';
 import { validateRegistration, withInvited, withJoined, withoutPerson, withRole, withSeen } from './people';
 import { withEnrolled, withIdentity, withRenewed } from './identities';
@@ -125,6 +133,9 @@ class Draft {
         return this.applyChange(withArchived(clients, command));
       case 'mirror_pass':
         return this.applyChange(withPass(clients, command));
+      case 'sign_out':
+        this.clients = withSignedOut(clients, command);
+        return { kind: 'applied' };
       case 'erased_lines':
         this.clients = withErasedLines({ ...clients, version: clients.version + 1 }, clients.erasedLines, [
           command.group,
@@ -139,7 +150,9 @@ class Draft {
   ): CommandResult {
     if (newTable instanceof HubError) return { kind: 'refused', error: newTable };
     // The functions that change access know only about clients and users.
-    if (newTable !== this.clients) this.clients = withErasedLines(newTable, this.clients.erasedLines);
+    const { erasedLines, endedSessions } = this.clients;
+    if (newTable !== this.clients)
+      this.clients = withEndedSessions(withErasedLines(newTable, erasedLines), endedSessions);
     return toResult(newTable);
   }
 

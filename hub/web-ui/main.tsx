@@ -2,8 +2,8 @@
 import { signal } from '@preact/signals';
 import { type JSX, render } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { LINK_SECRET_PREFIX } from '../../core/protocol/browser-sign-in';
-import { isInvitationTo } from '../../core/protocol/invitation-link';
+import { LINK_SECRET_PREFIX, SIGN_IN_CODE } from '../../core/protocol/browser-sign-in';
+import { INVITATION_PATTERN, isInvitationTo } from '../../core/protocol/invitation-link';
 import { WEB_UI_HOST } from '../../core/protocol/web-api';
 import { getPersonName } from '../../core/protocol/roles';
 import { CloseButton, Dialog } from './dialogs';
@@ -15,8 +15,9 @@ import { Icon, Link, formatTime } from './components';
 import { ProjectHomeScreen } from './project-home';
 import { ProjectsScreen } from './projects';
 import { RulesScreen } from './rules';
-import { InvitationScreen, LinkScreen, SignIn, AwaitingApproval } from './sign-in';
+import { InvitationScreen, LinkScreen, SignIn, SignOutButton, AwaitingApproval } from './sign-in';
 import * as state from './state';
+import { openFragment } from './text-anchors';
 
 /* Layout. */
 
@@ -64,9 +65,7 @@ function Sidebar(): JSX.Element {
             <span class="user" title={`Signed in as ${user.name}`}>
               {getPersonName(user.name)}
             </span>
-            <button type="button" onClick={() => void state.signOut()}>
-              Sign out
-            </button>
+            <SignOutButton />
           </>
         ) : null}
       </div>
@@ -213,14 +212,26 @@ addEventListener('keydown', (event) => {
 
 /* Start. */
 
+/** Any other fragment names a place on the page. */
+const isCredential = (fragment: string): boolean =>
+  state.screen.peek() === 'join' ||
+  SIGN_IN_CODE.test(fragment) ||
+  fragment.startsWith(LINK_SECRET_PREFIX) ||
+  INVITATION_PATTERN.test(fragment);
+
 /**
  * Reads the sign-in code from the URL fragment and immediately removes it from the URL. Browsers never send the
  * fragment to a server.
  */
 function takeSignInCode(): string {
-  const code = location.hash.slice(1);
-  if (code !== '') state.navigate(location.pathname + location.search, true);
-  return code;
+  const fragment = location.hash.slice(1);
+  if (fragment === '') return '';
+  if (!isCredential(fragment)) {
+    openFragment(fragment);
+    return '';
+  }
+  state.navigate(location.pathname + location.search, true);
+  return fragment;
 }
 
 const linkCode = signal(takeSignInCode());
@@ -233,7 +244,10 @@ const invitation = isInvitationTo(hubNames, linkCode.peek()) ? linkCode.peek() :
 const hasSignInLink = (): boolean => linkCode.value.startsWith(LINK_SECRET_PREFIX);
 // Opening a link in a tab that is already at its path doesn't load the page again.
 addEventListener('hashchange', () => {
-  if (location.hash.startsWith(`#${LINK_SECRET_PREFIX}`)) location.reload();
+  const fragment = location.hash.slice(1);
+  if (fragment === '') return;
+  if (isCredential(fragment)) location.reload();
+  else openFragment(fragment);
 });
 
 function leaveLinkScreen(): void {

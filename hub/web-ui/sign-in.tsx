@@ -4,6 +4,7 @@ import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { SignInOptions } from '../../core/protocol/browser-sign-in';
 import { buildInvitationLink } from '../../core/protocol/invitation-link';
+import { CloseButton, Dialog } from './dialogs';
 import * as state from './state';
 import { shellQuote } from '../../core/base/shell-quote';
 
@@ -103,6 +104,29 @@ export function SignIn(): JSX.Element {
       </form>
       <p role="alert">{errorMessage.value}</p>
     </main>
+  );
+}
+
+export function SignOutButton(): JSX.Element {
+  const isSending = useSignal(false);
+  const send = async (): Promise<void> => {
+    isSending.value = true;
+    const isSignedOut = await state.signOut();
+    isSending.value = false;
+    if (isSignedOut) return;
+    state.dialog.value = (
+      <Dialog title="You’re still signed in">
+        <p>The hub isn’t responding. Try again in a moment, or clear this site’s cookies.</p>
+        <div class="buttons">
+          <CloseButton />
+        </div>
+      </Dialog>
+    );
+  };
+  return (
+    <button type="button" disabled={isSending.value} onClick={() => void send()}>
+      {isSending.value ? 'Signing out…' : 'Sign out'}
+    </button>
   );
 }
 

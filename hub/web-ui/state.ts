@@ -5,7 +5,7 @@ import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
 import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoption-api';
 import type * as page from '../../core/protocol/web-api';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
-import { SIGN_IN_OPTIONS_PATH, type SignInOptions } from '../../core/protocol/browser-sign-in';
+import { SIGN_IN_OPTIONS_PATH, type SignedOut, type SignInOptions } from '../../core/protocol/browser-sign-in';
 import { ID_PARAM, LATEST_PARAM } from '../../core/protocol/entry-link';
 import type { Request } from '../../core/protocol/requests';
 import type { HubResponse } from '../../core/protocol/responses';
@@ -218,7 +218,7 @@ export function clearState(): void {
 
 /** Why the hub ended the session, for the sign-in screen. */
 export const signOutReason = signal('');
-export const SESSION_ENDED = 'Your session has expired, or your access was revoked.';
+export const SESSION_ENDED = 'Your session has ended, or your access was revoked.';
 
 async function handleUnauthenticated(response: Response): Promise<void> {
   const { error } = (await response
@@ -471,11 +471,20 @@ export async function fetchSignInOptions(): Promise<SignInOptions | undefined> {
   return (await getJson<SignInOptions>(SIGN_IN_OPTIONS_PATH)) ?? undefined;
 }
 
-export async function signOut(): Promise<void> {
+/** @returns false if the hub didn't respond. Only the hub can clear the cookie, so the user is then still signed in. */
+export async function signOut(): Promise<boolean> {
+  const response = await fetchFromHub(SIGN_IN_PATH, { method: 'DELETE' }).catch(() => undefined);
+  if (response?.ok !== true) return false;
+  // A node of ctx 0.9.0 responds with an empty object.
+  const { ended, reason = 'This node runs an older ctx.' } = (await response.json()) as Partial<SignedOut>;
   sessionStorage.removeItem(TAB_SESSION_KEY);
-  await fetchFromHub(SIGN_IN_PATH, { method: 'DELETE' });
+  signOutReason.value =
+    ended === true
+      ? 'You’re signed out.'
+      : `This browser is signed out, but the session wasn’t ended on the hub, so a copy of its cookie would still work. ${reason}`;
   clearState();
   socket?.close();
+  return true;
 }
 
 function onSignedIn(user: page.SignedIn): void {

@@ -1,16 +1,27 @@
-/** Links to a place in a record or a guide. The URL names the place in its query, because a fragment is read as a sign-in code. */
+/** Links to a place in a record or a guide. The URL names the place in its query, which survives a sign-in, unlike a fragment. */
 import type { JSX, RenderableProps } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { toAnchorId } from '../../core/page/tree';
-import { navigate, pageHref } from './state';
+import { isPageOpen, navigate, pageHref } from './state';
 
 const SECTION_PARAM = 'section';
+
+/** Unlike `decodeURIComponent`, this accepts a stray percent sign. */
+const decodeFragment = (fragment: string): string => new URLSearchParams(`s=${fragment}`).get('s') ?? '';
 
 /** @param section a link's fragment, without the `#` */
 export function sectionHref(page: string, section: string): string {
   const url = new URL(pageHref(page), location.href);
-  if (section !== '') url.searchParams.set(SECTION_PARAM, new URLSearchParams(`s=${section}`).get('s') ?? '');
+  if (section !== '') url.searchParams.set(SECTION_PARAM, decodeFragment(section));
   return url.pathname + url.search;
+}
+
+/** Moves the place that a fragment such as `#rollback` names into the query, and scrolls there if the page is loaded. */
+export function openFragment(fragment: string): void {
+  const url = new URL(location.pathname + location.search, location.origin);
+  if (isPageOpen.peek()) url.searchParams.set(SECTION_PARAM, decodeFragment(fragment));
+  navigate(url.href, true);
+  scrollToSection();
 }
 
 function expandAround(target: Element): void {

@@ -17,6 +17,7 @@ const PROGRAMS = {
   prometheus: 'prometheus',
   java: 'default-jre-headless',
   mvn: 'maven',
+  chromium: 'chromium',
   ip: 'iproute2',
   adr: 'adr-tools',
 };

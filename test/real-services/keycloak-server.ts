@@ -6,6 +6,7 @@ import type { IncomingMessage } from 'node:http';
 import https from 'node:https';
 import path from 'node:path';
 import { text as readText } from 'node:stream/consumers';
+import type { Page } from 'playwright-core';
 import { type Authority, makeAuthority, makePair } from '../support/certificates';
 import { freePorts } from '../support/cluster-processes';
 import { run, type Running, tempDir, until } from '../support/processes';
@@ -78,6 +79,13 @@ export class KeycloakServer {
     const form = `username=${username}&password=${this.password}`;
     const { headers, text } = await this.send('POST', action.replaceAll('&amp;', '&'), { ...FORM, cookie }, form);
     return headers.location ?? assert.fail(text);
+  }
+
+  /** Submits the login form in a real browser. */
+  async submitForm(page: Page, username: string): Promise<void> {
+    await page.locator('#username').fill(username);
+    await page.locator('#password').fill(this.password);
+    await page.getByRole('button', { name: 'Sign In' }).click();
   }
 
   private async send(method: string, target: string, headers: Record<string, string> = {}, body = '') {

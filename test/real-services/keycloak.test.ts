@@ -4,9 +4,12 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { DEFAULT_REDIRECT_URI } from '../../core/protocol/sign-in';
+import { CHROME, launchChrome } from '../support/chrome';
+import { filesWith } from '../support/files-with';
 import { type HubProcess, startHub } from '../support/hub-process';
 import { type Machine, newMachine, operate } from '../support/people';
-import { ctx, type Finished, removeTempDirs, until } from '../support/processes';
+import { freePort } from '../support/ports';
+import { ctx, type Finished, removeTempDirs, tempDir, until } from '../support/processes';
 import { succeeded } from '../support/projects';
 import { getAddress, readSignInUrl, startJoin } from '../support/sign-in/joining';
 import { story } from '../support/story';
@@ -139,5 +142,57 @@ story(`signing in through Keycloak${SERVICES_HINT}`, function () {
     await keycloak.addUser('bob', ['/engineering']);
     for (const name of ['bob', 'carl']) succeeded(await signIn(name));
     await assertRefused('eve', /groups=\/engineering or groups=\/sales\/engineering/);
+  });
+
+  it('signs in a real browser with a confidential client, as the same user as ctx (needs Chromium)', async function () {
+    if (CHROME === undefined) this.skip();
+    const port = await freePort();
+    const origin = `http://ctx-hub.localhost:${port}`;
+    const redirectUri = `${origin}/sign-in/callback`;
+    const secret = 'only~for+tests/100%_sure';
+    const webClient = { ...CLIENT, clientId: 'ctx-web', publicClient: false, secret, redirectUris: [redirectUri] };
+    await keycloak.api('POST', '/acme/clients', webClient);
+    const secretFile = path.join(tempDir('ctx-secret'), 'web.secret');
+    async function restartWith(text: string): Promise<void> {
+      await hub.stop();
+      fs.writeFileSync(secretFile, `${text}\n`);
+      const webFlags = ['--sso-web-client-id', 'ctx-web', '--sso-web-secret-file', secretFile];
+      const flags = ['--port', String(port), '--sso-require', 'groups=/engineering'];
+      hub = await startSsoHub(...flags, '--sso-web-redirect-uri', redirectUri, ...webFlags);
+    }
+    const browser = await launchChrome();
+    try {
+      // The browser doesn't know Keycloak's authority. The hub does verify it.
+      const context = await browser.newContext({ ignoreHTTPSErrors: true });
+      const page = await context.newPage();
+      const startSignIn = async (): Promise<void> => {
+        await page.goto(`${origin}/projects`);
+        await page.getByRole('button', { name: 'single sign-on' }).click();
+      };
+      await restartWith('an expired secret');
+      await startSignIn();
+      await keycloak.submitForm(page, 'bob');
+      await page.getByText(/rejects the client ctx-web.*--sso-web-secret-file/).waitFor();
+
+      await restartWith(secret);
+      await context.clearCookies();
+      const bob = newMachine();
+      succeeded(await signIn('bob', bob));
+      await startSignIn();
+      await keycloak.submitForm(page, 'bob');
+      await page.getByTitle('Signed in as bob@browser').waitFor();
+      assert.equal(page.url(), `${origin}/projects`);
+      assert.deepEqual(filesWith(hub.dataDir, secret), []);
+
+      const cookies = await context.cookies();
+      await page.getByRole('button', { name: 'Sign out' }).click();
+      await page.getByRole('heading', { name: /^Sign in/ }).waitFor();
+      await context.addCookies(cookies.map((cookie) => ({ ...cookie, expires: -1 })));
+      await page.reload();
+      await page.getByText(/access was revoked/).waitFor();
+      succeeded(await run(bob, 'init', '--share'));
+    } finally {
+      await browser.close();
+    }
   });
 });

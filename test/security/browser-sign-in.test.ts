@@ -181,6 +181,34 @@ describe('browser sign-in', () => {
     assert.equal((await finish(ada)).status, 403);
   });
 
+  it('finishes several open sign-ins in any order, and drops the oldest before the cookies get too long', async () => {
+    const jar = new Map<string, string>();
+    async function visit(url: string): Promise<string> {
+      const headers = { cookie: [...jar.values()].join('; ') };
+      assert.ok(headers.cookie.length < 7_000);
+      const response = await fetch(`http://${hub.address}${url}`, { headers, redirect: 'manual' });
+      for (const [cookie = ''] of response.headers.getSetCookie().map((line) => line.split(';'))) {
+        const [name = '', value] = cookie.split('=');
+        if (value === '') jar.delete(name);
+        else jar.set(name, cookie);
+      }
+      return response.headers.get('location') ?? (await response.text());
+    }
+    const start = (page: string): Promise<string> => visit(`/sign-in?next=${page}`);
+    const complete = async (location: string): Promise<string> =>
+      visit(`/sign-in/callback${new URL(await signInWithFetch(location, 'mia')).search}`);
+    const [one, two, three] = await Promise.all([start('/e/1'), start('/e/2'), start('/e/3')]);
+    assert.deepEqual([await complete(two), await complete(one), await complete(three)], ['/e/2', '/e/1', '/e/3']);
+    assert.equal(jar.size, 1);
+
+    for (const page of ['/e/4', `/?q=${'a'.repeat(1_000)}`]) {
+      const locations: string[] = [];
+      while (locations.length < 12) locations.push(await start(page));
+      assert.match(await complete(locations[0] ?? ''), /out of date/);
+      assert.equal(await complete(locations[10] ?? ''), page);
+    }
+  });
+
   it("shows a provider's error as text", async () => {
     const attempt = await authorize('ada');
     attempt.query.set('error', '<b>$&denied');

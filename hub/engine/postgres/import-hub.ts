@@ -8,7 +8,14 @@ import { type ClientTable, NO_CLIENTS } from '../../state/client-table';
 import { getMinNodeVersion } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { diffClientTables, LogUnreachableError } from '../shared-log/shared-log';
-import { ENTRY_COLUMNS, buildEntryRowsSql, toEntryValues, openSchema, prepareClientChanges } from './schema';
+import {
+  ENTRY_COLUMNS,
+  buildEntryRowsSql,
+  toEntryValues,
+  openSchema,
+  encodeClientChanges,
+  prepareClientChanges,
+} from './schema';
 import { PgConnection } from './connection';
 
 export interface HubDump {
@@ -61,7 +68,7 @@ async function copyHub(
   }
   const changes = diffClientTables(NO_CLIENTS, clients);
   const putChanges = await prepareClientChanges(connection, schema, changes, { version: '1', changes: '$1' });
-  await connection.query(`with moved as (select), ${putChanges} select`, [JSON.stringify(changes)]);
+  await connection.query(`with moved as (select), ${putChanges} select`, [encodeClientChanges(changes)]);
   // Preserve the client table version, because a restore uses it to order audit log records.
   await connection.query(
     `update ${schema}.hub set id = $1, sequence = $2, digest = $3, clients = $5, command_version = $4`,

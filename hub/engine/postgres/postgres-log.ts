@@ -25,7 +25,8 @@ import type { NodeRegistry } from './node-registry';
 import {
   ENTRY_COLUMNS,
   buildEntryRowsSql,
-  HASHES_TABLE,
+  encodeClientChanges,
+  EXTRA_TABLES,
   hasTable,
   prepareClientChanges,
   toEntryValues,
@@ -104,7 +105,7 @@ class Statements implements LogStatements {
          returning pg_notify('${schema}', '')),
        ${putChanges}
        select count(*)::int as moved from moved`,
-      [newTable.version, oldTable.version, JSON.stringify(changes), getMinNodeVersion(newTable)],
+      [newTable.version, oldTable.version, encodeClientChanges(changes), getMinNodeVersion(newTable)],
     );
   };
 
@@ -176,9 +177,10 @@ class Statements implements LogStatements {
   readonly readClientChanges = (version: number): Promise<readonly ClientChange[]> =>
     this.read(async (connection) => {
       const { schema } = this.log;
-      const hashesTable = `${schema}.${HASHES_TABLE}`;
-      const hashes = (await hasTable(connection, hashesTable)) ? `union all table ${hashesTable}` : '';
-      const query = `select id, record from (table ${schema}.clients ${hashes}) as changes where version > $1 order by version, id`;
+      let tables = `table ${schema}.clients`;
+      for (const name of EXTRA_TABLES)
+        if (await hasTable(connection, `${schema}.${name}`)) tables += ` union all table ${schema}.${name}`;
+      const query = `select id, record from (${tables}) as changes where version > $1 order by version, id`;
       const rows = await connection.query<{ id: string; record: ClientChange['record'] | null }>(query, [version]);
       return rows.map(({ id, record }) => ({ id, record: record ?? undefined }));
     });

@@ -7,7 +7,7 @@ import { COMMAND_VERSION } from '../../state/commands';
 import type { LogLine } from '../../state/hub-state';
 import { concatLines } from '../../store/log-reader';
 import type { PgConnection } from './connection';
-import type { ClientChange } from '../shared-log/shared-log';
+import { type ClientChange, ENDED_SESSIONS_ID } from '../shared-log/shared-log';
 
 const FORMAT = 1;
 
@@ -63,11 +63,20 @@ export async function openSchema(connection: PgConnection, schema: string, canCr
 
 // Conversion from the client table to rows.
 
-/** Earlier versions take every row of `clients` for a client or a user, so hashes get a table when there are any. */
-export const HASHES_TABLE = 'erased_lines';
+/** Earlier versions take every row of `clients` for a client or a user, so other rows get a table when there are any. */
+export const EXTRA_TABLES = ['erased_lines', 'ended_sessions'] as const;
+
+function chooseTable({ id, record }: ClientChange): 'clients' | (typeof EXTRA_TABLES)[number] {
+  if (id === ENDED_SESSIONS_ID) return 'ended_sessions';
+  return record !== undefined && 'hashes' in record ? 'erased_lines' : 'clients';
+}
+
+export const encodeClientChanges = (changes: readonly ClientChange[]): string =>
+  JSON.stringify(changes.map((change) => ({ ...change, table: chooseTable(change) })));
 
 /**
- * Creates the table for hashes if these changes need it.
+ * Creates any extra tables that these changes need.
+ * @param parameters `changes` stands for the result of {@link encodeClientChanges}
  * @returns common table expressions that store the changes, if one named `moved` has a row
  */
 export async function prepareClientChanges(
@@ -76,15 +85,15 @@ export async function prepareClientChanges(
   changes: readonly ClientChange[],
   parameters: Readonly<Record<'version' | 'changes', string>>,
 ): Promise<string> {
-  const put = (table: string, hashesTest: string): string => `put_${table} as (
+  const put = (table: string): string => `put_${table} as (
     insert into ${schema}.${table} (id, version, record)
     select change->>'id', ${parameters.version}, change->'record'
-    from moved, json_array_elements(${parameters.changes}::json) as change where change->'record'->'hashes' ${hashesTest}
+    from moved, json_array_elements(${parameters.changes}::json) as change where change->>'table' = '${table}'
     on conflict (id) do update set version = excluded.version, record = excluded.record)`;
-  const putClients = put('clients', 'is null');
-  if (!changes.some(({ record }) => record !== undefined && 'hashes' in record)) return putClients;
-  await connection.run(`create table if not exists ${schema}.${HASHES_TABLE} (like ${schema}.clients including all)`);
-  return `${putClients}, ${put(HASHES_TABLE, 'is not null')}`;
+  const extraTables = EXTRA_TABLES.filter((table) => changes.some((change) => chooseTable(change) === table));
+  for (const table of extraTables)
+    await connection.run(`create table if not exists ${schema}.${table} (like ${schema}.clients including all)`);
+  return ['clients', ...extraTables].map(put).join(', ');
 }
 
 // Conversion from log lines to table rows.

@@ -3,9 +3,10 @@
  * (docs/reference/protocol/entries.md#line) as opaque bytes.
  */
 import type { Cursor } from '../../../core/protocol/log-line';
-import { type ClientTable, withErasedLines } from '../../state/client-table';
+import { type ClientTable, withEndedSessions, withErasedLines } from '../../state/client-table';
 import type { LogLine } from '../../state/hub-state';
 import { type ClientRecord, type PersonRecord, withCurrentName } from '../../state/records';
+import type { EndedSession } from '../../state/ended-sessions';
 import type { HashGroup } from '../../state/erased-lines';
 
 /** Thrown when the log is unreachable or stops responding. */
@@ -26,7 +27,7 @@ export interface Position {
   readonly isSameHistory: boolean;
 }
 
-type Row = ClientRecord | PersonRecord | HashGroup;
+type Row = ClientRecord | PersonRecord | HashGroup | readonly EndedSession[];
 
 /**
  * The new state of a client, a user or a group of hashes, which is absent if that was removed. A user's ID is
@@ -95,13 +96,17 @@ export interface SharedLog {
 /** The prefix for user row IDs. Client IDs are hexadecimal, so they can't collide with user row IDs. */
 const PERSON_ID_PREFIX = 'person:';
 
+/** All ended sessions share one row, because a deleted row would leave a marker behind. */
+export const ENDED_SESSIONS_ID = 'ended_sessions';
+
 type Rows = ReadonlyMap<string, Row>;
 
-const toClientRows = ({ records, people, erasedLines = [] }: ClientTable): Rows =>
+const toClientRows = ({ records, people, erasedLines = [], endedSessions }: ClientTable): Rows =>
   new Map<string, Row>([
     ...records.map((record) => [record.id, record] as const),
     ...people.map((person) => [`${PERSON_ID_PREFIX}${person.name}`, person] as const),
     ...erasedLines.map((group) => [group.key, group] as const),
+    ...(endedSessions === undefined ? [] : [[ENDED_SESSIONS_ID, endedSessions] as const]),
   ]);
 
 /** Returns the changes from `oldTable` to `newTable`. Records are immutable, so they are compared by identity. */
@@ -122,10 +127,12 @@ export function withChanges(table: ClientTable, version: number, changes: readon
   const records: ClientRecord[] = [];
   const people: PersonRecord[] = [];
   const groups: HashGroup[] = [];
+  let endedSessions: ClientTable['endedSessions'];
   for (const record of rows.values()) {
-    if ('machines' in record) people.push(record);
+    if ('length' in record) endedSessions = record;
+    else if ('machines' in record) people.push(record);
     else if ('hashes' in record) groups.push(record);
     else records.push(withCurrentName(record));
   }
-  return withErasedLines({ version, records, people }, groups);
+  return withEndedSessions(withErasedLines({ version, records, people }, groups), endedSessions);
 }

@@ -1,11 +1,13 @@
 /** Reconstructs access permissions after a restore, using the backup, the surviving client table and the audit logs. */
 import { HubError } from '../../../core/base/errors';
+import { tryParseJson } from '../../../core/base/try-parse-json';
 import type { AuditLine } from '../../../core/protocol/responses';
-import { ACCESS_EVENTS } from '../../monitoring/audit-log';
+import { ACCESS_EVENTS, SESSION_STATE } from '../../monitoring/audit-log';
 import { encodeRows, indexDigests, indexRowsById } from '../../state/access-rows';
-import type { ClientTable } from '../../state/client-table';
+import { type ClientTable, withEndedSessions } from '../../state/client-table';
+import { type EndedSession, endedSessionSchema, mergeEndedSessions } from '../../state/ended-sessions';
 import { restrictRows } from '../../state/restrict-access';
-import type { AuditHistory } from './audit-history';
+import { type AuditHistory, getTextField } from './audit-history';
 import { EventReplay } from './events';
 import { dropUnusableTokens, type RedoItem } from './redo';
 import { collectRecords, replayRecords, type StateRecord } from './state-records';
@@ -113,6 +115,15 @@ function combineSources(sources: AccessSources, records: readonly StateRecord[])
   };
 }
 
+/** A sign-out is final, so every source counts, whatever its age. */
+function collectEndedSessions({ backupTable, survivingClients, history, now }: AccessSources): readonly EndedSession[] {
+  const stored = [backupTable, survivingClients?.table].flatMap((table) => table?.endedSessions ?? []);
+  const logged = history.lines
+    .filter(({ event }) => event === SESSION_STATE)
+    .flatMap((line) => endedSessionSchema.safeParse(tryParseJson(getTextField(line, 'session') ?? '')).data ?? []);
+  return mergeEndedSessions([...stored, ...logged], now);
+}
+
 /** @throws HubError `config` if the audit log belongs to another hub */
 export function restoreAccess(sources: AccessSources): RestoredAccess {
   const { hubId, backupTable, survivingClients, history, otherLines, now } = sources;
@@ -126,7 +137,7 @@ export function restoreAccess(sources: AccessSources): RestoredAccess {
   // Choose a version that makes future changes sort after every change in the audit log.
   const version = records.reduce((maxVersion, record) => Math.max(maxVersion, record.version), table.version) + 1;
   return {
-    table: { ...table, version },
+    table: withEndedSessions({ ...table, version }, collectEndedSessions(sources)),
     key: records.at(-1)?.key,
     redoItems: [...mergedAccess.redoItems, ...redoItems],
   };

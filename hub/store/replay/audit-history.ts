@@ -6,7 +6,7 @@ import readline from 'node:readline';
 import { tryParseJson } from '../../../core/base/try-parse-json';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import type { AuditLine } from '../../../core/protocol/responses';
-import { ACCESS_EVENTS, ACCESS_STATE, GUIDE_MARK, MARK_STATE } from '../../monitoring/audit-log';
+import { ACCESS_EVENTS, GUIDE_MARK, RECOVERY_RECORDS } from '../../monitoring/audit-log';
 import { LOG_FILES } from '../../monitoring/logger';
 
 interface CorruptLine {
@@ -29,7 +29,7 @@ export interface AuditHistory {
 }
 
 const isRelevant = (event: string): boolean =>
-  event === ACCESS_STATE || event === MARK_STATE || event === GUIDE_MARK || ACCESS_EVENTS.has(event);
+  RECOVERY_RECORDS.has(event) || event === GUIDE_MARK || ACCESS_EVENTS.has(event);
 
 const compareByTime = (a: { readonly at: string }, b: { readonly at: string }): number =>
   a.at < b.at ? -1 : Number(a.at > b.at);

@@ -105,9 +105,21 @@ const BROWSER_EDITS = [
   ['accepts an old attempt', 'BrowserSso.checkAttempt', '> SIGN_IN_WINDOW_MS', '> Infinity'],
 ];
 
+const SIGN_OUT_EDITS = [
+  [
+    'accepts a session that was signed out',
+    'Authenticator.findOwnerEvenIfExpired',
+    'webSessionStartMs !== undefined',
+    'false',
+  ],
+  ['removes the machine of ctx on a sign-out', 'withSignedOut', 'is_browser === true &&', ''],
+  ['forgets sign-outs in a restore', 'collectEndedSessions', '[...stored, ...logged]', 'stored'],
+];
+
 const toMutants = (rows, tests) => rows.map(([name, ...edit]) => ({ name: `sign-in: ${name}`, tests, edits: [edit] }));
 
 export const signInMutants = [
   ...toMutants(EDITS, TESTS),
   ...toMutants(BROWSER_EDITS, ['test/security/browser-sign-in.test.ts']),
+  ...toMutants(SIGN_OUT_EDITS, ['test/security/sign-out.test.ts']),
 ];

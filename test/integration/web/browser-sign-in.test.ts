@@ -145,6 +145,40 @@ describe('signing in with only a browser', () => {
       assertNotLogged(new URL(callback).searchParams.get('code') ?? '');
     });
 
+    it('finishes two sign-ins that are open at once, and signs both tabs out', async () => {
+      const tabs = [page, await context.newPage()];
+      const callbacks: string[] = [];
+      for (const [index, tab] of tabs.entries()) {
+        const request = tab.waitForRequest(/\/auth\?/);
+        await tab.goto(`${getOrigin(first)}/e/1?q=tab${index}#context`);
+        await tab.getByRole('button', { name: 'single sign-on' }).click();
+        callbacks.push(await signInWithFetch((await request).url(), 'tim'));
+      }
+      for (const [index, tab] of tabs.entries()) {
+        await tab.goto(callbacks[index] ?? '');
+        await tab.getByRole('heading', { name: 'Prices are in cents' }).waitFor();
+        assert.equal(tab.url(), `${getOrigin(last)}/e/1?q=tab${index}&section=context`);
+      }
+      await page.getByRole('button', { name: 'Sign out' }).click();
+      await expectPage(page, 'Sign in to', /You’re signed out/);
+      await expectPage(tabs[1] ?? page, 'Sign in to', /session has ended/);
+    });
+
+    it("says so if signing out didn't reach the hub, or didn't end the session", async () => {
+      await useLink(await invite('noa'));
+      const signOutButton = page.getByRole('button', { name: 'Sign out' });
+      await signOutButton.waitFor();
+      await page.route('**/v1/page/sign-in', (route) => route.abort(), { times: 1 });
+      await signOutButton.click();
+      await expectPage(page, 'You’re still signed in', /isn’t responding/);
+      await page.getByRole('button', { name: 'Close' }).click();
+      // The tests with a node of 0.9.0 get this response from a real hub.
+      const json = { ended: false, reason: 'A node of this hub runs an older ctx, or is offline.' };
+      await page.route('**/v1/page/sign-in', (route) => route.fulfill({ json }), { times: 1 });
+      await signOutButton.click();
+      await expectPage(page, 'Sign in to', /session wasn’t ended.*older ctx/);
+    });
+
     it('explains a redirect to another site, and a missing claim', async () => {
       await page.goto(`${getOrigin(first)}/sign-in?next=${provider?.url ?? ''}`);
       await expectPage(page, 'You weren’t signed in', /isn't a page of this hub/);

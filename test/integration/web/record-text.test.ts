@@ -172,6 +172,32 @@ billing/ADR-23 or ADR-11. Read [the manual](https://docs.example/a) at [docs.exa
     );
   });
 
+  it('opens a link with a fragment at that section, whether or not the user has signed in yet', async () => {
+    const titles = ['Context', 'Rollback', 'First steps', 'Übergabe'];
+    const document = titles.map((title) => `## ${title}\n\n${'Wait.\n\n'.repeat(40)}`).join('');
+    const { sequences, code } = await shareRecords({ document });
+    const url = `http://ctx-hub.localhost:${hub.port}/e/${sequences[0] ?? 0}`;
+    const page = await browser.newPage();
+    const expectSection = (title: string): Promise<void> => page.locator('h2:focus', { hasText: title }).waitFor();
+    await page.goto(`${url}#rollback`);
+    await page.getByRole('textbox').fill(code);
+    await page.keyboard.press('Enter');
+    await expectSection('Rollback');
+    // The second link looks much like a sign-in code, and the third doesn't load the page again.
+    for (const [link, title] of [
+      ['#rollback', 'Rollback'],
+      ['#first-steps', 'First steps'],
+      ['?section=first-steps#%C3%BCbergabe', 'Übergabe'],
+    ] as const) {
+      await page.goto(url + link);
+      await expectSection(title);
+    }
+    await page.goto(`${url}#no-such-section`);
+    await page.locator('#title:focus').waitFor();
+    await page.goto(`http://ctx-hub.localhost:${hub.port}/projects#top`);
+    await page.getByRole('heading', { name: 'Projects' }).waitFor();
+  });
+
   it("shows all of a table's text in an entry's field, and no link definition", async () => {
     const { page } = await openRecord({ document: '## Summary\n[summary]: #summary\n\nBack up daily.' });
     await page.locator('.record').getByRole('heading', { name: 'Summary' }).waitFor();

@@ -19,10 +19,13 @@ interface Provider {
   callback: () => (...exchange: Exchange) => Promise<void>;
   on: (event: string, listener: (context: { oidc: { params?: Record<string, string> } }) => void) => void;
   use: (middleware: (context: { path: string }, next: () => Promise<void>) => Promise<void>) => void;
-  interactionDetails: (...exchange: Exchange) => Promise<{ params: { scope: string } }>;
+  interactionDetails: (...exchange: Exchange) => Promise<{ params: { scope: string; client_id: string } }>;
   interactionFinished: (...args: [...Exchange, object]) => Promise<void>;
   Grant: new (owner: object) => { addOIDCScope: (scope: string) => void; save: () => Promise<string> };
 }
+
+/** A confidential client, which exists if there is a web redirect address. Its secret has characters to escape. */
+export const WEB_CLIENT = { id: 'ctx-web', secret: 'only~for+tests/100%_sure' };
 
 const YEAR_S = 365 * 86_400;
 /** The package's own pages load a font from the internet. */
@@ -41,7 +44,7 @@ export class CompanyProvider {
   beforeRenewalResponse: (() => Promise<unknown>) | undefined;
   private readonly server = http.createServer();
 
-  static async start(host = '127.0.0.1', webRedirectUri?: string): Promise<CompanyProvider> {
+  static async start(host = '127.0.0.1', webRedirectUri?: string, settings: object = {}): Promise<CompanyProvider> {
     const company = new CompanyProvider();
     await once(company.server.listen(0, host), 'listening');
     company.url = `http://${host}:${(company.server.address() as AddressInfo).port}`;
@@ -50,7 +53,7 @@ export class CompanyProvider {
     const library = (await import(pathToFileURL(file).href)) as {
       default: new (issuer: string, configuration: object) => Provider;
     };
-    company.serve(new library.default(company.url, company.getConfiguration(webRedirectUri)));
+    company.serve(new library.default(company.url, { ...company.getConfiguration(webRedirectUri), ...settings }));
     return company;
   }
 
@@ -74,12 +77,13 @@ export class CompanyProvider {
       redirect_uris: [DEFAULT_REDIRECT_URI, webRedirectUri ?? []].flat(),
       grant_types: ['authorization_code', 'refresh_token'],
     };
+    const webClient = { client_id: WEB_CLIENT.id, client_secret: WEB_CLIENT.secret, redirect_uris: [webRedirectUri] };
     const getClaims = (sub: string): object => {
       const name = sub.replace('id-of-', '');
       return { sub, preferred_username: name, groups: this.groups.get(name) ?? ['engineering'] };
     };
     return {
-      clients: [client],
+      clients: webRedirectUri === undefined ? [client] : [client, webClient],
       jwks: { keys: [key] },
       cookies: { keys: ['only for tests'] },
       features: { devInteractions: { enabled: false } },
@@ -119,8 +123,9 @@ export class CompanyProvider {
       return provider.interactionFinished(...exchange, refusal);
     }
     const accountId = `id-of-${name}`;
-    const grant = new provider.Grant({ accountId, clientId: CLIENT_ID });
-    grant.addOIDCScope((await provider.interactionDetails(...exchange)).params.scope);
+    const { params } = await provider.interactionDetails(...exchange);
+    const grant = new provider.Grant({ accountId, clientId: params.client_id });
+    grant.addOIDCScope(params.scope);
     return provider.interactionFinished(...exchange, {
       login: { accountId },
       consent: { grantId: await grant.save() },

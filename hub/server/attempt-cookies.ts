@@ -1,0 +1,58 @@
+/** The cookies that hold a browser's unfinished single sign-on attempts. Each has its own, so several can be open. */
+import type { IncomingHttpHeaders } from 'node:http';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { parseAttempt } from '../sign-in/browser-sso';
+import { SIGN_IN_WINDOW_MS } from '../state/identities';
+import { parseCookies } from './web-ui-sign-in';
+
+/** Older attempts are dropped beyond these limits, because a proxy may reject a `Cookie` header of 8 KiB. */
+const MAX_ATTEMPTS = 10;
+const MAX_TOTAL_LENGTH = 6_000;
+
+/** A `Strict` cookie wouldn't come back from the provider. */
+function formatCookie(name: string, attempt: string): string {
+  const maxAgeSeconds = attempt === '' ? 0 : SIGN_IN_WINDOW_MS / 1_000;
+  return `${name}=${attempt}; Path=/; Max-Age=${maxAgeSeconds}; HttpOnly; Secure; SameSite=Lax`;
+}
+
+export class AttemptCookies {
+  /** The cookie with this name repeats the newest attempt, because a node of ctx 0.9.0 reads no other. */
+  private readonly baseName: string;
+
+  constructor(sessionCookieName: string) {
+    this.baseName = `${sessionCookieName}-sso`;
+  }
+
+  /** Returns the open attempts, newest first. */
+  list(headers: IncomingHttpHeaders): readonly string[] {
+    const attempts = new Set(this.readCookies(headers).map(({ value }) => value));
+    return [...attempts].sort((a, b) => parseAttempt(b).startedAtMs - parseAttempt(a).startedAtMs);
+  }
+
+  /** @returns the `Set-Cookie` headers */
+  add(headers: IncomingHttpHeaders, attempt: string): readonly string[] {
+    const cookies = [formatCookie(this.getName(attempt), attempt), formatCookie(this.baseName, attempt)];
+    let totalLength = 2 * attempt.length;
+    for (const [index, older] of this.list(headers).entries()) {
+      totalLength += older.length;
+      if (index + 1 >= MAX_ATTEMPTS || totalLength > MAX_TOTAL_LENGTH)
+        cookies.push(formatCookie(this.getName(older), ''));
+    }
+    return cookies;
+  }
+
+  /** @returns the `Set-Cookie` headers */
+  remove(headers: IncomingHttpHeaders, attempt: string): readonly string[] {
+    return this.readCookies(headers)
+      .filter(({ value }) => value === attempt)
+      .map(({ name }) => formatCookie(name, ''));
+  }
+
+  private getName(attempt: string): string {
+    return `${this.baseName}-${sha256Hex(attempt).slice(0, 8)}`;
+  }
+
+  private readCookies(headers: IncomingHttpHeaders): ReturnType<typeof parseCookies> {
+    return parseCookies(headers).filter(({ name, value }) => name === this.baseName || name === this.getName(value));
+  }
+}
