@@ -110,6 +110,8 @@ async function buildPage(define) {
     target: BROWSERS,
     jsx: 'automatic',
     jsxImportSource: 'preact',
+    // The hub serves these files as UTF-8, which is shorter than escapes.
+    charset: 'utf8',
     define: { ...shared.define, ...define },
     minify: !process.argv.includes('--dev'),
     metafile: true,

@@ -1,6 +1,6 @@
 /** Formats the feed for a terminal, and as a Markdown digest. No I/O. */
 import { extractSummary } from '../../core/search/excerpts';
-import { DAY_MS } from '../../core/base/units';
+import { DAY_MS, pluralize } from '../../core/base/units';
 import { groupBy } from '../../core/base/group-by';
 import { defuseForHost, quoteForHost } from '../../core/ci/host-markdown';
 import { describeFlagAnswer } from '../../core/client/catalog/flag-answer';
@@ -8,31 +8,33 @@ import type { UserFeed } from '../../core/client/catalog/user-feed';
 import { CLOCK_SKEW_LABEL } from '../../core/entry/clock-skew';
 import { getKindInfo, getPreviewText } from '../../core/entry/entry-kind';
 import { listLabels as listStageLabels } from '../../core/entry/entry-warnings';
-import { getStage } from '../../core/entry/stage';
+import { getStage, getStateLabel } from '../../core/entry/stage';
 import { getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import type { Backlog, FlagAnswer } from '../../core/client/catalog/catalog';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { WEEKDAYS } from '../common/parse-since';
 import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../common/terminal-style';
-import { type FeedReader, isBacklog, isChangedRule } from '../../core/entry/read-mark';
+import { type FeedReader, isChangedRule } from '../../core/entry/read-mark';
 import type { ReceivedView } from '../../core/view/entry-view';
+import { findRetirementReason } from '../../core/view/retirement-reason';
 import { splitSentences } from '../../core/text/plain';
 
-function formatDay(time: string, now: Date): string {
-  const date = new Date(time);
+function formatDay({ news }: ReceivedView, now: Date): string {
+  if (news === undefined) return 'Imported';
+  const date = new Date(news.at);
   const day = formatLocalDay(date);
   const daysAgo = Math.max(0, (Date.parse(formatLocalDay(now)) - Date.parse(day)) / DAY_MS);
   return ['Today', 'Yesterday'][daysAgo] ?? (daysAgo < 7 ? (WEEKDAYS[date.getDay()] ?? day) : day);
 }
 
 function listChangeLabels(item: ReceivedView, reader: FeedReader): string[] {
-  const { type, supersedes, merged } = item;
+  const { type, edited, merged } = item;
   if (type === 'task' && getStage(item) === 'obsolete') return ['closed'];
-  const stageLabels = listStageLabels(item, getStageNotes(item));
-  if (isBacklog(item)) return stageLabels;
-  if (merged === true) return ['merged', ...stageLabels];
-  return stageLabels.length > 0 || supersedes === undefined || isChangedRule(item, reader) ? stageLabels : ['updated'];
+  const stageLabels = listStageLabels(item, getStageNotes(item), getStateLabel(item));
+  if (item.news === undefined) return stageLabels;
+  if (merged === true && getStage(item) !== 'obsolete') return ['merged', ...stageLabels];
+  return stageLabels.length > 0 || edited === undefined || isChangedRule(item, reader) ? stageLabels : ['updated'];
 }
 
 function listLabels(item: ReceivedView, reader: FeedReader): string[] {
@@ -54,7 +56,8 @@ function formatNote(item: ReceivedView, reader: FeedReader): string {
   return numbers.length === 0 ? '' : ` (replaces ${numbers.join(', ')})`;
 }
 
-const describeImport = ({ sequences }: Backlog): string => `Imported ${sequences.length} entries`;
+const describeImport = ({ sequences }: Backlog): string =>
+  `Imported ${pluralize(sequences.length, 'entry', 'entries')}`;
 const formatListCommand = ({ origin }: Backlog): string => `ctx list --all --project ${origin}`;
 
 export const formatImports = (imports: readonly Backlog[]): string =>
@@ -92,12 +95,15 @@ export function formatFeedRows(
     const note = formatNote(item, reader);
     const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(number + kind + origin + labels + note));
     const title = fitToWidth(toPlainTitle(item.title), titleWidth);
-    return formatRow(
+    const row = formatRow(
       [[number, 'yellow'], [kind, 'dim'], [origin, 'cyan'], [labels, 'yellow'], [title], [note, 'dim']],
       style,
     );
+    const reason = findRetirementReason(item);
+    if (reason === undefined) return row;
+    return row + formatRow([[fitToWidth(`${' '.repeat(number.length)}Reason: ${reason}`, style.width), 'dim']], style);
   };
-  const days = [...groupBy(items, ({ received_at }) => formatDay(received_at, now))];
+  const days = [...groupBy(items, (item) => formatDay(item, now))];
   return days.map(([day, dayItems]) => formatRow([[day, 'bold']], style) + dayItems.map(formatItem).join('')).join('');
 }
 
@@ -119,7 +125,9 @@ export function formatFeedDigest(
       `\`ctx show ${item.number}\``,
     ];
     const [sentence = ''] = splitSentences(extractSummary(getPreviewText(item.kind, item.content)));
-    const summary = sentence === '' ? '' : `  ${quoteForChat(sentence)}\n`;
+    // What a retired entry said no longer applies.
+    const text = findRetirementReason(item) ?? sentence;
+    const summary = text === '' ? '' : `  ${quoteForChat(text)}\n`;
     return `- ${item.label ?? getKindInfo(item.kind).name}${labels}: ${details.join(' · ')}\n${summary}`;
   };
   const lines = [

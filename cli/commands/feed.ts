@@ -2,7 +2,14 @@
 import { type Command, Option } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import { loadReadMark } from '../../core/client/cache/read-marks';
-import { type UserFeed, markAsRead, markReadUpTo, loadUserFeed } from '../../core/client/catalog/user-feed';
+import {
+  isSmallImport,
+  loadLatestEntries,
+  loadUserFeed,
+  markAsRead,
+  markReadUpTo,
+  type UserFeed,
+} from '../../core/client/catalog/user-feed';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import {
   describeMissingConnection,
@@ -50,8 +57,12 @@ function toAnswerJson({ entry, flag, answer, client, at }: UserFeed['answers'][n
   return { id, type, origin, sequence, title: toReleasedText(entry).title, flag, answer, client, at };
 }
 
-const isEmpty = ({ entries: items, imports, answers }: UserFeed): boolean =>
-  items.length + imports.length + answers.length === 0;
+/** The entries of a small import have rows of their own. */
+const listSummarizedImports = ({ imports }: UserFeed): UserFeed['imports'] =>
+  imports.filter((entries) => !isSmallImport(entries));
+
+const isEmpty = (page: UserFeed): boolean =>
+  page.entries.length + page.backfill.length + listSummarizedImports(page).length + page.answers.length === 0;
 
 function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, now: Date): string {
   const { lookedAt } = page;
@@ -59,16 +70,19 @@ function formatHeading(page: UserFeed, { since, project, kind }: EntryQuery, now
   const isFiltered = (project ?? kind) !== undefined;
   const lookedText =
     lookedAt === undefined || isFiltered ? undefined : `you last looked, ${formatTimeAgo(lookedAt, now)}`;
-  if (isEmpty(page)) return lookedText === undefined ? 'Nothing unread' : `Nothing new since ${lookedText}`;
+  // An import isn't news.
+  if (page.entries.length + page.answers.length === 0)
+    return lookedText === undefined ? 'Nothing unread' : `Nothing new since ${lookedText}`;
   return lookedText === undefined ? 'Unread' : `Since ${lookedText}`;
 }
 
 /** @param latestItems entries that were already read, to show in place of unread ones */
 function printFeed(page: UserFeed, latestItems: readonly ReceivedView[], filter: EntryQuery, io: ProgramIo): void {
-  const { entries: items, imports, answers, flags, reader, hasMore } = page;
+  const { entries: items, backfill, answers, flags, reader, hasMore } = page;
+  const imports = listSummarizedImports(page);
   const now = new Date();
   const style = getTerminalStyle(io);
-  const shownItems = items.length > 0 ? items : latestItems;
+  const shownItems = [...items, ...backfill, ...latestItems];
   const flagLines = formatOpenFlags(flags, reader.project).map((line) => `${line}\n`);
   const sections = [
     `${formatHeading(page, filter, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
@@ -92,7 +106,9 @@ function printFeed(page: UserFeed, latestItems: readonly ReceivedView[], filter:
 /** A filtered or partial feed marks only the entries that it has shown. */
 function markShownItems(page: UserFeed, { since, project, kind }: EntryQuery, reader: ProjectPaths, io: ProgramIo) {
   const isComplete = !page.hasMore && (since ?? project ?? kind) === undefined;
-  return isComplete ? markReadUpTo(reader, io.env, page.lastSequence) : markAsRead(reader, io.env, page.entries);
+  return isComplete
+    ? markReadUpTo(reader, io.env, page.lastSequence)
+    : markAsRead(reader, io.env, [...page.entries, ...page.backfill]);
 }
 
 async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: CommandContext): Promise<void> {
@@ -109,31 +125,32 @@ async function runFeed(filter: EntryQuery, options: FeedOptions, { io }: Command
     ...filter,
     limit: filter.limit ?? (isForPerson ? TERMINAL_ROWS : PIPED_ROWS),
     // A script that asks for unread entries gets only those.
-    backlog: filter.since !== undefined || options.json !== true ? 'fold' : 'skip',
-    listsReplaced: options.json,
-  } as const;
+    listsImports: filter.since !== undefined || options.json !== true,
+    listsReplaced: filter.since !== undefined || options.json === true,
+  };
   const catalog = await openCatalog(paths, io, { reader });
   const page = await loadUserFeed(catalog, query);
   if (page === undefined)
     throw new HubError('unreachable', 'There is no feed yet, because nothing was received.', {
       advice: 'Run "ctx sync".',
     });
-  const { entries: items, imports, answers, hasMore, flags } = page;
+  const { entries: items, backfill, imports, answers, hasMore, flags } = page;
   if (options.json === true) {
     io.stdout(
       formatJsonOutput('feed', {
-        entries: items.map((entry) => toFeedJson(entry, page.isUnread(entry), isChangedRule(entry, page.reader))),
+        entries: [...items, ...backfill].map((entry) =>
+          toFeedJson(entry, page.isUnread(entry), isChangedRule(entry, page.reader)),
+        ),
         more: hasMore,
         flags: flags.map(toFlagJson),
-        imports: imports.map(toImportJson),
+        imports: listSummarizedImports(page).map(toImportJson),
         answers: answers.map(toAnswerJson),
       }),
     );
   } else if (options.markdown !== true) {
-    const latestQuery = { ...query, since: new Date(0), limit: filter.limit ?? LATEST_ROWS, backlog: 'list' } as const;
-    const latestPage =
-      isEmpty(page) && filter.since === undefined ? await loadUserFeed(catalog, latestQuery) : undefined;
-    printFeed(page, latestPage?.entries ?? [], filter, io);
+    const latestQuery = { ...filter, limit: filter.limit ?? LATEST_ROWS };
+    const showsLatest = isEmpty(page) && filter.since === undefined;
+    printFeed(page, showsLatest ? await loadLatestEntries(catalog, latestQuery) : [], filter, io);
   } else if (items.length + imports.length > 0) io.stdout(formatFeedDigest(page, filter.since));
   else io.stderr('Nothing new, so the digest is empty.\n');
   if (isForPerson)

@@ -44,6 +44,7 @@ import {
 import { type ToolArgs, createToolRegistrar, openAgentCheckout, requireMatch, requireEntry } from './register-tool';
 import { findIgnoredFiles } from '../../core/client/project/ignored-files';
 import { findSimilarEntries } from '../../core/client/catalog/similar-entries';
+import type { EntryView } from '../../core/view/entry-view';
 import { sortNewestFirst } from '../../core/view/entry-query';
 import { runReadTool, runSearchTool } from './search-tools';
 
@@ -70,14 +71,20 @@ const MAX_CHECKED_SOURCES = 100;
 
 const OLDER_ENTRIES_NOTE = 'Older entries from other projects were not checked. Find them with search_team_knowledge.';
 
+/** Selects the news since a time, newest first. An entry in the project's own files counts from when it was written. */
+function selectRecent(entries: readonly EntryView[], sinceMs: number): EntryView[] {
+  const getTime = ({ news, source, createdAt = '' }: EntryView): number =>
+    Date.parse(news?.at ?? (source === 'hub' ? '' : createdAt));
+  return sortNewestFirst(entries.filter((entry) => getTime(entry) >= sinceMs)).sort((a, b) => getTime(b) - getTime(a));
+}
+
 async function runRecentTool(
   { days, type, folder }: ToolArgs<typeof RECENT_INPUT>,
   knowledgeBase: KnowledgeBase,
 ): Promise<string> {
   const { catalog, freshnessNote: syncNote } = await knowledgeBase.open(folder);
-  const query = { types: type && [type], since: new Date(Date.now() - days * DAY_MS) };
-  const { entries, isPartial } = await catalog.list(query, 'in effect');
-  const recentEntries = sortNewestFirst(entries);
+  const { entries, isPartial } = await catalog.list({ types: type && [type] }, 'in effect');
+  const recentEntries = selectRecent(entries, Date.now() - days * DAY_MS);
   const freshnessNote = syncNote + (isPartial ? ` ${OLDER_ENTRIES_NOTE}` : '');
   if (recentEntries.length === 0) return `Nothing new in ${days} days. ${freshnessNote}`;
   const mark = await catalog.checkSources(recentEntries.slice(0, MAX_CHECKED_SOURCES));

@@ -13,18 +13,14 @@ import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
 import type { ReceivedView, EntryView } from '../view/entry-view';
 import { formatLabeledTitle } from '../code-links/link-text';
 import { parseLabel } from '../records/number';
-import { getSourcePath } from '../text/parse';
 
 const MAX_DECISIONS = 5;
 const MAX_NEWS_ENTRIES = 5;
 const MAX_SOURCES = 5;
 /** Conventions and tasks concern their own project, so they aren't news to others. */
 export const NEWS_TYPES: readonly EntryType[] = ['decision', 'learning'];
-/** An entry that is older than this when it's shared, or when a project's first session starts, isn't news. */
+/** How far a project's first session looks back. */
 const MAX_NEWS_AGE_MS = 14 * DAY_MS;
-/** This many imported entries from one project within {@link BULK_WINDOW_MS} count as a bulk import. */
-const MIN_BULK_IMPORT_ENTRIES = 3;
-const BULK_WINDOW_MS = 600_000;
 
 const SESSION_GUIDANCE = [
   "Before a design choice, and when something unexpected happens, search the team's other projects with the",
@@ -84,24 +80,15 @@ function formatRuleUpdates({ ruleUpdates }: SessionStart): string {
   return `\nRule updates are waiting from ${sourceSummaries.join(', ')}. Keep following the pinned rules, and tell the user that \`ctx rules update\` shows and applies the updates.\n`;
 }
 
-/** Returns the entries that are really new, taking them from each project in turn. */
+/** Returns the news that an agent can use, taking it from each project in turn. */
 function selectNews({ receivedEntries, isFirst, nowMs }: SessionStart): ReceivedView[] {
-  // An undated document gets the date of its import, so its age doesn't give it away.
-  const importedEntries = receivedEntries.filter(({ content }) => getSourcePath(content) !== undefined);
-  const isBulkImport = (entry: ReceivedView): boolean =>
-    importedEntries.includes(entry) &&
-    importedEntries.filter(
-      ({ origin, received_at: receivedAt }) =>
-        origin === entry.origin && Math.abs(Date.parse(receivedAt) - Date.parse(entry.received_at)) < BULK_WINDOW_MS,
-    ).length >= MIN_BULK_IMPORT_ENTRIES;
   const newsEntries = receivedEntries.filter((entry) => {
-    if (entry.archived === true) return false;
+    const { news, archived, supersedes } = entry;
+    if (news === undefined || archived === true) return false;
     // An entry that has just become obsolete is news, because an earlier session may have relied on it.
-    if (getStage(entry) === 'obsolete') return !isFirst && entry.supersedes !== undefined;
+    if (getStage(entry) === 'obsolete') return !isFirst && (supersedes ?? news.successor) !== undefined;
     // An agent may act on a title alone.
-    if (getStage(entry) !== 'current') return false;
-    const ageMs = (isFirst ? nowMs : Date.parse(entry.received_at)) - Date.parse(entry.createdAt);
-    return ageMs <= MAX_NEWS_AGE_MS && !isBulkImport(entry);
+    return getStage(entry) === 'current' && (!isFirst || nowMs - Date.parse(news.at) <= MAX_NEWS_AGE_MS);
   });
   return [...groupBy(newsEntries, ({ origin }) => origin).values()]
     .flatMap((entries) => entries.map((entry, round) => ({ entry, round })))

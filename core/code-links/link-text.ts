@@ -48,8 +48,8 @@ export const formatLabeledTitle = ({ label, title }: Pick<EntryView, 'label' | '
 /** Labels a citation with its entry's title. An obsolete entry gives way to its successor. */
 export function formatCitedTitle(entry: EntryView, maxLength?: number): string {
   const { stage, title, successor } = entry;
-  if (stage === 'obsolete' && successor !== undefined) return `obsolete → ${toPlainTitle(successor.title, maxLength)}`;
-  const label = stage === 'obsolete' ? stage : getEditorLabel(entry);
+  if (stage === 'obsolete' && successor !== undefined) return `replaced → ${toPlainTitle(successor.title, maxLength)}`;
+  const label = getEditorLabel(entry);
   return (label === undefined ? '' : `${label}: `) + toPlainTitle(title, maxLength);
 }
 

@@ -68,7 +68,8 @@ export function listLabels(
   warnings: readonly EntryWarning[],
   stageLabel = getStageLabel(entry),
 ): string[] {
-  const labels = [stageLabel, ...warnings.map(({ label }) => label)];
+  // The stage's label may have another word for that.
+  const labels = [stageLabel, ...warnings.map(({ label }) => (label === 'obsolete' ? (stageLabel ?? label) : label))];
   return [...new Set(labels)].filter((label) => label !== undefined);
 }
 

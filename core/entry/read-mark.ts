@@ -1,10 +1,7 @@
 /** Decides which entries are unread. The editor's feed and `ctx feed` both use this module, so they agree. No I/O. */
-import { DAY_MS } from '../base/units';
 import { entryKey, toUserAndMachine, type StoredEntry } from './entry';
 import { type EntryKind, getEntryKind } from './entry-kind';
 import { getRuleEntryId } from './rule-id';
-import { getCreationTime } from './entry-time';
-import { hasBacklogMark } from './backlog';
 
 /** A sequence number up to which all entries are read, plus any later entries that the user has read. */
 export interface ReadMark {
@@ -43,33 +40,39 @@ export const ANONYMOUS_READER: FeedReader = {
   changedRules: new Set(),
 };
 
-/** What decides whether a version is news. It is quick to get, without the entry's other versions. */
-export interface ArrivedEntry extends Pick<StoredEntry, 'id' | 'origin' | 'client' | 'sequence' | 'received_at'> {
-  readonly kind: EntryKind;
-  readonly supersedes?: string | undefined;
-  /** When the entry was written (RFC 3339, in UTC). */
-  readonly createdAt: string;
-  /** Whether its sender has said that it isn't news. */
-  readonly isMarkedBacklog?: boolean | undefined;
+/** The last thing that has happened to an entry, as `core/lifecycle/news.ts` finds it. */
+export interface News {
+  /** The sequence number of the version that brought it. That may be a version of the entry's successor. */
+  readonly sequence: number;
+  /** When the hub received that version (RFC 3339). */
+  readonly at: string;
+  readonly client: string;
+  /** The entry's versions since then. A user who has read any of them has seen the news. */
+  readonly ids: readonly string[];
+  /** Set if the entry has only been replaced, which the row of this successor says too. */
+  readonly successor?: Pick<StoredEntry, 'origin' | 'id'>;
 }
 
-export function toArrivedEntry(entry: StoredEntry): ArrivedEntry {
-  const { id, origin, client, sequence, supersedes, received_at } = entry;
-  const kind = getEntryKind(entry);
-  const createdAt = getCreationTime(entry);
-  const isMarkedBacklog = hasBacklogMark(entry);
-  return { id, kind, origin, client, sequence, supersedes, createdAt, received_at, isMarkedBacklog };
+/** An entry's newest version, with what decides whether the entry is unread. */
+export interface ArrivedEntry extends Pick<StoredEntry, 'id' | 'origin' | 'client' | 'sequence' | 'received_at'> {
+  readonly kind: EntryKind;
+  readonly news?: News | undefined;
 }
+
+export function toArrivedEntry(
+  version: Pick<StoredEntry, 'id' | 'type' | 'origin' | 'client' | 'sequence' | 'received_at'>,
+  news: News | undefined,
+): ArrivedEntry {
+  const { id, origin, client, sequence, received_at } = version;
+  return { id, kind: getEntryKind(version), origin, client, sequence, received_at, news };
+}
+
+/** Returns the position in the log at which a feed lists an entry. */
+export const getFeedSequence = ({ news, sequence }: Pick<ArrivedEntry, 'news' | 'sequence'>): number =>
+  news?.sequence ?? sequence;
 
 export const isWrittenBy = ({ client }: Pick<ArrivedEntry, 'client'>, reader: Pick<FeedReader, 'client'>): boolean =>
   toUserAndMachine(client) === toUserAndMachine(reader.client);
-
-/** An entry that is already this old when it is first shared comes from an import or a backlog, so it counts as read. */
-export const BACKLOG_AGE_MS = 30 * DAY_MS;
-
-export const isBacklog = ({ supersedes, createdAt, received_at: receivedAt, isMarkedBacklog }: ArrivedEntry): boolean =>
-  isMarkedBacklog === true ||
-  (supersedes === undefined && Date.parse(receivedAt) - Date.parse(createdAt) > BACKLOG_AGE_MS);
 
 const isFollowedRule = ({ kind, origin }: ArrivedEntry, { followedProjects }: FeedReader): boolean =>
   kind === 'rule' && followedProjects.has(origin);
@@ -78,20 +81,22 @@ export const isChangedRule = ({ id, origin }: ArrivedEntry, { changedRules }: Fe
   changedRules.has(entryKey({ origin, id: getRuleEntryId(id) ?? id }));
 
 /** Whether the user shared this from the reader's project. What they share in one project is news in the others. */
-export const isOwnShare = (entry: Pick<ArrivedEntry, 'origin' | 'client'>, reader: FeedReader): boolean =>
-  [entry.origin, ''].includes(reader.project) && isWrittenBy(entry, reader);
+export const isOwnShare = (entry: Pick<ArrivedEntry, 'origin' | 'client' | 'news'>, reader: FeedReader): boolean =>
+  [entry.origin, ''].includes(reader.project) && isWrittenBy(entry.news ?? entry, reader);
 
 /** Whether an entry is news to the reader, whether or not it has been read. */
 export function isNews(entry: ArrivedEntry, reader: FeedReader): boolean {
   if (isOwnShare(entry, reader)) return false;
   // The user saw the pinned version when they followed or updated it.
-  return isFollowedRule(entry, reader) ? isChangedRule(entry, reader) : !isBacklog(entry);
+  return isFollowedRule(entry, reader) ? isChangedRule(entry, reader) : entry.news !== undefined;
 }
 
 /** Creates a function that tells whether an entry is news that the reader hasn't seen. */
 export function createUnseenTest({ upTo, beyond }: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
   const readKeys = new Set(beyond);
-  return (entry) => entry.sequence > upTo && !readKeys.has(entryKey(entry)) && isNews(entry, reader);
+  const wasOpened = ({ origin, id, news }: ArrivedEntry): boolean =>
+    (news?.ids ?? [id]).some((versionId) => readKeys.has(entryKey({ origin, id: versionId })));
+  return (entry) => getFeedSequence(entry) > upTo && !wasOpened(entry) && isNews(entry, reader);
 }
 
 /** Creates a function that tells whether an entry counts as unread. Another project's task asks nothing of the reader. */

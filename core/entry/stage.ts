@@ -110,9 +110,24 @@ export function getStageLabel(entry: StagedEntry): string | undefined {
   return entry.archived === true ? 'archived' : undefined;
 }
 
-/** Like {@link getStageLabel}, for the editor, where a record is called a draft only once it is shared. */
+/** Says how an obsolete entry has ended. The editor, the web UI and the feed use this word instead of the stage's name. */
+export const describeEnding = ({
+  rejection,
+  successor,
+}: {
+  readonly rejection?: string | undefined;
+  readonly successor?: unknown;
+}): string => rejection ?? (successor === undefined ? 'retired' : 'replaced');
+
+/** Like {@link getStageLabel}, but says how an obsolete entry has ended. */
+export function getStateLabel(entry: StagedEntry & Pick<LifecycleFields, 'successor'>): string | undefined {
+  const label = getStageLabel(entry);
+  return label === 'obsolete' ? describeEnding(entry) : label;
+}
+
+/** Like {@link getStateLabel}, for the editor, where a record is called a draft only once it is shared. */
 export const getEditorLabel = (entry: StagedEntry & { readonly source: string }): string | undefined =>
-  entry.source === 'record' && entry.stage === 'draft' ? 'not shared' : getStageLabel(entry);
+  entry.source === 'record' && entry.stage === 'draft' ? 'not shared' : getStateLabel(entry);
 
 /** Whether a draft edit or retirement is waiting to be merged. */
 export const hasDraftChange = ({ draft, proposed }: LifecycleFields): boolean =>

@@ -22,6 +22,8 @@ import { parseMirrorMeta, isReread } from '../entry/mirror-meta';
 import { findMirroredRecord } from '../entry/record-source';
 import { isRemoval, wasNeverRecord } from './verdicts';
 import { endsDraft, findDraftEnds, isWithdrawal } from './draft-ends';
+import type { News } from '../entry/read-mark';
+import { findNews } from './news';
 import { REPLACES_MARKER } from '../text/markers';
 
 export interface Version {
@@ -68,6 +70,7 @@ export interface Lifecycle {
   readonly versions: Versions;
   /** The entries of any project whose `Replaces` field names this one, and is in effect. */
   readonly replacements: readonly Replacement[];
+  readonly news: News | undefined;
 }
 
 /** A step from an entry to its successor. */
@@ -243,7 +246,14 @@ export class Lifecycles {
       ...this.toRelated(target),
       date: (this.findCounted(target) ?? target[0]).timestamp.slice(0, 'YYYY-MM-DD'.length),
     }));
-    return { fields, shown, versions, replacements };
+    // A draft replacement is one piece of news, although it also changes the entry that it replaces.
+    const comesWithSuccessor = successor !== undefined && this.namesAsReplaced(getNewest(successor), versions);
+    const isPending = pending.draft !== undefined && pending.proposed !== undefined && !comesWithSuccessor;
+    const claim = stage === 'obsolete' ? this.findClaim(versions) : undefined;
+    const news = draftEnds.has(shown)
+      ? undefined
+      : findNews({ versions, shown, pending: isPending ? newest : undefined, claim });
+    return { fields, shown, versions, replacements, news };
   });
 
   /** Lists the entries that an entry has replaced, and that haven't been restored since. */
@@ -352,6 +362,13 @@ export class Lifecycles {
     }
     return steps.reduce<Step | undefined>((a, b) => (a !== undefined && a.since > b.since ? a : b), undefined);
   });
+
+  /** Finds the version with which an entry's direct successor began to say that it replaces the entry. */
+  private findClaim(versions: Versions): Version | undefined {
+    const successor = this.findStep(versions)?.target;
+    const step = this.listReplacingSteps(versions).find(({ target }) => target === successor);
+    return step?.target.find(({ sequence }) => sequence === step.since);
+  }
 
   /** Follows the successors. In a cycle, the entry that the latest step leads to is the end. */
   private findEnd(start: Versions): Versions {

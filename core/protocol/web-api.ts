@@ -40,10 +40,12 @@ export interface WarningRow {
 
 export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly origin: string;
-  /** When the entry arrived, unless it came with an import or a backlog. The timeline is ordered by this time. */
+  /** When the entry was last shared, merged or replaced, unless that was an import. The timeline is ordered by this time. */
   readonly news_at?: string | undefined;
-  /** Set if the newest version is a draft edit or retirement. The row has the times of this version, which counts. */
-  readonly news_sequence?: number;
+  /** The sequence number of the version that brought that news. */
+  readonly news_sequence?: number | undefined;
+  /** Why the entry was retired, or is about to be. */
+  readonly reason?: string | undefined;
   /** The status derived from the entry's text. */
   readonly standing: EntryStatus;
   readonly title: HighlightedText;
@@ -69,6 +71,8 @@ export interface EntryLink {
   readonly stage?: Stage | undefined;
   /** The team's word for an obsolete record that never applied, such as `rejected`. */
   readonly rejection?: string | undefined;
+  /** Set if another entry has taken its place. Absent in a reference from another entry. */
+  readonly replaced?: true | undefined;
   /** Set if the entry's project is archived. Absent in a reference from another entry. */
   readonly archived?: true | undefined;
   /** Whether the entry was edited. */
@@ -198,7 +202,7 @@ export interface GuideDetail extends GuideLink, Pick<ProjectRow, 'mirror'> {
 }
 
 /** A full entry. Invisible characters in untrusted text are escaped. */
-export interface EntryDetail extends EntryLink, LifecycleFields {
+export interface EntryDetail extends EntryLink, LifecycleFields, Pick<EntryRow, 'reason'> {
   /** The text of a draft edit. All other fields have the text that counts. */
   readonly proposed_text?: string | undefined;
   readonly history: EntryHistory;

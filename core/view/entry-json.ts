@@ -73,6 +73,7 @@ export function toFeedJson(entry: ReceivedView, unread: boolean, needsUpdate: bo
     entry;
   return {
     ...{ id, type, kind, origin, client, sequence, ...toReleasedText(entry), supersedes },
+    news_at: entry.news?.at,
     replaces: predecessors.map((predecessor) => predecessor.sequence),
     ...{ flag, received_at, clock_skew_ms, unread, needs_update: needsUpdate, ...pickLifecycleFields(entry) },
     ...toRecordJson(entry),

@@ -5,7 +5,7 @@ import type { EntryKind } from '../entry/entry-kind';
 import { getCreationTime, getIdTime, getEntryTime } from '../entry/entry-time';
 import type { EntryType } from '../entry/entry-types';
 import type { ProjectReplacement } from '../entry/entry-warnings';
-import { type ArrivedEntry, toArrivedEntry } from '../entry/read-mark';
+import { type ArrivedEntry, type News, toArrivedEntry } from '../entry/read-mark';
 import { type ShareFields, isLeftBehind } from '../entry/share-notes';
 import type { ShareState, NewerVersion } from '../entry/share-state';
 import { type LifecycleFields, type Stage, STAGES_BY_STATUS, getStage } from '../entry/stage';
@@ -13,7 +13,7 @@ import { getEntryStatus } from '../entry/status';
 import type { EntryStatus } from '../text/status';
 import { parseRecordContent } from '../text/record-content';
 import { getSourcePath } from '../text/parse';
-import { type Replacement, type Lifecycle, type Version, toProjectReplacements, isDraft } from '../lifecycle/lifecycle';
+import { type Replacement, type Lifecycle, type Version, toProjectReplacements } from '../lifecycle/lifecycle';
 import type { TaskState } from '../markdown/model';
 import { RECORD_EXTENSION } from '../entry/record-source';
 import { getRecordNumber, formatLabel } from '../records/number';
@@ -69,6 +69,8 @@ export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   readonly stage: Stage;
   /** When the entry was written (RFC 3339, in UTC), if anything tells. */
   readonly createdAt: string | undefined;
+  /** Absent unless the entry was shared, merged or replaced after its project's first import. */
+  readonly news?: News | undefined;
   /** Set if a user has flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
   /** The entries of any project that have taken its place. */
@@ -91,7 +93,8 @@ export interface EntryView extends FileEntry, LifecycleFields, ShareFields {
   readonly superseded_by?: string | undefined;
 }
 
-export type ReceivedView = EntryView & ArrivedEntry & { readonly number: number; readonly first_id: string };
+export type ReceivedView = EntryView &
+  ArrivedEntry & { readonly number: number; readonly first_id: string; readonly createdAt: string };
 
 export type FlaggedView = ReceivedView & { readonly flag: Flag };
 
@@ -174,6 +177,7 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
     ...{ number: first?.sequence, first_id: first?.id, author, imported, edited },
     ...{ mirrored, record: shared?.fields.record },
     createdAt,
+    news: shared?.news,
     shared_as: numberedVersions.length === 0 ? undefined : numberedVersions.map(({ sequence }) => sequence),
     // Otherwise, the file has other text than the draft, and its share state says so.
     draft: hasNewestText && draft?.branch !== undefined ? draft : undefined,
@@ -185,7 +189,8 @@ function describeFile({ file, lifecycle, shared, share }: FileFacts) {
 }
 
 /** The newest version stands for the entry, and has the text that counts. An earlier one keeps its own, and gets no notes. */
-function describeReceived({ version, lifecycle: { fields, shown, versions }, location, inCheckout }: VersionFacts) {
+function describeReceived({ version, lifecycle, location, inCheckout }: VersionFacts) {
+  const { fields, shown, versions, news } = lifecycle;
   const { stage, number = version.sequence, first_id: firstId = version.id, author, imported } = fields;
   const newestId = versions.at(-1)?.id;
   const isNewest = newestId === version.id;
@@ -193,16 +198,12 @@ function describeReceived({ version, lifecycle: { fields, shown, versions }, loc
   // A mirrored entry keeps its date until a draft is merged.
   const { timestamp } = isNewest && fields.mirrored === true ? shown : version;
   const content = inCheckout?.editedContent ?? text.content;
-  const arrival = toArrivedEntry({ ...version, timestamp });
   return {
     ...({ source: 'hub', file: '', line: 0, ...location } as const),
-    ...arrival,
+    ...toArrivedEntry(version, isNewest ? news : undefined),
+    supersedes: version.supersedes,
+    createdAt: getCreationTime({ timestamp, received_at: version.received_at }),
     ...(inCheckout && { isRecord: true }),
-    // A draft that goes back to the text that counts, or is too old to show, isn't news either.
-    ...(isNewest &&
-      (fields.mirrored ?? isDraft(version)) &&
-      shown.id !== version.id &&
-      !fields.proposed && { isMarkedBacklog: true }),
     ...findFutureSkew(version),
     ...(isNewest ? fields : { stage, author, imported, superseded_by: newestId }),
     ...{ type: version.type, title: getTitle(content), content, standing: getEntryStatus(text) },

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { WorkspaceProjects } from '../project/projects';
+import { describeNews } from './feed-event';
 import { readEntry } from './entry-reader';
 import { describeHover } from './entry-renderer';
 import type { SelectedEntry } from './entry-actions';
@@ -29,6 +30,7 @@ export async function addHover(
     (await describeHover(
       page,
       (content) => toSummaryContent(content) ?? truncateForHover(getPreviewText(getEntryKind(entry), content)),
+      page.shared && describeNews(page.shared.entry, Date.now(), vscode.env.language),
     ));
   // The fallback is a plain string, so Markdown in it isn't rendered.
   item.tooltip = markdown === undefined ? toSingleLine(entry.title, 400) : new vscode.MarkdownString(markdown);

@@ -2,7 +2,6 @@
 import * as vscode from 'vscode';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getWarnings, listLabels } from '../../core/entry/entry-warnings';
-import { isBacklog } from '../../core/entry/read-mark';
 import { escapeLine, toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { getBadgeUri } from '../common/row-badges';
 import { toStableCommand } from '../common/stable-command';
@@ -20,12 +19,14 @@ import {
   toSelectedEntry,
   type LocalAddress,
 } from './entry-actions';
-import { describeEvent } from './feed-event';
+import { findCaveat } from './feed-event';
 import type { EntryRow } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
-import { getStageLabel, hasDraftChange } from '../../core/entry/stage';
+import { getStateLabel, hasDraftChange } from '../../core/entry/stage';
 import { getStageNotes } from '../../core/entry/stage-notes';
 import type { ReceivedView } from '../../core/view/entry-view';
+import { findRetirementReason } from '../../core/view/retirement-reason';
+import { capitalize } from '../../core/text/labels';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { findRecord } from '../project/read-records';
 
@@ -60,9 +61,10 @@ export const createLoadMoreItem = (group: string): vscode.TreeItem =>
     command: toStableCommand('Load more', 'ctxHub.feed.loadMore', group),
   });
 
-/** Without "written", an age of three years would contradict the heading "Today". */
-function describeTime(entry: ReceivedView): readonly [prefix: string, timestamp: string] {
-  return isBacklog(entry) ? ['written ', entry.createdAt] : ['', entry.received_at];
+/** The Projects view lists an entry by its text, and the feed by its news. */
+function describeTime(entry: ReceivedView, isInFeed: boolean): readonly [prefix: string, timestamp: string] {
+  if (!isInFeed) return ['', entry.supersedes === undefined ? entry.createdAt : entry.received_at];
+  return entry.news === undefined ? ['written ', entry.createdAt] : ['', entry.news.at];
 }
 
 /** Lists the words that the manifest's menus test. */
@@ -95,10 +97,10 @@ function listCapabilities(
 }
 
 /**
- * Builds an entry's row. Most titles fill the sidebar, so what happened comes first, and the badge shows the project.
- * @param initials the badge. Without it, the row is listed under its project, and doesn't name that again.
+ * Builds an entry's row, which is listed under its project. Most titles fill the sidebar, so the rest comes after them.
+ * @param isInFeed false if a heading says what stage the entry has
  */
-export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, initials?: string): vscode.TreeItem {
+export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, isInFeed = false): vscode.TreeItem {
   const { source, entry, unread, needsUpdate = false, needsAnswer = false } = row;
   const { kind, origin, stage, flag } = entry;
   const title = formatLabeledTitle(entry);
@@ -107,45 +109,43 @@ export function createEntryItem(row: EntryRow, projects: WorkspaceProjects, init
   const share = local && projects.byId(local.source)?.shares.states[local.id];
   const labels = [
     ...(needsUpdate ? ['update available'] : []),
-    ...listLabels(entry, getStageNotes(entry)),
+    ...listLabels(entry, getStageNotes(entry), getStateLabel(entry)),
     ...warnings.map(({ label, text }) => (needsAnswer ? text : label)),
     // The other share states have a row under "Needs you".
     ...(share?.state === 'behind' && !hasDraftChange(entry) ? ['not in your files yet'] : []),
   ];
-  const event = initials === undefined ? undefined : describeEvent(entry);
-  const notes = labels.filter(
-    (label) => event === undefined || label !== getStageLabel({ ...entry, archived: undefined }),
-  );
-  // The event takes the place of a record's number, or too little of the title would fit.
-  const number = event === undefined || entry.label === undefined ? [] : [escapeLine(entry.label)];
-  const [prefix, timestamp] =
-    initials === undefined
-      ? ['', entry.supersedes === undefined ? entry.createdAt : entry.received_at]
-      : describeTime(entry);
+  const caveat = isInFeed ? findCaveat(entry) : undefined;
+  const reason = isInFeed ? findRetirementReason(entry) : undefined;
+  const notes = [
+    ...(reason === undefined ? [] : [reason]),
+    ...labels.filter(
+      (label) => caveat === undefined || ![caveat, getStateLabel({ ...entry, archived: undefined })].includes(label),
+    ),
+    ...(isInFeed && caveat === undefined && entry.edited !== undefined ? ['updated'] : []),
+  ];
+  const number = isInFeed && entry.label !== undefined && title !== entry.title ? [escapeLine(entry.label)] : [];
+  const [prefix, timestamp] = describeTime(entry, isInFeed);
   const timeArguments = [timestamp, Date.now(), vscode.env.language] as const;
-  const details = [...(initials === undefined ? [] : [escapeLine(origin)]), prefix + formatShortAge(...timeArguments)];
+  const rowTitle = toRowLabel(isInFeed ? entry.title : title);
   const stateIcon = needsUpdate ? 'sync' : STAGE_ICONS[hasDraftChange(entry) ? 'draft' : stage];
   const icon = (warnings.length > 0 || entry.held !== undefined ? 'warning' : stateIcon) ?? getKindInfo(kind).icon;
   const color = unread ? UNREAD_COLOR : stage === 'obsolete' ? OBSOLETE_COLOR : undefined;
   const iconColor = needsAnswer ? ATTENTION_COLOR : color && new vscode.ThemeColor(color);
   const spokenDetails = [
-    event?.toLowerCase() ?? [],
+    caveat ?? [],
     prefix + formatRelativeTime(...timeArguments),
     unread ? 'unread' : [],
     notes,
   ].flat();
-  return Object.assign(
-    new vscode.TreeItem(event === undefined ? toRowLabel(title) : `${event} · ${toRowLabel(entry.title)}`),
-    {
-      id: row.key,
-      resourceUri: initials === undefined || needsAnswer ? undefined : getBadgeUri(initials, color),
-      description: [...number, ...notes, ...details].join(' · '),
-      iconPath: new vscode.ThemeIcon(icon, iconColor),
-      contextValue: ['entry', ...listCapabilities(row, projects, local, share)].join('.'),
-      accessibilityInformation: {
-        label: `${kind} from ${escapeLine(origin)}, ${spokenDetails.join(', ')}: ${toPlainTitle(title)}`,
-      },
-      command: createOpenCommand(row),
+  return Object.assign(new vscode.TreeItem(caveat === undefined ? rowTitle : `${capitalize(caveat)} · ${rowTitle}`), {
+    id: row.key,
+    resourceUri: !isInFeed || needsAnswer || color === undefined ? undefined : getBadgeUri('', color),
+    description: [...notes, ...number, prefix + formatShortAge(...timeArguments)].join(' · '),
+    iconPath: new vscode.ThemeIcon(icon, iconColor),
+    contextValue: ['entry', ...listCapabilities(row, projects, local, share)].join('.'),
+    accessibilityInformation: {
+      label: `${kind} from ${escapeLine(origin)}, ${spokenDetails.join(', ')}: ${toPlainTitle(title)}`,
     },
-  );
+    command: createOpenCommand(row),
+  });
 }

@@ -6,6 +6,7 @@ import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { isExternalNumber } from '../../core/code-links/mentions';
 import { onHubError } from '../../core/base/errors';
 import type { EntryView } from '../../core/view/entry-view';
+import { findRetirementReason } from '../../core/view/retirement-reason';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind } from '../../core/entry/entry-kind';
 import { getStage } from '../../core/entry/stage';
@@ -132,8 +133,8 @@ function explainText(entry: ReadEntry): string | undefined {
   return `The new text arrives through Git. Pull${share.newerVersion?.merged === true ? ' to get it' : ' once it is merged'}.`;
 }
 
-/** Picks the text to show, and what is said about it. @param getExcerpt selects a part of the content */
-function describeEntry(entry: ReadEntry, getExcerpt = (content: string): string => content) {
+/** Picks the text to show, and what is said about it. */
+function describeEntry(entry: ReadEntry) {
   const { reader, owner, shared, local, share } = entry;
   const version = shared?.newest ?? (local && { ...local, origin: owner?.origin ?? reader.origin });
   if (version === undefined) return undefined;
@@ -148,7 +149,7 @@ function describeEntry(entry: ReadEntry, getExcerpt = (content: string): string 
     ...(shared === undefined
       ? { ...(day !== undefined && { timestamp: day }) }
       : { ...shared.entry, timestamp: shared.newest.timestamp }),
-    ...{ origin, type, id, content: getExcerpt(content), doubt, rejection, retired_by },
+    ...{ origin, type, id, content, doubt, rejection, retired_by },
     ...(!isExplained && { share_state: share?.state, newer_version: share?.newerVersion }),
   };
 }
@@ -157,11 +158,13 @@ function describeEntry(entry: ReadEntry, getExcerpt = (content: string): string 
 export async function describeHover(
   entry: ReadEntry,
   getExcerpt: (content: string) => string,
+  event?: string,
 ): Promise<string | undefined> {
-  const shown = describeEntry(entry, getExcerpt);
+  const shown = describeEntry(entry);
   if (shown === undefined) return undefined;
-  const links = { resolve: await loadReferences(entry.reader, shown) };
-  return toHoverMarkdown(layOutEntry(shown, links), links);
+  const excerpt = { ...shown, content: getExcerpt(shown.content), reason: findRetirementReason(shown) };
+  const links = { resolve: await loadReferences(entry.reader, excerpt) };
+  return toHoverMarkdown(layOutEntry(excerpt, links), links, event);
 }
 
 /** Prefers the entry's own project, whose checkout also has the entries that were never shared. */

@@ -1,16 +1,33 @@
-/** Names what last happened to an entry, for the start of its row. This module has no side effects. */
-import { hasDraftChange, type LifecycleFields } from '../../core/entry/stage';
+/** Words what has happened to an entry, for its row and its hover. This module has no side effects. */
+import { describeEnding, type LifecycleFields } from '../../core/entry/stage';
+import { getStageNotes } from '../../core/entry/stage-notes';
 import { capitalize } from '../../core/text/labels';
 import type { EntryView } from '../../core/view/entry-view';
+import { formatRelativeTime } from './relative-time';
 
-/** @returns undefined for an entry that was only shared, since every row was */
-export function describeEvent(entry: LifecycleFields & Pick<EntryView, 'kind'>): string | undefined {
-  const { kind, stage, successor, rejection, merged, edited, mirrored } = entry;
-  if (stage === 'draft' || hasDraftChange(entry)) return 'Draft';
-  if (stage === 'proposed') return 'Proposed';
-  if (successor !== undefined) return 'Replaced';
-  if (stage === 'obsolete') return kind === 'task' ? 'Closed' : capitalize(rejection ?? 'retired');
-  if (merged === true) return 'Merged';
-  if (edited !== undefined) return 'Updated';
-  return mirrored && 'Merged';
+type FeedEntry = LifecycleFields & Pick<EntryView, 'kind' | 'news'>;
+
+/** @returns a word for the start of a row, if the title alone would mislead */
+export function findCaveat(entry: FeedEntry): string | undefined {
+  const { kind, stage, draft, proposed } = entry;
+  if (stage === 'obsolete') return kind === 'task' ? 'closed' : describeEnding(entry);
+  if (draft !== undefined && proposed !== undefined) return getStageNotes({ stage, draft, proposed })[0]?.label;
+  return stage === 'current' ? undefined : stage;
+}
+
+function describeChange(entry: FeedEntry): string {
+  const { stage, draft, merged, edited, mirrored } = entry;
+  if (stage === 'obsolete') return findCaveat(entry) ?? stage;
+  if (draft !== undefined) return 'last change';
+  if (merged === true) return 'merged';
+  if (edited !== undefined) return 'updated';
+  return mirrored === true ? 'merged' : 'shared';
+}
+
+/** Says when an entry became news, such as `Merged 3 hours ago · Jan 5, 2027, 11:26 AM`. */
+export function describeNews(entry: FeedEntry, nowMs: number, language: string): string | undefined {
+  if (entry.news === undefined) return undefined;
+  const { at } = entry.news;
+  const time = new Date(at).toLocaleString(language, { dateStyle: 'medium', timeStyle: 'short' });
+  return `${capitalize(describeChange(entry))} ${formatRelativeTime(at, nowMs, language)} · ${time}`;
 }

@@ -17,9 +17,9 @@ import {
 } from '../../core/entry/read-mark';
 import { type FeedFilter, SHOW_ALL } from './feed-filter';
 import { EMPTY_PAGE, type FeedImport, type FeedPage, type FeedPageQuery } from './feed-page';
-import { assignInitials } from './project-initials';
 import { getImportKey } from '../../core/client/catalog/feed';
 import type { ReceivedView } from '../../core/view/entry-view';
+import { getPeriod, type Period } from './relative-time';
 import type { SourceId } from './entry-actions';
 
 interface RowIdentity {
@@ -36,8 +36,6 @@ export interface EntryRow extends RowIdentity {
   readonly needsAnswer?: boolean;
   /** Whether this is a followed rule that an update would change. */
   readonly needsUpdate?: boolean;
-  /** Whether it is listed under the day that it was written. */
-  readonly isBackfill?: boolean;
 }
 
 export interface ImportRow extends RowIdentity, FeedImport {
@@ -59,7 +57,12 @@ interface FeedSource {
   readonly reader: FeedReader;
 }
 
-type Arrival = Pick<ArrivedEntry, 'origin' | 'client' | 'sequence' | 'received_at'>;
+/** A row's place in the feed. */
+interface Arrival extends Pick<ArrivedEntry, 'origin' | 'client' | 'sequence'> {
+  readonly isNews: boolean;
+  /** The time of the news, or else when the entry was written. */
+  readonly time: string;
+}
 
 /** The feed as it was when the user started to browse it. */
 interface Hold {
@@ -70,9 +73,17 @@ interface Hold {
 const NEW_SOURCE: FeedSource = { page: EMPTY_PAGE, mark: EVERYTHING_READ, reader: ANONYMOUS_READER };
 
 function toArrival(row: FeedRow): Arrival {
-  if (row.kind === 'import') return row;
-  return row.isBackfill === true ? { ...row.entry, received_at: row.entry.createdAt } : row.entry;
+  const { origin, client, sequence } = row.kind === 'import' ? row : row.entry;
+  if (row.kind === 'import') return { origin, client, sequence, isNews: false, time: row.received_at };
+  const { news, createdAt } = row.entry;
+  if (news === undefined) return { origin, client, sequence, isNews: false, time: createdAt };
+  return { origin, client: news.client, sequence: news.sequence, isNews: true, time: news.at };
 }
+
+const compareArrivals = (a: Arrival, b: Arrival): number =>
+  Number(b.isNews) - Number(a.isNews) || Date.parse(b.time) - Date.parse(a.time) || b.sequence - a.sequence;
+
+const getNewestSequence = (row: FeedRow): number => (row.kind === 'import' ? row : row.entry).sequence;
 
 const countReasons = (row: FeedRow): number =>
   row.kind === 'import' ? 0 : Number(row.unread) + Number(row.needsUpdate === true);
@@ -82,7 +93,7 @@ function dropDuplicates<Row extends FeedRow>(rows: readonly Row[]): Row[] {
   const rowsByKey = new Map<string, Row>();
   for (const row of rows) {
     const kept = rowsByKey.get(row.key);
-    const rank = kept && (toArrival(row).sequence - toArrival(kept).sequence || countReasons(row) - countReasons(kept));
+    const rank = kept && (getNewestSequence(row) - getNewestSequence(kept) || countReasons(row) - countReasons(kept));
     if (rank === undefined || rank > 0) rowsByKey.set(row.key, row);
   }
   return [...rowsByKey.values()];
@@ -95,7 +106,6 @@ export class FeedModel {
   private currentFilter = SHOW_ALL;
   private pageCount = 1;
   private hold: Hold | undefined;
-  private initials: ReadonlyMap<string, string> | undefined;
 
   constructor(private readonly pageSize: number) {}
 
@@ -161,20 +171,21 @@ export class FeedModel {
     return (this.sources.get(id) ?? NEW_SOURCE).page;
   }
 
-  getInitials(project: string): string {
-    return (this.initials ??= assignInitials(this.projectNames)).get(project) ?? '?';
-  }
-
   /** A row keeps its place while the user browses, even if its entry is edited. */
   getArrival(row: FeedRow): Arrival {
     return this.hold?.arrivals.get(row.key) ?? toArrival(row);
+  }
+
+  /** An import isn't news, so its entries are never recent, whenever they were written. */
+  getPeriod(row: FeedRow, now: Date): Period {
+    const { isNews, time } = this.getArrival(row);
+    return isNews ? getPeriod(time, now) : 'Earlier';
   }
 
   setPage(id: SourceId, page: FeedPage): void {
     // These rows may include the user's own shares since the hold began.
     if (this.hold !== undefined) for (const row of this.rows) this.hold.arrivals.set(row.key, this.getArrival(row));
     this.update(id, { page });
-    this.initials = undefined;
   }
 
   /** @returns whether anything has changed */
@@ -251,7 +262,7 @@ export class FeedModel {
     this.sources.set(id, { ...(this.sources.get(id) ?? NEW_SOURCE), ...change });
   }
 
-  private isSharedFromThisWindow(entry: Arrival): boolean {
+  private isSharedFromThisWindow(entry: Parameters<typeof isOwnShare>[0]): boolean {
     return [...this.sources.values()].some(({ reader }) => isOwnShare(entry, reader));
   }
 
@@ -269,17 +280,14 @@ export class FeedModel {
       if ('count' in item) return { kind: 'import', key: `${hubId} ${getImportKey(item)}`, source: id, ...item };
       const needsUpdate = item.kind === 'rule' && isChangedRule(item, source.reader);
       const key = `${hubId} ${entryKey({ origin: item.origin, id: item.first_id })}`;
-      return { kind: 'entry', key, source: id, entry: item, unread: isUnread(item), needsUpdate };
+      // A replacement is one piece of news, so only the successor is unread.
+      const unread = isUnread(item) && item.news?.successor === undefined;
+      return { kind: 'entry', key, source: id, entry: item, unread, needsUpdate };
     });
   }
 
   private listLoadedRows(): FeedRow[] {
-    // Of two equal rows, the first is kept.
-    return [...this.sources].flatMap(([id, { page }]) => [
-      ...this.toRows(id, page.backfill).map((row) => ({ ...row, isBackfill: true })),
-      ...this.toRows(id, page.items),
-      ...this.toRows(id, page.replaced).map((row) => ({ ...row, unread: false })),
-    ]);
+    return [...this.sources].flatMap(([id, { page }]) => this.toRows(id, [...page.items, ...page.backfill]));
   }
 
   private listEntryRows(): EntryRow[] {
@@ -298,7 +306,7 @@ export class FeedModel {
     return dropDuplicates(this.listLoadedRows().filter((row) => !this.isDeferred(row)))
       .filter((row) => !listedKeys.has(row.key))
       .map((row) => ({ row, ...this.getArrival(row) }))
-      .sort((a, b) => Date.parse(b.received_at) - Date.parse(a.received_at) || b.sequence - a.sequence)
+      .sort(compareArrivals)
       .map(({ row }) => row);
   }
 }

@@ -1,5 +1,4 @@
 /** Loads the part of one project's feed that is on the screen, and what is unread. Does not import `vscode`. */
-import { groupBy } from '../../core/base/group-by';
 import type { Catalog, Backlog } from '../../core/client/catalog/catalog';
 import { type Feed, getImportKey } from '../../core/client/catalog/feed';
 import { entryKey } from '../../core/entry/entry';
@@ -8,13 +7,13 @@ import {
   type ReadMark,
   type FeedReader,
   createUnreadTest,
-  isBacklog,
+  getFeedSequence,
 } from '../../core/entry/read-mark';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { MAX_UNREAD_COUNT } from '../project/connection-status';
 import type { FeedFilter } from './feed-filter';
 
-/** Many old or imported entries that one project shared on one day. The sequence number and the time are those of the last one. */
+/** The imported entries that one project shared on one day. The sequence number and the time are those of the last one. */
 export interface FeedImport extends Pick<ArrivedEntry, 'origin' | 'client' | 'sequence' | 'received_at'> {
   readonly count: number;
   /** As many as the query asks for. */
@@ -37,9 +36,7 @@ export interface FeedPageQuery {
 export interface FeedPage {
   readonly hubId: string;
   readonly items: readonly (ReceivedView | FeedImport)[];
-  /** The entries that the items have replaced. A replacement is one piece of news, so they are never unread. */
-  readonly replaced: readonly ReceivedView[];
-  /** The entries to list under the day that they were written, because their arrival isn't news. Some are items too. */
+  /** The imported entries that were written last. */
   readonly backfill: readonly ReceivedView[];
   readonly hasMore: boolean;
   /** Not limited to the page, and filtered only by the hidden projects. */
@@ -57,7 +54,6 @@ export interface FeedPage {
 export const EMPTY_PAGE: FeedPage = {
   hubId: '',
   items: [],
-  replaced: [],
   backfill: [],
   hasMore: false,
   unread: [],
@@ -80,28 +76,10 @@ async function loadRows(
   const loadImport = async ({ sequences, ...backlog }: Backlog): Promise<FeedImport> => {
     const newestFirst = sequences.toSorted((a, b) => b - a);
     const shown = await catalog.getShared(newestFirst.slice(0, query.importLimits.get(getImportKey(backlog)) ?? 0));
-    return { ...backlog, sequence: newestFirst[0] ?? 0, count: sequences.length, entries: shown };
+    return { ...backlog, count: sequences.length, entries: shown };
   };
-  return [...entries, ...(await Promise.all(imports.map(loadImport)))].sort((a, b) => b.sequence - a.sequence);
-}
-
-async function loadReplaced(catalog: Catalog, entries: readonly ReceivedView[]): Promise<ReceivedView[]> {
-  const sequences = entries.flatMap(({ predecessors }) => predecessors.map(({ sequence }) => sequence));
-  // An entry that another project has replaced for itself still applies, and has no successor.
-  return (await catalog.getShared(sequences)).filter((entry) => entry.successor !== undefined && !isBacklog(entry));
-}
-
-async function loadBackfill(catalog: Catalog, { entries, imports }: Feed): Promise<ReceivedView[]> {
-  const oldRecords = entries.filter(
-    (entry) => entry.mirrored === true && entry.draft === undefined && isBacklog(entry),
-  );
-  const imported = imports.flatMap(({ sequences }) => sequences);
-  return [
-    ...entries.filter(({ isMarkedBacklog }) => isMarkedBacklog),
-    // One old record was probably merged after a slow review. Several are a small repository's first pass.
-    ...[...groupBy(oldRecords, getImportKey).values()].filter(({ length }) => length > 1).flat(),
-    ...(await catalog.getLastWritten(imported, MAX_BACKFILL_ROWS)).filter(({ dormant }) => dormant !== true),
-  ];
+  const rows = [...entries, ...(await Promise.all(imports.map(loadImport)))];
+  return rows.sort((a, b) => getFeedSequence(b) - getFeedSequence(a));
 }
 
 /** @throws HubError if the connection or the cache is unusable */
@@ -120,23 +98,21 @@ export async function loadFeedPage(catalog: Catalog, query: FeedPageQuery): Prom
       kinds: kinds.length === 0 ? undefined : kinds,
       excludedProjects,
       isSelected: (entry) => !unreadOnly || isUnread(entry) || openedKeys.has(entryKey(entry)),
-      backlog: unreadOnly ? 'skip' : 'fold',
+      listsImports: !unreadOnly,
+      listsReplaced: !unreadOnly,
     });
   const heldAfter = Math.min(query.heldAfter ?? lastSequence, lastSequence);
   const later = await loadBetween(heldAfter, lastSequence);
   const shown = await loadBetween(0, heldAfter);
-  const replaced = unreadOnly ? [] : await loadReplaced(catalog, [...later.entries, ...shown.entries]);
   const unread = await catalog.scanFeed({
     ...{ afterSequence: mark.upTo, upToSequence: lastSequence, limit: MAX_UNREAD_COUNT, stepSize: STEP_SIZE },
-    ...({ excludedProjects: hidden, isSelected: isUnread, backlog: 'skip' } as const),
+    excludedProjects: hidden,
+    isSelected: isUnread,
   });
   return {
     hubId: connection.hub_id,
     items: [...(await loadRows(catalog, later, query)), ...(await loadRows(catalog, shown, query))],
-    replaced: replaced.filter(
-      ({ kind, origin }) => !excludedProjects.includes(origin) && (kinds.length === 0 || kinds.includes(kind)),
-    ),
-    backfill: await loadBackfill(catalog, shown),
+    backfill: await catalog.getBackfill(shown.imports, MAX_BACKFILL_ROWS),
     hasMore: shown.hasMore,
     unread: unread.entries,
     flagged: await catalog.listOpenFlags(),

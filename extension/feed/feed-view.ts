@@ -22,7 +22,6 @@ import {
   type SummaryRow,
   type UnsharedRow,
 } from './needs-you-items';
-import { getPeriod } from './relative-time';
 import { TreeChanges } from './tree-changes';
 
 /** The minimum interval between redraws. VS Code itself redraws a tree at most every 200 ms. */
@@ -144,7 +143,7 @@ export class FeedView implements vscode.Disposable {
       case 'group':
         return this.createGroupItem(node);
       case 'entry':
-        return createEntryItem(node, this.projects, this.model.getInitials(node.entry.origin));
+        return createEntryItem(node, this.projects, true);
       case 'allImports':
         return createAllImportsItem(node);
       case 'import':
@@ -203,24 +202,13 @@ export class FeedView implements vscode.Disposable {
   private buildPeriods(): FeedNode[] {
     const { model } = this;
     const now = new Date();
-    const hasSeveralProjects = model.projectNames.length > 1;
-    const getHeading = (row: EntryRow): string => {
-      const period = getPeriod(model.getArrival(row).received_at, now);
-      // A row only has room for its project's initials.
-      return period === 'Today' && hasSeveralProjects ? `Today in ${escapeLine(row.entry.origin)}` : period;
-    };
-    const periods = [...groupBy(model.rows, getHeading)];
-    if (periods.length === 0)
-      return model.isEmpty || describeFilter(model.filter) === '' ? [] : [{ kind: 'noMatches' }];
-    return periods.flatMap(([name, rows], index): FeedNode[] => {
-      const newestUnread = rows.find(({ unread }) => unread);
-      const unreadTime = newestUnread && model.getArrival(newestUnread).received_at;
-      const more = index === periods.length - 1 && model.hasMore ? [{ kind: 'more', group: name } as const] : [];
-      const nodes = [...rows, ...more];
-      // A single row shows its age, so a heading would only repeat it.
-      if (nodes.length === 1 && !hasSeveralProjects) return nodes;
-      return [{ kind: 'group', name, nodes, unreadTime }];
+    const getHeading = (row: EntryRow): string => `${model.getPeriod(row, now)} in ${escapeLine(row.entry.origin)}`;
+    const groups = [...groupBy(model.rows, getHeading)].map(([name, nodes]): GroupNode => {
+      const newestUnread = nodes.find(({ unread }) => unread);
+      return { kind: 'group', name, nodes, unreadTime: newestUnread && model.getArrival(newestUnread).time };
     });
+    if (groups.length === 0) return model.isEmpty || describeFilter(model.filter) === '' ? [] : [{ kind: 'noMatches' }];
+    return model.hasMore ? [...groups, { kind: 'more', group: 'feed' }] : groups;
   }
 
   private buildImports(): AllImportsRow[] {

@@ -1,5 +1,4 @@
 /** Lays out an entry's page and its hover, so that each says everything once. This module has no side effects. */
-import { isDeepStrictEqual } from 'node:util';
 import { pluralize } from '../../core/base/units';
 import { formatLabeledTitle } from '../../core/code-links/link-text';
 import { getTitle, type StoredEntry } from '../../core/entry/entry';
@@ -7,7 +6,7 @@ import { getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody } from '../../core/entry/entry-tokens';
 import { type EntryReports, type EntryWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { getShareNote, type ShareFields } from '../../core/entry/share-notes';
-import { getStage, getStageLabel, type RelatedEntry } from '../../core/entry/stage';
+import { getStage, getStateLabel, type RelatedEntry } from '../../core/entry/stage';
 import { formatDraftName, getStageNotes, listCredits } from '../../core/entry/stage-notes';
 import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
 import { findSuccessorReference } from '../../core/lifecycle/references';
@@ -15,6 +14,7 @@ import { describeVersionChange, type VersionChange, type VersionHistory } from '
 import { extractSentences } from '../../core/search/excerpts';
 import { getField, parseEntryText } from '../../core/text/parse';
 import { listPageFields, parseRecordContent, splitDocument } from '../../core/text/record-content';
+import { findRetirementReason } from '../../core/view/retirement-reason';
 import { repositoryClientName } from '../../core/protocol/roles';
 import {
   type EntryLinks,
@@ -72,7 +72,10 @@ export interface PageExtras {
 type ShownEntry = Pick<StoredEntry, 'id' | 'type' | 'origin' | 'content'> &
   Partial<Pick<StoredEntry, 'client' | 'sequence' | 'timestamp' | 'received_at'>> &
   EntryReports &
-  ShareFields;
+  ShareFields & {
+    /** The reason for a retirement, in case the content is an excerpt that lacks it. */
+    readonly reason?: string | undefined;
+  };
 
 const MAX_LISTED_VERSIONS = 10;
 
@@ -104,24 +107,21 @@ function findSuccessor(entry: ShownEntry, { resolve }: EntryLinks): LinkedEntry 
 }
 
 /** Matches what ctx writes after a retirement or its successor. */
-const RETIREMENT_ENDING = /^(?: on \d{4}-\d\d-\d\d)?(?:(?::|, because) (.+))?$/;
+const RETIREMENT_ENDING = /^(?: on \d{4}-\d\d-\d\d)?(?:(?::|, because) .+)?$/;
 
-/**
- * Finds a status that says no more than the banner, or the lack of one.
- * @returns the status, with the reason that it gives for a retirement
- */
-function findRedundantStatus(entry: ShownEntry, links: EntryLinks): { status: string; reason?: string } | undefined {
+/** Finds a status that says no more than the banner, or the lack of one. */
+function findRedundantStatus(entry: ShownEntry, links: EntryLinks, reason: string | undefined): string | undefined {
   const stage = getStage(entry);
   const status = getField(entry.content, 'status') ?? '';
   if (/^accepted\.?$/i.test(status) || (stage === 'proposed' && /^(?:proposed|pending|draft)\.?$/i.test(status)))
-    return { status };
+    return status;
   if (stage !== 'obsolete') return undefined;
   const reference = findSuccessor(entry, links) && findSuccessorReference(entry.content);
   const verdict = reference === undefined ? 'Retired' : `${reference.id})`;
   const start = status.indexOf(verdict);
   if (reference === undefined && start !== 0) return undefined;
-  const [ending, reason] = RETIREMENT_ENDING.exec(status.slice(start + verdict.length)) ?? [];
-  return ending === undefined ? undefined : { status, ...(reason !== undefined && { reason }) };
+  const isComplete = RETIREMENT_ENDING.test(status.slice(start + verdict.length)) && reason?.endsWith('…') !== true;
+  return isComplete ? status : undefined;
 }
 
 function describeStage(entry: ShownEntry, links: EntryLinks): string | undefined {
@@ -130,7 +130,8 @@ function describeStage(entry: ShownEntry, links: EntryLinks): string | undefined
   if (stage === 'proposed') return "**Proposed.** It doesn't apply until it is accepted.";
   if (stage !== 'obsolete') return undefined;
   if (entry.rejection !== undefined) return `**${capitalize(entry.rejection)}.** It doesn't apply.`;
-  return `**Obsolete.** ${successor === undefined ? 'It no longer applies.' : `Use ${renderTitleLink(successor, links)} instead.`}`;
+  if (successor === undefined) return '**Retired.** It no longer applies.';
+  return `**Replaced.** Use ${renderTitleLink(successor, links)} instead.`;
 }
 
 function describeDraft({ stage, draft, proposed }: ShownEntry, successorLink: string | undefined): string | undefined {
@@ -158,10 +159,10 @@ function renderBanner(
   const shareText = [getShareNote(entry)?.text ?? [], notes.notice ?? []].flat().join(' ');
   const paragraphs = [
     describeStage(entry, links),
-    notes.reason && escapeMarkdown(`Reason: ${escapeLine(notes.reason)}`),
     held === 'unpublished'
       ? undefined
       : describeDraft(entry, notes.pendingSuccessor && renderTitleLink(notes.pendingSuccessor, links)),
+    notes.reason && escapeMarkdown(`Reason: ${escapeLine(notes.reason)}`),
     rival && `Restored, but its replacement is still current too: ${renderTitleLink(toLinked(rival), links)}`,
     escapeMarkdown(shareText),
     ...getWarnings({ archived, held, forgotten, doubt, retired_by, flag, replaced_for }).map((warning) =>
@@ -189,10 +190,11 @@ function renderByline(entry: ShownEntry, namesEditor: boolean): string {
   return escapeMarkdown(details.join(' · '));
 }
 
-function describeLead(entry: ShownEntry): RecordLead {
+function describeLead(entry: ShownEntry, links: EntryLinks): RecordLead {
   const { content, doubt, held } = entry;
   const sentence = extractSentences(content);
-  const label = getStageLabel(entry) ?? (doubt === undefined ? undefined : 'check status');
+  const isReplaced = findSuccessor(entry, links) !== undefined;
+  const label = (isReplaced ? 'replaced' : getStateLabel(entry)) ?? (doubt === undefined ? undefined : 'check status');
   if (label !== undefined)
     return { status: capitalize(label), tone: getStage(entry) === 'obsolete' ? 'obsolete' : 'uncertain', sentence };
   // A record without a status is current too, but has never been accepted.
@@ -239,17 +241,15 @@ function readBody(entry: ShownEntry, status: string | undefined): EntryBody {
 }
 
 export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExtras = {}): PageParts {
-  const { status, reason } = findRedundantStatus(entry, links) ?? {};
-  const body = readBody(entry, status);
-  // A status in a record's document is the author's text, and stays there.
-  const hasMovedReason = reason !== undefined && !isDeepStrictEqual(body, readBody(entry, undefined));
+  const reason = entry.reason ?? findRetirementReason(entry);
+  const body = readBody(entry, findRedundantStatus(entry, links, reason));
   const history = renderHistory(extras);
   return {
     title: sanitizeInlineMarkdown(escapeLine(getTitle(entry.content))),
     byline: renderByline(entry, history === ''),
-    banner: renderBanner(entry, links, { ...extras, reason: hasMovedReason ? reason : undefined }),
+    banner: renderBanner(entry, links, { ...extras, reason }),
     actions: (extras.actions ?? []).map(([label, href]) => toLink(label, href, label)).join(' '),
-    lead: body.isRecord ? describeLead(entry) : undefined,
+    lead: body.isRecord ? describeLead(entry, links) : undefined,
     body,
     sections: [...listRelatedSections(extras.relations, links), { title: 'History', list: history }].filter(
       ({ list }) => list !== '',
@@ -257,9 +257,10 @@ export function layOutEntry(entry: ShownEntry, links = NO_LINKS, extras: PageExt
   };
 }
 
-export function toHoverMarkdown({ title, byline, banner, body }: PageParts, links = NO_LINKS): string {
+/** @param event what has last happened to the entry, and when */
+export function toHoverMarkdown({ title, byline, banner, body }: PageParts, links = NO_LINKS, event = ''): string {
   const quotedBanner = banner === '' ? '' : `⚠ ${banner}`.replaceAll(/^/gm, '> ');
   const fields = body.fields.map(([name, value]) => `${renderLabel(name)} ${value}\n\n`).join('');
   const text = sanitizeMarkdown(fields + body.text, links, body.isRecord);
-  return [`### ${title}`, byline, quotedBanner, text].filter((part) => part !== '').join('\n\n');
+  return [`### ${title}`, byline, escapeMarkdown(event), quotedBanner, text].filter((part) => part !== '').join('\n\n');
 }

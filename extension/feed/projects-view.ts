@@ -9,7 +9,6 @@ import { getKindInfo, isEntryKind } from '../../core/entry/entry-kind';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { ReviewFinding } from '../../core/review/findings';
 import { coalesce } from '../common/coalesce';
-import { getBadgeUri } from '../common/row-badges';
 import { throttle } from '../common/throttle';
 import { getSetting } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
@@ -32,7 +31,7 @@ const RELOAD_THROTTLE_MS = 1_000;
 const REVIEW_THROTTLE_MS = 30_000;
 /** Selecting a row loads all rows above it. */
 const MAX_PAGES_TO_SELECT = 10;
-const STAGE_NAMES = { proposed: 'Proposals', draft: 'Drafts', obsolete: 'Obsolete' };
+const STAGE_NAMES = { proposed: 'Proposals', draft: 'Drafts', obsolete: 'Retired' };
 
 interface ProjectNode {
   readonly kind: 'project';
@@ -192,7 +191,6 @@ export class ProjectsView implements vscode.Disposable {
         return Object.assign(createParentItem(id, [name, ...notes].join(', '), count), {
           label: name,
           description: [...notes, count].join(' · '),
-          resourceUri: getBadgeUri(this.model.getInitials(origin)),
           iconPath: new vscode.ThemeIcon(isArchived ? 'archive' : 'repo'),
           contextValue: this.model.filter.hidden.includes(origin) ? 'hiddenProject' : 'project',
         });

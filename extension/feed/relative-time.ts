@@ -32,8 +32,10 @@ export function formatShortAge(timestamp: string, nowMs: number, language: strin
   );
 }
 
+export type Period = 'Today' | 'Last 7 days' | 'Earlier';
+
 /** Names the feed's heading for a timestamp, in local time. */
-export function getPeriod(timestamp: string, now: Date): 'Today' | 'Last 7 days' | 'Earlier' {
+export function getPeriod(timestamp: string, now: Date): Period {
   const isSince = (daysAgo: number): boolean =>
     Date.parse(timestamp) >= new Date(now.getFullYear(), now.getMonth(), now.getDate() - daysAgo).getTime();
   return isSince(0) ? 'Today' : isSince(7) ? 'Last 7 days' : 'Earlier';

@@ -200,7 +200,7 @@ export class OpenProject {
         tool: 'vscode',
         onNotice: this.logInfo,
       }))
-        this.logInfo(`merged, and ${isRetired ? 'now obsolete' : 'no longer a draft'}: ${toSingleLine(title)}`);
+        this.logInfo(`merged, and ${isRetired ? 'now retired' : 'no longer a draft'}: ${toSingleLine(title)}`);
     };
     this.draftQueue.run(promote).catch((error: unknown) => this.logInfo(getErrorMessage(error)));
   }

@@ -30,7 +30,7 @@ export const NO_RECORDS: ProjectRecords = { all: [], warnings: [] };
 
 const ACTIONS_BY_STATUS = { proposed: ['accept', 'retire'], holds: ['replace', 'retire'], past: ['restore'] } as const;
 
-/** These edit the file, so they follow its status, even if the hub has another. */
+/** These edit the file, so they follow its status. */
 function listStatusActions({ path, key, status = '', replacedBy }: DecisionRecord): readonly RecordAction[] {
   // ctx writes only Markdown, and doesn't edit a log.
   if (key !== '' || !/\.(?:mdx?|markdown)$/i.test(path)) return [];
@@ -39,6 +39,10 @@ function listStatusActions({ path, key, status = '', replacedBy }: DecisionRecor
   if (!folderStatus.startsWith('archive') && classifyStatusText(folderStatus) === 'past') return [];
   return ACTIONS_BY_STATUS[replacedBy.length > 0 ? 'past' : (classifyStatusText(status) ?? 'holds')];
 }
+
+/** The team may have another status than the file: a retirement is still a draft, or the file is yet to be pulled. */
+const isPossible = (action: RecordAction, { stage }: EntryView): boolean =>
+  (action === 'restore') === (stage === 'obsolete');
 
 function listActions(entry: EntryView, file: DecisionRecord, unmergedSuccessor: EntryView | undefined): RecordAction[] {
   const { isRecord, source, archived, dormant, share_state: state = '' } = entry;
@@ -49,7 +53,7 @@ function listActions(entry: EntryView, file: DecisionRecord, unmergedSuccessor: 
   return [
     // An archived project merges nothing, so a shared record would stay a draft.
     ...(isUnshared && archived !== true ? (['share'] as const) : []),
-    ...(unmergedSuccessor === undefined ? listStatusActions(file) : []),
+    ...(unmergedSuccessor === undefined ? listStatusActions(file).filter((action) => isPossible(action, entry)) : []),
   ];
 }
 

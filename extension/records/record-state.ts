@@ -1,7 +1,7 @@
 /** Says how far a record has come on its way to other projects. This module has no side effects. */
 import { HELD_LABELS } from '../../core/entry/held-files';
 import type { ShareState } from '../../core/entry/share-state';
-import type { LifecycleFields } from '../../core/entry/stage';
+import { describeEnding, type LifecycleFields } from '../../core/entry/stage';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { capitalize } from '../../core/text/labels';
 import type { ProjectRecord } from '../project/read-records';
@@ -41,6 +41,7 @@ export function describeRecordState(record: ProjectRecord, shared: LifecycleFiel
     };
   }
   if (unsent !== undefined) return { text: unsent, action };
+  if (shared.stage === 'obsolete' && draft === undefined) return { text: capitalize(describeEnding(shared)) };
   if (draft?.branch === undefined) return { text: published };
   if (draft.withdrawn ?? draft.expired) return { text: `Draft ${draft.withdrawn ? 'withdrawn' : 'expired'}`, action };
   const place = draft.branch === '' ? '' : ` on ${toSingleLine(draft.branch, MAX_NAME_LENGTH)}`;

@@ -63,7 +63,6 @@ import {
   addReferenceTitles,
   selectNamedVersions,
 } from './index-queries';
-import { type DraftPlaces, selectNews } from './news-time';
 import { listChainRows, ProjectIndex } from './project-index';
 import { readSharedRule } from './rule-details';
 import { buildTextDetails } from './text-details';
@@ -77,6 +76,7 @@ import { getUtcTimestamp } from '../../core/entry/entry-time';
 import { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import { pickLifecycleFields, toReleasedText } from '../../core/view/entry-json';
 import type { ReceivedView, EntryView } from '../../core/view/entry-view';
+import { findRetirementReason } from '../../core/view/retirement-reason';
 import { findExcerpts } from '../../core/search/passage';
 import { describeWeakMatch } from '../../core/search/weak-match';
 import { toNamedHit, type Searchable } from '../../core/search/rank';
@@ -91,7 +91,7 @@ import { type FoundEntry, getRequestedVersion, lookUpEntries } from '../../core/
 import { isGuideView } from '../../core/guides/guide';
 import { parseLabel } from '../../core/records/number';
 import { countExpiredDrafts, describeExpiredDrafts } from '../../core/search/expired-drafts';
-import { ListedDrafts } from './listed-drafts';
+import { TimelinePlaceFinder } from './timeline-places';
 import type { HeldFiles } from '../../core/entry/held-files';
 
 const MAX_OTHER_ENTRIES = 3;
@@ -204,7 +204,6 @@ function createRowBuilder(
   view: ReaderView,
   searchQuery: Query | undefined,
   hits: readonly Hit<StoredEntry>[],
-  drafts: DraftPlaces,
 ): (entry: StoredEntry) => EntryRow {
   const alternatives = new Set(hits.flatMap(({ corrections = [] }) => corrections));
   const terms = new Set([
@@ -227,7 +226,9 @@ function createRowBuilder(
     return {
       ...link,
       origin,
-      ...selectNews(view.sql, version, drafts),
+      news_at: entry.news?.at,
+      news_sequence: entry.news?.sequence,
+      reason: findRetirementReason(entry),
       standing: status,
       stage: getStage(entry),
       warnings,
@@ -245,7 +246,7 @@ function createRowBuilder(
 export class EntryIndex {
   private readonly cache: EntryCache;
   private readonly projectIndex = new ProjectIndex();
-  private readonly drafts = new ListedDrafts();
+  private readonly places = new TimelinePlaceFinder();
   /** Cached counts per reader. Recounting after every new entry would take longer than any search. */
   private readonly countsByReader = new Map<
     string,
@@ -325,10 +326,9 @@ export class EntryIndex {
       const hits = mixedHits && listEntryHits<StoredEntry>(mixedHits);
       const matchingEntries = hits?.map(({ entry }) => entry);
       const counts = matchingEntries?.map(toEntryCount) ?? getCounts(filters);
-      const drafts = this.drafts.find(sql);
       const rows =
         matchingEntries?.slice(after, after + OVERVIEW_ROWS) ??
-        selectRecentEntries(sql, filters, reader, drafts, after);
+        selectRecentEntries(sql, filters, reader, this.places.find(sql), after);
       const anyKindCounts = (filters.types ?? query.guides) === undefined ? counts : getCounts(withAnyKind(filters));
       const firstEntry = after === 0 ? rows[0] : undefined;
       return {
@@ -337,7 +337,7 @@ export class EntryIndex {
         types: sumByType(anyKindCounts),
         kinds: sumByKind(anyKindCounts),
         projects: sumByKey(query.project === undefined ? counts : getCounts(withAnyProject(filters)), getOrigin),
-        rows: rows.map(createRowBuilder(view, isSearch ? searchQuery : undefined, hits ?? [], drafts)),
+        rows: rows.map(createRowBuilder(view, isSearch ? searchQuery : undefined, hits ?? [])),
         ...(guides !== undefined &&
           guides.entries > 0 && {
             guides: isGuidesOnly || after === 0 ? toGuideRows(mixedHits ?? [], after, OVERVIEW_ROWS) : [],
@@ -370,7 +370,7 @@ export class EntryIndex {
   overview(nowMs: number, reader: IndexReader): Promise<Overview> {
     return this.read((sql) => {
       const { entries } = createReaderView(sql, reader);
-      return buildOverview(sql, this.getEntryCounts(sql, reader), nowMs, reader, entries, this.drafts.find(sql));
+      return buildOverview(sql, this.getEntryCounts(sql, reader), nowMs, reader, entries, this.places.find(sql));
     });
   }
 
@@ -479,7 +479,7 @@ export class EntryIndex {
   private getEntryCounts(sql: Sqlite, reader: ReadFilter): readonly EntryCount[] {
     const key = toLimitParams(reader).join(' ');
     const cachedCounts = this.countsByReader.get(key);
-    const omitted = this.drafts.find(sql).ended;
+    const omitted = this.places.find(sql).ended;
     const getStateKey = (sequence: number): string => computeStateKey(sql, sequence) + omitted.join();
     const validCounts =
       cachedCounts?.stateKey === getStateKey(cachedCounts?.lastSequence ?? 0) ? cachedCounts : undefined;
@@ -527,6 +527,7 @@ export class EntryIndex {
       last: selectSyncProgress(sql)?.cursor?.sequence ?? sequence,
       standing: toReleasedText(entry).standing,
       ...pickLifecycleFields(entry),
+      reason: findRetirementReason(entry),
       authors: entry.authors?.map((name) => toSingleLine(name)),
       proposed_text: entry.draft && entry.proposed && escapeInvisible(entry.proposed.content),
       history: toPageHistory(view.entries.listChanges(version)),

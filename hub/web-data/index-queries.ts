@@ -28,7 +28,7 @@ import { parseStoredEntry } from '../../core/machine/cache-db/stored-line';
 import type { EntryReader } from '../../core/machine/cache-db/entry-reader';
 import type { ReceivedView } from '../../core/view/entry-view';
 import { NOT_A_RECORD_STATUS } from '../../core/lifecycle/verdicts';
-import { type DraftPlaces, LISTED_TIME, NO_DRAFTS, selectNews } from './news-time';
+import { BACKLOG_CONDITION, RECEIVED_TIME, REPEAT_CONDITION } from '../../core/machine/cache-db/feed-queries';
 import type { EntryQuery } from '../../core/view/entry-query';
 import { isRuleEntryId } from '../../core/entry/rule-id';
 
@@ -41,13 +41,27 @@ const PROPOSAL_CONDITION = `(standing = 'proposed' or (type = 'decision' and ins
 export const DRAFT_CONDITION = `newest is null and instr(line, '"draft":')`;
 const NOT_OMITTED_CONDITION = 'sequence not in (select value from json_each(?))';
 
+/** When a version arrived, if that is news, or else when it was written. If this changes, rename the indexes that store it. */
+const LISTED_TIME = `iif(${BACKLOG_CONDITION}, written, ${RECEIVED_TIME})`;
+
+/** Identifies each entry by the sequence number of its newest version. */
+export interface TimelinePlaces {
+  /** The entries whose drafts have expired or were withdrawn. */
+  readonly ended: readonly number[];
+  /** The version at which an entry is listed, unless that is its newest. It may be one of the entry's successor. */
+  readonly moved: ReadonlyMap<number, number>;
+}
+
 /** Covering indexes, so that lists and counts never read entry text. */
 export const INDEX_STATEMENTS = `
   drop index if exists by_time;
-  create index if not exists by_news on entries (${LISTED_TIME}, sequence, written, type, origin, newest);
-  create index if not exists proposals on entries (${LISTED_TIME}, sequence) where ${PROPOSAL_CONDITION};
+  drop index if exists by_news;
+  drop index if exists proposals;
+  create index if not exists timeline on entries (${LISTED_TIME}, sequence, written, type, origin, newest);
+  create index if not exists open_proposals on entries (${LISTED_TIME}, sequence) where ${PROPOSAL_CONDITION};
   create index if not exists by_kind on entries (origin, type, written, newest);
   create index if not exists drafts on entries (sequence) where ${DRAFT_CONDITION};
+  create index if not exists repeats on entries (sequence) where ${REPEAT_CONDITION};
   create index if not exists mistaken on entries (sequence) where ${MISTAKEN_CONDITION};`;
 
 /** The prefix for every query. Its parameters come from {@link toLimitParams}. */
@@ -86,6 +100,7 @@ export function toEntryLink(entry: (StoredEntry & LifecycleFields) | ReceivedVie
     sequence,
     stage,
     rejection,
+    replaced: entry.successor && true,
     archived,
     type,
     kind: getEntryKind(entry),
@@ -164,7 +179,7 @@ export function selectRecentEntries(
   sql: Sqlite,
   query: EntryQuery,
   reader: ReadFilter,
-  { ended, counted }: DraftPlaces,
+  { ended, moved }: TimelinePlaces,
   offset = 0,
 ): StoredEntry[] {
   const { types = ENTRY_TYPES, kind, project = null, since, until } = query;
@@ -173,18 +188,18 @@ export function selectRecentEntries(
   const times = [since?.toISOString() ?? '', until?.toISOString() ?? '~'];
   const values = [...times, JSON.stringify(types), kind === undefined ? null : toEntryType(kind), project];
   const order = 'order by time desc, position desc';
-  const ordinary = `select sequence, ${LISTED_TIME} time, sequence position from entries indexed by by_news
+  const ordinary = `select sequence, ${LISTED_TIME} time, sequence position from entries indexed by timeline
     where ${condition} and ${NOT_OMITTED_CONDITION} ${order} limit ?`;
-  const withDrafts = `select sequence, (select ${LISTED_TIME} from entries where sequence = position) time, position
-    from (select value ->> 0 draft, value ->> 1 position from json_each(?)) cross join entries on sequence = draft
+  const withMoved = `select sequence, (select ${LISTED_TIME} from entries where sequence = position) time, position
+    from (select value ->> 0 listed, value ->> 1 position from json_each(?)) cross join entries on sequence = listed
     where ${condition}`;
-  const page = `select * from (${ordinary}) union all ${withDrafts} ${order} limit ${OVERVIEW_ROWS} offset ?`;
+  const page = `select * from (${ordinary}) union all ${withMoved} ${order} limit ${OVERVIEW_ROWS} offset ?`;
   return sql
     .all(
       `${READER_CTE} select line from (${page}) cross join entries using (sequence) ${order}`,
       ...toLimitParams(reader),
-      ...[...values, JSON.stringify([...ended, ...counted.keys()]), offset + OVERVIEW_ROWS],
-      ...[JSON.stringify([...counted]), ...values, offset],
+      ...[...values, JSON.stringify([...ended, ...moved.keys()]), offset + OVERVIEW_ROWS],
+      ...[JSON.stringify([...moved]), ...values, offset],
     )
     .map(({ line }) => parseStoredEntry(line));
 }
@@ -257,18 +272,22 @@ export function buildProjectRows(
   return rows.sort((a, b) => (a.last_at < b.last_at ? 1 : -1));
 }
 
-const toOverviewRow = (sql: Sqlite, entry: ReceivedView, drafts = NO_DRAFTS): OverviewRow => ({
+const toOverviewRow = (entry: ReceivedView): OverviewRow => ({
   ...toEntryLink(entry),
   origin: entry.origin,
-  ...selectNews(sql, entry, drafts),
+  news_at: entry.news?.at,
 });
+
+/** A draft edit or retirement is news, but doesn't make the decision a recent one. */
+const isListedForDraft = ({ news, sequence, proposed }: ReceivedView): boolean =>
+  proposed !== undefined && news?.sequence === sequence;
 
 function findOpenProposals(
   sql: Sqlite,
   reader: ReadFilter,
   entries: EntryReader,
 ): Pick<Overview, 'proposals' | 'more_proposals'> {
-  const subquery = `select sequence from entries indexed by proposals where ${PROPOSAL_CONDITION} and ${CURRENT_CONDITION}
+  const subquery = `select sequence from entries indexed by open_proposals where ${PROPOSAL_CONDITION} and ${CURRENT_CONDITION}
     and origin not in (select value from json_each(?)) order by ${LISTED_TIME} desc, sequence desc limit ${MAX_SCANNED_ROWS + 1}`;
   const condition = `sequence in (${subquery}) order by ${LISTED_TIME} desc, sequence desc`;
   const candidates = selectEntriesWhere(sql, reader, condition, JSON.stringify([...entries.getArchivedProjects()]));
@@ -276,7 +295,7 @@ function findOpenProposals(
     .slice(0, MAX_SCANNED_ROWS)
     .map((entry) => entries.describeVersion(entry))
     .filter(({ stage, dormant }) => (stage === 'proposed' || stage === 'draft') && dormant !== true)
-    .map((entry) => toOverviewRow(sql, entry));
+    .map(toOverviewRow);
   return { proposals, more_proposals: candidates.length > MAX_SCANNED_ROWS };
 }
 
@@ -286,7 +305,7 @@ export function buildOverview(
   nowMs: number,
   reader: ReadFilter,
   entries: EntryReader,
-  drafts: DraftPlaces,
+  places: TimelinePlaces,
 ): Overview {
   const firstWeek = toWeekNumber(nowMs) - OVERVIEW_WEEKS + 1;
   const weeks = Array.from({ length: OVERVIEW_WEEKS }, (_, index) => ({
@@ -304,12 +323,12 @@ export function buildOverview(
     week.kinds[kindIndex] = (week.kinds[kindIndex] ?? 0) + count;
   }
   const reviewRows = findEntriesToReview(sql, nowMs, reader, entries);
-  const recentDecisions = selectRecentEntries(sql, { kind: 'decision' }, reader, drafts)
+  const recentDecisions = selectRecentEntries(sql, { kind: 'decision' }, reader, places)
     .map((entry) => entries.describeVersion(entry))
     .filter(({ stage, archived }) => stage === 'current' && archived !== true)
-    .filter((entry) => !reviewRows.some(({ sequence }) => sequence === entry.sequence))
+    .filter((entry) => !isListedForDraft(entry) && !reviewRows.some(({ sequence }) => sequence === entry.sequence))
     .slice(0, MAX_RECENT_DECISIONS)
-    .map((entry) => ({ ...toOverviewRow(sql, entry, drafts), note: describeReplacedEntry(sql, entry, reader) }));
+    .map((entry) => ({ ...toOverviewRow(entry), note: describeReplacedEntry(sql, entry, reader) }));
   return {
     projects: new Set(counts.map(getOrigin)).size,
     weeks,

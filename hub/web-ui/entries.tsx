@@ -12,6 +12,7 @@ import {
   type LinkedHub,
 } from '../../core/protocol/entry-link';
 import { listCredits } from '../../core/entry/stage-notes';
+import { capitalize } from '../../core/text/labels';
 import { shellCommand } from '../../core/base/shell-quote';
 import { escapeLine, formatAuthor } from '../../core/entry/untrusted-text';
 import { OperatorActions } from './dialogs';
@@ -21,6 +22,7 @@ import { FacetMenu } from './facets';
 import { GuideArticle, GuideResult } from './guides';
 import { History } from './history';
 import {
+  describeStage,
   EntryBrief,
   getWrittenTime,
   omitInventedTime,
@@ -291,8 +293,8 @@ function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
 }
 
 function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { stage, successor, flags, warnings, replaced_by: newerVersion } = entry;
-  const status = getShortStatus(entry) ?? 'Accepted';
+  const { stage, successor, flags, warnings, reason, replaced_by: newerVersion } = entry;
+  const isRetired = stage === 'obsolete' && (newerVersion ?? successor) === undefined;
   return (
     <>
       {newerVersion === undefined ? null : (
@@ -301,10 +303,11 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         </p>
       )}
       {/* A warning names the successor, if there is one. */}
-      {stage === 'obsolete' && (newerVersion ?? successor) === undefined ? (
+      {isRetired ? (
         <p class="notice">
-          {entry.rejection === undefined ? 'This entry is obsolete' : 'This proposal doesn’t apply'}
-          {status === 'Accepted' ? '.' : `: ${status}`}
+          {capitalize(describeStage(entry))}
+          {reason === undefined ? '. It doesn’t apply.' : ': '}
+          <bdi>{reason}</bdi>
         </p>
       ) : null}
       {flags.includes('hidden') ? <p class="notice">Hidden: only operators can see this entry.</p> : null}
@@ -321,20 +324,30 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
           </span>
         </p>
       ))}
+      {isRetired || reason === undefined ? null : (
+        <p class="notice">
+          Reason: <bdi>{reason}</bdi>
+        </p>
+      )}
     </>
   );
 }
 
 function describeOther(entry: EntryLink): string {
   const { stage = 'current' } = entry;
-  return `${stage === 'current' ? '' : `${entry.rejection ?? stage} · `}${formatShortDate(getWrittenTime(entry))}`;
+  return `${stage === 'current' ? '' : `${describeStage(entry)} · `}${formatShortDate(getWrittenTime(entry))}`;
 }
 
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { sequence, title, origin, written_at, replaces, others, stage } = entry;
   const hasStageNotice = entry.replaced_by === undefined && (stage === 'draft' || stage === 'obsolete');
   const isInDoubt = stage === 'current' && entry.doubt !== undefined;
-  const status = hasStageNotice || isInDoubt ? undefined : getShortStatus(entry);
+  // A record's document has its team's own word, such as "Rejected". Another entry has only its status.
+  const isOwnWord =
+    stage === 'obsolete' &&
+    entry.authors === undefined &&
+    !/^(?:Retired|Deprecated|Obsolete|Superseded|Accepted)/i.test(entry.status ?? '');
+  const status = (hasStageNotice && !isOwnWord) || isInDoubt ? undefined : getShortStatus(entry);
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
   return (
     <article key={sequence}>
@@ -399,7 +412,9 @@ function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   // A record that opens at a passage has its notices out of view.
   const caveat =
     state.passageLine.value > 0
-      ? (entry.rejection ?? (entry.stage === 'current' ? entry.warnings[0]?.label : entry.stage))
+      ? entry.stage === 'current'
+        ? entry.warnings[0]?.label
+        : describeStage(entry)
       : undefined;
   return (
     <>

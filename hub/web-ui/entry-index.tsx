@@ -11,7 +11,7 @@ export const STAGE_NAMES: Readonly<Record<Stage, string>> = {
   current: 'Current',
   proposed: 'Proposed',
   draft: 'Draft',
-  obsolete: 'Obsolete',
+  obsolete: 'Retired',
 };
 
 export const getStageName = (stage: Stage, isArchived = false): string =>

@@ -1,7 +1,16 @@
 /** An entry in the timeline or in search results. */
 import type { JSX } from 'preact';
 import type { EntryRow } from '../../core/protocol/web-api';
-import { formatShortDate, getWrittenTime, Highlighted, Icon, KindIcon, Link, Passage } from './components';
+import {
+  describeStage,
+  formatShortDate,
+  getWrittenTime,
+  Highlighted,
+  Icon,
+  KindIcon,
+  Link,
+  Passage,
+} from './components';
 import * as state from './state';
 
 export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
@@ -10,6 +19,8 @@ export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSear
   // One word is enough for what every row of a project has in common.
   const rowWarnings = warnings.filter(({ label }) => label !== 'archived');
   const newsTime = isSearch ? undefined : row.news_at;
+  // A search shows what has matched.
+  const reason = isSearch || stage !== 'obsolete' || row.reason === undefined ? undefined : [row.reason];
   const time = newsTime ?? getWrittenTime(row);
   return (
     <li>
@@ -25,10 +36,12 @@ export function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSear
         <time dateTime={time}>{formatShortDate(time)}</time>
         <span class="passage">
           <b>{row.label === undefined ? origin : `${origin}/${row.label}`}</b>{' '}
-          {stage === 'current' ? null : <i>{row.rejection ?? stage}</i>} {row.archived ? <i>archived</i> : null}{' '}
+          {stage === 'current' ? null : <i>{describeStage(row)}</i>} {row.archived ? <i>archived</i> : null}{' '}
           {row.via === 'meaning' ? <i>related</i> : null}{' '}
-          {updated ? <i>updated{newsTime === undefined ? ` ${formatShortDate(received_at)}` : ''}</i> : null}{' '}
-          <Highlighted text={row.summary ?? passage} />
+          {updated && stage !== 'obsolete' ? (
+            <i>updated{newsTime === undefined ? ` ${formatShortDate(received_at)}` : ''}</i>
+          ) : null}{' '}
+          <Highlighted text={row.summary ?? reason ?? passage} />
         </span>
         {row.summary === undefined ? null : <Passage text={passage} />}
         {rowWarnings.map(({ text }) => (

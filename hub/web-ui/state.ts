@@ -196,7 +196,7 @@ export const dialog = signal<JSX.Element | undefined>(undefined);
 /** Storage key for the sequence number of the newest entry that the user saw on their previous visit. */
 const LAST_SEEN_KEY = 'ctx-seen';
 const lastSeenSequence = Number(localStorage.getItem(LAST_SEEN_KEY) ?? Infinity);
-export const isNew = (row: page.EntryRow): boolean => (row.news_sequence ?? row.sequence) > lastSeenSequence;
+export const isNew = (row: page.EntryRow): boolean => (row.news_sequence ?? 0) > lastSeenSequence;
 
 /** Storage key for the tab session, which the hub gives to a browser that can't keep the cookie. */
 const TAB_SESSION_KEY = 'ctx-session';

@@ -51,6 +51,8 @@ import { isGuideHit, listEntryHits, type MixedHit } from '../../search/guide-hit
 import { type MixedOptions, searchEntriesAndGuides } from './mixed-search';
 import { readHubGuide } from './hub-guides';
 import type { QueryAccess } from './query-access';
+import type { Lifecycle } from '../../lifecycle/lifecycle';
+import { findCountedNews } from '../../lifecycle/news';
 import { markForgotten } from './forgotten-proposals';
 
 function listOpenFlags(reader: EntryReader, { project, client }: Connection): FlaggedView[] {
@@ -268,9 +270,13 @@ export class Catalog {
     return loadSharedEntries(this.source, sequences);
   }
 
-  /** Like {@link getShared}, but loads only the entries that were written last, newest first. */
-  async getLastWritten(sequences: readonly number[], limit: number): Promise<ReceivedView[]> {
-    return this.getShared((await this.source.readShared((sql) => selectLastWritten(sql, sequences, limit))) ?? []);
+  /** Loads the entries of some imports that were written last, newest first. Leaves out what the feed lists itself. */
+  async getBackfill(imports: readonly Backlog[], limit: number): Promise<ReceivedView[]> {
+    const sequences = imports.flatMap((backlog) => backlog.sequences);
+    if (sequences.length === 0) return [];
+    const lastWritten = await this.source.readShared((sql) => selectLastWritten(sql, sequences, limit));
+    const entries = await this.getShared(lastWritten ?? []);
+    return entries.filter(({ news, kind, dormant }) => news === undefined && kind !== 'rule' && dormant !== true);
   }
 
   /** Finds the version with a sequence number, as it was sent. */
@@ -341,16 +347,22 @@ export class Catalog {
   listNews(after: Cursor | undefined, types: readonly EntryType[], limit: number) {
     return this.source.read({ source: 'hub', types }, ({ sql, view, reader }) => {
       const rows = sql === undefined ? [] : selectEntriesSince(sql, view, after, limit);
-      // A draft edit isn't news, but the text that counts may be.
-      const isNew = ({ entry }: CachedEntry): boolean => {
-        const { id, sequence } = reader.shared.lifecycles.find(entry)?.shown ?? entry;
-        return id === entry.id || sequence > (after?.sequence ?? 0);
+      const { lifecycles } = reader.shared;
+      const isNew = (lifecycle: Lifecycle, row?: CachedEntry): boolean => {
+        const sequence = findCountedNews(lifecycle);
+        return sequence !== undefined && (sequence === row?.entry.sequence || sequence > (after?.sequence ?? 0));
       };
+      const entries = rows.flatMap((row) => {
+        const lifecycle = lifecycles.find(row.entry);
+        if (lifecycle === undefined || !isNew(lifecycle, row)) return [];
+        // An entry can be replaced without getting a version of its own.
+        const replaced = lifecycles
+          .listPredecessors(lifecycle)
+          .filter((other) => other.news?.successor !== undefined && types.includes(other.shown.type) && isNew(other));
+        return [reader.describe(row), ...reader.describeNewest(replaced.map(({ versions }) => versions))];
+      });
       return {
-        entries: rows
-          .filter(isNew)
-          .map((row) => reader.describe(row))
-          .filter(({ dormant }) => dormant !== true),
+        entries: [...new Map(entries.map((entry) => [entry.sequence, entry])).values()],
         head: sql && selectSyncProgress(sql)?.cursor,
       };
     });

@@ -1,6 +1,7 @@
 /** Loads the entries that are news to the user, newest first, and marks them as read. */
-import { ENTRY_TYPES, entryKey, type StoredEntry } from '../../entry/entry';
-import { toEntryType, ENTRY_KINDS } from '../../entry/entry-kind';
+import { MAX_LISTED_BACKLOG } from '../../entry/backlog';
+import { ENTRY_TYPES, entryKey } from '../../entry/entry';
+import { toEntryType, ENTRY_KINDS, type EntryKind } from '../../entry/entry-kind';
 import {
   ANONYMOUS_READER,
   type ArrivedEntry,
@@ -8,12 +9,12 @@ import {
   createUnseenTest,
   EVERYTHING_READ,
   type FeedReader,
+  getFeedSequence,
   isNews,
   isOwnShare,
   mergeReadMarks,
-  isBacklog,
 } from '../../entry/read-mark';
-import { scanNewestFirst, selectEntryUpTo } from '../../machine/cache-db/feed-queries';
+import { selectEntryUpTo, selectKeysAfter } from '../../machine/cache-db/feed-queries';
 import type { FlagAnswer } from '../../machine/cache-db/flag-queries';
 import type { Env } from '../../machine/files/platform';
 import { findProjectCache } from '../cache/project-cache';
@@ -22,19 +23,20 @@ import type { ProjectPaths } from '../project/project-directory';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import { readConnection } from '../state/connection-file';
 import { type EntryQuery, createEntryTest } from '../../view/entry-query';
-import type { FlaggedView } from '../../view/entry-view';
-import type { Catalog } from './catalog';
+import type { FlaggedView, ReceivedView } from '../../view/entry-view';
+import type { Backlog, CacheSummary, Catalog } from './catalog';
 import type { FeedQuery, Feed } from './feed';
 
-export interface UserFeedQuery extends Pick<EntryQuery, 'project' | 'kind'>, Pick<FeedQuery, 'listsReplaced'> {
+export interface UserFeedQuery
+  extends Pick<EntryQuery, 'project' | 'kind'>, Pick<FeedQuery, 'listsImports' | 'listsReplaced'> {
   /** Selects the entries that the hub received since this time, whether or not they were read, instead of unread ones. */
   readonly since?: Date | undefined;
   readonly limit: number;
-  /** See `FeedQuery`. With `list`, followed rules that haven't changed are listed too. */
-  readonly backlog?: FeedQuery['backlog'];
 }
 
 export interface UserFeed extends Feed {
+  /** The entries of the imports that are too small for a summary, newest first. */
+  readonly backfill: readonly ReceivedView[];
   readonly isUnread: (entry: ArrivedEntry) => boolean;
   readonly flags: readonly FlaggedView[];
   /** The answers to the user's own flags. */
@@ -61,12 +63,17 @@ async function loadFeedReader({ paths, reader: readerProject, options: { env } }
   return { project, client, followedProjects, changedRules: new Set(updates.flatMap(({ ruleKeys }) => ruleKeys)) };
 }
 
+export const isSmallImport = ({ sequences }: Backlog): boolean => sequences.length <= MAX_LISTED_BACKLOG;
+
+const listKinds = ({ connection: { types = ENTRY_TYPES } }: CacheSummary, kind?: EntryKind): EntryKind[] =>
+  ENTRY_KINDS.filter((name) => name === (kind ?? name) && types.includes(toEntryType(name)));
+
 /**
  * @returns `undefined` if nothing has been received yet
  * @throws HubError if the connection or the cache is unusable
  */
 export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Promise<UserFeed | undefined> {
-  const { since, project, kind, limit, listsReplaced, backlog = 'skip' } = query;
+  const { since, project, kind, limit, listsImports, listsReplaced } = query;
   const storedMark = await loadReadMark(catalog.reader, catalog.options.env);
   const mark = storedMark ?? EVERYTHING_READ;
   const reader = await loadFeedReader(catalog);
@@ -74,38 +81,63 @@ export async function loadUserFeed(catalog: Catalog, query: UserFeedQuery): Prom
   if (summary === undefined) return undefined;
   const isUnread = createUnreadTest(mark, reader);
   const isUnseen = createUnseenTest(mark, reader);
-  const isSelected = (entry: ArrivedEntry): boolean => {
-    // Of old entries, the feed offers only those that are too few to be an import.
-    const isLateArrival =
-      backlog === 'fold' && entry.kind !== 'rule' && entry.supersedes === undefined && isBacklog(entry);
-    // A time range is also used for digests, which must not depend on who prints them.
-    if (since !== undefined) return backlog === 'list' || isLateArrival || isNews(entry, { ...reader, client: '' });
-    return isLateArrival ? !isOwnShare(entry, reader) && !mark.beyond.includes(entryKey(entry)) : isUnseen(entry);
-  };
-  const { types = ENTRY_TYPES } = summary.connection;
-  const kinds = ENTRY_KINDS.filter((name) => name === (kind ?? name) && types.includes(toEntryType(name)));
+  // A time range is also used for digests, which must not depend on who prints them.
+  const isSelected = since === undefined ? isUnseen : (entry: ArrivedEntry) => isNews(entry, { ...reader, client: '' });
+  const kinds = listKinds(summary, kind);
   const afterSequence = since === undefined ? mark.upTo : 0;
-  const feed = await catalog.feed({ afterSequence, since, kinds, project, isSelected, backlog, listsReplaced, limit });
+  const feed = await catalog.feed({
+    afterSequence,
+    since,
+    kinds,
+    project,
+    isSelected,
+    listsImports,
+    listsReplaced,
+    limit,
+  });
+  const imports = feed.imports.filter((entries) => since !== undefined || !isOwnShare(entries, reader));
+  const smallImports = imports.filter(isSmallImport);
+  const backfill = (await catalog.getBackfill(smallImports, smallImports.length * MAX_LISTED_BACKLOG)).filter(
+    (entry) => since !== undefined || !mark.beyond.includes(entryKey(entry)),
+  );
+  const room = limit - feed.entries.length;
   const answers = (await catalog.listFlagAnswers())
     .filter(({ sequence, at }) => (since === undefined ? sequence > mark.upTo : at >= since.toISOString()))
     .filter(({ entry }) => createEntryTest({ project, kind }, catalog.project)(entry));
   return {
     ...{ ...feed, isUnread, answers, reader },
-    imports: feed.imports.filter((entries) => since !== undefined || !isOwnShare(entries, reader)),
+    hasMore: feed.hasMore || backfill.length > room,
+    imports,
+    backfill: backfill.slice(0, room),
     flags: await catalog.listOpenFlags(),
     lookedAt: storedMark?.lookedAt,
     lastSequence: summary.progress?.cursor?.sequence ?? 0,
   };
 }
 
+/** Lists the latest news, whether or not it was read, and fills up with the imported entries that were written last. */
+export async function loadLatestEntries(
+  catalog: Catalog,
+  { project, kind, limit }: Pick<UserFeedQuery, 'project' | 'kind' | 'limit'>,
+): Promise<ReceivedView[]> {
+  const summary = await catalog.readSummary();
+  if (summary === undefined) return [];
+  const query = { project, kinds: listKinds(summary, kind), limit };
+  const { entries } = await catalog.feed(query);
+  const news = entries.filter((entry) => entry.news !== undefined);
+  const rules = entries.filter((entry) => entry.news === undefined);
+  const imports = entries.length < limit ? (await catalog.scanFeed({ ...query, listsImports: true })).imports : [];
+  return [...news, ...rules, ...(await catalog.getBackfill(imports, limit - entries.length))];
+}
+
 /** Marks individual entries as read, for all of the user's projects and editor windows. */
 export async function markAsRead(
   readerProject: ProjectPaths,
   env: Env,
-  entries: readonly Pick<StoredEntry, 'origin' | 'id' | 'sequence'>[],
+  entries: readonly Pick<ArrivedEntry, 'origin' | 'id' | 'sequence' | 'news'>[],
 ): Promise<void> {
   await updateReadMark(readerProject, env, (mark) =>
-    mergeReadMarks(mark, { beyond: entries.filter(({ sequence }) => sequence > mark.upTo).map(entryKey) }),
+    mergeReadMarks(mark, { beyond: entries.filter((entry) => getFeedSequence(entry) > mark.upTo).map(entryKey) }),
   );
 }
 
@@ -119,9 +151,7 @@ export async function markVersionRead(readerProject: ProjectPaths, env: Env, seq
 /** Marks everything up to a sequence number as read, which also clears the editor's badge. */
 export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequence: number): Promise<void> {
   const cache = await findProjectCache(readerProject, env, () => undefined);
-  const laterKeys = await cache?.entries.read((sql) =>
-    Array.from(scanNewestFirst(sql, { afterSequence: sequence, types: ENTRY_TYPES }), ({ entry }) => entryKey(entry)),
-  );
+  const laterKeys = await cache?.entries.read((sql) => selectKeysAfter(sql, sequence));
   await updateReadMark(readerProject, env, (mark) => {
     const keptKeys = new Set(laterKeys);
     const beyond = mark.beyond.filter((key) => keptKeys.has(key));

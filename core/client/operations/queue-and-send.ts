@@ -4,7 +4,7 @@
  */
 import path from 'node:path';
 import type { EntryMeta, PublishedEntry } from '../../entry/entry';
-import { markImport } from '../../lifecycle/imports';
+import { markImport, markLateArrivals } from '../../lifecycle/imports';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
@@ -65,6 +65,10 @@ interface ShareOptions {
   readonly linkFolders?: ReadonlyMap<string, string>;
   /** See `markImport`. */
   readonly isArrival?: (version: PublishedEntry) => boolean;
+  /** See `markImport`. */
+  readonly isFirstShare?: boolean;
+  /** See `markLateArrivals`. */
+  readonly isAfterFirstImport?: boolean;
   /** See `Outbox.add`. */
   readonly assertCurrent?: () => Promise<void>;
 }
@@ -100,6 +104,8 @@ export async function share(
     bulk,
     linkFolders,
     isArrival = () => false,
+    isFirstShare = false,
+    isAfterFirstImport = false,
     assertCurrent,
   }: ShareOptions,
 ): Promise<ShareResult> {
@@ -112,9 +118,11 @@ export async function share(
           meta: { tool: meta.tool, via: addLinkFolder(meta.via, linkFolders?.get(entry.id)), ...entry.meta },
         })),
         isArrival,
+        isFirstShare,
       )
     : entries;
-  const { queuedEntries, rejections } = await queueEntries(outbox, stampedEntries, assertCurrent);
+  const markedEntries = isAfterFirstImport ? markLateArrivals(stampedEntries, new Date()) : stampedEntries;
+  const { queuedEntries, rejections } = await queueEntries(outbox, markedEntries, assertCurrent);
   if (onNotice !== undefined)
     (await describeOmittedFooters(outbox.folder.project, entries)).forEach((text) => onNotice(text));
   const secretCount = rejections.length;

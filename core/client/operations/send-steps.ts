@@ -13,7 +13,10 @@ import { createChangedError } from './edit-files';
 import { mayHaveRelativeLink } from '../../markdown/linked-paths';
 import { findLocalLinkFolder } from '../project/link-folder';
 import type { LoadedProject } from './loaded-project';
-import { isMergeTool } from '../../entry/stage';
+import { BACKLOG_AGE_MS } from '../../entry/backlog';
+import { getIdTime } from '../../entry/entry-time';
+import { isDerivedId } from '../../markdown/model';
+import { isMergeTool, JOB_TOOL } from '../../entry/stage';
 import { NO_DRAFTS_NOTICE } from '../../entry/stage-notes';
 import { getFirstNumber } from '../../entry/shared-versions';
 
@@ -109,6 +112,17 @@ async function findLinkFolders(loaded: LoadedProject, steps: readonly StepResult
   return linkFolders;
 }
 
+/**
+ * Whether a project is past its first import, so that an entry with an old date is news.
+ * @param sharedIds the versions that it has shared. A record or an imported entry has a derived ID.
+ */
+function isAfterFirstImport(sharedIds: readonly string[], versions: readonly PublishedEntry[]): boolean {
+  // A job shares all that is merged, so its first run was the import. A person may share a new entry before the old ones.
+  if (versions.some(({ meta }) => meta?.tool === JOB_TOOL)) return sharedIds.length > 0;
+  const oldMs = Date.now() - BACKLOG_AGE_MS;
+  return sharedIds.some((id) => isDerivedId(id) || (getIdTime(id) ?? Infinity) < oldMs);
+}
+
 export async function sendSteps(
   loaded: LoadedProject,
   { isResend = false }: Plan,
@@ -123,20 +137,19 @@ export async function sendSteps(
   for (const warning of new Set(sendingSteps.flatMap((step) => step.warning ?? []))) loaded.options.onNotice?.(warning);
   const earlierVersions = await loaded.readVersions();
   if (isResend && sendingSteps.length > 0) await startBackfill(loaded.getFolder());
-  const { outcomes, ...totals } = await share(
-    loaded.paths.root,
-    sendingSteps.flatMap(({ version }) => version ?? []),
-    {
-      ...loaded.options,
-      ...(isResend && { tool: undefined }),
-      timeoutMs: options.timeoutMs,
-      bulk: options.bulk,
-      linkFolders: await findLinkFolders(loaded, sendingSteps),
-      isArrival: ({ id, supersedes, meta }) =>
-        supersedes === undefined ? !earlierVersions.has(id) : isMergeTool(meta?.tool),
-      assertCurrent: () => assertSameBases(loaded, sendingSteps),
-    },
-  );
+  const versions = sendingSteps.flatMap(({ version }) => version ?? []);
+  const { outcomes, ...totals } = await share(loaded.paths.root, versions, {
+    ...loaded.options,
+    ...(isResend && { tool: undefined }),
+    timeoutMs: options.timeoutMs,
+    bulk: options.bulk,
+    linkFolders: await findLinkFolders(loaded, sendingSteps),
+    isArrival: ({ id, supersedes, meta }) =>
+      supersedes === undefined ? !earlierVersions.has(id) : isMergeTool(meta?.tool),
+    isFirstShare: earlierVersions.size === 0,
+    isAfterFirstImport: !isResend && isAfterFirstImport([...earlierVersions.keys()], versions),
+    assertCurrent: () => assertSameBases(loaded, sendingSteps),
+  });
   const outcomesByStep = new Map(sendingSteps.map((step, index) => [step, outcomes[index]]));
   const addOutcome = (step: StepResult): StepResult => {
     const outcome = step.outcome ?? outcomesByStep.get(step);

@@ -1,14 +1,13 @@
 /** Queries the local cache in the order in which the hub received the entries. */
 import { DAY_MS } from '../../base/units';
-import type { EntryType, StoredEntry } from '../../entry/entry';
-import { BACKLOG_AGE_MS } from '../../entry/read-mark';
+import { entryKey, type EntryType, type StoredEntry } from '../../entry/entry';
 import { WITHDRAW_TOOL } from '../../entry/stage';
 import type { Sqlite } from '../database/sqlite';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';
 import { parseStoredEntry } from './stored-line';
-import { BACKLOG_TOOL_SUFFIX } from '../../entry/backlog';
+import { BACKLOG_AGE_MS, BACKLOG_TOOL_SUFFIX, NEWS_TOOL_SUFFIX, REPEAT_TOOL_SUFFIX } from '../../entry/backlog';
 import { NOT_A_RECORD_STATUS } from '../../lifecycle/verdicts';
-import { STATUS_MARKER } from '../../text/markers';
+import { REPLACES_MARKER, STATUS_MARKER } from '../../text/markers';
 
 const PAGE_SIZE = 100;
 const LAST = Number.MAX_SAFE_INTEGER - 1;
@@ -19,24 +18,38 @@ export interface FeedRange {
   readonly types: readonly EntryType[];
   readonly origin?: string | undefined;
   readonly excludedOrigins?: readonly string[];
-  /** Skips first versions that were written before this time, without parsing them. */
-  readonly writtenSince?: string | undefined;
-  /** The sequence numbers of entries that `writtenSince` doesn't skip. */
-  readonly exceptions?: readonly number[];
 }
 
-/** Yields the newest version of each entry, newest first. Reads only as many pages as the caller consumes. */
-export function* scanNewestFirst(sql: Sqlite, range: FeedRange): Generator<CachedEntry> {
+/** The first test needs no parsing. */
+const buildMarkCondition = (suffix: string): string =>
+  `(instr(line, '${suffix}"') and json_extract(line, '$.meta.tool') glob '*${suffix}')`;
+
+const HAS_BACKLOG_MARK = buildMarkCondition(BACKLOG_TOOL_SUFFIX);
+const HAS_NEWS_MARK = buildMarkCondition(NEWS_TOOL_SUFFIX);
+export const REPEAT_CONDITION = buildMarkCondition(REPEAT_TOOL_SUFFIX);
+export const RECEIVED_TIME = `json_extract(line, '$.received_at')`;
+
+/** See `isBacklog`. */
+export const BACKLOG_CONDITION = `(${HAS_BACKLOG_MARK} is true or (supersedes is null and ${HAS_NEWS_MARK} is not true
+  and julianday(${RECEIVED_TIME}) - julianday(written) > ${BACKLOG_AGE_MS / DAY_MS}))`;
+
+/**
+ * Yields the versions that may have brought news, newest first. Reads only as many pages as the caller consumes.
+ * @param startMs no version in the range has arrived before this time
+ */
+export function* scanArrivals(sql: Sqlite, range: FeedRange, startMs: number): Generator<CachedEntry> {
   const { afterSequence, upToSequence = LAST, types, origin, excludedOrigins = [] } = range;
-  const { writtenSince = '', exceptions = [] } = range;
+  // An import can add thousands of old entries, which this skips without parsing them.
+  const mayBeNews = `(written >= ? or supersedes is not null or ${HAS_NEWS_MARK}) and ${HAS_BACKLOG_MARK} is not true`;
+  // A followed rule that has changed is news even in an import, and an entry may replace one of another type.
   // The unary plus makes SQLite walk the table or the index on `origin`, both of which are already in order.
-  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where sequence > ? and sequence < ? and newest is null
-    and (written >= ? or supersedes is not null or +sequence in (select value from json_each(?)))
-    and +type in (select value from json_each(?)) and +origin not in (select value from json_each(?))
+  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where sequence > ? and sequence < ?
+    and ((${mayBeNews}) or +id glob 'rule:*')
+    and (+type in (select value from json_each(?)) or instr(line, '${REPLACES_MARKER}'))
+    and +origin not in (select value from json_each(?))
     ${origin === undefined ? '' : 'and origin = ?'} order by sequence desc limit ${PAGE_SIZE}`;
   const filterValues = [
-    writtenSince,
-    JSON.stringify(exceptions),
+    startMs > BACKLOG_AGE_MS ? new Date(startMs - BACKLOG_AGE_MS).toISOString() : '',
     JSON.stringify(types),
     JSON.stringify(excludedOrigins),
     ...(origin === undefined ? [] : [origin]),
@@ -49,28 +62,32 @@ export function* scanNewestFirst(sql: Sqlite, range: FeedRange): Generator<Cache
   }
 }
 
-/** The first test needs no parsing. */
-const HAS_BACKLOG_MARK = `(instr(line, '${BACKLOG_TOOL_SUFFIX}"')
-  and json_extract(line, '$.meta.tool') glob '*${BACKLOG_TOOL_SUFFIX}')`;
+/** Selects the key of every version after a sequence number. */
+export const selectKeysAfter = (sql: Sqlite, sequence: number): string[] =>
+  sql
+    .all('select origin, id from entries where sequence > ?', sequence)
+    .map((row) => entryKey({ origin: String(row['origin']), id: String(row['id']) }));
 
 /** See `wasNeverRecord`. */
 export const WAS_NEVER_RECORD = `(standing = 'past' and instr(line, '\\n${STATUS_MARKER}${NOT_A_RECORD_STATUS}'))`;
 
-/** A withdrawal has the mark of a backlog, but readers don't see an entry that has never been more than a draft. */
-const IS_WITHDRAWN_ENTRY = `(instr(line, '"${WITHDRAW_TOOL}${BACKLOG_TOOL_SUFFIX}"') and not exists (
-  select 1 from entries as earlier where earlier.origin = entries.origin and earlier.newest = entries.id
-    and json_extract(earlier.line, '$.meta.draft') is null))`;
+const IS_DRAFT = `json_extract(line, '$.meta.draft') is not null`;
+const NEWEST_SEQUENCE = 'select sequence from entries where id = version.newest and +origin = version.origin';
 
-/** The old or imported entries that one project shared on one day. The client and time are those of the last entry. */
-export interface Backlog {
-  readonly origin: string;
-  readonly client: string;
-  readonly received_at: string;
+/** Matches a version after which the entry has only had drafts and repeats. */
+const STILL_COUNTS = `not ${IS_DRAFT} and not exists (select 1 from entries
+  where sequence in (${NEWEST_SEQUENCE} union all
+    select sequence from entries indexed by replaced where origin = version.origin and newest = version.newest)
+  and sequence > version.sequence and not ${IS_DRAFT} and ${REPEAT_CONDITION} is not true)`;
+
+/** The entries that one project imported on one day. The client, sequence number and time are those of the last one. */
+export interface Backlog extends Pick<StoredEntry, 'origin' | 'client' | 'sequence' | 'received_at'> {
+  /** The sequence number of each entry's newest version. */
   readonly sequences: readonly number[];
 }
 
 /**
- * Selects the entries that were old when they were first shared, or are marked as such, newest first. See `isBacklog`.
+ * Selects the imports, newest first. A withdrawal and a repeat have the mark of a backlog too, but import nothing.
  * @param receivedSince RFC 3339, or empty
  */
 export function selectBacklogs(
@@ -84,22 +101,22 @@ export function selectBacklogs(
   const writtenBefore = new Date(Date.parse(lastEntry.received_at) - BACKLOG_AGE_MS).toISOString();
   // Without "materialized", SQLite would parse each line again for every use of its time.
   const query = `with old as materialized (
-      select origin, sequence, written, json_extract(line, '$.received_at') as received,
-        ${HAS_BACKLOG_MARK} as marked from entries
-      where sequence > ? and sequence <= ? and newest is null
-        and ((+written < ? and supersedes is null) or ${HAS_BACKLOG_MARK})
+      select origin, sequence, ${RECEIVED_TIME} as received,
+        iif(newest is null, sequence, (${NEWEST_SEQUENCE})) as newest_sequence from entries as version
+      where sequence > ? and sequence <= ? and (+written < ? or ${HAS_BACKLOG_MARK}) and ${BACKLOG_CONDITION}
         and +type in (select value from json_each(?)) and +origin = coalesce(?, origin) and not ${WAS_NEVER_RECORD}
-        and not ${IS_WITHDRAWN_ENTRY})
-    select origin, max(sequence) as last, json_group_array(sequence) as sequences from old
-    where received >= ? and (marked or (julianday(received) - julianday(written)) * ${DAY_MS} > ${BACKLOG_AGE_MS})
-    group by origin, substr(received, 1, 10) order by last desc`;
+        and not instr(line, '"${WITHDRAW_TOOL}${BACKLOG_TOOL_SUFFIX}"') and ${REPEAT_CONDITION} is not true
+        and (newest is null or (${STILL_COUNTS})))
+    select origin, max(sequence) as last, json_group_array(newest_sequence) as sequences from old
+    where received >= ? and newest_sequence is not null group by origin, substr(received, 1, 10) order by last desc`;
   return sql
     .all(query, afterSequence, upToSequence, writtenBefore, JSON.stringify(types), origin ?? null, receivedSince)
     .map((row) => {
-      const { client, received_at } = selectEntryUpTo(sql, Number(row['last'])) ?? lastEntry;
+      const { client, sequence, received_at } = selectEntryUpTo(sql, Number(row['last'])) ?? lastEntry;
       return {
         origin: String(row['origin']),
         client,
+        sequence,
         received_at,
         sequences: JSON.parse(String(row['sequences'])) as number[],
       };

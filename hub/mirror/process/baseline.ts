@@ -56,9 +56,7 @@ export async function readBaseline(
   const { sequence, keepsText } = settings.baseline ?? createBaseline(chains, lastCommit !== undefined);
   const commit = await findCommit(request, chains);
   const earlierVersions = chains.versions.filter((version) => version.sequence <= sequence);
-  // Nothing depends on the comparison in a project that has only ever had documents.
-  const files =
-    keepsText || earlierVersions.length > 0 ? await TipFiles.open(clone, settings.folder, commit) : tipFiles;
+  const files = await TipFiles.open(clone, settings.folder, commit);
   const isSameFile = (file: string): boolean => files.exists(file) && files.getBlob(file) === tipFiles.getBlob(file);
   const listPaths = ({ path, formerPaths = [] }: RecordName): string[] => [path, ...formerPaths].filter(files.exists);
   const logs = [...new Set(records.filter(({ path, key }) => key !== '' && !isSameFile(path)).flatMap(listPaths))];

@@ -5,8 +5,8 @@ import { toAdoptionId } from '../../../core/entry/adoption-id';
 import { checkContent, getTitle, type PublishedEntry } from '../../../core/entry/entry';
 import { compareNewestFirst, toEntryTimestamp } from '../../../core/entry/entry-time';
 import { formatMirrorTool, parseMirrorMeta, REREAD_TOOL } from '../../../core/entry/mirror-meta';
-import { addBacklogMark, MAX_LISTED_BACKLOG } from '../../../core/entry/backlog';
-import { markImport } from '../../../core/lifecycle/imports';
+import { addBacklogMark, addNewsMark, addRepeatMark, looksImported } from '../../../core/entry/backlog';
+import { markImport, markLateArrivals } from '../../../core/lifecycle/imports';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 import { setStatusField } from '../../../core/text/edit';
 import { findSecret } from '../../../core/protocol/secret-scanner';
@@ -40,6 +40,8 @@ export interface PassInput extends HoldInput {
   /** The `meta.via` of entries, and that of rules and adoption reports. */
   readonly via: Readonly<Record<'file' | 'commit', string>>;
   readonly now: Date;
+  /** Whether an earlier pass has succeeded, even if it found nothing to publish. */
+  readonly hasPassed: boolean;
 }
 
 type Text = Pick<
@@ -86,7 +88,8 @@ function buildMirrorVersion(text: Text, chain: Chain | undefined, input: PassInp
   if (text.isOverdue === true) return addBacklogMark(version);
   // Repeating a text isn't an edit, so it keeps its date and doesn't count as unread.
   const repeated = isReread || chain?.shown?.content === content ? chain?.shown : undefined;
-  return repeated === undefined ? version : addBacklogMark({ ...version, timestamp: repeated.timestamp });
+  if (repeated === undefined) return version;
+  return (isReread ? addBacklogMark : addRepeatMark)({ ...version, timestamp: repeated.timestamp });
 }
 
 function isPublished(
@@ -196,16 +199,18 @@ function planRetirements(input: PassInput, steps: Steps): void {
   }
 }
 
-function markBacklog(versions: readonly PublishedEntry[], { chains }: PassInput): readonly PublishedEntry[] {
-  const isFirstPass = !chains.versions.some((version) => parseMirrorMeta(version));
-  if (isFirstPass && versions.length > MAX_LISTED_BACKLOG) return versions.map(addBacklogMark);
+/** The first pass is the project's first import, however small it is. See `core/lifecycle/news.ts`. */
+function markArrivals(versions: readonly PublishedEntry[], input: PassInput): readonly PublishedEntry[] {
+  const { chains, hasPassed, now } = input;
+  if (!hasPassed && !chains.versions.some((version) => parseMirrorMeta(version))) return versions.map(addBacklogMark);
   const isNew = ({ supersedes = '' }: PublishedEntry): boolean => chains.find(supersedes)?.counting === undefined;
   // Once a project has records, new ones are news, however many a pass finds after an outage.
   const hasRecords = chains.versions.some((version) => parseMirrorMeta(version)?.isRecord);
-  return markImport(
-    versions,
-    (version) => isNew(version) && !(hasRecords && parseMirrorMeta(version)?.isRecord === true),
+  const isLaterRecord = (version: PublishedEntry): boolean => hasRecords && parseMirrorMeta(version)?.isRecord === true;
+  const marked = markImport(versions, (version) => isNew(version) && !isLaterRecord(version)).map((version) =>
+    isLaterRecord(version) && looksImported(version, now.getTime()) ? addNewsMark(version) : version,
   );
+  return markLateArrivals(marked, now);
 }
 
 export function planPass(input: PassInput): Pick<PassPlan, keyof Steps> {
@@ -226,5 +231,5 @@ export function planPass(input: PassInput): Pick<PassPlan, keyof Steps> {
       file: '.',
       message: `Too many entries are out of date, so readers get no note on ${untoldCount} of them.`,
     });
-  return { ...steps, versions: markBacklog(steps.versions, input), waiting: [...new Set(steps.waiting)].sort() };
+  return { ...steps, versions: markArrivals(steps.versions, input), waiting: [...new Set(steps.waiting)].sort() };
 }

@@ -255,6 +255,7 @@ export async function planFromClone(request: PlanRequest): Promise<PassPlan> {
       commit: (await readCheckoutCommit(clone))?.via ?? '',
     },
     now: new Date(),
+    hasPassed: request.lastCommit !== undefined,
   });
   return {
     ...plan,

@@ -37,7 +37,7 @@ export interface TipItem {
   readonly waits?: boolean;
   /** Set if readers have the same record already, in an earlier layout. */
   readonly isReread?: boolean;
-  /** Set for an old record that an earlier version of ctx has missed. It isn't news. */
+  /** Set for an old record that the first import, or an earlier version of ctx, has missed. It isn't news. */
   readonly isOverdue?: boolean;
   /** The IDs of the withheld versions that may have been parts of its file. */
   readonly withheldParts?: readonly string[];

@@ -57,6 +57,8 @@ export class Upgrade {
   /** Says how each item may be published. */
   markItems(): readonly TipItem[] {
     const { items, chains, isSameRecord, hadRecord, wasMirrored } = this.input;
+    // A record that the first import has left out, such as one that was held back, belongs to it.
+    const wasMerged = wasMirrored ? hadRecord : isSameRecord;
     return items.map((item) => {
       const chain = chains.find(item.id, item.kind);
       if (this.mustWait(item, chain)) return { ...item, waits: true };
@@ -65,7 +67,7 @@ export class Upgrade {
         chain?.shown !== undefined &&
         (chain.shown.content === item.formerContent ||
           (findLegacyPath(chain) === item.file && isSameRecord(item.record)));
-      const isOverdue = wasMirrored && chain === undefined && hadRecord(item.record);
+      const isOverdue = chain === undefined && wasMerged(item.record);
       return { ...item, isReread, isOverdue, withheldParts: this.mayHaveOrphans(item, chain) ? this.orphanIds : [] };
     });
   }

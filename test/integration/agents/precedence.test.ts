@@ -95,7 +95,7 @@ describe('what agents are told', () => {
     const shop = await createReader([
       { type: 'decision', origin: 'quiet', content: 'New decision\n\n**Source**: docs/adr/9.md' },
       ...repeat(7, { type: 'learning', content: 'New learning' }),
-      ...repeat(4, { type: 'decision', origin: 'importer', content: 'Undated\n\n**Source**: docs/adr/1.md' }),
+      ...repeat(4, { type: 'decision', origin: 'importer', content: 'Undated', meta: { tool: 'ctx-backlog' } }),
       { type: 'decision', content: 'Old', timestamp: '2020-01-01T00:00:00Z' },
       { type: 'task', content: 'Task' },
       { content: 'Convention' },

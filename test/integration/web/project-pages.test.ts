@@ -90,15 +90,15 @@ describe("a project's pages", () => {
     ];
     await expectRows(page, 'Decision records', [...obsolete, 'ADR-10 Use queues Current Jun 18, 2024']);
     await expectRows(page, 'Learnings', ['#5 Spell it OFFER_CASE Current Jun 18, 2024']);
-    await page.getByRole('link', { name: 'Obsolete 2' }).press('Enter');
+    await page.getByRole('link', { name: 'Retired 2' }).press('Enter');
     await page.waitForURL('**/projects/shop?stage=obsolete');
     await page.reload();
     await expectRows(page, 'Decision records', obsolete);
     for (const key of ['j', 'j', 'Enter']) await page.keyboard.press(key);
     await page.getByRole('heading', { level: 1, name: 'Use timers' }).waitFor();
     await expectRows(page, 'Replacements, oldest first', [
-      'ADR-2 Use cron Obsolete Jun 18, 2024',
-      'ADR-9 Use timers Obsolete Jun 18, 2024',
+      'ADR-2 Use cron Retired Jun 18, 2024',
+      'ADR-9 Use timers Retired Jun 18, 2024',
       'ADR-10 Use queues Current Jun 18, 2024',
     ]);
     await page.goBack();
@@ -132,20 +132,25 @@ describe("a project's pages", () => {
     await page.locator('a:focus', { hasText: 'Use vans' }).waitFor();
   });
 
-  it('starts with search, projects and recent decisions, where a draft retirement is not news', async () => {
+  it('starts with search, projects and recent decisions, and says why one is retired', async () => {
     await share('yard', record(1, 'Use cranes'), record(2, 'Use ramps'));
     const page = await visit('/', '--origins', 'yard');
     await page.getByRole('region', { name: 'Projects' }).getByRole('link', { name: 'yard 2 entries' }).waitFor();
     assert.equal(await page.locator('article').count(), 0);
     const draft = { id: 'end', supersedes: 'adr-1', meta: { draft: 'no-cranes' }, timestamp: new Date().toISOString() };
+    const retired = record(1, 'Use cranes', { status: 'Deprecated', document: '## Status\n\nDeprecated: Too tall' });
     await page.reload();
     await page.locator('.row').first().waitFor();
-    await share('yard', { ...record(1, 'Use cranes', { status: 'Deprecated' }), ...draft });
+    await share('yard', { ...retired, ...draft });
     await expectRows(page, 'Recent decisions', ['Use ramps Jun 2024 yard/ADR-2']);
     await page.getByText('Draft retirement').click();
     await page.locator('article').waitFor();
-    assert.deepEqual(await page.locator('.row:not(.new) .title').allInnerTexts(), ['Use ramps', 'Use cranes']);
-    assert.deepEqual(await page.locator('.row time').allInnerTexts(), ['Jun 2024', 'Jun 2024']);
+    await page.locator('.notice', { hasText: 'Reason: Too tall' }).waitFor();
+    assert.deepEqual(await page.locator('.row .title').allInnerTexts(), ['Use cranes', 'Use ramps']);
+    assert.match((await page.locator('.row time').allInnerTexts()).join(), /^\d\d:\d\d,Jun 2024$/);
+    await share('yard', { ...retired, id: 'merged', supersedes: 'end', timestamp: draft.timestamp });
+    await page.locator('.row', { hasText: 'retired Too tall' }).click();
+    await page.locator('.notice', { hasText: 'Retired: Too tall' }).waitFor();
   });
 
   it('shows a passage in two lines with its match, and opens the record there', async () => {

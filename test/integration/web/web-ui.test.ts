@@ -613,10 +613,10 @@ describe('the web UI', () => {
       text.match(/Accepted|Draft|obsolete|Rejected|Replaced by|Superseded|Move by belt/g);
     assert.deepEqual(findStages(await read('Move by drone')), ['Draft']);
     assert.deepEqual(findStages(await read('Move by mule')), ['Replaced by', 'Move by belt']);
-    assert.match(await read('Move by hand'), /This entry is obsolete: Rejected\n(?![^]*Rejected)/);
+    assert.match(await read('Move by hand'), /Retired\. It doesn’t apply\.[^]*Rejected\n(?![^]*Rejected)/);
     const text = await read('Move by cart');
     assert.deepEqual(findStages(text), ['Replaced by', 'Move by belt']);
-    assert.match(text, /too slow/);
+    assert.match(text, /Reason: too slow/);
     const [number = 0, ...otherNumbers] = (text.match(/(?<=#)\d+/g) ?? []).map(Number);
     assert.deepEqual(otherNumbers, [number + 1]);
     await page.getByRole('link', { name: 'docks shared' }).click();
@@ -668,7 +668,7 @@ describe('the web UI', () => {
     assert.deepEqual(await page.locator('.others small').allTextContents(), [
       'Mar 2019',
       'proposed · Mar 2019',
-      'obsolete · Mar 2019',
+      'retired · Mar 2019',
     ]);
     await page.getByRole('link', { name: 'Projects' }).click();
     await page.getByRole('row', { name: /^attic .* \d\d:\d\d$/ }).waitFor();

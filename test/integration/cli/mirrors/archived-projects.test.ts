@@ -49,9 +49,9 @@ story('an archived project', () => {
     hub = await startHub({ args: hubArgs });
     repository = await MirroredRepository.create('shop');
     const text = ['-m', 'Cron starts all jobs.', '--about', 'README.md'];
-    await repository.maintainer.print('add', 'decision', 'Run background jobs with cron', '--id', 'cron', ...text);
-    repository.push();
     succeeded(await repository.add(hub));
+    await repository.maintainer.print('add', 'decision', 'Run background jobs with cron', '--id', 'cron', ...text);
+    await repository.merge(hub);
     const ada = await joinTeam(hub, 'ada');
     clone = await repository.connect(ada);
     const other = await startProject(ada, 'billing');

@@ -5,7 +5,6 @@ import path from 'node:path';
 import { DAY_MS } from '../../../../core/base/units';
 import { Catalog } from '../../../../core/client/catalog/catalog';
 import { projectPaths } from '../../../../core/client/project/project-directory';
-import { type ArrivedEntry, isBacklog } from '../../../../core/entry/read-mark';
 import { git } from '../../../support/git';
 import { hubCommand } from '../../../support/hub-log';
 import { type HubProcess, startHub } from '../../../support/hub-process';
@@ -146,8 +145,7 @@ describe('the readers of a mirrored project', () => {
     assert.deepEqual(await describeRoad(), original);
     assert.match(await readFeed('same'), /^Nothing unread[^[]*$/);
     const catalog = new Catalog({ paths: projectPaths(reader.cwd), project: 'web', env: reader.env });
-    const isSelected = (entry: ArrivedEntry): boolean => entry.origin === 'same' && !isBacklog(entry);
-    const counted = await catalog.scanFeed({ isSelected, backlog: 'skip', limit: 10 });
+    const counted = await catalog.scanFeed({ project: 'same', limit: 10 });
     assert.deepEqual(counted.entries, [], "the editor's count");
     assert.deepEqual((await ada.json<{ drafts: unknown[] }>('status')).drafts, []);
     succeeded(await hubCommand(hub.dataDir, 'mirror', '--now'));

@@ -251,7 +251,7 @@ describe("a file's entries (needs Git)", () => {
       assert.equal(contents.kind, 'plaintext');
       assert.match(
         contents.value,
-        /^Store money as floats\nReplaced by .*cents\nWe chose.*\nADR-1 · obsolete · 2025-01-05$/,
+        /^Store money as floats\nReplaced by .*cents\nWe chose.*\nADR-1 · replaced · 2025-01-05$/,
       );
       const [target] = (await ask('definition', 4)) as { uri: string }[];
       assert.equal(target?.uri, pathToFileURL(path.join(shop.dir, 'docs/adr/0001-floats.md')).href);

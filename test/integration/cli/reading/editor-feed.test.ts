@@ -63,7 +63,8 @@ story("the editor's feed and Projects view", () => {
       ['shop', SHOP],
       // The import is longer than one step of the scan.
       ['records', createMany('record', 600, 400)],
-      ['slow', createMany('late', 2, 40)],
+      // A mirror of 0.9.0 didn't mark a small first pass, and the upgrade must not make that unread.
+      ['slow', createMany('late', 2, 40).map((entry) => ({ ...entry, meta: { tool: 'ctx-mirror-record' } }))],
     ]);
     await output(web, 'sync');
   });
@@ -74,9 +75,9 @@ story("the editor's feed and Projects view", () => {
 
   it('lists each entry once under the title that counts, and an import as one row', async () => {
     const shop = ['new', 'early', 'spike', 'idea', 'old', 'rule', 'habit', 'lesson', 'plain'];
-    assert.deepEqual(listTitles(await load()), ['late-1', 'late-0', '600 from records', ...shop]);
+    assert.deepEqual(listTitles(await load()), ['2 from slow', '600 from records', ...shop]);
     const firstPage = await load({}, { limit: 3 });
-    assert.deepEqual([listTitles(firstPage).slice(2), firstPage.hasMore], [['600 from records', 'new'], true]);
+    assert.deepEqual([listTitles(firstPage).slice(1, 3), firstPage.hasMore], [['600 from records', 'new'], true]);
     assert.deepEqual(
       [...firstPage.counts],
       [
@@ -92,7 +93,7 @@ story("the editor's feed and Projects view", () => {
     assert.deepEqual(listTitles(await load({ kinds: ['convention', 'learning'] })), ['habit', 'lesson']);
     assert.deepEqual(listTitles(await load({ projects: ['records'] })), ['600 from records']);
     const hidden = await load({ hidden: ['shop', 'records'] });
-    assert.deepEqual([listTitles(hidden), hidden.unread.length], [['late-1', 'late-0'], 0]);
+    assert.deepEqual([listTitles(hidden), hidden.unread.length], [['2 from slow'], 0]);
     const mark = { upTo: 7, beyond: ['shop/spike', 'shop/early'] };
     const unread = await load({ unreadOnly: true }, { mark, openedKeys: new Set(['shop/spike']) });
     assert.deepEqual([listTitles(unread), unread.unread.length], [['new', 'spike'], 1]);

@@ -38,7 +38,7 @@ story('unread entries', () => {
     assert.deepEqual([unread.length, status.unread], [unreadCount, unreadCount]);
     const { upTo } = (await loadReadMark(projectPaths(user.dir), user.env)) ?? assert.fail();
     return items
-      .filter(({ sequence }) => sequence > upTo)
+      .filter((item) => item.sequence > upTo && ('count' in item || item.news?.successor === undefined))
       .map((item) => ('count' in item ? `${item.count} imported` : item.title));
   }
 
@@ -86,7 +86,7 @@ story('unread entries', () => {
     await output(team.ada, 'add', 'decision', 'Use XML', '-m', 'It is there.', '--share');
     await output(team.ada, 'add', 'learning', 'XML is slow', '-m', 'We saw.', '--replaces', getLastId(), '--share');
     assert.deepEqual(await listNews(web, 1), ['XML is slow']);
-    assert.match(await output(web, 'feed', 'decision'), /obsolete.*Use XML/);
+    assert.match(await output(web, 'feed', 'decision'), /\[replaced\] Use XML/);
   });
 
   it("shows a retirement that its successor doesn't mention", async () => {

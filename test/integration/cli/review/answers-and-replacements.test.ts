@@ -89,7 +89,7 @@ describe('answering flags and removing replacements (needs a terminal)', () => {
     });
   }
 
-  it('reports old entries by when they arrived, and an import in one line', async () => {
+  it('lists a small import apart from the news, and a large one in one line', async () => {
     const day = new Date(Date.now() - 400 * DAY_MS).toISOString().slice(0, 10);
     const shareOld = async (name: string, count: number): Promise<void> => {
       const project = await startProject(web, name);
@@ -105,7 +105,12 @@ describe('answering flags and removing replacements (needs a terminal)', () => {
     await shareOld('archive', 30);
     for (const args of [['--since', '7d'], ['--since', '7d', '--markdown'], ['--markdown'], []]) {
       const text = await api.print('feed', ...args);
-      assert.match(text, /Drop slow v0[^]*Imported 30 entries/);
+      // A digest is only for news.
+      const isDigest = args.includes('--markdown');
+      assert.match(
+        text,
+        isDigest ? /Imported 30 entries[^]*Imported 1 entry/ : /^Imported\n.*Drop slow v0\n.*Imported 30 entries/m,
+      );
       assert.doesNotMatch(text, /Drop archive/);
     }
     const feed = await api.look('feed');

@@ -79,7 +79,7 @@ story('decision records in place', () => {
     await run('feed.editEntry', node);
     assert.equal(vscode.window.activeTextEditor?.document.fileName, toPath('docs/adr/2-cron.md'));
     await answerUntilDone(run('feed.retireRecord', node), 'acceptSelectedQuickOpenItem');
-    await waitForRow('ADR-2: Run jobs with cron', 'obsolete');
+    await waitForRow('ADR-2: Run jobs with cron', 'retired');
     assert.equal(repository.git('diff', '--numstat').trim(), '1\t1\tdocs/adr/2-cron.md');
   });
 

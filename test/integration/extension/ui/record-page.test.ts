@@ -105,7 +105,7 @@ describe("a record's page", function () {
     assert.equal(await webview.locator('script[src]').count(), 0, 'there is no diagram');
     assert.match(
       await section('Replacements').innerText(),
-      /ADR-1: Run jobs with cron · obsolete.*\nADR-2: Use a queue/,
+      /ADR-1: Run jobs with cron · replaced.*\nADR-2: Use a queue/,
     );
     await section('Mentioned in').getByRole('link', { name: 'ADR-3: Retry jobs' }).waitFor();
     await webview.getByRole('link', { name: 'the rollout' }).click();
@@ -159,7 +159,7 @@ describe("a record's page", function () {
     const { page } = window;
     await window.palette('Close All Editors', 'View');
     await window.openFile('jobs.go');
-    await window.lens('obsolete: ADR-1').waitFor();
+    await window.lens('replaced: ADR-1').waitFor();
     assert.match(await window.lens('ADR').innerText(), /ADR-2: Use a queue/);
     await page.locator('.view-line').getByText('ADR-0001').click();
     for (const key of ['Control+K', 'Control+I']) await page.keyboard.press(key);

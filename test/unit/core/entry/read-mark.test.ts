@@ -3,10 +3,14 @@ import assert from 'node:assert/strict';
 import { type ArrivedEntry, createUnreadTest, type FeedReader, mergeReadMarks } from '../../../../core/entry/read-mark';
 
 const TIME = '2020-01-01T00:00:00.000Z';
-const ENTRY: ArrivedEntry = {
-  ...{ id: 'a', kind: 'decision', origin: 'billing', client: 'bob@desk' },
-  ...{ sequence: 11, createdAt: TIME, received_at: TIME },
-};
+const NEWS = { sequence: 11, at: TIME, client: 'bob@desk', ids: ['a'] };
+
+function createEntry(fields: Partial<ArrivedEntry>): ArrivedEntry {
+  const { id = 'a', client = 'bob@desk', sequence = 11 } = fields;
+  const news = { sequence, at: TIME, client, ids: [id] };
+  return { id, kind: 'decision', origin: 'billing', client, sequence, received_at: TIME, news, ...fields };
+}
+
 const READER: FeedReader = {
   project: 'shop',
   client: 'ada@laptop',
@@ -14,7 +18,6 @@ const READER: FeedReader = {
   changedRules: new Set(['web/rule:changed']),
 };
 const MARK = { upTo: 10, beyond: ['billing/opened'] };
-const IMPORTED = { createdAt: '2019-01-01T00:00:00.000Z' };
 
 describe('unread entries', () => {
   const cases: readonly (readonly [string, Partial<ArrivedEntry>, boolean, Partial<FeedReader>?])[] = [
@@ -22,8 +25,10 @@ describe('unread entries', () => {
     ['an entry before the mark', { sequence: 10 }, false],
     ['an entry that was opened', { id: 'opened' }, false],
     ["another project's entry with the same ID", { id: 'opened', origin: 'web' }, true],
-    ['an imported entry', IMPORTED, false],
-    ['an edit of an old entry', { ...IMPORTED, supersedes: 'b' }, true],
+    ['an imported entry', { news: undefined }, false],
+    ['news from before the mark, with a later draft', { sequence: 12, news: { ...NEWS, sequence: 10 } }, false],
+    ['news that was opened under an earlier version', { id: 'b', news: { ...NEWS, ids: ['opened', 'b'] } }, false],
+    ["a teammate's news, with the user's later draft", { origin: 'shop', client: 'ada@laptop', news: NEWS }, true],
     ["a teammate's entry in this project", { origin: 'shop' }, true],
     ["the user's entry from a worktree of this project", { origin: 'shop', client: 'ada@laptop.fix' }, false],
     ["the user's entry in another project", { client: 'ada@laptop' }, true],
@@ -34,7 +39,7 @@ describe('unread entries', () => {
   ];
   for (const [title, entry, expected, reader] of cases) {
     it(`${expected ? 'include' : 'exclude'} ${title}`, () => {
-      assert.equal(createUnreadTest(MARK, { ...READER, ...reader })({ ...ENTRY, ...entry }), expected);
+      assert.equal(createUnreadTest(MARK, { ...READER, ...reader })(createEntry(entry)), expected);
     });
   }
 

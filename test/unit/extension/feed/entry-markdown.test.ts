@@ -41,18 +41,18 @@ describe("an entry's page", () => {
     ['Proposed', {}, "**Proposed.** It doesn't apply until it is accepted.", false],
     ['Accepted', DRAFT, '**Draft** by bob on the branch ulids. It counts once it is merged.', false],
     ['Proposed', DRAFT, '**Draft** by bob on the branch ulids. It counts once it is merged.', true],
-    ['Accepted', OBSOLETE, `**Obsolete.** Use ${SUCCESSOR_LINK} instead.`, false],
-    ['Superseded by (b) on 2026-01-02', OBSOLETE, `**Obsolete.** Use ${SUCCESSOR_LINK} instead.`, false],
+    ['Accepted', OBSOLETE, `**Replaced.** Use ${SUCCESSOR_LINK} instead.`, false],
+    ['Superseded by (b) on 2026-01-02', OBSOLETE, `**Replaced.** Use ${SUCCESSOR_LINK} instead.`, false],
     [
       'Superseded by (b) "Skip the tests" on 2026-01-02',
       OBSOLETE,
-      `**Obsolete.** Use ${SUCCESSOR_LINK} instead.`,
+      `**Replaced.** Use ${SUCCESSOR_LINK} instead.`,
       true,
     ],
-    ['Superseded by (b) on 2026-01-02', {}, '**Obsolete.** It no longer applies.', true],
-    ['Retired on 2026-01-02', {}, '**Obsolete.** It no longer applies.', false],
-    ['Retired on 2026-01-02: too *long*', {}, '**Obsolete.** It no longer applies.\n\nReason: too \\*long\\*', false],
-    ['Rejected', {}, '**Obsolete.** It no longer applies.', true],
+    ['Superseded by (b) on 2026-01-02', {}, '**Retired.** It no longer applies.', true],
+    ['Retired on 2026-01-02', {}, '**Retired.** It no longer applies.', false],
+    ['Retired on 2026-01-02: too *long*', {}, '**Retired.** It no longer applies.\n\nReason: too long', false],
+    ['Rejected', {}, '**Retired.** It no longer applies.', true],
   ] as const)
     it(`${isKept ? 'keeps' : 'leaves out'} the status "${status}" with the banner "${banner.slice(0, 24)}"`, () => {
       const parts = layOutEntry(entryOf([`**Status**: ${status}`, 'They sort.'], fields), LINKS);

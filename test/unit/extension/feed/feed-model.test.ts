@@ -1,12 +1,10 @@
 /** The feed model: merging projects, unread state and deferred entries. `editor-feed.test.ts` tests the loading. */
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
-import { describeEvent } from '../../../../extension/feed/feed-event';
+import { describeNews, findCaveat } from '../../../../extension/feed/feed-event';
 import { describeFilter, SHOW_ALL } from '../../../../extension/feed/feed-filter';
 import { type EntryRow, FeedModel } from '../../../../extension/feed/feed-model';
 import { EMPTY_PAGE, type FeedPage } from '../../../../extension/feed/feed-page';
 import { GroupStates } from '../../../../extension/feed/group-states';
-import { assignInitials } from '../../../../extension/feed/project-initials';
 import { getPeriod } from '../../../../extension/feed/relative-time';
 import type { ReceivedView } from '../../../../core/view/entry-view';
 
@@ -21,6 +19,7 @@ function entry(sequence: number, more: Partial<ReceivedView> = {}): ReceivedView
     ...{ type: 'decision', kind: 'decision', title: `Title ${sequence}`, origin: 'beta', stage: 'current' },
     ...{ source: 'hub', client: 'bea@laptop', content: '', standing: 'holds', date: undefined, file: '', line: 0 },
     ...{ tags: [], replacements: [], predecessors: [] },
+    news: { sequence, at: received_at, client: more.client ?? 'bea@laptop', ids: [more.id ?? id] },
     ...more,
   };
 }
@@ -88,32 +87,44 @@ describe('feed model', () => {
     assert.deepEqual(listShown(model), [3, 1], "a teammate's edit doesn't take the row away");
   });
 
-  it('lists backfill by the day that it was written, and a replaced entry as read', () => {
+  it('lists backfill last and under Earlier, whenever it was written, and a replaced entry as read', () => {
     const model = createModel();
-    const old = entry(4, { createdAt: '2020-01-01T00:00:00Z' });
-    const older = entry(5, { createdAt: '2019-01-01T00:00:00Z' });
-    model.setPage('a', page([old, entry(2)], { backfill: [old, older], replaced: [entry(1)] }));
+    const recent = entry(4, { news: undefined });
+    const old = entry(5, { news: undefined, createdAt: '2019-01-01T00:00:00Z' });
+    const { news = assert.fail() } = entry(1);
+    const replaced = entry(1, { news: { ...news, successor: { origin: 'beta', id: 'id-2' } } });
+    model.setPage('a', page([entry(2), replaced], { backfill: [old, recent] }));
     assert.deepEqual(listShown(model), [2, 1, 4, 5]);
     assert.deepEqual(listUnread(model), [true, false, false, false]);
+    const periods = model.rows.map((row) => model.getPeriod(row, new Date(recent.received_at)));
+    assert.deepEqual(periods, ['Today', 'Today', 'Earlier', 'Earlier']);
   });
 
-  it('says what has happened to an entry', () => {
+  it('puts a word before a title only if that would mislead, and tells the hover what has happened', () => {
     const draft = { client: 'bea@laptop', branch: 'try' };
     const edited = { client: 'bea@laptop', at: '' };
-    const cases: readonly (readonly [string | undefined, Partial<ReceivedView>])[] = [
-      [undefined, {}],
-      ['Draft', { stage: 'draft', draft, mirrored: true }],
-      ['Draft', { draft, mirrored: true, proposed: { title: '', content: '', standing: 'past' } }],
-      ['Proposed', { stage: 'proposed', mirrored: true }],
-      ['Merged', { mirrored: true }],
-      ['Merged', { merged: true, edited }],
-      ['Updated', { mirrored: true, edited }],
-      ['Replaced', { stage: 'obsolete', successor: { project: 'beta', id: 'id-2', type: 'decision', title: '' } }],
-      ['Retired', { stage: 'obsolete', merged: true }],
-      ['Rejected', { stage: 'obsolete', rejection: 'rejected' }],
-      ['Closed', { stage: 'obsolete', kind: 'task' }],
+    const retirement = { title: '', content: '', standing: 'past' } as const;
+    const successor = { project: 'beta', id: 'id-2', type: 'decision', title: '' } as const;
+    const cases: readonly (readonly [caveat: string | undefined, event: string, Partial<ReceivedView>])[] = [
+      [undefined, 'Shared', {}],
+      [undefined, 'Merged', { mirrored: true }],
+      [undefined, 'Merged', { merged: true, edited }],
+      [undefined, 'Updated', { mirrored: true, edited }],
+      ['draft', 'Last change', { stage: 'draft', draft, mirrored: true }],
+      ['draft retirement', 'Last change', { draft, mirrored: true, proposed: retirement }],
+      ['draft edit', 'Last change', { draft, proposed: { ...retirement, standing: 'holds' } }],
+      ['retirement proposed', 'Last change', { draft: { client: 'bea@laptop' }, proposed: retirement }],
+      ['proposed', 'Merged', { stage: 'proposed', mirrored: true }],
+      ['replaced', 'Replaced', { stage: 'obsolete', successor }],
+      ['retired', 'Retired', { stage: 'obsolete', merged: true }],
+      ['rejected', 'Rejected', { stage: 'obsolete', rejection: 'rejected' }],
+      ['closed', 'Closed', { stage: 'obsolete', kind: 'task' }],
     ];
-    for (const [event, fields] of cases) assert.equal(describeEvent(entry(1, fields)), event);
+    for (const [caveat, event, fields] of cases) {
+      assert.equal(findCaveat(entry(1, fields)), caveat);
+      const text = describeNews(entry(1, fields), Date.UTC(2026, 0, 1, 3, 1), 'en');
+      assert.match(text ?? '', new RegExp(`^${event} 3 hours ago · .*\\d:\\d\\d`));
+    }
   });
 
   it('lists a flagged entry of the project apart from the others', () => {
@@ -175,26 +186,6 @@ describe('feed model', () => {
     assert.deepEqual(
       [name(9, 0), name(8, 23), name(2, 0), name(1, 23)],
       ['Today', 'Last 7 days', 'Last 7 days', 'Earlier'],
-    );
-  });
-});
-
-describe("projects' initials", () => {
-  it('uses the words of a name, and other letters when those are taken', () => {
-    const names = ['news-web', 'web', 'webhooks', 'acme-commerce-admin', 'acme-commerce-api', 'x', 'svc1', 'svc2'];
-    assert.deepEqual(
-      names.map((name) => assignInitials(names).get(name)),
-      ['NW', 'WE', 'WB', 'AA', 'AC', 'X', 'S1', 'S2'],
-    );
-  });
-
-  it("always fit VS Code's badge, whatever the order of the names", () => {
-    fc.assert(
-      fc.property(fc.array(fc.stringMatching(/^[a-c0-9][a-c0-9._-]{0,8}$/)), (names) => {
-        for (const pair of assignInitials(names).values()) assert.match(pair, /^[A-C\d]{1,2}$/);
-        assert.deepEqual(assignInitials(names), assignInitials(names.toReversed()));
-      }),
-      { seed: 1 },
     );
   });
 });

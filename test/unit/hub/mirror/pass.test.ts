@@ -380,7 +380,17 @@ describe("a mirror's pass", () => {
     };
     await mirror.pass();
     assert.deepEqual(await listTools(6, 'We do.'), ['ctx-mirror-record-backlog']);
-    assert.deepEqual(await listTools(12, 'We really do.'), ['ctx-mirror-record']);
+    assert.deepEqual(await listTools(12, 'We really do.'), ['ctx-mirror-record', 'ctx-mirror-record-news']);
+  });
+
+  it('marks a first pass of any size as a backlog, and a record with an old date that is merged later as news', async () => {
+    const mirror = new Mirror({ 'docs/adr/0001-new.md': formatAdr('New', 'We do.') });
+    const listTools = async (files?: Record<string, string>): Promise<unknown[]> =>
+      (await mirror.pass(files)).versions.map(({ meta }) => meta?.tool);
+    assert.deepEqual(await listTools(), ['ctx-mirror-record-backlog']);
+    assert.deepEqual(await listTools({ 'docs/adr/0002-slow.md': formatAdr('Slow', 'We do.') }), [
+      'ctx-mirror-record-news',
+    ]);
   });
 
   it("tells a fork's project file from the repository's own", async () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { ReadFilter } from '../../../../core/protocol/read-access';
 import type { Mark, StoredEntry } from '../../../../core/entry/entry';
-import { BACKLOG_TOOL_SUFFIX } from '../../../../core/entry/backlog';
+import { BACKLOG_TOOL_SUFFIX, NEWS_TOOL_SUFFIX } from '../../../../core/entry/backlog';
 import { EntryIndex } from '../../../../hub/web-data/entry-index';
 import { removeTempDirs, tempDir } from '../../../support/processes';
 import { recordContent } from '../../../support/record-content';
@@ -182,9 +182,9 @@ describe('web UI entry index', () => {
     const timestamp = '2019-03-01T12:00:00.000Z';
     const tool = formatMirrorTool({ isRecord: true });
     const index = await indexOf(
-      line(1, { timestamp, meta: { tool } }),
+      line(1, { timestamp, meta: { tool: tool + NEWS_TOOL_SUFFIX } }),
       line(2, { timestamp, meta: { tool: tool + BACKLOG_TOOL_SUFFIX } }),
-      line(3, { timestamp }),
+      line(3, { timestamp, meta: { tool } }),
     );
     const { rows } = await index.list({ q: '', after: 0 }, {});
     assert.deepEqual(
@@ -193,13 +193,23 @@ describe('web UI entry index', () => {
     );
   });
 
-  it('keeps an entry with a draft edit in its place, on any page', async () => {
-    const draft = { supersedes: 'e-2', meta: { draft: 'try' }, received_at: new Date().toISOString() };
-    const index = await indexOf(...Array.from({ length: 27 }, (_, offset) => line(offset + 1)), line(28, draft));
+  it('lists an entry with a draft edit at that draft, and in its old place, on any page, once that is withdrawn', async () => {
+    const draft = { content: 'Edit', supersedes: 'e-2', meta: { draft: 'try' }, received_at: new Date().toISOString() };
+    const lines = [...Array.from({ length: 27 }, (_, offset) => line(offset + 1)), line(28, draft)];
+    const drafted = await indexOf(...lines);
+    assert.equal((await drafted.list({ q: '', after: 0 }, {})).rows[0]?.sequence, 28);
+    assert.equal((await drafted.overview(Date.now(), {})).decided[0]?.sequence, 27);
+    const withdrawal = {
+      ...draft,
+      content: 'Edit',
+      supersedes: 'e-28',
+      meta: { draft: 'try', tool: 'ctx-withdraw-backlog' },
+    };
+    const index = await indexOf(...lines, line(29, withdrawal));
     const { rows } = await index.list({ q: '', after: 24 }, {});
     assert.deepEqual(
       rows.map(({ sequence }) => sequence),
-      [3, 28, 1],
+      [3, 29, 1],
     );
     assert.equal((await index.list({ q: '', after: 0, project: 'other' }, {})).rows.length, 0);
     assert.equal((await index.list({ q: '', after: 0 }, { origins: new Set(['other']) })).rows.length, 0);

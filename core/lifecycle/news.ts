@@ -1,0 +1,73 @@
+/**
+ * Decides whether an entry is news, and since when. News is what was shared or merged after its project's first import.
+ * `ctx feed`, the editor, the web UI and agents all show this result. No I/O.
+ */
+import { isBacklog, isRepeat } from '../entry/backlog';
+import type { StoredEntry } from '../entry/entry';
+import type { News } from '../entry/read-mark';
+import { findSuccessorReference } from './references';
+
+/** A text in the reader's own checkout has no client and no arrival. */
+type Version = Pick<StoredEntry, 'origin' | 'id' | 'content' | 'sequence' | 'timestamp'> & {
+  readonly [Key in 'client' | 'received_at' | 'supersedes' | 'meta']?: StoredEntry[Key] | undefined;
+};
+type Versions = readonly Version[];
+
+interface NewsFacts {
+  readonly versions: Versions;
+  /** The version whose text readers get. */
+  readonly shown: Version;
+  /** A change that doesn't count yet, unless it only comes with the draft of a replacement. */
+  readonly pending: Version | undefined;
+  /** The version with which another entry took this one's place. */
+  readonly claim: Version | undefined;
+}
+
+const isNewsVersion = (version: Version | undefined): version is Version =>
+  version?.received_at !== undefined && !isBacklog(version);
+
+function findOwnNews({ versions, shown, pending }: NewsFacts): Version | undefined {
+  if (isNewsVersion(pending)) return pending;
+  const original = versions.findLast(
+    (version) => version.sequence <= shown.sequence && version.meta?.draft === undefined && !isRepeat(version),
+  );
+  const version = isRepeat(shown) ? original : shown;
+  return isNewsVersion(version) ? version : undefined;
+}
+
+/** Whether a version is the first with a text that names its successor. A later edit is news of its own. */
+function startsRetirement(versions: Versions, { content, sequence }: Version): boolean {
+  const successor = findSuccessorReference(content);
+  const previous = versions.findLast((version) => version.sequence < sequence && version.content !== content);
+  return successor !== undefined && findSuccessorReference(previous?.content ?? '')?.id !== successor.id;
+}
+
+function toNews({ sequence, received_at: at = '', client = '' }: Version, ids: readonly string[]): News {
+  return { sequence, at, client, ids };
+}
+
+/** @returns undefined if nothing has happened to the entry since it was imported */
+export function findNews(facts: NewsFacts): News | undefined {
+  const { versions, shown, claim } = facts;
+  const own = findOwnNews(facts);
+  const start = (own ?? shown).sequence;
+  const ids = versions.filter(({ sequence }) => sequence >= start).map(({ id }) => id);
+  if (!isNewsVersion(claim)) return own && toNews(own, ids);
+  const successor = { origin: claim.origin, id: claim.id };
+  if (claim.sequence > start) return { ...toNews(claim, ids), successor };
+  if (own === undefined) return undefined;
+  return startsRetirement(versions, own) ? { ...toNews(own, ids), successor } : toNews(own, ids);
+}
+
+/** Returns the sequence number of an entry's news for a reader who isn't shown the drafts of changes. */
+export function findCountedNews({
+  news,
+  shown,
+}: {
+  readonly news: News | undefined;
+  readonly shown: Version;
+}): number | undefined {
+  const isPending = news !== undefined && news.successor === undefined && news.sequence > shown.sequence;
+  if (!isPending) return news?.sequence;
+  return isBacklog(shown) ? undefined : shown.sequence;
+}

@@ -1,0 +1,42 @@
+/** Finds the entries that the timeline leaves out, or doesn't list at their newest version. See `core/lifecycle/news.ts`. */
+import { HOUR_MS } from '../../core/base/units';
+import { REPEAT_CONDITION } from '../../core/machine/cache-db/feed-queries';
+import { REPLACING_CONDITION } from '../../core/machine/cache-db/schema';
+import { CachedVersions } from '../../core/machine/cache-db/version-source';
+import type { Sqlite } from '../../core/machine/database/sqlite';
+import { computeStateKey, DRAFT_CONDITION, type TimelinePlaces } from './index-queries';
+
+const selectSequences = (sql: Sqlite, clauses: string): number[] =>
+  sql.all(`select sequence from entries ${clauses}`).map(({ sequence }) => Number(sequence));
+
+export class TimelinePlaceFinder {
+  private key = '';
+  private places: TimelinePlaces = { ended: [], moved: new Map() };
+
+  /** An expiry shows within an hour. */
+  find(sql: Sqlite): TimelinePlaces {
+    const drafts = selectSequences(sql, `indexed by drafts where ${DRAFT_CONDITION}`);
+    const [lastClaim = 0] = selectSequences(
+      sql,
+      `indexed by replacing where ${REPLACING_CONDITION} order by sequence desc limit 1`,
+    );
+    const nowMs = Date.now();
+    const stateKey = computeStateKey(sql, Math.max(drafts.at(-1) ?? 0, lastClaim));
+    const key = [Math.floor(nowMs / HOUR_MS), stateKey, drafts].join();
+    if (key === this.key) return this.places;
+    const source = new CachedVersions(sql, { nowMs });
+    const repeats = selectSequences(sql, `indexed by repeats where ${REPEAT_CONDITION} and newest is null`);
+    const ended: number[] = [];
+    const moved = new Map<number, number>();
+    for (const versions of new Set([...source.loadBySequence([...drafts, ...repeats]), ...source.listClaimed()])) {
+      const { fields, shown, news } = source.lifecycles.describe(versions);
+      const newest = versions.at(-1)?.sequence ?? 0;
+      const place = (news ?? shown).sequence;
+      if (fields.dormant) ended.push(newest);
+      else if (place !== newest) moved.set(newest, place);
+    }
+    this.places = { ended, moved };
+    this.key = key;
+    return this.places;
+  }
+}
