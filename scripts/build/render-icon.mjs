@@ -1,4 +1,5 @@
 // Renders media/icon.svg with Chromium, for the extension and the agent plugin. Run this script after editing the SVG.
+import { execFileSync } from 'node:child_process';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -34,3 +35,7 @@ for (const [file, size] of Object.entries(ICONS)) {
   if (result.status !== 0) process.exitCode = 1;
 }
 fs.rmSync(scratch, { recursive: true, force: true });
+// A palette makes the files a fifth of their size, which counts toward the VSIX's limit. Requires pngquant.
+execFileSync('pngquant', ['256', '--strip', '--speed', '1', '--force', '--ext', '.png', ...Object.keys(ICONS)], {
+  cwd: root,
+});
