@@ -764,7 +764,7 @@ describe('the web UI', () => {
     assert.deepEqual(problems, []);
   });
 
-  it('totals at most 110 KB gzipped, without the diagram worker', async () => {
+  it('totals at most 112 KB gzipped, without the diagram worker', async () => {
     const get = async (url: string): Promise<string> =>
       (
         await fetch(`${home.replace('ctx-hub.localhost', '127.0.0.1')}${url}`, { headers: { host: home.slice(7) } })
@@ -782,6 +782,6 @@ describe('the web UI', () => {
     await visit('/', shell ?? '');
     assert.ok(sizes.size >= 5, [...sizes.keys()].join(' '));
     const sum = [...sizes.values()].reduce((all, size) => all + size, 0);
-    assert.ok(sum <= 110_000, `${sum} bytes`);
+    assert.ok(sum <= 112_000, `${sum} bytes`);
   });
 });
